@@ -96,10 +96,35 @@ public final class LogGroup {
         + unreadAfter(cursor).take(Integer.MAX_VALUE, cursor.last()).size();
   }
 
-  /** Returns false if only the entries above the last read id are unread. Others can arrive late, and a copied log can have equal ids from one replica. */
+  /** Returns true if an entry up to the {@link #lastRead} id is unread. */
+  public boolean hasLateEntries() {
+    List<AppendLog.Entry> next = unread(1);
+    return !next.isEmpty() && !next.get(0).id().isAfter(lastRead());
+  }
+
+  /**
+   * Returns the first runs of unread entries up to the {@link #lastRead} id. Their indexes follow the order of {@link AppendLog#entries}. The time is
+   * linear in the number of entries from the first unread one to that id.
+   */
+  public List<LogRun> lateRuns(int max) {
+    return hasLateEntries()
+        ? LateEntries.runs(log, cursor(), unread(1).get(0).id(), max)
+        : List.of();
+  }
+
+  /**
+   * Returns false if only the entries above the last read id are unread. Others can arrive late. A copied log can have equal ids from one replica, and
+   * gaps in the passed dots from {@link #markUnread}.
+   */
   private boolean mayHaveSkippedEntries(LogCursor cursor) {
     return log.context().replicas().size() > 1
+        || hasGaps(cursor.passed())
         || log.entries(cursor.last(), cursor.last()).size() > 1;
+  }
+
+  private static boolean hasGaps(CausalContext dots) {
+    DotRange only = dots.onlyRange();
+    return only == null ? !dots.isEmpty() : only.first() > 1;
   }
 
   private UnreadEntries unreadAfter(LogCursor cursor) {
@@ -197,8 +222,35 @@ public final class LogGroup {
    */
   public Mutation<AppendLog> moveTo(ReplicaId replica, @Nullable LogId after, long entriesRead) {
     LogCursor before = cursor();
-    long epoch = Math.min(before.epoch(), Long.MAX_VALUE - 1) + 1;
-    return write(replica, position(before.creation(), epoch, after, entriesRead));
+    return write(replica, position(before.creation(), nextEpoch(before), after, entriesRead));
+  }
+
+  /**
+   * Gives the group of a copied log the {@link #lateRuns} of the original: exactly their entries, and those above the {@link #lastRead} id, become
+   * unread. This wins over concurrent reads. The time is linear in the size of the log.
+   *
+   * @param runs their indexes follow the order in which the entries were appended
+   * @throws IllegalArgumentException if the runs do not {@linkplain LogRun#ascend ascend}
+   */
+  public Mutation<AppendLog> markUnread(ReplicaId replica, List<LogRun> runs) {
+    if (!LogRun.ascend(runs)) {
+      throw new IllegalArgumentException("the runs must ascend: " + runs);
+    }
+    LogCursor before = cursor();
+    CausalContext passed = LateEntries.passed(log, runs, before.last());
+    return write(
+        replica,
+        new LogCursor(
+            before.creation(),
+            nextEpoch(before),
+            LogId.MIN,
+            before.last(),
+            before.entriesRead(),
+            passed));
+  }
+
+  private static long nextEpoch(LogCursor cursor) {
+    return Math.min(cursor.epoch(), Long.MAX_VALUE - 1) + 1;
   }
 
   private LogCursor position(long creation, long epoch, @Nullable LogId after, long entriesRead) {

@@ -57,6 +57,52 @@ class LogGroupTest {
     assertThat(unread(read(read(copy, A, 1), A, 1))).containsExactly(6L);
   }
 
+  private static AppendLog copy(AppendLog log) {
+    AppendLog copy = AppendLog.empty();
+    for (AppendLog.Entry entry : log.entries()) {
+      copy = copy.appendCopy(A, entry).state();
+    }
+    copy = copy.createGroup(A, "g", group(log).lastRead(), LogGroup.UNKNOWN).state();
+    return group(copy).markUnread(A, group(log).lateRuns(Integer.MAX_VALUE)).state();
+  }
+
+  @Test
+  void lateEntries_formRuns_andStayUnreadInACopy() {
+    AppendLog both = read(appended(CREATED, A, 5, 8, 9), A, 2).join(appended(CREATED, B, 1, 2, 7));
+    LogRun first = new LogRun(id(1), 0, id(2), 0);
+
+    assertThat(group(both).lateRuns(9)).containsExactly(first, new LogRun(id(7), 0, id(7), 0));
+    assertThat(group(both).lateRuns(1)).containsExactly(first);
+    assertThat(unread(copy(both))).containsExactly(1L, 2L, 7L, 9L);
+    assertThat(unread(appended(read(copy(both), A, 2), A, 10))).containsExactly(7L, 9L, 10L);
+    assertThat(group(read(copy(both), A, 3)).lateRuns(9)).isEmpty();
+  }
+
+  @Test
+  void copy_deliversExactlyTheUnreadEntries_evenWithEqualAndDeletedIds() {
+    String name = "copy_deliversExactlyTheUnreadEntries_evenWithEqualAndDeletedIds";
+    Cases.forAll(getClass(), name, random -> {
+      AppendLog all = CREATED;
+      int payload = 0;
+      for (ReplicaId replica : REPLICAS) {
+        AppendLog own = CREATED;
+        for (int ms = 1 + random.nextInt(3); ms < 12; ms += 1 + random.nextInt(3)) {
+          own = own.append(replica, id(ms), Value.of(payload++)).state();
+        }
+        all = all.join(read(own, replica, random.nextInt(8)));
+      }
+      all = all.remove(A, Set.of(id(1 + random.nextInt(11)))).state();
+      List<AppendLog.Entry> delivered = new ArrayList<>();
+
+      for (AppendLog log = copy(copy(all)); !unread(log).isEmpty(); log = read(log, A, 2)) {
+        delivered.addAll(group(log).unread(2));
+      }
+
+      assertThat(delivered)
+          .containsExactlyInAnyOrderElementsOf(group(all).unread(Integer.MAX_VALUE));
+    });
+  }
+
   @Test
   void movedGroup_readsExactlyTheEntriesAboveItsId() {
     AppendLog log = CREATED;

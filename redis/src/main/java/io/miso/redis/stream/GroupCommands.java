@@ -3,10 +3,12 @@ package io.miso.redis.stream;
 import io.miso.crdt.AppendLog;
 import io.miso.crdt.LogGroup;
 import io.miso.crdt.LogId;
+import io.miso.crdt.LogRun;
 import io.miso.redis.command.Call;
 import io.miso.redis.command.EventClass;
 import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
+import java.util.List;
 import java.util.Set;
 
 /** The subcommands of {@code XGROUP}, and {@code XACK}. */
@@ -84,6 +86,13 @@ final class GroupCommands {
     requireAtMost(2, call);
     LogId after = call.text(4).equals("$") ? null : StreamIds.bound(call.text(4), 0);
     group.edit((state, writer) -> state.moveTo(writer, after, options.entriesRead()));
+    call.notify(EventClass.STREAM, "xgroup-setid", call.key(2));
+    return Reply.OK;
+  }
+
+  static Reply setUnread(Call call) {
+    List<LogRun> runs = UnreadRuns.parse(call, 4);
+    existing(call).edit((state, writer) -> state.markUnread(writer, runs));
     call.notify(EventClass.STREAM, "xgroup-setid", call.key(2));
     return Reply.OK;
   }

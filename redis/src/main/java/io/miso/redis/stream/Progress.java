@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Computes how many entries a group has read, and its lag. While one node writes a stream, these follow Redis's estimates, which can be unknown after
- * {@code XDEL}. Counters from several nodes would drift apart, so the lag is then the number of unread entries.
+ * {@code XDEL}. Counters from several nodes would drift apart, and the estimates ignore late entries, so the lag is then the number of unread entries.
  */
 final class Progress {
   private final AppendLog log;
@@ -47,7 +47,7 @@ final class Progress {
   @Nullable
   Long entriesRead(LogGroup group) {
     long read = group.entriesRead();
-    if (log.hasSeveralWriters()) {
+    if (needsCount(group)) {
       return added - group.unreadCount();
     }
     return read == LogGroup.UNKNOWN ? null : read;
@@ -56,7 +56,7 @@ final class Progress {
   /** Returns the number of entries that the group has yet to read, or null if it is unknown. */
   @Nullable
   Long lag(LogGroup group) {
-    if (added == 0 || log.hasSeveralWriters()) {
+    if (added == 0 || needsCount(group)) {
       return (long) group.unreadCount();
     }
     long read = group.entriesRead();
@@ -64,6 +64,10 @@ final class Progress {
       read = positionOf(group.lastRead());
     }
     return read == LogGroup.UNKNOWN ? null : added - read;
+  }
+
+  private boolean needsCount(LogGroup group) {
+    return log.hasSeveralWriters() || group.hasLateEntries();
   }
 
   /** Returns true if an entry at or after an id may have been deleted from the middle of the stream. */

@@ -7,6 +7,7 @@ import static io.miso.redis.command.Flag.FAST;
 import io.miso.crdt.AppendLog;
 import io.miso.crdt.LogGroup;
 import io.miso.crdt.LogId;
+import io.miso.crdt.LogRun;
 import io.miso.redis.command.CommandTable;
 import io.miso.redis.command.Flag;
 import io.miso.redis.command.KeySpec;
@@ -46,21 +47,44 @@ public final class StreamCommands {
             writer, to.stamp(), log.lastId(), log.entriesAdded(), log.maxDeletedId()));
     for (LogGroup original : log.groups()) {
       ConsumerGroup copy = new ConsumerGroup(to, key, original.name());
-      LogId position = readUpTo(original);
-      copy.create(
-          position,
-          position.equals(original.lastRead()) ? original.entriesRead() : LogGroup.UNKNOWN);
+      createWithProgress(copy, log, original);
       original.consumers().forEach(copy::put);
       copy.putPending(original.pending());
     }
   }
 
+  /**
+   * A peer of release 0.3 skips late entries in a log that one replica wrote, as every copy is. The copy of a stream from several nodes therefore
+   * repeats entries instead. A stream from one node keeps its exact progress, because an import renames it.
+   */
+  private static void createWithProgress(ConsumerGroup copy, AppendLog log, LogGroup original) {
+    if (!original.hasLateEntries()) {
+      copy.create(original.lastRead(), original.entriesRead());
+      return;
+    }
+    List<LogRun> runs = isFromOneNode(log) ? UnreadRuns.of(original) : null;
+    if (runs == null) {
+      copy.create(readUpTo(original), LogGroup.UNKNOWN);
+    } else {
+      copy.create(original.lastRead(), log.entriesAdded() - original.unreadCount());
+      copy.edit((group, writer) -> group.markUnread(writer, runs));
+    }
+  }
+
+  /** Unlike {@link AppendLog#hasSeveralWriters}, this ignores an earlier value of the key. */
+  private static boolean isFromOneNode(AppendLog log) {
+    return log.writers().stream()
+            .map(writer -> List.of(writer.nodeHigh(), writer.nodeLow()))
+            .distinct()
+            .count()
+        == 1;
+  }
+
   /** Returns an id up to which a group has read everything. A copy must not skip an unread entry that arrived late. */
   static LogId readUpTo(LogGroup group) {
-    List<AppendLog.Entry> next = group.unread(1);
-    return next.isEmpty() || next.get(0).id().isAfter(group.lastRead())
-        ? group.lastRead()
-        : Objects.requireNonNull(next.get(0).id().previous());
+    return group.hasLateEntries()
+        ? Objects.requireNonNull(group.unread(1).get(0).id().previous())
+        : group.lastRead();
   }
 
   private static void registerReads(CommandTable.Group group) {
@@ -147,6 +171,14 @@ public final class StreamCommands {
         "Sets the ID after which a consumer group reads.",
         "Wins over the progress of concurrent reads.");
     group.write(
+        "xgroup|setunread",
+        -8,
+        SECOND,
+        GroupCommands::setUnread,
+        "Sets which entries up to the last delivered ID a group has not read. Only MISO has this command.",
+        "Wins over the progress of concurrent reads.",
+        DENYOOM);
+    group.write(
         "xgroup|destroy",
         4,
         SECOND,
@@ -230,5 +262,11 @@ public final class StreamCommands {
         SECOND,
         StreamInfo::position,
         "Returns an ID up to which a group has read every entry. Only MISO has this command.");
+    group.read(
+        "xinfo|unread",
+        4,
+        SECOND,
+        StreamInfo::unread,
+        "Returns the ranges of entries up to the last delivered ID that a group has not read. Only MISO has this command.");
   }
 }

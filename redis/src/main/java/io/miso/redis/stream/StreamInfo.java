@@ -44,6 +44,11 @@ final class StreamInfo {
         StreamCommands.readUpTo(ConsumerGroup.ofSubcommand(call).state()));
   }
 
+  static Reply unread(Call call) {
+    existing(call);
+    return UnreadRuns.reply(ConsumerGroup.ofSubcommand(call).state());
+  }
+
   private static long since(long timeMs, long nowMs) {
     return timeMs == LogGroup.UNKNOWN ? timeMs : Math.max(0, nowMs - timeMs);
   }

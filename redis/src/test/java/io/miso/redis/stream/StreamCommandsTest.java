@@ -48,6 +48,28 @@ class StreamCommandsTest {
   }
 
   @Test
+  void lateEntries_areSetAndListed_andSurviveARename() {
+    Transcript.check("""
+        XADD s 1 f a => 1-0
+        XADD s 2 f b => 2-0
+        XADD s 3 f c => 3-0
+        XADD s 4 f d => 4-0
+        XGROUP CREATE s g 3 => OK
+        XINFO UNREAD s g => []
+        XGROUP SETUNREAD s g 2 0 2 0 1 0 1 0 => ERR the ranges must ascend and must not overlap
+        XGROUP SETUNREAD s g 2 0 1 0 => ERR the ranges must ascend and must not overlap
+        XGROUP SETUNREAD s g 1 -1 1 0 => ERR an index must be 0 or a positive integer
+        XGROUP SETUNREAD s g 2 0 2 0 3 => ERR unknown subcommand or wrong number of arguments for 'SETUNREAD'. Try XGROUP HELP.
+        XGROUP SETUNREAD s g%s => ERR too many ranges: the limit is 300
+        XGROUP SETUNREAD s g 2 0 2 0 => OK
+        RENAME s t => OK
+        XINFO UNREAD t g => [[2-0, 0, 2-0, 0]]
+        XREADGROUP GROUP g c STREAMS t > => [[t, [[2-0, [f, b]], [4-0, [f, d]]]]]
+        XINFO UNREAD t g => []
+        """.formatted(" 1 0 1 0".repeat(UnreadRuns.MAX_RUNS + 1)));
+  }
+
+  @Test
   void rangesAndReads_selectEntriesById() {
     Transcript.check("""
         XADD s 1-1 a 1 => 1-1
