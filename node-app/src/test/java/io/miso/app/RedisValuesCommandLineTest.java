@@ -172,9 +172,7 @@ final class RedisValuesCommandLineTest {
       two.client("f").call("RPUSH", "text", "hidden");
       one.client("f").call("HSET", "set", "field", "hidden");
       two.client("f").call("SADD", "set", "served");
-      List<String> seeds =
-          List.of("127.0.0.1:" + one.node().peerPort(), "127.0.0.1:" + two.node().peerPort());
-      try (RedisNode both = new RedisNode(Map.of("miso.discovery.seeds", seeds))) {
+      try (RedisNode both = joining(one, two)) {
         RedisNode.Client redis = both.client("f");
         while (!redis.call("INFO", "miso").toString().contains("miso_type_conflicts:2")) {
           assertThat(Thread.interrupted()).isFalse();
@@ -196,6 +194,53 @@ final class RedisValuesCommandLineTest {
         assertThat(miso(both, "export", "f", "-o", file).status()).isZero();
       }
     }
+  }
+
+  /** Appends every other id from the first up to 700, and creates two groups. */
+  private static void appendAlternately(RedisNode.Client redis, int first) {
+    redis.call(
+        "EVAL", "for i = ARGV[1], 700, 2 do redis.call('xadd', 's', i, 'n', i) end", 0, first);
+    redis.call("XGROUP", "CREATE", "s", "exact", 0);
+    redis.call("XGROUP", "CREATE", "s", "scattered", 0);
+  }
+
+  @Test
+  void groupWithLateEntries_isExportedExactly_orNamed(@TempDir Path directory) throws IOException {
+    try (RedisNode one = new RedisNode(Map.of());
+        RedisNode two = new RedisNode(Map.of())) {
+      appendAlternately(one.client("late"), 1);
+      RedisNode.Client reader = two.client("late");
+      appendAlternately(reader, 2);
+      reader.call("XREADGROUP", "GROUP", "exact", "c", "COUNT", 3, "STREAMS", "s", ">");
+      reader.call("XREADGROUP", "GROUP", "scattered", "c", "NOACK", "STREAMS", "s", ">");
+      try (RedisNode both = joining(one, two)) {
+        RedisNode.Client redis = both.client("late");
+        while (!redis.call("XLEN", "s").equals(700L)) {
+          assertThat(Thread.interrupted()).isFalse();
+        }
+        String file = directory.resolve("export").toString();
+
+        CommandResult export = miso(both, "export", "late", "-o", file);
+
+        assertThat(export.status()).isEqualTo(1);
+        assertThat(export.output()).contains("group 'scattered' may get").doesNotContain("'exact'");
+        assertThat(miso("import", file + ".incomplete").status()).isZero();
+        RedisNode.Client imported = node.client("late");
+        assertThat(imported.call("XPENDING", "s", "exact"))
+            .isEqualTo(redis.call("XPENDING", "s", "exact"));
+        Object[] read = {"XREADGROUP", "GROUP", "exact", "c", "STREAMS", "s", ">"};
+        assertThat(imported.call(read)).isEqualTo(redis.call(read));
+        assertThat(imported.call("XREADGROUP", "GROUP", "scattered", "c", "STREAMS", "s", ">"))
+            .isEqualTo(List.of(List.of("s", redis.call("XRANGE", "s", "-", "+"))));
+      }
+    }
+  }
+
+  /** Starts a node that gets the data of two nodes, which wrote it without knowing each other. */
+  private static RedisNode joining(RedisNode one, RedisNode two) {
+    return new RedisNode(Map.of(
+        "miso.discovery.seeds",
+        List.of("127.0.0.1:" + one.node().peerPort(), "127.0.0.1:" + two.node().peerPort())));
   }
 
   private static String portOf(RedisNode node) {

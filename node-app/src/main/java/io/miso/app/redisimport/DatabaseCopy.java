@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -35,13 +36,22 @@ final class DatabaseCopy {
   private final RedisConnection source;
   private final Map<String, String> server;
   private final KeySink writer;
+  private final BiConsumer<SourceKey, String> deviations;
   private final int elementsPerPage;
   private final boolean hasExpiringFields;
   private final boolean knowsExpiryTimes;
 
-  /** @param server the fields of the source's {@code INFO}; none if it refuses that command */
+  /**
+   * @param server the fields of the source's {@code INFO}; none if it refuses that command
+   * @param deviations receives each key whose copy differs from the original, with the difference
+   */
   DatabaseCopy(
-      RedisConnection source, Map<String, String> server, KeySink writer, int elementsPerPage) {
+      RedisConnection source,
+      Map<String, String> server,
+      KeySink writer,
+      BiConsumer<SourceKey, String> deviations,
+      int elementsPerPage) {
+    this.deviations = deviations;
     this.server = server;
     this.elementsPerPage = elementsPerPage;
     this.source = source;
@@ -165,7 +175,7 @@ final class DatabaseCopy {
     }
     if (planned.paging() == Paging.STREAM && !key.hasFailed) {
       try {
-        new StreamState(source, server, writer, key).copy();
+        new StreamState(source, server, writer, key).copy(reason -> deviations.accept(key, reason));
       } catch (UnexpectedReplyException e) {
         writer.fail(key, e.reason());
       }

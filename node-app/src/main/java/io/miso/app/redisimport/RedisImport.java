@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 
 /** One import: copies the databases and Lua libraries of one source after the other. */
@@ -165,7 +166,9 @@ public final class RedisImport {
       progress.note("key " + key + " of database " + database + " was not imported: " + reason);
     });
     String label = "importing the keys of database " + database + ":";
-    new DatabaseCopy(source, info, writer, ELEMENTS_PER_PAGE)
+    BiConsumer<SourceKey, String> deviations = (key, reason) ->
+        problem("key " + key + " of database " + database + " was not imported exactly: " + reason);
+    new DatabaseCopy(source, info, writer, deviations, ELEMENTS_PER_PAGE)
         .run(scanned -> progress.count(label, scanned, Math.max(keys, scanned)));
     progress.end();
     imported += writer.written();

@@ -46,7 +46,7 @@ public final class RedisValueReader implements Closeable {
    * Reads values. Keys that no longer exist are skipped.
    *
    * @param sketches those of the names that are HyperLogLogs, which the port shows as strings
-   * @param failures receives the name of each value that cannot be read, with the reason
+   * @param failures receives the name of each value that cannot be read exactly, and the rest of a sentence that says why
    */
   public void read(
       List<String> names,
@@ -57,6 +57,8 @@ public final class RedisValueReader implements Closeable {
             port.connection(),
             port.info(),
             new Collector(sketches, values, failures),
+            (key, reason) ->
+                failures.accept(Key.of(key.name).name(), "was not exported exactly: " + reason),
             ELEMENTS_PER_PAGE)
         .copy(names.stream().map(name -> new Key(name).bytes()).toList());
   }
@@ -98,7 +100,7 @@ public final class RedisValueReader implements Closeable {
     public void fail(SourceKey key, String reason) {
       if (!key.hasFailed) {
         key.hasFailed = true;
-        failures.accept(Key.of(key.name).name(), reason);
+        failures.accept(Key.of(key.name).name(), "was not exported: " + reason);
       }
     }
 

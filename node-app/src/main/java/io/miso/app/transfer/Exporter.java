@@ -45,7 +45,7 @@ final class Exporter {
   private final ProgressLine progress;
   long written;
 
-  /** The number of CRDTs with content that were left out of the file. Each was reported. */
+  /** The number of values that the file lacks, wholly or in part. Each was reported. */
   long untold;
 
   private long alone;
@@ -120,8 +120,8 @@ final class Exporter {
           + crdts + " CRDTs, too many for one snapshot: each group of "
           + ObjectSnapshot.MAX_CRDTS + " is read at a different time");
     }
-    try (RedisExport redis = new RedisExport(
-        port, names, this::write, (name, reason) -> leaveOut(object, name, reason))) {
+    try (RedisExport redis =
+        new RedisExport(port, names, this::write, (name, loss) -> reportLoss(object, name, loss))) {
       export(names, redis);
       if (redis.omitted > 0) {
         untold += redis.omitted;
@@ -236,7 +236,8 @@ final class Exporter {
         object,
         hidden.name(),
         "has a type conflict: its " + label(hidden) + " was not exported, because its "
-            + label(served) + " hides it. Delete the name, and write the value that you want to keep");
+            + label(served)
+            + " hides it. Delete the name, and write the value that you want to keep");
   }
 
   private static String label(CrdtEntry entry) {

@@ -35,7 +35,7 @@ final class RedisExport implements Closeable {
   /** The number of values that were omitted because of the {@link #obstacle}. */
   long omitted;
 
-  /** @param failures receives the name of each other value that cannot be read, with the reason */
+  /** @param failures receives the name of each other value that cannot be read exactly, and the rest of a sentence that says why */
   RedisExport(
       NodePort port,
       ObjectNames names,

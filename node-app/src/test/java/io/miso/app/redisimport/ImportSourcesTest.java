@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -28,6 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 /** Imports from sources other than a plain primary with all permissions. */
@@ -36,6 +39,8 @@ import picocli.CommandLine;
 final class ImportSourcesTest {
   private static final String HOST = "127.0.0.1";
   private static final String DENIED = "-NOPERM no permissions";
+  private static final List<?> ENTRIES =
+      List.of(List.of("1-0", List.of("f", "one")), List.of("2-0", List.of("f", "two")));
 
   private final ByteArrayOutputStream notes = new ByteArrayOutputStream();
   private final List<ScriptedServer> servers = new ArrayList<>();
@@ -158,35 +163,61 @@ final class ImportSourcesTest {
         server("k", Map.of("MEMORY", 1 << 29, "STRLEN", 1 << 29)).url(), "536870912 bytes");
   }
 
-  @Test
-  void lateEntryOfAnOlderNode_staysUnread() throws IOException {
-    List<?> entries =
-        List.of(List.of("1-0", List.of("f", "late")), List.of("2-0", List.of("f", "read")));
-    ScriptedServer old = server(
-        "s",
-        Map.of(
-            "INFO",
-            "miso_max_value_bytes:1000",
-            "EXISTS",
-            0,
-            "TYPE",
-            "stream",
-            "XRANGE s 0 + COUNT 500",
-            entries,
-            "XRANGE",
-            List.of(),
-            "XPENDING",
-            List.of(),
-            "XINFO",
-            List.of(),
-            "XINFO STREAM s",
-            List.of("last-generated-id", "2-0"),
-            "XINFO GROUPS s",
-            List.of(List.of("name", "g", "last-delivered-id", "2-0", "lag", 1))));
+  /** Returns a source with the stream {@code s} of the {@link #ENTRIES}. */
+  private String stream(Map<String, ?> script) throws IOException {
+    Map<String, Object> all = new HashMap<>(Map.of("EXISTS", 0, "TYPE", "stream"));
+    Stream.of("XRANGE", "XPENDING", "XINFO").forEach(command -> all.put(command, List.of()));
+    all.put("XRANGE s 0 + COUNT 500", ENTRIES);
+    all.put("XINFO STREAM s", List.of("last-generated-id", "2-0"));
+    all.putAll(script);
+    return server("s", all).url();
+  }
 
-    assertThat(run(old.url()).isComplete()).isTrue();
+  private static List<?> groupAt(String id) {
+    return List.of(List.of("name", "g", "last-delivered-id", id, "lag", 1));
+  }
+
+  private void assertUnread(List<?> entries) {
     assertThat(node.client("f").call("XREADGROUP", "GROUP", "g", "c", "STREAMS", "s", ">"))
         .isEqualTo(List.of(List.of("s", entries)));
+  }
+
+  @Test
+  void lateEntryOfAnOlderNode_staysUnread_andItsGroupIsNamed() throws IOException {
+    String old = stream(Map.of(
+        "INFO", "miso_max_value_bytes:1000",
+        "XRANGE s - 2-0 COUNT 1", ENTRIES.subList(0, 1),
+        "XINFO GROUPS s", groupAt("2-0")));
+
+    assertIncomplete(old, "its group 'g' may get the entries after 0-0 and up to 2-0 again");
+    assertUnread(ENTRIES);
+  }
+
+  @Test
+  void lateEntriesThatANodeDoesNotList_stayUnread_andTheirGroupIsNamed() throws IOException {
+    String source = stream(Map.of(
+        "INFO", "miso_max_value_bytes:1000\nmiso_stream_import:1",
+        "XINFO UNREAD s g", "-ERR unknown subcommand",
+        "XINFO POSITION s g", "1-0",
+        "XINFO GROUPS s", groupAt("2-0")));
+
+    assertIncomplete(source, "its group 'g' may get the entries after 1-0 and up to 2-0 again");
+    assertUnread(ENTRIES.subList(1, 2));
+  }
+
+  /** If the group stays at the first entry, the second is pending because of {@code XGROUP SETID}. */
+  @ParameterizedTest
+  @CsvSource({"2-0, 1", "1-0, 2"})
+  void entryThatIsDeliveredDuringTheImport_isUnreadAndNotPending(String later, int pending)
+      throws IOException {
+    String source = stream(Map.of(
+        "XINFO GROUPS s", List.of(groupAt("1-0"), groupAt(later)).iterator(),
+        "XPENDING", List.of(List.of("1-0", "c", 0, 1), List.of("2-0", "c", 0, 1))));
+
+    assertThat(run(source).isComplete()).isTrue();
+    assertThat((List<?>) node.client("f").call("XPENDING", "s", "g", "-", "+", 9))
+        .hasSize(pending);
+    assertUnread(ENTRIES.subList(1, 2));
   }
 
   @Test

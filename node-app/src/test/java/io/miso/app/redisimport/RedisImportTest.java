@@ -127,7 +127,7 @@ final class RedisImportTest {
   }
 
   @Test
-  void entriesWithOneId_areAllCopied_andStayUnread() {
+  void entriesWithOneId_areAllCopied_andOnlyTheUnreadOnesAreDelivered() {
     RedisNode.Client from = source.client("twins");
     from.call("EVAL", "for i = 1, 499 do redis.call('xadd', 's', '1-' .. i, 'n', i) end", 0);
     // The first page ends between these.
@@ -140,9 +140,23 @@ final class RedisImportTest {
       assertThat(run("twins")).as("%s", notes).isEqualTo(new RedisImport.Result(1, 0, 0));
 
       assertSame("twins", "XRANGE", "s", "-", "+");
+      assertSame("twins", "XINFO", "GROUPS", "s");
       assertThat(to.call("XREADGROUP", "GROUP", "g", "ada", "STREAMS", "s", ">"))
-          .isEqualTo(List.of(List.of("s", from.call("XRANGE", "s", "5-1", "+"))));
+          .isEqualTo(List.of(List.of("s", from.call("XRANGE", "s", "5-1", "+", "COUNT", 2))));
     }
+  }
+
+  @Test
+  void lateEntriesInTheMostRanges_areCopied() {
+    RedisNode.Client from = source.client("scattered");
+    from.call("EVAL", "for i = 1, 601 do redis.call('xadd', 's', i, 'n', i) end", 0);
+    from.call("XGROUP", "CREATE", "s", "g", "600");
+    List<Object> late = new ArrayList<>(List.of("XGROUP", "SETUNREAD", "s", "g"));
+    IntStream.range(0, 300).forEach(i -> late.addAll(List.of(2 * i + 1, 0, 2 * i + 1, 0)));
+    from.call(late.toArray());
+
+    assertThat(run("scattered")).as("%s", notes).isEqualTo(new RedisImport.Result(1, 0, 0));
+    assertSame("scattered", "XINFO", "UNREAD", "s", "g");
   }
 
   @Test

@@ -5,6 +5,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -17,7 +18,7 @@ final class ScriptedServer implements AutoCloseable {
   private final ServerSocket listener;
   private final Map<String, Object> replies = new HashMap<>();
 
-  /** @param script replies by whole request or by command: a list, a number, a text, or an error that starts with a minus */
+  /** @param script replies by whole request or by command: a list, a number, a text, an error that starts with a minus, or an iterator over such replies */
   ScriptedServer(ServerSocket listener, String name, Map<String, ?> script) {
     this.listener = listener;
     replies.putAll(Map.of(
@@ -75,6 +76,9 @@ final class ScriptedServer implements AutoCloseable {
   }
 
   private static String encode(Object reply) {
+    if (reply instanceof Iterator<?> sequence) {
+      return encode(sequence.hasNext() ? sequence.next() : "-ERR asked too often");
+    }
     if (reply instanceof List<?> all) {
       return all.stream()
           .map(ScriptedServer::encode)
