@@ -79,10 +79,11 @@ public final class RedisImport {
     progress.note(reason);
   }
 
-  /** Copies the data of a server that is logged in. */
-  void copy(RedisConnection source) {
-    new Topology(source).replicationProblem().ifPresent(this::problem);
-    Map<String, String> info = source.info();
+  /** Copies the data of the server that a topology was read from. */
+  void copy(Topology topology) {
+    topology.replicationProblem().ifPresent(this::problem);
+    RedisConnection source = topology.server();
+    Map<String, String> info = topology.info();
     for (int database : databases(source, info)) {
       try {
         copyDatabase(source, info, database);

@@ -150,7 +150,7 @@ public final class RedisImportOptions {
   }
 
   private void copyAll(RedisConnection source, RedisImport copy) throws IOException {
-    Topology topology = new Topology(source);
+    Topology topology = Topology.of(source);
     String mode = topology.mode();
     if (mode.equals("sentinel")) {
       copyPrimary(source.url().at(topology.monitoredPrimary(sentinelMaster)), copy);
@@ -166,7 +166,7 @@ public final class RedisImportOptions {
         }
       }
     } else {
-      copy.copy(source);
+      copy.copy(topology);
     }
   }
 
@@ -175,7 +175,7 @@ public final class RedisImportOptions {
         url,
         "The source names this primary; if it has another address from here, put that in --from")) {
       primary.logIn(LOGIN_ADVICE);
-      copy.copy(primary);
+      copy.copy(Topology.of(primary));
     }
   }
 

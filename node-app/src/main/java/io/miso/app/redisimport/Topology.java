@@ -15,16 +15,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Finds out which servers have the data, if the source is a Sentinel, a replica, or a node of a Redis Cluster. */
-final class Topology {
+record Topology(RedisConnection server, Map<String, String> info) {
   private static final int CLUSTER_SLOTS = 16_384;
 
-  private final RedisConnection server;
-  private final Map<String, String> info;
-
-  /** The connection must be logged in. */
-  Topology(RedisConnection server) {
-    this.server = server;
-    this.info = server.info();
+  /** Asks a server for its {@code INFO}. The connection must be logged in. */
+  static Topology of(RedisConnection server) {
+    return new Topology(server, server.info());
   }
 
   /** Returns {@code standalone}, {@code sentinel} or {@code cluster}; empty if the server does not say. */

@@ -1,11 +1,13 @@
 package io.miso.app.transfer;
 
+import io.miso.app.connection.ObjectNames;
 import io.miso.app.export.Content;
 import io.miso.app.export.Content.ExportedCrdt;
 import io.miso.app.export.Expiry;
 import io.miso.app.transfer.Changes.Change;
 import io.miso.app.transfer.Changes.Operation;
 import io.miso.app.value.TypedPlace;
+import io.miso.app.value.ValueLines;
 import io.miso.sdk.Crdts;
 import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
@@ -91,6 +93,16 @@ final class Difference {
     }
   }
 
+  /** Like {@link #of}, for a CRDT of any type. */
+  void ofAnyType(
+      ObjectNames stored, ExportedCrdt crdt, @Nullable Content present, Expiry presentExpiry) {
+    if (ValueLines.isCollection(crdt.kind())) {
+      ofCollection(new CollectionAccess(stored), crdt, present, presentExpiry);
+    } else {
+      of(crdt, present, presentExpiry);
+    }
+  }
+
   /**
    * Finds the changes of a CRDT in an object.
    *
@@ -111,7 +123,7 @@ final class Difference {
   }
 
   /** Like {@link #of}, for a sorted set, list, log or HyperLogLog. */
-  void ofCollection(
+  private void ofCollection(
       CollectionAccess access, ExportedCrdt crdt, @Nullable Content present, Expiry presentExpiry) {
     withExpiry(
         new At<String>(crdts -> crdts, crdt.name(), crdt.kind(), Weight.of(crdt.name())),

@@ -202,11 +202,7 @@ final class ObjectImport implements Closeable {
     });
     @Nullable Content now = shown == null ? null : shown.content();
     Expiry expiry = shown == null ? Expiry.NONE : shown.expiry();
-    if (ValueLines.isCollection(crdt.kind())) {
-      difference.ofCollection(new CollectionAccess(stored), crdt, now, expiry);
-    } else {
-      difference.of(crdt, now, expiry);
-    }
+    difference.ofAnyType(stored, crdt, now, expiry);
   }
 
   private void count(String name, boolean isChanged) {

@@ -4,7 +4,6 @@ import io.miso.app.connection.ObjectNames;
 import io.miso.app.export.Content.ExportedCrdt;
 import io.miso.app.export.Expiry;
 import io.miso.app.process.Stopwatch;
-import io.miso.app.value.ValueLines;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.binding.CrdtKind.Trait;
 import java.time.Duration;
@@ -40,13 +39,8 @@ final class TrialWrite {
       ExportedCrdt trial = temporaryCopy(crdt);
       originals.put(trial.name(), crdt);
       // The real write reports the notes.
-      Difference difference =
-          new Difference(false, change -> changes.add(trial, change), note -> {});
-      if (ValueLines.isCollection(trial.kind())) {
-        difference.ofCollection(new CollectionAccess(stored), trial, null, Expiry.NONE);
-      } else {
-        difference.of(trial, null, Expiry.NONE);
-      }
+      new Difference(false, change -> changes.add(trial, change), note -> {})
+          .ofAnyType(stored, trial, null, Expiry.NONE);
     }
     changes.apply();
     originals.keySet().forEach(stored.object()::deleteCrdt);

@@ -163,6 +163,13 @@ final class ImportSourcesTest {
         server("k", Map.of("MEMORY", 1 << 29, "STRLEN", 1 << 29)).url(), "536870912 bytes");
   }
 
+  @Test
+  void source_isAskedForInfoOnce() throws IOException {
+    ScriptedServer source = server("once", Map.of("INFO", List.of("role:master").iterator()));
+
+    assertThat(run(source.url())).isEqualTo(new RedisImport.Result(1, 0, 0));
+  }
+
   /** Returns a source with the stream {@code s} of the {@link #ENTRIES}. */
   private String stream(Map<String, ?> script) throws IOException {
     Map<String, Object> all = new HashMap<>(Map.of("EXISTS", 0, "TYPE", "stream"));
