@@ -58,6 +58,41 @@ public final class Arguments {
     return given.isEmpty() ? otherwise : number(name, least, given.get(given.size() - 1));
   }
 
+  /**
+   * Reads an option that may be repeated, or have several names separated by commas.
+   *
+   * @param known the choices, each named by its {@code toString}
+   * @return the named choices in the order of the command line, or {@code otherwise} if the option was not given
+   * @throws Wrong if a name is unknown
+   */
+  public <T> List<T> choose(String option, List<T> known, List<T> otherwise) {
+    return all(option).isEmpty()
+        ? otherwise
+        : names(option).map(name -> named(option, name, known)).distinct().toList();
+  }
+
+  /** Like {@link #choose}, but keeps the order of the known choices, and accepts {@code none}. */
+  public <T> List<T> subset(String option, List<T> known, List<T> otherwise) {
+    List<T> chosen = names(option)
+        .filter(name -> !name.equals("none"))
+        .map(name -> named(option, name, known))
+        .toList();
+    return all(option).isEmpty()
+        ? otherwise
+        : known.stream().filter(chosen::contains).toList();
+  }
+
+  private Stream<String> names(String option) {
+    return all(option).stream().flatMap(names -> Stream.of(names.split(",", -1)));
+  }
+
+  private static <T> T named(String option, String name, List<T> known) {
+    return known.stream()
+        .filter(each -> String.valueOf(each).equals(name))
+        .findFirst()
+        .orElseThrow(() -> new Wrong(option + ": '" + name + "' is not one of " + known));
+  }
+
   /** A command line that is nothing but sizes. */
   public static List<Integer> sizes(int least, List<Integer> otherwise, String... args) {
     return args.length == 0

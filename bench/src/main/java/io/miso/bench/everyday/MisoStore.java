@@ -33,18 +33,21 @@ final class MisoStore implements Store {
   static final String FUNCTION = "everyday";
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  private final List<MeasuredProcess> daemons = new ArrayList<>();
+  /** Null if the nodes are embedded. */
+  private final @Nullable MeasuredProcess daemon;
+
   private final List<MisoNode> embedded = new ArrayList<>();
   private final List<Miso> sessions = new ArrayList<>();
 
-  private MisoStore() {}
+  private MisoStore(@Nullable MeasuredProcess daemon) {
+    this.daemon = daemon;
+  }
 
   /** Starts a daemon through the launcher, with the default settings, which include storage. */
   static MisoStore daemon() throws Exception {
-    MisoStore store = new MisoStore();
     MeasuredProcess daemon = Daemon.start(
         new ProcessBuilder(Daemon.command()), Daemon.directory(), Map.of("MISO_SEEDS", ""));
-    store.daemons.add(daemon);
+    MisoStore store = new MisoStore(daemon);
     store.sessions.add(Miso.builder()
         .environment(Map.of())
         .host("127.0.0.1")
@@ -58,7 +61,7 @@ final class MisoStore implements Store {
 
   /** Starts nodes in this process. */
   static MisoStore embedded(int nodes, boolean withStorage) throws Exception {
-    MisoStore store = new MisoStore();
+    MisoStore store = new MisoStore(null);
     while (store.embedded.size() < nodes) {
       LocalNodes.join(store.embedded, storageSettings(withStorage));
     }
@@ -154,7 +157,7 @@ final class MisoStore implements Store {
 
   @Override
   public int port() {
-    return daemons.isEmpty() ? embedded.get(0).port() : daemons.get(0).port();
+    return daemon == null ? embedded.get(0).port() : daemon.port();
   }
 
   @Override
@@ -198,13 +201,15 @@ final class MisoStore implements Store {
 
   @Override
   public Duration serverCpu() {
-    return daemons.stream().map(MeasuredProcess::cpu).reduce(Duration.ZERO, Duration::plus);
+    return daemon == null ? Duration.ZERO : daemon.cpu();
   }
 
   @Override
   public void close() {
     sessions.forEach(Miso::close);
     embedded.forEach(MisoNode::close);
-    daemons.parallelStream().forEach(MeasuredProcess::close);
+    if (daemon != null) {
+      daemon.close();
+    }
   }
 }

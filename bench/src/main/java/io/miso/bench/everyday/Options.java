@@ -32,9 +32,9 @@ record Options(
             "--setup", "--workload", "--turns", "--warmup", "--seconds", "--keys", "--per-object"),
         args);
     List<Workload> workloads =
-        choose(arguments, "--workload", List.of(Workload.values()), List.of(Workload.values()));
+        arguments.choose("--workload", List.of(Workload.values()), List.of(Workload.values()));
     List<Setup> setups =
-        choose(arguments, "--setup", List.of(Setup.values()), Setup.DEFAULT).stream()
+        arguments.choose("--setup", List.of(Setup.values()), Setup.DEFAULT).stream()
             .filter(setup -> !Collections.disjoint(setup.targets().keySet(), workloads))
             .toList();
     for (Workload workload :
@@ -64,20 +64,5 @@ record Options(
       throw new Arguments.Wrong(
           "--workload " + workload + " needs --setup with one of " + suitable);
     }
-  }
-
-  /** Reads an option that may be repeated, or have several names separated by commas. */
-  private static <T> List<T> choose(
-      Arguments arguments, String option, List<T> known, List<T> otherwise) {
-    List<T> chosen = arguments.all(option).stream()
-        .flatMap(names -> Stream.of(names.split(",", -1)))
-        .map(name -> known.stream()
-            .filter(each -> String.valueOf(each).equals(name))
-            .findFirst()
-            .orElseThrow(
-                () -> new Arguments.Wrong(option + ": '" + name + "' is not one of " + known)))
-        .distinct()
-        .toList();
-    return chosen.isEmpty() ? otherwise : chosen;
   }
 }

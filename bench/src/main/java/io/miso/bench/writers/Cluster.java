@@ -17,25 +17,20 @@ final class Cluster implements AutoCloseable {
   /** @param port the port at which other servers join this one */
   private record Server(MeasuredProcess process, int port, Client client) {}
 
-  private final String kind;
+  private final Product product;
   private final Workload workload;
   private final List<Server> servers = new ArrayList<>();
   private final List<Path> directories = new ArrayList<>();
 
-  /** @param kind {@link Options#REDIS} or {@link Options#SDK} for daemons, otherwise the program of the baseline */
-  Cluster(String kind, Workload workload) {
-    this.kind = kind;
+  Cluster(Product product, Workload workload) {
+    this.product = product;
     this.workload = workload;
-  }
-
-  private boolean isMiso() {
-    return kind.equals(Options.REDIS) || kind.equals(Options.SDK);
   }
 
   /** Starts or restarts servers until this many run, and waits until each has the writes of all. */
   void synchronize(int size) throws Exception {
     while (servers.size() < size) {
-      servers.add(isMiso() ? startDaemon(servers.size()) : startBaseline());
+      servers.add(startNext());
     }
     for (Client writer : writers()) {
       Wait.until(
@@ -43,7 +38,14 @@ final class Cluster implements AutoCloseable {
     }
   }
 
-  private Server startDaemon(int index) throws IOException {
+  private Server startNext() throws IOException {
+    return product instanceof Product.Daemons daemons
+        ? startDaemon(daemons.api())
+        : startBaseline(((Product.Baseline) product).program());
+  }
+
+  private Server startDaemon(Api api) throws IOException {
+    int index = servers.size();
     if (index == directories.size()) {
       directories.add(Daemon.directory());
     }
@@ -56,21 +58,21 @@ final class Cluster implements AutoCloseable {
             Map.entry("MISO_REDIS_PORT", Integer.toString(redisPort)),
             Map.entry(
                 "MISO_SEEDS", index == 0 ? "" : "127.0.0.1:" + servers.get(0).port())));
-    Client client = kind.equals(Options.SDK)
+    Client client = api == Api.SDK
         ? new SdkClient(daemon.port(), workload)
         : new RedisClient(redisPort, workload);
     client.touch();
     return new Server(daemon, daemon.port(), client);
   }
 
-  private Server startBaseline() throws IOException {
+  private Server startBaseline(String program) throws IOException {
     List<String> options =
         new ArrayList<>(List.of("--appendonly", "yes", "--repl-diskless-sync-delay", "0"));
     if (!servers.isEmpty()) {
       options.addAll(
           List.of("--replicaof", "127.0.0.1", Integer.toString(servers.get(0).port())));
     }
-    RedisServer server = RedisServer.start(kind, options);
+    RedisServer server = RedisServer.start(program, options);
     return new Server(server.process(), server.port(), new RedisClient(server.port(), workload));
   }
 
@@ -87,7 +89,7 @@ final class Cluster implements AutoCloseable {
   }
 
   List<Client> writers() {
-    return isMiso() ? clients() : clients().subList(0, 1);
+    return product instanceof Product.Daemons ? clients() : clients().subList(0, 1);
   }
 
   Usage usage() throws IOException {

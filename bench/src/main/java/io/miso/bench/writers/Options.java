@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 record Options(
     List<Workload> workloads,
     List<Workload> paced,
-    List<String> clients,
+    List<Api> clients,
     boolean isPeerOffline,
     int warmup,
     int seconds,
@@ -19,8 +19,6 @@ record Options(
     int size,
     int callers,
     int nodes) {
-  static final String REDIS = "redis";
-  static final String SDK = "sdk";
 
   static Options parse(String... args) {
     Arguments given = new Arguments(
@@ -39,15 +37,15 @@ record Options(
             "--nodes"),
         args);
     List<Workload> all = List.of(Workload.values());
-    List<Workload> workloads = choose(given, "--workload", all, all);
+    List<Workload> workloads = given.subset("--workload", all, all);
     List<Workload> sessions =
         workloads.stream().filter(Workload.SESSIONS::equals).toList();
     int nodes = given.number("--nodes", 2, 2);
     Options options = new Options(
         workloads,
-        choose(given, "--paced", all, sessions),
-        choose(given, "--client", List.of(REDIS, SDK), List.of(REDIS, SDK)),
-        choose(given, "--peer", List.of("online", "offline"), List.of()).contains("offline"),
+        given.subset("--paced", all, sessions),
+        given.subset("--client", List.of(Api.values()), List.of(Api.values())),
+        given.subset("--peer", List.of("online", "offline"), List.of()).contains("offline"),
         given.number("--warmup", 0, 40),
         given.number("--seconds", 1, 20),
         given.number("--rate", 1, 2_000),
@@ -63,24 +61,9 @@ record Options(
     return options;
   }
 
-  List<String> clientsOf(Workload workload) {
+  List<Api> clientsOf(Workload workload) {
     return clients.stream()
-        .filter(client -> client.equals(REDIS) || workload.runsOnSdk())
+        .filter(client -> client == Api.REDIS || workload.runsOnSdk())
         .toList();
-  }
-
-  private static <T> List<T> choose(
-      Arguments given, String option, List<T> known, List<T> otherwise) {
-    if (given.all(option).isEmpty()) {
-      return otherwise;
-    }
-    List<String> names = List.of(String.join(",", given.all(option)).split(",", -1));
-    for (String name : names) {
-      if (!name.equals("none")
-          && known.stream().noneMatch(each -> each.toString().equals(name))) {
-        throw new Arguments.Wrong(option + ": '" + name + "' is not one of " + known);
-      }
-    }
-    return known.stream().filter(each -> names.contains(each.toString())).toList();
   }
 }

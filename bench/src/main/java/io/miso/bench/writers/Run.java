@@ -32,10 +32,9 @@ record Run(Schedule schedule, Tally tally, Usage usage, double syncSeconds, int 
     }
   }
 
-  /** @param kind see {@link Cluster} */
-  static Run of(String kind, Workload workload, Options options, Schedule schedule)
+  static Run of(Product product, Workload workload, Options options, Schedule schedule)
       throws Exception {
-    try (Cluster cluster = new Cluster(kind, workload)) {
+    try (Cluster cluster = new Cluster(product, workload)) {
       cluster.synchronize(options.nodes());
       if (options.isPeerOffline()) {
         cluster.killLast();

@@ -71,7 +71,7 @@ public final class WritersBenchmark {
     report.setting("MISO_JAVA_OPTS", System.getenv().getOrDefault("MISO_JAVA_OPTS", ""));
     report.progress("warming up the load generator");
     Run.of(
-        program,
+        new Product.Baseline(program),
         Workload.SESSIONS,
         options,
         new Schedule(options.callers(), 0, 1, 1, CLIENT_WARMUP_SECONDS));
@@ -90,10 +90,11 @@ public final class WritersBenchmark {
       return pairs;
     }
     String load = workload + (isPaced ? " at " + Table.text(options.rate()) + "/s" : "");
-    Run baseline = measure(load + ", " + program, program, workload, isPaced);
-    for (String client : options.clientsOf(workload)) {
-      String name = load + (client.equals(Options.SDK) ? ", Java SDK" : ", Redis port");
-      Pair pair = new Pair(name, measure(name, client, workload, isPaced), baseline);
+    Run baseline = measure(load + ", " + program, new Product.Baseline(program), workload, isPaced);
+    for (Api client : options.clientsOf(workload)) {
+      String name = load + ", " + client.label;
+      Pair pair =
+          new Pair(name, measure(name, new Product.Daemons(client), workload, isPaced), baseline);
       resources.row(
           name,
           pair.both(Run::cpuMicros),
@@ -108,10 +109,10 @@ public final class WritersBenchmark {
     return pairs;
   }
 
-  private Run measure(String name, String kind, Workload workload, boolean isPaced)
+  private Run measure(String name, Product product, Workload workload, boolean isPaced)
       throws Exception {
     report.progress(name);
-    Run run = Run.of(kind, workload, options, Schedule.of(options, isPaced));
+    Run run = Run.of(product, workload, options, Schedule.of(options, isPaced));
     report.progress("  %s requests/s; %s keys are equal on all nodes"
         .formatted(Table.text(run.warmPerSecond()), Table.text(run.equalKeys())));
     if (run.tally().errors > 0) {

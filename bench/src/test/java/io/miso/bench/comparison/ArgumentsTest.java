@@ -3,6 +3,7 @@ package io.miso.bench.comparison;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -20,6 +21,20 @@ class ArgumentsTest {
   void anOptionMayBeRepeated() {
     assertThat(new Arguments(KNOWN, "--jvm-arg", "-a", "--jvm-arg", "-b").all("--jvm-arg"))
         .containsExactly("-a", "-b");
+  }
+
+  @Test
+  void choices_comeInTheGivenOrder_andASubsetInTheKnownOrder() {
+    List<Integer> known = List.of(1, 2, 3);
+    Arguments given = new Arguments(KNOWN, "--rounds", "3,1", "--rounds", "3", "--jvm-arg", "none");
+
+    assertThat(given.choose("--rounds", known, known)).containsExactly(3, 1);
+    assertThat(given.subset("--rounds", known, known)).containsExactly(1, 3);
+    assertThat(given.subset("--jvm-arg", known, known)).isEmpty();
+    assertThat(new Arguments(KNOWN).subset("--rounds", known, List.of(2))).containsExactly(2);
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> given.choose("--jvm-arg", known, known))
+        .withMessage("--jvm-arg: 'none' is not one of [1, 2, 3]");
   }
 
   @Test
