@@ -17,7 +17,7 @@ final class Equality {
   /**
    * Returns the values that all nodes have. Keys that expire before they are compared are left out.
    *
-   * @throws IllegalStateException if the nodes differ
+   * @throws IllegalStateException if the nodes differ, or no key is left to compare
    */
   static List<String> check(List<? extends Contents> nodes, LongSupplier clockMs) {
     List<Set<String>> listed = nodes.parallelStream().map(Contents::keys).toList();
@@ -33,6 +33,11 @@ final class Equality {
           .toList();
       long nowMs = clockMs.getAsLong();
       batch.forEach(key -> common(key, read, nowMs).ifPresent(entry -> values.add(entry.value())));
+    }
+    if (values.isEmpty()) {
+      throw new IllegalStateException(
+          "the check of the nodes compared no key: none was written, or all"
+              + " expired before the nodes had caught up. Raise --ttl, or lower the load");
     }
     return values;
   }

@@ -2,6 +2,7 @@ package io.miso.bench.writers;
 
 import io.miso.bench.comparison.Wait;
 import io.miso.bench.report.Report;
+import io.miso.sdk.MisoException;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -9,6 +10,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
  * One workload on fresh servers, from their start to the check of their data.
@@ -17,6 +19,7 @@ import java.util.stream.IntStream;
  * @param syncSeconds from the end of the load until all servers had all writes
  */
 record Run(Schedule schedule, Tally tally, Usage usage, double syncSeconds, int equalKeys) {
+  private static final int LONG_LIVED_REQUESTS = 2_000;
 
   private record SystemTimer(long start) implements Schedule.Timer {
     @Override
@@ -45,6 +48,11 @@ record Run(Schedule schedule, Tally tally, Usage usage, double syncSeconds, int 
           .toList();
       Tally tally = new Tally();
       Usage usage = load(cluster, callers, schedule, tally);
+      if (options.isPeerOffline() && workload.hasShortTtls()) {
+        for (int i = 0; i < writers.size(); i++) {
+          writeLongLived(writers.get(i).caller(Traffic.longLived(workload, options, i)), tally);
+        }
+      }
       long end = System.nanoTime();
       cluster.synchronize(options.nodes());
       double syncSeconds = Wait.millisSince(end) / 1_000;
@@ -74,6 +82,17 @@ record Run(Schedule schedule, Tally tally, Usage usage, double syncSeconds, int 
       return cluster.usage().since(before);
     } finally {
       threads.shutdownNow();
+    }
+  }
+
+  /** Gives the check keys to compare, however long the offline server takes to catch up. Only the errors count. */
+  private static void writeLongLived(Runnable caller, Tally tally) {
+    for (int i = 0; i < LONG_LIVED_REQUESTS; i++) {
+      try {
+        caller.run();
+      } catch (JedisDataException | MisoException e) {
+        tally.failed(e);
+      }
     }
   }
 

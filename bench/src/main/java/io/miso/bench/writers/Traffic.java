@@ -16,8 +16,12 @@ final class Traffic {
   private static final double ZIPF_EXPONENT = 1.01;
   private static final int ZIPF_OFFSET = 10;
 
+  /** Longer than a run waits for its servers to catch up. */
+  private static final Duration LONG_TTL = Duration.ofHours(1);
+
   private final Workload workload;
   private final Options options;
+  private final boolean isLongLived;
   private final Duration ttl;
   private final SplittableRandom random;
   private final String[] sessions = new String[RECENT_SESSIONS];
@@ -25,10 +29,24 @@ final class Traffic {
   private @Nullable String missedKey;
 
   Traffic(Workload workload, Options options, long seed) {
+    this(workload, options, seed, false);
+  }
+
+  private Traffic(Workload workload, Options options, long seed, boolean isLongLived) {
     this.workload = workload;
     this.options = options;
-    this.ttl = Duration.ofSeconds(options.ttl());
+    this.isLongLived = isLongLived;
+    this.ttl = isLongLived ? LONG_TTL : Duration.ofSeconds(options.ttl());
     this.random = new SplittableRandom(seed);
+  }
+
+  /** Returns the requests of a workload that {@linkplain Workload#hasShortTtls has short TTLs}, on separate keys that outlive the run. */
+  static Traffic longLived(Workload workload, Options options, long seed) {
+    return new Traffic(workload, options, seed, true);
+  }
+
+  private String expiringKey(String name) {
+    return isLongLived ? "kept:" + name : name;
   }
 
   /** Sends the next request of any workload. */
@@ -48,8 +66,8 @@ final class Traffic {
       case SESSIONS -> session(caller);
       case LIMITER ->
         caller.increment(
-            "l:" + popularKey() + ":" + System.currentTimeMillis() / WINDOW.toMillis(),
-            WINDOW.multipliedBy(2));
+            expiringKey("l:" + popularKey() + ":" + System.currentTimeMillis() / WINDOW.toMillis()),
+            isLongLived ? ttl : WINDOW.multipliedBy(2));
       case COUNTERS -> caller.increment("n:" + random.nextInt(options.keys()));
       default -> throw new IllegalStateException(workload + " needs the Redis protocol");
     }
@@ -58,7 +76,8 @@ final class Traffic {
   private void session(Caller caller) {
     int percent = random.nextInt(100);
     if (percent < 20 || logins == 0) {
-      String key = "s:" + Long.toString(random.nextLong(Long.MAX_VALUE), Character.MAX_RADIX);
+      String key =
+          expiringKey("s:" + Long.toString(random.nextLong(Long.MAX_VALUE), Character.MAX_RADIX));
       sessions[logins++ % RECENT_SESSIONS] = key;
       caller.put(key, value(), ttl);
       return;
@@ -80,7 +99,7 @@ final class Traffic {
       redis.put(missed, value(), ttl);
       return;
     }
-    String key = "c:" + popularKey();
+    String key = expiringKey("c:" + popularKey());
     if (redis.add(Command.GET, key).send().get(0) == null) {
       missedKey = key;
     }

@@ -22,6 +22,11 @@ enum Workload {
     return this == SESSIONS || this == LIMITER || this == COUNTERS;
   }
 
+  /** Returns true if all keys can expire before a restarted server has caught up. */
+  boolean hasShortTtls() {
+    return this == SESSIONS || this == LIMITER || this == CACHE;
+  }
+
   /** Returns the name on the command line. */
   @Override
   public String toString() {

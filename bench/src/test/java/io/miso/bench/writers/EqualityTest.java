@@ -10,12 +10,13 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 final class EqualityTest {
-  /** Returns its entry for any key that is read, as a node does that fetches from a peer. */
+  /** Returns its entry for any key that is read, as a node does that fetches from a peer. The key {@code kept} has no TTL. */
   private record Node(Set<String> keys, String value, long expiresAtMs) implements Contents {
     @Override
     public Map<String, Entry> read(List<String> wanted) {
       return wanted.stream()
-          .collect(Collectors.toMap(key -> key, key -> new Entry(value, expiresAtMs)));
+          .collect(Collectors.toMap(
+              key -> key, key -> new Entry(value, key.equals("kept") ? NO_TTL : expiresAtMs)));
     }
   }
 
@@ -39,6 +40,18 @@ final class EqualityTest {
 
   @Test
   void keyThatExpiresDuringTheCheck_isLeftOut() {
-    assertThat(Equality.check(List.of(node, empty), () -> 100)).isEmpty();
+    Node both = new Node(Set.of("k", "kept"), "1", 100);
+    Node one = new Node(Set.of("kept"), "1", 100);
+
+    assertThat(Equality.check(List.of(both, one), () -> 100)).containsExactly("1");
+  }
+
+  @Test
+  void checkThatComparesNothing_fails() {
+    for (Node first : List.of(node, empty)) {
+      assertThatIllegalStateException()
+          .isThrownBy(() -> Equality.check(List.of(first, empty), () -> 100))
+          .withMessageContaining("compared no key");
+    }
   }
 }
