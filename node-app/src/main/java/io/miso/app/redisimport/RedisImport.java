@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 
 /** One import: copies the databases and Lua libraries of one source after the other. */
@@ -78,10 +79,11 @@ public final class RedisImport {
     progress.note(reason);
   }
 
-  /** Copies the data of a server that is logged in. */
-  void copy(RedisConnection source) {
-    new Topology(source).replicationProblem().ifPresent(this::problem);
-    Map<String, String> info = source.info();
+  /** Copies the data of the server that a topology was read from. */
+  void copy(Topology topology) {
+    topology.replicationProblem().ifPresent(this::problem);
+    RedisConnection source = topology.server();
+    Map<String, String> info = topology.info();
     for (int database : databases(source, info)) {
       try {
         copyDatabase(source, info, database);
@@ -165,7 +167,9 @@ public final class RedisImport {
       progress.note("key " + key + " of database " + database + " was not imported: " + reason);
     });
     String label = "importing the keys of database " + database + ":";
-    new DatabaseCopy(source, info, writer, ELEMENTS_PER_PAGE)
+    BiConsumer<SourceKey, String> deviations = (key, reason) ->
+        problem("key " + key + " of database " + database + " was not imported exactly: " + reason);
+    new DatabaseCopy(source, info, writer, deviations, ELEMENTS_PER_PAGE)
         .run(scanned -> progress.count(label, scanned, Math.max(keys, scanned)));
     progress.end();
     imported += writer.written();
