@@ -30,7 +30,8 @@ final class RedisClient implements Client {
     this.control = connect();
   }
 
-  private Jedis connect() {
+  /** Opens a connection, which {@link #close} closes. */
+  Jedis connect() {
     Jedis connection = new Jedis("127.0.0.1", port, (int) TIMEOUT.toMillis());
     connections.add(connection);
     return connection;

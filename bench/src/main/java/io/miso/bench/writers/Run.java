@@ -4,12 +4,14 @@ import io.miso.bench.comparison.Wait;
 import io.miso.bench.report.Report;
 import io.miso.sdk.MisoException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import org.HdrHistogram.Histogram;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
@@ -68,21 +70,38 @@ record Run(Schedule schedule, Tally tally, Usage usage, double syncSeconds, int 
       throws Exception {
     // The garbage of the previous check must not pause this run's callers.
     System.gc();
-    ExecutorService threads = Executors.newFixedThreadPool(callers.size());
+    Optional<LagProbe> probe = lagProbe(cluster.clients(), schedule);
+    ExecutorService threads = Executors.newCachedThreadPool();
     try {
       SystemTimer timer = new SystemTimer(System.nanoTime());
       List<Future<Tally>> tallies = IntStream.range(0, callers.size())
           .mapToObj(i -> threads.submit(() -> schedule.run(i, callers.get(i), timer)))
           .toList();
+      Optional<Future<Histogram>> lags =
+          probe.map(each -> threads.submit(() -> each.run(threads, timer)));
       timer.sleepUntil(TimeUnit.SECONDS.toNanos(schedule.warmupSeconds()));
       Usage before = cluster.usage();
       for (Future<Tally> tally : tallies) {
         total.add(tally.get());
       }
-      return cluster.usage().since(before);
+      Usage usage = cluster.usage().since(before);
+      if (lags.isPresent()) {
+        total.lag.add(lags.get().get());
+      }
+      return usage;
     } finally {
       threads.shutdownNow();
     }
+  }
+
+  /** Only a run at a fixed rate on the Redis protocol has a probe, and only if a second server is online. */
+  private static Optional<LagProbe> lagProbe(List<Client> clients, Schedule schedule) {
+    return schedule.rate() > 0
+            && clients.size() > 1
+            && clients.get(0) instanceof RedisClient from
+            && clients.get(1) instanceof RedisClient to
+        ? Optional.of(new LagProbe(from, to, schedule))
+        : Optional.empty();
   }
 
   /** Gives the check keys to compare, however long the offline server takes to catch up. Only the errors count. */
@@ -118,6 +137,10 @@ record Run(Schedule schedule, Tally tally, Usage usage, double syncSeconds, int 
 
   double warmMs(double percentile) {
     return tally.warm.getValueAtPercentile(percentile) / 1e6;
+  }
+
+  double lagMs(double percentile) {
+    return tally.lag.getValueAtPercentile(percentile) / 1e6;
   }
 
   double cpuMicros() {

@@ -8,6 +8,10 @@ final class Tally {
 
   final Histogram cold = new Histogram(DIGITS);
   final Histogram warm = new Histogram(DIGITS);
+
+  /** See {@link LagProbe}; empty if the run has none. */
+  final Histogram lag = new Histogram(DIGITS);
+
   long successes;
   long errors;
   String sampleError = "";

@@ -34,6 +34,7 @@ public final class WritersBenchmark {
   private final String versus = program.startsWith("valkey") ? "MISO / Valkey" : "MISO / Redis";
   private final Table throughput;
   private final Table latency;
+  private final Table lag;
   private final Table resources;
   private long errors;
 
@@ -51,6 +52,7 @@ public final class WritersBenchmark {
         "p99, ms",
         "p99.9, ms",
         "p99, first " + Schedule.of(options, true).coldSeconds() + " s, ms");
+    this.lag = report.table(versus, "until a peer shows a write, p50, ms", "p99, ms");
     this.resources = report.table(
         versus,
         "server CPU per request, µs",
@@ -147,6 +149,13 @@ public final class WritersBenchmark {
         pair.both(p99),
         pair.both(run -> run.warmMs(99.9)),
         pair.both(Run::coldP99Ms));
+    if (pair.miso().tally().lag.getTotalCount() > 0) {
+      lag.row(pair.name(), pair.both(run -> run.lagMs(50)), pair.both(run -> run.lagMs(99)));
+      report.atMost(
+          pair.name() + ", until a peer shows a write, p99, ms",
+          Series.of(pair.miso().lagMs(99)),
+          40);
+    }
     if (workload == Workload.SESSIONS) {
       report.atMost(label(pair, "p99"), pair.ratio(p99).orElseThrow(), 5);
       report.headline(pair.both(p99) + " ms");
