@@ -120,16 +120,21 @@ final class AcknowledgementClusterSimTest {
   }
 
   @Test
-  void deliveryOfOneCrdt_leavesTheOthersToTheInterval() {
+  void deliveryOfOneCrdt_takesItsObjectAlong_andLeavesOtherObjectsToTheInterval() {
+    CrdtKey elsewhere = new CrdtKey(
+        new ObjectKey(OTHER.object().function(), "elsewhere"), OTHER.name(), OTHER.type());
     try (SimulatedCluster cluster = cluster(2)) {
       everybodyReads(cluster, OTHER);
+      everybodyReads(cluster, elsewhere);
+      done(cluster, cluster.node(0), elsewhere, new Update.CounterAdd(5));
       done(cluster, cluster.node(0), OTHER, new Update.CounterAdd(5));
       CompletableFuture<SyncResult> delivery = addAndDeliver(cluster, 0);
       cluster.advance(SOON);
 
       assertThat(delivery.join().acknowledged()).hasSize(1);
       assertThat(counter(cluster, cluster.node(1), COUNTER)).isEqualTo(1);
-      assertThat(counter(cluster, cluster.node(1), OTHER)).isZero();
+      assertThat(counter(cluster, cluster.node(1), OTHER)).isEqualTo(5);
+      assertThat(counter(cluster, cluster.node(1), elsewhere)).isZero();
     }
   }
 

@@ -90,7 +90,8 @@ final class FetchClusterSimTest {
   void afterARestart_storedNamesNeedNoFetch_onceTheNodeHasCaughtUp() {
     try (SimulatedCluster cluster = caughtUp(0, "near")) {
       done(cluster, cluster.node(1), key("stored"), ADD);
-      cluster.await(cluster.node(1).operations().sync(OBJECT, Duration.ofSeconds(5)));
+      cluster.await(
+          cluster.node(1).operations().sync(key("stored").object(), Duration.ofSeconds(5)));
       cluster.crash(1);
       cluster.restart(1);
       everybodyReads(cluster, key("warm"));
@@ -139,7 +140,8 @@ final class FetchClusterSimTest {
     return ((PNCounter) ((Outcome.Done) cluster.await(call)).state()).value();
   }
 
+  /** Each name has its own object, because a fetch brings the recent changes of the whole object. */
   private static CrdtKey key(String name) {
-    return new CrdtKey(OBJECT, name, CrdtType.PNCOUNTER);
+    return new CrdtKey(new ObjectKey(OBJECT.function(), name), name, CrdtType.PNCOUNTER);
   }
 }

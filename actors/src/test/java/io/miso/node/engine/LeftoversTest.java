@@ -56,6 +56,7 @@ final class LeftoversTest {
 
   @Test
   void namesThatComeAndGo_fillNothing_andLeaveNothing() throws Exception {
+    replication.hasTargets = false;
     TestObjects running = start();
     Engine objects = running.engine();
     for (int i = 0; i < 50; i++) {

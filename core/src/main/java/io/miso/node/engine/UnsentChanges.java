@@ -64,6 +64,10 @@ final class UnsentChanges implements Debouncer.Waiter {
       held.timer().add(held);
       return;
     }
+    // The deletion of a name's previous type must not follow its new value.
+    for (int i = 0; i < replica.namesakes().size(); i++) {
+      release((Replica) replica.namesakes().get(i));
+    }
     deltas.add(delta);
     Duration delay = own == null ? schedule.delay(object.key()) : own;
     if (timer == null || object.shard().clock.steadyMillis() + delay.toMillis() < timer.dueMs()) {

@@ -4,10 +4,16 @@ import static io.miso.node.engine.TestEngine.OBJECT;
 import static io.miso.node.engine.TestEngine.counter;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miso.crdt.CrdtType;
+import io.miso.crdt.Value;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.LocalChange;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Update;
+import io.miso.node.replication.exchange.Copies;
+import io.miso.node.replication.outbox.LogReview;
+import io.miso.node.replication.outbox.Outbox;
+import io.miso.node.replication.outbox.Packing.Outgoing;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -96,6 +102,38 @@ final class SendOrderCoreTest {
     assertThat(node.replication.together)
         .singleElement()
         .satisfies(frame -> assertThat(frame).containsOnlyKeys(FIRST, SECOND));
+  }
+
+  @Test
+  void deletionThatIsHeldBack_leavesBeforeTheNextTypeOfItsName() {
+    TestEngine node = withInterval(FIRST, 1_000);
+    CrdtKey successor = new CrdtKey(OBJECT, FIRST.name(), CrdtType.OR_SET);
+    node.join(FIRST, 5);
+    node.apply(FIRST, new Update.Delete());
+    node.apply(successor, new Update.SetAdd(Value.of("a")));
+
+    node.time.passes(200);
+
+    assertThat(sent(node)).containsExactly(List.of(FIRST, successor));
+  }
+
+  @Test
+  void repairOfAName_sendsTheDeletionOfItsPreviousTypeFirst() {
+    TestEngine node = new TestEngine("");
+    CrdtKey successor = new CrdtKey(OBJECT, FIRST.name(), CrdtType.OR_SET);
+    node.join(FIRST, 5);
+    node.apply(FIRST, new Update.Delete());
+    node.apply(successor, new Update.SetAdd(Value.of("a")));
+    Copies copies = Copies.in(node.objects.table());
+    Outbox outbox = new Outbox(
+        new Outbox.Bounds(1, 1 << 20, 1 << 20, 1_000),
+        new LogReview(copies, Duration.ofMinutes(1)));
+
+    outbox.addFull(successor);
+
+    Outgoing.Shipment batch =
+        (Outgoing.Shipment) outbox.next(copies::snapshot, 0).orElseThrow();
+    assertThat(batch.items()).extracting(Outgoing.Item::key).containsExactly(FIRST, successor);
   }
 
   @Test

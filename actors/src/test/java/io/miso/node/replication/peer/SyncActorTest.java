@@ -123,7 +123,7 @@ final class SyncActorTest {
   }
 
   @Test
-  void deliveryOfOneCrdt_flushesItAlone_andAsksForItAlone() throws Exception {
+  void deliveryOfOneCrdt_flushesItsObject_andAsksForItAlone() throws Exception {
     TestProbe<PeerCore.Command> two = peer(2);
     CrdtKey other = new CrdtKey(TestScope.OBJECT, "other", TestScope.COUNTER.type());
     node.add(TestScope.COUNTER, 1);
@@ -132,7 +132,7 @@ final class SyncActorTest {
 
     Covered asked = two.expectMessageClass(PeerCore.Sync.class).covered();
 
-    assertThat(node.replication.published).hasSize(1);
+    assertThat(node.replication.published).hasSize(2);
     assertThat(asked.test(TestScope.COUNTER)).isTrue();
     assertThat(asked.test(other)).isFalse();
   }

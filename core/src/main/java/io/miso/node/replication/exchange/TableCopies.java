@@ -134,6 +134,17 @@ sealed class TableCopies implements Copies permits UplinkCopies {
   }
 
   @Override
+  public List<CrdtKey> predecessors(CrdtKey key) {
+    CrdtHandle handle = table.here(key);
+    return handle == null || handle.namesakes().isEmpty() || !handle.hasContent()
+        ? List.of()
+        : handle.namesakes().stream()
+            .filter(CrdtHandle::isTombstone)
+            .map(CrdtHandle::key)
+            .toList();
+  }
+
+  @Override
   public FunctionDigests digests(String function) {
     return table.digests(function);
   }

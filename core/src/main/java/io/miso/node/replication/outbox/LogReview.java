@@ -6,6 +6,7 @@ import io.miso.node.replication.log.LogEntry;
 import io.miso.node.replication.log.LogRecord;
 import java.time.Duration;
 import java.util.BitSet;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,11 @@ public final class LogReview {
     boolean isTombstone(CrdtKey key);
 
     Outbox.@Nullable Snapshot snapshot(CrdtKey key);
+
+    /** Returns the tombstones of other types under the name of a live replica. */
+    default List<CrdtKey> predecessors(CrdtKey key) {
+      return List.of();
+    }
   }
 
   private static final long MAX_RECENT_MS = 5_000;
@@ -60,6 +66,10 @@ public final class LogReview {
   /** Returns true if this node may have deleted a replica and dropped its tombstone within this time. */
   boolean mayHaveCollected(long elapsedMs) {
     return elapsedMs >= keptMs;
+  }
+
+  List<CrdtKey> predecessors(CrdtKey key) {
+    return replicas.predecessors(key);
   }
 
   boolean isAbsent(CrdtKey key) {

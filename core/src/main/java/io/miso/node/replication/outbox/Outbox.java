@@ -91,6 +91,7 @@ public final class Outbox {
   }
 
   private final Bounds bounds;
+  private final LogReview review;
   private final Pending pending;
   private final Transfers transfers = new Transfers();
   private final InFlight inFlight = new InFlight();
@@ -110,6 +111,7 @@ public final class Outbox {
 
   public Outbox(Bounds bounds, LogReview review) {
     this.bounds = bounds;
+    this.review = review;
     this.log = new LogShipper(this, waits, review);
     this.undelivered = new Undelivered(log::oldestChanges);
     this.pending = new Pending(bounds.pendingBytes());
@@ -142,6 +144,9 @@ public final class Outbox {
 
   /** Queues the full state, which is read when it is sent. */
   public void addFull(CrdtKey key) {
+    // Otherwise the peer could see a type conflict, and delete the new value when the old one
+    // expires.
+    review.predecessors(key).forEach(pending::mark);
     pending.mark(key);
   }
 
