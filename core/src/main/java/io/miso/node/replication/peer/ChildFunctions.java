@@ -3,6 +3,7 @@ package io.miso.node.replication.peer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
@@ -13,13 +14,24 @@ final class ChildFunctions {
   /** A function counts for at least this long, because its states may not have been joined yet. */
   static final long MIN_COUNTED_MS = 60_000;
 
-  /** For each site, the time at which it last used each function. */
-  private final Map<String, Map<String, Long>> bySite = new HashMap<>();
+  /** For each site, the time at which it last used each function. Each inner map is its own lock, so sites do not wait for each other. */
+  private final Map<String, Map<String, Long>> bySite = new ConcurrentHashMap<>();
 
   /** Counts functions for a site. Returns false, and counts none, if new ones among them would exceed the limit. */
-  synchronized boolean admit(
+  boolean admit(
       String site, Set<String> functions, int limit, Predicate<String> isStored, long nowMs) {
     Map<String, Long> counted = bySite.computeIfAbsent(site, same -> new HashMap<>());
+    synchronized (counted) {
+      return admit(counted, functions, limit, isStored, nowMs);
+    }
+  }
+
+  private static boolean admit(
+      Map<String, Long> counted,
+      Set<String> functions,
+      int limit,
+      Predicate<String> isStored,
+      long nowMs) {
     long added = functions.stream().filter(each -> !counted.containsKey(each)).count();
     if (added > 0) {
       counted
