@@ -19,6 +19,7 @@ import io.miso.node.session.frame.SessionFault.FieldFault;
 import io.miso.node.session.frame.SessionFault.Kind;
 import io.miso.node.session.frame.StepCodec;
 import io.miso.node.session.frame.StepCodec.KeyCodec;
+import io.miso.node.settings.ClientMemory;
 import io.miso.node.settings.Limit;
 import io.miso.node.settings.LimitCounts;
 import java.util.ArrayDeque;
@@ -53,7 +54,7 @@ final class References implements OperationIntake {
   private final Answers answers;
   private final Deliveries deliveries;
   private final LimitCounts refusals;
-  private final ReferenceBudget budget;
+  private final ClientMemory.Account budget;
   private final Map<Integer, BoundCrdt> references = new HashMap<>();
   private boolean isClosed;
 
@@ -111,7 +112,7 @@ final class References implements OperationIntake {
     // One caller's invalid name must not fail the other callers.
     BoundCrdt bound = bound(reference.getName());
     release(references.remove(crdt));
-    if (!budget.reserve(session.owner(), bound.heapBytes())) {
+    if (budget.take(session.owner(), bound.heapBytes()) != ClientMemory.Outcome.TAKEN) {
       throw new SessionFault(
           Kind.LIMIT,
           "references: the references of all sessions take too much of this node's heap. Upgrade the SDK, give the node more memory, or allow fewer per session "
@@ -122,7 +123,7 @@ final class References implements OperationIntake {
 
   private void release(@Nullable BoundCrdt bound) {
     if (bound != null) {
-      budget.release(session.owner(), bound.heapBytes());
+      budget.give(session.owner(), bound.heapBytes());
     }
   }
 

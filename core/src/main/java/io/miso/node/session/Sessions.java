@@ -14,6 +14,7 @@ import io.miso.node.security.Guard;
 import io.miso.node.session.Session.Instance;
 import io.miso.node.session.frame.SessionFault;
 import io.miso.node.session.frame.StepCodec;
+import io.miso.node.settings.ClientMemory;
 import io.miso.node.settings.Limit;
 import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.Names;
@@ -51,8 +52,7 @@ public final class Sessions {
   private final Guard guard;
   private final Shares sessionsOf;
   private final Shares watchesOf;
-  private final ReferenceBudget referenceBudget =
-      new ReferenceBudget(Runtime.getRuntime().maxMemory() / 8);
+  private final ClientMemory.Account referenceBudget;
   private final NodeClock clock;
   private final LongSupplier ids;
   private final SessionsOnDisk disk;
@@ -108,6 +108,8 @@ public final class Sessions {
     this.guard = guard;
     this.sessionsOf = new Shares(settings.security().sessions());
     this.watchesOf = new Shares(settings.security().watches());
+    long referenceBytes = Runtime.getRuntime().maxMemory() / 8;
+    this.referenceBudget = refusals.clientMemory().open(referenceBytes, referenceBytes / 4 * 3);
     this.clock = clock;
     this.ids = ids;
     this.disk = disk;
@@ -136,7 +138,7 @@ public final class Sessions {
     return refusals;
   }
 
-  ReferenceBudget referenceBudget() {
+  ClientMemory.Account referenceBudget() {
     return referenceBudget;
   }
 

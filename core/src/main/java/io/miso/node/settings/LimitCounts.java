@@ -5,9 +5,14 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 
-/** Counts the refusals by each limit since the node started. Thread-safe. */
+/** The state that all limits of a node share: the refusals by each since the start, and the clients' memory. Thread-safe. */
 public final class LimitCounts {
   private final Map<Limit, LongAdder> refusals = new ConcurrentSkipListMap<>();
+  private final ClientMemory clientMemory = new ClientMemory();
+
+  public ClientMemory clientMemory() {
+    return clientMemory;
+  }
 
   /**
    * Counts a refusal and returns the setting for its message, such as

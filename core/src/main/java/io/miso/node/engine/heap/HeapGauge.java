@@ -23,6 +23,9 @@ final class HeapGauge {
   /** If the heap is kept small, this fraction of it may be garbage. */
   private static final int GARBAGE = 6;
 
+  /** Before a client is refused memory, a collection runs if usage has grown by this fraction of the heap since the last one. */
+  private static final int WORTH_COLLECTING = 8;
+
   private final double mostPart;
   private final boolean keepsSmall;
   private boolean full;
@@ -50,6 +53,17 @@ final class HeapGauge {
 
   boolean isFull() {
     return full;
+  }
+
+  /** Returns true if a collection could free enough of the last recorded usage to be worth its pause. */
+  boolean mayHoldGarbage() {
+    return last.most() > 0 && last.used() - live >= last.most() / WORTH_COLLECTING;
+  }
+
+  /** Requests a collection if the heap {@link #mayHoldGarbage}. The result means the same as that of {@link #look}. */
+  boolean askIfWorthwhile() {
+    asked = mayHoldGarbage();
+    return asked;
   }
 
   /** Records the heap usage when no memory was released recently. */

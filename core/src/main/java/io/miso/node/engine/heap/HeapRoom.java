@@ -1,5 +1,6 @@
 package io.miso.node.engine.heap;
 
+import io.miso.node.settings.ClientMemory;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -37,6 +38,20 @@ public final class HeapRoom {
 
   private volatile long spareReplicas = Long.MAX_VALUE;
   private volatile Seen seen = new Seen(new HeapUse(0, 0, 0, 0), false);
+  private final ClientMemory clients;
+
+  public HeapRoom() {
+    this(new ClientMemory());
+  }
+
+  public HeapRoom(ClientMemory clients) {
+    this.clients = clients;
+  }
+
+  /** Returns the budget for the memory that clients hold, which follows the measurements. */
+  public ClientMemory clients() {
+    return clients;
+  }
 
   /** Returns true if operations that need more heap must be refused. */
   public boolean isFull() {

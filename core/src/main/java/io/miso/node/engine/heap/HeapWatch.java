@@ -84,9 +84,15 @@ public final class HeapWatch implements Runnable {
 
   @Override
   public void run() {
+    measure(false);
+  }
+
+  /** @param isUrgent whether the calling thread is about to refuse a client memory, which garbage must not cause */
+  private synchronized void measure(boolean isUrgent) {
     lookForLeaving();
     HeapUse use = use();
-    if (gauge.look(use, clock.steadyMillis(), room.isEmptying())) {
+    if (gauge.look(use, clock.steadyMillis(), room.isEmptying())
+        || (isUrgent && gauge.askIfWorthwhile())) {
       System.gc();
       use = use();
       gauge.look(use, clock.steadyMillis(), room.isEmptying());
@@ -96,6 +102,7 @@ public final class HeapWatch implements Runnable {
     if (use.most() > 0) {
       long spareBytes = (allowed - use.live()) / SHARE_OF_FREE_HEAP;
       room.allow(Math.max(MIN_SPARE_REPLICAS, spareBytes / UNSAVED_REPLICA_BYTES));
+      resizeClientMemory(allowed - use.used());
     }
     room.see(use, gauge.isFull());
     room.tighten(use.used() > (budget > 0 ? budget : allowed - Math.min(allowed / 2, SPARE_BYTES)));
@@ -107,6 +114,14 @@ public final class HeapWatch implements Runnable {
           use.live() >> 20, percent, use.most() >> 20);
     } else if (!gauge.isFull() && wasFull) {
       LOG.info("heap usage is below the limit again; accepting all writes");
+    }
+  }
+
+  private void resizeClientMemory(long freeBytes) {
+    if (gauge.isFull()) {
+      room.clients().measuredFull();
+    } else {
+      room.clients().measured(freeBytes, gauge.mayHoldGarbage() ? () -> measure(true) : null);
     }
   }
 

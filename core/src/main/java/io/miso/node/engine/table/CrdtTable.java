@@ -60,7 +60,7 @@ public final class CrdtTable {
   }
 
   public CrdtTable(HeapRoom heap) {
-    this.watches = new Watches(this::watchedBy, heap::isFull);
+    this.watches = new Watches(this::watchedBy, heap::isFull, heap.clients());
   }
 
   /** Returns the replica if it is in memory. It may be one that was only read. */

@@ -7,12 +7,12 @@ import io.miso.node.operation.NodeLeftException;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.TypeViews;
 import io.miso.node.operation.WatchedNames;
+import io.miso.node.settings.ClientMemory;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
@@ -30,8 +30,7 @@ public final class Watches {
   private static final int SHARE_ON_FULL_HEAP = 8;
 
   private final BooleanSupplier isHeapFull;
-  private final long maxBytes;
-  private final AtomicLong bytes = new AtomicLong();
+  private final ClientMemory.Account memory;
   private final Function<Watch, Collection<? extends Watchable>> copies;
   private final Set<Watch> open = ConcurrentHashMap.newKeySet();
   private final ConcurrentHashMap<CrdtKey, Set<Watch>> ofOne = new ConcurrentHashMap<>();
@@ -45,16 +44,24 @@ public final class Watches {
    */
   public Watches(
       Function<Watch, Collection<? extends Watchable>> copies, BooleanSupplier isHeapFull) {
-    this(copies, isHeapFull, Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP);
+    this(copies, isHeapFull, new ClientMemory());
+  }
+
+  /** Creates an empty registry whose watches draw on the memory of all clients. */
+  public Watches(
+      Function<Watch, Collection<? extends Watchable>> copies,
+      BooleanSupplier isHeapFull,
+      ClientMemory clients) {
+    this(copies, isHeapFull, clients.open(Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP));
   }
 
   Watches(
       Function<Watch, Collection<? extends Watchable>> copies,
       BooleanSupplier isHeapFull,
-      long maxBytes) {
+      ClientMemory.Account memory) {
     this.isHeapFull = isHeapFull;
     this.copies = copies;
-    this.maxBytes = maxBytes;
+    this.memory = memory;
   }
 
   /** Returns a watch that has not started; see {@link Watch}. */
@@ -156,16 +163,19 @@ public final class Watches {
   }
 
   void account(long growth) {
-    bytes.addAndGet(growth);
+    memory.add(growth);
   }
 
   private boolean hasRoomFor(long marks) {
-    long limit = isHeapFull.getAsBoolean() ? maxBytes / SHARE_ON_FULL_HEAP : maxBytes;
-    return bytes.get() + marks * Watch.MARK_BYTES <= limit;
+    long bytes = marks * Watch.MARK_BYTES;
+    return memory.hasRoomFor(bytes)
+        && (!isHeapFull.getAsBoolean()
+            || memory.bytes() + bytes <= memory.maxBytes() / SHARE_ON_FULL_HEAP);
   }
 
+  /** Applies only the account's own limit. Open watches grow with the data, so the heap limit bounds their growth. */
   private void enforceLimit() {
-    while (bytes.get() > maxBytes && !open.isEmpty()) {
+    while (memory.bytes() > memory.maxBytes() && !open.isEmpty()) {
       open.stream()
           .max(Comparator.comparingLong(Watch::bytes))
           .ifPresent(largest -> largest.evict(tooLarge()));
@@ -174,7 +184,7 @@ public final class Watches {
 
   private static LimitException tooLarge() {
     return new LimitException(
-        "watch limit reached: the watches of this node would take more than a quarter of its heap, or the heap is full. Use fewer watches or longer prefixes,"
+        "watch limit reached: the watches of this node would take more than a quarter of its heap, or more than its data and other clients leave. Use fewer watches or longer prefixes,"
             + " read their changes sooner, or give the node more memory");
   }
 

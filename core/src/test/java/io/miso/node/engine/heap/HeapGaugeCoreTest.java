@@ -73,6 +73,18 @@ final class HeapGaugeCoreTest {
     assertThat(small.look(new HeapUse(60, 40, 100, 1), 3, true)).isTrue();
   }
 
+  @Test
+  void collectionForAClient_isRequestedOnlyAfterUsageHasGrown_evenIfTheJvmIgnoresIt() {
+    look(50, 40, 1, 0);
+    assertThat(gauge.askIfWorthwhile()).isFalse();
+
+    look(60, 40, 1, 1);
+    assertThat(gauge.askIfWorthwhile()).isTrue();
+
+    look(60, 40, 1, 2);
+    assertThat(gauge.askIfWorthwhile()).isFalse();
+  }
+
   private boolean look(long used, long live, long collections, long nowMs) {
     return gauge.look(new HeapUse(used, live, 100, collections), nowMs);
   }

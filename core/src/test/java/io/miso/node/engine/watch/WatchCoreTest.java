@@ -17,7 +17,9 @@ import io.miso.node.operation.WatchedNames;
 import io.miso.node.operation.WatchedNames.Everything;
 import io.miso.node.operation.WatchedNames.One;
 import io.miso.node.operation.WatchedNames.Prefix;
+import io.miso.node.settings.ClientMemory;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -293,7 +295,7 @@ final class WatchCoreTest {
   void watchBeyondTheMemoryLimit_isRefused_untilAnotherOneCloses() {
     List<CrdtHandle> all =
         IntStream.range(0, 100).mapToObj(i -> put("c" + i, 1)).toList();
-    Watches watches = new Watches(watch -> all, () -> false, 150 * Watch.MARK_BYTES);
+    Watches watches = new Watches(watch -> all, () -> false, roomForMarks(150));
     Watch first = watchAll(watches);
 
     Watch refused = watchAll(watches);
@@ -308,7 +310,7 @@ final class WatchCoreTest {
 
   @Test
   void shortLivedNames_endOnlyTheWatchThatIsNotRead() {
-    Watches watches = new Watches(watch -> List.of(), () -> false, 150 * Watch.MARK_BYTES);
+    Watches watches = new Watches(watch -> List.of(), () -> false, roomForMarks(150));
     Watch read = watchAll(watches);
     Watch unread = watchAll(watches);
 
@@ -333,7 +335,7 @@ final class WatchCoreTest {
     List<CrdtHandle> all =
         IntStream.range(0, 100).mapToObj(i -> put("c" + i, 1)).toList();
     AtomicBoolean isFull = new AtomicBoolean(true);
-    Watches watches = new Watches(watch -> all, isFull::get, 1000 * Watch.MARK_BYTES);
+    Watches watches = new Watches(watch -> all, isFull::get, roomForMarks(1000));
     Watch first = watchAll(watches);
     assertThat(watchAll(watches).failure()).hasCauseInstanceOf(LimitException.class);
 
@@ -344,6 +346,27 @@ final class WatchCoreTest {
 
     assertThat(taken(first)).hasSize(101);
     assertThat(taken(second)).hasSize(101);
+  }
+
+  @Test
+  void watch_isRefused_whileOtherClientsHoldTheNodesMemory() {
+    ClientMemory clients = new ClientMemory();
+    ClientMemory.Account others = clients.open(Long.MAX_VALUE);
+    long heapBytes = Runtime.getRuntime().maxMemory();
+    List<CrdtHandle> all =
+        Collections.nCopies((int) (heapBytes / 100 / Watch.MARK_BYTES), put("c", 1));
+    Watches watches = new Watches(watch -> all, () -> false, clients);
+    clients.measured(0, null);
+    others.add(heapBytes / 8);
+
+    assertThat(watchAll(watches).failure()).hasCauseInstanceOf(LimitException.class);
+
+    others.add(-heapBytes / 8);
+    assertThat(watchAll(watches).failure()).isNull();
+  }
+
+  private static ClientMemory.Account roomForMarks(long marks) {
+    return new ClientMemory().open(marks * Watch.MARK_BYTES);
   }
 
   private Watch watchAll(Watches watches) {
