@@ -19,6 +19,7 @@ import io.miso.node.operation.SyncResult;
 import io.miso.node.replication.broadcast.Broadcasts;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
 import io.miso.node.security.Guard;
+import io.miso.node.settings.ClientMemory;
 import io.miso.node.settings.Names;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.state.Inventory;
@@ -175,6 +176,11 @@ public final class MisoNode implements AutoCloseable {
    */
   public boolean isFull() {
     return lives.heap().isFull();
+  }
+
+  /** Returns the budget for the memory that clients hold. It is internal, and serves the Redis port. */
+  public ClientMemory clientMemory() {
+    return lives.heap().clients();
   }
 
   /** Returns why the node needs a restart, such as a stuck event loop; empty if it needs none. */

@@ -147,7 +147,8 @@ final class NodeLauncher {
         binding.localAddress().getPort(),
         functionConnections.maxConnections(),
         NodeClock.system(),
-        () -> !descriptors.areShort());
+        () -> !descriptors.areShort(),
+        limits.clientMemory());
     Listening listening =
         new Listening(binding, Optional.empty(), List.of(functionConnections), direct);
     try {
@@ -356,6 +357,7 @@ final class NodeLauncher {
       ConnectionGuard guard,
       Config http,
       Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
+    system.every(LOOK_INTERVAL, guard::sweep);
     Duration idleTime = settings.connections().idleTime();
     if (!idleTime.equals(Connections.FOR_EVER)) {
       system.every(LOOK_INTERVAL, () -> guard.closeIdle(idleTime));

@@ -83,7 +83,7 @@ public record NodeAssembly(
       LimitCounts limits) {
     NodeClock agreed = new AgreedClock(clock, settings.limits().clockSkew());
     FunctionDirectory directory = directory(kept, kept.known(), storage);
-    HeapRoom heap = new HeapRoom();
+    HeapRoom heap = new HeapRoom(limits.clientMemory());
     CrdtTable crdts = new CrdtTable(heap);
     PeerTable peers = peers(kept, storage, new Broadcasts());
     return new NodeAssembly(

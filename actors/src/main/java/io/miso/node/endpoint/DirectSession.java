@@ -91,7 +91,7 @@ final class DirectSession implements FramedChannel.Endpoint {
     fail(new SessionFault(
         Kind.LIMIT,
         "incomplete frames use more than " + budgetBytes
-            + " bytes of heap; send fewer large values at a time, or raise the node's -Xmx "
+            + " bytes of heap, or more than the node's data and other clients leave; send fewer large values at a time, or raise the node's -Xmx "
             + limits.refusedBy(Limit.HEAP)));
   }
 

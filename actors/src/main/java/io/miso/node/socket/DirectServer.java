@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.miso.direct.DirectDialer;
 import io.miso.grpc.session.v1.Redirect;
 import io.miso.node.identity.NodeClock;
+import io.miso.node.settings.ClientMemory;
 import io.miso.node.settings.NodeSettings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -42,7 +43,8 @@ public final class DirectServer {
   private final int maxConnections;
   private final Tickets<Grant> tickets;
   private final Redirect.Builder address = Redirect.newBuilder();
-  private final FrameBudget budget;
+  private final FrameBudget clientFrames;
+  private final FrameBudget peerFrames;
   private final SocketLoop loop;
   private final Acceptor acceptor;
   private final Set<FramedChannel> open = ConcurrentHashMap.newKeySet();
@@ -60,14 +62,27 @@ public final class DirectServer {
       int maxConnections,
       NodeClock clock,
       BooleanSupplier hasDescriptors) {
+    this(settings, grpcPort, maxConnections, clock, hasDescriptors, new ClientMemory());
+  }
+
+  /** Creates a server whose clients' frames draw on the memory of all clients. */
+  public DirectServer(
+      NodeSettings settings,
+      int grpcPort,
+      int maxConnections,
+      NodeClock clock,
+      BooleanSupplier hasDescriptors,
+      ClientMemory clients) {
     this.settings = settings;
     this.grpcPort = grpcPort;
     this.maxConnections = maxConnections;
     this.tickets = new Tickets<>(clock);
     long largestFrame =
         Math.max(settings.limits().requestBytes(), settings.replication().maxFrameBytes());
-    this.budget =
-        new FrameBudget(Math.max(2 * largestFrame, Runtime.getRuntime().maxMemory() / 8));
+    long maxBytes = Math.max(2 * largestFrame, Runtime.getRuntime().maxMemory() / 8);
+    this.clientFrames = new FrameBudget(clients, maxBytes);
+    // Peers have a separate budget, so that clients cannot interrupt replication.
+    this.peerFrames = new FrameBudget(new ClientMemory(), maxBytes);
     this.loop = SocketLoop.start(DirectServer::newThread, SocketLoop.Gate.NONE);
     this.acceptor = new Acceptor(
         loop,
@@ -156,10 +171,11 @@ public final class DirectServer {
       SocketChannel socket,
       SocketLoop host,
       Function<FramedChannel, FramedChannel.Endpoint> endpoint) {
-    FramedChannel channel = new FramedChannel(socket, host, budget);
+    FramedChannel channel = new FramedChannel(socket, host);
     open.add(channel);
     var unused = channel.whenClosed().thenRun(() -> open.remove(channel));
-    channel.start(endpoint.apply(channel));
+    FramedChannel.Endpoint served = endpoint.apply(channel);
+    channel.start(served, served.isPeer() ? peerFrames : clientFrames);
   }
 
   /** Enforces the timeouts. Call this every second. */

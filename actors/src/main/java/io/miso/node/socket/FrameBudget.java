@@ -1,27 +1,33 @@
 package io.miso.node.socket;
 
-import java.util.concurrent.atomic.AtomicLong;
+import io.miso.node.settings.ClientMemory;
 
-/** The heap that the incomplete frames of all direct connections may take. Thread-safe. */
+/** The heap that the incomplete frames of direct connections may take. Thread-safe. */
 final class FrameBudget {
 
-  /** A connection that holds less is never refused, so that large frames cannot displace ordinary traffic. */
-  private static final int FREE_BYTES = 80 * 1024;
+  /** Connections that hold at most this have their own account, so that large frames cannot displace ordinary traffic. */
+  private static final int SMALL_BYTES = 80 * 1024;
 
-  private final long maxBytes;
-  private final AtomicLong usedBytes = new AtomicLong();
+  private final ClientMemory.Account small;
+  private final ClientMemory.Account large;
 
-  FrameBudget(long maxBytes) {
-    this.maxBytes = maxBytes;
+  FrameBudget(ClientMemory memory, long maxBytes) {
+    this.small = memory.open(maxBytes);
+    this.large = memory.open(maxBytes);
   }
 
   long maxBytes() {
-    return maxBytes;
+    return large.maxBytes();
   }
 
   /** Changes one connection's share. Returns false if that connection has to release it. */
   boolean change(int fromBytes, int toBytes) {
-    return usedBytes.addAndGet(toBytes - fromBytes) <= maxBytes
-        || toBytes <= Math.max(fromBytes, FREE_BYTES);
+    accountFor(fromBytes).add(-fromBytes);
+    accountFor(toBytes).add(toBytes);
+    return toBytes <= fromBytes || !accountFor(toBytes).isExceeded();
+  }
+
+  private ClientMemory.Account accountFor(int bytes) {
+    return bytes <= SMALL_BYTES ? small : large;
   }
 }

@@ -34,6 +34,11 @@ public final class FramedChannel {
 
     boolean wantsFrame();
 
+    /** Returns true if the other side is a node rather than a client. */
+    default boolean isPeer() {
+      return false;
+    }
+
     /** Returns false, and finishes, if a frame of this length is refused. */
     boolean admits(long length);
 
@@ -67,7 +72,6 @@ public final class FramedChannel {
 
   private final SocketChannel channel;
   private final SocketLoop loop;
-  private final FrameBudget budget;
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean isWoken = new AtomicBoolean();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -83,15 +87,14 @@ public final class FramedChannel {
   /** Held by the loop during a turn, and by {@link #sendNow}. */
   private final ReentrantLock lock = new ReentrantLock();
 
-  FramedChannel(SocketChannel channel, SocketLoop loop, FrameBudget budget) {
+  FramedChannel(SocketChannel channel, SocketLoop loop) {
     this.channel = channel;
     this.loop = loop;
-    this.budget = budget;
   }
 
   /** Starts to serve an endpoint. Thread-safe. */
-  void start(Endpoint endpoint) {
-    if (!loop.tryExecute(() -> open(endpoint))) {
+  void start(Endpoint endpoint, FrameBudget budget) {
+    if (!loop.tryExecute(() -> open(endpoint, budget))) {
       closeChannel();
       endpoint.closed(new IOException("the event loop has stopped"));
     }
@@ -158,9 +161,9 @@ public final class FramedChannel {
     }
   }
 
-  private void open(Endpoint endpoint) {
+  private void open(Endpoint endpoint, FrameBudget budget) {
     try {
-      link = new Link(endpoint);
+      link = new Link(endpoint, budget);
       runTasks();
     } catch (IOException e) {
       closeChannel();
@@ -189,6 +192,7 @@ public final class FramedChannel {
   /** The state that only the loop uses. */
   private final class Link implements SocketLoop.Handler {
     private final Endpoint endpoint;
+    private final FrameBudget budget;
     private final FrameReader reader = new FrameReader(loop.readScratch());
     private final FrameWriter writer = new FrameWriter();
     private final SelectionKey key;
@@ -200,7 +204,8 @@ public final class FramedChannel {
     private boolean isOutputShut;
     private boolean isLingering;
 
-    private Link(Endpoint endpoint) throws IOException {
+    private Link(Endpoint endpoint, FrameBudget budget) throws IOException {
+      this.budget = budget;
       this.endpoint = endpoint;
       this.key = loop.register(channel, SelectionKey.OP_READ, this);
     }

@@ -7,6 +7,7 @@ import akka.http.javadsl.model.HttpRequest;
 import akka.io.Inet;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.security.NodeTls;
+import io.miso.node.settings.ClientMemory;
 import io.miso.node.settings.Limit;
 import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings.Connections;
@@ -67,10 +68,9 @@ public final class ConnectionGuard extends Inet.AbstractSocketOption {
   private final boolean needsAuthentication;
   private final int maxConnections;
   private final long maxBlockBytes;
-  private final long budgetBytes;
   private final LimitCounts rejections;
-  private final Budget unauthenticated = new Budget();
-  private final Budget authenticated = new Budget();
+  private final Budget unauthenticated;
+  private final Budget authenticated;
   private final Map<InetSocketAddress, Connection> byAddress = new ConcurrentHashMap<>();
   private final Map<String, Http1Tunnel> newTunnels = new ConcurrentHashMap<>();
   private final Set<String> logged = ConcurrentHashMap.newKeySet();
@@ -88,7 +88,9 @@ public final class ConnectionGuard extends Inet.AbstractSocketOption {
     this.needsAuthentication = needsAuthentication;
     this.maxConnections = (int) Math.min(settings.most(), heapBytes / 2 / HEAP_PER_CONNECTION);
     this.maxBlockBytes = Math.max(MIN_BLOCK_BYTES, 2 * settings.headerBytes());
-    this.budgetBytes = Math.max(MIN_BUDGET_BYTES, heapBytes / 8);
+    long budgetBytes = Math.max(MIN_BUDGET_BYTES, heapBytes / 8);
+    this.unauthenticated = new Budget(rejections.clientMemory().open(budgetBytes));
+    this.authenticated = new Budget(rejections.clientMemory().open(budgetBytes));
     this.rejections = rejections;
   }
 
@@ -238,8 +240,8 @@ public final class ConnectionGuard extends Inet.AbstractSocketOption {
     enforce();
   }
 
-  /** Forgets closed sockets. Akka reports no close to a socket option or, on a reset, to an engine. */
-  private void sweep() {
+  /** Forgets closed sockets. Akka reports no close to a socket option or, on a reset, to an engine. Call this every second. */
+  public synchronized void sweep() {
     for (Budget budget : List.of(unauthenticated, authenticated)) {
       budget.connections.stream()
           .filter(each -> each.socket.isClosed())
@@ -260,12 +262,12 @@ public final class ConnectionGuard extends Inet.AbstractSocketOption {
   }
 
   private boolean hasTooManyUnauthenticated() {
-    return unauthenticated.bytes > budgetBytes
+    return unauthenticated.memory.isExceeded()
         || unauthenticated.size > Math.max(1, maxConnections / 2);
   }
 
   private void enforce() {
-    if (hasTooManyUnauthenticated() || authenticated.bytes > budgetBytes) {
+    if (hasTooManyUnauthenticated() || authenticated.memory.isExceeded()) {
       sweep();
     }
     while (hasTooManyUnauthenticated()) {
@@ -279,33 +281,38 @@ public final class ConnectionGuard extends Inet.AbstractSocketOption {
               "unauthenticated connections use too many resources, and this one is the oldest;"
                   + " reconnect and send a token");
     }
-    while (authenticated.bytes > budgetBytes) {
+    while (authenticated.memory.isExceeded()) {
       var unused = rejections.refusedBy(Limit.HEAP);
       authenticated.connections.stream()
           .max(Comparator.comparingLong(each -> each.bytes))
           .orElseThrow()
           .close(
               Http2Frames.ENHANCE_YOUR_CALM,
-              "incomplete requests use more than " + budgetBytes
-                  + " bytes of heap; send smaller headers or raise the node's -Xmx");
+              "incomplete requests use more than " + authenticated.memory.maxBytes()
+                  + " bytes of heap, or more than the node's data and other clients leave;"
+                  + " send smaller headers, open fewer connections, or raise the node's -Xmx");
     }
   }
 
   /** Connections in the order of their arrival, and the sum of their estimates. */
   private static final class Budget {
     private final Set<Connection> connections = new LinkedHashSet<>();
+    private final ClientMemory.Account memory;
     private volatile int size;
-    private long bytes;
+
+    Budget(ClientMemory.Account memory) {
+      this.memory = memory;
+    }
 
     void add(Connection connection) {
       connections.add(connection);
-      bytes += connection.bytes;
+      memory.add(connection.bytes);
       size = connections.size();
     }
 
     boolean remove(Connection connection) {
       boolean wasPresent = connections.remove(connection);
-      bytes -= wasPresent ? connection.bytes : 0;
+      memory.add(wasPresent ? -connection.bytes : 0);
       size = connections.size();
       return wasPresent;
     }
@@ -323,9 +330,13 @@ public final class ConnectionGuard extends Inet.AbstractSocketOption {
     private volatile long lastTrafficMs = CLOCK.steadyMillis();
     private volatile boolean isAuthenticated = !needsAuthentication;
     private volatile boolean isClosed;
+    private volatile boolean isHttp1;
     private volatile long trafficBytes;
-    private long handlerBytes;
-    private long bytes = needsAuthentication ? HEAP_PER_CONNECTION : 0;
+
+    /** An authenticated connection normally counts as data towards the heap limit, but a full heap has no room for more data. */
+    private long handlerBytes = rejections.clientMemory().isHeapFull() ? HEAP_PER_CONNECTION : 0;
+
+    private long bytes = needsAuthentication ? HEAP_PER_CONNECTION : handlerBytes;
 
     private Connection(Socket socket) {
       this.socket = socket;
@@ -345,6 +356,7 @@ public final class ConnectionGuard extends Inet.AbstractSocketOption {
     }
 
     Http1Tunnel openTunnel() {
+      isHttp1 = true;
       Http1Tunnel tunnel = new Http1Tunnel(this);
       newTunnels.put(tunnel.path(), tunnel);
       outputEnded().thenRun(() -> newTunnels.remove(tunnel.path()));
@@ -396,6 +408,7 @@ public final class ConnectionGuard extends Inet.AbstractSocketOption {
           trafficBytes = 0;
           bytes = handlerBytes;
           authenticated.add(this);
+          enforce();
         }
       }
     }
@@ -427,7 +440,7 @@ public final class ConnectionGuard extends Inet.AbstractSocketOption {
     private void adjust(long change) {
       if (budget().connections.contains(this)) {
         bytes += change;
-        budget().bytes += change;
+        budget().memory.add(change);
         enforce();
       }
     }
@@ -460,7 +473,7 @@ public final class ConnectionGuard extends Inet.AbstractSocketOption {
       if (logged.add(reason)) {
         log.warn("closed the connection from {}: {}. This is logged only once.", address, reason);
       }
-      if (isPlaintext) {
+      if (isPlaintext && !isHttp1) {
         try {
           socket.getChannel().write(Http2Frames.rejection(Integer.MAX_VALUE, error, reason));
         } catch (IOException e) {

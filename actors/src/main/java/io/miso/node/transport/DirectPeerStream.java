@@ -122,6 +122,11 @@ final class DirectPeerStream implements PeerStream, FramedChannel.Endpoint {
   }
 
   @Override
+  public boolean isPeer() {
+    return true;
+  }
+
+  @Override
   public void overBudget(long budgetBytes) {
     fail(new IOException("incomplete frames use more than " + budgetBytes + " bytes of heap "
         + limits.refusedBy(Limit.HEAP)));

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.miso.node.settings.ClientMemory;
 import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings.Connections;
 import java.io.IOException;
@@ -31,17 +32,23 @@ final class ConnectionGuardTest {
 
   /** Plays the part of Akka for one connection. */
   private final class Client {
+    private final SocketChannel dialled;
     private final SocketChannel accepted;
     private final SSLEngine engine;
     private int stream = -1;
 
     Client(ConnectionGuard guard) throws IOException {
-      channels.add(SocketChannel.open(server.getLocalAddress()));
+      this(guard, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
+    }
+
+    Client(ConnectionGuard guard, String firstBytes) throws IOException {
+      dialled = SocketChannel.open(server.getLocalAddress());
+      channels.add(dialled);
       accepted = server.accept();
       channels.add(accepted);
       guard.afterConnect(accepted.socket());
       engine = guard.newEngine();
-      send(ByteBuffer.wrap("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(US_ASCII)));
+      send(ByteBuffer.wrap(firstBytes.getBytes(US_ASCII)));
     }
 
     void send(ByteBuffer bytes) throws IOException {
@@ -119,6 +126,18 @@ final class ConnectionGuardTest {
   }
 
   @Test
+  void http1Connection_isClosedWithoutAnHttp2Frame() throws IOException {
+    ConnectionGuard guard = guard(true);
+    Client http1 = new Client(guard, "POST /v1/f/-/batch HTTP/1.1\r\nHost: localhost\r\n");
+
+    new Client(guard).openStreams(20);
+    new Client(guard).openStreams(12);
+
+    assertThat(http1.isClosed()).isTrue();
+    assertThat(http1.dialled.read(ByteBuffer.allocate(1))).isEqualTo(-1);
+  }
+
+  @Test
   void closedConnection_freesItsShare() throws IOException {
     ConnectionGuard guard = guard(true);
     Client staying = new Client(guard);
@@ -129,6 +148,22 @@ final class ConnectionGuardTest {
     staying.openStreams(30);
 
     assertThat(staying.isClosed()).isFalse();
+  }
+
+  @Test
+  void connectionsOpenedOnAFullHeap_countAsClientMemory_untilTheyClose() throws IOException {
+    LimitCounts limits = new LimitCounts();
+    ConnectionGuard guard = ConnectionGuard.plaintext(false, Connections.defaults(), HEAP, limits);
+    ClientMemory memory = limits.clientMemory();
+    memory.measuredFull();
+    long before = memory.available(Long.MAX_VALUE);
+
+    Client client = new Client(guard);
+    assertThat(memory.available(Long.MAX_VALUE)).isLessThan(before - 100_000);
+
+    client.accepted.close();
+    guard.sweep();
+    assertThat(memory.available(Long.MAX_VALUE)).isEqualTo(before);
   }
 
   @Test

@@ -1,10 +1,9 @@
 package io.miso.node.endpoint.call;
 
 import akka.grpc.GrpcServiceException;
+import io.miso.node.settings.ClientMemory;
 import io.miso.node.settings.Limit;
 import io.miso.node.settings.LimitCounts;
-import io.miso.node.settings.Shares;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The total bytes that requests in flight may hold across all connections, both as received and
@@ -12,10 +11,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * it is compressed.
  */
 final class RequestBudget {
-  private final long bytes;
   private final LimitCounts counts;
-  private final AtomicLong held = new AtomicLong();
-  private final Shares ofFunction;
+  private final ClientMemory.Account memory;
 
   /**
    * Creates an unused budget.
@@ -24,8 +21,7 @@ final class RequestBudget {
    */
   RequestBudget(long bytes, int percent, LimitCounts counts) {
     this.counts = counts;
-    this.bytes = bytes;
-    this.ofFunction = new Shares(bytes / 100 * percent);
+    this.memory = counts.clientMemory().open(bytes, bytes / 100 * percent);
   }
 
   /**
@@ -40,13 +36,19 @@ final class RequestBudget {
   private GrpcServiceException exceededByFunction() {
     return Statuses.busy(
         "request: this function's requests in flight would exceed their limit of %d bytes %s; the call was not applied, retry later"
-            .formatted(ofFunction.most(), counts.refusedBy(Limit.REQUEST_BYTES_PER_FUNCTION)));
+            .formatted(
+                memory.maxBytesPerOwner(), counts.refusedBy(Limit.REQUEST_BYTES_PER_FUNCTION)));
   }
 
   private GrpcServiceException exceeded() {
     return Statuses.busy(
         "request: the requests in flight on this node would exceed their limit of %d bytes %s; the call was not applied, retry later"
-            .formatted(bytes, counts.refusedBy(Limit.REQUEST_BYTES_IN_FLIGHT)));
+            .formatted(memory.maxBytes(), counts.refusedBy(Limit.REQUEST_BYTES_IN_FLIGHT)));
+  }
+
+  private GrpcServiceException exceededByAllClients() {
+    return Statuses.busy("request: the call was not applied, because " + ClientMemory.EXHAUSTED
+        + " " + counts.refusedBy(Limit.HEAP));
   }
 
   /**
@@ -67,15 +69,12 @@ final class RequestBudget {
      * @throws GrpcServiceException if the budget is exhausted; earlier reservations remain
      */
     void reserve(long more) {
-      if (!ofFunction.take(function, more)) {
-        throw exceededByFunction();
-      }
-      long before = held.getAndUpdate(now -> now + more > bytes ? now : now + more);
-      if (before + more > bytes) {
-        ofFunction.give(function, more);
-        throw exceeded();
-      }
-      reserved += more;
+      reserved += switch (memory.take(function, more)) {
+        case TAKEN -> more;
+        case OWNER_LIMIT -> throw exceededByFunction();
+        case ACCOUNT_LIMIT -> throw exceeded();
+        case NODE_LIMIT -> throw exceededByAllClients();
+      };
     }
 
     boolean isEmpty() {
@@ -84,8 +83,7 @@ final class RequestBudget {
 
     /** Releases all reserved bytes. */
     void release() {
-      held.addAndGet(-reserved);
-      ofFunction.give(function, reserved);
+      memory.give(function, reserved);
       reserved = 0;
     }
   }

@@ -255,12 +255,14 @@ public final class HttpApi {
   private synchronized Parts createParts() {
     Parts present = parts;
     if (present == null) {
+      long keyBytes = Runtime.getRuntime().maxMemory() / 100 * IDEMPOTENCY_HEAP_PERCENT;
       present = new Parts(
           new Routes(settings, names, watches, clock, limits),
           new BrowserGuard(new OwnHostNames(settings)),
           new IdempotencyKeys(
-              Runtime.getRuntime().maxMemory() / 100 * IDEMPOTENCY_HEAP_PERCENT,
-              settings.security().requestBytesPercent(),
+              limits
+                  .clientMemory()
+                  .open(keyBytes, keyBytes * settings.security().requestBytesPercent() / 100),
               settings.sessions().resumeTime(),
               clock));
       parts = present;

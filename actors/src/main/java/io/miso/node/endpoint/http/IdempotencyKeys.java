@@ -4,7 +4,7 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
 import akka.util.ByteString;
 import io.miso.node.identity.NodeClock;
-import io.miso.node.settings.Shares;
+import io.miso.node.settings.ClientMemory;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -78,8 +78,7 @@ final class IdempotencyKeys {
     }
   }
 
-  private final long maxBytes;
-  private final Shares shares;
+  private final ClientMemory.Account memory;
   private final Duration lifetime;
   private final NodeClock clock;
   private final Map<Digest, Entry> entries = new HashMap<>();
@@ -87,17 +86,13 @@ final class IdempotencyKeys {
   /** The entries that have a response, in the order of their expiry. */
   private final Deque<Entry> completed = new ArrayDeque<>();
 
-  private long bytes;
-
   /**
    * Creates an empty store.
    *
-   * @param sharePercent the part of {@code maxBytes} that one owner can use
    * @param lifetime how long a key is kept after its response
    */
-  IdempotencyKeys(long maxBytes, int sharePercent, Duration lifetime, NodeClock clock) {
-    this.maxBytes = maxBytes;
-    this.shares = new Shares(maxBytes * sharePercent / 100);
+  IdempotencyKeys(ClientMemory.Account memory, Duration lifetime, NodeClock clock) {
+    this.memory = memory;
     this.lifetime = lifetime;
     this.clock = clock;
   }
@@ -182,15 +177,12 @@ final class IdempotencyKeys {
   }
 
   private boolean reserve(String owner, long more) {
-    boolean fits = bytes + more <= maxBytes && shares.take(owner, more);
-    bytes += fits ? more : 0;
-    return fits;
+    return more == 0 || memory.take(owner, more) == ClientMemory.Outcome.TAKEN;
   }
 
   private synchronized void remove(Entry entry) {
     entries.remove(entry.key);
-    bytes -= entry.bytes;
-    shares.give(entry.owner, entry.bytes);
+    memory.give(entry.owner, entry.bytes);
   }
 
   /** Holds the response that all entries without their own share. It is built at its first use. */

@@ -149,6 +149,19 @@ final class RequestBudgetTest {
         .contains("miso.limits.request-bytes");
   }
 
+  @Test
+  void requestWithinItsOwnLimit_isRefused_ifTheHeapHasNoRoomForIt() {
+    long heapBytes = Runtime.getRuntime().maxMemory();
+    LimitCounts limits = new LimitCounts();
+    RequestBudget.Share share = new RequestBudget(heapBytes, 100, limits).share("");
+    limits.clientMemory().measuredFull();
+
+    assertThatThrownBy(() -> share.reserve(heapBytes / 8))
+        .isInstanceOf(GrpcServiceException.class)
+        .hasMessageContaining("miso.limits.heap");
+    assertThat(share.isEmpty()).isTrue();
+  }
+
   private void holds(int held) {
     RequestBudget.Share rest = budget.share("");
     rest.reserve(BUDGET - held);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import akka.http.javadsl.model.HttpResponse;
 import io.miso.node.endpoint.http.IdempotencyKeys.Digest;
 import io.miso.node.operation.UnsavedException;
+import io.miso.node.settings.ClientMemory;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -20,7 +21,9 @@ final class IdempotencyKeysTest {
 
   /** Holds two keys, and one per owner. */
   private final IdempotencyKeys keys = new IdempotencyKeys(
-      2 * IdempotencyKeys.ENTRY_BYTES, 50, Duration.ofMillis(LIFETIME_MS), () -> nowMs);
+      new ClientMemory().open(2 * IdempotencyKeys.ENTRY_BYTES, IdempotencyKeys.ENTRY_BYTES),
+      Duration.ofMillis(LIFETIME_MS),
+      () -> nowMs);
 
   private CompletableFuture<HttpResponse> write(String key, String owner) {
     return keys.once("f", key, new Digest(0, 0), owner, () -> {
