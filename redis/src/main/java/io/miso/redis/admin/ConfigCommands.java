@@ -65,7 +65,7 @@ final class ConfigCommands {
     if (call.size() - 2 > MAX_PATTERNS) {
       throw new RedisException("ERR too many patterns; the limit is " + MAX_PATTERNS);
     }
-    WorkingMemory memory = new WorkingMemory();
+    WorkingMemory memory = call.workingMemory();
     List<Glob> patterns = new ArrayList<>();
     for (int i = 2; i < call.size(); i++) {
       Glob pattern = Glob.ignoringCase(call.arg(i));

@@ -4,6 +4,7 @@ import io.miso.crdt.Value;
 import io.miso.redis.keyspace.Database;
 import io.miso.redis.keyspace.Key;
 import io.miso.redis.keyspace.Values;
+import io.miso.redis.keyspace.WorkingMemory;
 import io.miso.redis.resp.Numbers;
 import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
@@ -56,6 +57,9 @@ public interface Call {
    * @throws DiscardedException if the client would hold too much
    */
   void reserve(long bytes);
+
+  /** Returns a new limit for the temporary memory of this command. */
+  WorkingMemory workingMemory();
 
   /** Returns the one instance of a class that all commands in this run of the transaction share. The first call creates it. */
   <T> T attachment(Class<T> type, Supplier<T> factory);

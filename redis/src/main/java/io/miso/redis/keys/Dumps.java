@@ -78,7 +78,7 @@ final class Dumps {
       case STREAM -> throw new RedisException("ERR DUMP does not support streams, use XRANGE");
     };
     List<Value> items = values.toList();
-    WorkingMemory memory = new WorkingMemory();
+    WorkingMemory memory = call.workingMemory();
     items.forEach(item -> memory.reserve(DUMP_COPIES, item.weight()));
     return Reply.bulk(new RdbValue(type, items.stream().map(Values::bytes).toList()).encode());
   }

@@ -51,7 +51,7 @@ final class Sort {
   private final Call call;
   private final Database db;
   private final List<SortPattern> gets = new ArrayList<>();
-  private final WorkingMemory memory = new WorkingMemory();
+  private final WorkingMemory memory;
   private @Nullable SortPattern by;
   private @Nullable Key destination;
   private boolean keepsOrder;
@@ -62,6 +62,7 @@ final class Sort {
 
   private Sort(Call call) {
     this.call = call;
+    this.memory = call.workingMemory();
     this.db = call.db();
   }
 

@@ -1,5 +1,6 @@
 package io.miso.redis.keyspace;
 
+import io.miso.node.settings.ClientMemory;
 import io.miso.redis.resp.RedisException;
 
 /** Limits the temporary memory of one command, so that a short request cannot exhaust a small heap. */
@@ -17,7 +18,22 @@ public final class WorkingMemory {
   /** The maximum number of arguments of a command. */
   public static final long MAX_ARGUMENTS = MAX_BYTES / ARGUMENT_BYTES;
 
-  private long spareBytes = MAX_BYTES;
+  private final ClientMemory clients;
+  private long usedBytes;
+
+  /** Creates a limit that disregards the memory of other clients. */
+  public WorkingMemory() {
+    this(new ClientMemory());
+  }
+
+  public WorkingMemory(ClientMemory clients) {
+    this.clients = clients;
+  }
+
+  /** Returns how many of a command's arguments fit into the heap now. */
+  public long fittingArguments(int count) {
+    return clients.available(Math.min(count, MAX_ARGUMENTS) * ARGUMENT_BYTES) / ARGUMENT_BYTES;
+  }
 
   /**
    * Counts copies of a string before they are made.
@@ -25,9 +41,12 @@ public final class WorkingMemory {
    * @throws RedisException if the command needs too much memory
    */
   public void reserve(int copies, long bytes) {
-    spareBytes -= copies * (bytes + STRING_OVERHEAD);
-    if (spareBytes < 0) {
+    usedBytes += copies * (bytes + STRING_OVERHEAD);
+    if (usedBytes > MAX_BYTES) {
       throw new RedisException("ERR the command would need more than a quarter of the node's heap");
+    }
+    if (clients.available(usedBytes) < usedBytes) {
+      throw new RedisException("OOM " + ClientMemory.EXHAUSTED);
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.miso.redis.net;
 
 import io.miso.node.security.RejectionLog;
+import io.miso.node.settings.ClientMemory;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.socket.KeepAlive;
 import io.miso.node.socket.SocketLoop;
@@ -37,8 +38,8 @@ public final class Connections implements SocketLoop.Handler {
 
   static final int READ_BYTES = 64 * 1024;
 
-  /** The part of the heap above its limit is smaller than the default for all clients, and commands need some of it too. */
-  private static final long MAX_BYTES_ON_FULL_HEAP = Runtime.getRuntime().maxMemory() / 8;
+  /** The limit for one request or one client's replies on a full heap. It fits into the reserve of {@link ClientMemory}. */
+  private static final long MAX_BYTES_ON_FULL_HEAP = Runtime.getRuntime().maxMemory() / 16;
 
   private static final int ACCEPTS_PER_TURN = 64;
   private static final byte[] TOO_MANY =
@@ -51,6 +52,7 @@ public final class Connections implements SocketLoop.Handler {
   private final SelectionKey key;
   private final Function<Connection, RequestHandler> handlers;
   private final NodeSettings.Redis settings;
+  private final ClientMemory.Account memory;
   private final @Nullable SSLContext tls;
   private final ByteBuffer tlsScratch = ByteBuffer.allocate(READ_BYTES);
   private final boolean isStrict;
@@ -84,6 +86,7 @@ public final class Connections implements SocketLoop.Handler {
     this.tls = tls;
     this.handlers = handlers;
     this.settings = context.settings();
+    this.memory = context.node().clientMemory().open(settings.totalBufferBytes());
     this.isStrict = context.node().databases().isStrict();
     server.configureBlocking(false);
     this.key = loop.register(server, SelectionKey.OP_ACCEPT, this);
@@ -193,17 +196,10 @@ public final class Connections implements SocketLoop.Handler {
   /** Records a change in a connection's buffers. Disconnects the largest client if all together exceed their limit. */
   void account(long growth) {
     statistics().bufferedBytes.add(growth);
-    while (growth > 0 && statistics().bufferedBytes.get() > maxTotalBytes()) {
+    memory.add(growth);
+    while (growth > 0 && memory.isExceeded()) {
       Collections.max(open, Comparator.comparingLong(Connection::bufferedBytes)).evict();
     }
-  }
-
-  private long maxTotalBytes() {
-    return Math.min(settings.totalBufferBytes(), availableHeapBytes());
-  }
-
-  private long availableHeapBytes() {
-    return context.node().isFull() ? MAX_BYTES_ON_FULL_HEAP : Long.MAX_VALUE;
   }
 
   void refusedPipeline() {
@@ -223,7 +219,8 @@ public final class Connections implements SocketLoop.Handler {
     loop.tryExecute(this::releaseEvicted);
     statistics().evictedClients.add(1);
     evictions.warn(
-        "it does not read its replies, sends too much, or waits for too many keys or channels (settings miso.redis.client-buffer and miso.redis.total-buffer)");
+        "it does not read its replies, sends too much, or waits for too many keys or channels (settings miso.redis.client-buffer and miso.redis.total-buffer;"
+            + " the limit is lower if data or other clients fill the heap)");
   }
 
   RequestHandler newHandler(Connection connection) {
@@ -243,7 +240,9 @@ public final class Connections implements SocketLoop.Handler {
   }
 
   int maxClientBytes() {
-    return (int) Math.min(settings.clientBufferBytes(), availableHeapBytes() / 2);
+    return context.node().isFull()
+        ? (int) Math.min(settings.clientBufferBytes(), MAX_BYTES_ON_FULL_HEAP)
+        : settings.clientBufferBytes();
   }
 
   /** Returns the buffer that all connections read into. */

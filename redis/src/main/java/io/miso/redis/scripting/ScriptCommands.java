@@ -29,7 +29,7 @@ public final class ScriptCommands {
 
   /** Adds the commands for scripts and functions. */
   public static void register(ServerContext context) {
-    Tenants tenants = new Tenants(ScriptLimits.standard(() -> context.node().isFull()));
+    Tenants tenants = new Tenants(ScriptLimits.standard(() -> context.node().clientMemory()));
     context.info().add("memory", "number_of_cached_scripts", tenants::cachedScripts);
     CommandTable.Group group = context.table().group("scripting");
     Command.Handler eval = tenants.handler((call, tenant) -> run(context, call, tenant, false));

@@ -1,5 +1,6 @@
 package io.miso.redis.scripting;
 
+import io.miso.node.settings.ClientMemory;
 import io.miso.redis.command.Call;
 import io.miso.redis.command.Command;
 import io.miso.redis.command.DiscardedException;
@@ -9,13 +10,14 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /** The state of all functions that use scripts. If it exceeds its limit, the least recently used function loses its compiled code. */
 final class Tenants {
 
   private final ScriptLimits limits;
   private final Map<String, Tenant> byFunction = new LinkedHashMap<>(16, 0.75f, true);
-  private long bytes;
+  private ClientMemory.@Nullable Account memory;
 
   Tenants(ScriptLimits limits) {
     this.limits = limits;
@@ -38,11 +40,15 @@ final class Tenants {
   }
 
   private void account(Tenant tenant) {
-    bytes += tenant.bytes() - tenant.accountedBytes;
+    if (memory == null) {
+      memory = limits.clients().get().open(limits.memoryBytes());
+    }
+    long growth = tenant.bytes() - tenant.accountedBytes;
+    memory.add(growth);
     tenant.accountedBytes = tenant.bytes();
-    while (bytes > limits.memoryBytes() && byFunction.size() > 1) {
+    while (growth > 0 && byFunction.size() > 1 && memory.isExceeded()) {
       Iterator<Tenant> oldest = byFunction.values().iterator();
-      bytes -= oldest.next().accountedBytes;
+      memory.add(-oldest.next().accountedBytes);
       oldest.remove();
     }
   }

@@ -26,6 +26,9 @@ final class Invocation implements Call {
   /** Stands for the reply of a command that blocks or is deferred. */
   private static final Reply LATER = new Reply.Several(List.of());
 
+  /** A command with at most this many arguments fits into any heap. */
+  private static final int FEW_ARGUMENTS = 1024;
+
   private final Run run;
   private final Command command;
   private final byte[][] args;
@@ -66,11 +69,14 @@ final class Invocation implements Call {
 
   /** Runs the handler. The engine's exceptions pass through. */
   Reply execute() {
-    if (args.length > WorkingMemory.MAX_ARGUMENTS) {
+    long maxArguments = args.length <= FEW_ARGUMENTS
+        ? FEW_ARGUMENTS
+        : workingMemory().fittingArguments(args.length);
+    if (args.length > maxArguments) {
       throw DiscardedException.of(
           run.session.queue != null,
-          "the command has more than " + WorkingMemory.MAX_ARGUMENTS
-              + " arguments, which is the limit for this node's heap. Split it, or give the node more memory");
+          "the command has more than " + maxArguments
+              + " arguments, which is the limit for this node's free heap. Split it, or give the node more memory");
     }
     run.expect(command);
     KeySpec keys = command.keys();
@@ -178,6 +184,11 @@ final class Invocation implements Call {
   @Override
   public void reserve(long bytes) {
     run.reserveRetained(bytes);
+  }
+
+  @Override
+  public WorkingMemory workingMemory() {
+    return new WorkingMemory(run.server.context.node().clientMemory());
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.miso.redis.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miso.node.settings.ClientMemory;
 import io.miso.redis.TestClient;
 import io.miso.redis.TestNode;
 import java.util.List;
@@ -145,7 +146,7 @@ final class ConfigCommandsTest {
 
     assertThat(
             client.call(Stream.concat(Stream.of("CONFIG", "GET"), patterns).toArray(String[]::new)))
-        .contains("a quarter of the node's heap");
+        .containsAnyOf("a quarter of the node's heap", ClientMemory.EXHAUSTED);
     assertThat(client.call("CONFIG", "GET", pattern)).isEqualTo("[]");
   }
 }

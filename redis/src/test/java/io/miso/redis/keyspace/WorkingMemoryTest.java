@@ -15,7 +15,7 @@ final class WorkingMemoryTest {
     try (TestClient redis = TestClient.isolated()) {
       redis.sendRaw("*" + (keys + 1) + "\r\n$4\r\nMGET\r\n" + "$0\r\n\r\n".repeat(keys));
 
-      assertThat(redis.next()).startsWith("ERR the command has more than " + keys + " arguments");
+      assertThat(redis.next()).matches("ERR the command has more than \\d+ arguments.*");
       assertThat(redis.call("PING")).isEqualTo("PONG");
     }
   }

@@ -59,7 +59,7 @@ final class FullHeapTest {
   }
 
   @Test
-  void clientsAboveAnEighthOfTheHeap_loseTheLargest() {
+  void clientsAboveTheReserve_loseTheLargest() {
     try (TestClient largest = queue(HEAP_MIB / 12);
         TestClient other = queue(HEAP_MIB / 20)) {
       assertThat(largest.isClosedByServer()).isTrue();

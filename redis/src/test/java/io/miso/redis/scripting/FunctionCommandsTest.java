@@ -2,6 +2,7 @@ package io.miso.redis.scripting;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miso.node.settings.ClientMemory;
 import io.miso.redis.TestClient;
 import io.miso.redis.TestNode;
 import java.nio.file.Path;
@@ -67,7 +68,7 @@ final class FunctionCommandsTest {
   @Test
   void libraryThatKeepsGrowing_isReset() {
     load(library("a", "f", "state[#state + 1] = string.rep('x', args[1]) return #state"));
-    String half = Long.toString(ScriptLimits.standard(() -> false).retainedBytes() / 2);
+    String half = Long.toString(ScriptLimits.standard(ClientMemory::new).retainedBytes() / 2);
 
     assertThat(redis.call("FCALL", "f", "0", half)).isEqualTo("1");
     assertThat(redis.call("FCALL", "f", "0", half)).startsWith("ERR the libraries need more than");
