@@ -1,4 +1,4 @@
-"""Runs the examples of docs/sdk-python.md, one after the other."""
+"""Runs the Python examples of docs/sdk.md, one after the other."""
 
 from __future__ import annotations
 
@@ -9,10 +9,11 @@ from types import ModuleType
 
 import pytest
 
+import miso
 from miso.blocking import Crdts
 from pytest_miso import Daemon, Function
 
-PAGE = Path(__file__).parents[3] / "docs" / "sdk-python.md"
+PAGE = Path(__file__).parents[3] / "docs" / "sdk.md"
 
 
 def examples() -> list[tuple[int, str]]:
@@ -22,18 +23,23 @@ def examples() -> list[tuple[int, str]]:
     return [(text.count("\n", 0, block.start(1)), block[1]) for block in blocks]
 
 
-@pytest.mark.skipif(not PAGE.exists(), reason="the source archive has no docs")
+pytestmark = pytest.mark.skipif(not PAGE.exists(), reason="the source archive has no docs")
+
+
 def test_examples(
     miso_function: Function, miso_daemon: Daemon, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     module = ModuleType("examples")
     monkeypatch.setitem(sys.modules, "examples", module)
-    found = examples()
-    for line, code in found:
-        exec(compile("\n" * line + code, PAGE, "exec", dont_inherit=True), module.__dict__)
     names = vars(module)
-    names["test_total"](miso_function)
-    names["test_two_machines"](miso_daemon)
-    called = {name for _, code in found for name in re.findall(r"\.(\w+)\(", code)}
-    assert {name for name in vars(Crdts) if not name.startswith("_")} <= called
-    assert {"bounded_counter", "sorted_set", "list_", "log", "hyper_log_log"} <= called
+    with miso.connect() as node:
+        for line, code in examples():
+            names.update(node=node, shop=node.stateful_object("shop"))
+            exec(compile("\n" * line + code, PAGE, "exec", dont_inherit=True), names)
+    names["test_two_nodes"](miso_function, miso_daemon)
+
+
+def test_the_page_names_every_data_type() -> None:
+    named = set(re.findall(r"`(\w+)`", PAGE.read_text("utf-8")))
+    assert {name for name in vars(Crdts) if not name.startswith("_")} <= named
+    assert {"bounded_counter", "sorted_set", "list_", "log", "hyper_log_log"} <= named

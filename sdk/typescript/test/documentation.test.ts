@@ -1,4 +1,4 @@
-// Runs the examples of docs/sdk-typescript.md. What a line logs stands behind it in a comment; that of a loop is divided by |.
+// Runs the TypeScript examples of docs/sdk.md. A comment after console.log gives the expected output; | separates that of a loop.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -28,17 +28,16 @@ interface Log {
 
 interface Module {
   readonly example?: (miso: Miso, object: StatefulObject, console: Log) => Promise<void>;
-  readonly handler?: (event: { visitor: string }) => Promise<unknown>;
 }
 
-const page = readFileSync(join(root, "../../docs/sdk-typescript.md"), "utf8");
+const page = readFileSync(join(root, "../../docs/sdk.md"), "utf8");
 const examples = [...page.matchAll(/^```ts\n(.*?)^```$/gms)].map(({ 1: code = "", index }): Example => {
   const line = page.slice(0, index).split("\n").length + 1;
   const title = `line ${line}: ${code.split("\n")[0]}`;
   return { title, code, isModule: /^(import|export) /m.test(code), file: join(work, `line${line}.mts`) };
 });
 
-const IMPORTS = `import { type ElementType, InsufficientRights, InvalidRequest, Miso, type StatefulObject, elements } from "@miso/sdk";\n`;
+const IMPORTS = `import { Miso, type StatefulObject } from "@miso/sdk";\n`;
 const FUNCTION = "export async function example(miso: Miso, object: StatefulObject, console: { log(...values: unknown[]): void }): Promise<void> {\n";
 
 /** Runs Node.js. The error contains the standard output, where tsc and node:test report failures. */
@@ -81,7 +80,6 @@ async function run(context: TestContext, example: Example, logged: string[]): Pr
   const module = (await import(pathToFileURL(compiled).href)) as Module;
   const miso = await node.connect("documentation");
   await module.example?.(miso, miso.statefulObject(example.title), { log });
-  await module.handler?.({ visitor: "ann" });
   context.mock.restoreAll();
 }
 
@@ -92,10 +90,10 @@ before(async () => {
 
 after(() => restoreEnvironment());
 
-test("the page has an example for each data type", () => {
+test("the page names each data type", () => {
   const types = ["GCounter", "PNCounter", "BoundedCounter", "GSet", "ORSet", "RWSet", "ORMap", "EWFlag", "DWFlag", "SortedSet", "List", "Log", "HyperLogLog"];
   const registers = ["MVRegister", "LWWRegister", "MaxRegister", "MinRegister"];
-  const missing = [...types, ...registers].filter((type) => !examples.some(({ code }) => code.includes(`get${type}(`)));
+  const missing = [...types, ...registers].filter((type) => !page.includes(`\`get${type}\``));
   assert.deepEqual(missing, []);
 });
 

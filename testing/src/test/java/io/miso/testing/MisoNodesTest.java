@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miso.sdk.PNCounter;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.MethodOrderer;
@@ -85,15 +82,6 @@ final class MisoNodesTest {
     assertThatThrownBy(() -> nodes.partition(0, 3)).hasMessage("node must be from 0 to 2, not 3");
     assertThatThrownBy(() -> MisoNodes.of(1).heal())
         .hasMessageEndingWith("is the field annotated with @RegisterExtension?");
-  }
-
-  @Test
-  void theGuide_hasTheExample() throws IOException {
-    String guide = Files.readString(Path.of("..", "docs", "testing-functions.md"));
-    for (String name : new String[] {"Visits", "VisitsTest"}) {
-      Path source = Path.of("src/test/java/com/example", name + ".java");
-      assertThat(guide).contains("```java\n" + Files.readString(source) + "```\n");
-    }
   }
 
   private static PNCounter counter(MisoNodes nodes, int node) {

@@ -64,8 +64,8 @@ final class GuideExamplesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "sdk.md, 20",
-    "sessions.md, 1",
+    "sdk.md, 5",
+    "sessions.md, 0",
     "expiry.md, 1",
     "embedding.md, 1",
     "crdts.md, 0",
@@ -75,7 +75,8 @@ final class GuideExamplesTest {
     String source = squeezed(Files.readString(SOURCES.resolve("GuideExamplesTest.java"))
         + Files.readString(SOURCES.resolve("GuideCollectionExamplesTest.java"))
         + Files.readString(SOURCES.resolve("GuideTogetherExamplesTest.java"))
-        + Files.readString(SOURCES.resolve("GuideTransactionExampleTest.java")));
+        + Files.readString(SOURCES.resolve("GuideTransactionExampleTest.java"))
+        + Files.readString(Path.of("../testing/src/test/java/com/example/VisitsTest.java")));
     List<String> examples = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL)
         .matcher(Files.readString(MANUAL.resolve(page)))
         .results()

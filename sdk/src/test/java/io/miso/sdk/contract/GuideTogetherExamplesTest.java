@@ -1,16 +1,15 @@
 package io.miso.sdk.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miso.sdk.Batch;
 import io.miso.sdk.Delivery;
-import io.miso.sdk.DeliveryReport;
 import io.miso.sdk.ElementType;
 import io.miso.sdk.GSet;
 import io.miso.sdk.Miso;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.ORMap;
-import io.miso.sdk.PNCounter;
 import io.miso.sdk.StatefulObject;
 import io.miso.sdk.Watch;
 import io.miso.sdk.embedded.EmbeddedMiso;
@@ -46,10 +45,6 @@ final class GuideTogetherExamplesTest {
     shown.add(value);
   }
 
-  private void warn(String message) {
-    shown.add(message);
-  }
-
   private Object next() throws InterruptedException {
     return shown.poll(Wait.PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
   }
@@ -75,26 +70,23 @@ final class GuideTogetherExamplesTest {
   }
 
   @Test
-  void deliveries() throws InterruptedException {
+  void deliveries() {
     StatefulObject object = miso.statefulObject("deliveries");
-    Delivery delivery = object.delivery(1, Duration.ofSeconds(2)); // one other node is enough
-    delivery.getORSet("orders").add("o-1");
-    DeliveryReport report = delivery.report();
-    if (!report.enough()) {
-      warn("not replicated; missing " + report.missing() + ", unreachable " + report.unreachable());
-    }
+    Delivery delivery = object.delivery(1, Duration.ofSeconds(2)); // one peer is enough
+    delivery.getORSet("paid").add("o-1");
+    boolean replicated = delivery.report().enough();
 
-    assertThat(next()).isEqualTo("not replicated; missing [], unreachable []");
+    assertThat(replicated).isFalse();
+    assertThat(delivery.report().missing()).isEmpty();
+    assertThat(delivery.report().unreachable()).isEmpty();
   }
 
   @Test
   void watches() throws InterruptedException {
     StatefulObject object = miso.statefulObject("watches");
     object.getPNCounter("stock").add(10);
-    PNCounter stock = object.getPNCounter("stock");
-    Watch watch =
-        stock.watch(left -> show(left)); // what it is now, then every change, whoever made it
-    stock.subtract(1);
+    Watch watch = object.getPNCounter("stock").watch(left -> show(left));
+    object.getPNCounter("stock").subtract(1);
     for (Object told = next(); !told.equals(9L); told = next()) {
       assertThat(told).isEqualTo(10L);
     }
@@ -152,7 +144,7 @@ final class GuideTogetherExamplesTest {
     object.getBoundedCounter("seats").add(3);
     book(object);
     assertThat(next()).isEqualTo(1L);
-    book(object);
+    assertThatThrownBy(() -> book(object)).isInstanceOf(MisoException.InsufficientRights.class);
 
     assertThat(shown).isEmpty();
     assertThat(object.getBoundedCounter("seats").getValue()).isEqualTo(1);
@@ -163,11 +155,7 @@ final class GuideTogetherExamplesTest {
     Batch batch = object.batch();
     CompletionStage<Long> left = batch.getBoundedCounter("seats").subtractAsync(2);
     batch.getORSet("bookings").addAsync("b-17");
-    try {
-      batch.apply();
-      show(left.toCompletableFuture().join());
-    } catch (MisoException.InsufficientRights e) {
-      // sold out on this node: there is no booking either
-    }
+    batch.apply();
+    show(left.toCompletableFuture().join());
   }
 }
