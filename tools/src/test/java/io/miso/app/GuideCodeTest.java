@@ -52,12 +52,18 @@ final class GuideCodeTest {
     List<String> languages = blocks(guide).stream().map(block -> block.group(2)).toList();
 
     assertThat(String.join(" ", languages)).matches("(java ts python ?)+");
-    assertThat(Files.readString(guide)).contains("# During a partition", "# After the partition");
+    assertThat(Files.readString(guide))
+        .contains("# During a partition", "# After the partition", "# With a Redis client");
     assertThat(Files.readString(Path.of("../docs/README.md")))
         .contains("(guides/" + guide.getFileName() + ")");
   }
 
+  /** Returns all blocks except the shell commands, which {@code ManualCommandsTest} runs. */
   private static List<MatchResult> blocks(Path guide) throws IOException {
-    return BLOCK.matcher(Files.readString(guide)).results().toList();
+    return BLOCK
+        .matcher(Files.readString(guide))
+        .results()
+        .filter(block -> !block.group(2).equals("bash"))
+        .toList();
   }
 }
