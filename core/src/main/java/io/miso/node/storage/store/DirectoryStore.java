@@ -23,6 +23,7 @@ final class DirectoryStore implements KeyValueStore {
   private final StoreFiles files;
   private final Path directory;
   private final Backend backend;
+  private final Scheduler scheduler;
   private final UnaryOperator<IOException> explained;
   private final Object writer = new Object();
   private final ReentrantReadWriteLock handle = new ReentrantReadWriteLock();
@@ -38,17 +39,23 @@ final class DirectoryStore implements KeyValueStore {
   /** After a failed compaction, the next one waits until it would save this much. */
   private long compactAboveBytes;
 
-  private DirectoryStore(StoreFiles files, Backend backend, UnaryOperator<IOException> explained) {
+  private DirectoryStore(
+      StoreFiles files,
+      Backend backend,
+      Scheduler scheduler,
+      UnaryOperator<IOException> explained) {
     this.files = files;
     this.directory = files.current();
     this.backend = backend;
+    this.scheduler = scheduler;
     this.explained = explained;
   }
 
   /** Opens or creates a store, and salvages it if necessary. The store owns the backend, even if this fails. */
   static DirectoryStore open(
-      StoreFiles files, Backend backend, UnaryOperator<IOException> explained) throws IOException {
-    DirectoryStore store = new DirectoryStore(files, backend, explained);
+      StoreFiles files, Backend backend, Scheduler scheduler, UnaryOperator<IOException> explained)
+      throws IOException {
+    DirectoryStore store = new DirectoryStore(files, backend, scheduler, explained);
     boolean opened = false;
     try {
       synchronized (store.writer) {
@@ -196,7 +203,7 @@ final class DirectoryStore implements KeyValueStore {
     try {
       closeDatabase();
       database = backend.open(directory);
-      acknowledged = new AcknowledgedSequence(directory);
+      acknowledged = AcknowledgedSequence.open(directory, scheduler);
       return acknowledged;
     } catch (IOException e) {
       switchToReadOnly();
@@ -350,7 +357,7 @@ final class DirectoryStore implements KeyValueStore {
       try {
         acknowledged.close();
       } catch (IOException e) {
-        LOG.warn("cannot close a file in {}", directory, e);
+        LOG.warn("cannot sync and close a file in {}", directory, e);
       }
       acknowledged = null;
     }

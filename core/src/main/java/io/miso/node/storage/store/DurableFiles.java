@@ -50,6 +50,14 @@ public final class DurableFiles {
     }
   }
 
+  /** Syncs a file without its modification time, which would cost a write to the file system's journal. */
+  static void syncContent(Path file) throws IOException {
+    try (AsynchronousFileChannel content =
+        AsynchronousFileChannel.open(file, StandardOpenOption.WRITE)) {
+      content.force(false);
+    }
+  }
+
   /** Replaces a file atomically. */
   public static void replace(Path file, byte[] content) throws IOException {
     Path next = file.resolveSibling("next-" + file.getFileName());

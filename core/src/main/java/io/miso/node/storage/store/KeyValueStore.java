@@ -41,7 +41,7 @@ public interface KeyValueStore extends AutoCloseable {
 
   /**
    * Applies a batch atomically, and returns when it would survive a power loss. The store writes nothing between batches, apart from finishing the
-   * compaction that they caused.
+   * background work that they caused.
    *
    * @throws DamageException if the store accepts no writes until it is salvaged
    * @throws IOException if the disk is full or fails. The batch may still take effect, completely and before any later batch, even if reads do not

@@ -46,7 +46,8 @@ public final class Stores {
       Path directory, long memoryBytes, UnaryOperator<IOException> explained) throws IOException {
     StoreFiles files = new StoreFiles(directory);
     files.recover();
-    return DirectoryStore.open(files, backend(files, memoryBytes), explained);
+    return DirectoryStore.open(
+        files, backend(files, memoryBytes), Scheduler.onOwnThreads(), explained);
   }
 
   /** Deletes a closed store atomically. */

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -57,8 +58,8 @@ final class FileSystemFaultsTest {
   @EnumSource(names = {"ROCKS", "JAVA"})
   void powerCutBeforeAnySync_losesNothingAcknowledged(StoreKind kind) throws Exception {
     Path mount = Files.createDirectory(root.toRealPath().resolve("mount"));
-    Path trace =
-        trace(TracedDisk.STRACE_OPTIONS, kind.name(), mount.resolve(DATA).toString());
+    Path trace = trace(
+        Child.class, TracedDisk.STRACE_OPTIONS, kind.name(), mount.resolve(DATA).toString());
     TracedDisk disk = new TracedDisk(mount);
     int acknowledged = 0;
     int seed = 0;
@@ -79,11 +80,38 @@ final class FileSystemFaultsTest {
     assertThat(acknowledged).isEqualTo(STARTS * BATCHES_PER_START).isLessThan(seed);
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"ROCKS", "JAVA"})
+  void lastCommitDestroyedAtAPowerCut_isReportedAfterTheBackgroundSync(StoreKind kind)
+      throws Exception {
+    Path mount = Files.createDirectory(root.toRealPath().resolve("mount"));
+    Path trace = trace(Crash.class, TracedDisk.STRACE_OPTIONS, kind.name(), mount.toString());
+    TracedDisk disk = new TracedDisk(mount);
+    Files.readAllLines(trace).stream()
+        .map(Call::parse)
+        .filter(disk::isTargetOf)
+        .forEach(disk::apply);
+
+    for (int seed = 0; seed < 8; seed++) {
+      Path image = root.resolve("image-" + seed);
+      disk.cutPower(image, new Random(new Random(seed).nextLong()));
+      for (Path log :
+          DamageTrial.files(image.resolve("miso.db"), name -> name.matches(".*\\.(log|mv)"))) {
+        byte[] bytes = Files.readAllBytes(log);
+        Files.write(log, Arrays.copyOf(bytes, bytes.length - 1));
+      }
+      try (KeyValueStore store = kind.open(image)) {
+        assertThat(store.loss().recentWrites()).as("seed %d", seed).isTrue();
+      }
+    }
+  }
+
   @Test
   void backup_needsNoHardLinks() throws Exception {
     Path backup = root.resolve("backup");
 
     Path trace = trace(
+        Child.class,
         List.of("--trace=/^link", "--inject=/^link:error=EPERM"),
         StoreKind.ROCKS.name(),
         root.resolve(DATA).toString(),
@@ -123,17 +151,14 @@ final class FileSystemFaultsTest {
     assertThat(data.resolve("miso.damaged")).doesNotExist();
   }
 
-  private Path trace(List<String> options, String... arguments) throws Exception {
+  private Path trace(Class<?> main, List<String> options, String... arguments) throws Exception {
     Path trace = root.resolve("trace");
     List<String> command = new ArrayList<>(
         List.of("strace", "-fqq", "--seccomp-bpf", "--signal=none", "--output=" + trace));
     command.addAll(options);
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of(
-        "-XX:TieredStopAtLevel=1",
-        "-cp",
-        System.getProperty("java.class.path"),
-        Child.class.getName()));
+        "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), main.getName()));
     command.addAll(List.of(arguments));
     Process child = new ProcessBuilder(command).redirectErrorStream(true).start();
     String output = Model.text(child.getInputStream().readAllBytes());
@@ -150,6 +175,20 @@ final class FileSystemFaultsTest {
   /** Every third batch spans blocks of RocksDB's log. */
   private static Batch batch(int number) {
     return Model.randomBatch(new Random(number), KEYS, number % 3 == 0 ? 500 : 20);
+  }
+
+  /** A traced process that ends without closing its store. Its arguments are the kind of store and the data directory. */
+  static final class Crash {
+    private Crash() {}
+
+    public static void main(String[] arguments) throws IOException {
+      ManualScheduler scheduler = new ManualScheduler();
+      KeyValueStore store = StoreKind.valueOf(arguments[0]).open(Path.of(arguments[1]), scheduler);
+      store.write(batch(1));
+      store.write(batch(2));
+      scheduler.runAll();
+      Runtime.getRuntime().halt(0);
+    }
   }
 
   /** The traced process. Its arguments are the kind of store, the data directory and, optionally, the directory for a backup. */

@@ -20,8 +20,18 @@ enum StoreKind {
     return open(dataDirectory, new MemoryDisk());
   }
 
-  /** Opens the store in a data directory or on a disk, depending on the kind. */
+  /** Like {@link #open(Path)}, but the caller decides when background work runs. */
+  KeyValueStore open(Path dataDirectory, ManualScheduler scheduler) throws IOException {
+    return open(dataDirectory, new MemoryDisk(), scheduler);
+  }
+
+  /** Opens the store in a data directory or on a disk, depending on the kind. No background work runs. */
   KeyValueStore open(Path dataDirectory, MemoryDisk disk) throws IOException {
+    return open(dataDirectory, disk, new ManualScheduler());
+  }
+
+  private KeyValueStore open(Path dataDirectory, MemoryDisk disk, Scheduler scheduler)
+      throws IOException {
     StoreFiles files = new StoreFiles(dataDirectory.resolve("miso.db"));
     files.recover();
     return switch (this) {
@@ -29,9 +39,9 @@ enum StoreKind {
         RocksLibrary.load(dataDirectory).ifPresent(why -> {
           throw new AssertionError(why);
         });
-        yield DirectoryStore.open(files, new RocksBackend(MEMORY_BYTES), cause -> cause);
+        yield DirectoryStore.open(files, new RocksBackend(MEMORY_BYTES), scheduler, cause -> cause);
       }
-      case JAVA -> DirectoryStore.open(files, new JavaBackend(), cause -> cause);
+      case JAVA -> DirectoryStore.open(files, new JavaBackend(), scheduler, cause -> cause);
       case DISK -> DiskStore.open(disk.mount());
       case DISK_WITHOUT_SINGLE_READS ->
         DiskStore.open(new ForwardingDisk(disk.mount()) {
