@@ -56,6 +56,16 @@ public final class Batch {
     return range.isEmpty() ? this : add(new Change(from, null, to), from.length + (long) to.length);
   }
 
+  void addAll(Batch later) {
+    changes.addAll(later.changes);
+    bytes += later.bytes;
+  }
+
+  /** Returns the key of the last change. The batch must not be empty. */
+  byte[] lastKey() {
+    return changes.get(changes.size() - 1).key();
+  }
+
   public boolean isEmpty() {
     return changes.isEmpty();
   }

@@ -1,5 +1,6 @@
 package io.miso.node.storage.store;
 
+import io.miso.node.identity.NodeClock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,13 +13,18 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A {@link KeyValueStore} in a directory. It adds to a {@link Database} what both libraries lack: detection of lost batches, salvage, recovery from a
- * failed write, and a safe close.
+ * failed write, freeing the space of deleted data, and a safe close.
  *
- * <p>Locks, in this order: {@code writer} serializes everything that changes files. The read lock of {@code handle} is held during every other use of
+ * <p>Locks, in this order: {@code writer} serializes everything that changes files, apart from compactions. The read lock of {@code handle} is held during every other use of
  * the database, and its write lock to close or replace the database, because RocksDB crashes the JVM if it is used after closing.
  */
 final class DirectoryStore implements KeyValueStore {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryStore.class);
+
+  private static final NodeClock CLOCK = NodeClock.system();
+  private static final long MIN_RECLAIM_DELAY_MS = 10_000;
+  private static final long MAX_RECLAIM_DELAY_MS = 120_000;
+  private static final int PAUSE_PER_WORK = 50;
 
   private final StoreFiles files;
   private final Path directory;
@@ -27,6 +33,9 @@ final class DirectoryStore implements KeyValueStore {
   private final UnaryOperator<IOException> explained;
   private final Object writer = new Object();
   private final ReentrantReadWriteLock handle = new ReentrantReadWriteLock();
+  private final DeferredTask reclaiming;
+  private final DeferredTask copying;
+  private volatile long reclaimDelayMs = MIN_RECLAIM_DELAY_MS;
   private volatile Loss loss = Loss.NONE;
   private volatile boolean closed;
 
@@ -35,6 +44,12 @@ final class DirectoryStore implements KeyValueStore {
 
   /** Null unless the database accepts writes. */
   private @Nullable AcknowledgedSequence acknowledged;
+
+  /** The compact copy in progress. Setting it to null abandons it, as a failed write must: the copy cannot know whether that took effect. */
+  private volatile @Nullable LiveCopy liveCopy;
+
+  /** Damage that a compaction has met. Writes report it until the store is salvaged. */
+  private volatile @Nullable DamageException unreportedDamage;
 
   /** After a failed compaction, the next one waits until it would save this much. */
   private long compactAboveBytes;
@@ -49,6 +64,8 @@ final class DirectoryStore implements KeyValueStore {
     this.backend = backend;
     this.scheduler = scheduler;
     this.explained = explained;
+    this.reclaiming = new DeferredTask(scheduler, this::reclaim);
+    this.copying = new DeferredTask(scheduler, this::compactByCopying);
   }
 
   /** Opens or creates a store, and salvages it if necessary. The store owns the backend, even if this fails. */
@@ -127,6 +144,10 @@ final class DirectoryStore implements KeyValueStore {
   public void write(Batch batch) throws IOException {
     synchronized (writer) {
       requireOpen();
+      DamageException damage = unreportedDamage;
+      if (damage != null) {
+        throw damage;
+      }
       try {
         append(batch);
       } catch (DamageException e) {
@@ -134,7 +155,14 @@ final class DirectoryStore implements KeyValueStore {
       } catch (IOException e) {
         throw explained.apply(e);
       }
-      compactIfWorthwhile();
+      LiveCopy following = liveCopy;
+      if (following != null) {
+        follow(following, batch);
+      }
+      reclaiming.request(reclaimDelayMs);
+      if (needsCompactCopy()) {
+        copying.request(0);
+      }
     }
   }
 
@@ -160,18 +188,87 @@ final class DirectoryStore implements KeyValueStore {
     return reopen(false);
   }
 
-  private void compactIfWorthwhile() throws IOException {
-    long reclaimable = database().reclaimableBytes();
-    if (reclaimable > compactAboveBytes) {
-      try {
-        rebuild(null);
-        compactAboveBytes = 0;
-      } catch (DamageException e) {
-        throw e;
-      } catch (IOException e) {
-        compactAboveBytes = 2 * reclaimable;
-        LOG.warn("cannot compact {}: {}. Retrying later.", directory, e.getMessage());
+  private void follow(LiveCopy following, Batch batch) {
+    try {
+      if (following.follow(batch)) {
+        following.step();
       }
+    } catch (IOException e) {
+      liveCopy = null;
+      compactionFailed(e);
+    }
+  }
+
+  /** Frees the space of deleted data in place. Pauses in proportion to the work, so that it takes a small share of the CPU. */
+  private void reclaim() {
+    long beganMs = CLOCK.steadyMillis();
+    try {
+      Database open;
+      synchronized (writer) {
+        if (acknowledged == null) {
+          return;
+        }
+        open = database();
+      }
+      open.reclaim();
+    } catch (IOException e) {
+      compactionFailed(e);
+    }
+    long pauseMs = PAUSE_PER_WORK * (CLOCK.steadyMillis() - beganMs);
+    reclaimDelayMs = Math.max(MIN_RECLAIM_DELAY_MS, Math.min(MAX_RECLAIM_DELAY_MS, pauseMs));
+  }
+
+  /** The caller holds {@code writer}. */
+  private boolean needsCompactCopy() throws IOException {
+    return acknowledged != null && database().reclaimableBytes() > compactAboveBytes;
+  }
+
+  /** Replaces the database with a compact copy. Writes wait only while the two are exchanged. */
+  private void compactByCopying() {
+    try {
+      synchronized (writer) {
+        if (!needsCompactCopy()) {
+          return;
+        }
+        compactAboveBytes = database().reclaimableBytes() * 5 / 4;
+      }
+      Path scratch = files.newScratchDirectory();
+      try (LiveCopy copy = new LiveCopy(this, backend, scratch)) {
+        switchTo(copy, scratch);
+      } finally {
+        liveCopy = null;
+        DurableFiles.delete(scratch);
+      }
+    } catch (IOException e) {
+      compactionFailed(e);
+    }
+  }
+
+  private void switchTo(LiveCopy copy, Path scratch) throws IOException {
+    synchronized (writer) {
+      liveCopy = acknowledged == null ? null : copy;
+    }
+    boolean more = true;
+    while (more && liveCopy != null) {
+      more = copy.step();
+    }
+    synchronized (writer) {
+      if (liveCopy != null) {
+        copy.finish();
+        LossFile.write(scratch, loss);
+        replaceWith(scratch);
+        compactAboveBytes = 0;
+      }
+    }
+  }
+
+  private void compactionFailed(IOException failure) {
+    if (failure instanceof DamageException damage) {
+      // The caller expects a new loss only from salvage().
+      unreportedDamage = damage;
+    } else if (!closed) {
+      reclaimDelayMs = MAX_RECLAIM_DELAY_MS;
+      LOG.warn("cannot compact {}: {}. Retrying later.", directory, failure.getMessage());
     }
   }
 
@@ -185,6 +282,7 @@ final class DirectoryStore implements KeyValueStore {
       } catch (DamageException e) {
         rebuild(e);
       }
+      unreportedDamage = null;
       return loss;
     }
   }
@@ -231,27 +329,15 @@ final class DirectoryStore implements KeyValueStore {
     }
   }
 
-  /**
-   * Replaces the database with a copy of its readable entries.
-   *
-   * @param damage null to compact a database that is believed to be sound
-   */
-  private void rebuild(@Nullable DamageException damage) throws IOException {
-    if (damage != null) {
-      LOG.warn("{} is damaged ({}); salvaging it", directory, damage.getMessage());
-    }
+  /** Replaces the database with a copy of its readable entries. */
+  private void rebuild(DamageException damage) throws IOException {
+    LOG.warn("{} is damaged ({}); salvaging it", directory, damage.getMessage());
     Path copy = files.newScratchDirectory();
     try {
       Backend.Extracted extracted = StoreCopy.copy(backend, directory, copy, () -> closed);
-      if (damage == null && !extracted.loss().isEmpty()) {
-        // The caller expects a new loss only from salvage().
-        throw new DamageException("compaction found damage in " + directory, null);
-      }
       Loss total = loss.plus(extracted.loss());
       LossFile.write(copy, total);
-      if (damage != null) {
-        keepAside(extracted);
-      }
+      keepAside(extracted);
       loss = total;
       replaceWith(copy);
     } finally {
@@ -337,10 +423,14 @@ final class DirectoryStore implements KeyValueStore {
       handle.writeLock().lock();
       try {
         closeDatabase();
-        backend.close();
       } finally {
         handle.writeLock().unlock();
       }
+    }
+    reclaiming.stop();
+    copying.stop();
+    synchronized (writer) {
+      backend.close();
     }
   }
 
@@ -353,6 +443,7 @@ final class DirectoryStore implements KeyValueStore {
   }
 
   private void stopWriting() {
+    liveCopy = null;
     if (acknowledged != null) {
       try {
         acknowledged.close();

@@ -100,6 +100,11 @@ public final class DurableFiles {
     }
   }
 
+  /** Returns false if the file system of a directory reports that it has less free space. */
+  static boolean hasSpace(Path directory, long bytes) {
+    return directory.toFile().getTotalSpace() == 0 || directory.toFile().getUsableSpace() >= bytes;
+  }
+
   /** Returns the entries of a directory, sorted by name. */
   public static List<Path> list(Path directory) throws IOException {
     try (Stream<Path> entries = Files.list(directory)) {

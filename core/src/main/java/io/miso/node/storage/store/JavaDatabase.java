@@ -150,6 +150,11 @@ final class JavaDatabase implements Database {
   }
 
   @Override
+  public void reclaim() {
+    // Only a copy frees space.
+  }
+
+  @Override
   public synchronized void checkpoint(Path directory, FileCopies copies) throws IOException {
     Files.copy(file, directory.resolve(file.getFileName()));
   }

@@ -37,7 +37,7 @@ final class ManifestCopy {
   }
 
   /** Copies the manifest if it has changed. That happens with flushes and compactions, so most calls only read the file's length. */
-  void update() throws IOException {
+  synchronized void update() throws IOException {
     if (copied != null && copied.toFile().length() == content.length) {
       return;
     }

@@ -23,6 +23,7 @@ final class RocksDatabase implements Database {
 
   private final RocksDB db;
   private final Options options;
+  private final RocksReclaimer reclaimer;
   private final WriteOptions synced = new WriteOptions().setSync(true);
 
   /** Null if the database is read-only. */
@@ -32,6 +33,7 @@ final class RocksDatabase implements Database {
   RocksDatabase(RocksDB db, Options options, @Nullable ManifestCopy manifestCopy) {
     this.db = db;
     this.options = options;
+    this.reclaimer = new RocksReclaimer(db, options);
     this.manifestCopy = manifestCopy;
   }
 
@@ -91,10 +93,17 @@ final class RocksDatabase implements Database {
     return db.getLatestSequenceNumber();
   }
 
-  /** Returns 0: RocksDB compacts in the background. */
+  /** Returns 0: RocksDB compacts in place. */
   @Override
   public long reclaimableBytes() {
     return 0;
+  }
+
+  @Override
+  public void reclaim() throws IOException {
+    if (manifestCopy != null) {
+      reclaimer.run(manifestCopy);
+    }
   }
 
   /** Does not use RocksDB's {@code Checkpoint}, which fails if the file system refuses hard links with {@code EPERM}, as FAT and exFAT do. */
@@ -133,6 +142,7 @@ final class RocksDatabase implements Database {
       } catch (RocksDBException e) {
         LOG.debug("cannot flush {}; the write-ahead log has the data", db.getName(), e);
       }
+      reclaimer.stop();
     }
     try {
       db.closeE();

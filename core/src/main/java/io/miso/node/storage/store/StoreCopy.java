@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
 
-/** Copies the readable entries of a database into a new one. That salvages a damaged database, and compacts a sound one. */
+/** Copies the readable entries of a database into a new one. That salvages a damaged database. */
 final class StoreCopy implements Backend.Sink {
   private static final int BATCH_BYTES = 512 * 1024;
 
