@@ -45,6 +45,7 @@ final class CommitPrefetcher {
     for (int i = index; i < Math.min(replicas.size(), index + GROUP); i++) {
       CheckpointState state = replicas.get(i).checkpointState();
       sum += state.lastEntry() + (state.isReleased() ? 1 : 0);
+      sum += replicas.get(i).durable().isHeavierThan(Unsaved.MAX_SMALL_WEIGHT) ? 1 : 0;
     }
     sink = sum;
   }

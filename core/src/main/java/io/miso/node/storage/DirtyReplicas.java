@@ -14,6 +14,11 @@ final class DirtyReplicas {
 
   private static final int MAX_GROUPED = 65_536;
 
+  private static final int MAX_SAMPLED = 64;
+
+  /** The keys and index entries of a checkpoint. */
+  private static final int CHECKPOINT_OVERHEAD_BYTES = 128;
+
   private final ArrayList<CrdtHandle> replicas = new ArrayList<>();
   private int peak;
   private int cursor;
@@ -23,6 +28,16 @@ final class DirtyReplicas {
 
   int size() {
     return replicas.size();
+  }
+
+  /** Estimates the size of the replicas' checkpoints from a sample, in constant time. */
+  long checkpointBytes() {
+    int step = replicas.size() / MAX_SAMPLED + 1;
+    long bytes = 0;
+    for (int i = 0; i < replicas.size(); i += step) {
+      bytes += replicas.get(i).durable().weight() + CHECKPOINT_OVERHEAD_BYTES;
+    }
+    return bytes * step;
   }
 
   void add(CrdtHandle replica) {

@@ -1,13 +1,15 @@
 package io.miso.node.storage;
 
 import io.miso.node.storage.store.Batch;
+import java.util.function.LongSupplier;
 
 /**
  * The extent of the journal, and when it has to be shortened.
  *
  * <p>The journal has an old and a young half. When the young half is full, the replicas that still
  * need the old half are checkpointed, the old half is deleted, and the young one becomes the old one.
- * A small state that keeps changing needs only its latest record, so it is never checkpointed.
+ * A small state that keeps changing needs only its latest record, so it is never checkpointed. The
+ * journal is shortened early if that frees much space, for example after large values were deleted.
  *
  * <p>Only the thread that commits uses this class, apart from {@link #isOverdue}.
  */
@@ -44,6 +46,9 @@ public final class Journal {
   /** If a half has room for this many states of each replica, few replicas are without a record in it. */
   private static final double STATES_PER_REPLICA = 2.5;
 
+  /** Shortening the journal early must free this many times the bytes of the checkpoints that it needs. */
+  private static final int FREED_PER_CHECKPOINTED = 4;
+
   /** Fewer entries are deleted one by one, because range deletions slow down reads. */
   private static final int MIN_RANGE_DELETION = 64;
 
@@ -55,6 +60,8 @@ public final class Journal {
   private long youngBytes;
   private int youngReplicas;
   private long youngStateBytes;
+  private long oldDeletedBytes;
+  private long youngDeletedBytes;
   private volatile boolean overdue;
 
   /** Starts an empty journal. */
@@ -85,6 +92,11 @@ public final class Journal {
   void countReplica(long stateBytes) {
     youngReplicas++;
     youngStateBytes += stateBytes;
+  }
+
+  /** Counts bytes that a state has lost in the young half. Earlier entries or its checkpoint may still hold them. */
+  void countDeleted(long bytes) {
+    youngDeletedBytes += bytes;
   }
 
   void appended(long bytes, int deltas) {
@@ -118,6 +130,18 @@ public final class Journal {
     return oldBytes + youngBytes > limits.bytes() / 16;
   }
 
+  /**
+   * Returns true if deleted data, or halves that grew for states which no longer need them, justify deleting the old half early.
+   *
+   * @param checkpointBytes the size of the checkpoints that an empty journal needs
+   */
+  boolean isWasteful(LongSupplier checkpointBytes) {
+    long grown = Math.max(0, oldBytes + youngBytes - 2 * limits.bytes());
+    long waste = oldDeletedBytes + youngDeletedBytes + grown;
+    return waste > limits.bytes() / 4
+        && waste > FREED_PER_CHECKPOINTED * checkpointBytes.getAsLong();
+  }
+
   private double fill(int replicas) {
     long grown = Math.min(limits.maxBytes(), (long) (STATES_PER_REPLICA * youngStateBytes));
     return Math.max(
@@ -139,8 +163,10 @@ public final class Journal {
   void deletedBefore(long position) {
     first = position;
     oldBytes = position == next ? 0 : youngBytes;
+    oldDeletedBytes = position == next ? 0 : youngDeletedBytes;
     youngStart = next;
     youngBytes = 0;
+    youngDeletedBytes = 0;
     youngReplicas = 0;
     youngStateBytes = 0;
     overdue = false;

@@ -209,6 +209,11 @@ final class LifeStorage implements Durability {
     return dirty.size();
   }
 
+  /** See {@link DirtyReplicas#checkpointBytes}. */
+  long checkpointBytes() {
+    return dirty.checkpointBytes();
+  }
+
   /** Takes the changes for the next commit. No transaction may commit meanwhile. */
   void take() {
     synchronized (queueLock) {
@@ -291,6 +296,9 @@ final class LifeStorage implements Durability {
       CheckpointState state = replica.checkpointState();
       if (state.isDirty()) {
         dirty.remove(replica);
+        if (replica.durable().isHeavierThan(Unsaved.MAX_SMALL_WEIGHT)) {
+          journal.countDeleted(replica.durable().weight());
+        }
       } else if (state.exists()) {
         journal.countReplica(0);
       }
@@ -313,6 +321,7 @@ final class LifeStorage implements Durability {
     if (!state.isDirty()) {
       dirty.add(replica);
     }
+    noteShrinking(replica, change.published());
     if (state.lastEntry() < journal.youngStart()) {
       journal.countReplica(change.delta() == null ? change.published().weight() : 0);
     }
@@ -323,6 +332,20 @@ final class LifeStorage implements Durability {
       state.journaledDelta(position, hasParts ? change.delta() : null);
       // Joining that many deltas would cost more than writing the state.
       state.dropDeltasAbove(change.published().weight() / 2);
+    }
+  }
+
+  /** Has the space freed that a large state gives up. Must precede {@link CrdtHandle#saved}. */
+  private void noteShrinking(CrdtHandle replica, Published next) {
+    Published before = replica.durable();
+    if (!before.isHeavierThan(Unsaved.MAX_SMALL_WEIGHT)) {
+      return;
+    }
+    journal.countDeleted(Math.max(0, before.weight() - next.weight()));
+    // A small state that keeps changing would keep its large checkpoint forever.
+    if (before.weight() > Math.max(CheckpointBatch.PART_WEIGHT, 2 * next.weight())
+        && replica.checkpointState().exists()) {
+      checkpointer.request(List.of(replica), () -> {});
     }
   }
 

@@ -132,7 +132,7 @@ final class StoreWriter {
         life.index.refillDamageExamples();
       }
       int dirty = lives.stream().mapToInt(LifeStorage::dirtyReplicas).sum();
-      if (journal.isFull()) {
+      if (journal.isFull() || journal.isWasteful(this::checkpointBytes)) {
         shorten(journal.youngStart());
       } else if (journal.isCrowded(dirty)) {
         return checkpoint(journal.youngStart());
@@ -145,6 +145,10 @@ final class StoreWriter {
       }
       return true;
     });
+  }
+
+  private long checkpointBytes() {
+    return lives.stream().mapToLong(LifeStorage::checkpointBytes).sum();
   }
 
   /** Takes one step towards an empty journal. Returns true if it is not empty yet. */

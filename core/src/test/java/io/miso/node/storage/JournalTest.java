@@ -21,6 +21,32 @@ final class JournalTest {
     assertThat(journal.isOverdue()).isTrue();
   }
 
+  @Test
+  void deletedData_shortensTheJournal_ifThatFreesMoreThanItWrites() {
+    Journal journal = new Journal(new Journal.Limits(1_000, 10), 1);
+    journal.countDeleted(200);
+    journal.appended(1, 0);
+    assertThat(journal.isWasteful(() -> 0)).isFalse();
+
+    journal.countDeleted(200);
+    assertThat(journal.isWasteful(() -> 100)).isFalse();
+    assertThat(journal.isWasteful(() -> 99)).isTrue();
+    journal.deletedBefore(journal.youngStart());
+    assertThat(journal.isWasteful(() -> 99)).isTrue();
+    journal.deletedBefore(journal.youngStart());
+    assertThat(journal.isWasteful(() -> 0)).isFalse();
+  }
+
+  @Test
+  void grownHalf_isWasteful_onceItsStatesAreCheckpointed() {
+    Journal journal = new Journal(new Journal.Limits(1_000, 10, 100_000, 10), 1);
+    journal.countReplica(10_000);
+    journal.appended(10_000, 0);
+
+    assertThat(journal.isWasteful(() -> 10_000)).isFalse();
+    assertThat(journal.isWasteful(() -> 100)).isTrue();
+  }
+
   @ParameterizedTest
   @CsvSource({"0, 1000", "10, 1000", "100, 2500", "1000, 4000"})
   void half_growsWithItsStates_withinItsLimits(long stateBytes, long fullAtBytes) {
