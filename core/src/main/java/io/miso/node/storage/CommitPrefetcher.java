@@ -43,7 +43,8 @@ final class CommitPrefetcher {
     }
     long sum = 0;
     for (int i = index; i < Math.min(changes.size(), index + GROUP); i++) {
-      sum += touch(changes.get(i).replica());
+      CrdtHandle replica = changes.get(i).replica();
+      sum += touch(replica) + (replica.durable().isHeavierThan(Unsaved.MAX_SMALL_WEIGHT) ? 1 : 0);
     }
     sink = sum;
   }

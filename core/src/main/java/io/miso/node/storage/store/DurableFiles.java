@@ -50,6 +50,14 @@ public final class DurableFiles {
     }
   }
 
+  /** Syncs a file without its modification time, which would cost a write to the file system's journal. */
+  static void syncContent(Path file) throws IOException {
+    try (AsynchronousFileChannel content =
+        AsynchronousFileChannel.open(file, StandardOpenOption.WRITE)) {
+      content.force(false);
+    }
+  }
+
   /** Replaces a file atomically. */
   public static void replace(Path file, byte[] content) throws IOException {
     Path next = file.resolveSibling("next-" + file.getFileName());
@@ -90,6 +98,11 @@ public final class DurableFiles {
     try (InputStream in = new FileInputStream(file.toFile())) {
       return in.readAllBytes();
     }
+  }
+
+  /** Returns false if the file system of a directory reports that it has less free space. */
+  static boolean hasSpace(Path directory, long bytes) {
+    return directory.toFile().getTotalSpace() == 0 || directory.toFile().getUsableSpace() >= bytes;
   }
 
   /** Returns the entries of a directory, sorted by name. */
