@@ -211,11 +211,12 @@ final class DirectoryStore implements KeyValueStore {
         open = database();
       }
       open.reclaim();
+      long pauseMs = PAUSE_PER_WORK * (CLOCK.steadyMillis() - beganMs);
+      reclaimDelayMs = Math.max(MIN_RECLAIM_DELAY_MS, Math.min(MAX_RECLAIM_DELAY_MS, pauseMs));
     } catch (IOException e) {
+      reclaimDelayMs = MAX_RECLAIM_DELAY_MS;
       compactionFailed(e);
     }
-    long pauseMs = PAUSE_PER_WORK * (CLOCK.steadyMillis() - beganMs);
-    reclaimDelayMs = Math.max(MIN_RECLAIM_DELAY_MS, Math.min(MAX_RECLAIM_DELAY_MS, pauseMs));
   }
 
   /** The caller holds {@code writer}. */
@@ -267,7 +268,6 @@ final class DirectoryStore implements KeyValueStore {
       // The caller expects a new loss only from salvage().
       unreportedDamage = damage;
     } else if (!closed) {
-      reclaimDelayMs = MAX_RECLAIM_DELAY_MS;
       LOG.warn("cannot compact {}: {}. Retrying later.", directory, failure.getMessage());
     }
   }

@@ -92,10 +92,12 @@ final class DataDirectoryTest {
 
   @Test
   void pureJavaStore_reclaimsSpace() throws IOException {
-    try (KeyValueStore store = StoreKind.JAVA.open(path)) {
+    ManualScheduler scheduler = new ManualScheduler();
+    try (KeyValueStore store = StoreKind.JAVA.open(path, scheduler)) {
       store.write(new Batch().put(KEY, KEY));
       for (int round = 0; round < 15; round++) {
         store.write(new Batch().put(bytes("large"), new byte[1 << 20]));
+        scheduler.runAll();
       }
       assertThat(store.get(KEY)).isEqualTo(KEY);
     }
