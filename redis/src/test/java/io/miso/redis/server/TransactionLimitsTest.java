@@ -58,8 +58,9 @@ final class TransactionLimitsTest {
 
   @Test
   void scriptWithTooManyEffects_isDiscarded_evenUnderPcall() {
+    redis.call("CONFIG SET notify-keyspace-events Em");
     String script =
-        "redis.call('set', 'k', 1) for i = 1, 50000 do pcall(redis.pcall, 'info', 'commandstats') end";
+        "redis.call('set', 'k', 1) for i = 1, 50000 do pcall(redis.pcall, 'get', 'missing') end";
 
     assertThat(redis.call("EVAL", script, "0")).startsWith("ERR too many keyspace events or other");
     assertThat(redis.call("EXISTS k")).isEqualTo("0");
