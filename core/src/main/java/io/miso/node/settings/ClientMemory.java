@@ -84,6 +84,11 @@ public final class ClientMemory {
     return available(wantedBytes, 0);
   }
 
+  /** Like {@link #available(long)}, for a limit that the command will rarely reach. It is not worth a garbage collection. */
+  public long limitFor(long wantedBytes) {
+    return Math.min(wantedBytes, allowance(0));
+  }
+
   private long available(long wantedBytes, long ownBytes) {
     if (wantedBytes <= guaranteedBytes) {
       return wantedBytes;

@@ -69,6 +69,7 @@ final class ClientMemoryTest {
     Account account = memory.open(HEAP);
 
     assertThat(account.take("", 1200)).isEqualTo(TAKEN);
+    assertThat(memory.limitFor(HEAP)).isLessThan(HEAP);
     assertThat(collections).hasValue(0);
     assertThat(account.take("", 1200)).isEqualTo(TAKEN);
     assertThat(collections).hasValue(1);

@@ -32,7 +32,7 @@ record ScriptLimits(LongSupplier nanoTime, long memoryBytes, Supplier<ClientMemo
   /** Returns the limit for a script that starts now. The rest of a full heap must also hold the clients' buffers. */
   long runBytes() {
     ClientMemory memory = clients.get();
-    return memory.available(memory.isHeapFull() ? memoryBytes / 2 : memoryBytes);
+    return memory.limitFor(memory.isHeapFull() ? memoryBytes / 2 : memoryBytes);
   }
 
   /** Returns the limit for one function's cached scripts, which also applies to its libraries. */

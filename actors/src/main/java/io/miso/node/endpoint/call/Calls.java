@@ -70,7 +70,7 @@ public final class Calls {
             settings.security().requestBytesPercent(),
             refusals),
         mat);
-    // ConnectionGuard bounds the sum of these, so they cannot use up the budget of functions.
+    // ConnectionGuard bounds the sum of these, so they need no share of the functions' account.
     this.openBody = new RequestBody(
         new RequestLimit(
             MAX_OPEN_REQUEST_BYTES,
