@@ -190,7 +190,7 @@ public final class DatabaseTransaction {
       delete(changes, name);
     } else if (!wasLive && isDeletedWithoutTtl(before)) {
       require(replica.make(NO_TTL));
-    } else if (wasLive && changes.hasNamesakes(name) && isRemoval(replica.delta())) {
+    } else if (wasLive && changes.hasNamesakes(name) && replica.wasRemoval()) {
       // Otherwise the removals of several nodes could together uncover a hidden value.
       delete(changes, name, type -> type != before.type());
     }
@@ -200,10 +200,6 @@ public final class DatabaseTransaction {
   /** A new value must not take a TTL that a peer gave the deleted one. The data types ensure that only if the deletion has seen a TTL. */
   private static boolean isDeletedWithoutTtl(Crdt<?> before) {
     return before.deadlines().isEmpty() && !before.context().isEmpty();
-  }
-
-  private static boolean isRemoval(@Nullable Crdt<?> delta) {
-    return delta != null && !delta.isLive() && !delta.context().isEmpty();
   }
 
   /** A short command can write a large value, and the commit of a transaction cannot be split. */

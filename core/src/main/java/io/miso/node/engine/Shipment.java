@@ -75,6 +75,7 @@ final class Shipment {
     RecordPrefetcher records = items.size() < Prefetcher.MIN_BATCH ? null : new RecordPrefetcher();
     List<LocalChange> group = new ArrayList<>();
     PendingDelta previous = null;
+    int ofObject = 0;
     for (int i = 0; i < items.size(); i++) {
       if (records != null && i % RecordPrefetcher.GROUP == 0) {
         prefetch(i, records);
@@ -87,7 +88,9 @@ final class Shipment {
       boolean isSameObject =
           previous != null && previous.replica.object.equals(delta.replica.object);
       boolean joinsPrevious = isSameObject && delta.isOfTransaction;
-      if (!joinsPrevious && group.size() >= (isSameObject ? MAX_GROUP : GROUP)) {
+      ofObject = isSameObject ? ofObject + 1 : 0;
+      boolean mayEndGroup = !isSameObject || (!joinsPrevious && ofObject >= MAX_GROUP);
+      if (mayEndGroup && group.size() >= GROUP) {
         replication.publish(group);
         group = new ArrayList<>();
       }

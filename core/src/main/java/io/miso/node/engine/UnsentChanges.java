@@ -101,10 +101,16 @@ final class UnsentChanges implements Debouncer.Waiter {
   /** Notes that a transaction has changed several replicas of one object. */
   static void changedTogether(List<Replica> replicas) {
     for (Replica replica : replicas) {
-      if (replica.pending != null) {
-        replica.pending.isOfTransaction = true;
-        requireNonNull(replica.object.unsent).release(replica);
-      }
+      addToTransaction(replica);
+      // The deletion of a name's previous type must not follow its new value.
+      replica.namesakes().forEach(each -> addToTransaction((Replica) each));
+    }
+  }
+
+  private static void addToTransaction(Replica replica) {
+    if (replica.pending != null) {
+      replica.pending.isOfTransaction = true;
+      requireNonNull(replica.object.unsent).release(replica);
     }
   }
 

@@ -11,6 +11,7 @@ import io.miso.node.engine.table.LocalChange;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Update;
 import io.miso.node.replication.exchange.Copies;
+import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.outbox.LogReview;
 import io.miso.node.replication.outbox.Outbox;
 import io.miso.node.replication.outbox.Packing.Outgoing;
@@ -115,6 +116,33 @@ final class SendOrderCoreTest {
     node.time.passes(200);
 
     assertThat(sent(node)).containsExactly(List.of(FIRST, successor));
+  }
+
+  @Test
+  void deletion_leavesBeforeATransactionThatGivesItsNameAnotherType() {
+    TestEngine node = new TestEngine("");
+    CrdtKey successor = new CrdtKey(OBJECT, FIRST.name(), CrdtType.OR_SET);
+    node.join(FIRST, 5);
+    node.apply(FIRST, new Update.Delete());
+    node.objects.batch(
+        Map.of(successor, new Update.SetAdd(Value.of("a")), SECOND, ADD),
+        (key, state) -> {},
+        () -> {});
+
+    node.time.passes(200);
+
+    assertThat(sent(node).get(0)).startsWith(FIRST).contains(successor);
+  }
+
+  @Test
+  void unsavedName_isRecent_howeverLongItsCommitTakes() throws IOException {
+    TestEngine node = TestEngine.withDisk("");
+    node.increment(FIRST);
+    node.time.passes(5_000);
+
+    assertThat(Copies.in(node.objects.table())
+            .isRecent(Frames.address(OBJECT, FIRST.name()), node.time.nowMs))
+        .isTrue();
   }
 
   @Test

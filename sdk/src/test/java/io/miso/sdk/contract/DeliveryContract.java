@@ -51,7 +51,7 @@ interface DeliveryContract {
   }
 
   @Test
-  default void changeAloneIsDelivered_notWhatOtherCrdtsHold() {
+  default void deliveredChange_doesNotOvertakeEarlierWritesToItsObject() {
     assertThat(pair().objectThere().getPNCounter("other").getValue()).isZero();
     assertThat(pair().objectThere().getORSet("names").isEmpty()).isTrue();
     pair().objectHere().getPNCounter("other").add(1);
@@ -60,7 +60,7 @@ interface DeliveryContract {
 
     assertThat(delivery.report().enough()).isTrue();
     assertThat(pair().objectThere().getORSet("names").getValue()).containsExactly("ann");
-    assertThat(pair().objectThere().getPNCounter("other").getValue()).isZero();
+    assertThat(pair().objectThere().getPNCounter("other").getValue()).isOne();
   }
 
   @Test

@@ -63,6 +63,9 @@ public final class Changes {
   private boolean marked;
   private boolean changedViewed;
 
+  /** The delta of the last update or edit, if that could be a removal. */
+  private @Nullable Crdt<?> lastDelta;
+
   Changes(
       ReplicaUpdater.Target target,
       Admission admission,
@@ -107,6 +110,11 @@ public final class Changes {
   public Crdt<?> delta() {
     Crdt<?> delta = change.delta();
     return delta.isEmpty() && !marked ? null : delta;
+  }
+
+  /** Returns true if the last update or edit removed content and added none. */
+  public boolean wasRemoval() {
+    return lastDelta != null && !lastDelta.isEmpty() && !lastDelta.isLive();
   }
 
   /** Forces a write even without a change, so that the request's result is stored. */
@@ -284,6 +292,7 @@ public final class Changes {
   }
 
   private void mutate(Update update, boolean writes) throws UpdateRules.RefusedException {
+    lastDelta = null;
     if (update instanceof Update.Expire expire) {
       if (change.exists()) {
         replica = writer();
@@ -302,7 +311,9 @@ public final class Changes {
       change.write(mutation(update, writer), writer);
       keep(writer);
     } else {
-      change.remove(mutation(update, replica == null ? UNWRITTEN : replica));
+      Mutation<? extends Crdt<?>> removal = mutation(update, replica == null ? UNWRITTEN : replica);
+      lastDelta = removal.delta();
+      change.remove(removal);
     }
   }
 
@@ -328,6 +339,7 @@ public final class Changes {
 
   /** A removal from a cell-based type is a write if it resets the contributions of other replicas. */
   private void applyToCells(Mutation<? extends Crdt<?>> mutation, ReplicaId writer) {
+    lastDelta = mutation.delta();
     if (hasEventOf(writer, mutation)) {
       change.write(mutation, writer);
       replica = writer;

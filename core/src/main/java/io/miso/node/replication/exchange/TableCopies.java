@@ -124,7 +124,7 @@ sealed class TableCopies implements Copies permits UplinkCopies {
   @Override
   public boolean isRecent(CrdtAddress asked, long nowMs) {
     return table.here(Frames.object(asked), asked.getName()).stream()
-        .anyMatch(replica -> nowMs < replica.quietAtMs());
+        .anyMatch(replica -> nowMs < replica.quietAtMs() || !replica.isSaved());
   }
 
   @Override
