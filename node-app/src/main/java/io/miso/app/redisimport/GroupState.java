@@ -2,9 +2,7 @@ package io.miso.app.redisimport;
 
 import io.miso.app.redisclient.RedisConnection;
 import io.miso.app.redisclient.Replies;
-import io.miso.app.redisclient.Replies.UnexpectedReplyException;
 import io.miso.app.redisclient.Request;
-import io.miso.crdt.LogId;
 import io.miso.redis.resp.Reply;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -23,7 +21,7 @@ final class GroupState {
   private final SourceKey key;
   private final Map<String, Reply> info;
   private final byte[] group;
-  private final LogId last;
+  private final StreamId last;
 
   /** @param info the group's fields from {@code XINFO GROUPS} */
   GroupState(RedisConnection source, KeySink writer, SourceKey key, Map<String, Reply> info) {
@@ -39,16 +37,12 @@ final class GroupState {
     return Replies.bytes(info.getOrDefault("name", Reply.NULL));
   }
 
-  private static LogId lastDelivered(Map<String, Reply> info) {
+  private static StreamId lastDelivered(Map<String, Reply> info) {
     return id(info.getOrDefault("last-delivered-id", Reply.NULL));
   }
 
-  private static LogId id(Reply reply) {
-    LogId id = LogId.parse(Replies.text(reply));
-    if (id == null) {
-      throw new UnexpectedReplyException("the server sent an invalid stream id");
-    }
-    return id;
+  private static StreamId id(Reply reply) {
+    return StreamId.parse(Replies.text(reply));
   }
 
   /**
@@ -64,7 +58,7 @@ final class GroupState {
       byte[] name = name(Replies.fields(consumer));
       writer.write(key, List.of(Request.of("XGROUP", "CREATECONSUMER", key.name, group, name)));
     }
-    LogId from = LogId.MIN;
+    StreamId from = StreamId.MIN;
     while (from != null) {
       from = copyPending(from);
     }
@@ -74,14 +68,14 @@ final class GroupState {
   private List<Request> creation(Map<String, String> server, Consumer<String> deviations) {
     if (!NodeClient.hasStreamImport(server)) {
       return NodeClient.isNode(server) && lagShowsLateEntries()
-          ? resumingAt(LogId.MIN, "the source's release cannot list", deviations)
+          ? resumingAt(StreamId.MIN, "the source's release cannot list", deviations)
           : exactly(List.of());
     }
     Reply runs = source.call(Request.of("XINFO", "UNREAD", key.name, group));
     if (runs instanceof Reply.Array) {
       return exactly(Replies.array(runs));
     }
-    LogId position = id(source.call(Request.of("XINFO", "POSITION", key.name, group)));
+    StreamId position = id(source.call(Request.of("XINFO", "POSITION", key.name, group)));
     String obstacle =
         runs instanceof Reply.Failure ? "the source does not list" : "are too scattered to copy";
     return last.isAfter(position) ? resumingAt(position, obstacle, deviations) : exactly(List.of());
@@ -103,7 +97,8 @@ final class GroupState {
   }
 
   /** Repeating entries is better than skipping some. */
-  private List<Request> resumingAt(LogId position, String obstacle, Consumer<String> deviations) {
+  private List<Request> resumingAt(
+      StreamId position, String obstacle, Consumer<String> deviations) {
     deviations.accept("its group '" + new String(group, StandardCharsets.UTF_8)
         + "' may get the entries after " + position + " and up to " + last
         + " again, because it has unread entries among them that " + obstacle
@@ -122,7 +117,7 @@ final class GroupState {
 
   private long entriesAfterLast() {
     long entries = 0;
-    LogId first = last.next();
+    StreamId first = last.next();
     String cursor = first == null ? null : first.toString();
     while (cursor != null) {
       Reply reply = source.call(Paging.STREAM.read(key.name, cursor, PAGE));
@@ -134,19 +129,19 @@ final class GroupState {
   }
 
   /** Copies one page of pending entries. Returns the start of the next page, or null after the last. */
-  private @Nullable LogId copyPending(LogId from) {
+  private @Nullable StreamId copyPending(StreamId from) {
     List<Reply> pending = Replies.array(
         source.call(Request.of("XPENDING", key.name, group, from.toString(), "+", PAGE)));
     if (pending.isEmpty()) {
       return null;
     }
-    LogId end = id(Replies.array(pending.get(pending.size() - 1), 4).get(0));
+    StreamId end = id(Replies.array(pending.get(pending.size() - 1), 4).get(0));
     // An entry that was delivered during the copy is unread there, so it must not also be pending.
     boolean omitsUnread = end.isAfter(last) && hasMoved();
     List<Request> claims = new ArrayList<>(pending.size());
     for (Reply each : pending) {
       List<Reply> parts = Replies.array(each, 4);
-      LogId id = id(parts.get(0));
+      StreamId id = id(parts.get(0));
       if (!omitsUnread || !id.isAfter(last)) {
         claims.add(Request.of(
                 "XCLAIM", key.name, group, Replies.bytes(parts.get(1)), 0, id.toString())
