@@ -53,17 +53,18 @@ final class CoreSimTest {
   /** Where the search for a run that shows a mistake starts. A seed that no longer shows it only costs time. */
   private static final Map<String, Integer> KNOWN_SEEDS = Map.ofEntries(
       Map.entry("RawClocks", 40),
-      Map.entry("GoneByAge", 34),
+      Map.entry("returns without a renewal", 60),
+      Map.entry("GoneByAge", 42),
       Map.entry("EndlessCopies", 15),
-      Map.entry("ForgetfulDisk", 153),
-      Map.entry("TrustedBackup", 35),
+      Map.entry("ForgetfulDisk", 158),
+      Map.entry("TrustedBackup", 40),
       Map.entry("LostResend", 58),
       Map.entry("HastyReturn", 36),
       Map.entry("into a batch", 10),
       Map.entry("is run or kept by", 20),
       Map.entry("ReusedReplicaId", 9),
       Map.entry("SkippedEntries", 88),
-      Map.entry("SkippedRanges", 33));
+      Map.entry("SkippedRanges", 43));
 
   /** A search that takes more runs prints the seed that it found. */
   private static final int SLOW_SEARCH = 4;
@@ -567,7 +568,7 @@ final class CoreSimTest {
    */
   private static void assertCaught(
       CoreVariant mistake, @Nullable NodeSettings always, String broken) {
-    String name = mistake instanceof BrokenCores.OtherSettings
+    String name = mistake instanceof BrokenCores.OtherSettings || KNOWN_SEEDS.containsKey(broken)
         ? broken
         : mistake.getClass().getSimpleName();
     int known = KNOWN_SEEDS.getOrDefault(name, 0);
