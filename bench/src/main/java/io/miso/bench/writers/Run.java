@@ -50,7 +50,7 @@ record Run(Schedule schedule, Tally tally, Usage usage, double syncSeconds, int 
           .toList();
       Tally tally = new Tally();
       Usage usage = load(cluster, callers, schedule, tally);
-      if (options.isPeerOffline() && workload.hasShortTtls()) {
+      if (workload.hasShortTtls()) {
         for (int i = 0; i < writers.size(); i++) {
           writeLongLived(writers.get(i).caller(Traffic.longLived(workload, options, i)), tally);
         }
@@ -104,7 +104,7 @@ record Run(Schedule schedule, Tally tally, Usage usage, double syncSeconds, int 
         : Optional.empty();
   }
 
-  /** Gives the check keys to compare, however long the offline server takes to catch up. Only the errors count. */
+  /** Gives the check keys to compare, however long the servers take to catch up. Only the errors count. */
   private static void writeLongLived(Runnable caller, Tally tally) {
     for (int i = 0; i < LONG_LIVED_REQUESTS; i++) {
       try {
