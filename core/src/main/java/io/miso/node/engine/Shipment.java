@@ -62,7 +62,9 @@ final class Shipment {
     if (items.isEmpty()) {
       return;
     }
+    long takenMs = shard.clock.steadyMillis();
     shard.scope.durability().whenSaved(() -> {
+      shard.schedule.committedAfter(shard.scope.clock().steadyMillis() - takenMs);
       publish(shard.scope.replication());
       if (!tombstones.isEmpty()) {
         shard.tell(() -> tombstones.forEach(each -> each.object.reconsider(each)));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miso.crdt.CrdtType;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -29,6 +30,31 @@ final class SendScheduleCoreTest {
   @ValueSource(strings = {"replication.interval = 200 ms", "replication.intervals.f = 200 ms"})
   void configuredInterval_appliesToDatabases_evenIfItEqualsTheDefault(String setting) {
     assertThat(sendTimes(withNearPeer(setting), IN_DATABASE, 300)).containsExactly(200L);
+  }
+
+  @Test
+  void slowCommits_lengthenTheInterval_upToTheDefault_untilTheyAreQuickAgain() throws IOException {
+    TestEngine node = TestEngine.withDisk("");
+    node.replication.hasNearTarget = true;
+
+    assertThat(shipmentsInTwoSeconds(node, 1)).isEqualTo(100);
+    assertThat(shipmentsInTwoSeconds(node, 500)).isEqualTo(10);
+    assertThat(shipmentsInTwoSeconds(node, 1)).isEqualTo(100);
+  }
+
+  /** Writes once per millisecond, and counts the shipments after the interval has had time to adapt. */
+  private static int shipmentsInTwoSeconds(TestEngine node, int commitEveryMs) throws IOException {
+    for (int ms = 1; ms <= 8_000; ms++) {
+      node.increment(IN_DATABASE);
+      node.time.passes(1);
+      if (ms % commitEveryMs == 0) {
+        node.commit();
+      }
+      if (ms == 6_000) {
+        node.replication.calls.clear();
+      }
+    }
+    return node.replication.calls.size();
   }
 
   @Test
