@@ -61,8 +61,11 @@ final class TwoNodes {
         seeds,
         "miso.replication.interval",
         "1 h",
-        "miso.restore.near", // so that a busy machine does not make the peer distant
-        "250 ms");
+        // On a busy machine, the peer must neither count as distant nor miss a deadline.
+        "miso.restore.near",
+        "2 s",
+        "miso.restore.timeout",
+        "10 s");
     return NodeSettings.from(ConfigFactory.parseMap(settings).withFallback(ConfigFactory.load()));
   }
 }
