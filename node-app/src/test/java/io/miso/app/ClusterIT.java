@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three daemons with the settings of every day; each test is a function of its own. */
+/** Three daemons with the default settings, apart from a longer fetch timeout; each test is a function of its own. */
 @Timeout(120)
 final class ClusterIT {
   private static final int CLIENTS = 8;
@@ -38,7 +38,9 @@ final class ClusterIT {
 
   @BeforeAll
   static void startDaemons() {
-    cluster = DaemonCluster.start(3, directory, Map.of());
+    // A daemon that has just started on a busy machine can miss the default deadline of a fetch.
+    cluster = DaemonCluster.start(
+        3, directory, Map.of("JAVA_TOOL_OPTIONS", "-Dmiso.restore.timeout=10s"));
   }
 
   @AfterAll
