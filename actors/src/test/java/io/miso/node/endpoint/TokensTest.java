@@ -31,6 +31,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Update;
 import io.miso.node.security.Authority;
+import io.miso.node.security.TestAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,8 +68,9 @@ class TokensTest {
 
   @BeforeAll
   static void start() throws Exception {
-    authority = Authority.create(shared.resolve("ca"), "edge");
-    Path files = authority.node("one");
+    TestAuthority issuer = new TestAuthority(shared.resolve("ca"));
+    authority = issuer.tokens();
+    Path files = issuer.node("one");
     Files.writeString(files.resolve("revoked"), "");
     node = MisoNode.start(TestNodes.settings(String.join(
         "\n",
@@ -205,7 +207,8 @@ class TokensTest {
         Code.UNAUTHENTICATED,
         Code.PERMISSION_DENIED);
     assertEachIsRefused(
-        Authority.create(shared.resolve("forger"), "edge")
+        new TestAuthority(shared.resolve("forger"))
+            .tokens()
             .function("orders", List.of(), List.of("*"), null),
         Code.UNAUTHENTICATED,
         Code.PERMISSION_DENIED);

@@ -11,7 +11,7 @@ import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.miso.node.MisoNode;
 import io.miso.node.TestNodes;
-import io.miso.node.security.Authority;
+import io.miso.node.security.TestAuthority;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -39,10 +39,10 @@ final class UnauthenticatedClientsTest {
   private static Map<String, String> token;
 
   @BeforeAll
-  static void start() throws IOException {
-    Authority authority = Authority.create(directory.resolve("ca"), "edge");
-    token =
-        Map.of("authorization", "Bearer " + authority.function("f", List.of(), List.of(), null));
+  static void start() throws Exception {
+    TestAuthority authority = new TestAuthority(directory.resolve("ca"));
+    token = Map.of(
+        "authorization", "Bearer " + authority.tokens().function("f", List.of(), List.of(), null));
     node = MisoNode.start(TestNodes.settings(String.join(
         "\n",
         "grpc.port = 0",

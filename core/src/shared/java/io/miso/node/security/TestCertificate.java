@@ -33,6 +33,11 @@ record TestCertificate(X509Certificate certificate, KeyPair keys) {
     return issue(null, name, from, until, CA);
   }
 
+  /** Returns a CA that names its cluster, as those of {@link Authority} do. */
+  static TestCertificate authorityOf(String cluster) throws GeneralSecurityException {
+    return issue(null, cluster + " CA", 2020, 2300, CA, names("spiffe://" + cluster));
+  }
+
   /** Signs a certificate that is valid from the start of one year to the start of another. */
   TestCertificate sign(String name, int from, int until, byte[]... extensions)
       throws GeneralSecurityException {
@@ -51,6 +56,11 @@ record TestCertificate(X509Certificate certificate, KeyPair keys) {
   /** Signs a node's certificate and writes a security directory for it. */
   Path node(Path directory, int from, int until) throws GeneralSecurityException, IOException {
     return write(directory, from, until, "spiffe://edge/miso-node");
+  }
+
+  /** Like {@link #node}, for a node of another cluster. */
+  Path nodeOf(String cluster, Path directory) throws GeneralSecurityException, IOException {
+    return write(directory, 2020, 2200, "spiffe://" + cluster + "/miso-node");
   }
 
   /** Like {@link #node}, for a site of the same cluster. The permit is the end of its URI, such as {@code shop?write=a/}. */

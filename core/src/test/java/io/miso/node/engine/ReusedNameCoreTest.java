@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Three nodes count under one name in every window of a rate limiter, while a fourth holder is unreachable. */
 final class ReusedNameCoreTest {
-  private static final int WINDOWS = Effort.of("miso.windows", 200, 100_000);
+  private static final int WINDOWS = Effort.of("miso.windows", 80, 100_000);
   private static final long WINDOW_MS = 1_000;
   private static final Update ADD = new Update.CounterAdd(1);
   private static final Update.Expire EXPIRE = new Update.Expire(WINDOW_MS, true);

@@ -33,11 +33,11 @@ class CredentialsTest {
   private static Path other;
 
   @BeforeAll
-  static void makeAuthorities() throws IOException {
+  static void makeAuthorities() throws Exception {
     Authority authority = Authority.create(shared.resolve("ca"), "edge");
     one = authority.node("one");
     two = authority.node("two");
-    other = Authority.create(shared.resolve("other"), "edge").node("one");
+    other = TestCertificate.authorityOf("edge").nodeOf("edge", shared.resolve("other"));
   }
 
   private static void check(Path by, Path shown, Instant now) throws Exception {
@@ -70,8 +70,7 @@ class CredentialsTest {
 
   @Test
   void nodeWithAnotherName_isRefused() throws Exception {
-    Path ca = scratch.resolve("ca");
-    Path node = Authority.create(ca, "plant").node("one");
+    Path node = TestCertificate.authorityOf("plant").nodeOf("plant", scratch.resolve("plant"));
     Files.writeString(
         node.resolve("ca.crt"),
         Files.readString(node.resolve("ca.crt")) + Files.readString(one.resolve("ca.crt")));

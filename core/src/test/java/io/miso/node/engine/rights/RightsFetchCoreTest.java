@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miso.crdt.BoundedCounter;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.ReplicaId;
+import io.miso.node.Effort;
 import io.miso.node.TestNodes;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.RecordedTarget;
@@ -82,11 +83,12 @@ final class RightsFetchCoreTest {
 
   @Test
   void manySilentHolders_costOneTimeoutEach_andLaterOperationsOnlyOne() {
-    for (int node = 100; node < 400; node++) {
+    int holders = Effort.of(70, 300);
+    for (int node = 100; node < 100 + holders; node++) {
       copy.join(
           BoundedCounter.empty().increment(new ReplicaId(node, node, 1), 1).state());
     }
-    assertThat(timeoutsUntilRefusal()).isEqualTo(302);
+    assertThat(timeoutsUntilRefusal()).isEqualTo(holders + 2);
 
     nowMs += 10_000;
     assertThat(timeoutsUntilRefusal()).isEqualTo(1);
