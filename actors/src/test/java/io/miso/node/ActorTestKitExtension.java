@@ -21,9 +21,14 @@ public final class ActorTestKitExtension implements AfterAllCallback {
   /** For what normally comes at once; TestKit's own three seconds are little on a machine that is busy with other things. */
   private static final int PATIENCE_S = 20;
 
-  private final ActorTestKit kit = ActorTestKit.create(ConfigFactory.parseString(
-          "akka.actor.testkit.typed.single-expect-default = " + PATIENCE_S + " s")
-      .withFallback(ManualTime.config()));
+  private final ActorTestKit kit = ActorTestKit.create(
+      ConfigFactory.parseString("""
+      akka.actor.testkit.typed {
+        single-expect-default = %1$d s
+        default-timeout = %1$d s
+        system-shutdown-default = %1$d s
+      }
+      """.formatted(PATIENCE_S)).withFallback(ManualTime.config()));
   private final ExplicitlyTriggeredScheduler time =
       (ExplicitlyTriggeredScheduler) Adapter.toClassic(kit.system()).scheduler();
 

@@ -166,7 +166,6 @@ final class NodeMetricsTest {
   }
 
   private static MisoNode node(String seed) {
-    return MisoNode.start(TestNodes.settings(
-        "grpc.port = 0\ndiscovery.methods = [config]\ndiscovery.seeds = [" + seed + "]"));
+    return RealNodes.start("discovery.seeds = [" + seed + "]");
   }
 }

@@ -20,8 +20,9 @@ final class RightsOfLeavingNodesTest {
   /** It keeps nothing on disk, so that nobody could ask it later. */
   @Test
   void nodeThatLeaves_handsOverWhatItCouldSell() throws Exception {
-    try (MisoNode stays = node("")) {
-      try (MisoNode leaves = node("\"" + stays.host() + ":" + stays.port() + "\"")) {
+    try (MisoNode stays = RealNodes.start("")) {
+      try (MisoNode leaves = RealNodes.start(RealNodes.seed(stays))) {
+        warmUp(leaves, stays);
         result(stays.operations().read(STOCK));
         assertThat(result(leaves.operations().update(STOCK, new Update.CounterAdd(10))))
             .isInstanceOf(Done.class);
@@ -36,12 +37,15 @@ final class RightsOfLeavingNodesTest {
   @Test
   void lastNodeOfASite_withoutStorage_handsItsRightsToTheParent() throws Exception {
     try (MisoNode cloud = inSite("name = cloud")) {
+      result(cloud.firstRound()); // it accepts no child site earlier
+
       try (MisoNode shop =
           inSite("name = shop, uplinks = [\"" + cloud.host() + ":" + cloud.port() + "\"]")) {
+        warmUp(shop, cloud);
         assertThat(result(shop.operations().update(STOCK, new Update.CounterAdd(10))))
             .isInstanceOf(Done.class);
         assertThat(result(shop.operations()
-                    .sync(STOCK.object(), SyncScope.PARENT, Duration.ofSeconds(10)))
+                    .sync(STOCK.object(), SyncScope.PARENT, Duration.ofSeconds(25)))
                 .acknowledged())
             .hasSize(1);
       }
@@ -51,13 +55,18 @@ final class RightsOfLeavingNodesTest {
     }
   }
 
-  private static MisoNode inSite(String site) {
-    return MisoNode.start(
-        TestNodes.settings("grpc.port = 0\ndiscovery.methods = [config]\nsite {" + site + "}"));
+  /** Moves the rights of another counter. A leaving node waits only a second for that, which is too little for the first time in a cold JVM. */
+  private static void warmUp(MisoNode giver, MisoNode taker) throws Exception {
+    CrdtKey other = new CrdtKey(STOCK.object(), "other", CrdtType.BOUNDED_COUNTER);
+    NodeCalls.add(giver, other);
+    NodeCalls.await(taker, () -> {
+      assertThat(result(taker.operations().update(other, new Update.CounterSubtract(1))))
+          .isInstanceOf(Done.class);
+      return null;
+    });
   }
 
-  private static MisoNode node(String seed) {
-    return MisoNode.start(TestNodes.settings(
-        "grpc.port = 0\ndiscovery.methods = [config]\ndiscovery.seeds = [" + seed + "]"));
+  private static MisoNode inSite(String site) {
+    return RealNodes.start("site {" + site + "}");
   }
 }

@@ -24,8 +24,10 @@ final class SharedSystemTest {
   private static final CrdtKey COUNTER =
       new CrdtKey(ObjectKey.defaultOf("f"), "counter", CrdtType.PNCOUNTER);
 
-  private static final NodeSettings ALONE =
-      TestNodes.settings("grpc.port = 0\ndiscovery.methods = [config]");
+  /** No other test uses this address, so a port that a node has freed stays free. */
+  private static final String OWN_ADDRESS = "grpc.host = 127.51.0.1\n";
+
+  private static final NodeSettings ALONE = RealNodes.settings(OWN_ADDRESS);
 
   /** Nothing in here is of use to a node: one thread for all actors, a server that hangs up at once. */
   private final ActorSystem<Void> host = ActorSystem.create(
@@ -87,8 +89,11 @@ final class SharedSystemTest {
 
       assertThat(node.whenStopped().toCompletableFuture()).isDone();
       assertThat(NodeCalls.value(other, COUNTER)).isEqualTo(3);
-      assertThat(NodeCalls.result(other.operations().status()).getPeersList())
-          .noneMatch(peer -> peer.getReachability() != Reachability.UNREACHABLE);
+      NodeCalls.await(other, () -> {
+        assertThat(NodeCalls.result(other.operations().status()).getPeersList())
+            .noneMatch(peer -> peer.getReachability() != Reachability.UNREACHABLE);
+        return null;
+      });
     }
   }
 
@@ -164,8 +169,8 @@ final class SharedSystemTest {
 
   private static MisoNode node(ActorSystem<?> host, int port, String seed) {
     return MisoNode.start(
-        TestNodes.settings("grpc.port = " + port + "\ndiscovery.methods = [config]\n"
-            + "discovery.seeds = [" + (seed.isEmpty() ? "" : "\"" + seed + "\"") + "]"),
+        RealNodes.settings(OWN_ADDRESS + "grpc.port = " + port + "\n" + "discovery.seeds = ["
+            + (seed.isEmpty() ? "" : "\"" + seed + "\"") + "]"),
         host);
   }
 

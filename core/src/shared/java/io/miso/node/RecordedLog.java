@@ -15,9 +15,12 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 import org.slf4j.helpers.MessageFormatter;
 
-/** What nodes say at level INFO, and anybody at WARN, while a test runs; kept out of its output. */
+/**
+ * Records the INFO lines of nodes and all warnings in the whole process, and keeps them out of the output. A test that counts
+ * lines therefore needs nodes of its own, and every test must wait until its nodes and actor systems have stopped.
+ */
 public final class RecordedLog extends TurboFilter implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   /** Akka HTTP says so by chance: where a stream is over just as its next frame is to be sent, and where a client goes in the middle of a frame. */
   private static final List<String> BY_CHANCE =
@@ -75,7 +78,8 @@ public final class RecordedLog extends TurboFilter implements AutoCloseable {
       Object @Nullable [] parameters,
       @Nullable Throwable failure) {
     boolean ours = logger.getName().startsWith("io.miso");
-    if (format == null || !level.isGreaterOrEqual(ours ? Level.INFO : Level.WARN)) {
+    // JmDNS, whose warnings are turned off, is still closing seconds after its test.
+    if (format == null || !level.isGreaterOrEqual(ours ? Level.INFO : logger.getEffectiveLevel())) {
       return FilterReply.NEUTRAL;
     }
     String message = MessageFormatter.arrayFormat(format, parameters).getMessage();

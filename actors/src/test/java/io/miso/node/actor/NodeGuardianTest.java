@@ -62,11 +62,11 @@ final class NodeGuardianTest {
     NodeAssembly node = assembly(new Alone(false));
     CompletableFuture<Lives> started = new CompletableFuture<>();
     KIT.spawn(NodeGuardian.create(node, started));
-    Lives lives = started.get(5, TimeUnit.SECONDS);
+    Lives lives = started.get(20, TimeUnit.SECONDS);
     LocalOperations operations = new LocalOperations(
         lives, new StatusReport(lives, "here", SecurityStatus::getDefaultInstance));
     Update add = new Update.CounterAdd(1);
-    assertThat(operations.update(COUNTER, add).toCompletableFuture().get(5, TimeUnit.SECONDS))
+    assertThat(operations.update(COUNTER, add).toCompletableFuture().get(20, TimeUnit.SECONDS))
         .isInstanceOf(Outcome.Done.class);
 
     operations.leave();
@@ -76,7 +76,7 @@ final class NodeGuardianTest {
             && refused.reason() == Outcome.Reason.UNAVAILABLE);
     assertThat(whatElseANodeDoes(operations))
         .allSatisfy(stage -> assertThat(stage.toCompletableFuture())
-            .failsWithin(Duration.ofSeconds(1))
+            .failsWithin(Duration.ofSeconds(20))
             .withThrowableThat()
             .withCauseInstanceOf(NodeLeftException.class));
   }

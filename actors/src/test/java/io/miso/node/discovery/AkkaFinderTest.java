@@ -51,6 +51,7 @@ final class AkkaFinderTest {
   @AfterAll
   static void stop() {
     system.terminate();
+    system.getWhenTerminated().toCompletableFuture().join();
     dns.close();
   }
 

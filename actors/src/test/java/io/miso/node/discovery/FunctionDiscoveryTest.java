@@ -339,7 +339,7 @@ final class FunctionDiscoveryTest {
     before = forgotten.get(0);
     successor.complete(start()::tell);
 
-    assertThat(meanwhile.get(5, TimeUnit.SECONDS)).isTrue();
+    assertThat(meanwhile.get(20, TimeUnit.SECONDS)).isTrue();
     assertThat(directory.view().ownRow().getFunctions(0).getRuns()).isTrue();
     assertThat(directory.view().ownRow().getFunctions(0).getInstancesList())
         .extracting(FunctionInstance::getPod)
@@ -417,20 +417,20 @@ final class FunctionDiscoveryTest {
   private void heard(FunctionTable table) throws Exception {
     CompletableFuture<Void> counted = new CompletableFuture<>();
     strategy.receiver().heard(table, () -> counted.complete(null));
-    counted.get(5, TimeUnit.SECONDS);
+    counted.get(20, TimeUnit.SECONDS);
   }
 
   private static boolean register(
       ActorRef<Consumer<FunctionsCore>> discovery, String function, String pod) throws Exception {
     CompletableFuture<Boolean> reply = new CompletableFuture<>();
     discovery.tell(functions -> functions.register(function, pod, "node", "10.0.0.1", reply));
-    return reply.get(5, TimeUnit.SECONDS);
+    return reply.get(20, TimeUnit.SECONDS);
   }
 
   private static boolean unregister(
       ActorRef<Consumer<FunctionsCore>> discovery, String function, String pod) throws Exception {
     CompletableFuture<Boolean> reply = new CompletableFuture<>();
     discovery.tell(functions -> functions.unregister(function, pod, reply));
-    return reply.get(5, TimeUnit.SECONDS);
+    return reply.get(20, TimeUnit.SECONDS);
   }
 }

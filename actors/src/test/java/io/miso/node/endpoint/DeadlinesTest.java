@@ -12,6 +12,7 @@ import io.miso.grpc.common.CounterResponse;
 import io.miso.grpc.common.SetGenericType;
 import io.miso.grpc.node.v1.ExpireObjectRequest;
 import io.miso.grpc.node.v1.ObjectAddress;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** The header {@code grpc-timeout}, to nodes of which the first operation waits, for a seed that accepts connections and says nothing. */
@@ -33,6 +34,7 @@ final class DeadlinesTest {
       assertThat(status(node, EXPIRY + "ExpireObject", expiry(counter), "100m"))
           .isEqualTo(DEADLINE_EXCEEDED);
 
+      seed.hangUp();
       // Waits until the node has given the seed up, as the others would have.
       byte[] reply = node.call(PNCOUNTERS + "Add", counter.amount(1));
       assertThat(CounterResponse.parseFrom(reply).getValue()).isEqualTo(1);
@@ -45,7 +47,8 @@ final class DeadlinesTest {
         ServedNode node = seed.knownTo()) {
       WireRequests counter = node.newFunction();
 
-      assertThat(status(node, PNCOUNTERS + "Add", counter.amount(5), "9S")).isEqualTo(OK);
+      seed.hangUpAfter(Duration.ofMillis(500));
+      assertThat(status(node, PNCOUNTERS + "Add", counter.amount(5), "50S")).isEqualTo(OK);
       assertThat(CounterResponse.parseFrom(node.call(PNCOUNTERS + "GetValue", counter.get()))
               .getValue())
           .isEqualTo(5);
@@ -70,9 +73,10 @@ final class DeadlinesTest {
         assertThat(status(node, SETS + "Add", element(set, large + i), "50m"))
             .isEqualTo(DEADLINE_EXCEEDED);
       }
+      seed.hangUp();
       // Waits until the node has given the seed up.
       node.call(PNCOUNTERS + "Add", node.newFunction().amount(1));
-      assertThat(status(node, SETS + "Add", element(set, large), "9S")).isEqualTo(OK);
+      assertThat(status(node, SETS + "Add", element(set, large), "50S")).isEqualTo(OK);
     }
   }
 

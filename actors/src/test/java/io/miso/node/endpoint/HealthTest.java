@@ -33,6 +33,7 @@ final class HealthTest {
         assertThat(health.check(NODE).getStatus()).isEqualTo(ServingStatus.NOT_SERVING);
         Iterator<HealthCheckResponse> watched = health.watch(NODE);
         assertThat(watched.next().getStatus()).isEqualTo(ServingStatus.NOT_SERVING);
+        seed.hangUp();
         assertThat(watched.next().getStatus()).isEqualTo(ServingStatus.SERVING);
         assertThat(health.check(NODE).getStatus()).isEqualTo(ServingStatus.SERVING);
 
@@ -93,6 +94,7 @@ final class HealthTest {
       }
     } finally {
       system.terminate();
+      system.getWhenTerminated().toCompletableFuture().join();
     }
   }
 

@@ -39,7 +39,7 @@ final class RawCall {
         .mapAsync(1, response -> status(node, response))
         .runWith(Sink.head(), node.system())
         .toCompletableFuture()
-        .get(20, TimeUnit.SECONDS);
+        .get(60, TimeUnit.SECONDS);
   }
 
   private static CompletionStage<String> status(MisoNode node, HttpResponse response) {

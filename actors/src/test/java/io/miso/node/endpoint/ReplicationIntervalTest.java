@@ -7,7 +7,7 @@ import io.miso.grpc.node.v1.CrdtSelector;
 import io.miso.grpc.node.v1.SetReplicationIntervalRequest;
 import io.miso.node.MisoNode;
 import io.miso.node.NodeCalls;
-import io.miso.node.TestNodes;
+import io.miso.node.RealNodes;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import org.junit.jupiter.api.Test;
@@ -55,9 +55,7 @@ final class ReplicationIntervalTest {
 
   private static void assertHeldTo(SetReplicationIntervalRequest request, CrdtKey counter)
       throws Exception {
-    try (MisoNode other = MisoNode.start(TestNodes.settings(SLOW
-        + "grpc.port = 0\ndiscovery.methods = [config]\ndiscovery.seeds = [\"127.0.0.1:"
-        + CHANGED.node().port() + "\"]"))) {
+    try (MisoNode other = RealNodes.start(SLOW + RealNodes.seed(CHANGED.node()))) {
       NodeCalls.add(other, counter);
       NodeCalls.add(CHANGED.node(), counter);
       NodeCalls.awaitAcknowledged(CHANGED.node(), counter.object());

@@ -24,15 +24,18 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** What one request may cost a node, however it is sent. */
 final class RequestLimitsTest {
   @RegisterExtension
-  static final ServedNode NODE =
-      new ServedNode("limits { request-time = 2 s, value-bytes = 1 MiB }");
+  static final ServedNode NODE = new ServedNode("limits.value-bytes = 1 MiB");
 
   private static final int VALUE_BYTES = 1 << 20;
   private static final int REQUEST_BYTES = 4 << 20;
 
   @AfterEach
   void nodeAnswersTheNextRequest() throws InvalidProtocolBufferException {
-    byte[] reply = NODE.call(PNCOUNTERS + "Add", NODE.newFunction().amount(3));
+    assertAnswers(NODE);
+  }
+
+  private static void assertAnswers(ServedNode node) throws InvalidProtocolBufferException {
+    byte[] reply = node.call(PNCOUNTERS + "Add", node.newFunction().amount(3));
     assertThat(CounterResponse.parseFrom(reply).getValue()).isEqualTo(3);
   }
 
@@ -100,10 +103,12 @@ final class RequestLimitsTest {
   }
 
   @Test
-  void requestThatNeverEnds_isRefusedAfterItsTime() {
-    try (WireClient client = WireClient.plain(NODE.node())) {
+  void requestThatNeverEnds_isRefusedAfterItsTime() throws InvalidProtocolBufferException {
+    try (ServedNode hasty = new ServedNode("limits.request-time = 2 s");
+        WireClient client = WireClient.plain(hasty.node())) {
       exhausted(
           client.refusalOfUnended(SETS + "Add", element("x")).getStatus(), "limits.request-time");
+      assertAnswers(hasty);
     }
   }
 

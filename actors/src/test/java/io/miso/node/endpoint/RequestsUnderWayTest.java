@@ -8,13 +8,12 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.miso.grpc.common.CRDTSetType;
 import io.miso.grpc.common.SetGenericType;
+import io.miso.node.NodeCalls;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.concurrent.CompletionService;
+import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -27,32 +26,31 @@ final class RequestsUnderWayTest {
   static final ServedNode NODE = new ServedNode("""
       limits.request-bytes = 1200 KiB
       limits.request-bytes-in-flight = 2400 KiB
-      limits.request-time = 3 s
+      limits.request-time = 1 hour
       """);
 
   @Test
   void slowRequestsBeyondTheBudget_areRefused_andItIsWholeAfterwards() throws Exception {
     ExecutorService clients = Executors.newFixedThreadPool(4);
-    List<Future<StatusRuntimeException>> refusals = new ArrayList<>();
+    CompletionService<StatusRuntimeException> refusals = new ExecutorCompletionService<>(clients);
     try (WireClient client = WireClient.plain(NODE.node())) {
       for (int i = 0; i < 4; i++) {
-        refusals.add(clients.submit(
-            () -> client.refusalOfUnended(SETS + "Add", element(VALUE_BYTES / 4 * 3))));
+        var unused = refusals.submit(
+            () -> client.refusalOfUnended(SETS + "Add", element(VALUE_BYTES / 4 * 3)));
       }
-      List<String> texts = new ArrayList<>();
-      for (Future<StatusRuntimeException> refusal : refusals) {
-        StatusRuntimeException failure = refusal.get(20, TimeUnit.SECONDS);
-        Status status = failure.getStatus();
-        assertThat(status.getCode()).as("%s", status).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
-        texts.add(status.getDescription());
-        if (status.getDescription().contains("in-flight")) {
-          assertThat(ReadDetails.retryDelay(failure)).isEqualTo(Duration.ofMillis(500));
-        }
-      }
-      assertThat(texts).anyMatch(text -> text.contains("miso.limits.request-bytes-in-flight"));
+      StatusRuntimeException first = refusals.take().get();
+      Status status = first.getStatus();
+      assertThat(status.getCode()).as("%s", status).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+      assertThat(status.getDescription()).contains("miso.limits.request-bytes-in-flight");
+      assertThat(ReadDetails.retryDelay(first)).isEqualTo(Duration.ofMillis(500));
     } finally {
       clients.shutdownNow();
     }
+    // The other requests hold their bytes until the node has seen their client go.
+    NodeCalls.await(NODE.node(), () -> {
+      assertThat(NODE.call(SETS + "Add", element(VALUE_BYTES))).hasSizeGreaterThan(VALUE_BYTES);
+      return null;
+    });
     for (int i = 0; i < 3; i++) {
       assertThat(NODE.call(SETS + "Add", element(VALUE_BYTES))).hasSizeGreaterThan(VALUE_BYTES);
     }

@@ -4,7 +4,7 @@ import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.miso.node.MisoNode;
-import io.miso.node.TestNodes;
+import io.miso.node.RealNodes;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -33,8 +33,7 @@ final class ServedNode implements AfterAllCallback, AutoCloseable {
 
   /** A node with further settings changed. */
   ServedNode(String changed) {
-    node = MisoNode.start(
-        TestNodes.settings("grpc.port = 0\ndiscovery.methods = [config]\n" + changed));
+    node = RealNodes.start(changed);
     client = WireClient.plain(node);
   }
 

@@ -14,7 +14,7 @@ import io.miso.grpc.middleware.PNCounterServiceGrpc;
 import io.miso.node.MisoNode;
 import io.miso.node.NodeCalls;
 import io.miso.node.NodeTracing;
-import io.miso.node.TestNodes;
+import io.miso.node.RealNodes;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.opentelemetry.api.OpenTelemetry;
@@ -95,6 +95,7 @@ final class TracingTest {
       new NodeTracing(node, telemetry);
       HttpClient client =
           HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+      int sent = 0;
       for (String operation : List.of("enable", "unknown")) {
         URI uri = URI.create(
             "http://" + node.host() + ":" + node.port() + "/v1/f/-/EWFlag/on/" + operation);
@@ -104,6 +105,7 @@ final class TracingTest {
                 .POST(HttpRequest.BodyPublishers.noBody())
                 .build(),
             HttpResponse.BodyHandlers.discarding());
+        awaitSpans(node, ++sent);
       }
 
       assertThat(spans.getFinishedSpanItems())
@@ -139,17 +141,20 @@ final class TracingTest {
   }
 
   /** They end a moment after their answer. */
-  private List<SpanData> spans(String name, MisoNode node, int most) {
+  private void awaitSpans(MisoNode node, int count) {
     NodeCalls.await(node, () -> {
-      assertThat(spans.getFinishedSpanItems()).hasSize(most);
+      assertThat(spans.getFinishedSpanItems()).hasSize(count);
       return null;
     });
+  }
+
+  private List<SpanData> spans(String name, MisoNode node, int count) {
+    awaitSpans(node, count);
     assertThat(spans.getFinishedSpanItems()).allMatch(span -> span.getName().equals(name));
     return spans.getFinishedSpanItems();
   }
 
   private static MisoNode node(String seed) {
-    return MisoNode.start(TestNodes.settings(
-        "grpc.port = 0\ndiscovery.methods = [config]\ndiscovery.seeds = [" + seed + "]"));
+    return RealNodes.start("discovery.seeds = [" + seed + "]");
   }
 }

@@ -112,7 +112,7 @@ final class WireClient implements AutoCloseable {
   }
 
   private CallOptions withDeadline() {
-    return options.withDeadlineAfter(10, TimeUnit.SECONDS);
+    return options.withDeadlineAfter(60, TimeUnit.SECONDS);
   }
 
   private static MethodDescriptor<byte[], byte[]> descriptor(String method, MethodType type) {

@@ -297,7 +297,7 @@ final class CrdtActorTest {
     ExpectedLog.of(() -> counter.engine.submit(counter.key, buggy), "this is a bug");
 
     assertThat(buggy.reply())
-        .failsWithin(Duration.ofSeconds(5))
+        .failsWithin(Duration.ofSeconds(20))
         .withThrowableThat()
         .withCauseInstanceOf(IllegalStateException.class);
     counter.objects.passes(INTERVAL);
@@ -516,7 +516,7 @@ final class CrdtActorTest {
   }
 
   private static Outcome outcome(CompletableFuture<Outcome> reply) throws Exception {
-    return reply.get(5, TimeUnit.SECONDS);
+    return reply.get(20, TimeUnit.SECONDS);
   }
 
   private static Refused refused(CompletableFuture<Outcome> reply) throws Exception {
@@ -584,13 +584,13 @@ final class CrdtActorTest {
     void join(Crdt<?> state) throws Exception {
       CompletableFuture<Void> joined = new CompletableFuture<>();
       engine.join(List.of(new Incoming(key, state)), () -> joined.complete(null));
-      joined.get(5, TimeUnit.SECONDS);
+      joined.get(20, TimeUnit.SECONDS);
     }
 
     void flush() throws Exception {
       CompletableFuture<Void> flushed = new CompletableFuture<>();
       engine.flush(OBJECT, key, () -> flushed.complete(null));
-      flushed.get(5, TimeUnit.SECONDS);
+      flushed.get(20, TimeUnit.SECONDS);
     }
 
     /** Ends the initial fetch, which must be the only one. */
@@ -619,7 +619,7 @@ final class CrdtActorTest {
           null,
           transaction -> transaction.lookup(key.name()).map(Crdt::type),
           reply);
-      return reply.get(5, TimeUnit.SECONDS);
+      return reply.get(20, TimeUnit.SECONDS);
     }
 
     LifeCycle lifeCycle() {

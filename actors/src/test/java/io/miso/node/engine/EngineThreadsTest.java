@@ -98,7 +98,7 @@ final class EngineThreadsTest {
   void activateAfterOne_startsAnObjectActorWithACrdtChild_andBothStopWhenIdle() throws Exception {
     TestObjects objects = start("engine { event-loops = 1, activate-after = 1 }");
 
-    add(objects, KEY).get(5, TimeUnit.SECONDS);
+    add(objects, KEY).get(20, TimeUnit.SECONDS);
 
     assertThat(exists(objects, "objects/object-*/crdt-*")).isTrue();
     assertThat(objects.engine().lifeCycle(KEY)).isEqualTo(LifeCycle.ACTIVE);
@@ -108,7 +108,7 @@ final class EngineThreadsTest {
 
     assertThat(exists(objects, "objects/*")).isFalse();
     assertThat(objects.engine().lifeCycle(KEY)).isEqualTo(LifeCycle.PASSIVATED);
-    assertThat(add(objects, KEY).get(5, TimeUnit.SECONDS)).isEqualTo(new StepResult.Count(2));
+    assertThat(add(objects, KEY).get(20, TimeUnit.SECONDS)).isEqualTo(new StepResult.Count(2));
     assertThat(exists(objects, "objects/object-*/crdt-*")).isTrue();
   }
 
@@ -116,14 +116,14 @@ final class EngineThreadsTest {
   void byDefault_aSingleChangeStartsNoActor_andContinuousUseDoes() throws Exception {
     TestObjects objects = start("engine.event-loops = 1");
 
-    add(objects, KEY).get(5, TimeUnit.SECONDS);
+    add(objects, KEY).get(20, TimeUnit.SECONDS);
 
     assertThat(exists(objects, "objects")).isTrue();
     assertThat(exists(objects, "objects/*")).isFalse();
     assertThat(objects.engine().lifeCycle(KEY)).isEqualTo(LifeCycle.PASSIVATED);
 
     for (int i = 1; i < 64; i++) {
-      add(objects, KEY).get(5, TimeUnit.SECONDS);
+      add(objects, KEY).get(20, TimeUnit.SECONDS);
     }
     assertThat(exists(objects, "objects/object-*/crdt-*")).isTrue();
   }

@@ -83,7 +83,7 @@ final class ObjectActorTest {
     CompletableFuture<Void> whole = objects.ensureRestored(OBJECT, "");
     awaitAsked(replication, 1);
     replication.asked.get(0).proceed().run();
-    whole.get(5, TimeUnit.SECONDS);
+    whole.get(20, TimeUnit.SECONDS);
 
     assertThat(outcome(add(objects, key(OBJECT, "a")))).isInstanceOf(Done.class);
     assertThat(replication.asked).hasSize(1);
@@ -96,7 +96,7 @@ final class ObjectActorTest {
     outcome(add(objects, key(OBJECT, "a")));
 
     objects.unrestore("f");
-    objects.ensureRestored(OBJECT, "a").get(5, TimeUnit.SECONDS);
+    objects.ensureRestored(OBJECT, "a").get(20, TimeUnit.SECONDS);
 
     outcome(add(objects, key(OBJECT, "a")));
     assertThat(replication.asked).hasSize(2);
@@ -107,8 +107,8 @@ final class ObjectActorTest {
     RecordedReplication replication = new RecordedReplication(true);
     Engine objects = start("", replication);
 
-    objects.ensureRestored(OBJECT, "nobody's").get(5, TimeUnit.SECONDS);
-    objects.ensureRestored(OBJECT, "nobody's").get(5, TimeUnit.SECONDS);
+    objects.ensureRestored(OBJECT, "nobody's").get(20, TimeUnit.SECONDS);
+    objects.ensureRestored(OBJECT, "nobody's").get(20, TimeUnit.SECONDS);
 
     assertThat(replication.asked).hasSize(1);
     assertThat(table.functions()).isEmpty();
@@ -270,7 +270,7 @@ final class ObjectActorTest {
     Refused secondFunction = (Refused) outcome(add(objects, key(ObjectKey.defaultOf("g"), "a")));
     assertThat(secondFunction.reason()).isEqualTo(Reason.LIMIT);
     assertThatThrownBy(
-            () -> objects.ensureRestored(ObjectKey.defaultOf("g"), "").get(5, TimeUnit.SECONDS))
+            () -> objects.ensureRestored(ObjectKey.defaultOf("g"), "").get(20, TimeUnit.SECONDS))
         .hasCauseInstanceOf(LimitException.class);
 
     join(objects, key(OBJECT, "b"));
@@ -330,11 +330,11 @@ final class ObjectActorTest {
         List.of(
             new Incoming(key, GCounter.empty().add(new ReplicaId(9, 9, 1), 1).state())),
         () -> joined.complete(null));
-    joined.get(5, TimeUnit.SECONDS);
+    joined.get(20, TimeUnit.SECONDS);
   }
 
   private static Outcome outcome(CompletableFuture<Outcome> reply) throws Exception {
-    return reply.get(5, TimeUnit.SECONDS);
+    return reply.get(20, TimeUnit.SECONDS);
   }
 
   /** CRDTs ask in any order. */

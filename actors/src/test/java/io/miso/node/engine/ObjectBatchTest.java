@@ -124,8 +124,8 @@ final class ObjectBatchTest {
     }
 
     for (int i = 0; i < refused.size(); i++) {
-      assertThat(refused.get(i).get(5, TimeUnit.SECONDS)).isInstanceOf(BatchOutcome.Refused.class);
-      assertThat(others.get(i).get(5, TimeUnit.SECONDS)).isInstanceOf(BatchOutcome.Refused.class);
+      assertThat(refused.get(i).get(20, TimeUnit.SECONDS)).isInstanceOf(BatchOutcome.Refused.class);
+      assertThat(others.get(i).get(20, TimeUnit.SECONDS)).isInstanceOf(BatchOutcome.Refused.class);
     }
     assertThat(value(objects, A)).isEqualTo(1);
   }
@@ -188,7 +188,7 @@ final class ObjectBatchTest {
   }
 
   private static BatchOutcome batch(Engine objects, BatchStep... steps) throws Exception {
-    return begin(objects, steps).get(5, TimeUnit.SECONDS);
+    return begin(objects, steps).get(20, TimeUnit.SECONDS);
   }
 
   private static CompletableFuture<BatchOutcome> begin(Engine objects, BatchStep... steps) {

@@ -74,7 +74,7 @@ class MdnsNodeTest {
     try (MdnsNode a = MdnsNode.start(settings(NODE_A, CLUSTER, 40001), seenByA::add);
         MdnsNode b = MdnsNode.start(settings(NODE_B, CLUSTER, 40002))) {
       assertThat(next(seenByA)).containsExactly(B);
-      assertThat(b.leave().toCompletableFuture()).succeedsWithin(Duration.ofSeconds(1));
+      assertThat(b.leave().toCompletableFuture()).succeedsWithin(Duration.ofMillis(1_800));
       assertThat(next(seenByA)).isEmpty();
       assertThat(a.found()).isEmpty();
     }

@@ -19,8 +19,8 @@ import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.ReplicationServiceGrpc;
 import io.miso.node.MisoNode;
 import io.miso.node.NodeCalls;
+import io.miso.node.RealNodes;
 import io.miso.node.RecordedLog;
-import io.miso.node.TestNodes;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Update;
@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -79,16 +80,17 @@ class CertificatesTest {
 
   private MisoNode node(int number, String security, String seed) {
     String host = '"' + network + number + '"';
-    return MisoNode.start(TestNodes.settings(String.join(
+    return RealNodes.start(String.join(
         "\n",
         "node-name = node-" + number,
         "grpc.host = " + host,
-        "discovery.methods = [config]",
+        "grpc.port = 5001",
+        "replication.interval = 10 ms",
         "discovery.seeds = [\"" + network + seed + "\"]",
         "peers.redial-max = 500 ms",
         "security.peer-host = " + host,
         "security.reread-interval = 200 ms",
-        security)));
+        security));
   }
 
   private static String with(Path directory) {
@@ -355,7 +357,7 @@ class CertificatesTest {
   }
 
   private static byte[] answer(Socket socket) throws IOException {
-    socket.setSoTimeout(10_000);
+    socket.setSoTimeout(60_000);
     socket
         .getOutputStream()
         .write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0"
@@ -452,7 +454,8 @@ class CertificatesTest {
     TestCertificate next = TestCertificate.root("edge", 2020, 2300);
     Path nextOnly = Files.writeString(shared.resolve("next.crt"), next.pem());
     String both = Files.readString(first.resolve("ca.crt")) + next.pem();
-    try (MisoNode one = node(1, with(own[0]), "2:5002");
+    try (RecordedLog log = new RecordedLog();
+        MisoNode one = node(1, with(own[0]), "2:5002");
         MisoNode two = node(2, with(own[1]), "1:5002");
         Load load = new Load(one, two)) {
       assertTheyAgree(one, two);
@@ -461,18 +464,23 @@ class CertificatesTest {
         assertTheyAgree(one, two);
       }
       for (Path each : own) {
-        copy(files(next, "next-" + each.getFileName()), each);
+        copy(next.node(shared.resolve("next-" + each.getFileName()), 2020, 2210), each);
         Files.writeString(each.resolve("ca.crt"), both);
         assertTheyAgree(one, two);
       }
-      Thread.sleep(500); // until both files were read again
+      for (Path each : own) {
+        log.await(each + "; this node's certificate expires at 2210-");
+      }
       for (Path each : own) {
         Files.copy(
             nextOnly, each.resolve("ca.crt"), java.nio.file.StandardCopyOption.REPLACE_EXISTING);
         assertTheyAgree(one, two);
       }
+      NodeCalls.await(one, () -> {
+        assertThat(NodeCalls.value(one, Load.COUNTER)).isGreaterThan(1_000);
+        return null;
+      });
       long added = load.end();
-      assertThat(added).isGreaterThan(1_000);
       for (MisoNode each : new MisoNode[] {one, two}) {
         NodeCalls.await(each, () -> {
           assertThat(NodeCalls.value(each, Load.COUNTER)).isEqualTo(added);
@@ -517,6 +525,7 @@ class CertificatesTest {
           throw new CompletionException(e);
         }
         added++;
+        LockSupport.parkNanos(100_000); // leaves the processors to the nodes
       }
       return added;
     }

@@ -13,7 +13,7 @@ import io.miso.grpc.replication.v1.PeerFrame.FrameCase;
 import io.miso.node.ActorTestKitExtension;
 import io.miso.node.MisoNode;
 import io.miso.node.NodeCalls;
-import io.miso.node.TestNodes;
+import io.miso.node.RealNodes;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Deadline;
 import io.miso.node.operation.ObjectKey;
@@ -221,14 +221,12 @@ final class SiteCertificatesTest {
   }
 
   private static MisoNode node(Path files, String... settings) {
-    return MisoNode.start(TestNodes.settings(String.join(
+    return RealNodes.start(String.join(
         "\n",
-        "grpc.port = 0",
-        "discovery.methods = [config]",
         "security.peer-host = 127.0.0.1",
         "security.peer-port = 0",
         "security.directory = \"" + files + "\"",
-        String.join("\n", settings))));
+        String.join("\n", settings)));
   }
 
   private static void assignSecret(MisoNode node) throws Exception {

@@ -25,7 +25,7 @@ import io.miso.grpc.session.v1.Value;
 import io.miso.grpc.session.v1.Welcome;
 import io.miso.node.MisoNode;
 import io.miso.node.NodeCalls;
-import io.miso.node.TestNodes;
+import io.miso.node.RealNodes;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
@@ -44,8 +44,6 @@ final class DeliveryTest {
   private static final int UNANSWERED = 4;
   private static final int TIMEOUT_MS = 20_000;
   private static final String SETTINGS = """
-      grpc.port = 0
-      discovery.methods = [config]
       replication.interval = 1 h
       replication.repair-interval = 1 h
       sessions.unanswered = %d
@@ -56,9 +54,8 @@ final class DeliveryTest {
 
   @BeforeAll
   static void start() {
-    node = MisoNode.start(TestNodes.settings(SETTINGS));
-    other = MisoNode.start(
-        TestNodes.settings(SETTINGS + "discovery.seeds = [\"127.0.0.1:" + node.port() + "\"]"));
+    node = RealNodes.start(SETTINGS);
+    other = RealNodes.start(SETTINGS + RealNodes.seed(node));
   }
 
   @AfterAll

@@ -80,8 +80,13 @@ final class LargeResultsTest {
       }
       elements.addAll(changes.getChanges(0).getValue().getValues().getElementsList());
       assertThat(elements).hasSize(ELEMENTS);
-      assertThat(changes.getComplete()).isTrue();
+      assertEndsTheInitialState(changes, client);
     }
+  }
+
+  /** The end of the initial state may come in a frame of its own. */
+  private static void assertEndsTheInitialState(Changes last, SessionClient client) {
+    assertThat(last.getComplete() || client.next().getChanges().getComplete()).isTrue();
   }
 
   private static boolean additionOvertakesTwoReads(SessionClient client, int round) {
@@ -183,9 +188,7 @@ final class LargeResultsTest {
           .setCrdt(CrdtName.newBuilder().setName("set").setType(CrdtType.OR_SET)));
       var changes = client.next().getChanges();
       assertThat(changes.getChanges(0).getValue().hasRefusal()).isTrue();
-      // The end of the initial state may come in a frame of its own.
-      assertThat(changes.getComplete() || client.next().getChanges().getComplete())
-          .isTrue();
+      assertEndsTheInitialState(changes, client);
       client.perform(0, 1, add(5));
       assertThat(client.results().getCountsList()).containsExactly(5L);
     }
@@ -257,8 +260,11 @@ final class LargeResultsTest {
         changes.getChangesList().stream()
             .flatMap(change -> change.getDifference().getChangedFieldsList().stream())
             .forEach(entry -> told.add(entry.getField()));
-      } while (!changes.getComplete());
+      } while (!changes.getComplete() && told.size() < FIELDS);
       assertThat(told).hasSize(FIELDS);
+      while (!changes.getComplete()) {
+        changes = client.next().getChanges();
+      }
 
       client.perform(2, number, count("key 7"));
       Difference difference = difference(client);

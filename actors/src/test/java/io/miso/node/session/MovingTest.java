@@ -8,11 +8,11 @@ import io.grpc.Status;
 import io.miso.grpc.session.v1.ClientFrame;
 import io.miso.grpc.session.v1.CrdtType;
 import io.miso.grpc.session.v1.Hello;
+import io.miso.node.Effort;
 import io.miso.node.MisoNode;
 import io.miso.node.TestNodes;
 import io.miso.surroundings.Address;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
 /** What clients see of a node that goes, whether another one takes over from it or not. */
@@ -31,6 +31,7 @@ final class MovingTest {
             .setHello(
                 Hello.newBuilder().setProtocolVersion(1).setFunction("moving").setMoving(true)));
         assertThat(client.next().getWelcome().getNode().getNodeId()).isEqualTo(first.nodeId());
+        warmUp(client);
 
         CompletableFuture<Void> moved = CompletableFuture.runAsync(
             () -> first.handOverTo(new Address(second.host(), second.port())));
@@ -47,18 +48,32 @@ final class MovingTest {
         }
       } finally {
         first.system().terminate();
+        first.system().getWhenTerminated().toCompletableFuture().join();
       }
     }
   }
 
-  @RepeatedTest(10)
+  @Test
   void nodeThatLeaves_answersClientsThatKnowOfIt_beforeItRefusesAnything() throws Exception {
+    for (int round = 0; round < Effort.of(3, 30); round++) {
+      leaveWithAClient();
+    }
+  }
+
+  /** A node waits only a second for its clients, which is too little for a first operation in a cold JVM. */
+  private static void warmUp(SessionClient client) {
+    client.bind(1, CrdtType.PNCOUNTER, "other").perform(1, 1, add(1));
+    client.results();
+  }
+
+  private static void leaveWithAClient() throws Exception {
     MisoNode node = MisoNode.start(TestNodes.settings(SETTINGS));
     try (SessionClient client = new SessionClient(node)) {
       client.say(ClientFrame.newBuilder()
           .setHello(
               Hello.newBuilder().setProtocolVersion(1).setFunction("moving").setMoving(true)));
       assertThat(client.next().hasWelcome()).isTrue();
+      warmUp(client);
 
       CompletableFuture<Void> left = CompletableFuture.runAsync(node::close);
       assertThat(client.next().hasMoving()).isTrue();

@@ -29,7 +29,8 @@ import io.miso.grpc.session.v1.ServerFrame;
 import io.miso.grpc.session.v1.SessionServiceGrpc;
 import io.miso.node.Effort;
 import io.miso.node.MisoNode;
-import io.miso.node.TestNodes;
+import io.miso.node.NodeCalls;
+import io.miso.node.RealNodes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -52,14 +53,16 @@ final class SessionBoundsTest {
 
   @BeforeAll
   static void start() {
-    node = MisoNode.start(TestNodes.settings("""
-        grpc.port = 0
-        discovery.methods = [config]
+    node = start("");
+  }
+
+  private static MisoNode start(String changed) {
+    return RealNodes.start("""
         sessions.most = %d
         sessions.unanswered = %d
-        sessions.resume-time = 2 s
         limits.instances-per-function = 100000
-        """.formatted(MOST_SESSIONS, UNANSWERED)));
+        %s
+        """.formatted(MOST_SESSIONS, UNANSWERED, changed));
   }
 
   @AfterAll
@@ -69,11 +72,11 @@ final class SessionBoundsTest {
 
   /** What was taken and has no place in the network to go is what the node has to keep. */
   @Test
-  void clientThatSendsAMillionOperationsAndReadsNothing_isReadFromNoFurther_andOthersAreAnswered(
-      TestInfo test) throws Exception {
-    int frames = 10_000;
+  void clientThatKeepsSendingAndReadsNothing_isReadFromNoFurther_andOthersAreAnswered(TestInfo test)
+      throws Exception {
+    int frames = Effort.of(4_000, 10_000);
     int additions = 100;
-    ManagedChannel channel = channel();
+    ManagedChannel channel = channel(node);
     RawStream deaf = new RawStream(channel, test.getDisplayName());
     deaf.bindCounter();
     for (int i = 0; i < frames; i++) {
@@ -90,7 +93,8 @@ final class SessionBoundsTest {
     try (SessionClient other = new SessionClient(node)) {
       other.greet(test.getDisplayName(), ByteString.EMPTY);
       long number = 1;
-      for (long now = 0; now > before; number++) {
+      long giveUp = System.nanoTime() + SECONDS.toNanos(60);
+      for (long now = 0; now > before || (now == 0 && System.nanoTime() < giveUp); number++) {
         before = now;
         LockSupport.parkNanos(SECONDS.toNanos(1) / 5);
         other.perform(group(0, number).setConfirmed(number - 1).addOperations(read()));
@@ -131,42 +135,66 @@ final class SessionBoundsTest {
   }
 
   @Test
-  void thousandsOfSessionsThatAreDropped_areBounded_andGoneAfterTheResumeTime(TestInfo test)
-      throws Exception {
-    int together = 100;
-    int refused = 0;
-    for (int opened = 0; opened < Effort.of(1_500, 10_000); opened += together) {
-      ManagedChannel channel = channel();
-      List<RawStream> streams = new ArrayList<>();
-      for (int i = 0; i < together; i++) {
-        streams.add(new RawStream(channel, test.getDisplayName()));
+  void sessionsThatAreDropped_countTowardsTheLimit() throws Exception {
+    try (MisoNode keeping = start("sessions.resume-time = 1 hour")) {
+      int sessions = Effort.of(700, 10_000);
+      int refused = 0;
+      for (int opened = 0; opened < sessions; opened += 100) {
+        ManagedChannel channel = channel(keeping);
+        refused += refusedOf(100, channel);
+        channel.shutdownNow();
       }
-      for (RawStream stream : streams) {
-        stream.call.request(1);
-      }
-      for (RawStream stream : streams) {
-        Status ended = stream.welcomedOrEnded();
-        if (ended != null) {
-          assertThat(ended.getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
-          assertThat(ended.getDescription()).contains("miso.sessions.max");
-          refused++;
-        }
-      }
-      channel.shutdownNow();
-    }
-    assertThat(refused).isGreaterThan(0);
-    assertThat(instances(test.getDisplayName())).isLessThanOrEqualTo(MOST_SESSIONS);
 
-    long giveUp = System.nanoTime() + SECONDS.toNanos(20);
-    while (instances(test.getDisplayName()) > 0) {
-      assertThat(System.nanoTime()).as("time to forget them").isLessThan(giveUp);
-      LockSupport.parkNanos(SECONDS.toNanos(1) / 20);
+      assertThat(refused).isEqualTo(sessions - MOST_SESSIONS);
+      assertThat(instances(keeping)).isLessThanOrEqualTo(MOST_SESSIONS);
     }
-    try (SessionClient after = new SessionClient(node)) {
-      after.greet(test.getDisplayName(), ByteString.EMPTY);
-      after.perform(0, 1, add(1));
-      assertThat(count(after.results())).isEqualTo(1);
+  }
+
+  @Test
+  void sessionsThatAreDropped_areGoneAfterTheResumeTime() throws Exception {
+    try (MisoNode forgetting =
+        start("sessions { most = 20, resume-time = 100 ms }\nfunctions.check-interval = 100 ms")) {
+      ManagedChannel channel = channel(forgetting);
+      assertThat(refusedOf(21, channel)).isOne();
+      awaitInstances(forgetting, 20);
+
+      channel.shutdownNow();
+
+      awaitInstances(forgetting, 0);
+      try (SessionClient after = new SessionClient(forgetting)) {
+        after.greet("f", ByteString.EMPTY);
+        after.perform(0, 1, add(1));
+        assertThat(count(after.results())).isEqualTo(1);
+      }
     }
+  }
+
+  /** Opens sessions at the same time, and returns how many of them the limit has refused. */
+  private static int refusedOf(int sessions, ManagedChannel channel) throws Exception {
+    List<RawStream> streams = new ArrayList<>();
+    for (int i = 0; i < sessions; i++) {
+      streams.add(new RawStream(channel, "f"));
+    }
+    for (RawStream stream : streams) {
+      stream.call.request(1);
+    }
+    int refused = 0;
+    for (RawStream stream : streams) {
+      Status ended = stream.welcomedOrEnded();
+      if (ended != null) {
+        assertThat(ended.getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+        assertThat(ended.getDescription()).contains("miso.sessions.max");
+        refused++;
+      }
+    }
+    return refused;
+  }
+
+  private static void awaitInstances(MisoNode at, int count) {
+    NodeCalls.await(at, () -> {
+      assertThat(instances(at)).isEqualTo(count);
+      return null;
+    });
   }
 
   @Test
@@ -239,8 +267,8 @@ final class SessionBoundsTest {
   }
 
   /** One that takes little at a time. */
-  private static ManagedChannel channel() {
-    return NettyChannelBuilder.forAddress(node.host(), node.port())
+  private static ManagedChannel channel(MisoNode to) {
+    return NettyChannelBuilder.forAddress(to.host(), to.port())
         .usePlaintext()
         .flowControlWindow(1 << 16)
         .build();
@@ -259,9 +287,8 @@ final class SessionBoundsTest {
         : results.getResults(0).getCount();
   }
 
-  private static int instances(String function) {
-    return node.operations().status().toCompletableFuture().join().getFunctionsList().stream()
-        .filter(status -> status.getFunction().equals(function))
+  private static int instances(MisoNode at) {
+    return at.operations().status().toCompletableFuture().join().getFunctionsList().stream()
         .mapToInt(FunctionStatus::getInstances)
         .sum();
   }

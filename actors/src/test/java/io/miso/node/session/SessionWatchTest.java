@@ -55,10 +55,9 @@ final class SessionWatchTest {
       client.perform(0, 1, add(5));
       client.results();
       client.watch(watch(7).setEverything(io.miso.grpc.session.v1.Everything.getDefaultInstance()));
-      Changes first = changes(client);
+      Changes first = initial(client);
       assertThat(first.getWatch()).isEqualTo(7);
       assertThat(told(first)).containsExactly("n=5");
-      assertThat(first.getComplete()).isTrue();
 
       other.perform(0, 1, add(6));
       other.results();
@@ -93,11 +92,10 @@ final class SessionWatchTest {
       client.perform(1, 1, add(1)).perform(3, 1, add(3));
       client.results();
       client.results();
-      client
-          .watch(watch(1).setPrefix("cart-"))
-          .watch(watch(2).setObjectId("other").setPrefix("cart-"));
-      List<Changes> both = List.of(changes(client), changes(client));
-      assertThat(both).extracting(SessionWatchTest::told).contains(List.of("cart-1=1"), List.of());
+      client.watch(watch(1).setPrefix("cart-"));
+      assertThat(told(initial(client))).containsExactly("cart-1=1");
+      client.watch(watch(2).setObjectId("other").setPrefix("cart-"));
+      assertThat(told(initial(client))).isEmpty();
 
       client.perform(3, 2, add(3));
       client.results();
@@ -113,7 +111,7 @@ final class SessionWatchTest {
       other.perform(0, 1, add(5));
       other.results();
       client.watch(watch(1));
-      assertThat(told(changes(client))).containsExactly("n=5");
+      assertThat(told(initial(client))).containsExactly("n=5");
 
       other.perform(0, 2, DELETE);
       other.results();
@@ -181,8 +179,8 @@ final class SessionWatchTest {
         frame = changes(client);
         told += frame.getChangesCount();
         assertThat(frame.getSerializedSize()).isLessThan(256 << 10);
-        assertThat(frame.getComplete()).isEqualTo(told == 10);
       } while (!frame.getComplete());
+      assertThat(told).isEqualTo(10);
     }
   }
 
@@ -267,6 +265,15 @@ final class SessionWatchTest {
     ServerFrame frame = client.next();
     assertThat(frame.hasChanges()).as("%s", frame).isTrue();
     return frame.getChanges();
+  }
+
+  /** Merges the frames of the initial state, whose end may come in a frame of its own. */
+  private static Changes initial(SessionClient client) {
+    Changes.Builder all = Changes.newBuilder();
+    while (!all.getComplete()) {
+      all.mergeFrom(changes(client));
+    }
+    return all.build();
   }
 
   private static List<String> told(Changes changes) {

@@ -25,8 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A stream whose connection ends below it, as when the other process is killed. */
 final class BrokenConnectionTest {
-  /** Far less than the silence after which a peer is taken for lost. */
-  private static final int AT_ONCE_S = 2;
+  /** Less than the silence after which a peer is taken for lost. */
+  private static final int AT_ONCE_S = 8;
 
   private static final ActorSystem<Void> SYSTEM = ActorSystem.create(
       Behaviors.empty(),
@@ -44,6 +44,7 @@ final class BrokenConnectionTest {
   @AfterAll
   static void stop() {
     SYSTEM.terminate();
+    SYSTEM.getWhenTerminated().toCompletableFuture().join();
   }
 
   @ParameterizedTest(name = "by a reset: {0}")

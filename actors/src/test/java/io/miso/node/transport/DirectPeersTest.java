@@ -9,6 +9,7 @@ import io.miso.grpc.replication.v1.Hello;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.session.v1.Redirect;
 import io.miso.node.MisoNode;
+import io.miso.node.RealNodes;
 import io.miso.node.TestNodes;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.membership.Handshake;
@@ -27,8 +28,7 @@ import org.junit.jupiter.api.Test;
 /** A transport dials a real node, which answers its Hello with a Goodbye, because the cluster names differ. */
 final class DirectPeersTest {
 
-  private static final NodeSettings SETTINGS =
-      TestNodes.settings("grpc.port = 0\ndiscovery.methods = [config]");
+  private static final NodeSettings SETTINGS = RealNodes.settings("");
   private static final MisoNode NODE = MisoNode.start(SETTINGS);
   private static final DirectServer DIALLER =
       new DirectServer(SETTINGS, 1, 10, NodeClock.system(), () -> true);

@@ -8,6 +8,8 @@ import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.replication.v1.GoneNode;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.node.MisoNode;
+import io.miso.node.NodeCalls;
+import io.miso.node.RealNodes;
 import io.miso.node.RecordedLog;
 import io.miso.node.TestNodes;
 import io.miso.node.membership.Handshake;
@@ -37,8 +39,7 @@ final class ForgottenNodeTest {
       throws Exception {
     try (RecordedLog log = new RecordedLog()) {
       String before;
-      try (MisoNode node = MisoNode.start(TestNodes.settings(
-          "grpc.port = 0\ndiscovery.methods = [config]\nexport-dir = \"" + directory + "\""))) {
+      try (MisoNode node = RealNodes.start("export-dir = \"" + directory + "\"")) {
         before = node.nodeId();
         assertThat(await(node.operations().update(COUNTER, new Update.CounterAdd(5))))
             .isInstanceOf(Done.class);
@@ -52,11 +53,14 @@ final class ForgottenNodeTest {
         assertThat(node.nodeId()).isNotEqualTo(before);
         assertThat(await(node.operations().status()).getNode().getNodeId())
             .isEqualTo(node.nodeId());
-        try (RawPeer peer = new RawPeer(node)) {
-          peer.say(hello());
-          assertThat(peer.hear(PeerFrame.FrameCase.HELLO).getHello().getNodeId().toByteArray())
-              .isEqualTo(HexFormat.of().parseHex(node.nodeId()));
-        }
+        // The new identity takes over the port a moment after the log line.
+        NodeCalls.await(node, () -> {
+          try (RawPeer peer = new RawPeer(node)) {
+            assertThat(peer.say(hello()).hear().getHello().getNodeId().toByteArray())
+                .isEqualTo(HexFormat.of().parseHex(node.nodeId()));
+          }
+          return null;
+        });
         Done after = (Done) await(node.operations().update(COUNTER, new Update.CounterAdd(1)));
         assertThat(((PNCounter) after.state()).value()).isOne();
       }

@@ -33,12 +33,12 @@ final class GrpcPeerTransportTest {
   void streamThatIsClosed_ends_evenWhereAFrameIsNeverHandled() throws Exception {
     accept(new CompletableFuture<>());
     var unused = run(Source.single(PeerFrame.getDefaultInstance()).concat(Source.maybe()));
-    taken.get(5, TimeUnit.SECONDS);
+    taken.get(20, TimeUnit.SECONDS);
 
     opened.join().close();
     KIT.passes(Duration.ofSeconds(1));
 
-    assertThat(closed.get(5, TimeUnit.SECONDS)).isEqualTo("null");
+    assertThat(closed.get(20, TimeUnit.SECONDS)).isEqualTo("null");
   }
 
   @Test
@@ -46,7 +46,7 @@ final class GrpcPeerTransportTest {
     accept(CompletableFuture.completedFuture(Done.getInstance()));
     var unused = run(Source.failed(new IllegalStateException("reset")));
 
-    assertThat(closed.get(5, TimeUnit.SECONDS)).contains("reset");
+    assertThat(closed.get(20, TimeUnit.SECONDS)).contains("reset");
   }
 
   @Test
@@ -55,10 +55,10 @@ final class GrpcPeerTransportTest {
         run(Source.single(PeerFrame.getDefaultInstance()).concat(Source.maybe()));
 
     accept(CompletableFuture.completedFuture(Done.getInstance()));
-    taken.get(5, TimeUnit.SECONDS);
+    taken.get(20, TimeUnit.SECONDS);
     opened.join().close();
 
-    assertThat(answered).succeedsWithin(Duration.ofSeconds(5));
+    assertThat(answered).succeedsWithin(Duration.ofSeconds(20));
   }
 
   @Test
@@ -73,7 +73,7 @@ final class GrpcPeerTransportTest {
       opened.join().send(PeerFrame.getDefaultInstance());
     }
 
-    assertThat(closed.get(5, TimeUnit.SECONDS))
+    assertThat(closed.get(20, TimeUnit.SECONDS))
         .contains("is not reading its stream (10000 frames are queued)");
   }
 

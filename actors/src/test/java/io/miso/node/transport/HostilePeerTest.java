@@ -18,8 +18,10 @@ import io.miso.grpc.replication.v1.KnownNodes;
 import io.miso.grpc.replication.v1.NodeAddress;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.PeerFrame.FrameCase;
+import io.miso.node.Effort;
 import io.miso.node.MisoNode;
 import io.miso.node.NodeCalls;
+import io.miso.node.RealNodes;
 import io.miso.node.RecordedLog;
 import io.miso.node.TestNodes;
 import io.miso.node.membership.Handshake;
@@ -30,49 +32,55 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.util.HexFormat;
 import java.util.Random;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Peers over real sockets that do a node no good: one line each however often they come, and the neighbour is served all the while. */
 final class HostilePeerTest {
   private static final int MAX_FRAME = 1 << 20;
+
+  /** The node dials each address that it keeps of a flood. */
+  private static final int MAX_KNOWN = Effort.of(20, 1_000);
+
   private static final byte[] NONSENSE = {1, 2, 3, 4, (byte) 0xff};
   private static final ObjectKey OBJECT = ObjectKey.defaultOf("f");
   private static final CrdtKey COUNTER = new CrdtKey(OBJECT, "counter", CrdtType.PNCOUNTER);
   private static final CrdtKey REGISTER = new CrdtKey(OBJECT, "register", CrdtType.MV_REGISTER);
 
-  private static MisoNode node;
-  private static MisoNode neighbour;
+  // Each test has its own nodes, because a node may log the end of a stream much later.
+  private MisoNode node;
+  private MisoNode neighbour;
+  private RecordedLog log;
 
-  private final RecordedLog log = new RecordedLog();
-
-  @BeforeAll
-  static void start() throws Exception {
-    node = MisoNode.start(TestNodes.settings("""
+  @BeforeEach
+  void start() throws Exception {
+    node = RealNodes.start("""
         node-name = under-test
-        grpc.port = 0
-        discovery.methods = [config]
         replication.max-frame-bytes = 1 MiB
         replication.pending-bytes = 256 KiB
-        """));
-    neighbour = MisoNode.start(TestNodes.settings("node-name = neighbour\ngrpc.port = 0\n"
-        + "discovery.methods = [config]\ndiscovery.seeds = [\"127.0.0.1:" + node.port() + "\"]"));
+        peers.fault-pause = 1 hour
+        peers.max-known = %d
+        """.formatted(MAX_KNOWN));
+    neighbour = RealNodes.start("node-name = neighbour\n" + RealNodes.seed(node));
     NodeCalls.result(
         node.operations().update(REGISTER, new Update.RegisterAssign(Value.of("x".repeat(1_500)))));
     NodeCalls.add(neighbour, COUNTER);
     NodeCalls.awaitAcknowledged(neighbour, OBJECT);
-  }
-
-  @AfterAll
-  static void stop() {
-    neighbour.close();
-    node.close();
+    log = new RecordedLog();
   }
 
   @AfterEach
-  void neighbourIsServed() throws Exception {
+  void stop() throws Exception {
+    try {
+      neighbourIsServed();
+    } finally {
+      neighbour.close();
+      node.close();
+    }
+  }
+
+  private void neighbourIsServed() throws Exception {
     log.close();
     NodeCalls.add(node, COUNTER);
     NodeCalls.awaitAcknowledged(node, OBJECT);
@@ -247,8 +255,6 @@ final class HostilePeerTest {
       log.await("have the same name");
     }
 
-    // The node logs the disconnection later, and the next test would count that line.
-    log.await("is unreachable");
     assertThat(log.about("have the same name")).hasSize(1);
   }
 

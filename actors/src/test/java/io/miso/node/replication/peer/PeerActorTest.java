@@ -283,7 +283,7 @@ final class PeerActorTest {
     link.handTo(PeerCore.receiver(narrow::tell));
     link.onFrame(KnownRows.frame(TestNodes.id(3), 1, "f", true))
         .toCompletableFuture()
-        .get(5, TimeUnit.SECONDS);
+        .get(20, TimeUnit.SECONDS);
     for (int i = 0; i < 1000; i++) {
       CrdtKey key = new CrdtKey(TestScope.OBJECT, i + "x".repeat(200), CrdtType.PNCOUNTER);
       narrow.tell(new PeerCore.Enqueue(Map.of(key, Deltas.of(counted(1)))));
@@ -291,7 +291,7 @@ final class PeerActorTest {
     CompletableFuture<PeerStatus> status = new CompletableFuture<>();
     narrow.tell(new PeerCore.GetStatus(status));
 
-    assertThat(status.get(5, TimeUnit.SECONDS).getUnacknowledged()).isEqualTo(1000);
+    assertThat(status.get(20, TimeUnit.SECONDS).getUnacknowledged()).isEqualTo(1000);
     assertThat(wire.frames(FrameCase.BATCH))
         .isNotEmpty()
         .allMatch(frame -> frame.getSerializedSize() <= 64 * 1024);
@@ -379,7 +379,7 @@ final class PeerActorTest {
   private PeerStatus status() throws Exception {
     CompletableFuture<PeerStatus> status = new CompletableFuture<>();
     peer.tell(new PeerCore.GetStatus(status));
-    return status.get(5, TimeUnit.SECONDS);
+    return status.get(20, TimeUnit.SECONDS);
   }
 
   private Crdt<?> published(CrdtKey key) {
@@ -426,7 +426,7 @@ final class PeerActorTest {
     }
 
     void frame(PeerFrame frame) throws Exception {
-      link.onFrame(frame).toCompletableFuture().get(5, TimeUnit.SECONDS);
+      link.onFrame(frame).toCompletableFuture().get(20, TimeUnit.SECONDS);
       settle();
     }
 

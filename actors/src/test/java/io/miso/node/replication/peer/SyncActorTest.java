@@ -47,7 +47,7 @@ final class SyncActorTest {
     assertThat(reply).isNotDone();
     answer(three.expectMessageClass(PeerCore.Sync.class), 3, true);
 
-    SyncResult result = reply.get(5, TimeUnit.SECONDS);
+    SyncResult result = reply.get(20, TimeUnit.SECONDS);
     assertThat(result.complete()).isTrue();
     assertThat(result.acknowledged()).containsExactly(info(2), info(3));
     assertThat(second.cancelled()).isCompleted();
@@ -60,7 +60,7 @@ final class SyncActorTest {
 
     answer(two.expectMessageClass(PeerCore.Sync.class), 2, false);
 
-    SyncResult result = reply.get(5, TimeUnit.SECONDS);
+    SyncResult result = reply.get(20, TimeUnit.SECONDS);
     assertThat(result.complete()).isFalse();
     assertThat(result.unreachable())
         .containsExactly(
@@ -77,7 +77,7 @@ final class SyncActorTest {
 
     KIT.passes(TIMEOUT);
 
-    SyncResult result = reply.get(5, TimeUnit.SECONDS);
+    SyncResult result = reply.get(20, TimeUnit.SECONDS);
     assertThat(result.missing()).contains(info(3)).doesNotContain(info(1));
     assertThat(result.complete()).isFalse();
     assertThat(open.cancelled()).isCompleted();
@@ -93,7 +93,7 @@ final class SyncActorTest {
 
     three.stop();
 
-    assertThat(reply.get(5, TimeUnit.SECONDS).unreachable()).containsExactly(info(3));
+    assertThat(reply.get(20, TimeUnit.SECONDS).unreachable()).containsExactly(info(3));
   }
 
   @Test
@@ -105,11 +105,11 @@ final class SyncActorTest {
     node.running.whilePaused(() -> {
       start();
       KIT.passes(TIMEOUT);
-      assertThat(reply).succeedsWithin(Duration.ofSeconds(5));
+      assertThat(reply).succeedsWithin(Duration.ofSeconds(20));
       assertThat(node.replication.published).isEmpty();
     });
 
-    SyncResult result = reply.get(5, TimeUnit.SECONDS);
+    SyncResult result = reply.get(20, TimeUnit.SECONDS);
     assertThat(result.complete()).isFalse();
     assertThat(result.missing()).containsExactly(info(2), info(3));
   }
@@ -118,7 +118,7 @@ final class SyncActorTest {
   void functionThatRunsNowhereElse_isInSyncAtOnce() throws Exception {
     start(Covered.all(ObjectKey.defaultOf("mine")), 0);
 
-    assertThat(reply.get(5, TimeUnit.SECONDS))
+    assertThat(reply.get(20, TimeUnit.SECONDS))
         .isEqualTo(new SyncResult(List.of(), List.of(), List.of()));
   }
 
@@ -146,7 +146,7 @@ final class SyncActorTest {
 
     answer(three.expectMessageClass(PeerCore.Sync.class), 3, true);
 
-    assertThat(reply.get(5, TimeUnit.SECONDS))
+    assertThat(reply.get(20, TimeUnit.SECONDS))
         .isEqualTo(new SyncResult(List.of(info(3)), List.of(), List.of()));
     assertThat(open.cancelled()).isCompleted();
   }
@@ -161,7 +161,7 @@ final class SyncActorTest {
 
     answer(three.expectMessageClass(PeerCore.Sync.class), 3, true);
 
-    assertThat(reply.get(5, TimeUnit.SECONDS))
+    assertThat(reply.get(20, TimeUnit.SECONDS))
         .isEqualTo(new SyncResult(List.of(info(3)), List.of(), List.of(info(2))));
   }
 

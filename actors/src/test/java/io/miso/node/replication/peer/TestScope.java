@@ -88,7 +88,7 @@ final class TestScope {
   void add(CrdtKey key, long amount) throws Exception {
     CompletableFuture<Outcome> reply = new CompletableFuture<>();
     objects.submit(key, new Operation.Apply(new Update.CounterAdd(amount), Deadline.NONE, reply));
-    reply.get(5, TimeUnit.SECONDS);
+    reply.get(20, TimeUnit.SECONDS);
   }
 
   /** A state that comes from elsewhere, on a node that never asked for the rest. */
@@ -98,6 +98,6 @@ final class TestScope {
         List.of(new Incoming(
             key, PNCounter.empty().add(new ReplicaId(9, 9, 1), amount).state())),
         () -> joined.complete(null));
-    joined.get(5, TimeUnit.SECONDS);
+    joined.get(20, TimeUnit.SECONDS);
   }
 }
