@@ -390,8 +390,9 @@ final class ObjectCore {
       SavedCrdt saved = stored.replicas().get(i);
       boolean isFetched =
           scope().table().wasFetched(replicas, stored.digests().get(i), function.era);
-      Replica replica =
-          new Replica(this, saved.key(), withNewVersion(saved, isFetched), LifeCycle.EVICTED);
+      boolean isUnseen = shard().unseen.contains(saved.key(), saved.replica());
+      Published state = withNewVersion(saved, isFetched, isUnseen);
+      Replica replica = new Replica(this, saved.key(), state, LifeCycle.EVICTED);
       replica.on(Event.LOAD);
       saved.loaded().accept(replica);
       loaded.add(replica);
@@ -399,6 +400,12 @@ final class ObjectCore {
       shard().evictor.entered();
     }
     scope().table().loaded(replicas, loaded, stored.digests());
+    for (Replica replica : loaded) {
+      // A stream may have opened meanwhile, and its actor may have read the checkpoint.
+      if (!shard().unseen.contains(replica.key(), replica.published().replica())) {
+        replica.share();
+      }
+    }
     shard().databases.conflicts.update(loaded.get(0));
     return loaded;
   }
@@ -411,14 +418,14 @@ final class ObjectCore {
     }
   }
 
-  /** The disk does not say what peers have sent or received, so the state counts as joined from a peer. */
-  private Published withNewVersion(SavedCrdt saved, boolean isFetched) {
+  /** The disk does not say what peers have sent or received, so the state counts as joined from a peer unless it is {@linkplain UnseenReplicas unseen}. */
+  private Published withNewVersion(SavedCrdt saved, boolean isFetched, boolean isUnseen) {
     long version = scope().versions().next();
     return new Published(
         saved.state(),
         isFetched,
         version,
-        version,
+        isUnseen ? 0 : version,
         saved.replica(),
         shard().clock.steadyMillis());
   }
@@ -445,7 +452,7 @@ final class ObjectCore {
   }
 
   private void installAtStartup(SavedCrdt saved) {
-    Published state = withNewVersion(saved, false).asOf(shard().clock.millis());
+    Published state = withNewVersion(saved, false, false).asOf(shard().clock.millis());
     Replica replica = new Replica(this, saved.key(), state, LifeCycle.ABSENT);
     replica.on(state.isLive() ? Event.FILL : Event.EMPTY);
     saved.loaded().accept(replica);
@@ -642,6 +649,7 @@ final class ObjectCore {
     if (before.version() == 0) {
       shard().absent.remove(replica);
       shard().evictor.entered();
+      shard().unseen.refresh();
       if (scope().table().created(replicas, replica)) {
         scope().replication().held(key().function());
       }
@@ -730,6 +738,7 @@ final class ObjectCore {
         : replica.key() + " is evicted with unsaved or unsent changes";
     shard().expiries.remove(replica);
     shard().sessions.forget(replica);
+    shard().unseen.evicted(replica);
     scope().versions().dropped(replica.published().version());
     replica.on(Event.EVICT);
     scope().heap().unloaded(replica.published().weight());

@@ -80,6 +80,7 @@ final class Shard {
   private final RecentObjects recent = new RecentObjects();
   final Prefetcher prefetcher = new Prefetcher(recent);
   final Evictor evictor;
+  final UnseenReplicas unseen;
   final Balancer balancer = new Balancer(this);
   final DroppedReplicas dropped = new DroppedReplicas(this);
   final AbsentNames absent = new AbsentNames();
@@ -117,6 +118,7 @@ final class Shard {
     this.schedule = new SendSchedule(scope, clock);
     this.throttle = new Throttle(this);
     this.evictor = new Evictor(this);
+    this.unseen = new UnseenReplicas(scope.births(), scope.replication());
     this.sweeper = new Sweeper(this);
     startTimers();
     this.loop = host.loop(index);

@@ -32,26 +32,26 @@ final class Shipment {
 
   /** Takes the deltas of one object from their replicas. Those of transactions come first, so that they stay together even if the others do not fit. */
   void add(ObjectCore object, List<PendingDelta> deltas) {
-    boolean hasTargets = shard.scope.replication().hasTargets(object.function.name);
+    boolean isQueuing = shard.scope.replication().isQueuing(object.function.name);
     for (PendingDelta delta : deltas) {
       if (delta.isOfTransaction) {
-        take(delta, hasTargets);
+        take(delta, isQueuing);
       }
     }
     for (PendingDelta delta : deltas) {
       if (!delta.isOfTransaction) {
-        take(delta, hasTargets);
+        take(delta, isQueuing);
       }
     }
   }
 
-  private void take(PendingDelta delta, boolean hasTargets) {
+  private void take(PendingDelta delta, boolean isQueuing) {
     Replica replica = delta.replica;
     replica.pending = null;
     Published after = replica.published();
     if (after.isTombstone()) {
       tombstones.add(replica);
-    } else if (hasTargets) {
+    } else if (isQueuing) {
       // Peers get this content even if it is deleted before the commit, so they need the deletion.
       replica.share();
     }

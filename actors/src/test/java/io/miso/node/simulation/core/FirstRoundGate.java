@@ -61,6 +61,16 @@ final class FirstRoundGate implements Replication {
   }
 
   @Override
+  public boolean isQueuing(String function) {
+    return peers.isQueuing(function);
+  }
+
+  @Override
+  public long isolation() {
+    return peers.isolation();
+  }
+
+  @Override
   public void confirm(NodeId peer, CrdtKey key) {
     peers.confirm(peer, key);
   }

@@ -33,6 +33,16 @@ public interface Replication {
     return true;
   }
 
+  /** Like {@link #hasTargets}, but also false if all targets are offline and get a bulk transfer instead of the delta. */
+  default boolean isQueuing(String function) {
+    return hasTargets(function);
+  }
+
+  /** Returns 0 if this node has a stream to another node. Otherwise returns a number that identifies this period without streams. */
+  default long isolation() {
+    return 0;
+  }
+
   /** Returns true if {@link #publish} would send a delta of the function to a peer that is connected and near. */
   default boolean hasNearTarget(String function) {
     return false;

@@ -42,6 +42,7 @@ public final class LogEntry {
   private final long[] toVersions;
   private final long[] sinceMs;
   private final BitSet joinsPrevious = new BitSet(0);
+  private final BitSet expiring = new BitSet(0);
   private final EncodedStates encoded;
   private final long weight;
   private final long oldestMs;
@@ -68,6 +69,7 @@ public final class LogEntry {
       joinsPrevious.set(i, record.joinsPrevious());
       totalWeight += record.weight();
       deltaCount += record.kind() == LogRecord.Kind.DELTA ? 1 : 0;
+      expiring.set(i, record.delta().state().expires());
     }
     weight = totalWeight;
     deltas = deltaCount;
@@ -146,6 +148,11 @@ public final class LogEntry {
 
   public LogRecord.Kind kind(int index) {
     return kinds[index];
+  }
+
+  /** Returns true if a record deletes its CRDT or has a deadline. */
+  public boolean isShortLived(int index) {
+    return kinds[index] == LogRecord.Kind.TOMBSTONE || expiring.get(index);
   }
 
   public Versions versions(int index) {

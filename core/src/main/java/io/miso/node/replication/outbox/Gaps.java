@@ -73,6 +73,12 @@ public final class Gaps {
     oldest.putIfAbsent(entry.function(), Map.entry(entry.key(0), entry.oldestMs()));
   }
 
+  /** Notes that changes of any replica of the function may be dropped without a call of {@link #dropped}. */
+  void droppedAll(String function) {
+    open(function);
+    droppedRecords.put(function, (long) Integer.MAX_VALUE);
+  }
+
   public boolean has(String function) {
     return gaps.containsKey(function);
   }

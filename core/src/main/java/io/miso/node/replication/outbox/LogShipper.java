@@ -106,6 +106,24 @@ public final class LogShipper {
     }
   }
 
+  /**
+   * Replaces an entry, and all earlier and later changes of its function, by a bulk transfer. The peer must be offline.
+   *
+   * @param size the number of the function's replicas
+   */
+  public void replaceByTransfer(LogEntry latest, long size) {
+    for (Queued each : queue.unsent()) {
+      if (each.entry().function().equals(latest.function())
+          && !each.entry().isBulk()
+          && !waits.awaitsEntry(each.position())) {
+        queue.remove(each.position());
+        gaps.dropped(each.entry(), size);
+      }
+    }
+    gaps.dropped(latest, size);
+    gaps.droppedAll(latest.function());
+  }
+
   boolean hasUnsent() {
     return queue.firstUnsent() != null;
   }

@@ -55,6 +55,20 @@ final class Fanout {
         || connections().hasUplinkFor(function);
   }
 
+  /** Returns false if a local change of the function would enter no queue. */
+  boolean isQueuing(String function) {
+    for (NodeId peer : directory.view().interestedPeers(function)) {
+      if (table.isQueuing(peer, function)) {
+        return true;
+      }
+    }
+    Connections connections = connections();
+    return connections.hasUplinkFor(function)
+        && connections.uplinks().stream()
+            .anyMatch(uplink ->
+                uplink.functions().contains(function) && table.isQueuing(uplink.node(), function));
+  }
+
   /** Sends local changes to all peers and uplinks that replicate them. */
   void publish(List<LocalChange> changes) {
     byFunction(changes)
@@ -135,7 +149,7 @@ final class Fanout {
       Predicate<UplinkState> needsThem) {
     assert changes.stream().allMatch(LocalChange::isOnDisk)
         : "a change of " + function + " is sent before it is on disk";
-    queue(function, changes, mailboxes(peers.stream()), maxEntryWeight);
+    queue(function, changes, peers.stream(), maxEntryWeight);
     Connections connections = connections();
     if (!connections.hasUplinkFor(function)) {
       return;
@@ -147,8 +161,7 @@ final class Fanout {
       long maxWeight = uplinks.stream()
           .mapToLong(uplink -> uplink.link().terms().batchBytes())
           .reduce(maxEntryWeight, Math::min);
-      queue(
-          function, group.changes(), mailboxes(uplinks.stream().map(UplinkState::node)), maxWeight);
+      queue(function, group.changes(), uplinks.stream().map(UplinkState::node), maxWeight);
     }
   }
 
@@ -178,11 +191,10 @@ final class Fanout {
     return nodes.map(table::get).filter(Objects::nonNull).toList();
   }
 
-  private static void queue(
-      String function,
-      List<LocalChange> changes,
-      List<Mailbox<PeerCore.Command>> targets,
-      long maxWeight) {
+  private void queue(
+      String function, List<LocalChange> changes, Stream<NodeId> nodes, long maxWeight) {
+    List<Mailbox<PeerCore.Command>> targets =
+        mailboxes(nodes.filter(node -> table.isQueuing(node, function)));
     if (targets.isEmpty()) {
       return;
     }

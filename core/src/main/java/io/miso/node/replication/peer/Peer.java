@@ -154,6 +154,7 @@ public final class Peer {
   private final EvictedTransfers evicted;
   private final BulkTransfers bulk;
   private final GapWaits gapWaits;
+  private final Outage outage;
   private final List<PeerCore.Drain> drainsAfterBulk = new ArrayList<>();
   private final IncomingBulk incomingBulk = new IncomingBulk();
   private final Pacing pace;
@@ -191,6 +192,7 @@ public final class Peer {
         new LogReview(copies, replication.collectAfter()));
     this.bulk = new BulkTransfers(outbox, copies, identity.toString(), () -> bulkCompleted = true);
     this.gapWaits = new GapWaits(outbox);
+    this.outage = new Outage(outbox.bounds().maxEvicted());
     this.evicted = new EvictedTransfers(outbox, copies);
     this.shipping = new Shipping(identity, outbox, copies, evicted, traffic, this::isUnwanted);
     this.pace = uplink == null
@@ -285,6 +287,14 @@ public final class Peer {
     return fetches.target();
   }
 
+  Outage outage() {
+    return outage;
+  }
+
+  boolean hasStream() {
+    return stream.isOpen();
+  }
+
   void flushFetches(long nowMs) {
     fetches.flush(nowMs);
   }
@@ -306,6 +316,7 @@ public final class Peer {
   /** Adopts a stream that has passed the handshake, in place of the previous one. */
   public void attached(PeerIdentity who, StreamLink link, long nowMs) {
     attachedAtMs = nowMs;
+    outage.end();
     StreamLink before = stream.link();
     if (before != null) {
       replaced();
@@ -379,7 +390,9 @@ public final class Peer {
         // It was encoded for an earlier grant. The new stream's first round makes up for it.
         continue;
       }
-      if (!antiEntropy.withheld().isFull() && !joinsWaitingDeltas()) {
+      if (stream.reachability(nowMs) == Reachability.UNREACHABLE && !outage.admits(entry)) {
+        outbox.log().replaceByTransfer(entry, copies.count(entry.function()));
+      } else if (!antiEntropy.withheld().isFull() && !joinsWaitingDeltas()) {
         outbox.log().append(entry);
       } else {
         LogWriter.forEachTransaction(

@@ -259,6 +259,9 @@ public final class PeerCore implements Core<PeerCore.Command> {
   /** The latest stream, which may have ended. */
   private @Nullable StreamLink stream;
 
+  /** True while {@link PeerTable#streams} counts a stream of this peer. */
+  private boolean isStreamCounted;
+
   private PeerCore(
       Scope scope,
       PeerTable table,
@@ -292,6 +295,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
     this.routes = new RouteExchange(topology, peer);
     this.broadcasts = new PeerBroadcasts(scope, table.broadcasts(), peer, runner);
     table.setFetchTarget(identity.id(), peer.fetchTarget());
+    table.setOutage(identity.id(), peer.outage());
     runner.tellEvery("heartbeat", scope.settings().peers().heartbeatInterval(), PeerCore::tick);
   }
 
@@ -302,6 +306,10 @@ public final class PeerCore implements Core<PeerCore.Command> {
 
   private void attached(PeerIdentity identity, StreamLink link) {
     stream = link;
+    if (!isStreamCounted) {
+      isStreamCounted = true;
+      table.streams.opened();
+    }
     if (uplink == null) {
       peer.attached(identity, link, now());
       routes.attached();
@@ -360,8 +368,17 @@ public final class PeerCore implements Core<PeerCore.Command> {
   @Override
   public void handle(Command command) {
     command.on(this);
+    releaseIfEnded();
+  }
+
+  /** Releases what depends on the stream, if that has ended. */
+  private void releaseIfEnded() {
     broadcasts.closeIfEnded();
     relays.failIfEnded();
+    if (isStreamCounted && !peer.hasStream()) {
+      isStreamCounted = false;
+      table.streams.closed();
+    }
   }
 
   /** Returns the state machine, for inspection. */
@@ -626,8 +643,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
   @Override
   public void stopped() {
     peer.close();
-    broadcasts.closeIfEnded();
-    relays.failIfEnded();
+    releaseIfEnded();
     copies.close();
     if (table.get(peer.identity().id()) == null) {
       topology.remove(peer.identity().id());

@@ -124,6 +124,16 @@ public final class PeerReplication implements Replication {
   }
 
   @Override
+  public boolean isQueuing(String function) {
+    return fanout.isQueuing(function);
+  }
+
+  @Override
+  public long isolation() {
+    return table.streams.isolation();
+  }
+
+  @Override
   public boolean hasNearTarget(String function) {
     for (NodeId peer : directory.view().interestedPeers(function)) {
       FetchTarget target = table.fetchTarget(peer);
@@ -312,10 +322,12 @@ public final class PeerReplication implements Replication {
         new ConcurrentHashMap<>();
     private final ConcurrentHashMap<NodeId, PeerIdentity> identities = new ConcurrentHashMap<>();
     private final Map<NodeId, FetchTarget> fetchTargets = new ConcurrentHashMap<>();
+    private final Map<NodeId, Outage> outages = new ConcurrentHashMap<>();
     private final Set<NodeId> connected = ConcurrentHashMap.newKeySet();
     private final Set<NodeId> inSync = ConcurrentHashMap.newKeySet();
     private final Broadcasts broadcasts;
 
+    final OpenStreams streams = new OpenStreams();
     final RemoteNodes remoteNodes = new RemoteNodes();
     final ChildFunctions childFunctions = new ChildFunctions();
 
@@ -350,6 +362,16 @@ public final class PeerReplication implements Replication {
 
     void setFetchTarget(NodeId node, FetchTarget target) {
       fetchTargets.put(node, target);
+    }
+
+    void setOutage(NodeId node, Outage outage) {
+      outages.put(node, outage);
+    }
+
+    /** Returns true if the node is a known peer, and its actor takes the function's changes. */
+    boolean isQueuing(NodeId node, String function) {
+      Outage outage = outages.get(node);
+      return peers.containsKey(node) && (outage == null || !outage.isSuspended(function));
     }
 
     /** Returns the identity that a node announced when it last connected. */
@@ -405,6 +427,7 @@ public final class PeerReplication implements Replication {
     Mailbox<PeerCore.Command> remove(NodeId node) {
       identities.remove(node);
       fetchTargets.remove(node);
+      outages.remove(node);
       connected.remove(node);
       inSync.remove(node);
       return peers.remove(node);

@@ -50,6 +50,9 @@ public final class RecordedReplication implements Replication {
 
   public volatile boolean hasNearTarget;
 
+  /** See {@link Replication#isolation}. */
+  public volatile long isolation;
+
   private final boolean answering;
 
   /** @param answering whether a restore is over at once, as on a node without peers */
@@ -74,6 +77,11 @@ public final class RecordedReplication implements Replication {
   @Override
   public boolean hasTargets(String function) {
     return hasTargets;
+  }
+
+  @Override
+  public long isolation() {
+    return isolation;
   }
 
   @Override
