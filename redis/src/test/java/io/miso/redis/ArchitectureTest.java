@@ -3,6 +3,7 @@ package io.miso.redis;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -12,6 +13,11 @@ import java.util.Random;
 
 @AnalyzeClasses(packages = "io.miso.redis", importOptions = DoNotIncludeTests.class)
 final class ArchitectureTest {
+
+  static {
+    // The rules need only the names of other classes, and reading those takes most of the time.
+    ArchConfiguration.get().setResolveMissingDependenciesFromClassPath(false);
+  }
 
   @ArchTest
   static final ArchRule packagesHaveNoCycles =

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,6 +24,9 @@ import java.util.stream.Stream;
 public final class TestClient implements AutoCloseable {
 
   private static final int TIMEOUT_MS = 30_000;
+
+  /** Leaves the CPU to the nodes that a test waits for. */
+  private static final long POLL_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
   private final Socket socket;
   private final InputStream input;
@@ -65,6 +69,7 @@ public final class TestClient implements AutoCloseable {
       if (timeout.isDone()) {
         throw new AssertionError(command + " still returns " + reply);
       }
+      LockSupport.parkNanos(POLL_PAUSE_NANOS);
       reply = call(command);
     }
     timeout.complete(false);

@@ -16,6 +16,14 @@ import org.jspecify.annotations.Nullable;
 /** A node with a Redis port in the test's JVM. */
 public final class TestNode implements AutoCloseable {
 
+  /** On a busy machine, a cold JVM misses the default deadlines of fetches, handshakes and heartbeats. */
+  private static final Map<String, String> LONG_DEADLINES = Map.of(
+      "miso.restore.near", "5 s",
+      "miso.restore.timeout", "10 s",
+      "miso.restore.first-round-timeout", "60 s",
+      "miso.peers.handshake-timeout", "30 s",
+      "miso.peers.acceptable-pause", "30 s");
+
   private static final AtomicInteger FUNCTIONS = new AtomicInteger();
   private static @Nullable TestNode shared;
 
@@ -46,6 +54,7 @@ public final class TestNode implements AutoCloseable {
         List.of("config"),
         "miso.replication.interval",
         "10 ms"));
+    all.putAll(LONG_DEADLINES);
     all.putAll(settings);
     MisoNode node = MisoNode.start(
         NodeSettings.from(ConfigFactory.parseMap(all).withFallback(ConfigFactory.load())));

@@ -117,7 +117,8 @@ final class ConfigCommandsTest {
   @Test
   void slowLogs_shareAMemoryLimit_thatShortensOnlyTheLargest() {
     String enable = "CONFIG SET slowlog-log-slower-than 0 slowlog-max-len 1000";
-    String large = "EXISTS" + (" " + "k".repeat(128)).repeat(31) + "\r\n";
+    // A command without keys, because looking up this many would take seconds.
+    String large = "SCRIPT EXISTS" + (" " + "k".repeat(128)).repeat(30) + "\r\n";
     client.call(enable);
     client.call("ECHO oldest");
     List<TestClient> others = Stream.generate(TestClient::isolated)

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 final class InfoCommandTest {
   private final String function = TestNode.newFunction();
@@ -61,7 +60,7 @@ final class InfoCommandTest {
   @Test
   void keyspace_countsTheKeysWithATtl() {
     client.call("SET a 1 EX 1000");
-    client.call("SET b 1 EX 5");
+    client.call("SET b 1 EX 500");
     client.call("PERSIST b");
 
     assertThat(client.call("INFO keyspace"))
@@ -69,7 +68,6 @@ final class InfoCommandTest {
   }
 
   @Test
-  @Timeout(60)
   void keyThatTwoNodesCreatedWithDifferentTypes_isCountedUntilItIsDeleted() {
     try (TestNode one = TestNode.start(Map.of());
         TestNode two = TestNode.start(Map.of());
@@ -81,9 +79,7 @@ final class InfoCommandTest {
           "127.0.0.1:" + one.node().peerPort(), "127.0.0.1:" + two.node().peerPort());
       try (TestNode link = TestNode.start(Map.of("miso.discovery.seeds", seeds));
           TestClient third = link.connect()) {
-        while (!third.call("INFO miso").contains("miso_type_conflicts:1")) {
-          assertThat(Thread.interrupted()).isFalse();
-        }
+        third.callUntil("INFO miso", info -> info.contains("miso_type_conflicts:1"));
         assertThat(third.call("INFO miso")).contains("miso_peers:2", "miso_peer1:name=");
 
         third.call("DEL k");

@@ -15,11 +15,15 @@ final class LimitsTest {
   private final TestLua lua = new TestLua();
 
   private void assertExceeds(LimitExceededException.Limit limit, String source) {
+    assertStops(limit, source);
+    assertThat(lua.run("return #string.rep('x', 500000)")).isEqualTo("500000");
+  }
+
+  private void assertStops(LimitExceededException.Limit limit, String source) {
     Duration time = Duration.ofSeconds(limit == LimitExceededException.Limit.TIME ? 1 : 300);
     assertThatThrownBy(() -> lua.runWithin(time, "pcall(function() " + source + " end)"))
         .isInstanceOfSatisfying(
             LimitExceededException.class, e -> assertThat(e.limit()).isEqualTo(limit));
-    assertThat(lua.run("return #string.rep('x', 500000)")).isEqualTo("500000");
   }
 
   @ParameterizedTest
@@ -56,13 +60,25 @@ final class LimitsTest {
         BIG
             + "local p = '[' .. big() .. ']\\0' local function f(n) if n > 0 then string.gsub('x', p, function() f(n - 1) end) end end f(20)",
         BIG + "local s = big() load(function() return s end)",
-        "local t = {} for i = 1, 15 do t = {t, t, t, t} end cmsgpack.pack(t)",
-        "local t = {} for i = 1, 50 do t = {t, t} end cjson.encode(t)",
         "cjson.decode('[' .. string.rep('{},', 100000) .. '1]')",
         "loadstring(string.rep('a=1 ', 100000))"
       })
   void liveData_exceedsTheMemoryLimit(String source) {
     assertExceeds(LimitExceededException.Limit.MEMORY, source);
+  }
+
+  /** The output grows by about a byte per table, so a low limit saves seconds. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "local t = {} for i = 1, 15 do t = {t, t, t, t} end cmsgpack.pack(t)",
+        "local t = {} for i = 1, 50 do t = {t, t} end cjson.encode(t)"
+      })
+  void encodingOfSharedTables_exceedsTheMemoryLimit(String source) {
+    lua.vm().meter().setMaxBytes(200_000);
+
+    assertStops(LimitExceededException.Limit.MEMORY, source);
+    assertThat(lua.run("return #string.rep('x', 50000)")).isEqualTo("50000");
   }
 
   @ParameterizedTest

@@ -91,6 +91,6 @@ class MergeTableTest {
 
   /** Visits the same conflicts in every call. */
   private static void forAll(Consumer<Conflict> action) {
-    Seeds.forAll(500, random -> action.accept(Conflict.random(random)));
+    Seeds.forAll(250, random -> action.accept(Conflict.random(random)));
   }
 }

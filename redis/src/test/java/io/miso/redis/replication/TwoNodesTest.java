@@ -21,7 +21,7 @@ class TwoNodesTest {
       Map.of("miso.functions.lease", "2500 ms", "miso.functions.check-interval", "100 ms");
 
   private static final TestNode FIRST = TestNode.start(Map.of());
-  private static final TestNode SECOND = FIRST.startPeer(SHORT_LEASE);
+  private static final TestNode SECOND = FIRST.startPeer(Map.of());
 
   private final String function = TestNode.newFunction();
   private final TestClient here = FIRST.connect(function);
@@ -173,16 +173,21 @@ class TwoNodesTest {
   @Test
   void leaseOfAClosedConnectionEnds_whileAnIdleOneAndThePortsFunctionStay() {
     String left = TestNode.newFunction();
-    try (TestClient observer = FIRST.connect(left);
+    String idle = TestNode.newFunction();
+    try (TestNode third = FIRST.startPeer(SHORT_LEASE);
+        TestClient staying = third.connect(idle);
+        TestClient ofIdle = FIRST.connect(idle);
+        TestClient observer = FIRST.connect(left);
         TestClient ofPort = FIRST.connect()) {
-      try (TestClient leaving = SECOND.connect(left)) {
+      assertThat(staying.call("PING")).isEqualTo("PONG");
+      try (TestClient leaving = third.connect(left)) {
         assertThat(leaving.call("PING")).isEqualTo("PONG");
         assertThat(observer.call("WAIT 1 0")).isEqualTo("1");
       }
       await(observer, "WAIT 2 200", "0");
 
-      assertThat(here.call("WAIT 1 5000")).isEqualTo("1");
-      assertThat(ofPort.call("WAIT 1 5000")).isEqualTo("1");
+      assertThat(ofIdle.call("WAIT 1 0")).isEqualTo("1");
+      assertThat(ofPort.call("WAIT 2 0")).as("the second and the third node").isEqualTo("2");
     }
   }
 
@@ -196,10 +201,6 @@ class TwoNodesTest {
   }
 
   private static void await(TestClient client, String command, String expected) {
-    while (!client.call(command).equals(expected)) {
-      assertThat(Thread.interrupted())
-          .as("%s returns %s in time", command, expected)
-          .isFalse();
-    }
+    client.callUntil(command, expected::equals);
   }
 }

@@ -8,12 +8,21 @@ import io.miso.redis.TestNode;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class FunctionCommandsTest {
 
   private final TestClient redis = TestClient.isolated();
+
+  /** The first compilation of a JVM loads classes, which can exceed the time limit of {@code FUNCTION LOAD}. */
+  @BeforeAll
+  static void compileOnce() {
+    try (TestClient client = TestClient.isolated()) {
+      client.call("EVAL", "return 1", "0");
+    }
+  }
 
   @AfterEach
   void disconnect() {

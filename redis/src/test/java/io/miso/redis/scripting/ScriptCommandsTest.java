@@ -2,6 +2,7 @@ package io.miso.redis.scripting;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miso.node.settings.ClientMemory;
 import io.miso.redis.TestClient;
 import io.miso.redis.resp.Reply;
 import java.util.List;
@@ -68,8 +69,14 @@ final class ScriptCommandsTest {
   void keysOfPendingMissEvents_countAsMemory() {
     redis.call("CONFIG SET notify-keyspace-events Em");
 
-    assertThat(eval("local key = ('k'):rep(2^20) for i = 1, 300 do redis.call('get', key) end"))
-        .contains("bytes of memory");
+    // The ballast is quick to make. Keys alone would take nearly as long as a script may run.
+    long limit = ScriptLimits.standard(ClientMemory::new).memoryBytes();
+    String ballast = Long.toString(limit / 8 * 7);
+    String script = "local ballast, key = ('b'):rep(ARGV[1]), ('k'):rep(2^20)"
+        + " for i = 1, ARGV[2] do redis.call('get', key) end return #ballast";
+
+    assertThat(redis.call("EVAL", script, "0", ballast, "1")).isEqualTo(ballast);
+    assertThat(redis.call("EVAL", script, "0", ballast, "300")).contains("bytes of memory");
   }
 
   @Test
