@@ -5,6 +5,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -12,6 +13,11 @@ import com.tngtech.archunit.lang.ArchRule;
 
 @AnalyzeClasses(packages = "io.miso.sdk", importOptions = DoNotIncludeTests.class)
 final class ArchitectureTest {
+
+  static {
+    // The rules need only the names of other classes, and reading those takes most of the time.
+    ArchConfiguration.get().setResolveMissingDependenciesFromClassPath(false);
+  }
 
   @ArchTest
   static final ArchRule embeddedAlone_knowsTheNode = noClasses()

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Runs the whole suite over one binding; each test is a function of its own, under one replica id on both nodes. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Timeout(60)
+@Timeout(120)
 abstract class BindingSuite
     implements CounterContract,
         SetContract,

@@ -7,7 +7,6 @@ import io.miso.sdk.Miso;
 import io.miso.sdk.PNCounter;
 import io.miso.sdk.embedded.EmbeddedMiso;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ForkJoinPool;
@@ -68,12 +67,7 @@ final class CommonPoolTest {
   }
 
   private static Miso remote(MisoNode node) {
-    return Miso.builder()
-        .environment(Map.of())
-        .host(node.host())
-        .port(node.port())
-        .function("remote")
-        .connect();
+    return Clients.of(node.port(), "remote").connect();
   }
 
   /** All threads of the common pool wait meanwhile, and so does every task that is given to it. */

@@ -8,9 +8,13 @@ import io.miso.node.MisoNode;
 import io.miso.node.settings.NodeSettings;
 import io.miso.sdk.Miso;
 import io.miso.sdk.WhileAway;
+import io.miso.sdk.remote.ReservedPort;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -18,10 +22,22 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 final class DaemonRestartTest {
 
+  private ReservedPort reserved;
+
+  @BeforeEach
+  void reservePort() throws IOException {
+    reserved = new ReservedPort();
+  }
+
+  @AfterEach
+  void releasePort() throws IOException {
+    reserved.close();
+  }
+
   @Test
   void instanceThatIsRegistered_isSoAgain_withoutACall() {
-    MisoNode before = start(0);
-    int port = before.port();
+    int port = reserved.number();
+    MisoNode before = start(port);
     try (Miso miso = connect(port, "f")) {
       miso.statefulObject().registerServerlessFunction();
       before.close();
@@ -36,8 +52,8 @@ final class DaemonRestartTest {
 
   @Test
   void instanceThatUnregistered_staysSo() {
-    MisoNode before = start(0);
-    int port = before.port();
+    int port = reserved.number();
+    MisoNode before = start(port);
     try (Miso miso = connect(port, "f");
         Miso other = connect(port, "g")) {
       miso.statefulObject().registerServerlessFunction();
@@ -61,13 +77,8 @@ final class DaemonRestartTest {
   }
 
   private static Miso connect(int port, String function) {
-    return Miso.builder()
-        .environment(Map.of())
-        .host("127.0.0.1")
-        .port(port)
-        .function(function)
+    return Clients.of(port, function)
         .replicaId("instance")
-        .connectTimeout(Duration.ofSeconds(20))
         .whileAway(WhileAway.buffer(10, Duration.ofSeconds(20)))
         .connect();
   }

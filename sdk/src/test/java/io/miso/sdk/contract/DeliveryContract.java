@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Nodes replicate on demand alone here. So what arrives at a copy that was read before, and has been restored, did so by being delivered. */
 interface DeliveryContract {
 
-  Duration TIMEOUT = Duration.ofSeconds(5);
+  Duration TIMEOUT = Wait.PATIENCE;
 
   Pair pair();
 

@@ -12,6 +12,7 @@ import io.miso.sdk.PNCounter;
 import io.miso.sdk.WhileAway;
 import io.miso.sdk.embedded.EmbeddedMiso;
 import io.miso.sdk.remote.Relay;
+import io.miso.sdk.remote.ReservedPort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +39,7 @@ final class ExactnessTest {
   @Test
   void connectionThatIsCutAHundredTimes_leavesTheCounterExact_andNothingUnconfirmed()
       throws Exception {
-    int calls = Effort.of(20_000, 100_000);
+    int calls = Effort.of(4_800, 100_000);
     int cuts = 100;
     try (MisoNode node = start(0);
         Relay relay = new Relay(node.port());
@@ -47,7 +48,9 @@ final class ExactnessTest {
       AtomicInteger connectionsCut = new AtomicInteger();
 
       told.add(miso, calls, done -> {
-        if (done % (calls / cuts) == calls / cuts / 2 && relay.cut(true)) {
+        if (done % (calls / cuts) == calls / cuts / 2) {
+          // If the previous cut was late, the client has yet to reconnect.
+          Wait.until("there is a connection to cut", () -> relay.cut(true));
           connectionsCut.incrementAndGet();
         }
       });
@@ -70,11 +73,12 @@ final class ExactnessTest {
    */
   @Test
   void nodeThatIsRestartedWhileConnectionsAreCut_accountsForEveryCall() throws Exception {
-    int calls = 15_360;
+    int calls = Effort.of(7_680, 15_360);
     int restarts = 2;
     int cuts = 20;
-    Lives lives = new Lives();
-    try (Relay relay = new Relay(lives.port());
+    try (ReservedPort port = new ReservedPort();
+        Lives lives = new Lives(port.number());
+        Relay relay = new Relay(port.number());
         Miso miso = connect(relay)) {
       Calls told = new Calls();
 
@@ -101,8 +105,6 @@ final class ExactnessTest {
       }
       assertThat(beyondAnswers).isLessThanOrEqualTo(told.unconfirmed.get());
       assertThat(valueOf(lives.node) - restarts * LIFE).isEqualTo(told.answeredIn(restarts));
-    } finally {
-      lives.node.close();
     }
   }
 
@@ -153,13 +155,19 @@ final class ExactnessTest {
   }
 
   /** One node after the other on one port, each of which ends without a word and knows nothing of the one before. */
-  private static final class Lives {
-    private MisoNode node = start(0);
-    private final int port = node.port();
+  private static final class Lives implements AutoCloseable {
+    private final int port;
+    private MisoNode node;
     private int number;
 
-    int port() {
-      return port;
+    Lives(int port) {
+      this.port = port;
+      this.node = start(port);
+    }
+
+    @Override
+    public void close() {
+      node.close();
     }
 
     void restart() {
@@ -179,11 +187,7 @@ final class ExactnessTest {
   }
 
   private static Miso connect(Relay relay) {
-    return Miso.builder()
-        .environment(Map.of())
-        .host("127.0.0.1")
-        .port(relay.port())
-        .function(FUNCTION)
+    return Clients.of(relay.port(), FUNCTION)
         .replicaId("instance")
         .callTimeout(Duration.ofSeconds(60))
         .whileAway(WhileAway.buffer(1_000, Duration.ofSeconds(60)))

@@ -106,6 +106,10 @@ final class GuideExamplesTest {
   void building() {
     try (MisoNode daemon = MisoNode.start(settings())) {
       int port = daemon.port();
+      // The first call of a JVM can take longer than the example's timeout.
+      try (Miso first = Clients.of(port, "warm-up").connect()) {
+        first.statefulObject().getPNCounter("sum").add(1);
+      }
       Miso miso = Miso.builder()
           .host("127.0.0.1")
           .port(port)

@@ -173,7 +173,7 @@ interface ObjectContract {
   default void sync_namesTheOtherNode() {
     pair().objectHere().getPNCounter("sum").add(1);
 
-    SyncResult result = pair().objectHere().sync(Duration.ofSeconds(5));
+    SyncResult result = pair().objectHere().sync(Wait.PATIENCE);
 
     assertThat(result.complete()).isTrue();
     assertThat(result.acknowledged()).singleElement().satisfies(node -> {
@@ -181,7 +181,7 @@ interface ObjectContract {
       assertThat(node.nodeId()).matches("[0-9a-f]{32}");
       assertThat(node.address()).startsWith("127.0.0.1:");
     });
-    assertThat(pair().objectHere().syncAsync(Duration.ofSeconds(5)))
+    assertThat(pair().objectHere().syncAsync(Wait.PATIENCE))
         .succeedsWithin(Wait.PATIENCE)
         .satisfies(again -> assertThat(again.complete()).isTrue());
   }

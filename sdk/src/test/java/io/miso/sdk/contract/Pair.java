@@ -4,31 +4,28 @@ import io.miso.sdk.Miso;
 import io.miso.sdk.StatefulObject;
 import io.miso.sdk.SyncResult;
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
 
 /** One function on two nodes, which know of each other that they run it. */
 record Pair(Miso here, Miso there) {
-
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
-  private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(5);
 
   /** Waits until both nodes know that the other runs the function. */
   static Pair acquainted(Miso here, Miso there) {
     here.statefulObject().registerServerlessFunction();
     there.statefulObject().registerServerlessFunction();
     Pair pair = new Pair(here, there);
-    long giveUp = System.nanoTime() + PATIENCE.toNanos();
-    while (!pair.knowsTheOther(here) || !pair.knowsTheOther(there)) {
-      if (System.nanoTime() > giveUp) {
-        throw new AssertionError("the nodes did not get acquainted within " + PATIENCE);
-      }
-      LockSupport.parkNanos(Duration.ofMillis(5).toNanos());
-    }
+    Wait.until("the nodes know each other", pair::knowEachOther);
     return pair;
   }
 
-  private boolean knowsTheOther(Miso miso) {
-    return miso.statefulObject().sync(SYNC_TIMEOUT).acknowledged().size() == 1;
+  private boolean knowEachOther() {
+    return objectHere()
+        .syncAsync(Wait.PATIENCE)
+        .thenCombine(
+            objectThere().syncAsync(Wait.PATIENCE),
+            (one, other) ->
+                one.acknowledged().size() == 1 && other.acknowledged().size() == 1)
+        .toCompletableFuture()
+        .join();
   }
 
   StatefulObject objectHere() {
@@ -57,18 +54,18 @@ record Pair(Miso here, Miso there) {
 
   /** Syncs from here until the other node is found to be gone. */
   SyncResult awaitUnreachable() {
-    long giveUp = System.nanoTime() + PATIENCE.toNanos();
+    long giveUp = System.nanoTime() + Wait.PATIENCE.toNanos();
     while (System.nanoTime() < giveUp) {
       SyncResult result = here.statefulObject().sync(Duration.ofMillis(200));
       if (!result.unreachable().isEmpty()) {
         return result;
       }
     }
-    throw new AssertionError("nobody was found unreachable within " + PATIENCE);
+    throw new AssertionError("nobody was found unreachable within " + Wait.PATIENCE);
   }
 
   private static void sync(Miso miso) {
-    SyncResult result = miso.statefulObject().sync(SYNC_TIMEOUT);
+    SyncResult result = miso.statefulObject().sync(Wait.PATIENCE);
     if (!result.complete() || result.acknowledged().size() != 1) {
       throw new AssertionError("not everybody has everything: " + result);
     }

@@ -10,7 +10,6 @@ import io.miso.sdk.Miso;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.ORSet;
 import io.miso.sdk.PNCounter;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
@@ -18,13 +17,7 @@ final class RemoteBindingTest extends BindingSuite implements EveryTypeContract 
 
   @Override
   Miso open(MisoNode node, String function) {
-    return Miso.builder()
-        .environment(Map.of())
-        .host(node.host())
-        .port(node.port())
-        .function(function)
-        .replicaId(REPLICA_ID)
-        .connect();
+    return Clients.of(node.port(), function).replicaId(REPLICA_ID).connect();
   }
 
   @Test
@@ -40,13 +33,13 @@ final class RemoteBindingTest extends BindingSuite implements EveryTypeContract 
   void valueLargerThanAFrame_isRefusedBeforeItIsSent_andOthersGoOn() {
     MVRegister<String> register = pair().objectHere().getMVRegister("register");
     PNCounter counter = pair().objectHere().getPNCounter("sum");
-    String fifty = "x".repeat(50_000_000);
+    String tooLarge = "x".repeat(18_000_000);
 
     CompletionStage<Long> before = counter.addAsync(1);
     assertThatExceptionOfType(MisoException.LimitExceeded.class)
-        .isThrownBy(() -> register.assign(fifty))
+        .isThrownBy(() -> register.assign(tooLarge))
         .withMessageMatching(
-            "request too large: 50000\\d{3} bytes, the node at 127.0.0.1:\\d+ accepts at most 17825728");
+            "request too large: 18000\\d{3} bytes, the node at 127.0.0.1:\\d+ accepts at most 17825728");
     assertThat(before.toCompletableFuture().join()).isEqualTo(1);
     assertThat(counter.add(1)).isEqualTo(2);
     assertThat(register.getValue()).isEmpty();

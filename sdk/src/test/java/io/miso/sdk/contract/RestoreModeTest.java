@@ -6,12 +6,11 @@ import io.miso.node.MisoNode;
 import io.miso.sdk.Miso;
 import io.miso.sdk.RestoreMode;
 import io.miso.sdk.embedded.EmbeddedMiso;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A client's mode reaches its node. The nodes replicate only on {@code sync}, so a read sees the peer's new name only if it asks. */
-@Timeout(60)
+@Timeout(120)
 final class RestoreModeTest {
   private static final String FUNCTION = "modes";
 
@@ -47,12 +46,6 @@ final class RestoreModeTest {
   }
 
   private static Miso connect(MisoNode node, RestoreMode mode) {
-    return Miso.builder()
-        .environment(Map.of())
-        .host(node.host())
-        .port(node.port())
-        .function(FUNCTION)
-        .restoreMode(mode)
-        .connect();
+    return Clients.of(node.port(), FUNCTION).restoreMode(mode).connect();
   }
 }

@@ -9,9 +9,7 @@ import io.miso.sdk.StatefulObject;
 import io.miso.sdk.Watch;
 import io.miso.sdk.embedded.EmbeddedMiso;
 import io.miso.sdk.remote.Relay;
-import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -54,13 +52,6 @@ final class ResumedWatchTest {
   }
 
   private static Miso connect(Relay relay) {
-    return Miso.builder()
-        .environment(Map.of())
-        .host("127.0.0.1")
-        .port(relay.port())
-        .function("f")
-        .replicaId("instance")
-        .connectTimeout(Duration.ofSeconds(20))
-        .connect();
+    return Clients.of(relay.port(), "f").replicaId("instance").connect();
   }
 }

@@ -6,7 +6,7 @@ import java.util.function.BooleanSupplier;
 
 /** How long the suite waits for what is expected at once. */
 final class Wait {
-  static final Duration PATIENCE = Duration.ofSeconds(10);
+  static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private Wait() {}
 

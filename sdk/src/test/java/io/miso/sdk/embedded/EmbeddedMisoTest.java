@@ -11,8 +11,8 @@ import io.miso.node.settings.NodeSettings;
 import io.miso.sdk.Miso;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.PNCounter;
+import io.miso.sdk.remote.ReservedPort;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +20,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
 final class EmbeddedMisoTest {
+
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   @Test
   void environment_setsTheNodeAndLeavesThePortFree() {
@@ -90,14 +92,23 @@ final class EmbeddedMisoTest {
 
   @Test
   void embeddedNodeWithAnAddress_servesOtherFunctionsToo() throws IOException {
-    String port = String.valueOf(freePort());
+    try (ReservedPort reserved = new ReservedPort()) {
+      assertServesOthers(String.valueOf(reserved.number()));
+    }
+  }
+
+  private static void assertServesOthers(String port) {
     NodeSettings settings = settings(Map.of(
         "MISO_GRPC_HOST", "0.0.0.0",
         "MISO_GRPC_PORT", port,
         "MISO_OVERLAY_DISCOVERY_NODE_TYPE", "config"));
     Map<String, String> elsewhere = Map.of("MISO_FUNCTION_NAME", "sums", "MISO_HOST_PORT", port);
     try (Miso inside = EmbeddedMiso.start(settings, "sums");
-        Miso outside = Miso.builder().environment(elsewhere).connect()) {
+        Miso outside = Miso.builder()
+            .environment(elsewhere)
+            .connectTimeout(PATIENCE)
+            .callTimeout(PATIENCE)
+            .connect()) {
       outside.statefulObject().getPNCounter("sum").add(2);
 
       assertThat(inside.statefulObject().getPNCounter("sum").add(1)).isEqualTo(3);
@@ -115,14 +126,8 @@ final class EmbeddedMisoTest {
     return EmbeddedMiso.settings(environment, ConfigFactory.load());
   }
 
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0)) {
-      return socket.getLocalPort();
-    }
-  }
-
   private static void awaitPeer(MisoNode node, boolean reachable) {
-    long giveUp = System.nanoTime() + Duration.ofSeconds(20).toNanos();
+    long giveUp = System.nanoTime() + PATIENCE.toNanos();
     while (hasReachablePeer(node) != reachable) {
       assertThat(System.nanoTime()).as("the other node comes or goes").isLessThan(giveUp);
       LockSupport.parkNanos(Duration.ofMillis(10).toNanos());

@@ -11,9 +11,7 @@ import io.miso.sdk.MisoException;
 import io.miso.sdk.PNCounter;
 import io.miso.sdk.remote.session.StrictServer;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -33,23 +31,22 @@ final class DirectConnectionTest {
 
   private static final String FORWARDED = "127.0.0.2";
 
-  private int directPort;
+  private ReservedPort directPort;
   private MisoNode node;
 
   @BeforeAll
   void start() throws IOException {
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      directPort = free.getLocalPort();
-    }
+    directPort = new ReservedPort();
     node = MisoNode.start(NodeSettings.from(ConfigFactory.parseString(
             "miso { grpc { host = 127.0.0.1, port = 0 }, discovery.methods = [config], direct.port = "
-                + directPort + " }")
+                + directPort.number() + " }")
         .withFallback(ConfigFactory.load())));
   }
 
   @AfterAll
-  void stop() {
+  void stop() throws IOException {
     node.close();
+    directPort.close();
   }
 
   @Test
@@ -68,7 +65,7 @@ final class DirectConnectionTest {
   @SuppressWarnings("try") // the gRPC port only has to be forwarded
   void brokenDirectConnections_loseAndRepeatNothing() throws IOException {
     try (Relay grpc = forward(node.port());
-        Relay direct = forward(directPort);
+        Relay direct = forward(directPort.number());
         Miso miso = connect(FORWARDED)) {
       List<CompletableFuture<Long>> results = new ArrayList<>();
       for (int round = 0; round < 6; round++) {

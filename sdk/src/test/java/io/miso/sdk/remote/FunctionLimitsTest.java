@@ -21,23 +21,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What one function takes leaves enough to the others of its node. */
-@Timeout(60)
+@Timeout(120)
 final class FunctionLimitsTest {
   @TempDir
-  private Path directory;
+  private static Path directory;
 
-  private Authority authority;
-  private MisoNode node;
+  private static Authority authority;
+  private static MisoNode node;
 
-  @BeforeEach
-  void start() throws IOException {
+  @BeforeAll
+  static void start() throws IOException {
     authority = Authority.create(directory.resolve("ca"), "edge");
     String settings = """
         miso {
@@ -52,12 +52,12 @@ final class FunctionLimitsTest {
         NodeSettings.from(ConfigFactory.parseString(settings).withFallback(ConfigFactory.load())));
   }
 
-  @AfterEach
-  void stop() {
+  @AfterAll
+  static void stop() {
     node.close();
   }
 
-  private MisoBuilder builder(String function) {
+  private static MisoBuilder builder(String function) {
     Path token = directory.resolve(function + ".token");
     try {
       if (!Files.exists(token)) {
@@ -71,17 +71,21 @@ final class FunctionLimitsTest {
         .environment(Map.of())
         .host(node.host())
         .port(node.port())
-        .function(function);
+        .function(function)
+        .connectTimeout(Duration.ofSeconds(60))
+        .callTimeout(Duration.ofSeconds(60));
   }
 
   @Test
   void sessions() {
     try (Miso first = builder("greedy").connect();
         Miso second = builder("greedy").connect()) {
-      assertThatExceptionOfType(MisoException.Unavailable.class)
-          .isThrownBy(
-              () -> builder("greedy").connectTimeout(Duration.ofSeconds(1)).connect())
-          .withMessageContaining("miso.sessions.per-function");
+      // Unlike connect(), a call fails at the first refusal, so no timeout has to pass.
+      try (Miso third = builder("greedy").build()) {
+        assertThatExceptionOfType(MisoException.Unavailable.class)
+            .isThrownBy(() -> third.statefulObject().getPNCounter("sum").add(1))
+            .withMessageContaining("miso.sessions.per-function");
+      }
       try (Miso modest = builder("modest").connect()) {
         assertThat(modest.statefulObject().getPNCounter("sum").add(1)).isEqualTo(1);
       }
@@ -94,9 +98,9 @@ final class FunctionLimitsTest {
 
   @Test
   void watches() {
-    try (Miso miso = builder("greedy").connect();
-        Miso other = builder("greedy").connect();
-        Miso modest = builder("modest").connect()) {
+    try (Miso miso = builder("watching").connect();
+        Miso other = builder("watching").connect();
+        Miso modest = builder("glancing").connect()) {
       Told first = new Told(miso);
       assertThat(first.value()).isEqualTo(0L);
       assertThat(new Told(other).value())

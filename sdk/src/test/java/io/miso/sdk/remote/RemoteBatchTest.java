@@ -31,7 +31,7 @@ final class RemoteBatchTest {
   @BeforeEach
   void connect() throws IOException {
     server = StrictServer.open();
-    miso = server.client().callTimeout(Duration.ofSeconds(20)).connect();
+    miso = server.client().connect();
     object = miso.statefulObject();
   }
 

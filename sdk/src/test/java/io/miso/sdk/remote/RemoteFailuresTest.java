@@ -47,7 +47,7 @@ final class RemoteFailuresTest {
   @BeforeEach
   void connect() throws IOException {
     server = StrictServer.open();
-    miso = server.client().callTimeout(Duration.ofSeconds(20)).connect();
+    miso = server.client().connect();
     counter = miso.statefulObject().getPNCounter("sum");
   }
 
@@ -208,9 +208,10 @@ final class RemoteFailuresTest {
 
   @Test
   void bufferedOperations_waitForTheDaemonInOrder() throws Exception {
+    // A client that was connected might not have noticed the stop yet, and would send instead.
+    server.stop();
     try (Miso patient =
-        server.client().whileAway(WhileAway.buffer(3, Duration.ofSeconds(30))).connect()) {
-      server.stop();
+        server.client().whileAway(WhileAway.buffer(3, Duration.ofSeconds(30))).build()) {
       awaitUnavailable();
       PNCounter sum = patient.statefulObject().getPNCounter("sum");
       CompletableFuture<Long> first = sum.addAsync(1).toCompletableFuture();
@@ -231,8 +232,8 @@ final class RemoteFailuresTest {
 
     assertThatExceptionOfType(MisoException.Unavailable.class)
         .isThrownBy(() ->
-            StrictServer.client(port).connectTimeout(Duration.ofMillis(300)).connect())
-        .withMessageContaining("127.0.0.1:" + port + " (connection refused; tried for 300 ms)");
+            StrictServer.client(port).connectTimeout(Duration.ofSeconds(2)).connect())
+        .withMessageContaining("127.0.0.1:" + port + " (connection refused; tried for 2000 ms)");
   }
 
   @Test
@@ -273,13 +274,14 @@ final class RemoteFailuresTest {
   }
 
   @Test
-  void closedMiso_isAMistakeOfTheProgram() {
+  void closedMiso_isAMistakeOfTheProgram() throws InterruptedException {
     miso.close();
 
     assertThatExceptionOfType(IllegalStateException.class)
         .isThrownBy(() -> counter.add(1))
         .withMessageContaining("closed");
     assertThatExceptionOfType(IllegalStateException.class).isThrownBy(() -> counter.getValue());
+    server.awaitFrames(2); // the Hello and the Farewell
     int sessions = server.node(StrictNode::sessions);
     assertThat(sessions).isZero();
   }

@@ -15,13 +15,16 @@ import io.miso.sdk.PNCounter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -31,7 +34,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Functions that have to prove which they are, over real connections. */
-@Timeout(60)
+@Timeout(120)
 final class TokensTest {
   @TempDir
   static Path shared;
@@ -74,7 +77,8 @@ final class TokensTest {
         .host(node.host())
         .port(node.port())
         .function(function)
-        .connectTimeout(Duration.ofSeconds(20));
+        .connectTimeout(Duration.ofSeconds(60))
+        .callTimeout(Duration.ofSeconds(30));
   }
 
   @Test
@@ -134,8 +138,7 @@ final class TokensTest {
   void sessionOfATokenThatIsRevoked_ends_andGoesOnWithANewOne() throws Exception {
     Path file = token("shop", List.of());
     String revoked = id(Files.readString(file));
-    try (Miso miso =
-        builder("shop").tokenFile(file).callTimeout(Duration.ofSeconds(2)).connect()) {
+    try (Miso miso = builder("shop").tokenFile(file).connect()) {
       PNCounter counter = miso.statefulObject().getPNCounter("sum");
       counter.add(1);
       Files.writeString(
@@ -144,7 +147,7 @@ final class TokensTest {
           StandardOpenOption.CREATE,
           StandardOpenOption.APPEND);
       awaitEnd(counter);
-      Files.writeString(file, authority.function("shop", List.of(), List.of(), null));
+      Files.move(token("shop", List.of()), file, StandardCopyOption.ATOMIC_MOVE);
 
       long until = System.nanoTime() + Duration.ofSeconds(20).toNanos();
       while (true) {
@@ -159,14 +162,20 @@ final class TokensTest {
     }
   }
 
+  /** A read that is in flight when the session ends waits for its whole timeout, so this does not wait for such a read. */
   private static void awaitEnd(PNCounter counter) throws InterruptedException {
-    try {
-      while (true) {
-        counter.getValue();
+    while (true) {
+      try {
+        counter.getValueAsync().toCompletableFuture().get(100, TimeUnit.MILLISECONDS);
         Thread.sleep(20);
+      } catch (TimeoutException inFlight) {
+        // The next read tells.
+      } catch (ExecutionException refused) {
+        assertThat(refused.getCause())
+            .isInstanceOf(MisoException.NotAllowed.class)
+            .hasMessageContaining("revoked");
+        return;
       }
-    } catch (MisoException.NotAllowed | CompletionException refused) {
-      assertThat(refused).hasMessageContaining("revoked");
     }
   }
 

@@ -25,6 +25,7 @@ import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -46,6 +47,7 @@ final class MisoTracingTest {
       assertThat(current).isNotNull();
       PNCounter sum = miso.statefulObject("o").getPNCounter("sum");
       assertThat(sum.add(2)).isEqualTo(2);
+      awaitSpans(1);
       assertThatExceptionOfType(MisoException.WrongType.class)
           .isThrownBy(() -> miso.statefulObject("o").getGCounter("sum").add(1));
     }
@@ -98,7 +100,8 @@ final class MisoTracingTest {
   /** Spans end a moment after their results. */
   private void awaitSpans(int count) {
     while (spans.getFinishedSpanItems().size() < count) {
-      Thread.onSpinWait();
+      assertThat(Thread.interrupted()).as("%d spans end in time", count).isFalse();
+      LockSupport.parkNanos(Duration.ofMillis(1).toNanos());
     }
   }
 }

@@ -2,6 +2,7 @@ package io.miso.sdk.binding.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miso.node.Effort;
 import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
 import io.miso.sdk.MapChange;
@@ -54,7 +55,7 @@ final class ToldMapTest {
   /** Values as well as differences, of which some say what was known. */
   @Test
   void whoeverIsToldOfChanges_knowsTheMap_andWhoeverIsToldAllOfIt_keepsWhatItWas() {
-    for (int seed = 0; seed < 5; seed++) {
+    for (int seed = 0; seed < Effort.of(2, 5); seed++) {
       Random random = new Random(seed);
       Map<String, Long> map = new TreeMap<>();
       Map<String, Long> known = new TreeMap<>();

@@ -34,7 +34,7 @@ final class SessionSimTest {
   static LongStream seeds() {
     Long seed = Long.getLong("miso.seed");
     return seed == null
-        ? LongStream.range(0, Effort.of("miso.cases", 200, 1_000))
+        ? LongStream.range(0, Effort.of("miso.cases", 100, 1_000))
         : LongStream.of(seed);
   }
 

@@ -93,7 +93,8 @@ public final class StrictServer {
         .port(port)
         .function("sums")
         .replicaId("sums-1")
-        .connectTimeout(Duration.ofSeconds(20));
+        .connectTimeout(Duration.ofSeconds(20))
+        .callTimeout(Duration.ofSeconds(20));
   }
 
   public synchronized <T> T node(Function<StrictNode, T> question) {
