@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three daemons with the default settings, apart from a longer fetch timeout; each test is a function of its own. */
+/** Three daemons with the default settings, apart from {@link LongDeadlines}; each test is a function of its own. */
 @Timeout(120)
 final class ClusterIT {
   private static final int CLIENTS = 8;
@@ -38,9 +38,7 @@ final class ClusterIT {
 
   @BeforeAll
   static void startDaemons() {
-    // A daemon that has just started on a busy machine can miss the default deadline of a fetch.
-    cluster = DaemonCluster.start(
-        3, directory, Map.of("JAVA_TOOL_OPTIONS", "-Dmiso.restore.timeout=10s"));
+    cluster = DaemonCluster.start(3, directory, Map.of());
   }
 
   @AfterAll
@@ -106,9 +104,9 @@ final class ClusterIT {
     }
     assertThat(values(instances, "sum")).containsOnly(2L);
 
+    MisoProcess.await(
+        "the third node knows both others", () -> cluster.daemon(2).status().getPeersCount() >= 2);
     StatusResponse third = cluster.daemon(2).status();
-
-    assertThat(third.getPeersList()).hasSizeGreaterThanOrEqualTo(2);
     assertThat(third.getFunctionsList())
         .filteredOn(function -> function.getFunction().equals("on-two"))
         .allSatisfy(function -> {

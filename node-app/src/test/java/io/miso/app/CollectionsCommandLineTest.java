@@ -99,15 +99,19 @@ final class CollectionsCommandLineTest {
   @Test
   void rights_areTransferredAndSpread(@TempDir Path data) {
     try (MisoNode other = LocalNodes.start(data, node);
-        Miso shop = EmbeddedMiso.of(other, "shop")) {
+        Miso shop = EmbeddedMiso.of(other, "shop");
+        Miso here = EmbeddedMiso.of(node, "shop")) {
+      // Otherwise the first command would start the function, and wait only a second for its state.
+      DaemonCluster.acquaint(List.of(here, shop));
       shop.statefulObject().getBoundedCounter("stock").add(90);
-      shop.statefulObject().sync(Duration.ofSeconds(30));
+      DaemonCluster.sync(shop, 1);
 
       assertThat(miso("rights shop stock")).isEqualTo("0\n");
       assertThat(miso("spread shop stock")).isEqualTo("45\n");
       String id = other.nodeId();
       assertThat(miso("transfer shop stock " + id + " 5 --json"))
           .contains("\"value\":90,\"rights\":40");
+      DaemonCluster.sync(here, 1);
       assertThat(shop.statefulObject().getBoundedCounter("stock").getRights()).isEqualTo(50);
       assertFails(1, "unknown node 'nobody'", "transfer shop stock nobody 1");
     }

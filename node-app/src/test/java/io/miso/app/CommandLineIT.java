@@ -35,6 +35,10 @@ final class CommandLineIT {
   @BeforeAll
   static void start() {
     cluster = DaemonCluster.start(2, directory, Map.of());
+    // The first call between two cold JVMs can take longer than a command waits.
+    try (Miso first = cluster.daemon(0).open("warm-up")) {
+      first.statefulObject().getPNCounter("sum").add(1);
+    }
   }
 
   @AfterAll

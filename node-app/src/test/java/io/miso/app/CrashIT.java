@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node is killed while writes go on, through it as well. */
-@Timeout(120)
+@Timeout(300)
 final class CrashIT {
   private static final String FUNCTION = "crash";
   private static final Map<String, String> IN_MEMORY = Map.of("MISO_STORAGE_MODE", "none");
@@ -48,7 +48,8 @@ final class CrashIT {
       long kept = killed.confirmed.get();
       DaemonCluster.sync(killed.miso, 2);
       killed.daemon.process().kill();
-      killed.thread.join();
+      killed.daemon.process().awaitExit();
+      killed.abandon();
       first.awaitMore();
       second.awaitMore();
       first.end();
@@ -160,6 +161,13 @@ final class CrashIT {
       long enough = confirmed.get() + SOME;
       MisoProcess.await(SOME + " more writes", () -> ending || confirmed.get() >= enough);
       assertThat(ending).as("lost its daemon").isFalse();
+    }
+
+    /** Ends a call that would wait for the dead daemon until its timeout, and sends nothing to the next daemon. */
+    void abandon() throws InterruptedException {
+      thread.interrupt();
+      thread.join();
+      miso.close();
     }
 
     void end() throws InterruptedException {

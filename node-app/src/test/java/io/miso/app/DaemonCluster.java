@@ -23,7 +23,8 @@ final class DaemonCluster implements AutoCloseable {
   /** Short, since a node that was just killed counts as connected for a moment; then it is asked again. */
   private static final Duration SYNC_LIMIT = Duration.ofSeconds(2);
 
-  private static final int STATUS_LIMIT_SECONDS = 10;
+  /** For the first calls between two cold JVMs on a busy machine. */
+  private static final Duration CALL_LIMIT = Duration.ofSeconds(30);
 
   /** A daemon that answers on the port. */
   record Daemon(String name, MisoProcess process, int port) {
@@ -34,6 +35,8 @@ final class DaemonCluster implements AutoCloseable {
           .port(port)
           .function(function)
           .replicaId("instance")
+          .connectTimeout(CALL_LIMIT)
+          .callTimeout(CALL_LIMIT)
           .connect();
     }
 
@@ -43,7 +46,7 @@ final class DaemonCluster implements AutoCloseable {
           .build();
       try {
         return NodeServiceGrpc.newBlockingStub(channel)
-            .withDeadlineAfter(STATUS_LIMIT_SECONDS, TimeUnit.SECONDS)
+            .withDeadlineAfter(CALL_LIMIT.toSeconds(), TimeUnit.SECONDS)
             .status(StatusRequest.getDefaultInstance());
       } finally {
         channel.shutdownNow();
@@ -108,6 +111,7 @@ final class DaemonCluster implements AutoCloseable {
 
   private Launched launch(String name, int port) {
     Map<String, String> all = new TreeMap<>(variables);
+    all.put("JAVA_TOOL_OPTIONS", LongDeadlines.javaOptions());
     all.put("MISO_NODE_NAME", name);
     all.put("MISO_GRPC_PORT", "" + port);
     all.put("MISO_MANAGEMENT_PORT", "0");

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -21,6 +23,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class DaemonIT {
   private static final String READY =
       "edge-7 is ready: gRPC (127\\.0\\.0\\.1:\\d+), management http://(127\\.0\\.0\\.1:\\d+)";
+
+  private static final HttpClient HTTP = HttpClient.newHttpClient();
 
   @TempDir
   private Path directory;
@@ -39,7 +43,7 @@ final class DaemonIT {
     try {
       HttpRequest request =
           HttpRequest.newBuilder(URI.create("http://" + address + path)).build();
-      return HttpClient.newHttpClient().send(request, BodyHandlers.discarding()).statusCode();
+      return HTTP.send(request, BodyHandlers.discarding()).statusCode();
     } catch (IOException e) {
       return 0;
     } catch (InterruptedException e) {
@@ -48,7 +52,7 @@ final class DaemonIT {
   }
 
   @Test
-  void daemon_saysOnceThatItIsReadyAnswersAndLeavesWithZero() throws Exception {
+  void daemon_saysWhereItsDataIs_andOnceThatItIsReady_answers_andLeavesWithZero() throws Exception {
     try (MisoProcess daemon = node(Map.of("MISO_SEDS", "typo"))) {
       String management = daemon.awaitOutput(READY).group(2);
       assertThat(get(management, "/alive")).isEqualTo(200);
@@ -61,30 +65,23 @@ final class DaemonIT {
       assertThat(daemon.output().lines())
           .filteredOn(line -> line.contains("is ready"))
           .hasSize(1);
-      assertThat(daemon.output()).doesNotContain("Exception", "akka");
+      Path usual = directory.resolve("state/miso/edge-7");
+      assertThat(daemon.output())
+          .contains("data is kept in " + usual + ", storage mode async")
+          .doesNotContain("Exception", "akka");
     }
   }
 
   @Test
-  void daemon_saysWhereItKeepsItsData_orThatItKeepsNone() {
-    Path usual = directory.resolve("state/miso/edge-7");
-    try (MisoProcess daemon = node(Map.of())) {
-      daemon.awaitOutput("data is kept in " + usual + ", storage mode async");
-    }
-    try (MisoProcess daemon = node(Map.of("MISO_STORAGE_MODE", "none"))) {
-      daemon.awaitOutput("data is in memory only");
-    }
-  }
-
-  @Test
-  void jsonFormat_isOneObjectALine() throws Exception {
-    try (MisoProcess daemon = node(Map.of("MISO_LOG_FORMAT", "json"))) {
+  void jsonFormat_isOneObjectALine_andADaemonWithoutStorageSaysSo() throws Exception {
+    try (MisoProcess daemon =
+        node(Map.of("MISO_LOG_FORMAT", "json", "MISO_STORAGE_MODE", "none"))) {
       daemon.awaitOutput("is ready");
       daemon.terminate();
       assertThat(daemon.awaitExit()).isZero();
       assertThat(daemon.output().lines())
           .allMatch(line -> line.startsWith("{") && line.endsWith("}"));
-      assertThat(daemon.output()).contains("\"level\":\"INFO\"");
+      assertThat(daemon.output()).contains("\"level\":\"INFO\"", "data is in memory only");
     }
   }
 
@@ -154,7 +151,15 @@ final class DaemonIT {
   /** Nobody is there, so the first look waits for answers until its window ends. */
   @Test
   void nodeThatLooksForPeers_isAliveAndNotReady() throws Exception {
-    int port = freePort();
+    // Bound but not listening: the daemon can listen on the port, and nobody else is given it.
+    try (Socket reserved = new Socket()) {
+      reserved.setReuseAddress(true);
+      reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      assertAliveBeforeReady(reserved.getLocalPort());
+    }
+  }
+
+  private void assertAliveBeforeReady(int port) throws InterruptedException {
     Map<String, String> variables = Map.of(
         "MISO_MANAGEMENT_PORT", "" + port,
         "MISO_OVERLAY_DISCOVERY_NODE_TYPE", "mdns",
@@ -167,12 +172,6 @@ final class DaemonIT {
       daemon.terminate();
       assertThat(daemon.awaitExit()).isZero();
       assertThat(daemon.output()).doesNotContain("WARN");
-    }
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return free.getLocalPort();
     }
   }
 }

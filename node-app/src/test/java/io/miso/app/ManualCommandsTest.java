@@ -131,11 +131,7 @@ final class ManualCommandsTest {
         "miso.storage.directory",
         data.resolve(name).toString(),
         "miso.discovery.seeds",
-        seeds,
-        "miso.restore.timeout",
-        "4 s",
-        "miso.restore.near",
-        "2 s"));
+        seeds));
     nodes.add(new Node(
         "127.0.0.1:" + variables.getOrDefault("MISO_GRPC_PORT", "5001"),
         variables.getOrDefault("MISO_REDIS_PORT", "off"),

@@ -142,6 +142,8 @@ final class RedisValuesCommandLineTest {
   void exportThatCannotReadRedisValues_isIncomplete_andBackupKeepsThem(@TempDir Path directory)
       throws IOException {
     node.client("saved").call("RPUSH", "list", "a", "b");
+    // The first compilation of a JVM loads classes, which can exceed the time limit of a load.
+    node.client("saved").call("EVAL", "return 1", 0);
     node.client("saved")
         .call("FUNCTION", "LOAD", "#!lua name=l\nredis.register_function('f', function() end)");
 
@@ -174,9 +176,9 @@ final class RedisValuesCommandLineTest {
       two.client("f").call("SADD", "set", "served");
       try (RedisNode both = joining(one, two)) {
         RedisNode.Client redis = both.client("f");
-        while (!redis.call("INFO", "miso").toString().contains("miso_type_conflicts:2")) {
-          assertThat(Thread.interrupted()).isFalse();
-        }
+        MisoProcess.await(
+            "both conflicts",
+            () -> redis.call("INFO", "miso").toString().contains("miso_type_conflicts:2"));
         String file = directory.resolve("export").toString();
 
         CommandResult export = miso(both, "export", "f", "-o", file);
@@ -215,9 +217,7 @@ final class RedisValuesCommandLineTest {
       reader.call("XREADGROUP", "GROUP", "scattered", "c", "NOACK", "STREAMS", "s", ">");
       try (RedisNode both = joining(one, two)) {
         RedisNode.Client redis = both.client("late");
-        while (!redis.call("XLEN", "s").equals(700L)) {
-          assertThat(Thread.interrupted()).isFalse();
-        }
+        MisoProcess.await("all entries", () -> redis.call("XLEN", "s").equals(700L));
         String file = directory.resolve("export").toString();
 
         CommandResult export = miso(both, "export", "late", "-o", file);

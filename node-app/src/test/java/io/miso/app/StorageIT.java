@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Daemons that are killed, and started again on what they had on disk. */
-@Timeout(120)
+@Timeout(300)
 final class StorageIT {
   private static final String FUNCTION = "kept";
   private static final int CALLERS = 4;
@@ -123,6 +123,9 @@ final class StorageIT {
       }
       MisoProcess.await(SOME + " increments", () -> answered.get() >= SOME);
       daemon.process().kill();
+      daemon.process().awaitExit();
+      // Calls in flight would wait for the dead daemon until their timeout.
+      threads.shutdownNow();
       for (Future<?> caller : callers) {
         caller.get();
       }

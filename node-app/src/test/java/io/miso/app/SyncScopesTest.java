@@ -157,6 +157,8 @@ final class SyncScopesTest {
         .host(shop.host())
         .port(shop.port())
         .function("f")
+        .connectTimeout(TIMEOUT)
+        .callTimeout(TIMEOUT)
         .connect();
   }
 
@@ -185,6 +187,7 @@ final class SyncScopesTest {
             uplinks,
             "miso.site.functions",
             List.of("f")))
+        .withFallback(ConfigFactory.parseMap(LongDeadlines.SETTINGS))
         .withFallback(ConfigFactory.load())));
   }
 }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A daemon takes over from one that runs beside it, while functions write. */
-@Timeout(120)
+@Timeout(300)
 final class TakeOverIT {
   /** More of them show how the time grows with what the node holds. */
   private static final int COUNTERS = Integer.getInteger("miso.counters", 100);

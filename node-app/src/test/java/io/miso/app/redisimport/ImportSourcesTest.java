@@ -252,6 +252,7 @@ final class ImportSourcesTest {
   private static KeyStore selfSigned(Path directory, char[] password) throws Exception {
     List<String> command = new ArrayList<>(
         List.of(Path.of(System.getProperty("java.home"), "bin", "keytool").toString()));
+    command.add("-J-XX:TieredStopAtLevel=1");
     command.addAll(
         List.of("-genkeypair -alias own -keyalg EC -dname CN=source -keystore store".split(" ")));
     command.addAll(List.of("-ext", "san=ip:" + HOST, "-storepass", new String(password)));

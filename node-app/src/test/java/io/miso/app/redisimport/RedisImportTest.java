@@ -202,6 +202,8 @@ final class RedisImportTest {
 
   @Test
   void luaLibraries_areCopied() {
+    // The first compilation of a JVM loads classes, which can exceed the time limit of a load.
+    source.client("lua").call("EVAL", "return 1", 0);
     source
         .client("lua")
         .call(

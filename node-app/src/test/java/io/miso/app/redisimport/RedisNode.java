@@ -1,6 +1,7 @@
 package io.miso.app.redisimport;
 
 import com.typesafe.config.ConfigFactory;
+import io.miso.app.LongDeadlines;
 import io.miso.app.redisclient.RedisConnection;
 import io.miso.app.redisclient.RedisUrl;
 import io.miso.app.redisclient.Replies;
@@ -30,7 +31,8 @@ public final class RedisNode implements AutoCloseable {
 
   /** Starts a node without peers or storage, unless the settings say otherwise. */
   public RedisNode(Map<String, ?> settings) {
-    Map<String, Object> all = new HashMap<>(settings);
+    Map<String, Object> all = new HashMap<>(LongDeadlines.SETTINGS);
+    all.putAll(settings);
     all.put("miso.grpc.host", "127.0.0.1");
     all.put("miso.grpc.port", 0);
     all.put("miso.redis.port", 0);
