@@ -3,6 +3,7 @@ package io.miso.app;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -13,19 +14,14 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 
-/** Generated classes (io.miso.grpc) are left out: they know none of ours, and reading them takes most of the time. */
-@AnalyzeClasses(
-    packages = {"io.miso.app", "io.miso.sdk", "io.miso.node", "io.miso.crdt"},
-    importOptions = DoNotIncludeTests.class)
+/** The order of the Maven modules already keeps the SDK, the node and the data types from depending on these classes. */
+@AnalyzeClasses(packages = "io.miso.app", importOptions = DoNotIncludeTests.class)
 final class ArchitectureTest {
 
-  @ArchTest
-  static final ArchRule nothingDependsOnTheDaemon = noClasses()
-      .that()
-      .resideOutsideOfPackage("io.miso.app..")
-      .should()
-      .dependOnClassesThat()
-      .resideInAPackage("io.miso.app..");
+  static {
+    // The rules need only the names of other classes, and reading those takes most of the time.
+    ArchConfiguration.get().setResolveMissingDependenciesFromClassPath(false);
+  }
 
   @ArchTest
   static final ArchRule packagesHaveNoCycles =
