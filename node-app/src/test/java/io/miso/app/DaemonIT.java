@@ -151,7 +151,7 @@ final class DaemonIT {
   /** Nobody is there, so the first look waits for answers until its window ends. */
   @Test
   void nodeThatLooksForPeers_isAliveAndNotReady() throws Exception {
-    // Bound but not listening: the daemon can listen on the port, and nobody else is given it.
+    // A socket that is bound but not listening reserves the port for the daemon.
     try (Socket reserved = new Socket()) {
       reserved.setReuseAddress(true);
       reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));

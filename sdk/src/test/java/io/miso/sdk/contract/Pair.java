@@ -61,7 +61,7 @@ record Pair(Miso here, Miso there) {
         return result;
       }
     }
-    throw new AssertionError("nobody was found unreachable within " + Wait.PATIENCE);
+    throw new AssertionError("no node became unreachable within " + Wait.PATIENCE);
   }
 
   private static void sync(Miso miso) {

@@ -6,7 +6,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 
-/** A loopback port that a test's server can listen on, and that the system gives to nobody else meanwhile. It is bound, but never listens. */
+/** A loopback port that a test's server can listen on. A socket that is bound but never listens keeps the system from assigning it. */
 public final class ReservedPort implements Closeable {
 
   private final Socket socket = new Socket();
