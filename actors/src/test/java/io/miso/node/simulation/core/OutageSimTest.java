@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Counters come and go on a node whose peer is offline. */
+/** A node creates, deletes and expires counters while its peer is offline. */
 final class OutageSimTest {
   /** The peer's queue takes one short-lived record per KiB. */
   private static final int MAX_QUEUED = 16;
