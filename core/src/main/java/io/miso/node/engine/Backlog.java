@@ -119,12 +119,8 @@ final class Backlog {
     }
   }
 
-  boolean isOf(String function) {
-    return object.function.name.equals(function);
-  }
-
   void forgetFetches(String function) {
-    if (isOf(function)) {
+    if (object.function.name.equals(function)) {
       names.values().forEach(entry -> entry.fetched = false);
     }
   }
@@ -137,7 +133,6 @@ final class Backlog {
   boolean admit(String name, Request request, boolean writes) {
     Name entry = names.get(name);
     if (entry == null || !entry.isBlocked()) {
-      boolean endsPassivity = endsPassivity(name);
       if (needsLoad(name)) {
         if (!shard.throttle.holdsLoad(object, name)) {
           entry = load(name, shard.workers.loader());
@@ -150,7 +145,7 @@ final class Backlog {
       } else if (needsUnreachablePeer(name)) {
         request.refuse(INCOMPLETE);
         return false;
-      } else if (endsPassivity || (!object.isFetched(name) && !fetchesAtOnce(name, request))) {
+      } else if (!object.isFetched(name) && !fetchesAtOnce(name, request)) {
         if (shard.fetches >= Shard.MAX_FETCHES) {
           request.refuse(new Refused(
               Reason.BUSY,
@@ -158,9 +153,7 @@ final class Backlog {
               "too many operations are waiting for an initial fetch from peers; try again"));
           return false;
         }
-        // A fetch that asks a peer must serve later reads too.
-        RestoreMode mode = mode(name, request);
-        entry = fetch(name, mode == RestoreMode.READS && endsPassivity ? RestoreMode.NEAR : mode);
+        entry = fetch(name, mode(name, request));
       } else if (entry != null && entry.damaged != null) {
         request.refuse(new Refused(
             Reason.UNAVAILABLE,
@@ -296,14 +289,6 @@ final class Backlog {
     return () -> unpin(name);
   }
 
-  /** Returns true if a request may create the name, although this node has promised a peer to create none. */
-  private boolean endsPassivity(String name) {
-    if (!shard.scope.replication().isPassive(object.function.name) || name.equals(WHOLE_OBJECT)) {
-      return false;
-    }
-    return object.replicas.ofName(name).stream().noneMatch(object::isSurelyLive);
-  }
-
   private boolean needsUnreachablePeer(String name) {
     return shard.scope.durability().isIncomplete()
         && !object.isFetched(name)
@@ -318,28 +303,14 @@ final class Backlog {
   private boolean fetchesAtOnce(String name, Request request) {
     RestoreMode mode = mode(name, request);
     // An incomplete node must not serve a name for which no peer was asked.
-    if (shard.scope.durability().isIncomplete() || needsPeer(name, mode)) {
+    if (shard.scope.durability().isIncomplete()
+        || !shard.scope.replication().restoresAtOnce(object.function.name, mode)) {
       return false;
     }
     if (mode != RestoreMode.READS && !name.equals(WHOLE_OBJECT)) {
       object.fetched(name);
     }
     return true;
-  }
-
-  private boolean needsPeer(String name, RestoreMode mode) {
-    Replication replication = shard.scope.replication();
-    String function = object.function.name;
-    return !(mode == RestoreMode.NEAR && isNew(name) && replication.skipsFetchOfNewName(function))
-        && !replication.restoresAtOnce(function, mode);
-  }
-
-  /** A passive peer still changes the names that exist. */
-  private boolean isNew(String name) {
-    CrdtHandle any = object.replicas.any(name);
-    return any == null
-        ? !name.equals(WHOLE_OBJECT)
-        : any.published().version() == 0 && any.namesakes().isEmpty();
   }
 
   /** Returns true if an admitted request leaves a new name's fetch to a later request. */

@@ -49,7 +49,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -642,25 +641,6 @@ public final class Engine {
       }
       scope.durability().whenSaved(flushed);
     });
-  }
-
-  /** Checks that no request of a function waits, and that replication has all its local changes. The result may arrive on any thread. */
-  public void checkIdle(String function, Consumer<Boolean> result) {
-    AtomicBoolean isIdle = new AtomicBoolean(true);
-    Runnable next = countdown(shards.length, () -> {
-      if (isIdle.get()) {
-        // Changes that have left their debouncer reach replication after a commit.
-        scope.durability().whenSaved(() -> result.accept(true));
-      } else {
-        result.accept(false);
-      }
-    });
-    for (Shard shard : shards) {
-      shard.tell(() -> {
-        isIdle.compareAndSet(true, shard.isIdle(function));
-        next.run();
-      });
-    }
   }
 
   /** Marks a function's replicas as stale, because it no longer runs here. Their next use fetches them again. */

@@ -133,18 +133,10 @@ final class ObjectCore {
 
   /** The quick check for the common case; {@link Backlog#admit} decides all others. */
   boolean isReady(Replica replica, boolean writes, boolean isBlind) {
-    Published latest = replica.published();
     return (replica.isFetched() || (isBlind && acceptsBlindWrites()))
         && !isPinned(replica.key().name())
-        && !Backlog.isSlowToUnpack(latest)
-        && (isSurelyLive(replica) || !scope().replication().isPassive(function.name))
+        && !Backlog.isSlowToUnpack(replica.published())
         && !(writes && shard().throttle.mayHold());
-  }
-
-  /** Returns false if the replica has no content, or may have expired before its timer has run. */
-  boolean isSurelyLive(CrdtHandle replica) {
-    Published latest = replica.published();
-    return latest.isLive() && latest.nextMs() > shard().clock.millis();
   }
 
   private boolean acceptsBlindWrites() {

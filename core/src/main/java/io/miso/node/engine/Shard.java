@@ -55,9 +55,6 @@ final class Shard {
     /** The current {@link CrdtTable#era}. Fetches of earlier eras are void. Any thread reads it. */
     volatile int era;
 
-    /** The number of objects whose changes wait in a debouncer. */
-    int unsent;
-
     private Function(Shard shard, String name, FunctionUse use) {
       this.shard = shard;
       this.name = name;
@@ -245,13 +242,6 @@ final class Shard {
     });
     busy.forEach(object -> object.tell(Request.internal(same -> next.run())));
     next.run();
-  }
-
-  /** Returns true if a function has neither waiting requests nor changes in a debouncer. */
-  boolean isIdle(String name) {
-    Function function = functions.get(name);
-    return function == null
-        || (function.unsent == 0 && waiting.stream().noneMatch(each -> each.isOf(name)));
   }
 
   /** Starts a new era of a function, in which each of its names needs a new fetch. */

@@ -47,7 +47,6 @@ final class UnsentChanges implements Debouncer.Waiter {
     ObjectCore object = replica.object;
     if (object.unsent == null) {
       object.unsent = new UnsentChanges(object);
-      object.function.unsent++;
     }
     replica.pending = new PendingDelta(replica, object.shard().clock.steadyMillis());
     object.unsent.schedule(replica.pending);
@@ -150,7 +149,6 @@ final class UnsentChanges implements Debouncer.Waiter {
     object.shard().schedule.sent(object.key());
     if (heldBack.isEmpty()) {
       object.unsent = null;
-      object.function.unsent--;
     }
   }
 }

@@ -205,6 +205,26 @@ final class PeerActorTest {
     assertThat(status().getReachability()).isEqualTo(PeerStatus.Reachability.UNREACHABLE);
   }
 
+  /** Release 0.3 sends these frames, and needs no answer. */
+  @Test
+  void deprecatedFrames_areIgnored_andTheStreamStaysInUse() throws Exception {
+    Stream stream = attach();
+    stream.row(1, "f", true);
+
+    stream.frame(PeerFrame.newBuilder().setPassiveRequest("f").build());
+    stream.frame(PeerFrame.newBuilder().setPassive("f").build());
+    settle();
+
+    assertThat(stream.wire.frames(FrameCase.PASSIVE)).isEmpty();
+    assertThat(stream.wire.closed).isFalse();
+    peer.tell(new PeerCore.Ask(TestScope.COUNTER.object(), "new", complete -> {}));
+    settle();
+    assertThat(stream.wire.frames(FrameCase.FETCH_REQUEST))
+        .flatExtracting(frame -> frame.getFetchRequest().getAddressesList())
+        .extracting(address -> address.getName())
+        .containsExactly("new");
+  }
+
   @Test
   void silentPeer_isSuspected_thenItsStreamIsClosed() throws Exception {
     Stream stream = attach();

@@ -105,16 +105,6 @@ final class FirstRoundGate implements Replication {
   }
 
   @Override
-  public boolean skipsFetchOfNewName(String function) {
-    return open && peers.skipsFetchOfNewName(function);
-  }
-
-  @Override
-  public boolean isPassive(String function) {
-    return peers.isPassive(function);
-  }
-
-  @Override
   public void held(String function) {
     peers.held(function);
   }

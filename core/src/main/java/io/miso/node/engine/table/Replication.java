@@ -66,19 +66,6 @@ public interface Replication {
     return false;
   }
 
-  /** Returns true if all peers that hold the function are passive. That counts as the fetch, in mode {@code NEAR}, of a name that this node lacks. */
-  default boolean skipsFetchOfNewName(String function) {
-    return false;
-  }
-
-  /**
-   * Returns true if this node has promised a peer to create no name in the function. Any {@link #restore} in the function
-   * ends such promises, whatever its mode.
-   */
-  default boolean isPassive(String function) {
-    return false;
-  }
-
   /** Reports that this node now holds state of a function. */
   void held(String function);
 

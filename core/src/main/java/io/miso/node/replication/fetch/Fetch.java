@@ -6,39 +6,18 @@ import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents.Restored;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
-/** One initial fetch. It ends with the first complete answer, the last answer or its deadline, but always waits for the peers whose promises it ends. Thread-safe. */
+/** One initial fetch. It ends with the first complete answer, the last answer or its deadline. Thread-safe. */
 final class Fetch {
 
   /** The question to one peer. */
   private final class Part implements Question {
     private final FetchTarget peer;
-
-    /** The promise that this question ends. */
-    private final @Nullable Promise promise;
-
     private boolean responded;
     private boolean closed;
 
     private Part(FetchTarget peer) {
       this.peer = peer;
-      this.promise = peer.promises.get(object.function());
-      if (promise != null) {
-        promise.isEnding = true;
-      }
-    }
-
-    /** The peer has the question, or will get it before any later frame, although too late for the deadline. */
-    private void endPromise() {
-      if (promise != null) {
-        peer.promises.remove(object.function(), promise);
-      }
-    }
-
-    @Override
-    public boolean endsPromise() {
-      return promise != null;
     }
 
     @Override
@@ -55,7 +34,9 @@ final class Fetch {
     public void answered(boolean complete) {
       synchronized (Fetch.this) {
         anyAnswer = true;
-        isFound |= complete;
+        if (complete) {
+          end(Restored.FOUND);
+        }
         close(this);
       }
     }
@@ -74,7 +55,7 @@ final class Fetch {
 
     @Override
     public boolean isObsolete() {
-      return over && promise == null;
+      return over;
     }
   }
 
@@ -87,7 +68,6 @@ final class Fetch {
   private long deadlineMs;
   private int open;
   private boolean anyAnswer;
-  private boolean isFound;
   private boolean anyLate;
   private volatile boolean over;
 
@@ -151,11 +131,7 @@ final class Fetch {
   private synchronized void close(Part part) {
     if (!part.closed) {
       part.closed = true;
-      part.endPromise();
-      open--;
-      if (isFound && parts.stream().allMatch(each -> each.closed || each.promise == null)) {
-        end(Restored.FOUND);
-      } else if (open == 0) {
+      if (--open == 0) {
         end(anyLate ? Restored.TIMEOUT : Restored.NOTHING);
       }
     }

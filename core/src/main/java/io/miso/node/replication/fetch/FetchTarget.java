@@ -1,6 +1,5 @@
 package io.miso.node.replication.fetch;
 
-import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -12,12 +11,6 @@ import org.jspecify.annotations.Nullable;
 public final class FetchTarget {
   /** The functions on which this node has caught up with the peer. */
   final Set<String> caughtUp = ConcurrentHashMap.newKeySet();
-
-  /** The functions in which the peer has promised to be passive. */
-  final Set<String> passive = ConcurrentHashMap.newKeySet();
-
-  /** This node's promises to the peer, by function. */
-  final Map<String, Promise> promises = new ConcurrentHashMap<>();
 
   volatile boolean connected;
 
@@ -48,11 +41,6 @@ public final class FetchTarget {
 
   public boolean isNearAndConnected() {
     return near && connected && !suspected;
-  }
-
-  /** Returns true if the peer has no name of the function that this node lacks, and says so before it creates one. */
-  boolean isPassive(String function) {
-    return passive.contains(function) && connected && !suspected && isCaughtUp(function);
   }
 
   public boolean isCaughtUp(String function) {

@@ -94,60 +94,12 @@ public final class Fetches {
     }
   }
 
-  /** See {@link io.miso.node.engine.table.Replication#skipsFetchOfNewName}. */
-  public boolean skipsFetchOfNewName(String function) {
-    FunctionView view = scope.view().get();
-    List<NodeId> holders = view.holdingPeers(function);
-    // A promise covers only a peer's own names, but the peer may have those of any other holder.
-    for (int i = 0; i < holders.size(); i++) {
-      FetchTarget peer = scope.peers().apply(holders.get(i));
-      if (peer == null || !peer.isPassive(function)) {
-        return false;
-      }
-    }
-    if (holders.isEmpty()
-        || !view.wantsHere(function)
-        || scope.heap().isFull()
-        || !upstream(function, null).stream().allMatch(peer -> peer.isCaughtUp(function))) {
-      return false;
-    }
-    scope.events().restored(Restored.NOTHING);
-    return true;
-  }
-
-  /** See {@link io.miso.node.engine.table.Replication#isPassive}. */
-  public boolean isPassive(String function) {
-    List<NodeId> holders = scope.view().get().holdingPeers(function);
-    for (int i = 0; i < holders.size(); i++) {
-      FetchTarget peer = scope.peers().apply(holders.get(i));
-      if (peer != null && peer.promises.containsKey(function)) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  /** Adds the peers that have this node's promise to be passive. */
-  private Selection withPromises(Selection selection, String function) {
-    if (!isPassive(function)) {
-      return selection;
-    }
-    List<FetchTarget> peers = new ArrayList<>(selection.peers());
-    for (NodeId holder : scope.view().get().holdingPeers(function)) {
-      FetchTarget peer = scope.peers().apply(holder);
-      if (peer != null && peer.promises.containsKey(function) && !peers.contains(peer)) {
-        peers.add(peer);
-      }
-    }
-    return new Selection(peers, Math.max(nearDeadlineMs, selection.deadlineMs()));
-  }
-
   private CompletableFuture<Void> firstRound(String function) {
     return scope.firstRound().apply(function).toCompletableFuture();
   }
 
   private void start(ObjectKey object, String name, RestoreMode mode, FetchEnd end) {
-    Selection selection = withPromises(select(object.function(), object, mode), object.function());
+    Selection selection = select(object.function(), object, mode);
     if (selection.peers().isEmpty()) {
       scope.events().restored(Restored.NOTHING);
       end.unanswered();
@@ -175,17 +127,11 @@ public final class Fetches {
     }
   }
 
-  /** Returns true if this node has an uplink to its parent, and has not caught up on the function over it. */
-  public boolean isBehindParent(String function) {
-    FetchTarget parent = parent(function, null);
-    return parent != null && !parent.isCaughtUp(function);
-  }
-
   private List<FetchTarget> relayedTo(ObjectKey object, boolean isForChild) {
     if (isForChild) {
       return select(object.function(), object, RestoreMode.NEVER).peers();
     }
-    FetchTarget parent = parent(object.function(), object);
+    FetchTarget parent = parent(object);
     return parent == null || parent.isCaughtUp(object.function()) ? List.of() : List.of(parent);
   }
 
@@ -215,11 +161,11 @@ public final class Fetches {
             .toList();
   }
 
-  private @Nullable FetchTarget parent(String function, @Nullable ObjectKey object) {
+  private @Nullable FetchTarget parent(ObjectKey object) {
     if (scope.topology().connections().uplinkTo(SiteNames.PARENT) == null) {
       return null;
     }
-    List<FetchTarget> own = upstream(function, object);
+    List<FetchTarget> own = upstream(object.function(), object);
     return own.size() == 1 && own.get(0).isAcrossUplink ? own.get(0) : null;
   }
 

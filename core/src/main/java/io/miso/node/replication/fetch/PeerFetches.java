@@ -2,7 +2,6 @@ package io.miso.node.replication.fetch;
 
 import io.miso.grpc.replication.v1.CrdtAddress;
 import io.miso.grpc.replication.v1.FetchAnswer;
-import io.miso.grpc.replication.v1.FetchRequest;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RestoreRequest;
@@ -10,7 +9,6 @@ import io.miso.node.codec.MalformedStateException;
 import io.miso.node.function.FunctionView;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
-import io.miso.node.operation.RestoreMode;
 import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.outbox.PeerTraffic;
 import io.miso.node.replication.stream.PeerIdentity;
@@ -22,7 +20,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 
 /** The initial fetches between this node and one peer, in both directions. It runs on the peer's actor; time is an input. */
 public final class PeerFetches {
@@ -67,12 +64,6 @@ public final class PeerFetches {
 
     /** Returns a test that turns true once the peer has everything that this node's disk has of the function now. */
     BooleanSupplier progress(String function);
-
-    /**
-     * Checks that the peer has acknowledged every local write to the function, and that no admitted request is waiting.
-     * The action runs on the peer's actor.
-     */
-    void checkDelivered(String function, Consumer<Boolean> result);
   }
 
   /** A question to a suspected peer. Its states are joined if they arrive, but no caller waits. */
@@ -90,8 +81,6 @@ public final class PeerFetches {
   private final FetchTarget target;
   private final FetchResponder responder;
   private final CatchUps catchUps;
-  private final Passivity passivity;
-  private final boolean mayPromise;
   private final OpenQuestions open = new OpenQuestions();
   private final Deque<Question> unsent = new ArrayDeque<>();
   private Distance distance;
@@ -117,8 +106,6 @@ public final class PeerFetches {
     this.target = new FetchTarget(link::wake);
     this.responder = new FetchResponder(copies, traffic, link);
     this.catchUps = new CatchUps(link, target.caughtUp);
-    this.passivity = new Passivity(link, target);
-    this.mayPromise = settings.mode() != RestoreMode.NEVER;
     this.distance = new Distance(near);
   }
 
@@ -146,7 +133,6 @@ public final class PeerFetches {
   public void streamReplaced() {
     hasStream = false;
     catchUps.streamEnded();
-    passivity.streamEnded();
     List<Question> earlier = new ArrayList<>(open.removeAll());
     earlier.addAll(unsent);
     unsent.clear();
@@ -194,11 +180,10 @@ public final class PeerFetches {
 
   private void accept(Question question, long nowMs) {
     if (link.isReachable(nowMs)) {
-      passivity.asked(question.object().function());
       unsent.add(question);
       return;
     }
-    if (hasStream && (question.endsPromise() || open.size() + unsent.size() < MAX_OPEN)) {
+    if (hasStream && open.size() + unsent.size() < MAX_OPEN) {
       unsent.add(new Unawaited(question.object(), question.name()));
     }
     question.unanswered();
@@ -216,10 +201,7 @@ public final class PeerFetches {
    */
   public void take(PeerFrame frame, long nowMs) throws MalformedStateException {
     switch (frame.getFrameCase()) {
-      case FETCH_REQUEST -> {
-        endPeersPromises(frame.getFetchRequest());
-        responder.respond(frame.getFetchRequest(), peer.maxFrameBytes(), nowMs);
-      }
+      case FETCH_REQUEST -> responder.respond(frame.getFetchRequest(), peer.maxFrameBytes(), nowMs);
       case FETCH_ANSWER -> answered(frame.getFetchAnswer(), nowMs);
       case RESTORE_ANSWER -> {
         open.answered(frame.getRestoreAnswer());
@@ -228,20 +210,7 @@ public final class PeerFetches {
       case CATCH_UP_REQUEST ->
         link.afterCommit(() -> catchUps.requested(frame.getCatchUpRequest()));
       case CAUGHT_UP -> catchUps.confirmed(frame.getCaughtUp());
-      case PASSIVE_REQUEST -> {
-        if (mayPromise) {
-          passivity.requested(frame.getPassiveRequest());
-        }
-      }
-      case PASSIVE -> passivity.promised(frame.getPassive());
       default -> throw new IllegalArgumentException("not a fetch frame: " + frame.getFrameCase());
-    }
-  }
-
-  /** A short address has no function, but follows one that has. */
-  private void endPeersPromises(FetchRequest request) {
-    for (int i = 0; i < request.getAddressesCount() && !target.passive.isEmpty(); i++) {
-      passivity.peerAsked(request.getAddresses(i).getFunction());
     }
   }
 
@@ -273,7 +242,6 @@ public final class PeerFetches {
     }
     catchUps.confirm();
     target.suspected = !link.isReachable(nowMs);
-    passivity.tick();
     sendUnsent(nowMs);
     if (target.silent || distance.isProbeDue(nowMs)) {
       probe(nowMs);
@@ -283,7 +251,6 @@ public final class PeerFetches {
   private void requestCatchUp(long nowMs) {
     if (hasStream) {
       catchUps.want(wanted, nowMs);
-      passivity.retainCaughtUp();
     }
   }
 

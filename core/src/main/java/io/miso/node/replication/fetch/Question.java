@@ -22,9 +22,4 @@ public interface Question {
   default boolean isObsolete() {
     return false;
   }
-
-  /** Returns true if the peer must get the question even if no caller waits for it; see {@link Passivity}. */
-  default boolean endsPromise() {
-    return false;
-  }
 }

@@ -190,11 +190,6 @@ public final class Undelivered {
     return changes().mapToLong(entry -> entry.getValue().sinceMs()).min();
   }
 
-  /** Returns true if the peer has yet to acknowledge a local update of the function. */
-  public boolean has(String function) {
-    return changes().anyMatch(entry -> entry.getKey().object().function().equals(function));
-  }
-
   /** Returns the time of each function's oldest unacknowledged local update. */
   Map<String, Long> oldestMsByFunction() {
     Map<String, Long> oldest = new HashMap<>();

@@ -116,11 +116,6 @@ public final class Peer {
     /** Reports the peer's current time. */
     default void hasTime(long millis) {}
 
-    /** Checks, through the actor, that all local writes to the function have reached its outbox, and that no request waits. */
-    default void checkIdle(String function, Consumer<Boolean> result) {
-      result.accept(false);
-    }
-
     /** See {@link io.miso.node.replication.fetch.Fetches#mustRelay}. */
     default boolean mustRelay(ObjectKey object) {
       return false;
@@ -271,15 +266,6 @@ public final class Peer {
         bulk.restartIfYoung(function);
       }
       return antiEntropy.progress(function, bulk.nextCompleted(function));
-    }
-
-    @Override
-    public void checkDelivered(String function, Consumer<Boolean> result) {
-      effects.checkIdle(
-          function,
-          isIdle -> result.accept(isIdle
-              && !antiEntropy.withheld().isFull()
-              && !outbox.undelivered().has(function)));
     }
   }
 
@@ -645,8 +631,7 @@ public final class Peer {
         frame.getCatchUpRequest().getFunctionsMap().keySet().forEach(this::beginCoverage);
         fetches.take(frame, nowMs);
       }
-      case RESTORE_ANSWER, FETCH_REQUEST, FETCH_ANSWER, CAUGHT_UP, PASSIVE_REQUEST, PASSIVE ->
-        fetches.take(frame, nowMs);
+      case RESTORE_ANSWER, FETCH_REQUEST, FETCH_ANSWER, CAUGHT_UP -> fetches.take(frame, nowMs);
       case DIGESTS -> antiEntropy.take(frame.getDigests(), nowMs);
       case SUMMARY_REQUEST ->
         send(Frames.summaryAnswer(SummaryExchange.answer(frame.getSummaryRequest(), copies)));
@@ -679,8 +664,10 @@ public final class Peer {
           RELAY_REQUEST,
           RELAY_ANSWER,
           COMPRESSED,
+          PASSIVE_REQUEST,
+          PASSIVE,
           FRAME_NOT_SET -> {
-        // These are for membership, rights or pub/sub, or from a later version.
+        // These are for membership, rights or pub/sub, deprecated, or from a later version.
         return;
       }
     }

@@ -746,16 +746,6 @@ public final class PeerCore implements Core<PeerCore.Command> {
       }
       return canSave;
     }
-
-    @Override
-    public void checkIdle(String function, Consumer<Boolean> result) {
-      // The peer relies on this node to ask the parent about new names.
-      Fetches fetches = table.fetches.getNow(null);
-      boolean isBehind = fetches != null && fetches.isBehindParent(function);
-      scope
-          .objects()
-          .checkIdle(function, isIdle -> runner.tell(core -> result.accept(isIdle && !isBehind)));
-    }
   }
 
   /**

@@ -238,16 +238,6 @@ public final class PeerReplication implements Replication {
   }
 
   @Override
-  public boolean skipsFetchOfNewName(String function) {
-    return table.fetches.isDone() && table.fetches.join().skipsFetchOfNewName(function);
-  }
-
-  @Override
-  public boolean isPassive(String function) {
-    return table.fetches.isDone() && table.fetches.join().isPassive(function);
-  }
-
-  @Override
   @SuppressWarnings("FutureReturnValueIgnored") // sending a message does not fail
   public void held(String function) {
     held.thenAccept(told -> told.accept(function));

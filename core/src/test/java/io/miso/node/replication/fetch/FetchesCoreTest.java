@@ -36,7 +36,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -75,7 +74,6 @@ final class FetchesCoreTest {
   private final class Remote implements PeerFetches.Link {
     private final List<PeerFrame> sent = new ArrayList<>();
     private final List<RestoreRequest> later = new ArrayList<>();
-    private final List<Consumer<Boolean>> deliveryChecks = new ArrayList<>();
     private final PeerFetches peer;
 
     private Remote(PeerIdentity identity) {
@@ -146,11 +144,6 @@ final class FetchesCoreTest {
     @Override
     public BooleanSupplier progress(String function) {
       return () -> true;
-    }
-
-    @Override
-    public void checkDelivered(String function, Consumer<Boolean> result) {
-      deliveryChecks.add(result);
     }
   }
 
@@ -329,37 +322,6 @@ final class FetchesCoreTest {
 
     distance.add(50, 1_000 + Distance.WINDOW_MS);
     assertThat(distance.isNear()).isFalse();
-  }
-
-  @Test
-  void promise_isNotSent_ifAFetchStartsDuringTheCheck() throws Exception {
-    Remote two = remote(2).caughtUp();
-    two.peer.take(PeerFrame.newBuilder().setPassiveRequest("f").build(), nowMs);
-    assertThat(fetches.isPassive("f")).isTrue();
-
-    fetch("a");
-    two.deliveryChecks.get(0).accept(true);
-
-    assertThat(two.sent).noneMatch(PeerFrame::hasPassive);
-    assertThat(fetches.isPassive("f")).as("until the peer has answered").isTrue();
-    two.answer(FetchAnswer.newBuilder());
-    assertThat(fetches.isPassive("f")).isFalse();
-  }
-
-  @Test
-  void promise_isEndedInEveryMode_andAfterOneWaitForAFrozenPeer() throws Exception {
-    Remote two = remote(2).caughtUp();
-    two.peer.take(PeerFrame.newBuilder().setPassiveRequest("f").build(), nowMs);
-    two.deliveryChecks.get(0).accept(true);
-    assertThat(two.sent).anyMatch(PeerFrame::hasPassive);
-
-    firstRound.complete(null);
-    fetches.fetch(OBJECT, "a", RestoreMode.NEVER, end("a"));
-    pass(100);
-
-    assertThat(two.last().getAddresses(0).getName()).isEqualTo("a");
-    assertThat(ended).containsExactly("a unanswered");
-    assertThat(fetches.isPassive("f")).isFalse();
   }
 
   @Test
