@@ -15,7 +15,7 @@ CATALOG_CRDTS = 100_000
 OWN_CRDTS = 10_000
 REPLICATION_INTERVAL = 0.2
 MAX_LAG = 3 * REPLICATION_INTERVAL + 2 * 2 * DELAY_SECONDS
-LAG_SAMPLES = 120  # long enough to include the first anti-entropy round after loading
+LAG_SAMPLES = 120  # long enough to include the first position reports after loading
 MAX_INTERRUPTION = 10
 MAX_IDLE_BYTES_PER_DAY = 1_000_000
 
@@ -197,7 +197,7 @@ def idle(network: Network) -> None:
     shop.fill("kiosk/", OWN_CRDTS)
     for node in (*sites.hubs, shop):
         node.await_crdts(CATALOG_CRDTS + OWN_CRDTS)
-    time.sleep(150)  # until anti-entropy has found both ends equal
+    time.sleep(150)  # until both ends have reported their positions
     link = sites.links[shop.name]
     before, seconds = link.bytes, 500
     time.sleep(seconds)

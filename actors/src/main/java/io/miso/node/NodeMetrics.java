@@ -12,7 +12,9 @@ import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.miso.crdt.CrdtType;
+import io.miso.grpc.node.v1.BulkTransfer;
 import io.miso.grpc.node.v1.LimitStatus;
+import io.miso.grpc.node.v1.PeerPosition;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.PeerStatus.Reachability;
 import io.miso.grpc.node.v1.StateTraffic;
@@ -325,6 +327,33 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
               .description("CRDTs with changes that the peer has not acknowledged")
               .tags(peer)
               .register(into));
+      gauge(
+          into,
+          peer,
+          "miso.replication.behind.commits",
+          "Commits of this node since the peer last had everything of a function; the maximum over all functions",
+          of -> of.getPositionsList().stream()
+              .mapToLong(PeerPosition::getCommitsBehind)
+              .max()
+              .orElse(0));
+      gauge(
+          into,
+          peer,
+          "miso.replication.scans",
+          "Functions for which the peer needs a scan, or is getting one",
+          of -> of.getPositionsList().stream().filter(PeerPosition::getScans).count());
+      gauge(
+          into,
+          peer,
+          "miso.replication.scan.remaining",
+          "Estimated CRDTs that the running scans to and from the peer have yet to examine",
+          of -> of.getBulkTransfersList().stream().mapToLong(OfPeer::remaining).sum());
+      gauge(
+          into,
+          peer,
+          "miso.peer.holds.tombstones",
+          "1 while this node keeps tombstones because the peer may lack them",
+          of -> of.getPositionsList().stream().anyMatch(PeerPosition::getHoldsTombstones) ? 1 : 0);
       count(
           into,
           peer,
@@ -337,7 +366,7 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
           peer,
           "miso.replication.repairs",
           null,
-          "CRDTs that anti-entropy found to differ from the peer's replica",
+          "CRDTs that an audit found to differ from the peer's replica",
           PeerStatus::getCrdtsRepaired);
       count(
           into,
@@ -350,6 +379,22 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
       sent(into, peer, "full", StateTraffic::getFullStateBytes);
       sent(into, peer, "difference", StateTraffic::getDifferenceBytes);
       sent(into, peer, "again", StateTraffic::getAgainBytes);
+    }
+
+    private static long remaining(BulkTransfer scan) {
+      return Math.max(0, scan.getTotal() - scan.getDone());
+    }
+
+    private void gauge(
+        MeterRegistry into,
+        Tags tags,
+        String name,
+        String description,
+        ToDoubleFunction<PeerStatus> value) {
+      meters.add(Gauge.builder(name, this, of -> value.applyAsDouble(of.latest))
+          .description(description)
+          .tags(tags)
+          .register(into));
     }
 
     private void sent(

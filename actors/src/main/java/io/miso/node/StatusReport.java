@@ -4,15 +4,19 @@ import io.miso.grpc.node.v1.FunctionStatus;
 import io.miso.grpc.node.v1.HeapStatus;
 import io.miso.grpc.node.v1.LimitStatus;
 import io.miso.grpc.node.v1.NodeLabel;
+import io.miso.grpc.node.v1.PeerPosition;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.SecurityStatus;
 import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.grpc.node.v1.StorageStatus;
 import io.miso.grpc.replication.v1.FunctionEntry;
+import io.miso.grpc.replication.v1.FunctionRow;
+import io.miso.grpc.replication.v1.NodeAddress;
 import io.miso.node.actor.Life;
 import io.miso.node.actor.Lives;
 import io.miso.node.actor.NodeAssembly;
 import io.miso.node.engine.heap.HeapRoom;
+import io.miso.node.engine.table.ChangeNumbers;
 import io.miso.node.function.FunctionView;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
@@ -21,11 +25,15 @@ import io.miso.node.storage.Storage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Builds the node's status: its identity, peers, data and traffic. */
 public final class StatusReport {
@@ -48,24 +56,79 @@ public final class StatusReport {
     life.peers().tell(peers -> peers.status(reply));
     CompletableFuture<List<PeerStatus>> uplinks = new CompletableFuture<>();
     life.peers().tell(peers -> peers.uplinkStatus(uplinks));
-    return reply.thenCombine(
-        uplinks,
-        (statuses, links) -> withSite(node, links)
-            .setNode(NodeLabel.newBuilder()
-                .setNodeId(node.id().hex())
-                .setName(node.settings().nodeName())
-                .setAddress(address))
-            .setIncarnation(node.incarnation())
-            .setCluster(node.settings().clusterName())
-            .setUptimeMs(node.clock().steadyMillis() - startedMs)
-            .addAllFunctions(functions(node))
-            .addAllPeers(statuses)
-            .setOperations(operations)
-            .addAllLimits(limits(node))
-            .setStorage(storage(node))
-            .setHeap(heap(node.heap().seen()))
-            .setSecurity(security.get())
-            .build());
+    return reply.thenCombine(uplinks, (statuses, links) -> {
+      long uptimeMs = node.clock().steadyMillis() - startedMs;
+      return withSite(node, links)
+          .setNode(NodeLabel.newBuilder()
+              .setNodeId(node.id().hex())
+              .setName(node.settings().nodeName())
+              .setAddress(address))
+          .setIncarnation(node.incarnation())
+          .setCluster(node.settings().clusterName())
+          .setUptimeMs(uptimeMs)
+          .addAllFunctions(functions(node))
+          .addAllPeers(withAbsentHolders(node, statuses, uptimeMs))
+          .setOperations(operations)
+          .addAllLimits(limits(node))
+          .setStorage(storage(node))
+          .setHeap(heap(node.heap().seen()))
+          .setSecurity(security.get())
+          .build();
+    });
+  }
+
+  /** Adds the nodes that hold tombstones back, and that have had no stream since this node started. */
+  private static List<PeerStatus> withAbsentHolders(
+      NodeAssembly node, List<PeerStatus> statuses, long uptimeMs) {
+    Set<String> listed =
+        statuses.stream().map(peer -> peer.getNode().getNodeId()).collect(Collectors.toSet());
+    FunctionView view = node.directory().view();
+    Map<NodeId, PeerStatus.Builder> absent = new TreeMap<>();
+    for (String function : new TreeSet<>(node.crdts().functions())) {
+      if (node.crdts().lastNumbers(function).ofTombstones() == ChangeNumbers.NONE) {
+        continue;
+      }
+      for (NodeId holder : view.holdingPeers(function)) {
+        if (!listed.contains(holder.hex()) && !confirmsThroughAPeer(node, holder)) {
+          absent
+              .computeIfAbsent(
+                  holder,
+                  id -> PeerStatus.newBuilder()
+                      .setNode(storedLabel(node, id, view))
+                      .setReachability(PeerStatus.Reachability.UNREACHABLE)
+                      .setSilentMs(uptimeMs))
+              .addPositions(
+                  PeerPosition.newBuilder().setFunction(function).setHoldsTombstones(true));
+        }
+      }
+    }
+    return Stream.concat(statuses.stream(), absent.values().stream().map(PeerStatus.Builder::build))
+        .toList();
+  }
+
+  private static boolean confirmsThroughAPeer(NodeAssembly node, NodeId holder) {
+    return node.directory()
+        .topology()
+        .connections()
+        .relayTo(holder, peer -> true)
+        .isPresent();
+  }
+
+  /** The disk has the names and addresses of only some peers. The id stands in for a missing name. */
+  private static NodeLabel storedLabel(NodeAssembly node, NodeId peer, FunctionView view) {
+    FunctionRow row = view.row(peer);
+    NodeLabel.Builder label = NodeLabel.newBuilder()
+        .setNodeId(peer.hex())
+        .setName(row == null || row.getName().isEmpty() ? peer.hex() : row.getName());
+    for (NodeAddress stored : node.kept().peers().getNodesList()) {
+      if (stored.getNodeId().equals(peer.toBytes())) {
+        label.setAddress(new NodeSettings.Seed(stored.getHost(), stored.getPort()).toString());
+        if (!stored.getDurableName().isEmpty()) {
+          label.setName(stored.getDurableName());
+        }
+      }
+    }
+    return label.build();
   }
 
   private StatusResponse.Builder withSite(NodeAssembly node, List<PeerStatus> links) {

@@ -160,8 +160,8 @@ class FunctionRowsClusterSimTest {
       cluster.await(guest.operations().update(COUNTER, new Update.CounterAdd(5)));
       cluster.advance(Duration.ofSeconds(20));
       assertThat(cluster.network().statesDelivered(guest, cluster.node(1)))
-          .as("what the other lacks altogether is repaired")
-          .isOne();
+          .as("the change waits for its interval")
+          .isZero();
       cluster.await(guest.operations().update(COUNTER, new Update.CounterAdd(5)));
       cluster.advance(Duration.ofSeconds(20));
       registered(cluster, cluster.node(1), "f");

@@ -3,6 +3,7 @@ package io.miso.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MockClock;
 import io.micrometer.core.instrument.simple.SimpleConfig;
@@ -11,9 +12,11 @@ import io.miso.crdt.CrdtType;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Update;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class NodeMetricsTest {
   private static final CrdtKey COUNTER =
@@ -65,6 +68,47 @@ final class NodeMetricsTest {
           return null;
         });
       }
+    }
+  }
+
+  @Test
+  void offlinePeer_isBehindAndHoldsTombstones_alsoAfterARestart(@TempDir Path disks)
+      throws Exception {
+    try (MisoNode node = RealNodes.start(storedIn(disks.resolve("a")))) {
+      NodeMetrics metrics = new NodeMetrics(node);
+      metrics.bindTo(registry);
+      try (MisoNode other = RealNodes.start(RealNodes.seed(node) + storedIn(disks.resolve("b")))) {
+        NodeCalls.add(other, COUNTER);
+        NodeCalls.add(node, COUNTER);
+        NodeCalls.awaitAcknowledged(node, COUNTER.object());
+        NodeCalls.await(node, () -> {
+          NodeCalls.result(metrics.refresh());
+          assertThat(gauge("miso.replication.behind.commits")).isZero();
+          assertThat(gauge("miso.replication.scans")).isZero();
+          assertThat(gauge("miso.replication.scan.remaining")).isZero();
+          assertThat(gauge("miso.peer.holds.tombstones")).isZero();
+          return null;
+        });
+      }
+      NodeCalls.result(node.operations().delete(COUNTER.object(), COUNTER.name()));
+      NodeCalls.await(node, () -> {
+        NodeCalls.result(metrics.refresh());
+        assertThat(gauge("miso.replication.behind.commits")).isPositive();
+        assertThat(gauge("miso.peer.holds.tombstones")).isEqualTo(1);
+        return null;
+      });
+      metrics.close();
+    }
+
+    try (MisoNode restarted = RealNodes.start(storedIn(disks.resolve("a")))) {
+      NodeMetrics metrics = new NodeMetrics(restarted);
+      metrics.bindTo(registry);
+      NodeCalls.await(restarted, () -> {
+        NodeCalls.result(metrics.refresh());
+        assertThat(gauge("miso.peer.reachable")).isZero();
+        assertThat(gauge("miso.peer.holds.tombstones")).isEqualTo(1);
+        return null;
+      });
     }
   }
 
@@ -155,6 +199,15 @@ final class NodeMetricsTest {
           .isInstanceOf(IllegalStateException.class);
     }
     assertThat(registry.getMeters()).isEmpty();
+  }
+
+  private static String storedIn(Path directory) {
+    return "storage { mode = sync, directory = \"" + directory + "\" }";
+  }
+
+  /** Returns NaN while there is no such gauge. */
+  private double gauge(String name) {
+    return registry.find(name).gauges().stream().mapToDouble(Gauge::value).max().orElse(Double.NaN);
   }
 
   private double operations(String type, String kind, String result) {

@@ -386,7 +386,7 @@ final class SitesClusterSimTest {
   }
 
   @Test
-  void restartedHub_readsTheObjectsThatSitesShare_onlyForTheFirstOfThem() {
+  void restartedHub_neitherReadsNorSends_whatItsRestartedChildrenHave() {
     try (Sites sites = new Sites(Map.of("miso.functions.evict-after", "1 s"))) {
       sites.start("cloud", "");
       int first = sites.start("a", "cloud", "a/", "catalog/");
@@ -404,11 +404,11 @@ final class SitesClusterSimTest {
 
       sites.cluster.restart(first);
       sites.advance(30);
-      long forFirst = reads.getAndSet(0);
+
       sites.cluster.restart(second);
       sites.advance(30);
 
-      assertThat(reads.get()).isLessThan(forFirst / 10);
+      assertThat(reads.get()).isLessThan(100);
       assertThat(sites.status(second).getParent().getLinks(0).getStateBytesSent())
           .isZero();
       assertThat(sites.replicas(second)).isEqualTo(1_001);

@@ -2,11 +2,10 @@ package io.miso.node.actor;
 
 import io.miso.crdt.Crdt;
 import io.miso.node.engine.Engine;
-import io.miso.node.engine.debounce.Delta;
-import io.miso.node.engine.debounce.Versions;
 import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.CrdtTable;
+import io.miso.node.engine.table.DamagedReplicaException;
 import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.function.FunctionView;
 import io.miso.node.function.FunctionsCore;
@@ -20,7 +19,6 @@ import io.miso.node.replication.peer.PeersCore;
 import io.miso.node.runtime.Mailbox;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.site.SiteNames;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -148,19 +146,28 @@ public final class Lives implements Present {
     return handle == null ? table().isEvicted(key) : handle.published().joinedVersion() > 0;
   }
 
-  /**
-   * If the function runs or is kept here, anti-entropy brings the state to the peers. Otherwise it
-   * has to be sent explicitly.
-   */
+  @Override
+  public boolean hasOtherHolders(ObjectKey object) {
+    FunctionView view = node().directory().view();
+    return view.hasParent() || !view.holdingPeers(object.function()).isEmpty() || !view.holdingSites(object).isEmpty();
+  }
+
+  @Override
+  public boolean includes(CrdtKey key, Crdt<?> state) {
+    try {
+      CrdtHandle replica = table().get(key);
+      Crdt<?> own = replica == null ? key.type().empty() : replica.published().state();
+      return Crdt.join(own, state).equals(own);
+    } catch (DamagedReplicaException damage) {
+      return false;
+    }
+  }
+
   @Override
   public void join(CrdtKey key, Crdt<?> state, Runnable joined) {
     Life life = current;
-    life.objects().join(List.of(new Incoming(key, state)), joined);
-    if (!life.node().directory().view().wantsHere(key.object().function())) {
-      Delta delta = new Delta(state, life.node().clock().steadyMillis(), Versions.UNKNOWN);
-      life.node()
-          .durability()
-          .whenSaved(() -> life.node().replication().publishImported(key, delta));
-    }
+    life.node()
+        .replication()
+        .importState(life.objects(), life.node().durability(), new Incoming(key, state), joined);
   }
 }

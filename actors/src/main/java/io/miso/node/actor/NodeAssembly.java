@@ -23,6 +23,7 @@ import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
 import io.miso.node.replication.peer.PeerReplication;
 import io.miso.node.replication.peer.PeerReplication.PeerTable;
 import io.miso.node.replication.peer.StreamedRows;
+import io.miso.node.replication.position.Positions;
 import io.miso.node.replication.stream.PeerTransport;
 import io.miso.node.runtime.AgreedClock;
 import io.miso.node.settings.LimitCounts;
@@ -100,7 +101,7 @@ public record NodeAssembly(
         directory,
         crdts,
         new ReplicationIntervals(settings, limits),
-        new PeerReplication(directory, peers, crdts, settings.replication()),
+        new PeerReplication(directory, peers, settings.replication()),
         new StreamedRows(),
         new FirstRound(),
         limits,
@@ -142,7 +143,6 @@ public record NodeAssembly(
         new PeerReplication(
             unknown,
             peers(next, storage, replication.table().broadcasts()),
-            none,
             settings.replication()),
         new StreamedRows(),
         new FirstRound(),
@@ -164,6 +164,11 @@ public record NodeAssembly(
         heap,
         new ReadOnlyObjects(transport::ownPermit),
         observer);
+  }
+
+  /** See {@link Positions#isOutdated}. */
+  boolean isOutdated() {
+    return replication.table().positions().isOutdated();
   }
 
   public NodeId id() {
@@ -203,7 +208,8 @@ public record NodeAssembly(
 
   private static PeerTable peers(
       StoredNode kept, Optional<Storage> storage, Broadcasts broadcasts) {
-    PeerTable peers = new PeerTable(broadcasts);
+    PeerTable peers =
+        new PeerTable(broadcasts, new Positions(kept.durability(), kept.incarnation()));
     storage.ifPresent(disk -> disk.met(() -> peers.some(kept.peers())));
     return peers;
   }

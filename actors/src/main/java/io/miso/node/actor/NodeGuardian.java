@@ -106,7 +106,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     this.lives = new Lives(context.getSelf()::tell, begin(node));
     storage.stream()
         .flatMap(disk -> disk.takeLeft().stream())
-        .forEach(left -> giveBack(left.node(), left.states(), node));
+        .forEach(left -> giveBack(left.node(), left.isOutdated(), left.states(), node));
   }
 
   @Override
@@ -144,9 +144,12 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     lives.next(next);
     message.successor().complete(next.functions());
     LOG.warn(
-        "this node ({}) was removed from the cluster: it was offline for longer than miso.peers.forget-after, or another node took its address."
-            + " It continues as {}. Of its {} CRDTs, those that a peer also has are merged. The others may have been deleted"
-            + " in the meantime, so they are exported to {} instead.",
+        old.node().isOutdated()
+            ? "this node ({}) has the data of an old backup, and its peers have deleted data since. It continues as {}, with the data of its peers."
+                + " Of its {} CRDTs, those with content that no peer has are exported to {}."
+            : "this node ({}) was removed from the cluster: it was offline for longer than miso.peers.forget-after, or another node took its address."
+                + " It continues as {}. Of its {} CRDTs, those that a peer also has are merged. The others may have been deleted"
+                + " in the meantime, so they are exported to {} instead.",
         old.node().id(),
         node.id(),
         old.node().crdts().functions().stream()
@@ -199,15 +202,23 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
       return;
     }
     old.end(getContext());
-    giveBack(old.node().id(), old.held(), old.node());
+    giveBack(old.node().id(), old.node().isOutdated(), old.held(), old.node());
   }
 
   private void giveBack(
-      NodeId heldAs, Iterable<Map.Entry<CrdtKey, Crdt<?>>> held, NodeAssembly node) {
+      NodeId heldAs,
+      boolean isOutdated,
+      Iterable<Map.Entry<CrdtKey, Crdt<?>>> held,
+      NodeAssembly node) {
     ActorRef<Consumer<ReturnCore>> actor = getContext()
         .spawn(
             Behaviors.supervise(CoreActor.create(ReturnCore.of(
-                    heldAs, held, node.settings().exportDirectory(), node.clock(), lives)))
+                    heldAs,
+                    isOutdated,
+                    held,
+                    node.settings().exportDirectory(),
+                    node.clock(),
+                    lives)))
                 .onFailure(SupervisorStrategy.restartWithBackoff(
                     ReturnCore.LOOK_INTERVAL, ReturnCore.EXPORT_AGAIN, 0.2)),
             "return-" + heldAs,

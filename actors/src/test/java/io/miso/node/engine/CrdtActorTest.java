@@ -29,8 +29,6 @@ import io.miso.node.operation.Outcome.Done;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.Update;
-import io.miso.node.replication.digest.DigestEntry;
-import io.miso.node.replication.digest.FunctionDigests;
 import io.miso.node.settings.NodeSettings;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -259,17 +257,17 @@ final class CrdtActorTest {
   }
 
   @Test
-  void failedJoin_countsAsAChangeForAntiEntropy() throws Exception {
+  void failedJoin_sendsTheWholeState_withWhatWasJoined() throws Exception {
     Running counter = start(CrdtType.PNCOUNTER, true, "");
     counter.add(7);
-    FunctionDigests before = table.digests("f");
+    counter.join(PNCounter.empty().add(ELSEWHERE, 5).state());
+    counter.flush();
+    assertThat(joined()).isNotEqualTo(counter.state());
 
     counter.fail();
-    counter.settled();
+    counter.flush();
 
-    List<DigestEntry> changed = new ArrayList<>();
-    table.digests("f").live().forEachNew(before.live(), changed::add);
-    assertThat(changed).hasSize(1);
+    assertThat(joined()).isEqualTo(counter.state());
   }
 
   @Test
@@ -468,7 +466,7 @@ final class CrdtActorTest {
       counter.add(1);
     }
     counter.flush();
-    table.share(List.of(counter.key));
+    counter.handle().share();
     counter.objects.passes(SWEEP);
     assertThat(counter.lifeCycle()).isEqualTo(LifeCycle.ACTIVE);
 

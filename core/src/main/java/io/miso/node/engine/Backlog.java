@@ -41,7 +41,7 @@ final class Backlog {
   private static final Refused NO_HEAP = new Refused(
       Reason.LIMIT,
       "",
-      "cannot load this CRDT from disk: the heap is full (miso.limits.heap) of data that cannot be evicted, such as tombstones. "
+      "cannot load this CRDT from disk: the heap is full (miso.limits.heap) of data that cannot be evicted. "
           + "Try again in a minute, or raise -Xmx");
 
   private static final class Name {

@@ -50,11 +50,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The entrance to a node's objects. It passes each request to the {@link Shard} of its object.
@@ -63,6 +66,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Futures complete on an event loop or on the commit thread, so their callbacks must not block.
  */
 public final class Engine {
+  private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
 
   /** A watch may always load this many evicted CRDTs. */
   private static final long MIN_WATCHED = 10_000;
@@ -105,7 +109,7 @@ public final class Engine {
   private final EngineScope scope;
   private final CrdtTable table;
   private final Workers workers;
-  private final Mailbox<Runnable> digester;
+  private final Mailbox<Runnable> auditor;
   private final Shard[] shards;
   private final Set<CompletableFuture<?>> scans = ConcurrentHashMap.newKeySet();
   private volatile boolean scannerStopped;
@@ -117,12 +121,12 @@ public final class Engine {
   public Engine(EngineScope scope, FunctionUses uses, Host host) {
     this.scope = scope;
     this.table = scope.table();
-    table.attach(scope.durability().stored());
+    table.attach(scope.durability());
     this.workers = new Workers(
         host.startWorker("loader", runner -> Runnable::run),
         host.startWorker("bulk-loader", runner -> Runnable::run),
         host.startWorker("scanner", runner -> startHousekeeping(runner, uses)));
-    this.digester = host.startWorker("digester", runner -> Runnable::run);
+    this.auditor = host.startWorker("auditor", runner -> Runnable::run);
     this.shards = new Shard[host.loops()];
     Arrays.setAll(shards, index -> new Shard(index, scope, uses, host, workers));
   }
@@ -143,7 +147,7 @@ public final class Engine {
     objects.forEach((key, names) -> {
       int evicted = table.mayHaveStored(key) ? stored.count(key) : 0;
       Map<String, StoredName> indexed = new HashMap<>();
-      if (evicted > 0) {
+      if (evicted > 0 || table.countEvictedTombstones(key.function()) > 0) {
         names.keySet().forEach(name -> indexed.put(name, table.read(key, name)));
       }
       installs.add(() -> onObject(key, object -> {
@@ -156,12 +160,11 @@ public final class Engine {
   }
 
   private Core<Runnable> startHousekeeping(Runner<Runnable> runner, FunctionUses uses) {
-    runner.tellEvery("expire", EXPIRY_INTERVAL, () -> {
-      table.trimDigests();
-      loadExpired();
-    });
+    runner.tellEvery("expire", EXPIRY_INTERVAL, this::loadExpired);
     if (scope.durability().keeps()) {
       runner.tellEvery("repair", REPAIR_INTERVAL, this::repairDamaged);
+      EvictedTombstones tombstones = new EvictedTombstones(scope, runner::tell, this::onObject);
+      runner.tellEvery("collect", scope.sweepInterval(), tombstones::tick);
     }
     runner.tellEvery("trim", scope.sweepInterval(), () -> {
       table.trimEras();
@@ -177,6 +180,7 @@ public final class Engine {
           // Storage is closed, and the node is stopping.
           runner.cancel("expire");
           runner.cancel("repair");
+          runner.cancel("collect");
         }
       }
 
@@ -217,7 +221,7 @@ public final class Engine {
     }
   }
 
-  /** Returns true if every function has other holders, and anti-entropy has had time to run with them. */
+  /** Returns true if every function has other holders, and they have had time to send what they have. */
   private boolean hasCaughtUp() {
     Set<String> functions = table.functions();
     return !functions.isEmpty()
@@ -343,11 +347,14 @@ public final class Engine {
     return reply;
   }
 
-  /** Updates the digests of functions on a worker, and then runs an action, which must only send a message. */
-  public void updateDigests(List<String> functions, Runnable then) {
-    digester.tell(() -> {
-      functions.forEach(table::digests);
-      then.run();
+  /** Runs the long work of an audit, on a worker that no caller waits for. */
+  public void runAudit(Runnable work) {
+    auditor.tell(() -> {
+      try {
+        work.run();
+      } catch (NodeLeftException closed) {
+        LOG.debug("an audit ends because the node is stopping");
+      }
     });
   }
 
@@ -447,13 +454,9 @@ public final class Engine {
   /** Notes that a peer had a version of a replica at the given time, by the steady clock, or later. */
   public void acknowledged(NodeId peer, CrdtKey key, long version, long asOfMs) {
     CrdtHandle handle = table.here(key);
-    if (handle != null) {
-      handle.isWith(peer, version);
-      if (handle.confirmations() != null) {
-        ifInMemory(
-            key,
-            replica -> replica.object.shard().sweeper.confirmed(replica, peer, version, asOfMs));
-      }
+    if (handle != null && handle.confirmations() != null) {
+      ifInMemory(
+          key, replica -> replica.object.shard().sweeper.confirmed(replica, peer, version, asOfMs));
     }
   }
 
@@ -641,6 +644,33 @@ public final class Engine {
       }
       scope.durability().whenSaved(flushed);
     });
+  }
+
+  /** Receives the result of {@link #mark}. */
+  public interface Marked {
+    /**
+     * Runs on any thread, and must not block.
+     *
+     * @param number peers can see every change up to this number
+     * @param shipped replication has the function's local changes up to this number, as far as a peer needed them
+     */
+    void accept(long number, long shipped);
+  }
+
+  /** Finds out up to which number replication has a function's changes. By then, peers can also see every change that was made before this call. */
+  public void mark(String function, Marked marked) {
+    long number = table.numbers().cut();
+    AtomicLong shipped = new AtomicLong(number);
+    // Changes that have left their debouncer reach replication after a commit.
+    Runnable next = countdown(
+        shards.length,
+        () -> scope.durability().whenSaved(() -> marked.accept(number, shipped.get())));
+    for (Shard shard : shards) {
+      shard.tell(() -> {
+        shipped.accumulateAndGet(shard.mark(function, number), Math::min);
+        next.run();
+      });
+    }
   }
 
   /** Marks a function's replicas as stale, because it no longer runs here. Their next use fetches them again. */

@@ -121,6 +121,9 @@ public record EngineScope(
     }
     if (replica.isShared()) {
       collected.dropped(key, state, last.isLive());
+      if (!last.isLive()) {
+        replication.collected(key.object().function(), replica.number());
+      }
     }
     heap.left();
     observer.dropped(key, last);

@@ -38,7 +38,7 @@ final class Evictor {
     this.scope = shard.scope;
   }
 
-  /** Evicts or packs a passivated replica that has no pending changes. */
+  /** Evicts or packs a passivated replica or a tombstone that has no pending changes. */
   void shrink(Replica replica) {
     if (!scope.durability().keeps()
         || !replica.mayLeave()
@@ -73,7 +73,7 @@ final class Evictor {
     for (int i = 0; i < replicas.size(); i++) {
       Replica replica = replicas.get(i);
       if (replica.published() == states.get(i)
-          && replica.state() == LifeCycle.PASSIVATED
+          && (replica.state() == LifeCycle.PASSIVATED || replica.state() == LifeCycle.TOMBSTONE)
           && replica.pending == null
           && !replica.object.isPinned(replica.key().name())) {
         if (!evict(replica)) {

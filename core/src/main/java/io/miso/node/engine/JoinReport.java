@@ -1,6 +1,5 @@
 package io.miso.node.engine;
 
-import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.engine.table.LocalChange;
 import io.miso.node.operation.CrdtKey;
 import java.util.function.Consumer;
@@ -9,17 +8,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Receives the results of joining a peer's states, on any event loop.
  *
- * @param damaged receives the key of each state that was not joined because its name is damaged
- * @param tombstone receives each state after whose join the replica is a tombstone
+ * @param damaged receives the key of each state that was not joined because its name is damaged, or because of a bug
  * @param changed receives each state that changed its replica; null if the caller forwards nothing
  */
 public record JoinReport(
-    Consumer<CrdtKey> damaged,
-    Consumer<Incoming> tombstone,
-    @Nullable Consumer<LocalChange> changed) {
-  public static final JoinReport NONE = new JoinReport(key -> {}, state -> {});
-
-  public JoinReport(Consumer<CrdtKey> damaged, Consumer<Incoming> tombstone) {
-    this(damaged, tombstone, null);
-  }
+    Consumer<CrdtKey> damaged, @Nullable Consumer<LocalChange> changed) {
+  public static final JoinReport NONE = new JoinReport(key -> {}, null);
 }

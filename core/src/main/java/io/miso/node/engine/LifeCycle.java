@@ -13,7 +13,7 @@ public enum LifeCycle {
   PASSIVATED,
   /** In continuous use, or waiting for rights. It is a child actor of its object, with its own debounce timer. */
   ACTIVE,
-  /** Has content, and is only on disk. */
+  /** Is only on disk. It may be a tombstone. */
   EVICTED,
   /** Deleted or expired, and retained until no peer can bring the content back. It has no actor. */
   TOMBSTONE;
@@ -28,6 +28,7 @@ public enum LifeCycle {
     /** The actor stops. {@link #EMPTY} follows if the replica has no content. */
     PASSIVATE,
     EVICT,
+    /** {@link #EMPTY} follows if the replica has no content. */
     LOAD,
     DROP
   }
@@ -43,7 +44,16 @@ public enum LifeCycle {
               Event.DROP, ABSENT)),
       ACTIVE, row(Map.of(Event.FILL, ACTIVE, Event.EMPTY, ACTIVE, Event.PASSIVATE, PASSIVATED)),
       EVICTED, row(Map.of(Event.LOAD, PASSIVATED)),
-      TOMBSTONE, row(Map.of(Event.FILL, PASSIVATED, Event.EMPTY, TOMBSTONE, Event.DROP, ABSENT))));
+      TOMBSTONE,
+          row(Map.of(
+              Event.FILL,
+              PASSIVATED,
+              Event.EMPTY,
+              TOMBSTONE,
+              Event.EVICT,
+              EVICTED,
+              Event.DROP,
+              ABSENT))));
 
   private static Map<Event, LifeCycle> row(Map<Event, LifeCycle> transitions) {
     return new EnumMap<>(transitions);

@@ -225,44 +225,42 @@ final class ObjectCore {
       names.add(state.key().name());
     }
     Consumer<List<LargeJoin>> inOneCommit = prepared -> {
-      boolean[] succeeded = {false};
-      scope().durability().atOnce(() -> succeeded[0] = joinAll(states, prepared, report));
-      if (succeeded[0]) {
-        joined.run();
-      }
+      scope().durability().atOnce(() -> joinAll(states, prepared, report));
+      joined.run();
     };
     whenLoaded(names, () -> LargeJoin.prepare(this, states, inOneCommit));
   }
 
-  private boolean joinAll(List<Incoming> states, List<LargeJoin> prepared, JoinReport report) {
-    boolean all = true;
+  private void joinAll(List<Incoming> states, List<LargeJoin> prepared, JoinReport report) {
+
     List<Incoming> expired = new ArrayList<>(0);
     for (Incoming state : states) {
-      all &= joinNow(state, prepared, report);
+      joinNow(state, prepared, report);
       if (state.state().expires() && isAbsent(find(state.key()))) {
         expired.add(state);
       }
     }
     // An expired state creates no replica, but a later state may have renewed it.
     for (Incoming state : expired) {
-      all &= isAbsent(find(state.key())) || joinNow(state, prepared, report);
+      if (!isAbsent(find(state.key()))) {
+        joinNow(state, prepared, report);
+      }
     }
-    return all;
   }
 
-  private boolean joinNow(Incoming theirs, List<LargeJoin> prepared, JoinReport report) {
+  private void joinNow(Incoming theirs, List<LargeJoin> prepared, JoinReport report) {
     StoredName damaged = backlog == null ? null : backlog.damaged(theirs.key().name());
     if (damaged == null) {
-      return joinIntact(theirs, prepared, report);
+      joinIntact(theirs, prepared, report);
+      return;
     }
     // A delta is not the value, so only a full state repairs the replica.
-    boolean[] joined = {true};
+
     if (theirs.isFull() && damaged.keys().contains(theirs.key())) {
-      replaceDamaged(theirs.key().name(), () -> joined[0] = joinIntact(theirs, prepared, report));
+      replaceDamaged(theirs.key().name(), () -> joinIntact(theirs, prepared, report));
     } else {
       report.damaged().accept(theirs.key());
     }
-    return joined[0];
   }
 
   /**
@@ -275,6 +273,7 @@ final class ObjectCore {
       return false;
     }
     backlog().repaired(name);
+    scope().replication().losesData(function.name);
     scope().durability().atOnce(() -> {
       for (CrdtKey crdt : damaged.keys()) {
         replicas.hide(crdt);
@@ -290,17 +289,17 @@ final class ObjectCore {
   }
 
   private void forgetEvicted(Digest replica) {
-    crdts--;
+    crdts -= replica.isTombstone() ? 0 : 1;
     if (scope().table().forgetEvicted(replicas, replica)) {
       scope().replication().released(key().function());
     }
   }
 
-  private boolean joinIntact(Incoming theirs, List<LargeJoin> prepared, JoinReport report) {
+  private void joinIntact(Incoming theirs, List<LargeJoin> prepared, JoinReport report) {
     CrdtKey crdt = theirs.key();
     Replica known = find(crdt);
     if (isAbsent(known) && isObsolete(theirs)) {
-      return true;
+      return;
     }
     Replica replica = known == null ? obtain(crdt, isFetched(crdt.name())) : known;
     replica.enterCurrentEra();
@@ -311,19 +310,16 @@ final class ObjectCore {
         replica.updater().join(theirs.state(), LargeJoin.join(replica, theirs, prepared));
       }
       HiddenValues.afterJoin(replica);
-      if (replica.isTombstone()) {
-        report.tombstone().accept(theirs);
-      }
+
       Consumer<LocalChange> changed = report.changed();
       if (changed != null && replica.published().version() != before) {
         Versions versions = new Versions(before, replica.published().version());
         Delta delta = new Delta(theirs.state(), shard().clock.steadyMillis(), versions);
         changed.accept(new LocalChange(replica, delta, replica.published(), false));
       }
-      return true;
     } catch (RuntimeException bug) {
       failed(replica, bug);
-      return false;
+      report.damaged().accept(crdt);
     } finally {
       settle(replica);
     }
@@ -333,11 +329,14 @@ final class ObjectCore {
     return replica == null || replica.state() == LifeCycle.ABSENT;
   }
 
-  /** Returns true if the state is a tombstone that this node has dropped already, or has expired completely. */
+  /** Returns true if the state is a tombstone that this node has dropped already, or expired so long ago that no renewal is still on its way. */
   private boolean isObsolete(Incoming theirs) {
     Crdt<?> state = theirs.state();
     return scope().collected().isNoNews(theirs.key(), state)
-        || (state.expires() && state.cleared(shard().clock.millis()).isEmpty());
+        || (state.expires()
+            && state
+                .cleared(shard().clock.millis() - scope().tombstones().restMs())
+                .isEmpty());
   }
 
   /** Runs an action once the replicas of the names are in memory. */
@@ -384,8 +383,18 @@ final class ObjectCore {
           scope().table().wasFetched(replicas, stored.digests().get(i), function.era);
       boolean isUnseen = shard().unseen.contains(saved.key(), saved.replica());
       Published state = withNewVersion(saved, isFetched, isUnseen);
-      Replica replica = new Replica(this, saved.key(), state, LifeCycle.EVICTED);
+      Replica replica = new Replica(
+          this,
+          saved.key(),
+          saved.isTombstone() ? state.asOf(shard().clock.millis()) : state,
+          LifeCycle.EVICTED);
       replica.on(Event.LOAD);
+      if (!replica.hasContent()) {
+        replica.on(Event.EMPTY);
+      } else if (saved.isTombstone()) {
+        // The clock was set back.
+        countContent(1);
+      }
       saved.loaded().accept(replica);
       loaded.add(replica);
       scope().heap().loaded(replica.published().weight());
@@ -536,19 +545,12 @@ final class ObjectCore {
   }
 
   /**
-   * Returns false if no peer needs the replica's latest delta. A peer that appears later compares
-   * digests; see also {@link SkippedDeltas}. With storage, a tombstone goes through the debouncer in
-   * any case, which drops it once it is on disk.
+   * Returns false if no peer needs the replica's latest delta. A peer that appears later gets a scan. With storage, a tombstone goes through the debouncer in any
+   * case, which drops it once it is on disk.
    */
   boolean needsDeltas(Replica replica) {
-    if (scope().replication().hasTargets(function.name)) {
-      return true;
-    }
-    boolean keeps = scope().durability().keeps();
-    if (keeps) {
-      function.skippedDeltas.add();
-    }
-    return keeps && replica.isTombstone();
+    return scope().replication().hasTargets(function.name)
+        || (scope().durability().keeps() && replica.isTombstone());
   }
 
   /** Returns the innermost debouncer that has an actor: the CRDT's, the object's or the shard's. */
@@ -633,11 +635,7 @@ final class ObjectCore {
 
   /** Updates the counts after a replica's first state, or after it gained or lost its content. */
   void contentChanged(Replica replica, Published before) {
-    crdts += (replica.hasContent() ? 1 : 0) - (before.isLive() ? 1 : 0);
-    if (crdts > 0 && !occupied) {
-      occupied = true;
-      replicas.function().addOccupied(1);
-    }
+    countContent((replica.hasContent() ? 1 : 0) - (before.isLive() ? 1 : 0));
     if (before.version() == 0) {
       shard().absent.remove(replica);
       shard().evictor.entered();
@@ -645,6 +643,14 @@ final class ObjectCore {
       if (scope().table().created(replicas, replica)) {
         scope().replication().held(key().function());
       }
+    }
+  }
+
+  private void countContent(int change) {
+    crdts += change;
+    if (crdts > 0 && !occupied) {
+      occupied = true;
+      replicas.function().addOccupied(1);
     }
   }
 
@@ -720,7 +726,7 @@ final class ObjectCore {
     }
   }
 
-  /** Moves a passivated replica without pending changes to disk. Returns false if it has to stay. */
+  /** Moves a passivated replica or a tombstone without pending changes to disk. Returns false if it has to stay. */
   boolean evict(Replica replica) {
     int era = replica.isFetched() ? function.era : function.era - 1;
     if (isPinned(Backlog.WHOLE_OBJECT) || !scope().table().evict(replicas, replica, era)) {

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** The unsent local changes of one replica, joined. In a {@link Shipment}, it belongs to the thread that publishes it. */
 final class PendingDelta {
   final Replica replica;
+  final UnsentNumbers.Group group;
 
   /** True if a transaction changed the replica together with another. */
   boolean isOfTransaction;
@@ -31,6 +32,7 @@ final class PendingDelta {
 
   PendingDelta(Replica replica, long sinceMs) {
     this.replica = replica;
+    this.group = replica.object.function.unsent.add(replica.object.shard().lastMark);
     this.sinceMs = sinceMs;
   }
 

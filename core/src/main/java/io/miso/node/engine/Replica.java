@@ -98,6 +98,10 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
     if (before.isLive() && !next.isLive()) {
       HiddenValues.beforeEmptied(this, next);
     }
+    boolean isChange = next.version() != before.version() || (before.isLive() && !next.isLive());
+    if (isChange && !object.scope().durability().keeps()) {
+      setNumber(object.scope().table().numbers().open(), next);
+    }
     super.publish(next, delta);
     if (next.version() == 0) {
       return;
@@ -126,6 +130,12 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
     }
     shard.databases.published(this, before, next);
     shard.scope.observer().published(key(), before, next);
+  }
+
+  @Override
+  public void setNumber(long next, Published state) {
+    object.replicas.function().lastNumbers.noteChange(next, state.isTombstone());
+    super.setNumber(next, state);
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.miso.node.engine;
 
 import io.miso.node.engine.replica.ReplicaUpdater;
+import io.miso.node.engine.table.ChangeNumbers;
+import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.engine.types.NameFields;
 import io.miso.node.function.FunctionUse;
 import io.miso.node.function.FunctionUses;
@@ -47,7 +49,7 @@ final class Shard {
     final Shard shard;
     final String name;
     final FunctionUse use;
-    final SkippedDeltas skippedDeltas;
+    final UnsentNumbers unsent = new UnsentNumbers();
 
     /** Concurrent only because a sweep iterates over it across messages. */
     final Map<String, ObjectCore> objects = new ConcurrentHashMap<>();
@@ -59,7 +61,7 @@ final class Shard {
       this.shard = shard;
       this.name = name;
       this.use = use;
-      this.skippedDeltas = new SkippedDeltas(shard, name);
+
       this.era = shard.scope.table().era(name);
     }
   }
@@ -88,6 +90,9 @@ final class Shard {
   final List<LargeJoin> largeJoins = new ArrayList<>();
   int actors;
   int fetches;
+
+  /** Every change that the loop makes from now on gets a higher number. */
+  long lastMark = ChangeNumbers.NONE;
 
   private final int index;
   private final int shards;
@@ -242,6 +247,13 @@ final class Shard {
     });
     busy.forEach(object -> object.tell(Request.internal(same -> next.run())));
     next.run();
+  }
+
+  /** Returns up to which number, at most the given one, the function's local changes have left their debouncers. */
+  long mark(String name, long number) {
+    lastMark = Math.max(lastMark, number);
+    Function function = functions.get(name);
+    return function == null ? number : Math.min(number, function.unsent.sentUpTo());
   }
 
   /** Starts a new era of a function, in which each of its names needs a new fetch. */

@@ -48,6 +48,7 @@ final class Shipment {
   private void take(PendingDelta delta, boolean isQueuing) {
     Replica replica = delta.replica;
     replica.pending = null;
+    replica.object.function.unsent.remove(delta.group);
     Published after = replica.published();
     if (after.isTombstone()) {
       tombstones.add(replica);

@@ -16,7 +16,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Visits all replicas of a shard, a slice per message so that operations continue. It drops
+ * Visits all replicas of a shard, a slice per message so that operations continue. It drops or evicts
  * tombstones, evicts or packs idle replicas, and hands over those of functions that left this node.
  */
 final class Sweeper {
@@ -87,6 +87,7 @@ final class Sweeper {
 
   /** Starts a pass, unless one is running. */
   void start() {
+    scope.tombstones().noteNumber(scope.table().numbers().cut());
     if (running) {
       return;
     }
@@ -195,10 +196,21 @@ final class Sweeper {
   private void visitTombstone(Replica replica) {
     if (scope.tombstones().mayGo(replica, holders)) {
       replica.object.drop(replica);
+    } else if (shouldEvict(replica)) {
+      visitsLeft -= SHRINK_COST;
+      shard.evictor.shrink(replica);
     } else if (replica.published().expires()) {
       // A purge may have been waiting for the peers to be in sync.
       replica.updater().expire();
     }
+  }
+
+  private boolean shouldEvict(Replica tombstone) {
+    return (scope.heap().isTight() || scope.tombstones().isOverdue(tombstone.tombstoneNumber()))
+        && tombstone.pending == null
+        && tombstone.namesakes().isEmpty()
+        && tombstone.mayLeave()
+        && !tombstone.object.isPinned(tombstone.key().name());
   }
 
   private long idleAfterMs() {
@@ -255,6 +267,7 @@ final class Sweeper {
     }
     long nowMs = shard.clock.steadyMillis();
     if (confirmations.of(replica.published().version()).haveOneNow(now.wanting(), nowMs)) {
+      scope.replication().losesData(replica.key().object().function());
       replica.object.drop(replica);
     } else {
       confirmations

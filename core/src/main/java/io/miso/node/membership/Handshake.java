@@ -33,6 +33,7 @@ public final class Handshake {
       .setReadsBroadcasts(true)
       .setSpreadsRights(true)
       .setRelays(true)
+      .setHasPositions(true)
       .build();
 
   private static final int MAX_NAME_LENGTH = NodeSettings.LONGEST_NODE_NAME;
@@ -235,7 +236,9 @@ public final class Handshake {
             hello.getName(),
             new Seed(hello.getHost(), hello.getPort()),
             hello.getMaxFrameBytes(),
-            hello.getDurable()),
+            hello.getDurable(),
+            hello.getHasPositions(),
+            null),
         hello.getStream(),
         hello.getProcess());
   }

@@ -24,7 +24,7 @@ record UplinkScope(
     Executor actor,
     PeerFrame farewell) {
 
-  /** The queue and a bulk transfer of an uplink wait this long for its return. After that, anti-entropy finds what it has missed. */
+  /** The queue and a scan of an uplink wait this long for its return. After that, a new scan finds what it has missed. */
   private static final Duration QUEUE_KEPT = Duration.ofMinutes(10);
 
   /** Frees the other end's actor after a while, unless it has returned. */

@@ -496,7 +496,7 @@ public record NodeSettings(
    * @param intervals replication intervals of individual functions
    * @param batchesPerSecond rate limit for all peers together
    * @param resendAfter time after which an unacknowledged batch is resent
-   * @param repairInterval time between two anti-entropy rounds with one peer
+   * @param repairInterval the delay before a third node's change is forwarded; audits are 360 times as far apart
    * @param collectAfter minimum time for which a tombstone is kept
    * @param isIntervalDefault true if the configuration does not set the interval; databases then have a shorter one
    */
@@ -800,7 +800,7 @@ public record NodeSettings(
    * @param prefixes the object ids that the site exchanges with its parent
    * @param functions the functions that a node with uplinks replicates even before their first use
    * @param maxChildren the maximum number of child sites, and of uplinks from them to this node
-   * @param idleRepairInterval the time between two anti-entropy rounds on an uplink if nothing changes
+   * @param idleRepairInterval the time between two audits on an uplink
    */
   public record Site(
       String name,

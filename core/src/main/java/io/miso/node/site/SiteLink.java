@@ -1,5 +1,6 @@
 package io.miso.node.site;
 
+import com.dynatrace.hash4j.hashing.Hashing;
 import io.miso.node.operation.ObjectKey;
 
 /**
@@ -13,6 +14,20 @@ public record SiteLink(boolean isToParent, String site, Grant grant, UplinkTerms
   /** Returns the {@linkplain SiteNames key} of the site at the other end. */
   public String key() {
     return isToParent ? SiteNames.PARENT : site;
+  }
+
+  /**
+   * Returns a hash of the child's name and grant, which is equal at both ends and never 0. A position across an uplink holds only under the same hash.
+   *
+   * @param ownSite the name of this end's site
+   */
+  public long scope(String ownSite) {
+    long hash = Hashing.xxh3_64()
+        .hashStream()
+        .putString(isToParent ? ownSite : site)
+        .putByteArray(grant.encode().toByteArray())
+        .getAsLong();
+    return hash == 0 ? 1 : hash;
   }
 
   /** Returns the ids of the objects whose states this end may send. */

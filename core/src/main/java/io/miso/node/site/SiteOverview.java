@@ -38,7 +38,7 @@ public record SiteOverview(String name, List<Entry> sites) {
   /** The state of a site, most urgent first. */
   public enum State {
     OFFLINE,
-    /** Online, but changes wait for it, or a bulk transfer is running. */
+    /** Online, but changes wait for it, or a scan is running. */
     BEHIND,
     REMOVED,
     ONLINE,

@@ -5,14 +5,21 @@ import io.miso.crdt.Deadlines;
 import java.io.IOException;
 
 /**
- * The second record of a checkpoint, under a key of the family DIGEST or RESIDENT. It is stored far
+ * The second record of a checkpoint, under a key of the family DIGEST, RESIDENT or TOMBSTONE. It is stored far
  * from the state, so it names a replica whose state is lost, and reveals a state that is out of date.
  *
- * @param position the last journal entry that the checkpoint includes
+ * @param position the number of the replica's last change, or a later one; the checkpoint includes the journal up to that entry
  * @param digest of the state; never 0
  * @param dueMs the time of the next expiry event, or {@link Deadlines#NEVER}
  */
 record CatalogEntry(long position, long digest, long dueMs) {
+
+  /** The {@code dueMs} of the marker for a lost tombstone. No marker has an expiry event. */
+  static final long LOST_TOMBSTONE = Deadlines.NEVER - 1;
+
+  boolean isOfLostTombstone() {
+    return dueMs == LOST_TOMBSTONE;
+  }
 
   RecordBuffer writeTo(RecordBuffer out) {
     return out.putVarint(position)

@@ -23,7 +23,9 @@ record Checkpoint(CrdtKey key, Status status, CatalogEntry entry, Parts parts, B
     /** Is loaded at startup. */
     RESIDENT(1),
     /** Has no state, because that was lost. It counts as indexed. */
-    DAMAGED(2);
+    DAMAGED(2),
+    /** Has no content, and need not be in memory. It counts as indexed. */
+    TOMBSTONE(3);
 
     private final int code;
 
@@ -45,14 +47,16 @@ record Checkpoint(CrdtKey key, Status status, CatalogEntry entry, Parts parts, B
   }
 
   private static final List<Status> STATUSES =
-      List.of(Status.INDEXED, Status.RESIDENT, Status.DAMAGED);
+      List.of(Status.INDEXED, Status.RESIDENT, Status.DAMAGED, Status.TOMBSTONE);
 
-  /** Returns the marker that replaces a lost state. */
-  static Checkpoint damaged(CrdtKey key, CatalogEntry lost) {
+  /** Returns the marker that replaces a lost state. It counts as what the state was, because a running engine has counted that. */
+  static Checkpoint damaged(CrdtKey key, CatalogEntry lost, boolean wasTombstone) {
+    long dueMs =
+        wasTombstone || lost.isOfLostTombstone() ? CatalogEntry.LOST_TOMBSTONE : Deadlines.NEVER;
     return new Checkpoint(
         key,
         Status.DAMAGED,
-        new CatalogEntry(lost.position(), lost.digest(), Deadlines.NEVER),
+        new CatalogEntry(lost.position(), lost.digest(), dueMs),
         Parts.NONE,
         ByteString.EMPTY);
   }
@@ -75,6 +79,10 @@ record Checkpoint(CrdtKey key, Status status, CatalogEntry entry, Parts parts, B
 
   boolean isIndexed() {
     return status != Status.RESIDENT;
+  }
+
+  boolean isTombstone() {
+    return status == Status.TOMBSTONE || (isDamaged() && entry.isOfLostTombstone());
   }
 
   boolean isDamaged() {

@@ -31,7 +31,7 @@ final class CheckpointBatch {
   private final Checkpoints checkpoints;
   private final Batch batch;
   private final Map<Keys.Name, List<Checkpoint>> names = new HashMap<>();
-  private final Map<ObjectKey, Integer> countChanges = new LinkedHashMap<>();
+  private final Map<ObjectKey, ObjectCount> countChanges = new LinkedHashMap<>();
   private final Map<String, FunctionTotals> totalsChanges = new LinkedHashMap<>();
   private final List<CrdtKey> repaired = new ArrayList<>();
 
@@ -71,7 +71,7 @@ final class CheckpointBatch {
    * Replaces a replica's checkpoint.
    *
    * @param delta all changes since the previous checkpoint; null if they are unknown, or not a join
-   * @param position the last journal entry that the state includes
+   * @param position see {@link CatalogEntry#position}
    */
   Checkpoint put(
       CrdtKey key,
@@ -86,16 +86,24 @@ final class CheckpointBatch {
     RecordBuffer body = new RecordBuffer(128);
     new ReplicaCodec()
         .write(body, parts.positions().isEmpty() ? state : null, published.replica(), sessions);
-    boolean indexed = sessions.isEmpty() && StoredReplicas.isEvictable(key.type(), published);
+
     Checkpoint after = new Checkpoint(
         key,
-        indexed ? Checkpoint.Status.INDEXED : Checkpoint.Status.RESIDENT,
+        statusOf(key, published, sessions),
         new CatalogEntry(
             position, StoredReplicas.digestOf(published), Math.max(0, published.nextMs())),
         parts,
         UnsafeByteOperations.unsafeWrap(body.toArray()));
     replace(key, before, after);
     return after;
+  }
+
+  private static Checkpoint.Status statusOf(
+      CrdtKey key, Published published, List<SessionRecords.Saved> sessions) {
+    if (!sessions.isEmpty() || !StoredReplicas.isEvictable(key.type(), published)) {
+      return Checkpoint.Status.RESIDENT;
+    }
+    return published.isLive() ? Checkpoint.Status.INDEXED : Checkpoint.Status.TOMBSTONE;
   }
 
   void remove(CrdtKey key) throws IOException {
@@ -113,13 +121,13 @@ final class CheckpointBatch {
 
   /** Completes the batch, and returns the action that must run once it is written. */
   Runnable finish() throws IOException {
-    for (Map.Entry<ObjectKey, Integer> change : countChanges.entrySet()) {
+    for (Map.Entry<ObjectKey, ObjectCount> change : countChanges.entrySet()) {
       ObjectKey object = change.getKey();
-      if (change.getValue() != 0) {
-        int before = checkpoints.count(object);
-        int after = before + change.getValue();
+      if (!change.getValue().equals(ObjectCount.NONE)) {
+        ObjectCount before = checkpoints.count(object);
+        ObjectCount after = before.plus(change.getValue());
         checkpoints.putCount(object, after, batch);
-        totalsOf(object).addObjects(Integer.signum(after) - Integer.signum(before));
+        totalsOf(object).addObjects(Integer.signum(after.live()) - Integer.signum(before.live()));
       }
     }
     List<Runnable> actions = new ArrayList<>();
@@ -182,7 +190,7 @@ final class CheckpointBatch {
   private void replace(CrdtKey key, @Nullable Checkpoint before, @Nullable Checkpoint after)
       throws IOException {
     if (before != null) {
-      if (after == null || after.isIndexed() != before.isIndexed()) {
+      if (after == null || after.status() != before.status()) {
         batch.delete(checkpoints.catalogKey(before));
       }
       Optional.ofNullable(checkpoints.listKey(before)).ifPresent(batch::delete);
@@ -204,7 +212,8 @@ final class CheckpointBatch {
 
   private void count(Checkpoint checkpoint, int sign) {
     if (checkpoint.isIndexed()) {
-      countChanges.merge(checkpoint.key().object(), sign, Integer::sum);
+      countChanges.merge(
+          checkpoint.key().object(), ObjectCount.of(checkpoint, sign), ObjectCount::plus);
       totalsOf(checkpoint.key().object()).addReplica(checkpoint, sign);
     }
   }

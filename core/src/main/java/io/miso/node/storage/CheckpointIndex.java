@@ -72,7 +72,7 @@ final class CheckpointIndex implements StoredReplicas {
 
   @Override
   public int count(ObjectKey object) {
-    return storage.read(() -> checkpoints.count(object));
+    return storage.read(() -> checkpoints.count(object).live());
   }
 
   @Override
@@ -126,26 +126,59 @@ final class CheckpointIndex implements StoredReplicas {
         stored.state(),
         checkpoint.entry().position() < storage.writersFrom() ? null : stored.writer(),
         storage.isStrict() ? stored.sessions() : List.of(),
-        replica -> replica
-            .checkpointState()
-            .loaded(indexed ? replica.durable().version() : 0, dueMs, epoch, plainDigest));
+        checkpoint.isTombstone(),
+        replica -> {
+          replica
+              .checkpointState()
+              .loaded(indexed ? replica.durable().version() : 0, dueMs, epoch, plainDigest);
+          replica.setNumber(checkpoint.entry().position(), replica.durable());
+        });
   }
 
   @Override
   public List<String> names(ObjectKey object, String from, int limit) {
     List<String> names = new ArrayList<>();
     scan(keys.states(object, from), limit, (key, value) -> {
-      names.add(Keys.nameOf(key).name());
+      Keys.Name name = Keys.nameOf(key);
+      if (!Checkpoint.decode(name, value).stream()
+          .allMatch(each -> each.status() == Checkpoint.Status.TOMBSTONE)) {
+        names.add(name.name());
+      }
       return names.size() < limit;
     });
     return names;
   }
 
   @Override
+  public List<Numbered> numbers(ObjectKey object, String from, int limit) {
+    List<Numbered> found = new ArrayList<>();
+    scan(keys.states(object, from), limit, (key, value) -> {
+      for (Checkpoint each : Checkpoint.decode(Keys.nameOf(key), value)) {
+        found.add(new Numbered(
+            each.key(), each.entry().position(), each.status() == Checkpoint.Status.INDEXED));
+      }
+      return found.size() < limit;
+    });
+    return found;
+  }
+
+  @Override
+  public List<Numbered> tombstones(String function, @Nullable CrdtKey after, int limit) {
+    List<Numbered> found = new ArrayList<>();
+    KeyRange all = keys.all(Keys.Family.TOMBSTONE, function);
+    scan(after == null ? all : all.after(keys.tombstone(after)), limit, (key, value) -> {
+      found.add(new Numbered(Keys.replicaOf(key), CatalogEntry.decode(value).position(), false));
+      return found.size() < limit;
+    });
+    return found;
+  }
+
+  @Override
   public List<StoredObject> objects(String function, String from, int limit) {
     List<StoredObject> objects = new ArrayList<>();
     scan(keys.objects(function, from), limit, (key, value) -> {
-      objects.add(new StoredObject(Keys.objectIdOf(key), Checkpoints.decodeCount(value)));
+      objects.add(
+          new StoredObject(Keys.objectIdOf(key), ObjectCount.decode(value).live()));
       return objects.size() < limit;
     });
     return objects;
@@ -154,11 +187,11 @@ final class CheckpointIndex implements StoredReplicas {
   @Override
   public void scanDigests(
       String function, long firstHash, long lastHash, Predicate<Digest> visitor) {
-    scan(
-        keys.digests(function, firstHash, lastHash),
-        FIRST_PAGE,
-        (key, value) -> visitor.test(new Digest(
-            Keys.replicaOf(key), Keys.hashOf(key), CatalogEntry.decode(value).digest())));
+    scan(keys.digests(function, firstHash, lastHash), FIRST_PAGE, (key, value) -> {
+      CatalogEntry entry = CatalogEntry.decode(value);
+      return visitor.test(new Digest(
+          Keys.replicaOf(key), Keys.hashOf(key), entry.digest(), entry.isOfLostTombstone()));
+    });
   }
 
   @Override

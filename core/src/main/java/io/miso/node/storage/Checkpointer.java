@@ -3,6 +3,7 @@ package io.miso.node.storage;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CheckpointState;
 import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.table.StoredReplicas;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -47,10 +48,10 @@ final class Checkpointer {
    * Adds the next checkpoints to a write.
    *
    * @param neededBefore replicas that need a journal entry before this position are due
-   * @param position the last journal entry
+   *
    * @return false if no replica was due
    */
-  boolean stage(long neededBefore, long position, PendingWrite write) throws IOException {
+  boolean stage(long neededBefore, PendingWrite write) throws IOException {
     Step step = new Step();
     takeRequested(step, neededBefore > 0 ? MAX_REPLICAS_PER_STEP / 2 : MAX_REPLICAS_PER_STEP);
     boolean anyDue = neededBefore > 0 && takeDue(step, neededBefore);
@@ -58,7 +59,7 @@ final class Checkpointer {
     List<CrdtHandle> replicas = List.copyOf(step.replicas);
     for (int i = 0; i < replicas.size(); i++) {
       prefetcher.beforeCheckpointing(replicas, i);
-      stage(replicas.get(i), position, batch, write);
+      stage(replicas.get(i), batch, write);
     }
     life.finish(batch, write);
     return anyDue;
@@ -103,7 +104,7 @@ final class Checkpointer {
     });
   }
 
-  private void stage(CrdtHandle replica, long position, CheckpointBatch batch, PendingWrite write)
+  private void stage(CrdtHandle replica, CheckpointBatch batch, PendingWrite write)
       throws IOException {
     CheckpointState state = replica.checkpointState();
     Published durable = replica.durable();
@@ -117,7 +118,7 @@ final class Checkpointer {
         durable,
         life.sessionsOf(replica, durable),
         state.delta(replica.key().type().empty()),
-        position);
+        replica.number());
     long plainDigest = batch.plainDigest(replica.key());
     write.whenWritten(() -> {
       if (state.isDirty()) {

@@ -1,6 +1,5 @@
 package io.miso.node.storage;
 
-import com.google.protobuf.CodedInputStream;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.Deadlines;
 import io.miso.node.operation.CrdtKey;
@@ -72,22 +71,16 @@ final class Checkpoints {
     return ReplicaCodec.decodeState(part);
   }
 
-  /** Returns the number of an object's indexed replicas. */
-  int count(ObjectKey object) throws IOException {
+  ObjectCount count(ObjectKey object) throws IOException {
     byte[] value = store.get(keys.object(object));
-    return value == null ? 0 : decodeCount(value);
+    return value == null ? ObjectCount.NONE : ObjectCount.decode(value);
   }
 
-  static int decodeCount(byte[] value) throws IOException {
-    return CodedInputStream.newInstance(value).readRawVarint32();
-  }
-
-  /** Adds the number of an object's indexed replicas to a batch. */
-  void putCount(ObjectKey object, int count, Batch batch) {
-    if (count == 0) {
+  void putCount(ObjectKey object, ObjectCount count, Batch batch) {
+    if (count.equals(ObjectCount.NONE)) {
       batch.delete(keys.object(object));
     } else {
-      batch.put(keys.object(object), new RecordBuffer(16).putVarint(count).toArray());
+      batch.put(keys.object(object), count.encode());
     }
   }
 
@@ -102,7 +95,11 @@ final class Checkpoints {
   }
 
   byte[] catalogKey(Checkpoint checkpoint) {
-    return checkpoint.isIndexed() ? keys.digest(checkpoint.key()) : keys.resident(checkpoint.key());
+    return switch (checkpoint.status()) {
+      case INDEXED, DAMAGED -> keys.digest(checkpoint.key());
+      case RESIDENT -> keys.resident(checkpoint.key());
+      case TOMBSTONE -> keys.tombstone(checkpoint.key());
+    };
   }
 
   /** Returns the key that lists a checkpoint as damaged or as expiring; null if it is neither. */
@@ -111,7 +108,7 @@ final class Checkpoints {
       return keys.damaged(checkpoint.key());
     }
     long dueMs = checkpoint.entry().dueMs();
-    return checkpoint.isIndexed() && dueMs != Deadlines.NEVER
+    return checkpoint.status() == Checkpoint.Status.INDEXED && dueMs != Deadlines.NEVER
         ? keys.due(checkpoint.key(), dueMs)
         : null;
   }

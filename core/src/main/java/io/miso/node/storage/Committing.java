@@ -208,6 +208,8 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
   @Override
   public void stopped() {
     timer.cancel(false);
+    // Positions are stored only now and then.
+    storage.knowsMore();
     try {
       storage.commit(clock::steadyMillis);
       drain();

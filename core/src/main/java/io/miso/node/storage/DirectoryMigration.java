@@ -68,7 +68,7 @@ final class DirectoryMigration {
       directory.discardStore();
       requireSpace(freeBytes.run());
       LOG.info(
-          "migrating {} ({} records) to storage format 2. If the node is stopped, the migration starts again.",
+          "migrating {} ({} records) to the current storage format. If the node is stopped, the migration starts again.",
           oldFile,
           source.count());
       Files.write(marker, new byte[0]);
@@ -86,7 +86,7 @@ final class DirectoryMigration {
   private void requireSpace(long free) throws IOException {
     long needed = SPACE_FACTOR * Files.size(oldFile) + SPACE_RESERVE;
     if (free < needed) {
-      throw new IOException("the migration to storage format 2 needs " + (needed >> 20)
+      throw new IOException("the migration to the current storage format needs " + (needed >> 20)
           + " MiB of free disk space, but only " + (free >> 20)
           + " MiB are free. Nothing was changed. Free some space, or start the previous release");
     }

@@ -73,9 +73,15 @@ public final class JournalEntry {
   private final Map<SectionId, Section> sections = new LinkedHashMap<>();
   private @Nullable Section current;
   private int deltas;
+  private boolean isNeeded;
 
   boolean isEmpty() {
-    return sections.isEmpty();
+    return sections.isEmpty() && !isNeeded;
+  }
+
+  /** Has the entry written even without records, because a change takes its position as its number. */
+  void keep() {
+    isNeeded = true;
   }
 
   int deltas() {

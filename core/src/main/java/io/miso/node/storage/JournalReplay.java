@@ -21,8 +21,9 @@ final class JournalReplay {
    *
    * @param state null if the replica was removed
    * @param delta the change to the checkpoint; null if the state replaces it
+   * @param position of the last record
    */
-  record Outcome(@Nullable StoredState state, @Nullable Crdt<?> delta) {}
+  record Outcome(@Nullable StoredState state, @Nullable Crdt<?> delta, long position) {}
 
   /** A record, linked to the previous one if it is a delta. */
   private record Change(
@@ -98,7 +99,7 @@ final class JournalReplay {
       return null;
     }
     if (last.body() == null) {
-      return new Outcome(null, null);
+      return new Outcome(null, null, last.position());
     }
     DeltaSeries changes = null;
     boolean replaces = checkpoint == null;
@@ -119,6 +120,7 @@ final class JournalReplay {
     }
     return new Outcome(
         new StoredState(state, last.body().writer(), last.body().sessions()),
-        replaces ? null : joined);
+        replaces ? null : joined,
+        last.position());
   }
 }

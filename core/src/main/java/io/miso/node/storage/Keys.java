@@ -14,7 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The keys of storage format 2. Each key starts with the byte of its family. The keys of replicas
+ * The keys of storage formats 2 and 3. Each key starts with the byte of its family. The keys of replicas
  * continue with the number of the node's life; an instance builds those of one life.
  *
  * <p>Strings are UTF-8. The last string of a key that is scanned in order has no length prefix.
@@ -27,7 +27,7 @@ final class Keys {
     STATE(0x10),
     /** Replica, journal position: one part of a large state. */
     PART(0x11),
-    /** Function, object: the number of the object's indexed replicas. */
+    /** Function, object: the {@link ObjectCount}. */
     OBJECT(0x12),
     /** Function, sequence number: a summand of the {@link FunctionTotals}. */
     TOTALS(0x13),
@@ -35,10 +35,12 @@ final class Keys {
     DUE(0x14),
     /** Replica: no value. Lists the damaged replicas. */
     DAMAGED(0x15),
-    /** Function, key hash, object, name, type: the {@link CatalogEntry} of an indexed replica. */
+    /** Function, key hash, object, name, type: the {@link CatalogEntry} of an indexed replica with content. */
     DIGEST(0x20),
     /** Replica: the {@link CatalogEntry} of a replica that is loaded at startup. */
-    RESIDENT(0x21);
+    RESIDENT(0x21),
+    /** Replica: the {@link CatalogEntry} of an indexed tombstone. Format 2 has none. */
+    TOMBSTONE(0x22);
 
     private final int prefix;
 
@@ -198,6 +200,10 @@ final class Keys {
     return put(start(Family.RESIDENT), key).toArray();
   }
 
+  byte[] tombstone(CrdtKey key) {
+    return put(start(Family.TOMBSTONE), key).toArray();
+  }
+
   byte[] digest(CrdtKey key) {
     return digestsAt(key.object().function(), KeyHash.of(key))
         .putString(key.object().objectId())
@@ -213,7 +219,7 @@ final class Keys {
         KeyRange.prefix(digestsAt(function, lastHash).toArray()).to());
   }
 
-  /** Returns the replica of a key of the families DAMAGED, RESIDENT or DIGEST. */
+  /** Returns the replica of a key of the families DAMAGED, RESIDENT, TOMBSTONE or DIGEST. */
   static CrdtKey replicaOf(byte[] key) throws IOException {
     CodedInputStream in = afterLife(key);
     String function = in.readString();

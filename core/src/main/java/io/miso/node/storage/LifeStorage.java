@@ -1,6 +1,7 @@
 package io.miso.node.storage;
 
 import io.miso.crdt.Crdt;
+import io.miso.grpc.storage.v1.StoredPositions;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.SessionRecords;
 import io.miso.node.engine.table.CheckpointState;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The storage of one life: the replicas that a node holds under one id. The methods of {@link
@@ -63,13 +65,24 @@ final class LifeStorage implements Durability {
   private final AtomicLong queuedBytes = new AtomicLong();
   private volatile long takenBytes;
   private volatile boolean ended;
+  private volatile long lastNumber;
+  private volatile Supplier<StoredPositions> positions;
 
   private Queued taken = new Queued();
 
   /** The changes of the replicas in {@code taken.changed}. */
   private List<Unsaved.Change> changes = List.of();
 
-  LifeStorage(Storage storage, long number, NodeId node, long lastBirth, long lastStamp) {
+  LifeStorage(
+      Storage storage,
+      long number,
+      NodeId node,
+      long lastBirth,
+      long lastStamp,
+      long lastNumber,
+      StoredPositions positions) {
+    this.lastNumber = lastNumber;
+    this.positions = () -> positions;
     this.storage = storage;
     this.journal = storage.journal();
     this.number = number;
@@ -181,6 +194,22 @@ final class LifeStorage implements Durability {
   }
 
   @Override
+  public long lastNumber() {
+    return lastNumber;
+  }
+
+  @Override
+  public StoredPositions positions() {
+    return positions.get();
+  }
+
+  @Override
+  public void storePositions(Supplier<StoredPositions> source) {
+    positions = source;
+    storage.knowsMore();
+  }
+
+  @Override
   public long lastStamp() {
     return lastStamp;
   }
@@ -261,6 +290,8 @@ final class LifeStorage implements Durability {
             delta == null ? published.transientState() : delta,
             published.replica(),
             sessionsOf(replica, published));
+      } else if (hasExpired(changes.get(i))) {
+        entry.keep();
       }
     }
     long position = journal.next();
@@ -298,6 +329,13 @@ final class LifeStorage implements Durability {
     return change.isNewVersion() && !change.replica().checkpointState().isReleased();
   }
 
+  /** An expiry needs no record, but its tombstone needs a number of its own. */
+  private static boolean hasExpired(Unsaved.Change change) {
+    return change.published().isTombstone()
+        && change.replica().durable().isLive()
+        && !change.replica().checkpointState().isReleased();
+  }
+
   /** Sessions survive a restart only in mode {@code sync}. */
   List<SessionRecords.Saved> sessionsOf(CrdtHandle replica, Published published) {
     SessionRecords sessions = isStrict() ? replica.sessions() : null;
@@ -317,13 +355,21 @@ final class LifeStorage implements Durability {
       }
       state.checkpointed(0, 0, 0, 0);
     }
+    boolean isNumbered = false;
     for (int i = 0; i < changes.size(); i++) {
       prefetcher.beforeCompleting(changes, i);
       Unsaved.Change change = changes.get(i);
       if (isRecorded(change)) {
         journaled(change, position);
       }
+      if (isRecorded(change) || hasExpired(change)) {
+        change.replica().setNumber(position, change.published());
+        isNumbered = true;
+      }
       change.replica().saved(change.published());
+    }
+    if (isNumbered) {
+      lastNumber = position;
     }
     forgetTaken();
   }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param node the default instance if the store is new
  */
 record Metadata(Head head, NodeRecord node, FunctionTable functions) {
-  static final int FORMAT = 2;
+  static final int FORMAT = 3;
 
   /** Reads the newer copy of each record. */
   static Metadata read(KeyValueStore store) throws IOException {

@@ -116,10 +116,13 @@ final class NodeRecords {
         .setNodeId(id.toBytes())
         .setIncarnation(incarnation)
         .setLife(lives.get(lives.size() - 1).number)
+        .setPositions(lives.get(lives.size() - 1).positions())
         .setPeers(peers.get());
     for (LifeStorage earlier : lives.subList(0, lives.size() - 1)) {
-      record.addEarlier(
-          EarlierLife.newBuilder().setLife(earlier.number).setNodeId(earlier.node.toBytes()));
+      record.addEarlier(EarlierLife.newBuilder()
+          .setLife(earlier.number)
+          .setNodeId(earlier.node.toBytes())
+          .setOutdated(earlier.positions().getOutdated()));
     }
     new TreeMap<>(absentHours.get())
         .forEach((absent, hours) ->

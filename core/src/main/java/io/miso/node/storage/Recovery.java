@@ -1,6 +1,7 @@
 package io.miso.node.storage;
 
 import io.miso.grpc.storage.v1.NodeRecord;
+import io.miso.grpc.storage.v1.StoredFunctionPositions;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.storage.store.Batch;
@@ -56,7 +57,12 @@ final class Recovery {
       }
       return stored;
     }
-    boolean unnamedLoss = loss.recentWrites() || Metadata.isLost(store, loss);
+    boolean isMetadataLost = Metadata.isLost(store, loss);
+    // Rewriting lost metadata would hide that loss from the next start.
+    if (!isMetadataLost && stored.hasIdentity() && stored.node().getFormat() < Metadata.FORMAT) {
+      stored = upgrade(stored);
+    }
+    boolean unnamedLoss = loss.recentWrites() || isMetadataLost;
     JournalReplay journal = JournalReplay.read(store, stored.head());
     unnamedLoss |= journal.hasGaps();
     NodeRecord node = stored.hasIdentity() ? stored.node() : newIdentity(journal);
@@ -69,7 +75,7 @@ final class Recovery {
       next = Math.max(next, repair.run() + 1);
     }
     for (long life : lives) {
-      replay(journal, life, next - 1);
+      replay(journal, life);
     }
     Head head = stored.head();
     boolean incomplete = !restored && (unnamedLoss || head.incomplete());
@@ -94,7 +100,10 @@ final class Recovery {
             wentBack ? next : head.writersFrom(),
             incomplete),
         wentBack
-            ? node.toBuilder().clearStarts().setSessionsOver(Long.MAX_VALUE).build()
+            ? withoutVoidPositions(node, unnamedLoss).toBuilder()
+                .clearStarts()
+                .setSessionsOver(Long.MAX_VALUE)
+                .build()
             : node,
         stored.functions());
     Batch batch = new Batch().deleteRange(Keys.entries(0, next));
@@ -104,6 +113,27 @@ final class Recovery {
       store.clearLoss();
     }
     return recovered;
+  }
+
+  /** The records of format 2 are valid in format 3. This must precede the replay, whose tombstones an older release would misread. */
+  private Metadata upgrade(Metadata stored) throws IOException {
+    NodeRecord node = stored.node().toBuilder().setFormat(Metadata.FORMAT).build();
+    Metadata upgraded = new Metadata(stored.head(), node, stored.functions());
+    Batch batch = new Batch();
+    upgraded.write(stored, batch);
+    store.write(batch);
+    return upgraded;
+  }
+
+  /** A position vouches for data, so none is valid after a loss of unknown extent. */
+  private static NodeRecord withoutVoidPositions(NodeRecord node, boolean unnamedLoss) {
+    NodeRecord.Builder kept = node.toBuilder();
+    if (unnamedLoss) {
+      kept.getPositionsBuilder()
+          .getFunctionsBuilderList()
+          .forEach(StoredFunctionPositions.Builder::clearPositions);
+    }
+    return kept.build();
   }
 
   /** Replaces a lost identity. The node's present life is the latest one that has data. */
@@ -124,7 +154,7 @@ final class Recovery {
         .build();
   }
 
-  private void replay(JournalReplay journal, long life, long position) throws IOException {
+  private void replay(JournalReplay journal, long life) throws IOException {
     Checkpoints checkpoints = new Checkpoints(store, life);
     CheckpointLoader loader = new CheckpointLoader(checkpoints);
     for (CrdtKey key : journal.keys(life)) {
@@ -137,7 +167,7 @@ final class Recovery {
       if (state == null) {
         batch.remove(key);
       } else {
-        batch.put(key, state.published(), state.sessions(), outcome.delta(), position);
+        batch.put(key, state.published(), state.sessions(), outcome.delta(), outcome.position());
       }
     }
     loader.flush();

@@ -8,6 +8,7 @@ import io.miso.node.storage.store.KeyRange;
 import io.miso.node.storage.store.KeyValueStore;
 import io.miso.node.storage.store.Loss;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,8 @@ final class Repair {
   private static final long MAX_BATCH_BYTES = 1 << 20;
   private static final int MAX_LOGGED = 100;
   private static final byte[] NO_VALUE = {};
+  private static final List<Family> CATALOG =
+      List.of(Family.DIGEST, Family.RESIDENT, Family.TOMBSTONE);
 
   private final Checkpoints checkpoints;
   private final KeyValueStore store;
@@ -44,7 +47,7 @@ final class Repair {
   private long lastPosition;
 
   private @Nullable ObjectKey object;
-  private int objectCount;
+  private ObjectCount objectCount = ObjectCount.NONE;
   private FunctionTotals totals = new FunctionTotals();
 
   Repair(Checkpoints checkpoints, Loss loss) {
@@ -52,7 +55,7 @@ final class Repair {
     this.store = checkpoints.store;
     this.keys = checkpoints.keys;
     this.loss = loss;
-    this.local = !isLost(Family.STATE) || !(isLost(Family.DIGEST) || isLost(Family.RESIDENT));
+    this.local = !isLost(Family.STATE) || CATALOG.stream().noneMatch(this::isLost);
   }
 
   /** Returns false if both records of a replica may be lost, so that the repair cannot name all damage. */
@@ -66,8 +69,9 @@ final class Repair {
       return 0;
     }
     if (isLost(Family.STATE)) {
-      Scans.forEach(store, keys.all(Family.DIGEST), (key, value) -> check(key, value, true));
-      Scans.forEach(store, keys.all(Family.RESIDENT), (key, value) -> check(key, value, false));
+      for (Family family : CATALOG) {
+        Scans.forEach(store, keys.all(family), this::check);
+      }
     }
     deleteDoubtfulIndexEntries();
     flush();
@@ -86,7 +90,7 @@ final class Repair {
   }
 
   /** Marks the replica of a catalog entry as damaged, unless its state is intact. */
-  private void check(byte[] catalogKey, byte[] value, boolean indexed) throws IOException {
+  private void check(byte[] catalogKey, byte[] value) throws IOException {
     CrdtKey key = Keys.replicaOf(catalogKey);
     if (!loss.covers(keys.state(key))) {
       return;
@@ -96,16 +100,21 @@ final class Repair {
     boolean isCurrent = found != null
         && (loss.covers(catalogKey)
             ? found.entry().position() >= entry.position()
-            : found.entry().equals(entry) && found.isIndexed() == indexed);
+            : found.entry().equals(entry)
+                && Arrays.equals(checkpoints.catalogKey(found), catalogKey));
     if (!isCurrent) {
       batch.delete(catalogKey);
-      markDamaged(key, entry);
+      markDamaged(key, entry, Arrays.equals(catalogKey, keys.tombstone(key)));
     }
   }
 
-  private Checkpoint markDamaged(CrdtKey key, CatalogEntry lost) throws IOException {
-    Checkpoint marker = Checkpoint.damaged(key, lost);
-    batch.delete(keys.resident(key)).delete(keys.due(key, lost.dueMs()));
+  private Checkpoint markDamaged(CrdtKey key, CatalogEntry lost, boolean wasTombstone)
+      throws IOException {
+    Checkpoint marker = Checkpoint.damaged(key, lost, wasTombstone);
+    batch
+        .delete(keys.resident(key))
+        .delete(keys.tombstone(key))
+        .delete(keys.due(key, lost.dueMs()));
     batch.put(keys.digest(key), marker.entry().encode()).put(keys.damaged(key), NO_VALUE);
     Scans.forEach(store, keys.parts(key), (part, value) -> batch.delete(part));
     replace(key, marker);
@@ -144,7 +153,8 @@ final class Repair {
       replace(key, null);
       return;
     }
-    Checkpoint checkpoint = hasAllParts(found) ? found : markDamaged(key, found.entry());
+    Checkpoint checkpoint =
+        hasAllParts(found) ? found : markDamaged(key, found.entry(), found.isTombstone());
     lastPosition = Math.max(lastPosition, checkpoint.entry().position());
     byte[] catalogKey = checkpoints.catalogKey(checkpoint);
     if (!local || loss.covers(catalogKey)) {
@@ -156,7 +166,7 @@ final class Repair {
     }
     if (checkpoint.isIndexed()) {
       moveTo(key.object());
-      objectCount++;
+      objectCount = objectCount.plus(ObjectCount.of(checkpoint, 1));
       totals.addReplica(checkpoint, 1);
     }
     flushIfFull();
@@ -164,7 +174,7 @@ final class Repair {
 
   /** Returns true if the catalog proves that the replica does not exist. */
   private boolean wasDeleted(CrdtKey key) throws IOException {
-    for (byte[] catalogKey : List.of(keys.digest(key), keys.resident(key))) {
+    for (byte[] catalogKey : List.of(keys.digest(key), keys.resident(key), keys.tombstone(key))) {
       if (loss.covers(catalogKey) || store.get(catalogKey) != null) {
         return false;
       }
@@ -189,11 +199,11 @@ final class Repair {
     if (previous == null || previous.equals(next)) {
       return;
     }
-    if (checkpoints.count(previous) != objectCount) {
+    if (!checkpoints.count(previous).equals(objectCount)) {
       checkpoints.putCount(previous, objectCount, batch);
     }
-    objectCount = 0;
-    totals.addObjects(1);
+    totals.addObjects(Integer.signum(objectCount.live()));
+    objectCount = ObjectCount.NONE;
     if (next == null || !next.function().equals(previous.function())) {
       batch.put(keys.totals(previous.function(), 0), totals.encode());
       totals = new FunctionTotals();

@@ -5,6 +5,7 @@ import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.replication.v1.KnownNodes;
 import io.miso.grpc.storage.v1.EarlierLife;
 import io.miso.grpc.storage.v1.NodeRecord;
+import io.miso.grpc.storage.v1.StoredPositions;
 import io.miso.node.engine.table.SavedCopies;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
@@ -81,9 +82,11 @@ public final class Storage implements AutoCloseable {
    * The states of an earlier life that are neither merged nor exported yet (docs/adr/0015-forgotten-nodes.md).
    *
    * @param node the node's id in that life
+   * @param isOutdated true if the life ended because it was restored from an old backup
    * @param states read from disk as they are iterated
    */
-  public record Left(NodeId node, Iterable<Map.Entry<CrdtKey, Crdt<?>>> states) {}
+  public record Left(
+      NodeId node, boolean isOutdated, Iterable<Map.Entry<CrdtKey, Crdt<?>>> states) {}
 
   /**
    * A store and its surroundings.
@@ -211,11 +214,20 @@ public final class Storage implements AutoCloseable {
     this.records = new NodeRecords(stored, incarnation, sessions);
     this.writer = new StoreWriter(store(), stored, journal, lives, records);
     for (EarlierLife earlier : before.getEarlierList()) {
-      lives.add(new LifeStorage(this, earlier.getLife(), NodeId.of(earlier.getNodeId()), 0, 0));
+      StoredPositions positions =
+          StoredPositions.newBuilder().setOutdated(earlier.getOutdated()).build();
+      lives.add(new LifeStorage(
+          this, earlier.getLife(), NodeId.of(earlier.getNodeId()), 0, 0, 0, positions));
     }
     NodeId id = stored.hasIdentity() ? NodeId.of(before.getNodeId()) : fresh;
     LifeStorage life = new LifeStorage(
-        this, before.getLife(), id, stored.head().births(), stored.head().stamp());
+        this,
+        before.getLife(),
+        id,
+        stored.head().births(),
+        stored.head().stamp(),
+        journal.next() - 1,
+        before.getPositions());
     lives.add(life);
     try {
       loadEarlierLives();
@@ -260,7 +272,7 @@ public final class Storage implements AutoCloseable {
       if (!states.iterator().hasNext()) {
         life.end();
       } else {
-        left.add(new Left(life.node, states));
+        left.add(new Left(life.node, life.positions().getOutdated(), states));
       }
     }
   }
@@ -275,7 +287,14 @@ public final class Storage implements AutoCloseable {
   /** Starts a new, empty life under another id. The previous life stays on disk until {@link #over}. */
   public StoredNode startOver(NodeId fresh) {
     LifeStorage before = present();
-    LifeStorage life = new LifeStorage(this, before.number + 1, fresh, 0, before.stamp());
+    LifeStorage life = new LifeStorage(
+        this,
+        before.number + 1,
+        fresh,
+        0,
+        before.stamp(),
+        before.lastNumber(),
+        StoredPositions.getDefaultInstance());
     KnownNodes peers = records.peers();
     lives.add(life);
     records.setComplete();

@@ -174,7 +174,7 @@ final class StoreWriter {
     PendingWrite write = new PendingWrite();
     boolean anyDue = false;
     for (LifeStorage life : lives) {
-      anyDue |= life.checkpointer.stage(neededBefore, journal.next() - 1, write);
+      anyDue |= life.checkpointer.stage(neededBefore, write);
     }
     stageMetadata(List.copyOf(lives), journal.first(), journal.next(), 0, write);
     write(write);

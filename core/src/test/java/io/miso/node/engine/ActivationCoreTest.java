@@ -14,7 +14,6 @@ import io.miso.node.TestNodes;
 import io.miso.node.engine.tombstone.Holders;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Update;
-import io.miso.node.replication.digest.FunctionDigests;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,16 +99,17 @@ final class ActivationCoreTest {
   }
 
   @Test
-  void activation_doesNotChangeTheDigests() {
+  void activation_isNoChangeForPeers() {
     TestEngine node = new TestEngine("engine.activate-after = 1");
     node.increment(KEY);
-    FunctionDigests before = node.objects.table().digests("f");
+    long before = node.replica(KEY).number();
     for (int i = 0; i < 10; i++) {
       node.time.passes(IDLE_MS);
       assertThat(node.value(KEY)).isOne();
       assertThat(node.engine.lifeCycle(KEY)).isEqualTo(ACTIVE);
     }
-    assertThat(node.objects.table().digests("f")).isSameAs(before);
+    assertThat(node.replica(KEY).number()).isEqualTo(before);
+    assertThat(node.objects.table().lastNumbers("f").ofChanges()).isEqualTo(before);
   }
 
   @Test

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.ReplicaId;
 import io.miso.node.TestNodes;
+import io.miso.node.engine.table.ChangeNumbers;
 import io.miso.node.engine.table.DamagedReplicaException;
 import io.miso.node.engine.table.ForwardingStoredReplicas;
 import io.miso.node.engine.table.Intake.Incoming;
@@ -21,7 +22,6 @@ import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.UnavailableException;
 import io.miso.node.replication.exchange.Copies;
-import io.miso.node.replication.exchange.Covered;
 import io.miso.node.storage.MemoryDisk;
 import java.io.IOException;
 import java.time.Duration;
@@ -117,7 +117,7 @@ final class DamagedReplicaCoreTest {
 
     node.engine.join(
         List.of(new Incoming(KEY, delta), new Incoming(counter("intact"), delta)),
-        new JoinReport(key -> events.add("rejected " + key.name()), state -> {}),
+        new JoinReport(key -> events.add("rejected " + key.name()), null),
         () -> events.add("joined"));
 
     assertThat(events).containsExactly("rejected damaged", "joined");
@@ -148,7 +148,8 @@ final class DamagedReplicaCoreTest {
     assertThat(node.replica(KEY).published().replica()).isNotNull().isNotEqualTo(writer);
     assertThat(node.objects.table().count("f")).isEqualTo(2);
     node.evict(KEY);
-    assertThat(node.objects.table().digests("f").evicted().count()).isEqualTo(2);
+    assertThat(node.objects.table().count("f")).isEqualTo(2);
+    assertThat(node.objects.table().countHere("f")).isZero();
     assertThat(new TestEngine("", TestEngine.storage(disk.mount(), false)).value(KEY))
         .isEqualTo(9);
   }
@@ -181,8 +182,8 @@ final class DamagedReplicaCoreTest {
   void syncCoversIt_butHasNoStateToSend() {
     Copies copies = Copies.in(node.objects.table());
 
-    assertThat(copies.covered(Covered.only(KEY))).hasSize(1);
-    assertThat(copies.stored(OBJECT, "", 9, hash -> true).versions()).containsKey(KEY);
+    assertThat(copies.mayHaveChanged(KEY, ChangeNumbers.NONE)).isTrue();
+    assertThat(copies.changes(OBJECT, ChangeNumbers.NONE, 0).next(9, 1_000)).contains(KEY);
     assertThat(copies.snapshot(KEY)).isNull();
   }
 

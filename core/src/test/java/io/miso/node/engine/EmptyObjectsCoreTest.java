@@ -6,6 +6,7 @@ import io.miso.crdt.CrdtType;
 import io.miso.crdt.PNCounter;
 import io.miso.node.TestNodes;
 import io.miso.node.engine.replica.Operation;
+import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.Durability;
 import io.miso.node.engine.table.RecordedReplication;
 import io.miso.node.engine.tombstone.Holders;
@@ -49,7 +50,7 @@ final class EmptyObjectsCoreTest {
     replication.holders = new Holders(true, List.of(TestNodes.id(2)), List.of(TestNodes.id(2)));
     update(0, ADD);
     update(1, ADD);
-    objects.table().share(List.of(visitor(0)));
+    objects.table().forEachHere(visitor(0).object().function(), CrdtHandle::share);
 
     update(0, new Update.Delete());
 

@@ -19,7 +19,9 @@ import io.miso.node.operation.LimitException;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Update;
-import io.miso.node.replication.digest.FunctionDigests;
+import io.miso.node.replication.audit.DigestTable;
+import io.miso.node.replication.audit.Fingerprints;
+import io.miso.node.site.Prefixes;
 import io.miso.node.state.Inventory;
 import io.miso.node.storage.MemoryDisk;
 import java.io.IOException;
@@ -115,18 +117,16 @@ final class EvictedStateCoreTest {
     // A bound at a key's hash divides its range, which then has to be read from disk.
     long first =
         all.isEmpty() ? 0 : KeyHash.of(all.get(random.nextInt(all.size())).key());
+    DigestTable digests = new DigestTable(table, List.of("f"), Prefixes.ALL);
     for (long from : List.of(0L, first, first + 1)) {
       long expected = 0;
       for (CrdtHandle each : all) {
         long hash = KeyHash.of(each.key());
-        if (Long.compareUnsigned(hash, from) >= 0 && !each.durable().state().isEmpty()) {
+        if (Long.compareUnsigned(hash, from) >= 0 && each.durable().isLive()) {
           expected += KeyHash.with(hash, StoredReplicas.digestOf(each.durable()));
         }
       }
-      FunctionDigests digests = table.digests("f");
-      long[] sum = {digests.live().sum(from, -1) + digests.leftovers().sum(from, -1)};
-      digests.evicted().sum(from, -1, (count, part) -> sum[0] += part);
-      assertThat(sum[0]).isEqualTo(expected);
+      assertThat(Fingerprints.sum(digests, from)).isEqualTo(expected);
     }
   }
 

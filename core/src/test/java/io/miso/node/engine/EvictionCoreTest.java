@@ -10,6 +10,8 @@ import io.miso.crdt.ReplicaId;
 import io.miso.node.TestNodes;
 import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.replica.Operation;
+import io.miso.node.engine.table.ChangeCursor;
+import io.miso.node.engine.table.ChangeNumbers;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.engine.table.Intake.Incoming;
@@ -209,9 +211,10 @@ final class EvictionCoreTest {
 
     assertThat(replication.held).endsWith("f");
     assertThat(objects.table().here(COUNTER)).isNull();
-    assertThat(objects.table().digests("f").evicted().count())
-        .as("peers compare it")
-        .isEqualTo(1);
+    assertThat(ChangeCursor.of(objects.table(), COUNTER.object(), ChangeNumbers.NONE, 0)
+            .next(9, 1_000))
+        .as("a scan finds it")
+        .containsExactly(COUNTER);
     update(key("second", CrdtType.PNCOUNTER), new Update.CounterAdd(1));
     update(
         new CrdtKey(new ObjectKey("f", "more"), "c", CrdtType.GCOUNTER), new Update.CounterAdd(1));

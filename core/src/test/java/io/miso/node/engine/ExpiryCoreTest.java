@@ -17,6 +17,7 @@ import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.engine.table.RecordedReplication;
 import io.miso.node.engine.tombstone.Holders;
 import io.miso.node.engine.watch.Watch;
+import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome;
@@ -134,8 +135,7 @@ final class ExpiryCoreTest {
     assertThat(value()).isZero();
     assertThat(copy().hasContent()).isFalse();
 
-    long version = copy().published().version();
-    objects.way().acknowledged(TestNodes.id(2), COUNTER, version, time.nowMs);
+    peerHasTheTombstone();
     time.passes(5 * MINUTE);
     assertThat(objects.table().get(COUNTER)).isNull();
 
@@ -166,9 +166,18 @@ final class ExpiryCoreTest {
   }
 
   @Test
-  void stateThatArrivesExpired_isNotStored() {
-    join(written(OTHER, time.nowMs));
+  void stateThatExpiredHalfARetentionAgo_isNotStored() {
+    time.passes(MINUTE);
+    join(written(OTHER, time.nowMs - MINUTE / 2));
     assertThat(objects.table().get(COUNTER)).isNull();
+  }
+
+  @Test
+  void stateThatHasJustExpired_isStored_becauseItsRenewalMayFollow() {
+    time.passes(MINUTE);
+    join(written(OTHER, time.nowMs - MINUTE / 2 + 1));
+    assertThat(copy().isTombstone()).isTrue();
+    assertThat(value()).isZero();
   }
 
   /** A node that was offline has the writes without their deadline. */
@@ -332,7 +341,7 @@ final class ExpiryCoreTest {
     update(new Update.Expire(MINUTE, true));
     Crdt<?> there = copy().published().state();
     time.passes(2 * MINUTE);
-    objects.way().acknowledged(TestNodes.id(2), COUNTER, copy().published().version(), time.nowMs);
+    peerHasTheTombstone();
     time.passes(5 * MINUTE);
     assertThat(objects.table().get(COUNTER)).isNull();
 
@@ -463,6 +472,11 @@ final class ExpiryCoreTest {
     assertThat(watch.take()).isNull();
     assertThat(watch.isComplete()).isTrue();
     assertThat(objects.way().lifeCycle(COUNTER)).isEqualTo(LifeCycle.TOMBSTONE);
+  }
+
+  private void peerHasTheTombstone() {
+    List<NodeId> peer = List.of(TestNodes.id(2));
+    replication.holders = new Holders(true, peer, peer, copy().number());
   }
 
   /** Returns a state after another node renewed it, shortly after the test began. */

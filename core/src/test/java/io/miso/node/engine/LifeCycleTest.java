@@ -16,7 +16,7 @@ final class LifeCycleTest {
       PASSIVATED | PASSIVATED | TOMBSTONE | ACTIVE   | -          | EVICTED | -          | ABSENT
       ACTIVE     | ACTIVE     | ACTIVE    | -        | PASSIVATED | -       | -          | -
       EVICTED    | -          | -         | -        | -          | -       | PASSIVATED | -
-      TOMBSTONE  | PASSIVATED | TOMBSTONE | -        | -          | -       | -          | ABSENT
+      TOMBSTONE  | PASSIVATED | TOMBSTONE | -        | -          | EVICTED | -          | ABSENT
       """)
   void onlyTheListedTransitions_areAllowed(ArgumentsAccessor row) {
     LifeCycle state = LifeCycle.valueOf(row.getString(0));

@@ -81,6 +81,6 @@ final class UnseenReplicasCoreTest {
       node.time.passes(1_000);
       node.commit();
     }
-    return node.objects.table().here(KEY) != null;
+    return node.objects.table().get(KEY) != null;
   }
 }

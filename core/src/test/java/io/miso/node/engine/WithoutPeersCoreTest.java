@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.CrdtType;
 import io.miso.node.TestNodes;
+import io.miso.node.engine.table.ChangeCursor;
+import io.miso.node.engine.table.ChangeNumbers;
 import io.miso.node.engine.table.Durability;
 import io.miso.node.engine.table.RecordedReplication;
 import io.miso.node.operation.CrdtKey;
@@ -12,6 +14,8 @@ import io.miso.node.operation.Update;
 import io.miso.node.storage.MemoryDisk;
 import io.miso.node.storage.Storage;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A node keeps deltas only if a peer can need them. */
@@ -23,25 +27,33 @@ final class WithoutPeersCoreTest {
   private final TimedObjects time = new TimedObjects(replication);
 
   @Test
-  void withoutStorage_aLaterPeerFindsTheChangeInTheDigests() {
+  void withoutStorage_aLaterPeerFindsTheChangeInAScan() {
     SimulatedObjects objects = time.start("", Durability.NONE);
 
     addBeforeAPeerAppears(objects);
 
     assertThat(replication.published).isEmpty();
-    assertThat(objects.table().digests("f").live().count()).isEqualTo(1);
+    assertThat(scan(objects)).containsExactly(COUNTER);
   }
 
   @Test
-  void withStorage_aLaterPeerGetsTheDelta_becauseDigestsLackUnsavedChanges() throws IOException {
+  void withStorage_theMarkOfAScanWaitsForUnsavedChanges() throws IOException {
     Storage storage = new Storage(new MemoryDisk().mount(), false, TestNodes.id(1), 0);
     SimulatedObjects objects = time.start("", storage.node().durability());
 
     addBeforeAPeerAppears(objects);
-    assertThat(objects.table().digests("f").live().count()).isZero();
+    List<CrdtKey> found = new ArrayList<>();
+    objects.way().mark("f", (number, shipped) -> found.addAll(scan(objects)));
+    assertThat(found).isEmpty();
     storage.commit();
 
-    assertThat(replication.published).hasSize(1);
+    assertThat(replication.published).isEmpty();
+    assertThat(found).containsExactly(COUNTER);
+  }
+
+  private static List<CrdtKey> scan(SimulatedObjects objects) {
+    return ChangeCursor.of(objects.table(), COUNTER.object(), ChangeNumbers.NONE, 0)
+        .next(9, 1_000);
   }
 
   private void addBeforeAPeerAppears(SimulatedObjects objects) {

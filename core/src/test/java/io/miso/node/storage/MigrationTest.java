@@ -193,13 +193,13 @@ final class MigrationTest {
     Batch batch = new Batch();
     new Metadata(
             Head.INITIAL,
-            NodeRecord.newBuilder().setFormat(3).build(),
+            NodeRecord.newBuilder().setFormat(4).build(),
             FunctionTable.getDefaultInstance())
         .write(null, batch);
     DiskStore.open(disk.mount()).write(batch);
 
     assertThatThrownBy(() -> new Storage(disk.mount(), true, TestNodes.id(1), 0))
-        .hasMessageContaining("newer release in format 3");
+        .hasMessageContaining("newer release in format 4");
   }
 
   private void assertHasAllStates(KeyValueStore store) throws IOException {

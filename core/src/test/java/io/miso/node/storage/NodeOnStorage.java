@@ -10,12 +10,14 @@ import io.miso.node.engine.SimulatedObjects;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.RecordedReplication;
 import io.miso.node.engine.table.StoredReplicas;
+import io.miso.node.engine.tombstone.Holders;
 import io.miso.node.function.FunctionUses;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Update;
 import java.io.IOException;
 import java.util.Comparator;
+import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
 
@@ -67,6 +69,30 @@ final class NodeOnStorage {
 
   void add(CrdtKey counter, long amount) {
     update(counter, new Update.CounterAdd(amount));
+  }
+
+  /** Leaves a tombstone that an offline peer lacks. */
+  void addAndDelete(CrdtKey counter) {
+    waitForOfflinePeer();
+    add(counter, 1);
+    objects.table().forEachHere("f", CrdtHandle::share);
+    update(counter, new Update.Delete());
+  }
+
+  void waitForOfflinePeer() {
+    replication.holders = new Holders(true, List.of(), List.of(TestNodes.id(2)));
+  }
+
+  /** Returns the number of a replica, in memory or on disk. */
+  long number(CrdtKey key) {
+    CrdtHandle replica = objects.table().here(key);
+    return replica == null
+        ? stored().numbers(key.object(), key.name(), 1).stream()
+            .filter(each -> each.key().equals(key))
+            .findFirst()
+            .orElseThrow()
+            .number()
+        : replica.number();
   }
 
   void addElements(CrdtKey set, String prefix, int count) {

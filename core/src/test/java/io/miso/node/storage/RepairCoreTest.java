@@ -78,6 +78,80 @@ final class RepairCoreTest {
     assertThat(unnamed).as("one journal entry").isEqualTo(1);
   }
 
+  @Test
+  void damageToAnyRecordOfATombstone_neverMakesItAbsentOrLive() throws IOException {
+    CrdtKey deleted = counter("deleted");
+    NodeOnStorage first = new NodeOnStorage(disk.mount());
+    first.addAndDelete(deleted);
+    first.idle();
+    first.storage.drain(() -> true);
+    Crdt<?> tombstone = first.state(deleted);
+    assertThat(tombstone.isEmpty()).isFalse();
+    int live = first.stored().count(OBJECT);
+
+    for (byte[] key : List.of(KEYS.tombstone(deleted), KEYS.object(OBJECT))) {
+      MemoryDisk copy = disk.copied();
+      Disk mounted = copy.mount();
+      flipValue(mounted, numberOf(key));
+      NodeOnStorage node = new NodeOnStorage(mounted);
+
+      assertThat(node.storage.damage()).isEqualTo(Storage.Damage.NONE);
+      assertThat(node.state(deleted)).isEqualTo(tombstone);
+      assertThat(node.stored().tombstones("f", null, 9))
+          .extracting(each -> each.key())
+          .containsExactly(deleted);
+      assertThat(node.stored().count(OBJECT)).isEqualTo(live);
+      assertThat(copy.notAsIndexed()).isEmpty();
+    }
+
+    Disk mounted = disk.mount();
+    flipValue(mounted, numberOf(KEYS.state(deleted)));
+    NodeOnStorage node = new NodeOnStorage(mounted);
+
+    assertThat(node.storage.damage()).isEqualTo(new Storage.Damage(1, List.of(deleted), false));
+    assertThat(node.stored().tombstones("f", null, 9)).isEmpty();
+    assertThat(disk.notAsIndexed()).isEmpty();
+  }
+
+  @Test
+  void lossOfBothRecordsOfATombstone_isAnUnnamedLoss() throws IOException {
+    CrdtKey deleted = counter("deleted");
+    NodeOnStorage first = new NodeOnStorage(disk.mount());
+    first.addAndDelete(deleted);
+    first.idle();
+    first.storage.drain(() -> true);
+    Disk mounted = disk.mount();
+    flipValue(mounted, numberOf(KEYS.state(deleted)));
+    flipValue(mounted, numberOf(KEYS.tombstone(deleted)));
+
+    assertThat(new NodeOnStorage(mounted).storage.damage().incomplete()).isTrue();
+    assertThat(disk.notAsIndexed()).isEmpty();
+  }
+
+  @Test
+  void damageToAnEvictedTombstoneOfARunningNode_keepsTheCountsRight() throws IOException {
+    CrdtKey deleted = counter("deleted");
+    Disk mounted = disk.mount();
+    NodeOnStorage node = new NodeOnStorage(mounted);
+    node.addAndDelete(deleted);
+    node.idle();
+    node.storage.drain(() -> true);
+    int replicas = node.objects.table().count("f");
+    int crdts = node.objects.table().scans().count(OBJECT);
+    flipValue(mounted, numberOf(KEYS.state(deleted)));
+    assertThatThrownBy(() -> node.stored().read(OBJECT, deleted.name()))
+        .isInstanceOf(DamagedReplicaException.class);
+
+    var unused = node.objects.way().deleteDamaged(OBJECT, deleted.name());
+    node.idle();
+
+    assertThat(node.storage.damage()).isEqualTo(Storage.Damage.NONE);
+    assertThat(node.objects.table().count("f")).isEqualTo(replicas - 1);
+    assertThat(node.objects.table().scans().count(OBJECT)).isEqualTo(crdts);
+    assertThat(node.objects.table().countEvictedTombstones("f")).isZero();
+    assertThat(disk.notAsIndexed()).isEmpty();
+  }
+
   private void assertIntactOrRefused(NodeOnStorage node) {
     written.forEach((key, state) -> {
       if (node.storage.damage().examples().contains(key)) {

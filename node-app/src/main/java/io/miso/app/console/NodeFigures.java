@@ -5,6 +5,7 @@ import io.miso.app.terminal.JsonLine;
 import io.miso.grpc.node.v1.FunctionStatus;
 import io.miso.grpc.node.v1.LimitStatus;
 import io.miso.grpc.node.v1.NodeLabel;
+import io.miso.grpc.node.v1.PeerPosition;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.grpc.node.v1.StorageStatus;
@@ -86,6 +87,12 @@ record NodeFigures(StatusResponse status, History history) {
     members.put("full", peer.getFull());
     members.put("waiting", peer.getUnacknowledged());
     members.put("bulkTransfers", StatusPage.bulkTransfers(peer));
+    List<PeerPosition> positions = peer.getPositionsList();
+    members.put(
+        "commitsBehind",
+        positions.stream().mapToLong(PeerPosition::getCommitsBehind).max().orElse(0));
+    members.put("scans", positions.stream().anyMatch(PeerPosition::getScans));
+    members.put("holdsTombstones", positions.stream().anyMatch(PeerPosition::getHoldsTombstones));
     members.put("withheld", peer.getWithheld());
     members.put("oldestMs", peer.getOldestUnacknowledgedMs());
     members.put("changes", peer.getLag().getCount());

@@ -1,5 +1,6 @@
 package io.miso.app.doctor;
 
+import io.miso.grpc.node.v1.PeerPosition;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.PeerStatus.Reachability;
 import io.miso.grpc.node.v1.StatusResponse;
@@ -25,13 +26,18 @@ final class PeerCheck {
     List<Finding> findings = new ArrayList<>();
     long reached = 0;
     for (PeerStatus peer : peers) {
-      String name = "'" + peer.getNode().getName() + "' at " + peer.getNode().getAddress();
+      String address = peer.getNode().getAddress();
+      String name =
+          "'" + peer.getNode().getName() + "'" + (address.isEmpty() ? "" : " at " + address);
       if (peer.getReachability() == Reachability.REACHABLE) {
         reached++;
         reached(peer, name, findings);
       } else {
+        boolean holdsTombstones =
+            peer.getPositionsList().stream().anyMatch(PeerPosition::getHoldsTombstones);
         findings.add(CHECK.warning(
-            name + " is " + peer.getReachability().toString().toLowerCase(Locale.ROOT),
+            name + " is " + peer.getReachability().toString().toLowerCase(Locale.ROOT)
+                + (holdsTombstones ? ", and this node keeps tombstones for it" : ""),
             advice(peer)));
       }
     }

@@ -105,6 +105,7 @@ record StatusObject(StatusResponse status) {
     members.put("unacknowledged", peer.getUnacknowledged());
     members.put("oldestMs", peer.getOldestUnacknowledgedMs());
     members.put("bulkTransfers", StatusPage.bulkTransfers(peer));
+    members.put("positions", StatusPage.positions(peer));
     return members;
   }
 

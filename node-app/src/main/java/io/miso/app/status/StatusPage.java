@@ -7,6 +7,7 @@ import io.miso.grpc.node.v1.FunctionStatus;
 import io.miso.grpc.node.v1.HeapStatus;
 import io.miso.grpc.node.v1.LagBucket;
 import io.miso.grpc.node.v1.NodeLabel;
+import io.miso.grpc.node.v1.PeerPosition;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.RedisStatus;
 import io.miso.grpc.node.v1.ReplicationLag;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,9 @@ import java.util.stream.Stream;
 
 /** Lays out the status of a node for reading. */
 public record StatusPage(StatusResponse status) {
+  /** A hub has a position for each site and function. */
+  private static final int MAX_POSITIONS = 20;
+
   /**
    * Returns the lines. Control characters are escaped, because functions and peers choose the
    * names.
@@ -59,8 +64,12 @@ public record StatusPage(StatusResponse status) {
     if (status.hasSite()) {
       lines.addAll(sites.section());
     }
-    if (!bulkTransfers().isEmpty()) {
-      section(lines, "bulk transfers", bulkTransfers());
+    Table positions = positions();
+    if (!positions.isEmpty()) {
+      section(lines, "peers that are behind", positions);
+    }
+    if (!scans().isEmpty()) {
+      section(lines, "scans", scans());
     }
     section(lines, "refused by limits", limits());
     if (status.getSecurity().getUnprovenCount() > 0) {
@@ -214,7 +223,47 @@ public record StatusPage(StatusResponse status) {
     return table;
   }
 
-  /** Returns a peer's bulk transfers as the members of JSON objects. */
+  /** Returns a peer's positions as the members of JSON objects. */
+  static List<Map<String, Object>> positions(PeerStatus peer) {
+    List<Map<String, Object>> positions = new ArrayList<>();
+    for (PeerPosition position : peer.getPositionsList()) {
+      Map<String, Object> members = new LinkedHashMap<>();
+      members.put("function", position.getFunction());
+      members.put("commitsBehind", position.getCommitsBehind());
+      members.put("scans", position.getScans());
+      members.put("holdsTombstones", position.getHoldsTombstones());
+      positions.add(members);
+    }
+    return positions;
+  }
+
+  /** Lists unreachable peers first, because under load every peer is a few commits behind. */
+  private Table positions() {
+    List<PeerStatus> peers = SiteOverview.connections(status).stream()
+        .sorted(Comparator.comparing(
+            peer -> peer.getReachability() == PeerStatus.Reachability.REACHABLE))
+        .toList();
+    Table table = new Table("PEER", "FUNCTION", ">COMMITS", "NEEDS A SCAN", "HOLDS TOMBSTONES");
+    int rows = 0;
+    for (PeerStatus peer : peers) {
+      for (PeerPosition position : peer.getPositionsList()) {
+        if (++rows <= MAX_POSITIONS) {
+          table.row(
+              peer.getNode().getName(),
+              position.getFunction(),
+              position.getCommitsBehind() == 0 ? "-" : position.getCommitsBehind(),
+              position.getScans() ? "yes" : "no",
+              position.getHoldsTombstones() ? "yes" : "no");
+        }
+      }
+    }
+    if (rows > MAX_POSITIONS) {
+      table.row("and " + (rows - MAX_POSITIONS) + " more", "", "", "", "");
+    }
+    return table;
+  }
+
+  /** Returns a peer's scans as the members of JSON objects. */
   public static List<Map<String, Object>> bulkTransfers(PeerStatus peer) {
     List<Map<String, Object>> transfers = new ArrayList<>();
     for (BulkTransfer transfer : peer.getBulkTransfersList()) {
@@ -228,7 +277,7 @@ public record StatusPage(StatusResponse status) {
     return transfers;
   }
 
-  private Table bulkTransfers() {
+  private Table scans() {
     Table table = new Table("FUNCTION", "DIRECTION", "PEER", ">CRDTS", ">OF ABOUT", ">PROGRESS");
     for (PeerStatus peer : SiteOverview.connections(status)) {
       for (BulkTransfer transfer : peer.getBulkTransfersList()) {

@@ -30,12 +30,21 @@ function nodeCells(node) {
   const lag = node.changes ? `\u2264 ${duration(node.usualLagMs)}` : 'connected';
   const label = away ? `${STATES[node.state] ?? node.state} for ${duration(node.silentMs)}` : lag;
   const longest = node.changes && !away ? `max ${duration(node.longestLagMs)}` : '';
+  // Under load, a connected peer is always a few commits behind.
+  const lags = away || node.scans || node.full;
+  const details = [
+    node.oldestMs ? `for ${duration(node.oldestMs)}` : '',
+    lags && node.commitsBehind ? `${several(node.commitsBehind, 'commit')} behind` : '',
+    node.scans ? 'needs a scan' : '',
+    lags && node.holdsTombstones ? 'holds tombstones back' : '',
+    node.full ? 'peer heap is full' : '',
+  ].filter(Boolean).join(', ');
   return [
     cell([node.name, node.address], () => [text(node.name || '?'), element('small', '', node.address)]),
     cell([label, longest], () => [element('span', `link ${node.state}`, element('span', '', label)), element('small', '', longest)]),
-    cell([node.waiting, node.oldestMs, node.full], () => [
-      node.waiting ? several(node.waiting, 'value') : element('span', 'quiet', 'none'),
-      element('small', '', [node.oldestMs ? `for ${duration(node.oldestMs)}` : '', node.full ? 'peer heap is full' : ''].filter(Boolean).join(', ')),
+    cell([node.waiting, node.scans, details], () => [
+      node.waiting ? several(node.waiting, 'value') : element('span', 'quiet', node.scans ? 'unknown' : 'none'),
+      element('small', '', details),
     ]),
     cell([bytes(node.sentBytes)], () => bytes(node.sentBytes), 'number'),
     cell([bytes(node.receivedBytes)], () => bytes(node.receivedBytes), 'number'),

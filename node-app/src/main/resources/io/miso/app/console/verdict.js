@@ -8,13 +8,15 @@ const MOST = 3;
 
 const peer = (node) => text(node.name || node.address);
 
-function cutOff(node, now) {
+function cutOff(node, now, uptimeMs) {
   const waits = node.waiting === 0
-    ? 'No changes from this node are pending.'
+    ? (node.scans ? 'It gets a scan when it returns.' : 'No changes from this node are pending.')
     : `${several(node.waiting, 'value')} changed here ${node.waiting === 1 ? 'is' : 'are'} pending`
       + (node.oldestMs ? `; the oldest change was made ${duration(node.oldestMs)} ago.` : '.');
-  return notice('bad', [peer(node), ' is unreachable'],
-    `Last seen at ${time(now - node.silentMs)}, ${duration(node.silentMs)} ago. `, waits);
+  const seen = node.silentMs >= uptimeMs
+    ? 'Not seen since this node started. '
+    : `Last seen at ${time(now - node.silentMs)}, ${duration(node.silentMs)} ago. `;
+  return notice('bad', [peer(node), ' is unreachable'], seen, waits, node.holdsTombstones ? ' This node keeps tombstones for it.' : '');
 }
 
 function back(absence, data, startedAt) {
@@ -28,7 +30,7 @@ function catchUp(node, transfer) {
   const percent = Math.floor((100 * transfer.done) / Math.max(1, transfer.total));
   const head = transfer.incoming ? ['This node is catching up from ', peer(node)] : [peer(node), ' is catching up'];
   return notice('warning', head,
-    'Function ', text(transfer.function), `: ${count(transfer.done)} of about ${several(transfer.total, 'value')} (${percent} %).`);
+    'Scan of function ', text(transfer.function), `: ${count(transfer.done)} of about ${several(transfer.total, 'value')} (${percent} %).`);
 }
 
 // What this node knows: its own changes, and whether it hears the others.
@@ -47,7 +49,7 @@ function overall(data) {
       `Connected, but changes made here up to ${oldest} ago are not acknowledged yet.`);
   }
   // A peer that is still connecting, or in a state that this page does not know, may lack changes too.
-  const haveAll = data.peers.every((node) => node.waiting === 0 || ['unreachable', 'suspected', 'stopped'].includes(node.state));
+  const haveAll = data.peers.every((node) => (node.waiting === 0 && !node.scans) || ['unreachable', 'suspected', 'stopped'].includes(node.state));
   const onTheWay = `Changes made here are being replicated; the oldest is ${oldest} old.`;
   if (data.cutOff > 0) {
     const state = haveAll ? `No changes are pending for ${there === 1 ? 'it' : 'them'}.` : onTheWay;
@@ -71,7 +73,7 @@ export function verdict(data, startedAt) {
     notices.push(notice('bad', ['The heap is full'], 'Writes that need more memory are rejected. Reads, removals and updates of existing counters continue.'));
   }
   const away = data.peers.filter((node) => node.state === 'unreachable' || node.state === 'suspected');
-  notices.push(...away.slice(0, MOST).map((node) => cutOff(node, now)));
+  notices.push(...away.slice(0, MOST).map((node) => cutOff(node, now, data.uptimeMs)));
   if (data.cutOff > MOST) {
     notices.push(notice('bad', [`${count(data.cutOff - MOST)} more are unreachable`], 'They are listed first in the table of nodes.'));
   }

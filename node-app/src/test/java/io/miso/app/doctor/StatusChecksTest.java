@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miso.grpc.node.v1.HeapStatus;
 import io.miso.grpc.node.v1.LimitStatus;
 import io.miso.grpc.node.v1.NodeLabel;
+import io.miso.grpc.node.v1.PeerPosition;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.PeerStatus.Reachability;
 import io.miso.grpc.node.v1.StatusResponse;
@@ -46,6 +47,16 @@ final class StatusChecksTest {
             line -> assertThat(line).isEqualTo("OK       peers      1 of 2 peers are reachable"),
             line -> assertThat(line).startsWith("WARNING"));
     assertThat(peers()).singleElement().asString().startsWith("OK");
+  }
+
+  @Test
+  void peerThatHoldsTombstonesBack_isNamed_onlyIfItIsOffline() {
+    PeerPosition.Builder holds =
+        PeerPosition.newBuilder().setFunction("f").setHoldsTombstones(true);
+    assertThat(peers(peer("", Reachability.UNREACHABLE).addPositions(holds)).get(1))
+        .contains("'edge-2' is unreachable, and this node keeps tombstones for it");
+    assertThat(peers(peer("10.0.0.2:5001", Reachability.REACHABLE).addPositions(holds)))
+        .hasSize(1);
   }
 
   @Test

@@ -8,12 +8,14 @@ import io.miso.grpc.node.v1.FunctionTraffic;
 import io.miso.grpc.node.v1.LagBucket;
 import io.miso.grpc.node.v1.LimitStatus;
 import io.miso.grpc.node.v1.NodeLabel;
+import io.miso.grpc.node.v1.PeerPosition;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.PeerStatus.Reachability;
 import io.miso.grpc.node.v1.RedisStatus;
 import io.miso.grpc.node.v1.ReplicationLag;
 import io.miso.grpc.node.v1.StatusResponse;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +32,42 @@ final class StatusPageTest {
   }
 
   @Test
-  void page_showsBulkTransfers_onlyWhileTheyRun() {
+  void page_showsPositions_ofUnreachablePeersFirst_andAtMostTwenty() {
+    PeerStatus.Builder busy = peer("edge-2", 1).toBuilder();
+    for (int i = 0; i < 25; i++) {
+      busy.addPositions(PeerPosition.newBuilder().setFunction("f" + i).setCommitsBehind(2));
+    }
+    PeerStatus offline = peer("edge-3", 1).toBuilder()
+        .setReachability(Reachability.UNREACHABLE)
+        .addPositions(PeerPosition.newBuilder()
+            .setFunction("shop")
+            .setCommitsBehind(731)
+            .setScans(true)
+            .setHoldsTombstones(true))
+        .build();
+    StatusResponse status =
+        StatusResponse.newBuilder().addPeers(busy).addPeers(offline).build();
+
+    assertThat(String.join("\n", new StatusPage(status).lines()))
+        .containsPattern("edge-3 +shop +731 +yes +yes *\n +edge-2 +f0 +2 +no +no")
+        .contains("and 6 more")
+        .doesNotContain("f19");
+    assertThat(StatusObject.peer(offline))
+        .containsEntry(
+            "positions",
+            List.of(Map.of(
+                "function",
+                "shop",
+                "commitsBehind",
+                731L,
+                "scans",
+                true,
+                "holdsTombstones",
+                true)));
+  }
+
+  @Test
+  void page_showsScans_onlyWhileTheyRun() {
     BulkTransfer.Builder transfer = BulkTransfer.newBuilder()
         .setFunction("f")
         .setIncoming(true)
@@ -42,7 +79,7 @@ final class StatusPageTest {
         .addPeers(peer("edge-2", 1).toBuilder().addBulkTransfers(transfer))
         .build();
 
-    assertThat(new StatusPage(idle).lines()).doesNotContain("bulk transfers");
+    assertThat(new StatusPage(idle).lines()).doesNotContain("scans", "peers that are behind");
     assertThat(String.join("\n", new StatusPage(catchingUp).lines()))
         .containsPattern("f +from +edge-2 +250 +1,?000 +25 %");
   }

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Two nodes on loopback that know each other. They replicate only on {@code sync}: replication and anti-entropy run once an hour, so what a test makes
+ * Two nodes on loopback that know each other. They replicate only on {@code sync}: the replication and repair intervals are an hour, so what a test makes
  * concurrent is concurrent.
  */
 final class TwoNodes {

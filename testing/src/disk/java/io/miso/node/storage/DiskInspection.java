@@ -81,8 +81,12 @@ final class DiskInspection {
 
   private Map<ByteBuffer, CrdtKey> listedKeys() throws IOException {
     Map<ByteBuffer, CrdtKey> listed = new LinkedHashMap<>();
-    for (Keys.Family family :
-        List.of(Keys.Family.DIGEST, Keys.Family.RESIDENT, Keys.Family.DAMAGED, Keys.Family.DUE)) {
+    for (Keys.Family family : List.of(
+        Keys.Family.DIGEST,
+        Keys.Family.RESIDENT,
+        Keys.Family.TOMBSTONE,
+        Keys.Family.DAMAGED,
+        Keys.Family.DUE)) {
       Scans.forEach(
           store,
           checkpoints.keys.all(family),
@@ -95,20 +99,22 @@ final class DiskInspection {
 
   private Set<String> miscountedFunctions(List<Checkpoint> all) throws IOException {
     Map<String, FunctionTotals> expected = new HashMap<>();
-    Map<ObjectKey, Integer> counts = new HashMap<>();
+    Map<ObjectKey, ObjectCount> counts = new HashMap<>();
     for (Checkpoint each : all) {
       ObjectKey object = each.key().object();
       FunctionTotals totals =
           expected.computeIfAbsent(object.function(), function -> new FunctionTotals());
-      counts.putIfAbsent(object, 0);
+      counts.putIfAbsent(object, ObjectCount.NONE);
       if (each.isIndexed()) {
         totals.addReplica(each, 1);
-        totals.addObjects(counts.merge(object, 1, Integer::sum) == 1 ? 1 : 0);
+        int live =
+            counts.merge(object, ObjectCount.of(each, 1), ObjectCount::plus).live();
+        totals.addObjects(!each.isTombstone() && live == 1 ? 1 : 0);
       }
     }
     Set<String> wrong = new HashSet<>();
-    for (Map.Entry<ObjectKey, Integer> count : counts.entrySet()) {
-      if (checkpoints.count(count.getKey()) != count.getValue()) {
+    for (Map.Entry<ObjectKey, ObjectCount> count : counts.entrySet()) {
+      if (!checkpoints.count(count.getKey()).equals(count.getValue())) {
         wrong.add(count.getKey().function());
       }
     }

@@ -20,7 +20,7 @@ final class Daemons implements AutoCloseable {
 
   /**
    * Only a sync replicates, so concurrent steps of a scenario stay concurrent: neither the
-   * replication interval nor anti-entropy transfers them earlier. The initial fetch waits longer
+   * replication interval nor forwarding transfers them earlier. The initial fetch waits longer
    * than usual, because two nodes that have just started are slow on a busy machine.
    */
   static final Map<String, String> SETTINGS = Map.of(

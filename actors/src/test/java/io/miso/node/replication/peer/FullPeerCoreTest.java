@@ -1,293 +1,185 @@
 package io.miso.node.replication.peer;
 
+import static io.miso.node.replication.peer.TestPeer.TOKEN;
+import static io.miso.node.replication.peer.TestPeer.counted;
+import static io.miso.node.replication.peer.TestPeer.deleted;
+import static io.miso.node.replication.peer.TestPeer.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miso.crdt.CrdtType;
-import io.miso.crdt.PNCounter;
-import io.miso.crdt.ReplicaId;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.replication.v1.Batch;
 import io.miso.grpc.replication.v1.BatchRefusal;
-import io.miso.grpc.replication.v1.DigestList;
-import io.miso.grpc.replication.v1.DigestRange;
-import io.miso.grpc.replication.v1.Digests;
-import io.miso.grpc.replication.v1.Heartbeat;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.PeerFrame.FrameCase;
-import io.miso.node.TestNodes;
-import io.miso.node.discovery.AkkaDetector;
-import io.miso.node.engine.debounce.Delta;
-import io.miso.node.engine.debounce.Versions;
-import io.miso.node.function.FunctionDirectory;
-import io.miso.node.function.KnownRows;
-import io.miso.node.operation.CrdtKey;
+import io.miso.node.engine.table.ChangeNumbers;
 import io.miso.node.operation.KeyHash;
-import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.exchange.Covered;
 import io.miso.node.replication.exchange.Frames;
-import io.miso.node.replication.exchange.HeldCopies;
-import io.miso.node.replication.outbox.PeerTraffic;
 import io.miso.node.replication.stream.RecordedStream;
-import io.miso.node.replication.stream.StreamLink;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.Objects;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** What a peer whose heap is full is sent, and what it says itself. */
 final class FullPeerCoreTest {
-  private static final ObjectKey OBJECT = ObjectKey.defaultOf("f");
-  private static final CrdtKey OLD = new CrdtKey(OBJECT, "old", CrdtType.PNCOUNTER);
-  private static final CrdtKey NEW = new CrdtKey(OBJECT, "new", CrdtType.PNCOUNTER);
-
-  private final FunctionDirectory directory = KnownRows.directory(TestNodes.id(1), "f");
-  private final HeldCopies copies = new HeldCopies();
+  private final TestPeer node = new TestPeer("");
+  private final Peer peer = node.peer;
   private final List<Boolean> synced = new ArrayList<>();
-  private final RecordedStream wire = new RecordedStream();
-  private boolean fullHere;
-  private final Peer peer = new Peer(
-      TestNodes.settings(""),
-      TestNodes.peer(2),
-      directory::view,
-      copies,
-      new PeerTraffic(100, new PeerTraffic.PeerEvents()),
-      AkkaDetector.liveness(TestNodes.settings("").peers()),
-      new Effects());
-
-  @BeforeEach
-  void attach() throws Exception {
-    StreamLink link = new StreamLink(true, new Silent());
-    link.bind(wire);
-    peer.attached(TestNodes.peer(2), link, 0);
-    peer.take(KnownRows.frame(TestNodes.id(2), 1, "f", true), 0);
-  }
 
   @Test
-  void whatThePeerDidNotTake_isNotKnown_andTheRestOfTheBatchIs() throws Exception {
-    copies.put(OLD, counted(1), true);
-    copies.put(NEW, counted(1), true);
-    peer.enqueue(Map.of(OLD, delta(1, 10), NEW, delta(1, 10)), 10);
-    assertThat(last().getUpdatesCount()).isEqualTo(2);
+  void refusedKey_failsItsSync_andTheRestOfTheBatchIsAcknowledged() {
+    node.connect();
+    node.write(0, 2);
 
-    peer.take(refusal(last(), NEW), 20);
+    node.refuse(1, 2);
 
-    sync(OLD, 30);
-    assertThat(synced).as("the rest is acknowledged").containsExactly(true);
-    sync(NEW, 30);
-    assertThat(synced).as("nobody waits in vain").containsExactly(true, false);
-    PeerStatus status = peer.status(30);
+    PeerStatus status = peer.status(node.nowMs);
     assertThat(status.getFull()).isTrue();
     assertThat(status.getWithheld()).isEqualTo(1);
     assertThat(status.getUnacknowledged()).isZero();
+    sync(0);
+    assertThat(synced).containsExactly(true);
+    sync(1);
+    node.refuse(1, 2);
+    assertThat(synced).containsExactly(true, false);
   }
 
   @Test
-  void whoWaitsForWhatIsRefused_isToldSo() throws Exception {
-    write(NEW, 1, 10);
-    sync(NEW, 10);
+  void whoWaitsForWhatIsRefused_isToldSo() {
+    node.connect();
+    node.write(0, 1);
+    sync(0);
     assertThat(synced).isEmpty();
 
-    peer.take(refusal(last(), NEW), 20);
+    node.refuse(0, 1);
 
     assertThat(synced).containsExactly(false);
   }
 
   @Test
-  void fullPeer_isSentChangesOfWhatItHas_andDeletions_andNoNewNames() throws Exception {
-    write(OLD, 1, 10);
-    peer.take(Frames.acknowledgement(last().getSequence(), true), 20);
-    peer.take(heartbeat(true), 30);
+  void fullPeer_stillGetsChangesAndDeletionsFromTheLog() {
+    node.connect();
+    node.write(0, 2);
+    node.acknowledgeAll();
+    node.heartbeat(true);
 
-    write(NEW, 1, 40);
-    write(NEW, 2, 50);
-    write(OLD, 2, 60);
-    assertThat(sent()).containsExactly(OLD, OLD);
+    node.write(0, 1);
+    node.delete(1);
 
-    copies.put(NEW, counted(2).delete().state(), true);
-    enqueue(NEW, 3, 70);
-    assertThat(sent()).containsExactly(OLD, OLD, NEW);
-    assertThat(last().getUpdates(0).getFull()).isTrue();
+    assertThat(node.received()).containsExactly("n0", "n1");
   }
 
   @Test
-  void wholeStatesThatWait_areDropped_whenThePeerTurnsOutToBeFull() throws Exception {
-    peer.enqueue(Map.of(OLD, delta(1, 10)), 10);
-    copies.put(NEW, counted(1), true);
-    // It waits for the gap between two batches.
-    peer.take(Frames.digests(lacks(NEW)), 10);
-    assertThat(sent()).containsExactly(OLD);
+  void refusedKey_blocksThePosition_andIsResentWhenThePeerHasRoom() {
+    node.connect();
+    node.write(0, 1);
+    node.acknowledgeAll();
+    assertThat(node.granted()).isEqualTo(1);
+    node.write(1, 3);
+    node.refuse(1, 2);
+    node.write(3, 4);
 
-    peer.take(heartbeat(true), 10);
-    peer.wake(20);
+    node.passSeconds(5);
+    assertThat(node.received()).containsExactly("n3");
+    assertThat(node.granted()).isEqualTo(1);
+    node.heartbeat(false);
+    assertThat(node.granted()).as("resent, but not acknowledged").isEqualTo(1);
 
-    assertThat(sent()).containsExactly(OLD);
-    assertThat(peer.status(20).getUnacknowledged()).isEqualTo(1);
+    assertThat(node.acknowledgeAll()).singleElement().satisfies(update -> {
+      assertThat(Frames.key(update)).isEqualTo(key(1));
+      assertThat(update.getFull()).isTrue();
+    });
+    assertThat(node.granted()).isEqualTo(4);
+    assertThat(peer.status(node.nowMs).getWithheld()).isZero();
   }
 
   @Test
-  void onceThereIsRoom_copiesAreComparedAtOnce() throws Exception {
-    write(NEW, 1, 10);
-    peer.take(refusal(last(), NEW), 20);
-    peer.take(heartbeat(true), 30);
-    int rounds = wire.frames(FrameCase.DIGESTS).size();
-    peer.take(Frames.digests(lacks(NEW)), 40);
-    assertThat(sent()).containsExactly(NEW);
+  void keyThatIsRefusedDuringAScan_blocksItsEnd() {
+    node.fill(0, 3);
+    node.connect();
+    node.refuse(1, 2);
+    assertThat(node.granted()).isEqualTo(ChangeNumbers.NONE);
 
-    peer.take(heartbeat(false), 50);
-    assertThat(wire.frames(FrameCase.DIGESTS)).hasSize(rounds + 1);
-    peer.take(Frames.digests(lacks(NEW)), 60);
+    node.heartbeat(false);
+    assertThat(node.granted()).isEqualTo(ChangeNumbers.NONE);
 
-    assertThat(sent()).containsExactly(NEW, NEW);
+    assertThat(node.received()).containsExactly("n1");
+    assertThat(node.granted()).isEqualTo(3);
   }
 
   @Test
-  void whatAPeerHas_andDidNotTakeMoreOf_isTriedAgainLater() throws Exception {
-    write(OLD, 1, 10);
-    BatchRefusal refusal = BatchRefusal.newBuilder()
-        .setSequence(last().getSequence())
-        .addGrowing(KeyHash.of(OLD))
-        .build();
-    peer.take(PeerFrame.newBuilder().setBatchRefusal(refusal).build(), 20);
+  void refusedGrowth_isResentToo() {
+    node.connect();
+    node.write(0, 1);
+    BatchRefusal refusal =
+        BatchRefusal.newBuilder().addGrowing(KeyHash.of(key(0))).build();
+    node.take(
+        Frames.refusal(Objects.requireNonNull(node.nextBatch()).getSequence(), true, refusal));
+    node.passSeconds(30);
+    assertThat(node.received()).isEmpty();
 
-    peer.take(Frames.digests(differs(OLD)), 30_000);
-    assertThat(sent()).containsExactly(OLD);
-    peer.take(Frames.digests(differs(OLD)), 61_000);
+    node.heartbeat(false);
+    node.passSeconds(1);
 
-    assertThat(sent()).containsExactly(OLD, OLD);
+    assertThat(node.received()).containsExactly("n0");
   }
 
   @Test
-  void fullNode_saysSo_beforeItsRow_andDoesNotAcknowledge() throws Exception {
-    fullHere = true;
-    RecordedStream next = new RecordedStream();
-    StreamLink link = new StreamLink(true, new Silent());
-    link.bind(next);
-    peer.attached(TestNodes.peer(2), link, 100);
-    assertThat(next.sent.get(0).getHeartbeat().getFull()).isTrue();
+  void fullPeerThatIsBehind_getsOnlyTombstones_andTheRestWhenItHasRoom() {
+    node.fill(0, 3);
+    node.replicas.put(key(1), deleted());
+    node.attach();
+    node.heartbeat(true);
+    node.row(1, true);
+    node.take(node.report(TOKEN));
+    assertThat(peer.tombstones("f")).isEqualTo(ChangeNumbers.NONE);
+
+    assertThat(node.received()).containsExactly("n1");
+    assertThat(peer.tombstones("f")).isEqualTo(4);
+    assertThat(node.granted()).isEqualTo(ChangeNumbers.NONE);
+
+    node.heartbeat(false);
+    node.passSeconds(1);
+    assertThat(node.received()).contains("n0", "n2");
+    assertThat(node.granted()).isEqualTo(4);
+  }
+
+  @Test
+  void refusedKey_doesNotHoldUpTombstones() {
+    node.connect();
+    node.write(0, 2);
+    node.refuse(0, 1);
+    node.delete(1);
+    node.passSeconds(1);
+
+    assertThat(node.received()).containsOnly("n1");
+
+    assertThat(peer.tombstones("f")).isEqualTo(3);
+    assertThat(node.granted()).isLessThan(1);
+  }
+
+  @Test
+  void fullNode_saysSo_beforeItsRow_andDoesNotAcknowledge() {
+    node.isFull = true;
+    RecordedStream wire = node.attach();
+    assertThat(wire.sent.get(0).getHeartbeat().getFull()).isTrue();
 
     Batch batch = Batch.newBuilder()
         .setSequence(7)
-        .addUpdates(Frames.update(NEW, counted(1), true))
+        .addUpdates(Frames.update(key(0), counted(1), true))
         .build();
-    peer.joined(
-        batch, BatchRefusal.newBuilder().addLacking(KeyHash.of(NEW)).build(), List.of(), 100);
+    BatchRefusal.Builder refusal = BatchRefusal.newBuilder().addLacking(KeyHash.of(key(0)));
+    peer.joined(batch, Set.of(), refusal.build(), 0);
 
-    assertThat(next.frames(FrameCase.BATCH_ACKNOWLEDGEMENT)).isEmpty();
-    assertThat(next.frames(FrameCase.BATCH_REFUSAL)).containsExactly(refusal(batch, NEW));
+    assertThat(wire.frames(FrameCase.BATCH_ACKNOWLEDGEMENT)).isEmpty();
+    assertThat(wire.frames(FrameCase.BATCH_REFUSAL))
+        .containsExactly(
+            PeerFrame.newBuilder().setBatchRefusal(refusal.setSequence(7)).build());
   }
 
-  private void write(CrdtKey key, long version, long nowMs) {
-    copies.put(key, counted(version), true);
-    enqueue(key, version, nowMs);
-  }
-
-  private void enqueue(CrdtKey key, long version, long nowMs) {
-    peer.enqueue(Map.of(key, delta(version, nowMs)), nowMs);
-    peer.wake(nowMs + 1);
-  }
-
-  private static Delta delta(long version, long nowMs) {
-    return new Delta(counted(version), nowMs, new Versions(version - 1, version));
-  }
-
-  private void sync(CrdtKey key, long nowMs) {
-    peer.sync(Covered.only(key), synced::add, nowMs);
-  }
-
-  private static PNCounter counted(long amount) {
-    return PNCounter.empty().add(new ReplicaId(9, 9, 1), amount).state();
-  }
-
-  private static PeerFrame heartbeat(boolean isFull) {
-    return PeerFrame.newBuilder()
-        .setHeartbeat(Heartbeat.newBuilder().setRowVersion(1).setFull(isFull))
-        .build();
-  }
-
-  private static PeerFrame refusal(Batch batch, CrdtKey lacking) {
-    return PeerFrame.newBuilder()
-        .setBatchRefusal(BatchRefusal.newBuilder()
-            .setSequence(batch.getSequence())
-            .addLacking(KeyHash.of(lacking)))
-        .build();
-  }
-
-  private static Digests lacks(CrdtKey key) {
-    return differs(key, 0);
-  }
-
-  private static Digests differs(CrdtKey key) {
-    return differs(key, 1);
-  }
-
-  /** @param digest of what the peer has; 0 where it has nothing */
-  private static Digests differs(CrdtKey key, long digest) {
-    long hash = KeyHash.of(key);
-    return Digests.newBuilder()
-        .addRanges(DigestRange.newBuilder()
-            .setFirst(hash)
-            .setLast(hash)
-            .setDiffering(DigestList.newBuilder().addHashes(hash).addDigests(digest)))
-        .build();
-  }
-
-  private Batch last() {
-    List<PeerFrame> batches = wire.frames(FrameCase.BATCH);
-    return Frames.spelledOut(batches.get(batches.size() - 1).getBatch());
-  }
-
-  private List<CrdtKey> sent() {
-    return wire.frames(FrameCase.BATCH).stream()
-        .flatMap(frame -> Frames.spelledOut(frame.getBatch()).getUpdatesList().stream())
-        .map(Frames::key)
-        .toList();
-  }
-
-  private final class Effects implements Peer.Effects {
-    @Override
-    public void wakeAfter(long ms) {
-      // The test says when.
-    }
-
-    @Override
-    public void updateDigests(List<String> functions) {
-      throw new AssertionError("the digests of few replicas are never stale");
-    }
-
-    @Override
-    public int receivers(String function) {
-      return 1;
-    }
-
-    @Override
-    public void acknowledged(CrdtKey key, long version, long asOfMs) {
-      // Of no concern here.
-    }
-
-    @Override
-    public void whenSafe(Consumer<Boolean> action) {
-      action.accept(true);
-    }
-
-    @Override
-    public boolean isFull() {
-      return fullHere;
-    }
-  }
-
-  /** The core is told of frames by the test itself. */
-  private static final class Silent implements StreamLink.Receiver {
-    @Override
-    public void frame(StreamLink link, PeerFrame frame, Runnable handled) {
-      throw new AssertionError(frame);
-    }
-
-    @Override
-    public void closed(StreamLink link, @Nullable Throwable cause) {
-      // One takes the place of another.
-    }
+  private void sync(int number) {
+    peer.sync(Covered.only(key(number)), synced::add, node.nowMs);
   }
 }

@@ -1,297 +1,259 @@
 package io.miso.node.replication.peer;
 
+import static io.miso.node.replication.peer.TestPeer.OBJECT;
+import static io.miso.node.replication.peer.TestPeer.deleted;
+import static io.miso.node.replication.peer.TestPeer.key;
+import static io.miso.node.replication.peer.TestPeer.nameRange;
+import static io.miso.node.replication.peer.TestPeer.names;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miso.crdt.CrdtType;
-import io.miso.crdt.PNCounter;
-import io.miso.crdt.ReplicaId;
 import io.miso.grpc.node.v1.BulkTransfer;
+import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.replication.v1.Batch;
-import io.miso.grpc.replication.v1.BatchRefusal;
 import io.miso.grpc.replication.v1.CatchUp;
-import io.miso.grpc.replication.v1.CrdtUpdate;
-import io.miso.grpc.replication.v1.DigestRange;
-import io.miso.grpc.replication.v1.Digests;
-import io.miso.grpc.replication.v1.Fingerprint;
-import io.miso.grpc.replication.v1.FunctionRow;
-import io.miso.grpc.replication.v1.Heartbeat;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.PeerFrame.FrameCase;
-import io.miso.node.TestNodes;
-import io.miso.node.codec.MalformedStateException;
-import io.miso.node.discovery.AkkaDetector;
-import io.miso.node.engine.debounce.Delta;
-import io.miso.node.engine.debounce.Versions;
-import io.miso.node.function.FunctionDirectory;
-import io.miso.node.function.KnownRows;
-import io.miso.node.operation.CrdtKey;
-import io.miso.node.operation.KeyHash;
-import io.miso.node.operation.ObjectKey;
-import io.miso.node.replication.exchange.Batches;
 import io.miso.node.replication.exchange.Covered;
 import io.miso.node.replication.exchange.Frames;
-import io.miso.node.replication.exchange.HeldCopies;
 import io.miso.node.replication.log.LogEntry;
-import io.miso.node.replication.log.LogRecord;
-import io.miso.node.replication.outbox.PeerTraffic;
-import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.replication.stream.RecordedStream;
-import io.miso.node.replication.stream.StreamLink;
-import io.miso.node.settings.NodeSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Consumer;
-import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Log entries and bulk transfers, as one peer receives them. */
+/** Log entries and long scans, as one peer receives them. */
 final class LogReplicationCoreTest {
-
-  private static final ObjectKey OBJECT = new ObjectKey("f", "o");
-  private static final NodeSettings SETTINGS =
-      TestNodes.settings("replication { batch-bytes = 4 KiB, pending-bytes = 16 KiB }");
-
-  private final FunctionDirectory directory = KnownRows.directory(TestNodes.id(1), "f");
-  private final HeldCopies copies = new HeldCopies();
+  private final TestPeer node =
+      new TestPeer("replication { batch-bytes = 4 KiB, pending-bytes = 16 KiB }");
+  private final Peer peer = node.peer;
   private final List<Boolean> synced = new ArrayList<>();
-  private final List<Long> wakes = new ArrayList<>();
-  private final Peer peer = new Peer(
-      SETTINGS,
-      TestNodes.peer(2),
-      directory::view,
-      copies,
-      new PeerTraffic(100, new PeerTraffic.PeerEvents()),
-      AkkaDetector.liveness(SETTINGS.peers()),
-      new Effects());
-  private RecordedStream wire = new RecordedStream();
-  private int receivers = 1;
-  private int acknowledged;
-  private long nowMs;
 
   @Test
-  void entry_goesOutAsTheSharedBytes_andLeavesNothingPerKey() throws Exception {
-    connect(TestNodes.peer(2));
-    copies.put(key(0), counted(1), true);
-    LogEntry entry = write(0, 1);
+  void entry_goesOutAsTheSharedBytes_andLeavesNothingPerKey() {
+    node.connect();
+    LogEntry entry = node.write(0, 1);
 
-    assertThat(batches().get(0).getEncoded(0)).isSameAs(entry.encoded());
-    assertThat(peer.status(nowMs + 30).getOldestUnacknowledgedMs()).isEqualTo(30);
-    acknowledgeAll();
-    assertThat(peer.load().known()).isZero();
+    assertThat(node.batches().get(0).getEncoded(0)).isSameAs(entry.encoded());
+    assertThat(peer.status(node.nowMs + 30).getOldestUnacknowledgedMs()).isEqualTo(30);
+    assertThat(peer.load().byKey()).isZero();
+    node.acknowledgeAll();
     assertThat(peer.load().unacknowledged()).isZero();
-    assertThat(peer.status(nowMs).getLag().getCount()).isOne();
+    assertThat(status().getLag().getCount()).isOne();
   }
 
   @Test
-  void syncOfANewCrdt_waitsForItsEntry_andSendsNothingElse() throws Exception {
-    connect(TestNodes.peer(2));
-    write(0, 1);
-    peer.sync(Covered.only(key(0)), synced::add, nowMs);
+  void syncOfANewCrdt_waitsForItsEntry_andSendsNothingElse() {
+    node.connect();
+    node.write(0, 1);
+    sync(Covered.only(key(0)));
     assertThat(synced).isEmpty();
 
-    assertThat(acknowledgeAll()).hasSize(1);
+    assertThat(node.received()).hasSize(1);
     assertThat(synced).containsExactly(true);
   }
 
   @Test
-  void syncFails_onlyIfItsOwnRecordIsRefused() throws Exception {
-    connect(TestNodes.peer(2));
-    write(0, 2);
-    peer.sync(Covered.only(key(0)), had -> synced.add(had), nowMs);
-    peer.sync(Covered.only(key(1)), had -> synced.add(had), nowMs);
+  void syncFails_onlyIfItsOwnRecordIsRefused() {
+    node.connect();
+    node.write(0, 2);
+    sync(Covered.only(key(0)));
+    sync(Covered.only(key(1)));
 
-    BatchRefusal second =
-        BatchRefusal.newBuilder().addLacking(KeyHash.of(key(1))).build();
-    peer.take(Frames.refusal(batches().get(0).getSequence(), true, second), nowMs);
+    node.refuse(1, 2);
 
     assertThat(synced).containsExactly(false, true);
   }
 
   @Test
-  void peerThatWasOffline_getsTheEntriesItMissed_inOrder() throws Exception {
-    connect(TestNodes.peer(2));
-    write(0, 1);
-    acknowledgeAll();
-    write(1, 2);
-    peer.detached(nowMs);
-    write(2, 3);
+  void peerThatWasOffline_getsTheEntriesItMissed_inOrder() {
+    node.connect();
+    node.write(0, 1);
+    node.acknowledgeAll();
+    node.write(1, 2);
+    peer.detached(node.nowMs);
+    node.write(2, 3);
 
-    connect(TestNodes.peer(2));
+    node.connect();
 
-    assertThat(names(acknowledgeAll())).containsExactly("n1", "n2");
+    assertThat(node.received()).containsExactly("n1", "n2");
   }
 
   @Test
-  void oldDeltaOfADeletedCrdt_givesWayToItsTombstone() throws Exception {
-    write(0, 2);
-    copies.put(key(0), counted(1).delete().state(), true);
-    nowMs = 60_000;
+  void oldDeltaOfADeletedCrdt_givesWayToItsTombstone() {
+    goOffline();
+    node.write(0, 2);
+    node.replicas.put(key(0), deleted());
+    node.nowMs = 60_000;
 
-    connect(TestNodes.peer(2));
+    node.connect();
 
-    assertThat(acknowledgeAll())
+    assertThat(node.acknowledgeAll())
         .extracting(update -> update.getAddress().getName() + (update.getFull() ? " full" : ""))
         .containsExactlyInAnyOrder("n0 full", "n1");
   }
 
   @Test
-  void oldDeltaOfACrdtWhoseTombstoneWasDropped_isNotSent() throws Exception {
-    write(0, 2);
-    copies.remove(key(0));
-    nowMs = 60_000;
+  void oldDeltaOfACrdtWhoseTombstoneWasDropped_isNotSent() {
+    goOffline();
+    node.write(0, 2);
+    node.replicas.remove(key(0));
+    node.nowMs = 60_000;
 
-    connect(TestNodes.peer(2));
+    node.connect();
 
-    assertThat(names(acknowledgeAll())).containsExactly("n1");
+    assertThat(node.received()).containsExactly("n1");
   }
 
   @Test
-  void deltas_doNotWaitForALongQueueOfRepairs() throws Exception {
-    IntStream.range(1, 2_000).forEach(i -> copies.put(key(i), counted(1), true));
-    connect(TestNodes.peer(2));
-    peer.sync(Covered.all(OBJECT), synced::add, nowMs);
-    write(0, 1);
+  void deltas_doNotWaitForTheSyncOfALargeObject() {
+    node.fill(1, 2_000);
+    node.attach();
+    node.row(1, true);
+    sync(Covered.all(OBJECT));
+    node.write(0, 1);
 
-    assertThat(names(acknowledge(8))).contains("n0").hasSizeLessThan(1_000);
+    assertThat(names(node.acknowledge(8))).contains("n0").hasSizeLessThan(1_000);
   }
 
   @Test
-  void peerThatDiscardsABulkTransfer_doesNotGetAnotherOneAtOnce() throws Exception {
-    IntStream.range(0, 500).forEach(i -> copies.put(key(i), counted(1), true));
-    connect(TestNodes.peer(2));
-    peerHasNothing();
-    acknowledgeAll();
+  void deltas_doNotWaitForALongScan() {
+    node.fill(1, 2_000);
+    node.connect();
+    node.write(0, 1);
 
-    peerHasNothing();
-
-    assertThat(peer.status(nowMs).getBulkTransfersList()).isEmpty();
-    assertThat(acknowledgeAll()).hasSize(500);
+    assertThat(names(node.acknowledge(8))).contains("n0").hasSizeLessThan(1_000);
   }
 
   @Test
-  void bulkTransfer_pausesWhileThePeerIsFull_andDoesNotStartAgain() throws Exception {
-    IntStream.range(0, 1_000).forEach(i -> copies.put(key(i), counted(1), true));
-    connect(TestNodes.peer(2));
-    peerHasNothing();
-    List<CrdtUpdate> received = new ArrayList<>(acknowledge(10));
+  void scan_pausesWhileThePeerIsFull_andDoesNotStartAgain() {
+    node.fill(0, 1_000);
+    node.connect();
+    List<String> received = new ArrayList<>(names(node.acknowledge(10)));
 
-    peer.take(heartbeat(true), nowMs);
-    received.addAll(acknowledgeAll());
+    node.heartbeat(true);
+    received.addAll(node.received());
     assertThat(received).hasSizeLessThan(1_000);
-    peer.take(heartbeat(false), nowMs);
-    received.addAll(acknowledgeAll());
+    node.heartbeat(false);
+    received.addAll(node.received());
 
-    assertThat(received).hasSizeBetween(1_000, 1_005);
+    assertThat(received).containsExactlyInAnyOrderElementsOf(nameRange(0, 1_000));
   }
 
   @Test
-  void emptyPeer_getsABulkTransfer_thatResumesAfterABrokenStream() throws Exception {
-    IntStream.range(0, 2_000).forEach(i -> copies.put(key(i), counted(1), true));
-    connect(TestNodes.peer(2));
-    peerHasNothing();
+  void scan_resumesAfterABrokenStream() {
+    node.fill(0, 2_000);
+    node.connect();
 
-    List<CrdtUpdate> received = new ArrayList<>(acknowledge(10));
-    BulkTransfer progress = peer.status(nowMs).getBulkTransfers(0);
+    List<String> received = new ArrayList<>(names(node.acknowledge(10)));
+    BulkTransfer progress = status().getBulkTransfers(0);
     assertThat(progress.getTotal()).isEqualTo(2_000);
     assertThat(progress.getDone())
         .as("only a few ranges are read ahead")
         .isBetween(1L, received.size() + 200L);
-    peer.detached(nowMs);
-    connect(TestNodes.peer(2));
-    received.addAll(acknowledgeAll());
+    peer.detached(node.nowMs);
+    node.connect();
+    received.addAll(node.received());
 
-    assertThat(names(received).stream().distinct()).hasSize(2_000);
-    assertThat(received).as("nothing acknowledged is sent again").hasSizeLessThan(2_005);
-    assertThat(peer.status(nowMs).getBulkTransfersList()).isEmpty();
+    assertThat(received).containsExactlyInAnyOrderElementsOf(nameRange(0, 2_000));
+    assertThat(status().getBulkTransfersList()).isEmpty();
+    assertThat(node.granted()).isEqualTo(2_000);
   }
 
   @Test
-  void peerThatHoldsNothing_getsABulkTransferWithoutAComparison_andCatchesUpAtItsEnd()
-      throws Exception {
-    IntStream.range(0, 2_000).forEach(i -> copies.put(key(i), counted(1), true));
-    attach(TestNodes.peer(2));
-    FunctionRow.Builder row = KnownRows.row(TestNodes.id(2), 1, "f", true).toBuilder();
-    row.getFunctionsBuilder(0).setHolds(false);
-    peer.take(PeerFrame.newBuilder().setFunctionRow(row).build(), nowMs);
-    peerHasNothing();
+  void peerThatHoldsNothing_catchesUpAtTheEndOfItsScan_withoutAComparison() {
+    node.fill(0, 2_000);
+    RecordedStream wire = node.connect();
     CatchUp request = CatchUp.newBuilder().putFunctions("f", 1).build();
-    peer.take(PeerFrame.newBuilder().setCatchUpRequest(request).build(), nowMs);
+    node.take(PeerFrame.newBuilder().setCatchUpRequest(request).build());
 
-    List<CrdtUpdate> received = new ArrayList<>(acknowledge(10));
+    List<String> received = new ArrayList<>(names(node.acknowledge(10)));
     assertThat(wire.frames(FrameCase.CAUGHT_UP)).isEmpty();
-    received.addAll(acknowledgeAll());
+    received.addAll(node.received());
 
-    assertThat(names(received).stream().distinct()).hasSize(2_000);
+    assertThat(received.stream().distinct()).hasSize(2_000);
     assertThat(wire.frames(FrameCase.CAUGHT_UP)).hasSize(1);
     assertThat(wire.frames(FrameCase.DIGESTS)).isEmpty();
   }
 
   @Test
-  void overflow_dropsTheEntries_butNeitherSyncNorThePeerMissesTheirChanges() throws Exception {
-    connect(TestNodes.peer(2));
-    write(0, 1);
-    acknowledgeAll();
-    peer.detached(nowMs);
-    write(0, 1);
+  void overflow_dropsTheEntries_butNeitherSyncNorThePeerMissesTheirChanges() {
+    node.connect();
+    node.write(0, 1);
+    node.acknowledgeAll();
+    peer.detached(node.nowMs);
+    node.write(0, 1);
     for (int i = 1; i < 1_000; i += 20) {
-      write(i, i + 20);
+      node.write(i, i + 20);
       assertThat(peer.load().pendingBytes()).isLessThanOrEqualTo(16 * 1024);
     }
     assertThat(peer.load().unacknowledged()).isLessThan(500);
 
-    connect(TestNodes.peer(2));
-    peer.sync(Covered.only(key(0)), synced::add, nowMs);
-    peer.drain(key -> true, () -> synced.add(true), nowMs);
+    node.connect();
+    sync(Covered.only(key(0)));
+    peer.drain(key -> true, () -> synced.add(true), node.nowMs);
     assertThat(synced).isEmpty();
 
-    assertThat(names(acknowledgeAll()).stream().distinct()).hasSize(1_001);
+    assertThat(node.received().stream().distinct()).hasSize(1_001);
     assertThat(synced).containsExactly(true, true);
-    assertThat(peer.status(nowMs).getOldestUnacknowledgedMs()).isZero();
+    assertThat(status().getOldestUnacknowledgedMs()).isZero();
   }
 
   @Test
-  void overflowOfAPeerThatHadCaughtUp_resendsOnlyTheDroppedChanges_andAWaitAddsNothing()
-      throws Exception {
-    connectCaughtUp();
+  void overflow_leadsToAScanAboveThePosition_whichStaysUntilThatEnds() {
+    node.connect();
     writeAcknowledged(0, 500);
     writeBurst(500, 1_500);
+    List<String> received = new ArrayList<>(node.received());
 
-    peer.sync(Covered.localWrites(OBJECT), synced::add, nowMs);
-    List<String> received = new ArrayList<>();
-    while (synced.isEmpty()) {
-      List<CrdtUpdate> next = acknowledge(1);
-      received.addAll(names(next));
-      assertThat(nowMs).as("the wait ends").isLessThan(60_000);
-    }
-    assertThat(received).containsAll(nameRange(500, 1_500));
-    received.addAll(names(acknowledgeAll()));
+    assertThat(node.granted()).isEqualTo(500);
+    received.addAll(node.received());
 
-    assertThat(synced).containsExactly(true);
-    assertThat(received).hasSizeLessThan(1_050);
+    assertThat(Set.copyOf(received)).isEqualTo(Set.copyOf(nameRange(500, 1_500)));
+    assertThat(node.granted()).isEqualTo(1_500);
+    assertThat(status().getUnacknowledged()).isZero();
+    assertThat(status().getPositionsList()).isEmpty();
   }
 
   @Test
-  void overflowDuringAPartialTransfer_isRepairedByTheNext_whichAnEarlierWaitDoesNotNeed()
-      throws Exception {
-    connectCaughtUp();
-    writeBurst(0, 1_000);
-    List<String> received = new ArrayList<>();
-    while (peer.status(nowMs).getBulkTransfers(0).getDone() < 900) {
-      received.addAll(names(acknowledge(1)));
-    }
-    List<Boolean> earlier = new ArrayList<>();
-    peer.sync(Covered.localWrites(OBJECT), earlier::add, nowMs);
-    writeBurst(1_000, 2_000);
-    peer.sync(Covered.localWrites(OBJECT), synced::add, nowMs);
+  void syncAfterAnOverflow_waitsForTheScan_andAddsNothing() {
+    node.connect();
+    writeAcknowledged(0, 500);
+    writeBurst(500, 1_500);
+    node.acknowledgeAll();
 
+    sync(Covered.localWrites(OBJECT));
+    List<String> received = new ArrayList<>();
     while (synced.isEmpty()) {
-      received.addAll(names(acknowledge(1)));
-      if (!earlier.isEmpty()) {
-        assertThat(received).containsAll(nameRange(0, 1_000));
-      }
-      assertThat(nowMs).as("the wait ends").isLessThan(60_000);
+      received.addAll(acknowledgeOne());
+    }
+    assertThat(received).containsExactlyInAnyOrderElementsOf(nameRange(500, 1_500));
+
+    assertThat(node.received()).isEmpty();
+    assertThat(synced).containsExactly(true);
+  }
+
+  @Test
+  void overflowDuringAScan_isRepairedByTheNext_whichAnEarlierWaitDoesNotNeed() {
+    node.connect();
+    writeBurst(0, 1_000);
+    List<Boolean> earlier = new ArrayList<>();
+    peer.sync(Covered.localWrites(OBJECT), earlier::add, node.nowMs);
+    List<String> received = new ArrayList<>();
+    while (received.size() < 700) {
+      received.addAll(acknowledgeOne());
+    }
+    writeBurst(1_000, 2_000);
+    sync(Covered.localWrites(OBJECT));
+
+    while (earlier.isEmpty()) {
+      received.addAll(acknowledgeOne());
+    }
+    assertThat(received).containsAll(nameRange(0, 1_000));
+    assertThat(synced).isEmpty();
+    while (synced.isEmpty()) {
+      received.addAll(acknowledgeOne());
     }
 
     assertThat(received).containsAll(nameRange(0, 2_000));
@@ -299,231 +261,147 @@ final class LogReplicationCoreTest {
   }
 
   @Test
-  void brokenStreamDuringAPartialTransfer_failsTheWait_andLeadsToAWholeTransfer() throws Exception {
-    connectCaughtUp();
+  void brokenStreamDuringAScan_failsTheWait_andLosesNothing() {
+    node.connect();
     writeAcknowledged(0, 500);
     writeBurst(500, 1_500);
-    peer.sync(Covered.localWrites(OBJECT), synced::add, nowMs);
-    acknowledge(6);
+    sync(Covered.localWrites(OBJECT));
+    List<String> received = new ArrayList<>(names(node.acknowledge(6)));
 
     peer.close();
     assertThat(synced).containsExactly(false);
-    connect(TestNodes.peer(2));
+    node.connect();
+    received.addAll(node.received());
 
-    assertThat(names(acknowledgeAll())).containsAll(nameRange(0, 1_500));
+    assertThat(Set.copyOf(received)).isEqualTo(Set.copyOf(nameRange(500, 1_500)));
   }
 
   @Test
-  void refusalDuringAPartialTransfer_failsTheWait() throws Exception {
-    connectCaughtUp();
+  void refusalDuringAScan_failsTheWait() {
+    node.connect();
     writeBurst(0, 1_000);
-    peer.sync(Covered.localWrites(OBJECT), synced::add, nowMs);
-    acknowledge(6);
+    sync(Covered.localWrites(OBJECT));
+    node.acknowledge(6);
 
-    Batch batch = batches().get(acknowledged++);
-    BatchRefusal.Builder refusal = BatchRefusal.newBuilder();
-    IntStream.range(0, 1_000).forEach(i -> refusal.addLacking(KeyHash.of(key(i))));
-    peer.take(Frames.refusal(batch.getSequence(), true, refusal.build()), nowMs);
-    acknowledgeAll();
+    node.refuse(0, 1_000);
+    node.acknowledgeAll();
 
     assertThat(synced).containsExactly(false);
+  }
+
+  @Test
+  void refusalDuringAScan_endsADrain() {
+    node.connect();
+    writeBurst(0, 1_000);
+    node.acknowledgeAll();
+    peer.drain(key -> true, () -> synced.add(true), node.nowMs);
+    node.acknowledge(2);
+    assertThat(synced).isEmpty();
+
+    node.refuse(0, 1_000);
+    node.acknowledgeAll();
+
+    assertThat(synced).hasSize(1);
+  }
+
+  @Test
+  void peerThatWasFullDuringItsScan_stillCatchesUp() {
+    node.fill(0, 1_000);
+    RecordedStream wire = node.connect();
+    CatchUp request = CatchUp.newBuilder().putFunctions("f", 1).build();
+    node.take(PeerFrame.newBuilder().setCatchUpRequest(request).build());
+    node.refuse(0, 1_000);
+    node.acknowledgeAll();
+    assertThat(wire.frames(FrameCase.CAUGHT_UP)).isEmpty();
+
+    node.heartbeat(false);
+    node.passSeconds(1);
+    node.acknowledgeAll();
+
+    assertThat(node.granted()).isEqualTo(1_000);
+    assertThat(wire.frames(FrameCase.CAUGHT_UP)).hasSize(1);
   }
 
   @Test
   void overflow_leavesTheDroppedChangesInTheStatus() {
     for (int i = 0; i < 1_000; i += 20) {
-      write(i, i + 20);
+      node.write(i, i + 20);
     }
 
     assertThat(peer.load().unacknowledged()).isLessThan(500);
-    assertThat(peer.status(nowMs).getUnacknowledged()).isEqualTo(1_000);
+    assertThat(status().getUnacknowledged()).isEqualTo(1_000);
   }
 
   @Test
-  void overflow_doesNotSendTheDeltaOfACrdtWhoseTombstoneWasDropped() throws Exception {
-    write(0, 2);
-    copies.remove(key(0));
-    nowMs = 60_000;
+  void overflow_doesNotSendTheDeltaOfACrdtWhoseTombstoneWasDropped() {
+    node.write(0, 2);
+    node.replicas.remove(key(0));
+    node.nowMs = 60_000;
     for (int i = 0; i < 200; i++) {
-      write(1, 2);
+      node.write(1, 2);
     }
 
-    connect(TestNodes.peer(2));
+    node.connect();
 
-    assertThat(names(acknowledgeAll())).containsOnly("n1");
+    assertThat(node.received()).containsOnly("n1");
   }
 
   @Test
-  void creationThatIsAcknowledgedAfterALaterChangeWasRefused_doesNotSatisfyASync()
-      throws Exception {
-    connect(TestNodes.peer(2));
-    write(0, 1);
-    write(0, 1);
-    nowMs += 2;
-    peer.wake(nowMs);
-    BatchRefusal refusal =
-        BatchRefusal.newBuilder().addLacking(KeyHash.of(key(0))).build();
-    peer.take(Frames.refusal(batches().get(1).getSequence(), true, refusal), nowMs);
-    peer.take(Frames.acknowledgement(batches().get(0).getSequence(), true), nowMs);
+  void creationThatIsAcknowledgedAfterALaterChangeWasRefused_doesNotSatisfyASync() {
+    node.connect();
+    node.write(0, 1);
+    node.write(0, 1);
+    Batch creation = Objects.requireNonNull(node.nextBatch());
+    node.refuse(0, 1);
+    node.take(Frames.acknowledgement(creation.getSequence(), true));
 
-    peer.sync(Covered.only(key(0)), synced::add, nowMs);
+    sync(Covered.only(key(0)));
 
     assertThat(synced).doesNotContain(true);
   }
 
   @Test
-  void pacing_countsTheReceiversOfTheFunction() throws Exception {
-    receivers = 7;
-    connect(TestNodes.peer(2));
-    write(0, 1);
-    write(1, 2);
+  void pacing_countsTheReceiversOfTheFunction() {
+    node.receivers = 7;
+    node.connect();
+    node.write(0, 1);
+    node.write(1, 2);
 
-    assertThat(batches()).hasSize(1);
-    assertThat(wakes).containsExactly(7L);
+    assertThat(node.batches()).hasSize(1);
+    assertThat(node.wakes).containsExactly(7L);
   }
 
-  private void connectCaughtUp() throws MalformedStateException {
-    connect(TestNodes.peer(2));
-    CatchUp request = CatchUp.newBuilder().putFunctions("f", 1).build();
-    peer.take(PeerFrame.newBuilder().setCatchUpRequest(request).build(), nowMs);
-    assertThat(wire.frames(FrameCase.CAUGHT_UP)).hasSize(1);
+  private void goOffline() {
+    node.connect();
+    peer.detached(node.nowMs);
   }
 
-  private void writeAcknowledged(int from, int to) throws MalformedStateException {
+  private void sync(Covered covered) {
+    peer.sync(covered, synced::add, node.nowMs);
+  }
+
+  private PeerStatus status() {
+    return peer.status(node.nowMs);
+  }
+
+  private List<String> acknowledgeOne() {
+    assertThat(node.nowMs).as("the wait ends").isLessThan(10_000);
+    return names(node.acknowledge(1));
+  }
+
+  private void writeAcknowledged(int from, int to) {
     for (int i = from; i < to; i += 20) {
-      write(i, i + 20);
-      acknowledgeAll();
+      node.write(i, i + 20);
+      node.acknowledgeAll();
     }
+    assertThat(node.granted()).isEqualTo(node.replicas.lastNumber());
   }
 
   /** Writes more than the queue holds. */
   private void writeBurst(int from, int to) {
     for (int i = from; i < to; i += 20) {
-      write(i, i + 20);
+      node.write(i, i + 20);
     }
-    assertThat(peer.status(nowMs).getBulkTransfersList()).hasSize(1);
-  }
-
-  private static List<String> nameRange(int from, int to) {
-    return IntStream.range(from, to).mapToObj(i -> key(i).name()).toList();
-  }
-
-  /** Creates counters, or announces the latest change of existing ones. */
-  private LogEntry write(int from, int to) {
-    List<LogRecord> records = new ArrayList<>();
-    for (int i = from; i < to; i++) {
-      if (copies.of(key(i)) == null) {
-        copies.written(key(i), counted(1));
-      } else {
-        copies.changed(key(i), counted(2));
-      }
-      records.add(record(i));
-    }
-    LogEntry entry = LogEntry.of("f", records);
-    peer.append(List.of(entry), nowMs);
-    return entry;
-  }
-
-  private LogRecord record(int number) {
-    var latest = Objects.requireNonNull(copies.of(key(number))).latest();
-    Versions last = new Versions(latest.version() - 1, latest.version());
-    return new LogRecord(
-        key(number), LogRecord.Kind.DELTA, new Delta(latest.state(), nowMs, last), false);
-  }
-
-  private void peerHasNothing() throws MalformedStateException {
-    DigestRange nothing = DigestRange.newBuilder()
-        .setLast(-1)
-        .setFingerprint(Fingerprint.getDefaultInstance())
-        .build();
-    peer.take(Frames.digests(Digests.newBuilder().addRanges(nothing).build()), nowMs);
-  }
-
-  private static PeerFrame heartbeat(boolean isFull) {
-    return PeerFrame.newBuilder()
-        .setHeartbeat(Heartbeat.newBuilder().setFull(isFull))
-        .build();
-  }
-
-  private void connect(PeerIdentity who) throws MalformedStateException {
-    attach(who);
-    peer.take(KnownRows.frame(TestNodes.id(2), 1, "f", true), nowMs);
-  }
-
-  private void attach(PeerIdentity who) {
-    wire = new RecordedStream();
-    acknowledged = 0;
-    StreamLink link = new StreamLink(true, new Ignored());
-    link.bind(wire);
-    peer.attached(who, link, nowMs);
-  }
-
-  private List<CrdtUpdate> acknowledgeAll() throws MalformedStateException {
-    return acknowledge(Integer.MAX_VALUE);
-  }
-
-  /** Acknowledges batches one by one, and returns their states. */
-  private List<CrdtUpdate> acknowledge(int max) throws MalformedStateException {
-    List<CrdtUpdate> received = new ArrayList<>();
-    for (int i = 0; i < max; i++) {
-      nowMs += 2;
-      peer.wake(nowMs);
-      if (acknowledged == batches().size()) {
-        break;
-      }
-      Batch batch = batches().get(acknowledged++);
-      received.addAll(Batches.plain(batch).getUpdatesList());
-      peer.take(Frames.acknowledgement(batch.getSequence(), true), nowMs);
-    }
-    return received;
-  }
-
-  private List<Batch> batches() {
-    return wire.frames(FrameCase.BATCH).stream().map(PeerFrame::getBatch).toList();
-  }
-
-  private static List<String> names(List<CrdtUpdate> updates) {
-    return updates.stream().map(update -> update.getAddress().getName()).toList();
-  }
-
-  private static CrdtKey key(int number) {
-    return new CrdtKey(OBJECT, "n" + number, CrdtType.PNCOUNTER);
-  }
-
-  private static PNCounter counted(long amount) {
-    return PNCounter.empty().add(new ReplicaId(9, 9, 1), amount).state();
-  }
-
-  private final class Effects implements Peer.Effects {
-    @Override
-    public void wakeAfter(long ms) {
-      wakes.add(ms);
-    }
-
-    @Override
-    public void updateDigests(List<String> functions) {
-      throw new AssertionError("the digests of few replicas are never stale");
-    }
-
-    @Override
-    public int receivers(String function) {
-      return receivers;
-    }
-
-    @Override
-    public void acknowledged(CrdtKey key, long version, long asOfMs) {}
-
-    @Override
-    public void whenSafe(Consumer<Boolean> action) {
-      action.accept(true);
-    }
-  }
-
-  private static final class Ignored implements StreamLink.Receiver {
-    @Override
-    public void frame(StreamLink link, PeerFrame frame, Runnable handled) {}
-
-    @Override
-    public void closed(StreamLink link, @Nullable Throwable cause) {}
+    assertThat(status().getPositions(0).getScans()).isTrue();
   }
 }

@@ -3,6 +3,7 @@ package io.miso.node.replication.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.typed.ActorRef;
+import com.google.protobuf.ByteString;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.PNCounter;
@@ -14,9 +15,11 @@ import io.miso.grpc.replication.v1.CrdtUpdate;
 import io.miso.grpc.replication.v1.FetchAnswer;
 import io.miso.grpc.replication.v1.FetchRequest;
 import io.miso.grpc.replication.v1.FunctionTable;
+import io.miso.grpc.replication.v1.Goodbye;
 import io.miso.grpc.replication.v1.Heartbeat;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.PeerFrame.FrameCase;
+import io.miso.grpc.replication.v1.PositionReport;
 import io.miso.grpc.replication.v1.RestoreAnswer;
 import io.miso.node.ActorTestKitExtension;
 import io.miso.node.TestNodes;
@@ -25,8 +28,7 @@ import io.miso.node.codec.StateCodec;
 import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.KnownRows;
 import io.miso.node.operation.CrdtKey;
-import io.miso.node.replication.antientropy.DigestTable;
-import io.miso.node.replication.antientropy.Reconciliation;
+import io.miso.node.replication.exchange.Batches;
 import io.miso.node.replication.exchange.Covered;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.outbox.Deltas;
@@ -36,6 +38,7 @@ import io.miso.node.replication.stream.RecordedStream;
 import io.miso.node.replication.stream.StreamLink;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -43,6 +46,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class PeerActorTest {
   @RegisterExtension
@@ -65,12 +70,11 @@ final class PeerActorTest {
     Stream stream = attach();
     settle();
     assertThat(stream.wire.sent.get(0).getFrameCase()).isEqualTo(FrameCase.FUNCTION_ROW);
-    assertThat(stream.wire.frames(FrameCase.DIGESTS)).isEmpty();
+    assertThat(stream.wire.frames(FrameCase.POSITION_REPORT)).hasSize(1);
     stream.row(1, "f", true);
-    assertThat(stream.wire.frames(FrameCase.DIGESTS)).hasSize(1);
     assertThat(stream.wire.frames(FrameCase.BATCH)).isEmpty();
 
-    stream.lacksEverything();
+    stream.lacksEverything(1);
 
     CrdtUpdate update = onlyUpdate(stream);
     assertThat(update.getFull()).isTrue();
@@ -107,6 +111,7 @@ final class PeerActorTest {
     Stream stream = attach();
 
     stream.row(1, "f", true);
+    stream.lacksEverything(1);
 
     assertThat(stream.wire.frames(FrameCase.BATCH)).isEmpty();
   }
@@ -131,29 +136,74 @@ final class PeerActorTest {
     Stream stream = attach();
     stream.row(1, "g", true);
     stream.row(2, "f", false);
-    stream.lacksEverything();
+    stream.lacksEverything(1);
 
     assertThat(stream.wire.frames(FrameCase.BATCH)).isEmpty();
   }
 
   @Test
-  void peerThatBecomesInterestedAgain_isComparedAgain() throws Exception {
+  void peerThatBecomesInterestedAgain_getsAnotherScan() throws Exception {
+    node.add(TestScope.COUNTER, 3);
     Stream stream = attach();
     stream.row(1, "f", true);
+    stream.lacksEverything(1);
+    stream.acknowledge();
+    node.clock.addAndGet(100);
     stream.row(2, "f", true);
-    assertThat(stream.wire.frames(FrameCase.DIGESTS)).hasSize(1);
+    stream.lacksEverything(1);
+    assertThat(stream.wire.frames(FrameCase.BATCH)).hasSize(1);
 
     stream.row(3, "f", false);
     stream.row(4, "f", true);
+    stream.lacksEverything(2);
 
-    assertThat(stream.wire.frames(FrameCase.DIGESTS)).hasSize(2);
+    assertThat(stream.wire.frames(FrameCase.BATCH)).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"15, 1", "16, 301"})
+  void invalidOrOversizedReport_endsTheStream(int idBytes, int ids) throws Exception {
+    Stream stream = attach();
+    stream.row(1, "f", true);
+    ByteString id = TestNodes.id(3).toBytes().substring(0, idBytes);
+
+    stream.frame(TestPeer.frameOf(
+        PositionReport.newBuilder().setFunction("f").addAllAsks(Collections.nCopies(ids, id))));
+
+    assertThat(ends).singleElement().asString().contains("sent a malformed state");
+    assertThat(stream.wire.closed).isTrue();
+    assertThat(stream.wire.frames(FrameCase.GOODBYE))
+        .extracting(frame -> frame.getGoodbye().getReason())
+        .containsExactly(Goodbye.Reason.MALFORMED);
+  }
+
+  @Test
+  void outdatedNode_marksItselfGone_andAnswersNoFetch() throws Exception {
+    node.add(TestScope.COUNTER, 3);
+    Stream stream = attach();
+
+    stream.frame(TestPeer.frameOf(PositionReport.newBuilder()
+        .setFunction("f")
+        .setVersion(1)
+        .setToken(1)
+        .setReceived(TestPeer.position(77, 9))
+        .setCollected(1)));
+    stream.row(1, "f", true);
+    stream.frame(fetchOfObject(5));
+
+    assertThat(node.heard)
+        .flatExtracting(FunctionTable::getGoneList)
+        .extracting(gone -> gone.getNodeId())
+        .containsExactly(TestNodes.id(1).toBytes());
+    assertThat(stream.wire.frames(FrameCase.RESTORE_ANSWER)).isEmpty();
+    assertThat(stream.wire.frames(FrameCase.BATCH)).isEmpty();
   }
 
   @Test
   void whatWasNotAcknowledged_goesOutOnTheNextStream() throws Exception {
     Stream broken = attach();
     broken.row(1, "f", true);
-    peer.tell(new PeerCore.Enqueue(Map.of(TestScope.COUNTER, Deltas.of(counted(5)))));
+    peer.tell(new PeerCore.Enqueue(Map.of(TestScope.COUNTER, Deltas.of(counted(5))), 1, false));
     settle();
     assertThat(onlyUpdate(broken).getFull()).isFalse();
     broken.link.onClosed(null);
@@ -306,7 +356,7 @@ final class PeerActorTest {
         .get(20, TimeUnit.SECONDS);
     for (int i = 0; i < 1000; i++) {
       CrdtKey key = new CrdtKey(TestScope.OBJECT, i + "x".repeat(200), CrdtType.PNCOUNTER);
-      narrow.tell(new PeerCore.Enqueue(Map.of(key, Deltas.of(counted(1)))));
+      narrow.tell(new PeerCore.Enqueue(Map.of(key, Deltas.of(counted(1))), 1, false));
     }
     CompletableFuture<PeerStatus> status = new CompletableFuture<>();
     narrow.tell(new PeerCore.GetStatus(status));
@@ -411,8 +461,9 @@ final class PeerActorTest {
   private static CrdtUpdate onlyUpdate(Stream stream) {
     List<PeerFrame> batches = stream.wire.frames(FrameCase.BATCH);
     assertThat(batches).hasSize(1);
-    assertThat(batches.get(0).getBatch().getUpdatesCount()).isEqualTo(1);
-    return Frames.spelledOut(batches.get(0).getBatch()).getUpdates(0);
+    Batch batch = Batches.plain(batches.get(0).getBatch());
+    assertThat(batch.getUpdatesCount()).isEqualTo(1);
+    return batch.getUpdates(0);
   }
 
   private static Crdt<?> counted(long amount) {
@@ -454,10 +505,12 @@ final class PeerActorTest {
       frame(KnownRows.frame(TestNodes.id(2), version, function, runs));
     }
 
-    /** The peer compares what it has, which is nothing. */
-    void lacksEverything() throws Exception {
-      frame(
-          Frames.digests(new Reconciliation(new RecordedView()).start(new DigestTable(Map.of()))));
+    /** The peer reports no position. Waits until the engine has taken the mark for the scan. */
+    void lacksEverything(long token) throws Exception {
+      frame(TestPeer.frameOf(
+          PositionReport.newBuilder().setFunction("f").setVersion(token).setToken(token)));
+      node.running.settle();
+      settle();
     }
 
     void acknowledge() throws Exception {

@@ -1,14 +1,11 @@
 package io.miso.node.replication.peer;
 
+import static io.miso.node.replication.peer.TestPeer.counted;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
-import io.miso.crdt.PNCounter;
-import io.miso.crdt.ReplicaId;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.PeerStatus.Reachability;
-import io.miso.grpc.replication.v1.Batch;
 import io.miso.grpc.replication.v1.FetchAnswer;
 import io.miso.grpc.replication.v1.FunctionEntry;
 import io.miso.grpc.replication.v1.FunctionRow;
@@ -17,44 +14,28 @@ import io.miso.grpc.replication.v1.Heartbeat;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.PeerFrame.FrameCase;
 import io.miso.node.TestNodes;
-import io.miso.node.discovery.AkkaDetector;
 import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.debounce.Versions;
-import io.miso.node.engine.table.Intake;
-import io.miso.node.engine.table.Intake.Incoming;
-import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.KnownRows;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.exchange.Covered;
 import io.miso.node.replication.exchange.Frames;
-import io.miso.node.replication.exchange.HeldCopies;
 import io.miso.node.replication.outbox.Deltas;
-import io.miso.node.replication.outbox.Known;
-import io.miso.node.replication.outbox.PeerTraffic;
-import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.replication.stream.RecordedStream;
-import io.miso.node.replication.stream.StreamLink;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class PeerCoreTest {
   private static final ObjectKey OBJECT = ObjectKey.defaultOf("f");
   private static final CrdtKey COUNTER = new CrdtKey(OBJECT, "counter", CrdtType.PNCOUNTER);
 
-  private FunctionDirectory directory = KnownRows.directory(TestNodes.id(1), "f");
-  private final HeldCopies copies = new HeldCopies();
-  private final List<Long> woken = new ArrayList<>();
-  private final List<Known.Has> acknowledged = new ArrayList<>();
+  private final TestPeer node = new TestPeer("");
+  private final Peer peer = node.peer;
   private final List<String> ran = new ArrayList<>();
-  private final List<String> ends = new ArrayList<>();
-  private final Peer peer = peer(TestNodes.peer(2));
-  private StreamLink link = link(new RecordedStream());
 
   @Test
   void peerWithoutAStream_isWaitedForByNobody() {
@@ -100,7 +81,7 @@ final class PeerCoreTest {
   @Test
   void peerThatSaysThatItLeaves_isStopped_untilItIsBack() {
     attach(0);
-    link.onFrame(Frames.goodbye(Goodbye.Reason.SHUTTING_DOWN, ""));
+    node.link.onFrame(Frames.goodbye(Goodbye.Reason.SHUTTING_DOWN, ""));
     peer.detached(1_000);
     assertThat(peer.status(2_000).getStopped()).isTrue();
 
@@ -110,7 +91,7 @@ final class PeerCoreTest {
 
   @Test
   void whatWaitedWithoutAStream_followsThePeersRow_notAHeartbeat() throws Exception {
-    peer.enqueue(Map.of(COUNTER, Deltas.of(counted(5))), 0);
+    node.enqueue(COUNTER, Deltas.of(counted(5)), 0);
     RecordedStream wire = attach(0);
 
     peer.take(PeerFrame.getDefaultInstance(), 0);
@@ -123,7 +104,7 @@ final class PeerCoreTest {
   @Test
   void nothingIsSent_beforeItIsKnownWhatThePeerWants() throws Exception {
     RecordedStream wire = attach(0);
-    peer.enqueue(Map.of(COUNTER, Deltas.of(counted(5))), 0);
+    node.enqueue(COUNTER, Deltas.of(counted(5)), 0);
     assertThat(wire.frames(FrameCase.BATCH)).isEmpty();
 
     peer.take(KnownRows.frame(TestNodes.id(2), 1, "f", true), 0);
@@ -135,8 +116,8 @@ final class PeerCoreTest {
   @Test
   void rowThatTheStreamLost_isTakenFromWhatElseIsKnown_withTheNextHeartbeat() throws Exception {
     RecordedStream wire = attach(0);
-    peer.enqueue(Map.of(COUNTER, Deltas.of(counted(5))), 0);
-    directory = KnownRows.running(TestNodes.id(1), "f", TestNodes.id(2));
+    node.enqueue(COUNTER, Deltas.of(counted(5)), 0);
+    node.directory = KnownRows.running(TestNodes.id(1), "f", TestNodes.id(2));
     peer.take(heartbeat(2), 0);
     assertThat(wire.frames(FrameCase.BATCH)).as("an older row is not enough").isEmpty();
 
@@ -176,21 +157,20 @@ final class PeerCoreTest {
 
   @Test
   void silentPeer_isTakenForLost_withoutWaitingForTheNetworkToNotice() {
-    StreamLink link = link(new RecordedStream());
-    peer.attached(TestNodes.peer(2), link, 0);
+    attach(0);
 
     peer.tick(10_001);
     peer.tick(11_001);
-    link.onClosed(null);
+    node.link.onClosed(null);
 
-    assertThat(ends).hasSize(1).first().asString().contains("no frame received for 10001 ms");
+    assertThat(node.ends).hasSize(1).first().asString().contains("no frame received for 10001 ms");
     assertThat(peer.status(10_001).getReachability()).isEqualTo(Reachability.UNREACHABLE);
   }
 
   @Test
   void brokenStream_endsSyncAndDrain_atOnce() {
     attach(0);
-    copies.put(COUNTER, counted(5), true);
+    node.replicas.put(COUNTER, counted(5));
     peer.sync(Covered.all(OBJECT), had -> ran.add("synced " + had), 0);
     peer.drain(key -> true, () -> ran.add("drained"), 0);
     assertThat(ran).isEmpty();
@@ -202,7 +182,7 @@ final class PeerCoreTest {
 
   @Test
   void questionsAndSyncs_goOn_whereTheStreamEndsBeforeTheOtherOneIsThere() throws Exception {
-    copies.put(COUNTER, counted(5), true);
+    node.replicas.put(COUNTER, counted(5));
     RecordedStream before = attach(0);
     peer.ask(new PeerCore.Ask(OBJECT, "early", full -> ran.add("asked early " + full)), 0);
 
@@ -224,7 +204,7 @@ final class PeerCoreTest {
 
   @Test
   void streamThatWasToTakeThePlaceOfAnother_isWaitedForNoLongerThanASecond() {
-    copies.put(COUNTER, counted(5), true);
+    node.replicas.put(COUNTER, counted(5));
     attach(0);
     peer.sync(Covered.all(OBJECT), had -> ran.add("synced " + had), 0);
     peer.ask(new PeerCore.Ask(OBJECT, "counter", full -> ran.add("asked " + full)), 0);
@@ -239,7 +219,7 @@ final class PeerCoreTest {
   @Test
   void syncGoesOn_whereAnotherStreamTakesThePlaceOfTheOne() throws Exception {
     attach(0);
-    copies.put(COUNTER, counted(5), true);
+    node.replicas.put(COUNTER, counted(5));
     peer.sync(Covered.all(OBJECT), had -> ran.add("synced " + had), 0);
 
     RecordedStream after = attach(0);
@@ -257,8 +237,8 @@ final class PeerCoreTest {
   void peerThatIsSentNothingYet_isNotSaidToHaveAnything() throws Exception {
     attach(0);
     peer.take(KnownRows.frame(TestNodes.id(2), 1, "f", false), 0);
-    copies.written(COUNTER, counted(5));
-    peer.enqueue(Map.of(COUNTER, Deltas.of(counted(5))), 0);
+    node.replicas.put(COUNTER, counted(5));
+    node.enqueue(COUNTER, Deltas.of(counted(5)), 0);
 
     peer.sync(Covered.all(OBJECT), had -> ran.add("synced " + had), 0);
 
@@ -269,7 +249,7 @@ final class PeerCoreTest {
   @Test
   void syncOfWhatIsOnItsWay_sendsNothingTwice() throws Exception {
     RecordedStream wire = attachTold(0);
-    copies.put(COUNTER, counted(5), true);
+    node.join(COUNTER, counted(5), null);
     peer.sync(Covered.all(OBJECT), had -> ran.add("first " + had), 0);
 
     peer.sync(Covered.all(OBJECT), had -> ran.add("second " + had), 2_000);
@@ -285,7 +265,7 @@ final class PeerCoreTest {
   @Test
   void drain_endsWithTheLastAcknowledgement() throws Exception {
     RecordedStream wire = attachTold(0);
-    peer.enqueue(Map.of(COUNTER, Deltas.of(counted(5))), 0);
+    node.enqueue(COUNTER, Deltas.of(counted(5)), 0);
     peer.drain(key -> true, () -> ran.add("drained"), 0);
     assertThat(ran).isEmpty();
 
@@ -299,7 +279,7 @@ final class PeerCoreTest {
   @Test
   void drain_waitsForWhatItCovers_andForNothingElse() {
     attach(0);
-    peer.enqueue(Map.of(COUNTER, Deltas.of(counted(5))), 0);
+    node.enqueue(COUNTER, Deltas.of(counted(5)), 0);
     peer.drain(key -> key.object().function().equals("g"), () -> ran.add("drained"), 0);
 
     assertThat(ran).containsExactly("drained");
@@ -308,7 +288,7 @@ final class PeerCoreTest {
   @Test
   void syncThatStoppedWaiting_isNotToldOfALateAcknowledgement() throws Exception {
     RecordedStream wire = attachTold(0);
-    copies.put(COUNTER, counted(5), true);
+    node.join(COUNTER, counted(5), null);
     Consumer<Boolean> synced = had -> ran.add("synced");
     peer.sync(Covered.all(OBJECT), synced, 0);
 
@@ -326,82 +306,17 @@ final class PeerCoreTest {
     RecordedStream wire = attach(0);
     peer.take(KnownRows.frame(TestNodes.id(2), 1, "f", false), 0);
 
-    peer.enqueue(Map.of(COUNTER, Deltas.of(counted(5))), 0);
+    node.enqueue(COUNTER, Deltas.of(counted(5)), 0);
 
     assertThat(wire.frames(FrameCase.BATCH)).isEmpty();
     assertThat(peer.status(0).getUnacknowledged()).isZero();
   }
 
   @Test
-  void whatADeletionLeft_isComparedNoMore_untilThePeerShowsThatItDoesNotHaveIt() throws Exception {
-    copies.put(COUNTER, deleted(5), true);
-    RecordedStream wire = attach(0);
-    peer.take(KnownRows.frame(TestNodes.id(2), 1, "f", true), 0);
-    assertThat(compared(wire)).isEqualTo(1);
-    peer.sync(Covered.all(OBJECT), had -> ran.add("synced"), 0);
-    peer.take(
-        Frames.acknowledgement(wire.frames(FrameCase.BATCH).get(0).getBatch().getSequence(), true),
-        0);
-    peer.tick(2_000);
-    assertThat(compared(wire)).isZero();
-    assertThat(acknowledged).contains(new Known.Has(COUNTER, 1, Known.SOMETIME));
-
-    peer.joined(
-        Batch.newBuilder()
-            .setSequence(1)
-            .addUpdates(Frames.update(COUNTER, counted(5), true))
-            .build(),
-        Intake.NOTHING,
-        List.of(new Incoming(COUNTER, counted(5))),
-        2_000);
-    peer.heard(PeerFrame.getDefaultInstance(), 15_000);
-    peer.tick(15_000);
-
-    assertThat(compared(wire)).isEqualTo(1);
-  }
-
-  /** It has what was deleted, and would bring it back. */
-  @Test
-  void whoeverOnlyHoldsAFunction_isToldWhatDeletionsLeft_andNothingElse() throws Exception {
-    CrdtKey live = new CrdtKey(OBJECT, "live", CrdtType.PNCOUNTER);
-    copies.put(COUNTER, deleted(5), true);
-    copies.put(live, counted(5), true);
-    RecordedStream wire = new RecordedStream();
-    peer.attached(TestNodes.peer(2), link(wire), 0);
-    peer.take(KnownRows.frame(TestNodes.id(2), 1, "f", false), 0);
-    peer.heard(PeerFrame.getDefaultInstance(), 15_000);
-    peer.tick(15_000);
-
-    assertThat(wire.frames(FrameCase.BATCH)).hasSize(1);
-    assertThat(Frames.spelledOut(wire.frames(FrameCase.BATCH).get(0).getBatch()).getUpdatesList())
-        .extracting(Frames::key)
-        .containsExactly(COUNTER);
-    peer.take(Frames.acknowledgement(sequenceOf(wire, 0), true), 15_000);
-    assertThat(acknowledged).extracting(Known.Has::key).contains(COUNTER);
-  }
-
-  @Test
-  void whoeverSendsJustWhatADeletionLeftHere_hasIt() throws Exception {
-    copies.put(COUNTER, deleted(5), true);
-    attachTold(0);
-
-    peer.joined(
-        Batch.newBuilder()
-            .setSequence(1)
-            .addUpdates(Frames.update(COUNTER, deleted(5), true))
-            .build(),
-        Intake.NOTHING,
-        List.of(new Incoming(COUNTER, deleted(5))),
-        0);
-
-    assertThat(acknowledged).contains(new Known.Has(COUNTER, 1, Known.SOMETIME));
-  }
-
-  @Test
   void whatDeltasBrought_isNotSentAgain_onceTheFunctionIsNoLongerWantedHere() throws Exception {
     RecordedStream wire = attachTold(0);
-    copies.put(COUNTER, counted(5), true);
-    peer.enqueue(Map.of(COUNTER, new Delta(counted(5), 0, new Versions(0, 1))), 0);
+    node.replicas.put(COUNTER, counted(5));
+    node.enqueue(COUNTER, new Delta(counted(5), 0, new Versions(0, 1)), 0);
     peer.take(Frames.acknowledgement(sequenceOf(wire, 0), true), 0);
 
     peer.ownRow(heldOnly(2), 100);
@@ -413,25 +328,25 @@ final class PeerCoreTest {
   @Test
   void copyThatIsToGo_isSentOnceMore_andToldOfTheAcknowledgement() throws Exception {
     RecordedStream wire = attachTold(0);
-    copies.put(COUNTER, counted(5), true);
-    peer.ownRow(heldOnly(2), 0);
+    node.replicas.put(COUNTER, counted(5));
+    node.enqueue(COUNTER, new Delta(counted(5), 0, new Versions(0, 1)), 0);
     peer.take(Frames.acknowledgement(sequenceOf(wire, 0), true), 40);
-    acknowledged.clear();
-    peer.ownRow(heldOnly(3), 1_000);
-    assertThat(wire.frames(FrameCase.BATCH)).as("known").hasSize(1);
+    node.has.clear();
+    peer.ownRow(heldOnly(2), 1_000);
+    assertThat(wire.frames(FrameCase.BATCH)).hasSize(1);
 
     peer.confirm(COUNTER, 3_000);
-    assertThat(acknowledged).isEmpty();
+    assertThat(node.has).isEmpty();
     peer.take(Frames.acknowledgement(sequenceOf(wire, 1), true), 3_500);
 
-    assertThat(acknowledged).containsExactly(new Known.Has(COUNTER, 1, 3_000));
+    assertThat(node.has).containsExactly(new TestPeer.Has(COUNTER, 1, 3_000));
   }
 
   @Test
   void suspectedPeer_isNotAskedWhetherItHasACopyThatIsToGo() throws Exception {
     RecordedStream wire = attachTold(0);
     peer.ownRow(heldOnly(2), 0);
-    copies.put(COUNTER, counted(5), true);
+    node.replicas.put(COUNTER, counted(5));
 
     peer.confirm(COUNTER, 8_000);
     assertThat(wire.frames(FrameCase.BATCH)).isEmpty();
@@ -449,34 +364,18 @@ final class PeerCoreTest {
         .build();
   }
 
-  /** How many CRDTs the last round compared. */
-  private static long compared(RecordedStream wire) {
-    List<PeerFrame> rounds = wire.frames(FrameCase.DIGESTS);
-    return rounds
-        .get(rounds.size() - 1)
-        .getDigests()
-        .getRanges(0)
-        .getFingerprint()
-        .getCount();
-  }
-
-  private static Crdt<?> deleted(long amount) {
-    PNCounter counter = PNCounter.empty().add(new ReplicaId(9, 9, 1), amount).state();
-    return counter.delete().state();
-  }
-
   @Test
   void batches_keepTheirDistance_unlessSomebodyWaits() throws Exception {
     RecordedStream wire = attachTold(0);
-    peer.enqueue(Map.of(COUNTER, Deltas.of(counted(1))), 0);
-    peer.enqueue(Map.of(COUNTER, Deltas.of(counted(2))), 0);
-    peer.enqueue(Map.of(COUNTER, Deltas.of(counted(3))), 0);
+    node.enqueue(COUNTER, Deltas.of(counted(1)), 0);
+    node.enqueue(COUNTER, Deltas.of(counted(2)), 0);
+    node.enqueue(COUNTER, Deltas.of(counted(3)), 0);
     assertThat(wire.frames(FrameCase.BATCH)).hasSize(1);
-    assertThat(woken).containsExactly(1L);
+    assertThat(node.wakes).containsExactly(1L);
 
     peer.wake(1);
     assertThat(wire.frames(FrameCase.BATCH)).hasSize(2);
-    peer.enqueue(Map.of(COUNTER, Deltas.of(counted(4), 1)), 1);
+    node.enqueue(COUNTER, Deltas.of(counted(4), 1), 1);
     peer.sync(Covered.all(OBJECT), had -> ran.add("synced"), 1);
 
     assertThat(wire.frames(FrameCase.BATCH)).hasSize(3);
@@ -485,9 +384,9 @@ final class PeerCoreTest {
   @Test
   void clockThatIsSetBack_holdsNothingUp() throws Exception {
     RecordedStream wire = attachTold(100_000);
-    peer.enqueue(Map.of(COUNTER, Deltas.of(counted(1), 100_000)), 100_000);
+    node.enqueue(COUNTER, Deltas.of(counted(1), 100_000), 100_000);
 
-    peer.enqueue(Map.of(COUNTER, Deltas.of(counted(2))), 0);
+    node.enqueue(COUNTER, Deltas.of(counted(2)), 0);
 
     assertThat(wire.frames(FrameCase.BATCH)).hasSize(2);
   }
@@ -498,17 +397,16 @@ final class PeerCoreTest {
         .build();
   }
 
-  /** A stream on which the peer said that it runs the function. */
-  private RecordedStream attachTold(long nowMs) throws Exception {
-    RecordedStream wire = attach(nowMs);
-    peer.take(KnownRows.frame(TestNodes.id(2), 1, "f", true), nowMs);
-    return wire;
+  /** A stream on which the peer said that it runs the function, and where to continue. */
+  private RecordedStream attachTold(long nowMs) {
+    node.nowMs = nowMs;
+    return node.connect();
   }
 
   @Test
   void lagIsFromTheFirstUpdateToTheAcknowledgement_andUntilThenItsAgeGrows() throws Exception {
     RecordedStream wire = attachTold(0);
-    peer.enqueue(Map.of(COUNTER, Deltas.of(counted(1), 100)), 300);
+    node.enqueue(COUNTER, Deltas.of(counted(1), 100), 300);
     assertThat(peer.status(350).getOldestUnacknowledgedMs()).isEqualTo(250);
     assertThat(peer.status(5_100).getOldestUnacknowledgedMs()).isEqualTo(5_000);
     assertThat(peer.status(5_100).getLag().getCount()).isZero();
@@ -526,8 +424,8 @@ final class PeerCoreTest {
 
   @Test
   void updateThatWaitedForAStream_isAsOldAsItIs() throws Exception {
-    copies.put(COUNTER, counted(1), true);
-    peer.enqueue(Map.of(COUNTER, Deltas.of(counted(1), 100)), 300);
+    node.replicas.put(COUNTER, counted(1));
+    node.enqueue(COUNTER, Deltas.of(counted(1), 100), 300);
     assertThat(peer.status(40_100).getTraffic(0).getOldestUnacknowledgedMs()).isEqualTo(40_000);
     RecordedStream wire = attach(50_000);
     peer.take(KnownRows.frame(TestNodes.id(2), 1, "f", true), 50_000);
@@ -546,24 +444,26 @@ final class PeerCoreTest {
       peer.heard(frame, 0);
       peer.take(frame, 0);
     }
-    peer.enqueue(Map.of(COUNTER, Deltas.of(counted(1))), 0);
+    node.enqueue(COUNTER, Deltas.of(counted(1)), 0);
     peer.tick(1_000);
 
     PeerStatus status = peer.status(1_000);
     assertThat(wire.sent)
         .extracting(PeerFrame::getFrameCase)
-        .contains(FrameCase.FUNCTION_ROW, FrameCase.DIGESTS, FrameCase.BATCH, FrameCase.HEARTBEAT);
+        .contains(
+            FrameCase.FUNCTION_ROW,
+            FrameCase.POSITION_REPORT,
+            FrameCase.BATCH,
+            FrameCase.HEARTBEAT);
     assertThat(status.getFramesSent()).isEqualTo(wire.sent.size());
     assertThat(status.getFrameBytesSent()).isEqualTo(bytes(wire.sent));
     assertThat(status.getFramesReceived()).isEqualTo(2);
     assertThat(status.getFrameBytesReceived()).isEqualTo(bytes(came));
-    assertThat(status.getRepairRounds())
-        .isEqualTo(wire.frames(FrameCase.DIGESTS).size());
   }
 
   /** The other side keeps another stream, which this one has not seen yet. */
   private void endInFavourOfAnother(long nowMs) {
-    link.onFrame(Frames.goodbye(Goodbye.Reason.DUPLICATE_STREAM, ""));
+    node.link.onFrame(Frames.goodbye(Goodbye.Reason.DUPLICATE_STREAM, ""));
     peer.detached(nowMs);
   }
 
@@ -590,69 +490,7 @@ final class PeerCoreTest {
   }
 
   private RecordedStream attach(long nowMs) {
-    RecordedStream wire = new RecordedStream();
-    link = link(wire);
-    peer.attached(TestNodes.peer(2), link, nowMs);
-    assertThat(peer.uses(link)).isTrue();
-    return wire;
-  }
-
-  private StreamLink link(RecordedStream wire) {
-    StreamLink link = new StreamLink(true, new Silent());
-    link.bind(wire);
-    return link;
-  }
-
-  private Peer peer(PeerIdentity identity) {
-    return new Peer(
-        TestNodes.settings(""),
-        identity,
-        () -> directory.view(),
-        copies,
-        new PeerTraffic(100, new PeerTraffic.PeerEvents()),
-        AkkaDetector.liveness(TestNodes.settings("").peers()),
-        new Peer.Effects() {
-          @Override
-          public void wakeAfter(long ms) {
-            woken.add(ms);
-          }
-
-          @Override
-          public void updateDigests(List<String> functions) {
-            throw new AssertionError("the digests of few replicas are never stale");
-          }
-
-          @Override
-          public int receivers(String function) {
-            return 1;
-          }
-
-          @Override
-          public void acknowledged(CrdtKey key, long version, long asOfMs) {
-            acknowledged.add(new Known.Has(key, version, asOfMs));
-          }
-
-          @Override
-          public void whenSafe(Consumer<Boolean> action) {
-            action.accept(true);
-          }
-        });
-  }
-
-  private static Crdt<?> counted(long amount) {
-    return PNCounter.empty().add(new ReplicaId(9, 9, 1), amount).state();
-  }
-
-  /** The core is told of frames by the test itself. */
-  private final class Silent implements StreamLink.Receiver {
-    @Override
-    public void frame(StreamLink link, PeerFrame frame, Runnable handled) {
-      assertThat(frame.getFrameCase()).isEqualTo(FrameCase.GOODBYE);
-    }
-
-    @Override
-    public void closed(StreamLink link, @Nullable Throwable cause) {
-      ends.add(String.valueOf(cause));
-    }
+    node.nowMs = nowMs;
+    return node.attach();
   }
 }

@@ -9,6 +9,7 @@ import io.miso.grpc.replication.v1.EscrowRow;
 import io.miso.grpc.replication.v1.FetchAnswer;
 import io.miso.grpc.replication.v1.Gift;
 import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.grpc.replication.v1.PositionReport;
 import io.miso.grpc.replication.v1.RestoreAnswer;
 import io.miso.node.TestNodes;
 import io.miso.node.engine.heap.HeapRoom;
@@ -475,6 +476,16 @@ final class BrokenCores {
     }
 
     @Override
+    public void collected(String function, long number) {
+      sound.collected(function, number);
+    }
+
+    @Override
+    public void losesData(String function) {
+      sound.losesData(function);
+    }
+
+    @Override
     public void askForRights(RightsQuestion question, Runnable answered) {
       sound.askForRights(question, answered);
     }
@@ -579,10 +590,8 @@ final class BrokenCores {
     }
   }
 
-  /**
-   * Nothing is compared, so that what deltas do not bring stays away; nothing is broken. Only what deltas alone have to survive goes wrong.
-   */
-  static class WithoutRepair implements CoreVariant {
+  /** No node restarts or stops running a function, so no scan makes up for a mistake in the log; nothing is broken. */
+  static class LinkFaults implements CoreVariant {
     @Override
     public Set<FaultKind> faults() {
       return EnumSet.complementOf(EnumSet.of(
@@ -597,20 +606,88 @@ final class BrokenCores {
     public boolean leasesEnd() {
       return false;
     }
+  }
+
+  /** The reports of positions are changed on their way. */
+  private abstract static class WrongReports implements CoreVariant {
+    abstract void change(PositionReport.Builder report);
 
     @Override
-    public boolean comparesCopies() {
-      return false;
+    public StreamHandler streams(StreamHandler sound) {
+      return new StreamHandler() {
+        @Override
+        public CompletionStage<?> onFrame(PeerFrame frame) {
+          PeerFrame.Builder changed = frame.toBuilder();
+          if (frame.hasPositionReport()) {
+            change(changed.getPositionReportBuilder());
+          }
+          return sound.onFrame(changed.build());
+        }
+
+        @Override
+        public void onClosed(@Nullable Throwable cause) {
+          sound.onClosed(cause);
+        }
+      };
+    }
+  }
+
+  /** A node claims to have more of the sender's log than it has stored, so a scan starts too late. */
+  static final class OverstatedPosition extends WrongReports {
+    @Override
+    void change(PositionReport.Builder report) {
+      if (report.hasReceived()) {
+        report.getReceivedBuilder().setCovered(report.getReceived().getCovered() + 20);
+      }
+    }
+  }
+
+  /** A node that wants a function again keeps its token, so the sender does not scan what it has not queued. */
+  static final class UnchangedToken extends WrongReports {
+    @Override
+    public Set<FaultKind> faults() {
+      return EnumSet.of(FaultKind.UNREGISTRATION, FaultKind.CUT, FaultKind.STREAM_BREAK);
     }
 
     @Override
-    public boolean sends(PeerFrame frame) {
-      return !frame.hasDigests();
+    void change(PositionReport.Builder report) {
+      report.setToken(Math.min(1, report.getToken()));
+    }
+  }
+
+  /** A node claims to have everything of third nodes, so their changes are not forwarded. */
+  static final class OverstatedOthers extends WrongReports {
+    @Override
+    public Set<FaultKind> faults() {
+      return EnumSet.of(FaultKind.CUT, FaultKind.ONE_WAY_CUT, FaultKind.CRASH_WITHOUT_DISK);
+    }
+
+    @Override
+    void change(PositionReport.Builder report) {
+      report
+          .getOthersBuilderList()
+          .forEach(each -> each.setSent(Long.MAX_VALUE).setCovered(Long.MAX_VALUE));
+    }
+  }
+
+  /** A node keeps its positions although it drops the data for which they vouch. */
+  static final class KeptPositions implements CoreVariant {
+    @Override
+    public Set<FaultKind> faults() {
+      return EnumSet.of(FaultKind.UNREGISTRATION);
+    }
+
+    @Override
+    public Replication replication(Replication sound) {
+      return new Forwarding(sound) {
+        @Override
+        public void losesData(String function) {}
+      };
     }
   }
 
   /** The receiver joins only the first log entry of a batch, and acknowledges all. */
-  static class SkippedEntries extends WithoutRepair {
+  static class SkippedEntries extends LinkFaults {
     List<EncodedStates> joined(List<EncodedStates> entries) {
       return entries.subList(0, Math.min(1, entries.size()));
     }
@@ -636,7 +713,7 @@ final class BrokenCores {
     }
   }
 
-  /** A bulk transfer ends without its ranges. */
+  /** A scan ends without its ranges. */
   static final class SkippedRanges extends SkippedEntries {
     @Override
     List<EncodedStates> joined(List<EncodedStates> entries) {
@@ -645,7 +722,7 @@ final class BrokenCores {
   }
 
   /** What is unacknowledged when a stream breaks counts as acknowledged, so it does not go out again. */
-  static final class LostResend extends WithoutRepair {
+  static final class LostResend extends LinkFaults {
     private static final int MORE_THAN_ANY_WINDOW = 16;
 
     @Override

@@ -87,10 +87,8 @@ final class CoreRun {
     if (world.variant().spreadsRights()) {
       new SpreadCheck(world, workload::keepCalling).of(workload.keys());
     }
-    if (world.variant().comparesCopies()) {
-      new SellOut(world).of(workload.keys(), workload::keepCalling);
-      forget();
-    }
+    new SellOut(world).of(workload.keys(), workload::keepCalling);
+forget();
     if (world.variant().readsLargeStates()) {
       readLargeStates();
     }

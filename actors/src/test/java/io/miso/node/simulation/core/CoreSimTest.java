@@ -54,7 +54,9 @@ final class CoreSimTest {
   private static final Map<String, Integer> KNOWN_SEEDS = Map.ofEntries(
       Map.entry("RawClocks", 40),
       Map.entry("returns without a renewal", 60),
-      Map.entry("GoneByAge", 42),
+      Map.entry("GoneByAge", 64),
+      Map.entry("stashes 3 operations", 17),
+      Map.entry("UnchangedToken", 36),
       Map.entry("EndlessCopies", 15),
       Map.entry("ForgetfulDisk", 158),
       Map.entry("TrustedBackup", 40),
@@ -62,15 +64,12 @@ final class CoreSimTest {
       Map.entry("HastyReturn", 36),
       Map.entry("into a batch", 10),
       Map.entry("is run or kept by", 20),
-      Map.entry("ReusedReplicaId", 9),
+      Map.entry("ReusedReplicaId", 21),
       Map.entry("SkippedEntries", 88),
       Map.entry("SkippedRanges", 43));
 
   /** A search that takes more runs prints the seed that it found. */
   private static final int SLOW_SEARCH = 4;
-
-  /** Nothing but resends to rely on. */
-  private static final int CASES_WITHOUT_REPAIR = Effort.of(9, 100);
 
   private static final int CASES_IN_OTHER_PROCESSES = Effort.of("miso.repeated", 2, 12);
 
@@ -204,7 +203,7 @@ final class CoreSimTest {
 
   /** Copies leave memory between two changes, and of one of them alone may something wait for a peer. */
   @Test
-  void whatIsLeftToComparisons_arrives() {
+  void changesThatOverflowAQueue_arrive() {
     NodeSettings narrow = TestNodes.settings(
         "functions.idle-after = 1 ms, replication { pending-bytes = 1000, repair-interval = 1 s }");
     runs(
@@ -316,26 +315,41 @@ final class CoreSimTest {
   }
 
   @Test
-  void deltasAndTheirResends_bringEverything_whereNothingIsRepaired() {
-    runs(CASES_WITHOUT_REPAIR, seed -> run(seed, new BrokenCores.WithoutRepair()), report -> {});
-  }
-
-  @Test
   void coreThatDoesNotSendAgain_whatWasUnacknowledged_isCaught() {
     assertCaught(new BrokenCores.LostResend(), "which it has not");
   }
 
   @Test
-  void bulkTransfers_replaceDroppedEntries_withoutAntiEntropy() {
+  void scans_replaceDroppedEntries() {
     runs(
         CASES_OF_A_VARIANT,
-        seed -> run(seed, SHORT_LOG, new BrokenCores.WithoutRepair()),
+        seed -> run(seed, SHORT_LOG, new BrokenCores.LinkFaults()),
         report -> assertThat(report.bulkRanges).isPositive());
   }
 
   @Test
-  void coreThatSkipsTheRangesOfABulkTransfer_isCaught() {
+  void coreThatSkipsTheRangesOfAScan_isCaught() {
     assertCaught(new BrokenCores.SkippedRanges(), SHORT_LOG, "which it has not");
+  }
+
+  @Test
+  void coreThatOverstatesItsPosition_isCaught() {
+    assertCaught(new BrokenCores.OverstatedPosition(), "has not caught up");
+  }
+
+  @Test
+  void coreThatKeepsItsToken_afterItMissedChanges_isCaught() {
+    assertCaught(new BrokenCores.UnchangedToken(), DEPARTING, "lack some of");
+  }
+
+  @Test
+  void coreThatOverstatesItsPositionsInOtherLogs_isCaught() {
+    assertCaught(new BrokenCores.OverstatedOthers(), "which it has not");
+  }
+
+  @Test
+  void coreThatKeepsItsPositions_afterItDroppedTheData_isCaught() {
+    assertCaught(new BrokenCores.KeptPositions(), DEPARTING, "lack some of");
   }
 
   @Test
@@ -543,7 +557,7 @@ final class CoreSimTest {
         .as("batches of which a full node did not take all")
         .isPositive();
     assertThat(report.summaries).as("summaries of large states").isPositive();
-    assertThat(report.bulkRanges).as("ranges of bulk transfers").isPositive();
+    assertThat(report.bulkRanges).as("ranges of scans").isPositive();
     assertThat(report.leasesEnded).as("leases ended").isPositive();
     assertThat(report.leasesRenewed).as("leases begun again").isPositive();
     assertThat(report.dropped).as("copies dropped").isPositive();

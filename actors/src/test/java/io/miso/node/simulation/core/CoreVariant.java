@@ -36,10 +36,6 @@ interface CoreVariant {
     return false;
   }
 
-  /** Whether nodes find out who has what, without which nothing that deletions left may go. */
-  default boolean comparesCopies() {
-    return true;
-  }
 
   /** Whether there are {@link WrongClocks}. */
   default boolean hasWrongClocks() {
@@ -101,10 +97,6 @@ interface CoreVariant {
     return sound;
   }
 
-  /** Whether a frame is sent at all. */
-  default boolean sends(PeerFrame frame) {
-    return true;
-  }
 
   /** Lets a node respond to a frame before its cores see it. */
   default void responds(NodeLife life, PeerFrame frame, StreamLink link) {}

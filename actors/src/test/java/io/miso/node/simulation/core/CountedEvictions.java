@@ -41,9 +41,15 @@ final class CountedEvictions extends ForwardingStoredReplicas {
   }
 
   private SavedCrdt counted(SavedCrdt saved) {
-    return new SavedCrdt(saved.key(), saved.state(), saved.replica(), saved.sessions(), replica -> {
-      report.cameBack += evicted.remove(saved.key()) ? 1 : 0;
-      saved.loaded().accept(replica);
-    });
+    return new SavedCrdt(
+        saved.key(),
+        saved.state(),
+        saved.replica(),
+        saved.sessions(),
+        saved.isTombstone(),
+        replica -> {
+          report.cameBack += evicted.remove(saved.key()) ? 1 : 0;
+          saved.loaded().accept(replica);
+        });
   }
 }

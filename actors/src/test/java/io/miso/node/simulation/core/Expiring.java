@@ -6,7 +6,6 @@ import io.miso.crdt.Field;
 import io.miso.crdt.ORMap;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.Value;
-import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome;
@@ -59,9 +58,10 @@ final class Expiring {
     for (Place place : world.places()) {
       NodeLife life = place.life();
       for (CrdtKey key : List.of(COUNTER, MAP)) {
-        CrdtHandle copy = life == null ? null : life.table().get(key);
         Violation.unless(
-            copy == null || !copy.hasContent(), "{} has what is over on all nodes", place);
+            life == null || !life.table().hasContent(key),
+            "{} has what is over on all nodes",
+            place);
       }
     }
   }

@@ -148,4 +148,14 @@ final class FirstRoundGate implements Replication {
   public Holders holders(String function) {
     return peers.holders(function);
   }
+
+  @Override
+  public void collected(String function, long number) {
+    peers.collected(function, number);
+  }
+
+  @Override
+  public void losesData(String function) {
+    peers.losesData(function);
+  }
 }

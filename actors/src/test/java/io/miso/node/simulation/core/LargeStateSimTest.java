@@ -65,7 +65,7 @@ final class LargeStateSimTest {
 
     assertThat(sums(other)).containsOnly(1L);
     assertThat(world.report().bulkRanges).isGreaterThan(1);
-    assertThat(mostWaiting + mostBytes).as("queued outside the bulk transfer").isZero();
+    assertThat(mostWaiting + mostBytes).as("queued outside the scan").isZero();
   }
 
   @Test

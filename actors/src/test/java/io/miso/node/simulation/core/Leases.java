@@ -7,7 +7,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** The rule of a lease: a function that is called runs on, by the clock of its node. */
+/** The rule of a lease: a function that is called runs on, by the steady clock of its node. */
 final class Leases {
   /** Uses closer together are not told apart. */
   private static final long GRAIN_MS = 1_000;
@@ -28,7 +28,7 @@ final class Leases {
 
   /** A call or registration came. */
   void renewed(String function) {
-    lastCallMs.put(function, clock.millis());
+    lastCallMs.put(function, clock.steadyMillis());
     if (ended.remove(function)) {
       report.leasesRenewed++;
     }
@@ -38,7 +38,7 @@ final class Leases {
   void ended(String function) {
     report.leasesEnded++;
     ended.add(function);
-    long silentMs = clock.millis() - lastCallMs.getOrDefault(function, 0L);
+    long silentMs = clock.steadyMillis() - lastCallMs.getOrDefault(function, -leaseMs);
     Violation.unless(
         silentMs > leaseMs - GRAIN_MS,
         "{}: the lease of {} ends {} ms after a call",

@@ -22,12 +22,14 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Update;
+import io.miso.node.replication.broadcast.Broadcasts;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
 import io.miso.node.replication.peer.PeerCore;
 import io.miso.node.replication.peer.PeerReplication;
 import io.miso.node.replication.peer.PeerReplication.PeerTable;
 import io.miso.node.replication.peer.SimulatedPeers;
 import io.miso.node.replication.peer.StreamedRows;
+import io.miso.node.replication.position.Positions;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.replication.stream.StreamHandler;
 import io.miso.node.replication.stream.StreamLink;
@@ -102,9 +104,8 @@ final class NodeLife {
     this.uses = new FunctionUses(clock, settings.limits().functions());
     this.leases = new Leases(this, clock, world.settings().functions().lease(), world.report());
     CrdtTable copies = new CrdtTable();
-    PeerTable table = new PeerTable();
-    PeerReplication replication =
-        new PeerReplication(directory, table, copies, settings.replication());
+    PeerTable table = new PeerTable(new Broadcasts(), new Positions(durability, incarnation));
+    PeerReplication replication = new PeerReplication(directory, table, settings.replication());
     this.firstRound = new FirstRoundGate(this, replication);
     Replication ofObjects = world.variant().replication(firstRound);
     this.objects = new SimulatedObjects(
@@ -145,15 +146,27 @@ final class NodeLife {
                 new Rows(rows),
                 new LimitCounts()),
             new FunctionsCore.Listeners(
-                this::handOver, objects.way()::unrestore, copies::has, peers::forget, ran -> {
-                  throw new AssertionError("a node that lives was taken for gone");
-                })));
+                this::handOver,
+                objects.way()::unrestore,
+                copies::has,
+                peers::forget,
+                ran -> startOver(table.positions()))));
     rows.started(peers.way());
     replication.started(
         peers.way(),
         ofPeers,
         function -> functions.tell(all -> all.held(function)),
         function -> functions.tell(all -> all.released(function)));
+  }
+
+  /** Only an outdated backup makes a node start over here. The cluster simulation covers its export, so here it loses its disk. */
+  private <T> CompletionStage<T> startOver(Positions positions) {
+    Violation.unless(
+        positions.isOutdated() && world.variant().startsFromBackup(),
+        "{} lives, and was taken for gone",
+        this);
+    later(0, () -> place.crash(false, 0));
+    return new CompletableFuture<>();
   }
 
   /** What a node says of itself is checked on its way. */
@@ -352,8 +365,9 @@ final class NodeLife {
     objects.way().flush(object, null, () -> later(0, () -> peers.sync(object, told)));
   }
 
+  /** The nodes have to converge without the audit. */
   boolean sends(PeerFrame frame) {
-    return world.variant().sends(frame);
+    return !frame.hasDigests();
   }
 
   /** A stream whose end is told to who dials. */

@@ -71,9 +71,9 @@ final class OutageSimTest {
   }
 
   @Test
-  void oneNameThatIsDeletedOften_causesNoBulkTransfer() {
+  void oneNameThatIsDeletedOften_causesNoScan() {
     cut();
-    for (int i = 0; i < 2 * MAX_QUEUED; i++) {
+    for (int i = 0; i < MAX_QUEUED + 2; i++) {
       update("lock", ADD);
       run(1);
       update("lock", new Update.Delete());

@@ -94,11 +94,10 @@ final class Quiet {
         .toList();
   }
 
-  /** If a name is used again after only some nodes have collected its tombstone, only anti-entropy makes the tombstones equal. */
+  /** If a name is used again after only some nodes have collected its tombstone, only an audit makes the tombstones equal. */
   private Crdt<?> comparable(CrdtKey key, Crdt<?> state) {
     Crdt<?> collected = world.collected().get(key);
-    return collected == null || world.variant().comparesCopies()
-        ? state
+    return collected == null ? state
         : Crdt.join(state, collected);
   }
 

@@ -55,7 +55,7 @@ final class RunReport {
 
   long summaries;
 
-  /** Key ranges of bulk transfers. */
+  /** Key ranges of scans. */
   long bulkRanges;
 
   /** Batches of which a full node did not take all. */

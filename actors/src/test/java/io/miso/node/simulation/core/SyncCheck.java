@@ -28,7 +28,8 @@ final class SyncCheck {
       world
           .trace()
           .note(() -> life + " is told that " + node + " has " + object.function() + ": " + had);
-      if (had) {
+      // A peer that is restored from a backup loses what it has acknowledged on an earlier stream.
+      if (had && (!world.variant().startsFromBackup() || world.healthy(life, node) != null)) {
         world.report().syncsChecked++;
         check(world.lastLife(node), due, life, node);
       }

@@ -1,5 +1,6 @@
 package io.miso.node.simulation.core;
 
+import com.google.protobuf.TextFormat;
 import io.miso.grpc.replication.v1.CrdtAddress;
 import io.miso.grpc.replication.v1.CrdtUpdate;
 import io.miso.grpc.replication.v1.FunctionEntry;
@@ -32,7 +33,8 @@ final class Text {
                 .filter(FunctionEntry::getRuns)
                 .map(FunctionEntry::getFunction)
                 .toList();
-      default -> frame.getFrameCase().toString();
+      case POSITION_REPORT -> "reports " + TextFormat.printer().emittingSingleLine(true).printToString(frame.getPositionReport());
+ default -> frame.getFrameCase().toString();
     };
   }
 

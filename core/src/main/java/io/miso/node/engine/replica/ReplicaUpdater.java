@@ -241,7 +241,7 @@ public final class ReplicaUpdater {
       return null;
     }
     target.publish(next, null);
-    // A peer that appeared meanwhile may have compared digests before the publication.
+    // A peer that appeared meanwhile may have been sent the replica before the publication.
     if (target.needsDeltas()) {
       target.replicate(next.state(), new Versions(before.version(), next.version()));
     }
@@ -479,7 +479,7 @@ public final class ReplicaUpdater {
         : null;
   }
 
-  /** If a tombstone has content again, peers need the deletion too, or they would differ until the next anti-entropy round. */
+  /** If a tombstone has content again, peers need the deletion too, or their replicas would differ from this one. */
   private void sendWithheldTombstone(Published before) {
     if (before.isTombstone() && target.published().isLive() && target.endsWithholding()) {
       target.replicate(before.state(), Versions.upTo(before.version()));

@@ -12,18 +12,9 @@ import io.miso.node.engine.types.SortedIndexes;
 import io.miso.node.engine.watch.Marks;
 import io.miso.node.engine.watch.Watchable;
 import io.miso.node.identity.NodeClock;
-import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
-import io.miso.node.operation.KeyHash;
-import io.miso.node.replication.digest.CopyDigest;
-import io.miso.node.replication.digest.DigestIndex;
-import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,15 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A node may hold millions of these, so the fields that few replicas need are in {@link Extras}.
  */
-public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.Copy {
-
-  /** The peers that have acknowledged one version of a tombstone. */
-  private record Acknowledged(long version, Set<NodeId> peers) {
-    private static final Acknowledged NONE = new Acknowledged(0, Set.of());
-  }
-
-  /** When the tombstone rule first looked at a version. */
-  private record Checked(long version, long atMs) {}
+public class CrdtHandle implements Watchable, TombstoneRule.Copy {
 
   private static final class Extras {
     /** The replicas of all types under the name, by type number; empty if there is only one. */
@@ -48,8 +31,6 @@ public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.
 
     private volatile @Nullable SessionRecords sessions;
     private volatile @Nullable Marks marks;
-    private volatile Acknowledged acknowledged = Acknowledged.NONE;
-    private volatile @Nullable Checked checked;
     private volatile boolean hadNamesakes;
     private volatile boolean withheld;
 
@@ -59,10 +40,6 @@ public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.
 
   /** Shared by the replicas without extras, and never changed. */
   private static final Extras NO_EXTRAS = new Extras();
-
-  @SuppressWarnings("rawtypes") // a class literal has no type arguments
-  private static final AtomicReferenceFieldUpdater<CrdtHandle, Consumer> ON_CHANGE =
-      AtomicReferenceFieldUpdater.newUpdater(CrdtHandle.class, Consumer.class, "onChange");
 
   private final CrdtKey key;
   private final int hash;
@@ -77,8 +54,7 @@ public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.
 
   private volatile boolean shared;
 
-  /** Notified once, at the next change of the durable state. */
-  private volatile @Nullable Consumer<CrdtKey> onChange;
+  private volatile long number;
 
   private volatile Extras extras = NO_EXTRAS;
 
@@ -116,6 +92,16 @@ public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.
   public final Published durable() {
     Published saved = durable;
     return saved == null ? published : saved;
+  }
+
+  /** Returns the number of the commit with the last change or the expiry of the {@link #durable} state. */
+  public final long number() {
+    return number;
+  }
+
+  /** Sets the number of a state, before that becomes the {@link #durable} one. */
+  public void setNumber(long next, Published state) {
+    number = next;
   }
 
   /** Returns the latest state that lists and watches may show. */
@@ -169,15 +155,16 @@ public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.
     assert latest.version() >= before : key + " returns to an earlier version";
     published = latest;
     if (unsaved == null) {
-      notifyDigests();
       notifyWatches();
       return;
     }
-    if (delta == null && latest.version() == before && unsaved.isUnchanged()) {
+    if (delta == null
+        && latest.version() == before
+        && latest.isLive() == previous.isLive()
+        && unsaved.isUnchanged()) {
       // There is nothing to write. A replica that was only read can thus be evicted even if commits
       // fail.
       durable = latest;
-      notifyDigests();
       notifyWatches();
       return;
     }
@@ -214,7 +201,6 @@ public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.
     assert latest.version() >= durable().version() : "a commit undoes a saved change of " + key;
     unsaved().savedVersion = latest.version();
     durable = latest;
-    notifyDigests();
     if (durability().isStrict()) {
       notifyWatches();
     }
@@ -322,39 +308,6 @@ public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.
     return true;
   }
 
-  /** Notes that a peer has a version. Only the latest version of a tombstone is remembered. */
-  public final void isWith(NodeId peer, long version) {
-    Published latest = published;
-    if (version == latest.version() && latest.isTombstone()) {
-      addAcknowledgement(peer, version);
-    }
-  }
-
-  private synchronized void addAcknowledgement(NodeId peer, long version) {
-    Acknowledged before = extras.acknowledged;
-    Set<NodeId> peers = new HashSet<>(before.version() == version ? before.peers() : Set.of());
-    if (version >= before.version() && peers.add(peer)) {
-      extras().acknowledged = new Acknowledged(version, Set.copyOf(peers));
-    }
-  }
-
-  @Override
-  public final boolean isWithAll(Collection<NodeId> holders) {
-    Acknowledged now = extras.acknowledged;
-    return holders.isEmpty()
-        || (now.version() == published.version() && now.peers().containsAll(holders));
-  }
-
-  @Override
-  public final long firstCheckedMs(long nowMs) {
-    Checked first = extras.checked;
-    if (first == null || first.version() != published.version()) {
-      first = new Checked(published.version(), nowMs);
-      extras().checked = first;
-    }
-    return first.atMs();
-  }
-
   /** Returns null unless the node is asking peers whether it may drop this replica. */
   public final @Nullable PeersWithCopy confirmations() {
     return extras.confirmations;
@@ -372,9 +325,13 @@ public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.
         && durable().version() == latest.version();
   }
 
-  @Override
   public final long quietAtMs() {
     return published.quietAtMs();
+  }
+
+  @Override
+  public final long tombstoneNumber() {
+    return durable().isTombstone() ? number : Long.MAX_VALUE;
   }
 
   @Override
@@ -384,20 +341,6 @@ public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.
         // Without an id or deadlines, an empty state is the result of a purge.
         && (latest.expires() || latest.replica() == null)
         && latest.state().cleared(nowMs - Deadlines.RETENTION_MS).isEmpty();
-  }
-
-  @Override
-  public final @Nullable CopyDigest digest(Consumer<CrdtKey> whenChanged) {
-    onChange = whenChanged;
-    return CopyDigest.of(key, KeyHash.of(key), durable());
-  }
-
-  /** Runs after the state is visible; see {@link DigestIndex}. */
-  private void notifyDigests() {
-    Consumer<CrdtKey> listener = onChange;
-    if (listener != null && ON_CHANGE.compareAndSet(this, listener, null)) {
-      listener.accept(key);
-    }
   }
 
   @Override

@@ -4,19 +4,14 @@ import static java.util.Objects.requireNonNull;
 
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
-import io.miso.crdt.Trie;
 import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.StoredReplicas.Digest;
 import io.miso.node.engine.watch.Watch;
 import io.miso.node.engine.watch.Watches;
 import io.miso.node.operation.CrdtKey;
-import io.miso.node.operation.KeyHash;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.WatchedNames;
-import io.miso.node.replication.digest.EvictedDigests;
-import io.miso.node.replication.digest.FunctionDigests;
-import io.miso.node.site.Prefixes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -47,12 +42,8 @@ public final class CrdtTable {
   /** No evicted replica has an expiry event before this time. */
   private final AtomicLong nextEvictedDueMs = new AtomicLong(Deadlines.NEVER);
 
-  private final AtomicLong evictions = new AtomicLong();
-
-  /** The number of open {@link WithinPrefixes} for each set of prefixes. */
-  private final Map<Prefixes, Integer> prefixUsers = new ConcurrentHashMap<>();
-
   private volatile StoredReplicas stored = StoredReplicas.NONE;
+  private volatile ChangeNumbers numbers = new ChangeNumbers(Durability.NONE);
 
   /** Creates a table whose heap is never full. */
   public CrdtTable() {
@@ -93,7 +84,10 @@ public final class CrdtTable {
   /** Returns true if this node has a replica with content, in memory or evicted. */
   public boolean hasContent(CrdtKey key) {
     CrdtHandle replica = here(key);
-    return replica == null ? isEvicted(key) : replica.hasContent();
+    return replica == null
+        ? read(key.object(), key.name()).digests().stream()
+            .anyMatch(each -> each.key().equals(key) && !each.isTombstone())
+        : replica.hasContent();
   }
 
   /** Returns the written replicas of all types under a name that are in memory. */
@@ -142,7 +136,7 @@ public final class CrdtTable {
   /** Returns the written replicas of an object, including evicted ones. They must all fit into memory. */
   public List<CrdtHandle> ofObject(ObjectKey object) {
     List<CrdtHandle> all = new ArrayList<>();
-    scans.names(object).forEachRemaining(name -> all.addAll(ofName(object, name)));
+    scans.allNames(object).forEachRemaining(name -> all.addAll(ofName(object, name)));
     return all;
   }
 
@@ -177,7 +171,7 @@ public final class CrdtTable {
     return scans;
   }
 
-  StoredReplicas stored() {
+  public StoredReplicas stored() {
     return stored;
   }
 
@@ -270,85 +264,6 @@ public final class CrdtTable {
     return expired;
   }
 
-  /** Returns the function's digests. The cost is proportional to the changes since the last call. */
-  public FunctionDigests digests(String function) {
-    FunctionReplicas replicas = functions.get(function);
-    return replicas == null ? FunctionDigests.empty() : replicas.digests.look();
-  }
-
-  /** Returns the ranges of a function's evicted replicas, without updating the digests of those in memory. */
-  public Trie<EvictedDigests.Range> evictedRanges(String function) {
-    FunctionReplicas replicas = functions.get(function);
-    if (replicas == null) {
-      return Trie.empty();
-    }
-    // Waits for a running eviction, whose replicas may have left memory already.
-    synchronized (replicas.evicted) {
-      return replicas.evicted.ranges();
-    }
-  }
-
-  /** Opens a view of the objects whose ids have one of the prefixes. Views with equal prefixes share their digests. */
-  public WithinPrefixes within(Prefixes prefixes) {
-    prefixUsers.merge(prefixes, 1, Integer::sum);
-    return new WithinPrefixes(
-        prefixes, prefixUsers.keySet(), functions::get, () -> release(prefixes));
-  }
-
-  private void release(Prefixes prefixes) {
-    if (prefixUsers.computeIfPresent(prefixes, (same, users) -> users == 1 ? null : users - 1)
-        == null) {
-      for (FunctionReplicas function : functions.values()) {
-        function.digests.release(prefixes);
-        function.evicted.release(prefixes);
-      }
-    }
-  }
-
-  /** Returns true if {@link #digests} would take long. */
-  public boolean areDigestsStale(String function) {
-    FunctionReplicas replicas = functions.get(function);
-    return replicas != null && replicas.digests.isStale();
-  }
-
-  /** Returns the result of the latest {@link #digests}. */
-  public FunctionDigests lastDigests(String function) {
-    FunctionReplicas replicas = functions.get(function);
-    return replicas == null ? FunctionDigests.empty() : replicas.digests.last();
-  }
-
-  /** See {@link io.miso.node.replication.digest.DigestIndex#changes}. */
-  public long digestChanges(String function) {
-    FunctionReplicas replicas = functions.get(function);
-    return replicas == null ? 0 : replicas.digests.changes();
-  }
-
-  /** Returns a function's digests if they need no update, and otherwise null. */
-  public @Nullable FunctionDigests digestsIfCurrent(String function) {
-    FunctionReplicas replicas = functions.get(function);
-    if (replicas == null) {
-      return null;
-    }
-    // A load makes its replica visible before it notes the change, so wait for one in progress.
-    var unused = evictedRanges(function);
-    return replicas.digests.ifCurrent();
-  }
-
-  /** Applies the changes that digests have queued while no peer asked for them. */
-  public void trimDigests() {
-    functions.values().forEach(function -> function.digests.trim());
-  }
-
-  /** Calls {@link CrdtHandle#share} on these replicas. */
-  public void share(Collection<CrdtKey> keys) {
-    for (CrdtKey key : keys) {
-      CrdtHandle replica = here(key);
-      if (replica != null) {
-        replica.share();
-      }
-    }
-  }
-
   /** Returns how often the function has stopped running here. A replica evicted in an earlier era needs a new initial fetch. */
   public int era(String function) {
     return eras.getOrDefault(function, 0);
@@ -364,9 +279,48 @@ public final class CrdtTable {
     eras.keySet().retainAll(functions.keySet());
   }
 
-  /** Sets the storage to which replicas are evicted. Call this first. */
-  public void attach(StoredReplicas disk) {
-    stored = disk;
+  /** Sets the storage that numbers the changes, and to which replicas are evicted. Call this first. */
+  public void attach(Durability durability) {
+    stored = durability.stored();
+    numbers = new ChangeNumbers(durability);
+  }
+
+  public ChangeNumbers numbers() {
+    return numbers;
+  }
+
+  public LastNumbers lastNumbers(String function) {
+    FunctionReplicas replicas = functions.get(function);
+    return replicas == null ? LastNumbers.NONE : replicas.lastNumbers;
+  }
+
+  /** Returns the number of a function's tombstones that are only on disk. */
+  public int countEvictedTombstones(String function) {
+    FunctionReplicas replicas = functions.get(function);
+    return replicas == null ? 0 : replicas.evicted.tombstones();
+  }
+
+  /**
+   * Starts a pass over a function's evicted tombstones, unless all have higher numbers. The caller must {@link #keepEvictedTombstone} each one that stays.
+   */
+  public boolean beginTombstonePass(String function, long maxNumber) {
+    FunctionReplicas replicas = functions.get(function);
+    boolean isDue = replicas != null
+        && replicas.evicted.tombstones() > 0
+        && replicas.firstEvictedTombstone.get() <= maxNumber;
+    if (replicas != null && isDue) {
+      // Reset first: a concurrent eviction is either found by the pass, or lowers the number
+      // afterwards.
+      replicas.firstEvictedTombstone.set(Long.MAX_VALUE);
+    }
+    return isDue;
+  }
+
+  public void keepEvictedTombstone(String function, long number) {
+    FunctionReplicas replicas = functions.get(function);
+    if (replicas != null) {
+      replicas.firstEvictedTombstone.accumulateAndGet(number, Math::min);
+    }
   }
 
   /** Adds the indexed replicas as evicted ones, and returns their functions. Call this before any other change. */
@@ -377,6 +331,8 @@ public final class CrdtTable {
       function.evicted.addAll(totals);
       function.count.set(function.evicted.count());
       function.addOccupied(totals.objects());
+      function.lastNumbers.noteChange(numbers.last(), !totals.tombstones().isEmpty());
+      function.lastNumbers.noteEviction(numbers.last());
       functions.put(name, function);
       nextEvictedDueMs.set(0);
     });
@@ -405,7 +361,6 @@ public final class CrdtTable {
   /** Counts a replica after its first state was published. Returns true if it is the function's first. */
   public boolean created(ObjectReplicas object, CrdtHandle replica) {
     boolean isFirst = object.function().count.getAndIncrement() == 0;
-    object.function().digests.note(replica.key());
     names.add(replica.key());
     watches.came(replica);
     return isFirst;
@@ -415,7 +370,6 @@ public final class CrdtTable {
   public boolean drop(ObjectReplicas object, CrdtHandle replica) {
     object.remove(replica);
     watches.dropped(replica);
-    object.function().digests.note(replica.key());
     if (replica.namesakes().stream().noneMatch(each -> !each.equals(replica) && isWritten(each))) {
       names.remove(replica.key());
     }
@@ -436,15 +390,14 @@ public final class CrdtTable {
       return false;
     }
     FunctionReplicas function = object.function();
-    Digest digest = new Digest(key, KeyHash.of(key), StoredReplicas.digestOf(replica.published()));
-    synchronized (function.evicted) {
-      function.evicted.add(digest, evictions.incrementAndGet(), fetchedInEra);
-      object.setEvicted(object.evicted() + 1);
-      object.remove(replica);
-      function.digests.note(key);
-    }
+    function.lastNumbers.noteEviction(replica.number());
+    function.evicted.add(key, replica.isTombstone(), fetchedInEra);
+    object.setEvicted(object.evicted() + (replica.isTombstone() ? 0 : 1));
+    object.remove(replica);
     names.remove(key);
-    if (replica.published().nextMs() < nextEvictedDueMs.get()) {
+    if (replica.isTombstone()) {
+      keepEvictedTombstone(function.name, replica.number());
+    } else if (replica.published().nextMs() < nextEvictedDueMs.get()) {
       nextEvictedDueMs.accumulateAndGet(replica.published().nextMs(), Math::min);
     }
     return true;
@@ -452,35 +405,34 @@ public final class CrdtTable {
 
   /** Returns false if a name that is not in memory can be used without reading the disk. Does not read the disk. */
   public boolean needsDisk(ObjectReplicas object, String name) {
-    return !object.knowsEvicted()
-        || (object.evicted() > 0 && stored.mayContain(object.key(), name));
+    boolean hasEvicted = object.evicted() > 0 || object.function().evicted.tombstones() > 0;
+    return !object.knowsEvicted() || (hasEvicted && stored.mayContain(object.key(), name));
   }
 
   /** Returns true if an evicted replica had its initial fetch in an era. It may return false although it had. */
   public boolean wasFetched(ObjectReplicas object, Digest replica, int era) {
-    return object.function().evicted.wereFetched(replica.hash(), era);
+    return object.function().evicted.wasFetched(replica, era);
   }
 
   /** Moves the replicas of one name from disk into memory. */
   public void loaded(
       ObjectReplicas object, List<? extends CrdtHandle> replicas, List<Digest> digests) {
-    FunctionReplicas function = object.function();
-    synchronized (function.evicted) {
-      object.addAll(replicas);
-      digests.forEach(function.evicted::remove);
-      object.setEvicted(object.evicted() - digests.size());
-      replicas.forEach(replica -> function.digests.note(replica.key()));
-    }
+    object.addAll(replicas);
+    digests.forEach(each -> uncount(object, each));
     for (CrdtHandle replica : replicas) {
       names.add(replica.key());
       watches.came(replica);
     }
   }
 
+  private static void uncount(ObjectReplicas object, Digest evicted) {
+    object.function().evicted.remove(evicted);
+    object.setEvicted(object.evicted() - (evicted.isTombstone() ? 0 : 1));
+  }
+
   /** Stops counting an evicted replica that was replaced or deleted without being loaded. Returns true if it was the function's last. */
   public boolean forgetEvicted(ObjectReplicas object, Digest replica) {
-    object.function().evicted.forget(replica);
-    object.setEvicted(object.evicted() - 1);
+    uncount(object, replica);
     return object.function().count.decrementAndGet() == 0;
   }
 

@@ -1,10 +1,12 @@
 package io.miso.node.engine.table;
 
+import io.miso.grpc.storage.v1.StoredPositions;
 import io.miso.node.identity.HybridClock;
 import io.miso.node.operation.Outcome.Refused;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Persists replicas, and keeps peers from seeing changes that a crash could undo
@@ -62,6 +64,19 @@ public interface Durability extends HybridClock.HighWater {
 
   /** Reports that a replica was dropped, and will not change again. */
   void dropped(CrdtHandle handle);
+
+  /** Returns the number of the last commit with a change. Every later change gets a higher one. */
+  default long lastNumber() {
+    return 0;
+  }
+
+  /** Returns the node's positions in the logs of other nodes. */
+  default StoredPositions positions() {
+    return StoredPositions.getDefaultInstance();
+  }
+
+  /** Has the next commit read the positions from the source, and store them. */
+  default void storePositions(Supplier<StoredPositions> source) {}
 
   /** Returns the checkpointed replicas. */
   default StoredReplicas stored() {

@@ -37,7 +37,8 @@ record EvictedReader(StoredReplicas stored, FunctionReplicas function) {
 
   private static Digest digest(SavedCrdt saved) {
     long digest = saved.state().digest();
-    return new Digest(saved.key(), KeyHash.of(saved.key()), digest == 0 ? 1 : digest);
+    return new Digest(
+        saved.key(), KeyHash.of(saved.key()), digest == 0 ? 1 : digest, saved.isTombstone());
   }
 
   /** Returns the digests under a name without reading its states. */
@@ -69,12 +70,10 @@ record EvictedReader(StoredReplicas stored, FunctionReplicas function) {
     List<CrdtHandle> handles = new ArrayList<>(name.replicas().size());
     for (int i = 0; i < name.replicas().size(); i++) {
       SavedCrdt saved = name.replicas().get(i);
-      boolean fetched = function.evicted.wereFetched(name.digests().get(i).hash(), era);
-      handles.add(new CrdtHandle(
-          saved.key(),
-          Durability.NONE,
-          new Published(
-              saved.state(), fetched, Versions.EVICTED, Versions.EVICTED, saved.replica(), 0)));
+      boolean fetched = function.evicted.wasFetched(name.digests().get(i), era);
+      Published state = new Published(
+          saved.state(), fetched, Versions.EVICTED, Versions.EVICTED, saved.replica(), 0);
+      handles.add(new CrdtHandle(saved.key(), Durability.NONE, state));
     }
     if (handles.size() > 1) {
       ObjectReplicas.link(handles);

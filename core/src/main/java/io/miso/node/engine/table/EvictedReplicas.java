@@ -1,117 +1,85 @@
 package io.miso.node.engine.table;
 
 import io.miso.crdt.CrdtType;
-import io.miso.crdt.Trie;
 import io.miso.node.engine.table.StoredReplicas.Digest;
-import io.miso.node.engine.table.StoredReplicas.RangeSum;
 import io.miso.node.engine.table.StoredReplicas.Totals;
+import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;
-import io.miso.node.replication.digest.EvictedDigests;
-import io.miso.node.replication.digest.EvictedDigests.Range;
-import io.miso.node.site.Prefixes;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
-/**
- * The totals of one function's evicted replicas: their number by type, and their digest sums by
- * range of key hashes. Nothing is kept per replica or per object. Thread-safe.
- *
- * <p>A replica moves between memory and disk while this object's monitor is held, so that a digest
- * snapshot counts it exactly once.
- */
+/** The totals of one function's evicted replicas. Nothing is kept per replica or per object. Thread-safe. */
 final class EvictedReplicas {
   /** The era of replicas for which peers have not been asked since the node started. */
   private static final int NEVER_FETCHED = -1;
 
-  private final Map<CrdtType, Integer> counts = new EnumMap<>(CrdtType.class);
-  private volatile List<CrdtType> types = List.of();
-  private volatile Trie<Range> ranges = Trie.empty();
+  /** The replicas with content in one range of key hashes. */
+  private static final class Range {
+    private int count;
 
-  private final EvictedByPrefix byPrefix = new EvictedByPrefix();
+    /** The oldest era in which one of them had its last initial fetch. */
+    private int fetchedInEra = NEVER_FETCHED;
+  }
+
+  private final Map<CrdtType, Integer> live = new EnumMap<>(CrdtType.class);
+  private final Map<Integer, Range> ranges = new HashMap<>();
+  private volatile List<CrdtType> types = List.of();
+  private volatile int count;
+  private volatile int tombstones;
 
   /** Adds the replicas that were on disk at startup. */
   synchronized void addAll(Totals totals) {
-    totals.types().forEach(this::count);
-    for (RangeSum each : totals.ranges()) {
-      long key = (long) each.range() << (Long.SIZE - StoredReplicas.RANGE_BITS);
-      ranges = ranges.plus(new Range(key, each.count(), each.sum(), 0, NEVER_FETCHED));
-    }
+    totals.types().forEach((type, replicas) -> count(type, false, replicas));
+    totals.tombstones().forEach((type, replicas) -> count(type, true, replicas));
+    totals.ranges().forEach(each -> range(each.range()).count = each.count());
   }
 
-  /**
-   * Adds a replica.
-   *
-   * @param eviction a number above 0 that never repeats while the node runs
-   * @param fetchedInEra the {@link CrdtTable#era} of the replica's last initial fetch
-   */
-  synchronized void add(Digest replica, long eviction, int fetchedInEra) {
-    change(
-        replica,
-        range -> new Range(
-            range.key(),
-            range.count() + 1,
-            range.sum() + KeyHash.with(replica.hash(), replica.digest()),
-            eviction,
-            range.count() == 0 ? fetchedInEra : Math.min(range.fetchedInEra(), fetchedInEra)));
-    count(replica.key().type(), 1);
+  /** @param fetchedInEra the {@link CrdtTable#era} of the replica's last initial fetch */
+  synchronized void add(CrdtKey key, boolean isTombstone, int fetchedInEra) {
+    if (!isTombstone) {
+      Range range = range(StoredReplicas.rangeOf(KeyHash.of(key)));
+      range.fetchedInEra =
+          range.count++ == 0 ? fetchedInEra : Math.min(range.fetchedInEra, fetchedInEra);
+    }
+    count(key.type(), isTombstone, 1);
   }
 
   synchronized void remove(Digest replica) {
-    change(
-        replica,
-        range -> new Range(
-            range.key(),
-            range.count() - 1,
-            range.sum() - KeyHash.with(replica.hash(), replica.digest()),
-            range.lastEviction(),
-            range.fetchedInEra()));
-    count(replica.key().type(), -1);
-  }
-
-  private void change(Digest replica, UnaryOperator<Range> change) {
-    Range before = rangeOf(ranges, replica.hash());
-    ranges = ranges.plus(change.apply(before));
-    byPrefix.change(replica, change);
-  }
-
-  /** Like {@link #remove}, for a replica that was replaced or dropped while the monitor was not held. */
-  synchronized void forget(Digest replica) {
-    byPrefix.invalidate(replica.key());
-    remove(replica);
-  }
-
-  /** See {@link EvictedByPrefix#countNext}. */
-  synchronized @Nullable Trie<Range> countNextWithin(Prefixes prefixes, FunctionReplicas function) {
-    return byPrefix.countNext(prefixes, function, ranges);
-  }
-
-  synchronized void release(Prefixes prefixes) {
-    byPrefix.release(prefixes);
-  }
-
-  private void count(CrdtType type, int delta) {
-    counts.merge(type, delta, Integer::sum);
-    if (counts.size() > types.size()) {
-      types = List.copyOf(counts.keySet());
+    if (!replica.isTombstone()) {
+      range(StoredReplicas.rangeOf(replica.hash())).count--;
     }
+    count(replica.key().type(), replica.isTombstone(), -1);
   }
 
-  static Range rangeOf(Trie<Range> ranges, long hash) {
-    long key = EvictedDigests.rangeKey(hash);
-    Range range = ranges.get(key);
-    return range == null ? new Range(key, 0, 0, 0, NEVER_FETCHED) : range;
+  private Range range(int number) {
+    return ranges.computeIfAbsent(number, same -> new Range());
   }
 
-  /** Returns true if all evicted replicas in the range of a key hash had their initial fetch in an era. */
-  boolean wereFetched(long hash, int era) {
-    return rangeOf(ranges, hash).fetchedInEra() == era;
+  @SuppressWarnings("NonAtomicVolatileUpdate") // the caller holds the lock
+  private void count(CrdtType type, boolean areTombstones, int delta) {
+    live.merge(type, areTombstones ? 0 : delta, Integer::sum);
+    if (live.size() > types.size()) {
+      types = List.copyOf(live.keySet());
+    }
+    count += delta;
+    tombstones += areTombstones ? delta : 0;
   }
 
+  /** Returns true if a replica had its initial fetch in an era. It may return false although it had. */
+  synchronized boolean wasFetched(Digest replica, int era) {
+    Range range = ranges.get(StoredReplicas.rangeOf(replica.hash()));
+    return !replica.isTombstone() && range != null && range.fetchedInEra == era;
+  }
+
+  /** Includes the tombstones. */
   int count() {
-    return ranges.count();
+    return count;
+  }
+
+  int tombstones() {
+    return tombstones;
   }
 
   /** Returns the types of which a replica has ever been evicted. A load does not change them, so readers need no second check. */
@@ -119,14 +87,11 @@ final class EvictedReplicas {
     return types;
   }
 
-  Trie<Range> ranges() {
-    return ranges;
-  }
-
+  /** Adds the numbers of the replicas with content. */
   synchronized void addCountsTo(Map<CrdtType, Integer> all) {
-    counts.forEach((type, count) -> {
-      if (count > 0) {
-        all.merge(type, count, Integer::sum);
+    live.forEach((type, replicas) -> {
+      if (replicas > 0) {
+        all.merge(type, replicas, Integer::sum);
       }
     });
   }

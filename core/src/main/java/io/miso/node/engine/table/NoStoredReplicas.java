@@ -40,6 +40,16 @@ final class NoStoredReplicas implements StoredReplicas {
   }
 
   @Override
+  public List<Numbered> numbers(ObjectKey object, String from, int limit) {
+    return List.of();
+  }
+
+  @Override
+  public List<Numbered> tombstones(String function, @Nullable CrdtKey after, int limit) {
+    return List.of();
+  }
+
+  @Override
   public List<StoredObject> objects(String function, String from, int limit) {
     return List.of();
   }

@@ -22,7 +22,7 @@ public final class ObjectReplicas {
   /** One replica of each name. The others are its {@link CrdtHandle#namesakes}. */
   private final NameTable byName = new NameTable();
 
-  /** The number of evicted replicas; negative until it has been read from disk. No replica is in memory before that. */
+  /** The number of evicted replicas with content; negative until it has been read from disk. No replica is in memory before that. */
   private volatile int evicted;
 
   /** The dropped replicas whose checkpoints may still be on disk, each with its number of drops; null if there are none. */
@@ -39,7 +39,7 @@ public final class ObjectReplicas {
     return evicted >= 0;
   }
 
-  /** Returns the number of evicted replicas, or a negative number if it is not known. */
+  /** Returns the number of evicted replicas with content, or a negative number if it is not known. */
   public int evicted() {
     return evicted;
   }

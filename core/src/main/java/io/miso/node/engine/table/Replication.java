@@ -33,7 +33,7 @@ public interface Replication {
     return true;
   }
 
-  /** Like {@link #hasTargets}, but also false if all targets are offline and get a bulk transfer instead of the delta. */
+  /** Like {@link #hasTargets}, but also false if all targets are offline and get a scan instead of the delta. */
   default boolean isQueuing(String function) {
     return hasTargets(function);
   }
@@ -65,6 +65,12 @@ public interface Replication {
   default boolean restoresAtOnce(String function, RestoreMode mode) {
     return false;
   }
+
+  /** Reports that a tombstone which peers had was dropped. */
+  default void collected(String function, long number) {}
+
+  /** Reports that this node is about to lose data of a function that peers have given it, so that its positions no longer hold. */
+  default void losesData(String function) {}
 
   /** Reports that this node now holds state of a function. */
   void held(String function);

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param replica the id under which it writes; null before its first write
  * @param sessions the results that clients may request again
+ * @param isTombstone true if it is indexed as a tombstone
  * @param loaded receives the replica in memory, on any thread, before its first change
  */
 public record SavedCrdt(
@@ -20,4 +21,5 @@ public record SavedCrdt(
     Crdt<?> state,
     @Nullable ReplicaId replica,
     List<SessionRecords.Saved> sessions,
+    boolean isTombstone,
     Consumer<CrdtHandle> loaded) {}

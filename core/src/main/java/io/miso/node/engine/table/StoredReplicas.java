@@ -4,7 +4,6 @@ import io.miso.crdt.CrdtType;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
-import io.miso.node.replication.digest.EvictedDigests;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -35,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * A reader on any thread therefore checks memory first and this interface second. It then gets a
  * state that is at least as recent as the start of its read, whatever is loaded or evicted meanwhile.
  *
- * <p><b>Counts and digest sums.</b> The engine reads {@link #totals} once, and from then on adds
+ * <p><b>Counts.</b> The engine reads {@link #totals} once, and from then on adds
  * what it evicts and subtracts what it loads. Checkpoints do not affect its figures.
  *
  * <p><b>Not stored:</b> versions, and whether peers have contributed to a replica or were asked for
@@ -47,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface StoredReplicas {
   /** Digests are summed per range of key hashes. The hashes of a range share this many leading bits. */
-  int RANGE_BITS = EvictedDigests.RANGE_BITS;
+  int RANGE_BITS = 12;
 
   /** A larger state takes so long to read or unpack that its caller would notice. */
   long MAX_BYTES = 1 << 20;
@@ -58,10 +57,15 @@ public interface StoredReplicas {
   /**
    * The indexed replicas of one function.
    *
-   * @param objects the number of objects that have at least one
+   * @param objects the number of objects that have at least one with content
+   * @param types the numbers of those with content
    * @param ranges the ranges that are not empty, in any order
    */
-  record Totals(int objects, Map<CrdtType, Integer> types, List<RangeSum> ranges) {}
+  record Totals(
+      int objects,
+      Map<CrdtType, Integer> types,
+      Map<CrdtType, Integer> tombstones,
+      List<RangeSum> ranges) {}
 
   /**
    * The indexed replicas of a function in one range of key hashes.
@@ -72,22 +76,29 @@ public interface StoredReplicas {
   record RangeSum(int range, int count, long sum) {}
 
   /**
-   * One indexed replica, as anti-entropy compares it.
+   * One indexed replica, as the audit compares it.
    *
    * @param hash {@code KeyHash.of(key)}
    * @param digest see {@link #digestOf}
    */
-  record Digest(CrdtKey key, long hash, long digest) {}
+  record Digest(CrdtKey key, long hash, long digest, boolean isTombstone) {}
+
+  /**
+   * A checkpoint and the {@link CrdtHandle#number} of its state.
+   *
+   * @param isLive true if it is known to have had content when it was written
+   */
+  record Numbered(CrdtKey key, long number, boolean isLive) {}
 
   /** A replica and the {@link Published#nextMs} of its checkpointed state. */
   record Due(CrdtKey key, long dueMs) {}
 
-  /** An object and the number of its indexed replicas, which is above 0. */
+  /** An object and the number of its indexed replicas with content; 0 if it has only tombstones. */
   record StoredObject(String objectId, int replicas) {}
 
-  /** Returns false for tombstones, for bounded counters, whose rights peers may ask for, and for large states. */
+  /** Returns false for bounded counters, whose rights peers may ask for, for large states, and for empty ones whose deadline is still to come. */
   static boolean isEvictable(CrdtType type, Published state) {
-    return state.isLive()
+    return (state.isLive() || (state.isTombstone() && !state.isEmptyWithDeadline()))
         && type != CrdtType.BOUNDED_COUNTER
         && (state.isPacked() || state.weight() <= MAX_BYTES);
   }
@@ -115,7 +126,7 @@ public interface StoredReplicas {
   /** Returns false only if no replica of any type is indexed under the name. Never reads the disk. */
   boolean mayContain(ObjectKey object, String name);
 
-  /** Returns the number of an object's indexed replicas. Reads the disk. */
+  /** Returns the number of an object's indexed replicas with content. Reads the disk. */
   int count(ObjectKey object);
 
   /**
@@ -129,24 +140,34 @@ public interface StoredReplicas {
 
   /**
    * Returns the first names of an object's checkpoints, each once, in the order of their UTF-8
-   * bytes. It includes those that are not indexed, so that a scan finds a replica that is loaded and
+   * bytes. It omits those with only indexed tombstones. It includes those that are not indexed, so that a scan finds a replica that is loaded and
    * checkpointed again meanwhile. Returns fewer than the limit only if there are no more. Reads the disk.
    *
    * @param from the lowest name to return
    */
   List<String> names(ObjectKey object, String from, int limit);
 
+  /** Like {@link #names}, with the numbers and the tombstones. The page ends with all types of its last name, so it may exceed the limit. */
+  List<Numbered> numbers(ObjectKey object, String from, int limit);
+
+  /**
+   * Returns a page of a function's indexed tombstones, in a fixed order. Reads the disk, but no states.
+   *
+   * @param after the last key of the previous page; null for the first page
+   */
+  List<Numbered> tombstones(String function, @Nullable CrdtKey after, int limit);
+
   /** Like {@link #names}, for the ids of a function's objects that have indexed replicas. */
   List<StoredObject> objects(String function, String from, int limit);
 
   /**
-   * Visits a function's indexed replicas by ascending unsigned key hash, until the visitor returns
+   * Visits a function's indexed replicas with content by ascending unsigned key hash, until the visitor returns
    * false. Both bounds are included. Reads the disk, but no states. The visitor does not block.
    */
   void scanDigests(String function, long firstHash, long lastHash, Predicate<Digest> visitor);
 
   /**
-   * Visits the indexed replicas of all functions that have an expiry event, by ascending time, until
+   * Visits the indexed replicas of all functions that have content and an expiry event, by ascending time, until
    * the visitor returns false. Reads the disk, but no states. The visitor does not block.
    *
    * @param fromMs the earliest time to visit; at least 0

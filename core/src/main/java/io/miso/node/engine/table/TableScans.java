@@ -5,7 +5,6 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.LimitException;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.ObjectPage;
-import io.miso.node.site.Prefixes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -35,11 +34,39 @@ public final class TableScans {
     this.table = table;
   }
 
-  /** Returns an object's names in the order of their UTF-8 bytes. Some may have no content. */
+  /** Returns an object's names in the order of their UTF-8 bytes, apart from those of evicted tombstones. Some may have no content. */
   public Iterator<String> names(ObjectKey object) {
+    return new MergedCursor(
+        "", namesInMemory(object), (from, limit) -> storedNames(object, from, limit));
+  }
+
+  /** Like {@link #names}, with those of evicted tombstones. */
+  Iterator<String> allNames(ObjectKey object) {
+    return table.countEvictedTombstones(object.function()) == 0
+        ? names(object)
+        : new MergedCursor(
+            "", namesInMemory(object), (from, limit) -> allStoredNames(object, from, limit));
+  }
+
+  private List<String> allStoredNames(ObjectKey object, String from, int limit) {
+    List<String> names = new ArrayList<>();
+    for (String next = from;
+        names.size() < limit;
+        next = MergedCursor.after(names.get(names.size() - 1))) {
+      List<StoredReplicas.Numbered> page =
+          table.stored().numbers(object, next, limit - names.size());
+      if (page.isEmpty()) {
+        break;
+      }
+      page.stream().map(each -> each.key().name()).distinct().forEach(names::add);
+    }
+    return names;
+  }
+
+  private List<String> namesInMemory(ObjectKey object) {
     List<String> inMemory = new ArrayList<>();
     table.forEachHere(object, replica -> inMemory.add(replica.key().name()));
-    return new MergedCursor("", inMemory, (from, limit) -> storedNames(object, from, limit));
+    return inMemory;
   }
 
   /** Returns the first names that have a checkpoint, from a given one on. Some may be in memory, or dropped. */
@@ -198,7 +225,7 @@ public final class TableScans {
   public Map<ObjectKey, List<String>> someEvicted(
       String function, Predicate<ObjectKey> objects, int max) {
     Map<ObjectKey, List<String>> found = new LinkedHashMap<>();
-    Iterator<String> ids = objectIds(function, List.of());
+    Iterator<String> ids = objectIds(function, "", List.of());
     for (int left = max; left > 0 && ids.hasNext(); ) {
       ObjectKey object = new ObjectKey(function, ids.next());
       List<String> names = objects.test(object) ? evictedNames(object, "", left) : List.of();
@@ -210,39 +237,20 @@ public final class TableScans {
     return found;
   }
 
-  private Iterator<String> objectIds(String function, List<String> inMemory) {
-    return new MergedCursor(
-        "",
-        inMemory,
-        (from, limit) -> storedObjects(function, from, limit).stream()
-            .map(StoredObject::objectId)
-            .toList());
-  }
-
   /** Returns the written replicas of some functions, by object and name. It skips damaged ones, which have no state. */
   public Iterator<CrdtHandle> replicas(Collection<String> functions) {
     return flatMap(
         functions.iterator(),
         function -> flatMap(
-            objectIds(function, table.objectsHere(function)),
+            objectIds(function, "", table.objectsHere(function)),
             id -> replicas(new ObjectKey(function, id))));
   }
 
-  /** Like the method above, for the objects of one function whose ids have one of the prefixes. */
-  public Iterator<CrdtHandle> replicas(String function, Prefixes prefixes) {
-    return flatMap(
-        prefixes.list().iterator(),
-        prefix -> flatMap(
-            objectIds(function, prefix),
-            id -> Prefixes.covers(prefix, id)
-                ? replicas(new ObjectKey(function, id))
-                : Collections.emptyIterator()));
-  }
-
-  private Iterator<String> objectIds(String function, String prefix) {
+  /** Returns the ids with a prefix of the given objects and of those that have indexed checkpoints. */
+  Iterator<String> objectIds(String function, String prefix, List<String> inMemory) {
     return new MergedCursor(
         prefix,
-        table.objectsHere(function).stream().filter(id -> id.startsWith(prefix)).toList(),
+        inMemory,
         (from, limit) -> storedObjects(function, from, limit).stream()
             .map(StoredObject::objectId)
             .takeWhile(id -> id.startsWith(prefix))
@@ -250,7 +258,7 @@ public final class TableScans {
   }
 
   private Iterator<CrdtHandle> replicas(ObjectKey object) {
-    return flatMap(names(object), name -> {
+    return flatMap(allNames(object), name -> {
       try {
         return table.ofName(object, name).iterator();
       } catch (DamagedReplicaException damage) {

@@ -1,16 +1,16 @@
 package io.miso.node.engine.tombstone;
 
 import io.miso.node.identity.NodeClock;
-import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import java.time.Duration;
-import java.util.Collection;
+import java.util.ArrayDeque;
+import java.util.Deque;
 
 /**
  * Decides when a tombstone may be dropped (docs/adr/0014-what-deletions-leave.md). No timeout
  * replaces a peer's confirmation: either no other node ever had any of the CRDT, or all nodes that
- * hold its function have the tombstone.
+ * hold its function have the tombstone. Thread-safe.
  */
 public final class TombstoneRule {
 
@@ -32,24 +32,13 @@ public final class TombstoneRule {
       return false;
     }
 
-    /**
-     * Returns the time two intervals after the last change. From then on, a peer without the change
-     * counts as lacking it.
-     */
-    long quietAtMs();
+    /** Returns the number of the tombstone, or the highest possible number while it has none. */
+    long tombstoneNumber();
 
     /**
      * Returns true if no other node ever had any of this deleted CRDT, so none can bring it back.
      */
     boolean isOnlyHere();
-
-    /** Returns true if all these peers are known to have the latest tombstone. */
-    boolean isWithAll(Collection<NodeId> holders);
-
-    /** Returns the time of the first call for the latest version. A replica that expires becomes a tombstone without a change. */
-    default long firstCheckedMs(long nowMs) {
-      return quietAtMs();
-    }
   }
 
   /** The confirmations of nodes that this one hears from only through others (docs/adr/0047-sites.md). Thread-safe. */
@@ -61,7 +50,7 @@ public final class TombstoneRule {
       }
 
       @Override
-      public boolean haveAll(ObjectKey object, boolean isWithPeers, long sinceMs) {
+      public boolean haveAll(ObjectKey object, boolean isWithPeers, long number) {
         return isWithPeers;
       }
     };
@@ -70,16 +59,23 @@ public final class TombstoneRule {
     boolean isNeeded();
 
     /**
-     * Returns true if all holders of an object have the tombstones that this node had at a time. Otherwise asks them soon.
+     * Returns true if all holders of an object have this node's tombstones up to a number. Otherwise asks them soon.
      *
      * @param isWithPeers true if all holders in this site have confirmed the tombstone themselves
      */
-    boolean haveAll(ObjectKey object, boolean isWithPeers, long sinceMs);
+    boolean haveAll(ObjectKey object, boolean isWithPeers, long number);
   }
+
+  /** No change up to that time has a higher number. */
+  private record Sample(long number, long atMs) {}
 
   private final NodeClock clock;
   private final long restMs;
   private final Relayed relayed;
+  private final Deque<Sample> resting = new ArrayDeque<>();
+  private final Deque<Sample> waiting = new ArrayDeque<>();
+  private volatile long restedNumber = Long.MIN_VALUE;
+  private volatile long overdueNumber = Long.MIN_VALUE;
 
   /**
    * Creates the rule of a node.
@@ -99,22 +95,50 @@ public final class TombstoneRule {
     return some.compareTo(repairInterval) < 0 ? some : repairInterval;
   }
 
+  /** Returns for how long a tombstone is kept in any case, so that messages in flight can arrive. */
+  public long restMs() {
+    return restMs;
+  }
+
+  /** Notes the number of the node's latest change. Call this at each check. */
+  public synchronized void noteNumber(long number) {
+    long nowMs = clock.steadyMillis();
+    Sample sample = new Sample(number, nowMs);
+    resting.add(sample);
+    waiting.add(sample);
+    restedNumber = lastBefore(resting, nowMs - restMs, restedNumber);
+    overdueNumber = lastBefore(waiting, nowMs - PARTS_OF_REST * restMs, overdueNumber);
+  }
+
+  private static long lastBefore(Deque<Sample> samples, long timeMs, long otherwise) {
+    long number = otherwise;
+    while (!samples.isEmpty() && samples.element().atMs() <= timeMs) {
+      number = Math.max(number, samples.remove().number());
+    }
+    return number;
+  }
+
   /** Returns true if a replica without content is no longer needed. */
   public boolean mayGo(Copy copy, Holders holders) {
-    if (copy.isOnlyHere() || copy.isOver(clock.millis())) {
-      return true;
-    }
-    if (!copy.isLeft()) {
-      return false;
-    }
-    long nowMs = clock.steadyMillis();
-    boolean isRelayed = relayed.isNeeded();
-    long restedMs = restMs
-        + Math.max(copy.quietAtMs(), isRelayed ? copy.firstCheckedMs(nowMs) : Long.MIN_VALUE);
-    if (nowMs < restedMs) {
-      return false;
-    }
-    boolean isWithPeers = copy.isWithAll(holders.holding());
-    return isRelayed ? relayed.haveAll(copy.key().object(), isWithPeers, restedMs) : isWithPeers;
+    return copy.isOnlyHere()
+        || copy.isOver(clock.millis())
+        || (copy.isLeft() && mayGo(copy.key().object(), copy.tombstoneNumber(), holders));
+  }
+
+  /** Returns true if all holders of an object have its tombstones up to a number, and those have rested. */
+  public boolean mayGo(ObjectKey object, long number, Holders holders) {
+    boolean isWithPeers = number <= holders.horizon();
+    return number <= restedNumber
+        && (relayed.isNeeded() ? relayed.haveAll(object, isWithPeers, number) : isWithPeers);
+  }
+
+  /** Returns a number above which no tombstone of a function may go. */
+  public long bound(Holders holders) {
+    return relayed.isNeeded() ? restedNumber : Math.min(restedNumber, holders.horizon());
+  }
+
+  /** Returns true if a tombstone is older than the collection time, so that it probably waits for a node that is offline. */
+  public boolean isOverdue(long number) {
+    return number <= overdueNumber;
   }
 }

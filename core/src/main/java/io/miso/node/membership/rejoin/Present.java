@@ -24,6 +24,12 @@ public interface Present {
   /** Returns whether the local replica of a CRDT includes state from another node. */
   boolean hasFromOthers(CrdtKey key);
 
+  /** Returns whether another node or site may have the object. */
+ boolean hasOtherHolders(ObjectKey object);
+
+/** Returns whether joining a state would not change the local replica of a CRDT. May read the disk. */
+  boolean includes(CrdtKey key, Crdt<?> state);
+
   /**
    * Joins a state and replicates it. The action runs after the join and must only send a message.
    */

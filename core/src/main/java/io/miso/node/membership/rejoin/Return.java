@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 
 /**
  * Decides what happens to the states of a node that was removed from the cluster. Performs no I/O.
@@ -70,16 +70,16 @@ public final class Return {
    * Continues after the holders of an object have responded and their states are joined.
    *
    * @param notReached the number of unreachable holders
-   * @param othersHave whether the local replica of a CRDT includes state from another node
+   * @param mayJoin whether joining a state cannot bring back deleted data
    */
-  public void answered(ObjectKey object, int notReached, Predicate<CrdtKey> othersHave) {
+  public void answered(ObjectKey object, int notReached, BiPredicate<CrdtKey, Crdt<?>> mayJoin) {
     Map<CrdtKey, Crdt<?>> states = asked.remove(object);
     if (states == null) {
       return;
     }
     unreached = Math.max(unreached, notReached);
     states.forEach((key, state) -> {
-      if (othersHave.test(key)) {
+      if (mayJoin.test(key, state)) {
         joining.put(key, state);
         effects.join(key, state);
       } else {

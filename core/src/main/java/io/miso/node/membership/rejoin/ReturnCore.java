@@ -36,6 +36,7 @@ public final class ReturnCore implements Core<Consumer<ReturnCore>>, Return.Effe
   private static final Logger LOG = LoggerFactory.getLogger(ReturnCore.class);
 
   private final NodeId heldAs;
+  private final boolean isOutdated;
   private final Present present;
   private final Iterator<Map.Entry<CrdtKey, Crdt<?>>> held;
   private final Path directory;
@@ -60,6 +61,7 @@ public final class ReturnCore implements Core<Consumer<ReturnCore>>, Return.Effe
 
   private ReturnCore(
       NodeId heldAs,
+      boolean isOutdated,
       Iterable<Map.Entry<CrdtKey, Crdt<?>>> held,
       Path directory,
       long startedMs,
@@ -67,6 +69,7 @@ public final class ReturnCore implements Core<Consumer<ReturnCore>>, Return.Effe
       Present present,
       Runner<Consumer<ReturnCore>> runner) {
     this.heldAs = heldAs;
+    this.isOutdated = isOutdated;
     this.held = held.iterator();
     this.present = present;
     this.directory = directory;
@@ -111,17 +114,20 @@ public final class ReturnCore implements Core<Consumer<ReturnCore>>, Return.Effe
    * Creates the state machine that recovers the states held under a removed node id. After a
    * failure it restarts from the beginning, which is safe because joins are idempotent.
    *
+   * @param isOutdated true if the states are from an old backup; those that the other holders lack are then exported, even if they have the CRDT
    * @param held the states, grouped by object
    * @param directory the directory for export files
    */
   public static Function<Runner<Consumer<ReturnCore>>, Core<Consumer<ReturnCore>>> of(
       NodeId heldAs,
+      boolean isOutdated,
       Iterable<Map.Entry<CrdtKey, Crdt<?>>> held,
       Path directory,
       NodeClock clock,
       Present present) {
     long startedMs = clock.millis();
-    return runner -> new ReturnCore(heldAs, held, directory, startedMs, clock, present, runner);
+    return runner ->
+        new ReturnCore(heldAs, isOutdated, held, directory, startedMs, clock, present, runner);
   }
 
   @Override
@@ -158,7 +164,14 @@ public final class ReturnCore implements Core<Consumer<ReturnCore>>, Return.Effe
 
   private void answered(ObjectKey object, int missed) {
     runner.cancel(object);
-    returning.answered(object, missed, present::hasFromOthers);
+    returning.answered(
+        object,
+        missed,
+        this::mayJoin);
+}
+
+private boolean mayJoin(CrdtKey key, Crdt<?> state) {
+return isOutdated ? !present.hasOtherHolders(key.object()) || present.includes(key, state) : present.hasFromOthers(key);
   }
 
   @Override

@@ -1,23 +1,17 @@
 package io.miso.node.replication.exchange;
 
-import io.miso.crdt.CrdtType;
-import io.miso.crdt.Trie;
 import io.miso.grpc.replication.v1.CrdtAddress;
-import io.miso.node.engine.debounce.Versions;
 import io.miso.node.engine.replica.Published;
+import io.miso.node.engine.table.ChangeCursor;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.engine.table.DamagedReplicaException;
+import io.miso.node.engine.table.LastNumbers;
 import io.miso.node.operation.CrdtKey;
-import io.miso.node.operation.KeyHash;
 import io.miso.node.operation.ObjectKey;
-import io.miso.node.replication.digest.EvictedDigests;
-import io.miso.node.replication.digest.FunctionDigests;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
+import io.miso.node.site.Prefixes;
 import java.util.List;
-import java.util.Map;
-import java.util.function.LongPredicate;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,61 +36,14 @@ sealed class TableCopies implements Copies permits UplinkCopies {
   }
 
   @Override
-  public List<Copy> covered(Covered covered) {
-    CrdtKey key = covered.crdt();
-    if (key == null) {
-      return ofObject(covered.object());
-    }
-    try {
-      CrdtHandle handle = table.get(key);
-      return handle == null ? List.of() : List.of(copy(handle));
-    } catch (DamagedReplicaException damage) {
-      long version = Versions.EVICTED;
-      return List.of(
-          new Copy(key, new Published(key.type().empty(), false, version, version, null, 0)));
-    }
-  }
-
-  @Override
   public List<Copy> ofObject(ObjectKey object) {
     return table.here(object).stream().map(TableCopies::copy).toList();
-  }
-
-  @Override
-  public Trie<EvictedDigests.Range> evictedRanges(ObjectKey object) {
-    return table.mayHaveStored(object) ? table.evictedRanges(object.function()) : Trie.empty();
-  }
-
-  @Override
-  public Page stored(ObjectKey object, String from, int limit, LongPredicate keyHash) {
-    List<String> names = table.scans().storedNames(object, from, limit);
-    List<CrdtType> types = table.evictedTypes(object.function());
-    Map<CrdtKey, Long> versions = new LinkedHashMap<>();
-    for (String name : names) {
-      List<CrdtHandle> inMemory = table.here(object, name);
-      // It may have been evicted when the caller started.
-      inMemory.forEach(each -> versions.put(each.key(), each.durable().joinedVersion()));
-      if (inMemory.isEmpty()
-          && types.stream()
-              .anyMatch(type -> keyHash.test(KeyHash.of(new CrdtKey(object, name, type))))) {
-        table
-            .scans()
-            .keys(object, name, any -> true)
-            .forEach(key -> versions.put(key, Versions.EVICTED));
-      }
-    }
-    return new Page(versions, names.size() < limit ? null : names.get(limit - 1) + '\0');
   }
 
   @Override
   public boolean isHere(CrdtKey key) {
     CrdtHandle handle = table.here(key);
     return handle != null && handle.durable().version() > 0;
-  }
-
-  @Override
-  public int here(String function) {
-    return table.countHere(function);
   }
 
   @Override
@@ -130,7 +77,11 @@ sealed class TableCopies implements Copies permits UplinkCopies {
   @Override
   public boolean isTombstone(CrdtKey key) {
     CrdtHandle handle = table.here(key);
-    return handle != null && handle.isTombstone();
+    if (handle != null || table.countEvictedTombstones(key.object().function()) == 0) {
+      return handle != null && handle.isTombstone();
+    }
+    return table.read(key.object(), key.name()).digests().stream()
+        .anyMatch(each -> each.isTombstone() && each.key().equals(key));
   }
 
   @Override
@@ -145,31 +96,6 @@ sealed class TableCopies implements Copies permits UplinkCopies {
   }
 
   @Override
-  public FunctionDigests digests(String function) {
-    return table.digests(function);
-  }
-
-  @Override
-  public boolean areDigestsStale(String function) {
-    return table.areDigestsStale(function);
-  }
-
-  @Override
-  public FunctionDigests lastDigests(String function) {
-    return table.lastDigests(function);
-  }
-
-  @Override
-  public @Nullable FunctionDigests digestsIfCurrent(String function) {
-    return table.digestsIfCurrent(function);
-  }
-
-  @Override
-  public long changes(String function) {
-    return table.digestChanges(function);
-  }
-
-  @Override
   public @Nullable Published peek(CrdtKey key) {
     CrdtHandle handle = table.here(key);
     return handle == null ? null : handle.published();
@@ -181,22 +107,42 @@ sealed class TableCopies implements Copies permits UplinkCopies {
   }
 
   @Override
-  public Iterator<Copy> scan(String function) {
-    return copies(table.scans().replicas(List.of(function)));
+  public LastNumbers lastNumbers(String function) {
+    return table.lastNumbers(function);
   }
 
-  static Iterator<Copy> copies(Iterator<CrdtHandle> replicas) {
-    return new Iterator<>() {
-      @Override
-      public boolean hasNext() {
-        return replicas.hasNext();
-      }
+  @Override
+  public boolean mayHaveChanged(CrdtKey key, long number) {
+    return isNewerInMemory(key, number)
+        || (lastNumbers(key.object().function()).ofEvicted() > number && table.isEvicted(key));
+  }
 
-      @Override
-      public Copy next() {
-        return copy(replicas.next());
-      }
-    };
+  @Override
+  public boolean isNewerInMemory(CrdtKey key, long number) {
+    CrdtHandle handle = table.here(key);
+    return handle != null
+        && handle.number() > number
+        && handle.durable().version() > 0
+        && !handle.isOnlyHere();
+  }
+
+  @Override
+  public ChangeCursor changes(String function, ChangeCursor.Selection selection, long nowMs) {
+    return ChangeCursor.of(table, function, Prefixes.ALL, selection, nowMs);
+  }
+
+  @Override
+  public ChangeCursor changes(ObjectKey object, long above, long nowMs) {
+    return ChangeCursor.of(table, object, above, nowMs);
+  }
+
+  @Override
+  public Optional<ChangeCursor> evictedChanges(ObjectKey object, long above, long nowMs) {
+    return maySend(object)
+            && lastNumbers(object.function()).ofEvicted() > above
+            && table.mayHaveStored(object)
+        ? Optional.of(ChangeCursor.ofEvicted(table, object, above, nowMs))
+        : Optional.empty();
   }
 
   private static Copy copy(CrdtHandle handle) {

@@ -81,7 +81,7 @@ public final class LogEntry {
     return new LogEntry(function, records, LogCodec.encode(records));
   }
 
-  /** Encodes and compresses one range of a bulk transfer. */
+  /** Encodes and compresses one range of a scan. */
   public static LogEntry ofBulk(List<LogRecord> records, BulkProgress progress) {
     EncodedStates compressed = LogCodec.compress(LogCodec.encode(records));
     return new LogEntry(
@@ -155,11 +155,16 @@ public final class LogEntry {
     return kinds[index] == LogRecord.Kind.TOMBSTONE || expiring.get(index);
   }
 
+  /** Returns true if a record has a deadline. */
+  public boolean expires(int index) {
+    return expiring.get(index);
+  }
+
   public Versions versions(int index) {
     return new Versions(fromVersions[index], toVersions[index]);
   }
 
-  /** Returns the time of a record's first change, or at which a bulk transfer read its state. */
+  /** Returns the time of a record's first change, or at which a scan read its state. */
   public long sinceMs(int index) {
     return sinceMs[index];
   }

@@ -20,7 +20,7 @@ public record LogRecord(CrdtKey key, Kind kind, Delta delta, boolean joinsPrevio
     DELTA,
     /** The whole state of a deleted CRDT. */
     TOMBSTONE,
-    /** The whole state of a live CRDT, in a bulk transfer. */
+    /** The whole state of a live CRDT, in a scan. */
     STATE
   }
 

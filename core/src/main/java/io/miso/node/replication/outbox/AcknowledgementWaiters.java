@@ -18,12 +18,14 @@ final class AcknowledgementWaiters {
   private static final class Wait {
     private final Predicate<CrdtKey> covers;
     private final Consumer<Boolean> over;
+    private final boolean isUrgent;
     private final Set<CrdtKey> unsent = new HashSet<>();
     private final Set<CrdtKey> transferring = new HashSet<>();
     private final Set<Long> unacknowledged = new HashSet<>();
     private final Set<Long> positions = new HashSet<>();
 
-    private Wait(Predicate<CrdtKey> covers, Consumer<Boolean> over) {
+    private Wait(Predicate<CrdtKey> covers, boolean isUrgent, Consumer<Boolean> over) {
+      this.isUrgent = isUrgent;
       this.covers = covers;
       this.over = over;
     }
@@ -38,17 +40,17 @@ final class AcknowledgementWaiters {
 
   private final List<Wait> waits = new ArrayList<>();
 
-  boolean isEmpty() {
-    return waits.isEmpty();
+  boolean hasUrgent() {
+    return waits.stream().anyMatch(wait -> wait.isUrgent);
   }
 
   int size() {
     return waits.size();
   }
 
-  /** Returns true if a wait includes queued changes of the CRDT. */
-  boolean isUnsent(CrdtKey key) {
-    return waits.stream().anyMatch(wait -> wait.unsent.contains(key));
+  /** Returns true if an urgent wait includes queued changes of the CRDT. */
+  boolean isUrgent(CrdtKey key) {
+    return waits.stream().anyMatch(wait -> wait.isUrgent && wait.unsent.contains(key));
   }
 
   /**
@@ -58,6 +60,7 @@ final class AcknowledgementWaiters {
    * @param transferring the keys that are being sent in parts
    * @param batches the numbers of the batches in flight with covered changes
    * @param positions the positions of the unacknowledged log entries with covered changes
+   * @param isUrgent true if a caller waits, so that the changes are neither delayed nor dropped
    * @param over receives true once everything is acknowledged, or false if the stream breaks first
    */
   void begin(
@@ -66,8 +69,9 @@ final class AcknowledgementWaiters {
       Collection<CrdtKey> transferring,
       Collection<Long> batches,
       Collection<Long> positions,
+      boolean isUrgent,
       Consumer<Boolean> over) {
-    Wait wait = new Wait(covers, over);
+    Wait wait = new Wait(covers, isUrgent, over);
     unsent.stream().filter(covers).forEach(wait.unsent::add);
     transferring.stream().filter(covers).forEach(wait.transferring::add);
     wait.unacknowledged.addAll(batches);
@@ -158,8 +162,9 @@ final class AcknowledgementWaiters {
     vain.forEach(wait -> wait.over.accept(false));
   }
 
-  boolean awaitsEntry(long position) {
-    return waits.stream().anyMatch(wait -> wait.positions.contains(position));
+  /** Returns true if an urgent wait includes a log entry. */
+  boolean isUrgent(long position) {
+    return waits.stream().anyMatch(wait -> wait.isUrgent && wait.positions.contains(position));
   }
 
   /** Notes that records of a log entry are now queued by key. */

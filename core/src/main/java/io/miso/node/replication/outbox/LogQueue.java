@@ -81,7 +81,7 @@ public final class LogQueue {
     return unacknowledged.remove(position);
   }
 
-  /** Returns the heap of the unsent entries, apart from bulk ranges, which their transfer bounds. */
+  /** Returns the heap of the unsent entries, apart from the ranges of scans, which have their own bound. */
   long unsentBytes() {
     return unsentBytes;
   }

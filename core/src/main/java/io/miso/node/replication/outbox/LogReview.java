@@ -45,7 +45,7 @@ public final class LogReview {
     this.recentMs = Math.min(MAX_RECENT_MS, tombstoneRetention.toMillis() / 8);
   }
 
-  /** Returns the indexes of the records whose replicas may have been deleted since. */
+  /** Returns the indexes of the records whose replicas may have been deleted since, here or on the peer. */
   BitSet outdated(LogEntry entry, long nowMs) {
     BitSet outdated = new BitSet(0);
     boolean isRecent = nowMs - entry.oldestMs() < recentMs;
@@ -56,11 +56,20 @@ public final class LogReview {
     for (int i = 0; i < entry.size(); i++) {
       CrdtKey key = entry.key(i);
       if (entry.kind(i) != LogRecord.Kind.TOMBSTONE
-          && (isRecent ? replicas.isTombstone(key) : !isStillLive(key, entry.versions(i)))) {
+          && (isRecent
+              ? replicas.isTombstone(key)
+              : !isStillLive(key, entry.versions(i))
+                  || isLateRenewal(
+                      entry.expires(i), entry.versions(i), nowMs - entry.oldestMs()))) {
         outdated.set(i);
       }
     }
     return outdated;
+  }
+
+  /** Returns true if a delta may renew data that has expired and is gone on the peer, so that the peer needs the whole state. */
+  boolean isLateRenewal(boolean hasDeadline, Versions versions, long ageMs) {
+    return hasDeadline && versions.from() != 0 && ageMs >= recentMs;
   }
 
   /** Returns true if this node may have deleted a replica and dropped its tombstone within this time. */

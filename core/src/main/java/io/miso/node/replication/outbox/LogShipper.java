@@ -8,11 +8,10 @@ import io.miso.node.replication.log.LogWriter;
 import io.miso.node.replication.outbox.LogQueue.Queued;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
@@ -24,19 +23,11 @@ public final class LogShipper {
   /** A batch may exceed this by one entry. */
   private static final int MAX_BATCH_RECORDS = 10_000;
 
-  /** A bulk transfer sends a CRDT in about an eighth of the time that the queue by key takes. */
-  private static final int BULK_ADVANTAGE = 8;
-
   private final Outbox outbox;
   private final AcknowledgementWaiters waits;
   private final LogReview review;
   private final LogQueue queue = new LogQueue();
   private final Gaps gaps = new Gaps();
-
-  private long seenLosses;
-
-  /** The entries up to this position are older than the peer's latest loss, which may have been a later change that overtook them. */
-  private long lastBeforeLoss = Long.MIN_VALUE;
 
   LogShipper(Outbox outbox, AcknowledgementWaiters waits, LogReview review) {
     this.review = review;
@@ -60,68 +51,48 @@ public final class LogShipper {
         outbox.addFull(entry.key(i));
       }
     }
-    noteLosses();
     return queue.append(entry);
   }
 
-  private void noteLosses() {
-    if (seenLosses != outbox.known().losses()) {
-      seenLosses = outbox.known().losses();
-      lastBeforeLoss = queue.lastPosition();
-    }
-  }
-
-  /**
-   * Brings the queue back within its bound. A function's entries give way to a bulk transfer, unless the
-   * function is small, or much larger than its changes.
-   *
-   * @param sizes returns the number of a function's replicas
-   */
-  public void trim(ToLongFunction<String> sizes) {
+  /** Brings the queue back within its bound, by dropping the unsent entries of the functions that have most. A scan replaces them. */
+  public void trim() {
     if (queue.unsentBytes() <= outbox.bounds().pendingBytes()) {
       return;
     }
-    Map<String, Long> changes = new HashMap<>();
-    List<Queued> unsent =
-        queue.unsent().stream().filter(each -> !each.entry().isBulk()).toList();
-    unsent.forEach(
-        each -> changes.merge(each.entry().function(), (long) each.entry().size(), Long::sum));
-    Map<String, Long> bulkSizes = new HashMap<>();
-    changes.forEach((function, records) -> {
-      long size = sizes.applyAsLong(function);
-      if (gaps.has(function)
-          || (size >= outbox.bounds().minBulk()
-              && size <= BULK_ADVANTAGE * (records + outbox.waiting()))) {
-        bulkSizes.put(function, size);
+    Map<String, Long> bytes = new TreeMap<>();
+    queue.unsent().stream()
+        .map(Queued::entry)
+        .filter(entry -> !entry.isBulk())
+        .forEach(entry -> bytes.merge(entry.function(), entry.heapBytes(), Long::sum));
+    bytes.entrySet().stream()
+        .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+        .takeWhile(largest -> queue.unsentBytes() > outbox.bounds().pendingBytes() / 2)
+        .forEachOrdered(largest -> dropUnsent(largest.getKey()));
+  }
+
+  /** An entry that a caller waits for is spilled instead. */
+  private void dropUnsent(String function) {
+    for (Queued each : queue.unsent()) {
+      LogEntry entry = each.entry();
+      if (!entry.function().equals(function) || entry.isBulk()) {
+        continue;
       }
-    });
-    for (Queued each : unsent) {
-      Long size = bulkSizes.get(each.entry().function());
-      if (size != null && !waits.awaitsEntry(each.position())) {
-        queue.remove(each.position());
-        gaps.dropped(each.entry(), size);
-      } else {
+      if (waits.isUrgent(each.position())) {
         spill(each);
+      } else {
+        queue.remove(each.position());
+        gaps.add(entry.key(0), entry.oldestMs(), entry.size());
+        outbox.listener().overflowed(function);
+        waits.entryFailed(each.position(), entry.keys());
       }
     }
   }
 
-  /**
-   * Replaces an entry, and all earlier and later changes of its function, by a bulk transfer. The peer must be offline.
-   *
-   * @param size the number of the function's replicas
-   */
-  public void replaceByTransfer(LogEntry latest, long size) {
-    for (Queued each : queue.unsent()) {
-      if (each.entry().function().equals(latest.function())
-          && !each.entry().isBulk()
-          && !waits.awaitsEntry(each.position())) {
-        queue.remove(each.position());
-        gaps.dropped(each.entry(), size);
-      }
-    }
-    gaps.dropped(latest, size);
-    gaps.droppedAll(latest.function());
+  /** Leaves an entry, and all earlier and later changes of its function, to a scan. The peer must be offline. */
+  public void replaceByScan(LogEntry latest) {
+    dropUnsent(latest.function());
+    gaps.add(latest.key(0), latest.oldestMs(), Integer.MAX_VALUE);
+    outbox.listener().overflowed(latest.function());
   }
 
   boolean hasUnsent() {
@@ -215,31 +186,20 @@ public final class LogShipper {
     waits.spilled(from.position(), keys);
   }
 
-  /**
-   * Settles an entry that the peer acknowledged. Only a record that covers a replica from its creation on
-   * is remembered by key: it proves that the peer has all that this node ever joined into the replica.
-   *
-   * @param isSaved false if the peer may lose the entry
-   */
-  void acknowledge(long position, long sentAtMs, boolean isSaved, Predicate<CrdtKey> refused) {
+  /** Settles an entry that the peer acknowledged. */
+  void acknowledge(long position, Predicate<CrdtKey> refused) {
     Queued queued = queue.remove(position);
     if (queued == null) {
       return;
     }
     LogEntry entry = queued.entry();
-    noteLosses();
-    boolean provesVersions = isSaved && position > lastBeforeLoss;
     BitSet untaken = new BitSet(0);
     List<CrdtKey> untakenKeys = new ArrayList<>(0);
     for (int i = 0; i < entry.size(); i++) {
       if (refused.test(entry.key(i))) {
         untaken.set(i);
         untakenKeys.add(entry.key(i));
-        outbox.known().forget(entry.key(i));
-      } else if (provesVersions
-          && entry.kind(i) != LogRecord.Kind.STATE
-          && (entry.versions(i).from() == 0 || outbox.known().isTracking())) {
-        outbox.known().acknowledged(entry.key(i), entry.versions(i), sentAtMs);
+        outbox.listener().refused(entry.key(i));
       }
     }
     if (!untaken.isEmpty()) {
@@ -259,7 +219,7 @@ public final class LogShipper {
         waits.entryFailed(each.position(), each.entry().keys());
       }
     }
-    gaps.discard(functions);
+    gaps.close(functions);
   }
 
   /** Returns the oldest change of each unacknowledged entry and of each gap, with its time. */
@@ -270,10 +230,5 @@ public final class LogShipper {
             .map(Queued::entry)
             .filter(entry -> !entry.isBulk())
             .map(entry -> Map.entry(entry.key(0), entry.oldestMs())));
-  }
-
-  /** Returns true if the peer lacks dropped changes; the test has to select whole functions. */
-  public boolean hasDropped(Predicate<CrdtKey> covers) {
-    return gaps.oldestChanges().map(Map.Entry::getKey).anyMatch(covers);
   }
 }

@@ -5,15 +5,12 @@ import io.miso.crdt.Summary;
 import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.debounce.Versions;
 import io.miso.node.operation.CrdtKey;
-import io.miso.node.replication.log.LogEntry;
 import io.miso.node.replication.outbox.Packing.InFlight;
 import io.miso.node.replication.outbox.Packing.Outgoing;
 import io.miso.node.replication.outbox.Packing.Outgoing.Item;
 import io.miso.node.settings.NodeSettings;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,11 +22,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that waits for one peer. Ordinary deltas and bulk transfers are log entries, and the peer's
- * progress in them is a position. The rest is queued by key: repairs, large deltas, and all deltas for a
- * peer that cannot read entries or is full. Those deltas are joined while they wait, and for a large
- * state the peer is first asked what it has. Both queues share a window of unacknowledged batches, which
- * are queued again if the stream breaks. Pure.
+ * Everything that waits for one peer. Ordinary deltas and the ranges of scans are log entries. The rest is queued by key: forwarded states, large states and
+ * deltas, and the deltas for an uplink with a long interval. Those deltas are joined while they wait, and for a large state the peer is first asked what it has.
+ * Both queues share a window of unacknowledged batches, which are queued again if the stream breaks. Pure.
  */
 public final class Outbox {
 
@@ -64,17 +59,9 @@ public final class Outbox {
     /** The heap used by a small queued delta, including its names and bookkeeping. */
     private static final int BYTES_OF_ENTRY = 1024;
 
-    private static final int MIN_BULK = 2;
-    private static final int MAX_BULK = 1_000;
-
     /** Returns the number of evicted replicas that may be queued for the peer. */
     public long maxEvicted() {
       return Math.max(1, pendingBytes / BYTES_OF_ENTRY);
-    }
-
-    /** Returns the least number of differing replicas for which a bulk transfer starts. */
-    public long minBulk() {
-      return Math.max(MIN_BULK, Math.min(MAX_BULK, maxEvicted() / 64));
     }
 
     /**
@@ -90,12 +77,27 @@ public final class Outbox {
     }
   }
 
+  /** Learns which changes do not reach the peer, and which states do. */
+  public interface Listener {
+    /** Deltas of the function were dropped, because the queue was full. */
+    void overflowed(String function);
+
+    /** Deltas or states of the function were dropped for another reason. */
+    void gaveUp(String function);
+
+    /** The peer has refused a delta or state. It is not sent again. */
+    void refused(CrdtKey key);
+
+    /** The peer had this whole state on its disk at the given time or later. */
+    void has(CrdtKey key, long version, long asOfMs);
+  }
+
   private final Bounds bounds;
   private final LogReview review;
   private final Pending pending;
   private final Transfers transfers = new Transfers();
   private final InFlight inFlight = new InFlight();
-  private final Known known = new Known();
+  private final Listener listener;
   private final AcknowledgementWaiters waits = new AcknowledgementWaiters();
   private final LogShipper log;
   private final Undelivered undelivered;
@@ -104,12 +106,11 @@ public final class Outbox {
   /** The smallest queue size since {@link #shed} last scanned the queue. */
   private int fewest;
 
-  /** Whether the peer acknowledged something that it could not write to its disk. */
+  /** True if the peer's latest acknowledgement was for data that it could not write to its disk. */
   private boolean mayLose;
 
-  private long abandoned;
-
-  public Outbox(Bounds bounds, LogReview review) {
+  public Outbox(Bounds bounds, LogReview review, Listener listener) {
+    this.listener = listener;
     this.bounds = bounds;
     this.review = review;
     this.log = new LogShipper(this, waits, review);
@@ -119,7 +120,7 @@ public final class Outbox {
         new Packing(bounds, pending, transfers, inFlight, waits, undelivered, log, review);
   }
 
-  /** Returns the queue of log entries, which carries ordinary deltas and bulk transfers. */
+  /** Returns the queue of log entries, which carries ordinary deltas and scans. */
   public LogShipper log() {
     return log;
   }
@@ -151,30 +152,31 @@ public final class Outbox {
   }
 
   /**
-   * Drops the queued changes of evicted replicas beyond the oldest {@link Bounds#maxEvicted}, and
-   * leaves them to anti-entropy. Otherwise an offline or slow peer would cost memory for every CRDT
-   * that ever changed. The peer's versions of them become unknown, so a sync sends their full
-   * states.
+   * Drops the queued changes of evicted replicas beyond the oldest {@link Bounds#maxEvicted}. Otherwise an offline or slow peer would cost memory for every CRDT
+   * that ever changed.
    */
   public void shed(Predicate<CrdtKey> isHere) {
     fewest = Math.min(fewest, pending.size());
     if (pending.size() <= Math.max(bounds.maxEvicted(), fewest + fewest / 4)) {
       return;
     }
-    // The acknowledgement of an earlier change must not be mistaken for that of all changes.
-    Set<CrdtKey> underWay = new HashSet<>(transfers.active());
-    inFlight.keys().forEach(underWay::add);
     List<CrdtKey> beyond = pending.entries().stream()
         .map(Map.Entry::getKey)
-        .filter(key -> !isHere.test(key) && !underWay.contains(key) && !waits.isUnsent(key))
+        .filter(key -> !isHere.test(key) && !waits.isUrgent(key))
         .skip(bounds.maxEvicted())
         .toList();
     for (CrdtKey key : beyond) {
       pending.remove(key);
-      undelivered.shed(key);
-      known.forget(key);
+      undelivered.sinceMs(key).ifPresent(sinceMs -> log.gaps().add(key, sinceMs, 1));
+      undelivered.settled(key);
     }
+    beyond.stream().map(key -> key.object().function()).distinct().forEach(listener::gaveUp);
+    waits.drop(new HashSet<>(beyond), List.of());
     fewest = pending.size();
+  }
+
+  Listener listener() {
+    return listener;
   }
 
   boolean hasDelta(CrdtKey key) {
@@ -193,11 +195,6 @@ public final class Outbox {
   /** Returns the number of CRDTs that are queued by key, including those that wait for a summary. */
   public int waitingStates() {
     return pending.size() + pending.largeCount();
-  }
-
-  /** Returns the versions that the peer is known to have. */
-  public Known known() {
-    return known;
   }
 
   /**
@@ -246,7 +243,7 @@ public final class Outbox {
   private void transferred(CrdtKey key, Transfers.Began transfer) {
     transfers.end(key);
     if (transfer.version() > 0) {
-      known.acknowledged(key, Versions.upTo(transfer.version()), transfer.atMs());
+      listener.has(key, transfer.version(), transfer.atMs());
     }
     undelivered.transferred(key);
     waits.transferred(key);
@@ -263,8 +260,7 @@ public final class Outbox {
   /**
    * Notes that the peer joined a batch, and returns its items.
    *
-   * @param isSaved false if the peer may lose the batch; its versions are then not recorded as
-   *     known
+   * @param isSaved false if the peer may lose the batch
    */
   public List<Item> acknowledge(long sequence, boolean isSaved) {
     return acknowledge(sequence, isSaved, key -> false);
@@ -273,11 +269,11 @@ public final class Outbox {
   /**
    * Notes that the peer joined only some of a batch, and returns its items.
    *
-   * @param refused selects the rejected CRDTs: they are not resent, waits for them fail, and their
-   *     known versions are forgotten
+   * @param refused selects the rejected CRDTs: they are not resent, and waits for them fail
    */
   public List<Item> acknowledge(long sequence, boolean isSaved, Predicate<CrdtKey> refused) {
-    mayLose |= !isSaved;
+    // A commit has everything before it, but a late acknowledgement may be older than the latest.
+    mayLose = !isSaved || (mayLose && inFlight.sentAtMs(sequence).isEmpty());
     InFlight.Flight flight = inFlight.remove(sequence);
     Set<CrdtKey> untaken = new HashSet<>();
     for (Item item : flight.items()) {
@@ -289,15 +285,15 @@ public final class Outbox {
             .acknowledged(item.key(), sequence)
             .ifPresent(transfer -> transferred(
                 item.key(), isSaved ? transfer : new Transfers.Began(0, transfer.atMs())));
-      } else if (isSaved) {
-        known.acknowledged(item.key(), item.versions(), flight.sentAtMs());
+      } else if (isSaved && item.kind().isOfFull()) {
+        listener.has(item.key(), item.versions().to(), flight.sentAtMs());
       }
     }
     if (!untaken.isEmpty()) {
       waits.drop(untaken, List.of(sequence));
     }
     for (long position : flight.positions()) {
-      log.acknowledge(position, flight.sentAtMs(), isSaved, refused);
+      log.acknowledge(position, refused);
     }
     undelivered.acknowledged(sequence);
     waits.acknowledged(sequence);
@@ -305,7 +301,7 @@ public final class Outbox {
   }
 
   private void refused(Item item, long sequence) {
-    known.forget(item.key());
+    listener.refused(item.key());
     if (item.kind().isPart()) {
       transfers.end(item.key());
       undelivered.transferEnded(item.key());
@@ -314,28 +310,19 @@ public final class Outbox {
     }
   }
 
-  /**
-   * Gives up a batch that cannot be sent, and frees its place in the window. Waits for it never
-   * succeed. The known versions of its items are forgotten, so a later sync does not claim that the
-   * peer has them.
-   */
+  /** Gives up a batch that cannot be sent, and frees its place in the window. Waits for its items fail. */
   public void abandon(long sequence) {
     InFlight.Flight flight = inFlight.remove(sequence);
     flight.positions().forEach(log::spillSent);
     for (Item item : flight.items()) {
-      known.forget(item.key());
+      listener.gaveUp(item.key().object().function());
       if (item.kind().isPart()) {
         transfers.end(item.key());
         undelivered.transferEnded(item.key());
       }
     }
     undelivered.abandoned(sequence);
-    abandoned++;
-  }
-
-  /** Returns the number of abandoned batches. A wait for one of them does not end. */
-  public long abandoned() {
-    return abandoned;
+    waits.drop(flight.items().stream().map(Item::key).toList(), List.of(sequence));
   }
 
   /** Queues overdue batches and questions again. */
@@ -359,7 +346,7 @@ public final class Outbox {
 
   /** Handles a restart of the peer. All waits fail if it may have lost acknowledged data. */
   public void peerRestarted() {
-    known.forgetAll();
+
     if (mayLose) {
       mayLose = false;
       waits.lost();
@@ -390,30 +377,10 @@ public final class Outbox {
     undelivered.transferRequeued(key, sent);
   }
 
-  /** Stops sending and resending the matching CRDTs, and forgets their known versions. */
-  public void drop(Predicate<CrdtKey> matches) {
-    known.coverage().endIf(function -> true);
-    known.forgetIf(matches);
-    dropUnsent(matches);
-  }
-
-  /** Drops the matching full states from the queue. Waits for them fail. */
-  public void dropWhole(Predicate<CrdtKey> matches) {
-    Set<CrdtKey> dropped = pending.marked();
-    dropped.removeIf(matches.negate());
-    pending.drop(dropped::contains);
-    dropped.forEach(undelivered::settled);
-    waits.drop(dropped, List.of());
-  }
-
   /** Stops sending some functions, also what is in flight. Waits for them fail. */
   public void dropFunctions(Predicate<String> functions) {
-    known.coverage().endIf(functions);
     log.drop(functions);
-    dropUnsent(key -> functions.test(key.object().function()));
-  }
-
-  private void dropUnsent(Predicate<CrdtKey> matches) {
+    Predicate<CrdtKey> matches = key -> functions.test(key.object().function());
     List<CrdtKey> dropped = queuedByKey().stream().filter(matches).toList();
     List<Long> batches = inFlight.with(matches);
     pending.drop(matches);
@@ -424,59 +391,30 @@ public final class Outbox {
   }
 
   /**
-   * Waits for all matching changes that are now queued or in flight.
+   * Waits for all matching changes that are now queued or in flight, and has them sent without a pause.
    *
-   * @param over receives true once all are acknowledged, or false if the stream breaks first or
-   *     some are dropped
+   * @param over receives true once all are acknowledged, or false if the stream breaks first or some are dropped or refused
    */
   public void whenAcknowledged(Predicate<CrdtKey> matches, Consumer<Boolean> over) {
+    whenAcknowledged(matches, true, over);
+  }
+
+  /** Like the method above. A wait that is not urgent does not affect what is sent, or when. */
+  public void whenAcknowledged(
+      Predicate<CrdtKey> matches, boolean isUrgent, Consumer<Boolean> over) {
     waits.begin(
         matches,
         pending.keys(),
         transfers.active(),
         inFlight.with(matches),
         log.queue().positionsWith(matches),
+        isUrgent,
         over);
   }
 
-  /**
-   * Makes sure that the peer gets these versions or later ones. Queues the full state for each
-   * version that is neither known to the peer nor already queued or in flight.
-   */
-  public void bring(Map<CrdtKey, Long> versions) {
-    Map<CrdtKey, Long> lacking = new LinkedHashMap<>(versions);
-    lacking.entrySet().removeIf(copy -> known.has(copy.getKey(), copy.getValue()));
-    if (!lacking.isEmpty()) {
-      Map<CrdtKey, Long> coming = new HashMap<>();
-      inFlight
-          .items()
-          .filter(item -> lacking.containsKey(item.key()) && !item.kind().isPart())
-          .forEach(item -> advance(coming, item.key(), item.versions()));
-      for (LogQueue.Queued queued : log.queue().unacknowledged()) {
-        LogEntry entry = queued.entry();
-        for (int i = 0; i < entry.size(); i++) {
-          if (lacking.containsKey(entry.key(i))) {
-            advance(coming, entry.key(i), entry.versions(i));
-          }
-        }
-      }
-      lacking.keySet().forEach(key -> advance(coming, key, pending.versions(key)));
-      lacking.forEach((key, version) -> {
-        if (!coming.containsKey(key) || coming.get(key) < version) {
-          addFull(key);
-        }
-      });
-    }
-  }
-
-  /**
-   * Advances the version that the peer will reach, if the given changes follow it without a gap.
-   */
-  private void advance(Map<CrdtKey, Long> reached, CrdtKey key, Versions more) {
-    long before = reached.getOrDefault(key, known.version(key));
-    if (more.isKnown() && more.from() <= before) {
-      reached.put(key, Math.max(before, more.to()));
-    }
+  /** Returns true if the peer may lose what it has acknowledged, because it cannot write to its disk. */
+  public boolean mayLose() {
+    return mayLose;
   }
 
   /** Cancels a wait without calling its callback. */
@@ -491,7 +429,7 @@ public final class Outbox {
 
   /** Returns true if a caller waits for the peer, which makes sending urgent. */
   public boolean isAwaited() {
-    return !waits.isEmpty();
+    return waits.hasUrgent();
   }
 
   /** Returns the number of CRDTs with unacknowledged changes. */
@@ -535,8 +473,7 @@ public final class Outbox {
         queuedByKey().size(),
         inFlight.size(),
         transfers.active().size(),
-        waits.size(),
-        known.size());
+        waits.size());
   }
 
   /**
@@ -548,14 +485,8 @@ public final class Outbox {
    * @param batches the batches that the peer has not acknowledged
    * @param transfers the CRDTs that are being sent in parts, or wait for a summary
    * @param waits the pending waits for acknowledgements
-   * @param known the CRDTs of which the peer is known to have some version
+   *
    */
   public record Load(
-      long pendingBytes,
-      int unacknowledged,
-      int byKey,
-      int batches,
-      int transfers,
-      int waits,
-      int known) {}
+      long pendingBytes, int unacknowledged, int byKey, int batches, int transfers, int waits) {}
 }

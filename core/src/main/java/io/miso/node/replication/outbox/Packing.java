@@ -193,8 +193,9 @@ public final class Packing {
       Function<CrdtKey, Outbox.@Nullable Snapshot> snapshots,
       long nowMs) {
     Outbox.Snapshot latest = snapshots.apply(key);
+    long waitedMs = nowMs - undelivered.sinceMs(key).orElse(nowMs);
     // The peer may have confirmed a deletion through another node, while the delta waited here.
-    if (latest == null && review.mayHaveCollected(undelivered.waitedMs(key, nowMs))) {
+    if (latest == null && review.mayHaveCollected(waitedMs)) {
       return null;
     }
     Outbox.Snapshot snapshot = latest == null || latest.state().isEmpty() ? null : latest;
@@ -202,6 +203,8 @@ public final class Packing {
     if (delta.isPresent()
         && (snapshot == null
             || (snapshot.isLive()
+                && !review.isLateRenewal(
+                    delta.get().state().expires(), delta.get().versions(), waitedMs)
                 && delta.get().versions().areOfOneCopy(Versions.upTo(snapshot.version()))))) {
       return new Item(key, delta.get().state(), Kind.DELTA, delta.get().versions());
     }

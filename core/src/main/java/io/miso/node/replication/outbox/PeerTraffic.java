@@ -144,12 +144,12 @@ public final class PeerTraffic {
     questions++;
   }
 
-  /** Counts an anti-entropy round that this node started. */
+  /** Counts an audit that this node started. */
   public void repairRound() {
     repairRounds++;
   }
 
-  /** Counts a CRDT that anti-entropy found to differ. */
+  /** Counts a CRDT that an audit found to differ. */
   public void repaired() {
     repaired++;
   }

@@ -124,16 +124,6 @@ final class Pending {
     return entries.getOrDefault(key, Optional.empty());
   }
 
-  /**
-   * Returns the queued versions of a replica. A queued full state also covers all future versions.
-   */
-  Versions versions(CrdtKey key) {
-    Optional<Changes> entry = entries.get(key);
-    return entry == null
-        ? Versions.UNKNOWN
-        : entry.map(Changes::versions).orElse(Versions.upTo(Long.MAX_VALUE));
-  }
-
   void remove(CrdtKey key) {
     unbind(key);
     Optional<Changes> removed = entries.remove(key);
@@ -150,17 +140,6 @@ final class Pending {
     Set<CrdtKey> keys = new HashSet<>(entries.keySet());
     keys.addAll(large);
     return keys;
-  }
-
-  /** Returns a modifiable copy of the keys whose full states are queued. */
-  Set<CrdtKey> marked() {
-    Set<CrdtKey> marked = new HashSet<>(large);
-    entries.forEach((key, delta) -> {
-      if (delta.isEmpty()) {
-        marked.add(key);
-      }
-    });
-    return marked;
   }
 
   /** Returns the total weight of the deltas. */

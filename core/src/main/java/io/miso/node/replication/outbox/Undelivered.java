@@ -50,9 +50,6 @@ public final class Undelivered {
   private final Map<CrdtKey, Change> transferring = new HashMap<>();
   private final Map<Long, Map<CrdtKey, Change>> inFlight = new HashMap<>();
 
-  /** The first change of each function that was left to anti-entropy, which stands for all. */
-  private final Map<String, Map.Entry<CrdtKey, Change>> shed = new HashMap<>();
-
   private final Supplier<Stream<Map.Entry<CrdtKey, Long>>> logged;
   private List<Delivered> delivered = new ArrayList<>();
 
@@ -83,36 +80,17 @@ public final class Undelivered {
     inFlight.computeIfAbsent(sequence, s -> new HashMap<>()).put(key, takeWaiting(key));
   }
 
-  /** Returns for how long the queued changes of a CRDT have waited; 0 if that is unknown. */
-  long waitedMs(CrdtKey key, long nowMs) {
+  /** Returns the time of the first local update among the queued changes of a CRDT, if there is one. */
+  OptionalLong sinceMs(CrdtKey key) {
     Change change = waiting.get(key);
-    return change == null || !change.isLocal() ? 0 : nowMs - change.sinceMs();
+    return change == null || !change.isLocal()
+        ? OptionalLong.empty()
+        : OptionalLong.of(change.sinceMs());
   }
 
   /** Notes that there is nothing to send for a CRDT after all. */
   void settled(CrdtKey key) {
     waiting.remove(key);
-  }
-
-  /** Notes that the queued changes of a CRDT are left to anti-entropy. */
-  void shed(CrdtKey key) {
-    Change change = takeWaiting(key);
-    if (change.isLocal()) {
-      shed.putIfAbsent(key.object().function(), Map.entry(key, change));
-    }
-  }
-
-  /**
-   * Returns true if the peer may lack local updates that were left to anti-entropy. The predicate
-   * must select whole functions.
-   */
-  public boolean hasShed(Predicate<CrdtKey> covers) {
-    return shed.values().stream().map(Map.Entry::getKey).anyMatch(covers);
-  }
-
-  /** Notes that anti-entropy has nothing more to repair for these functions. */
-  public void caughtUp(Predicate<String> functions) {
-    shed.keySet().removeIf(functions);
   }
 
   /** Notes that the queued changes of a CRDT are being sent in parts. */
@@ -206,8 +184,7 @@ public final class Undelivered {
     Stream<Map.Entry<CrdtKey, Change>> inLog = logged
         .get()
         .map(change -> Map.entry(change.getKey(), new Change(change.getValue(), false)));
-    return Stream.concat(Stream.concat(queued, inLog), shed.values().stream())
-        .filter(entry -> entry.getValue().isLocal());
+    return Stream.concat(queued, inLog).filter(entry -> entry.getValue().isLocal());
   }
 
   private Change takeWaiting(CrdtKey key) {

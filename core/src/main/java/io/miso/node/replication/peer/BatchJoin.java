@@ -1,48 +1,49 @@
 package io.miso.node.replication.peer;
 
 import io.miso.grpc.replication.v1.BatchRefusal;
-import io.miso.node.engine.JoinReport;
 import io.miso.node.engine.table.Intake;
 import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;
 import io.miso.node.replication.log.LogEntry;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /** Joins a batch in steps of about one log entry. Local calls run between the steps, and each step checks the heap. */
 final class BatchJoin {
+  /** See {@link ForwardingJoin#join}. */
+  interface Step {
+    void join(List<Incoming> states, Consumer<CrdtKey> damaged, Runnable joined);
+  }
 
-  private final ForwardingJoin engine;
+  private final Step step;
   private final Intake intake;
   private final Peer sender;
   private final Executor actor;
   private final Iterator<List<Incoming>> steps;
-  private final BiConsumer<BatchRefusal, Collection<Incoming>> done;
+  private final Consumer<BatchRefusal> done;
   private final BatchRefusal.Builder refusal = BatchRefusal.newBuilder();
-  private final Queue<Incoming> ofTombstones = new ConcurrentLinkedQueue<>();
   private final Queue<CrdtKey> damaged = new ConcurrentLinkedQueue<>();
 
   /**
    * Creates the join, which starts with {@link #next}.
    *
    * @param actor runs a task in the peer's actor
-   * @param done receives the states that were not joined, and those whose local replicas may be tombstones
+   * @param done receives the states that were not joined
    */
   BatchJoin(
-      ForwardingJoin engine,
+      Step step,
       Intake intake,
       Peer sender,
       Executor actor,
       List<List<Incoming>> parts,
-      BiConsumer<BatchRefusal, Collection<Incoming>> done) {
-    this.engine = engine;
+      Consumer<BatchRefusal> done) {
+    this.step = step;
     this.intake = intake;
     this.sender = sender;
     this.actor = actor;
@@ -66,21 +67,14 @@ final class BatchJoin {
 
   void next() {
     if (steps.hasNext()) {
-      List<Incoming> states = steps.next();
-      Intake.Taken taken = intake.take(states, sender::isAlwaysTaken);
-      if (taken.states().size() < states.size()) {
-        ofTombstones.addAll(states);
-      }
+      Intake.Taken taken = intake.take(steps.next(), sender::isAlwaysTaken);
       refusal.mergeFrom(taken.untaken());
-      engine.join(
-          taken.states(),
-          new JoinReport(damaged::add, ofTombstones::add),
-          () -> actor.execute(this::next));
+      step.join(taken.states(), damaged::add, () -> actor.execute(this::next));
       return;
     }
     // The peer must not count a state for a damaged name as delivered. It later sends the full
     // state.
     damaged.forEach(key -> refusal.addLacking(KeyHash.of(key)));
-    done.accept(refusal.build(), ofTombstones);
+    done.accept(refusal.build());
   }
 }

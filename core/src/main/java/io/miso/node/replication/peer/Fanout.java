@@ -1,6 +1,9 @@
 package io.miso.node.replication.peer;
 
+import static java.util.Objects.requireNonNull;
+
 import io.miso.grpc.replication.v1.FunctionTable;
+import io.miso.grpc.replication.v1.Source;
 import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.debounce.Versions;
 import io.miso.node.engine.replica.Published;
@@ -16,6 +19,8 @@ import io.miso.node.replication.log.LogEntry;
 import io.miso.node.replication.log.LogRecord;
 import io.miso.node.replication.log.LogWriter;
 import io.miso.node.replication.peer.PeerReplication.PeerTable;
+import io.miso.node.replication.position.Joined;
+import io.miso.node.replication.position.Position;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.runtime.Mailbox;
 import io.miso.node.settings.NodeSettings;
@@ -30,8 +35,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes changes once, and queues them for the peers and uplinks that need them (docs/adr/0047-sites.md). Thread-safe. */
 final class Fanout {
@@ -69,39 +78,139 @@ final class Fanout {
                 uplink.functions().contains(function) && table.isQueuing(uplink.node(), function));
   }
 
+  ReplicationLog log() {
+    return table.log;
+  }
+
   /** Sends local changes to all peers and uplinks that replicate them. */
   void publish(List<LocalChange> changes) {
-    byFunction(changes)
-        .forEach((function, some) ->
-            send(function, some, directory.view().interestedPeers(function), uplink -> true));
+    byFunction(changes).forEach(this::publish);
   }
 
-  /** Returns false if no state from this peer has to be forwarded now. */
-  boolean forwardsFrom(PeerIdentity origin) {
-    Connections connections = connections();
-    return !connections.uplinks().isEmpty()
-        || !connections.missedBy(origin.id()).isEmpty();
+  private void publish(String function, List<LocalChange> changes) {
+    List<LongConsumer> messages = new ArrayList<>();
+    addForSite(function, changes, directory.view().interestedPeers(function), false, messages);
+    byUplinks(function, changes)
+        .forEach(group -> addForUplinks(function, group.changes(), group.uplinks(), messages));
+    append(function, messages);
   }
 
-  /** Sends a peer's states, which changed local replicas and are on disk, to the nodes that do not get them from that peer. */
-  void forward(PeerIdentity origin, Collection<LocalChange> joined) {
+  private void append(String function, List<LongConsumer> messages) {
+    if (!messages.isEmpty()) {
+      table.log.append(function, index -> messages.forEach(message -> message.accept(index)));
+    }
+  }
+
+  /** Returns true if a node other than the origin replicates one of the functions with this node. */
+  boolean hasOthers(Set<String> functions, PeerIdentity origin) {
+    return functions.stream()
+        .anyMatch(function -> others(function, origin).findAny().isPresent());
+  }
+
+  private Stream<NodeId> others(String function, @Nullable PeerIdentity origin) {
     Connections connections = connections();
-    SiteLink from = origin.uplink();
-    Predicate<UplinkState> needsThem = from == null
-        ? uplink -> !connections.isLinked(origin.id(), uplink.key())
-        : uplink -> !uplink.key().equals(from.key());
-    byFunction(joined).forEach((function, some) -> {
-      List<NodeId> interested = directory.view().interestedPeers(function);
-      List<NodeId> peers = from != null
-          ? interested
-          : connections.missedBy(origin.id()).stream()
-              .filter(peer -> interested.contains(peer)
-                  && connections.isRelay(origin.id(), peer, interested::contains))
-              .toList();
-      if (!peers.isEmpty() || connections.hasUplinkFor(function)) {
-        send(function, chained(some), peers, needsThem);
+    Stream<NodeId> uplinks = connections.hasUplinkFor(function)
+        ? connections.uplinks().stream()
+            .filter(uplink -> uplink.functions().contains(function))
+            .map(UplinkState::node)
+        : Stream.empty();
+    return Stream.concat(directory.view().interestedPeers(function).stream(), uplinks)
+        .filter(node -> origin == null || !node.equals(origin.id()));
+  }
+
+  /** Has a scan bring the other nodes joined changes whose keys are not known, and whose numbers are above the given one. */
+  void leaveToScans(Set<String> functions, @Nullable PeerIdentity origin, long after) {
+    for (String function : functions) {
+      List<LongConsumer> messages = new ArrayList<>();
+      Joined unknown =
+          Joined.unknown(function, origin == null ? directory.view().self() : origin.id(), after);
+      addDeferred(function, () -> unknown, others(function, origin), messages);
+      append(function, messages);
+    }
+  }
+
+  /**
+   * Takes joined states, which changed local replicas and are on disk. The nodes that do not get them from their origin are sent them now, and for the others they
+   * are deferred.
+   *
+   * @param origin null if no peer has sent them
+   * @param after all the changes have higher numbers
+   */
+  void forward(
+      @Nullable PeerIdentity origin,
+      List<Source> sources,
+      long after,
+      Collection<LocalChange> joined) {
+    byFunction(joined).forEach((function, changes) -> {
+      if (origin == null) {
+        publish(function, changes);
+      } else {
+        forward(
+            function,
+            origin,
+            changes,
+            some -> Joined.of(
+                function, origin.id(), positionOf(function, origin, sources), after, some));
       }
     });
+  }
+
+  private static @Nullable Position positionOf(
+      String function, PeerIdentity origin, List<Source> sources) {
+    return sources.stream()
+        .filter(source -> source.getFunction().isEmpty() || source.getFunction().equals(function))
+        .map(source -> new Position(origin.incarnation(), source.getSent(), source.getCovered()))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private void forward(
+      String function,
+      PeerIdentity origin,
+      List<LocalChange> changes,
+      Function<List<LocalChange>, Joined> deferred) {
+    Connections connections = connections();
+    SiteLink from = origin.uplink();
+    List<NodeId> interested = directory.view().interestedPeers(function);
+    List<NodeId> peers = from != null
+        ? interested
+        : connections.missedBy(origin.id()).stream()
+            .filter(peer -> interested.contains(peer)
+                && connections.isRelay(origin.id(), peer, interested::contains))
+            .toList();
+    List<LocalChange> chained =
+        peers.isEmpty() && !connections.hasUplinkFor(function) ? changes : chained(changes);
+    List<LongConsumer> messages = new ArrayList<>();
+    addForSite(function, chained, peers, from == null, messages);
+    addDeferred(
+        function,
+        () -> deferred.apply(changes),
+        interested.stream().filter(peer -> !peer.equals(origin.id()) && !peers.contains(peer)),
+        messages);
+    for (Group group : byUplinks(function, chained)) {
+      Map<Boolean, List<UplinkState>> byRoute = group.uplinks().stream()
+          .filter(uplink -> !uplink.node().equals(origin.id()))
+          .collect(Collectors.partitioningBy(uplink -> from == null
+              ? connections.isLinked(origin.id(), uplink.key())
+              : uplink.key().equals(from.key())));
+      addForUplinks(function, group.changes(), requireNonNull(byRoute.get(false)), messages);
+      addDeferred(
+          function,
+          () -> deferred.apply(group.changes()),
+          requireNonNull(byRoute.get(true)).stream().map(UplinkState::node),
+          messages);
+    }
+    append(function, messages);
+  }
+
+  private void addDeferred(
+      String function, Supplier<Joined> joined, Stream<NodeId> nodes, List<LongConsumer> messages) {
+    List<Mailbox<PeerCore.Command>> targets =
+        mailboxes(nodes.filter(node -> table.isQueuing(node, function)));
+    if (!targets.isEmpty()) {
+      PeerCore.Defer defer = new PeerCore.Defer(joined.get());
+      messages.add(index -> targets.forEach(peer -> peer.tell(defer)));
+    }
   }
 
   /** Sends a peer's membership record to the nodes that it does not reach. They would otherwise wait for the next exchange of tables. */
@@ -142,33 +251,37 @@ final class Fanout {
     return byFunction;
   }
 
-  private void send(
+  private void addForSite(
       String function,
       List<LocalChange> changes,
       List<NodeId> peers,
-      Predicate<UplinkState> needsThem) {
+      boolean isRelayed,
+      List<LongConsumer> messages) {
     assert changes.stream().allMatch(LocalChange::isOnDisk)
         : "a change of " + function + " is sent before it is on disk";
-    queue(function, changes, peers.stream(), maxEntryWeight);
-    Connections connections = connections();
-    if (!connections.hasUplinkFor(function)) {
-      return;
-    }
-    for (Group group : byUplinks(changes, connections)) {
-      List<UplinkState> uplinks = group.uplinks().stream()
-          .filter(uplink -> uplink.functions().contains(function) && needsThem.test(uplink))
-          .toList();
-      long maxWeight = uplinks.stream()
-          .mapToLong(uplink -> uplink.link().terms().batchBytes())
-          .reduce(maxEntryWeight, Math::min);
-      queue(function, group.changes(), uplinks.stream().map(UplinkState::node), maxWeight);
-    }
+    addEntries(function, changes, peers.stream(), maxEntryWeight, isRelayed, messages);
+  }
+
+  private void addForUplinks(
+      String function,
+      List<LocalChange> changes,
+      List<UplinkState> uplinks,
+      List<LongConsumer> messages) {
+    long maxWeight = uplinks.stream()
+        .mapToLong(uplink -> uplink.link().terms().batchBytes())
+        .reduce(maxEntryWeight, Math::min);
+    addEntries(
+        function, changes, uplinks.stream().map(UplinkState::node), maxWeight, true, messages);
   }
 
   /** The changes whose objects match the same uplinks. */
   private record Group(List<UplinkState> uplinks, List<LocalChange> changes) {}
 
-  private static List<Group> byUplinks(List<LocalChange> changes, Connections connections) {
+  private List<Group> byUplinks(String function, List<LocalChange> changes) {
+    Connections connections = connections();
+    if (!connections.hasUplinkFor(function)) {
+      return List.of();
+    }
     IdentityHashMap<List<UplinkState>, Group> known = new IdentityHashMap<>();
     List<Group> groups = new ArrayList<>();
     // The groups that have a change of the current transaction.
@@ -176,7 +289,11 @@ final class Fanout {
     for (LocalChange change : changes) {
       Group group = known.computeIfAbsent(
           connections.uplinksFor(change.replica().key().object().objectId()), uplinks -> {
-            groups.add(new Group(uplinks, new ArrayList<>()));
+            groups.add(new Group(
+                uplinks.stream()
+                    .filter(uplink -> uplink.functions().contains(function))
+                    .toList(),
+                new ArrayList<>()));
             return groups.get(groups.size() - 1);
           });
       if (!change.joinsPrevious()) {
@@ -191,8 +308,14 @@ final class Fanout {
     return nodes.map(table::get).filter(Objects::nonNull).toList();
   }
 
-  private void queue(
-      String function, List<LocalChange> changes, Stream<NodeId> nodes, long maxWeight) {
+  /** @param isRelayed true if other peers do not get these entries */
+  private void addEntries(
+      String function,
+      List<LocalChange> changes,
+      Stream<NodeId> nodes,
+      long maxWeight,
+      boolean isRelayed,
+      List<LongConsumer> messages) {
     List<Mailbox<PeerCore.Command>> targets =
         mailboxes(nodes.filter(node -> table.isQueuing(node, function)));
     if (targets.isEmpty()) {
@@ -203,19 +326,21 @@ final class Fanout {
     List<LogEntry> entries = new ArrayList<>();
     Runnable flush = () -> {
       if (!entries.isEmpty()) {
-        PeerCore.Append append = new PeerCore.Append(List.copyOf(entries));
-        targets.forEach(peer -> peer.tell(append));
+        List<LogEntry> some = List.copyOf(entries);
+        messages.add(index ->
+            targets.forEach(peer -> peer.tell(new PeerCore.Append(some, index, isRelayed))));
         entries.clear();
       }
     };
     LogWriter.write(function, records, maxWeight, entries::add, deltas -> {
       flush.run();
-      targets.forEach(peer -> peer.tell(new PeerCore.Enqueue(deltas)));
+      messages.add(index ->
+          targets.forEach(peer -> peer.tell(new PeerCore.Enqueue(deltas, index, isRelayed))));
     });
     flush.run();
   }
 
-  /** A deletion travels as the whole tombstone, because its acknowledgement must prove that the peer has all of it. */
+  /** A deletion travels as the whole tombstone, because the peer may not have all the content that it removes. */
   private static LogRecord toRecord(LocalChange change) {
     CrdtHandle replica = change.replica();
     replica.share();

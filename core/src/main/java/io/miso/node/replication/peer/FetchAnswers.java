@@ -2,18 +2,20 @@ package io.miso.node.replication.peer;
 
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RestoreAnswer;
+import io.miso.node.engine.table.ChangeCursor;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.fetch.FetchReply;
 import io.miso.node.replication.outbox.Outbox;
+import io.miso.node.replication.position.ObjectTransfers;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 
 /** Holds back the answers to one peer's initial fetches until the peer has their large states and evicted replicas. Pure. */
 final class FetchAnswers {
@@ -23,27 +25,31 @@ final class FetchAnswers {
   private final class Answer {
     private final ObjectKey object;
     private final FetchReply reply;
-    private final Optional<LongPredicate> mayLack;
+    private final Supplier<Optional<ChangeCursor>> evictedChanges;
+    private final boolean isOfObject;
     private final long lastBatchBeforeRequest;
     private final Consumer<PeerFrame> peer;
 
     private Answer(
         ObjectKey object,
         FetchReply reply,
-        Optional<LongPredicate> mayLack,
+        Supplier<Optional<ChangeCursor>> evictedChanges,
+        boolean isOfObject,
         long lastBatchBeforeRequest,
         Consumer<PeerFrame> peer) {
       this.object = object;
       this.reply = reply;
-      this.mayLack = mayLack;
+      this.evictedChanges = evictedChanges;
+      this.isOfObject = isOfObject;
       this.lastBatchBeforeRequest = lastBatchBeforeRequest;
       this.peer = peer;
     }
 
     private void transfer() {
       reply.left().forEach(outbox::addFull);
-      if (mayLack.isPresent()) {
-        evicted.start(object, mayLack.get(), this::transferEnded);
+      Optional<ChangeCursor> cursor = evictedChanges.get();
+      if (cursor.isPresent()) {
+        evicted.start(object, cursor.get(), this::transferEnded);
       } else {
         outbox.whenAcknowledged(reply.left()::contains, this::transferEnded);
       }
@@ -59,14 +65,14 @@ final class FetchAnswers {
       waiting--;
       requestedKeys.removeAll(reply.left());
       peer.accept(isComplete ? Frames.restoreAnswer(reply.answer()) : incomplete(reply.answer()));
-      if (mayLack.isPresent()) {
+      if (isOfObject) {
         requestedObjects.remove(object);
       }
     }
   }
 
   private final Outbox outbox;
-  private final EvictedTransfers evicted;
+  private final ObjectTransfers evicted;
   private final Set<CrdtKey> requestedKeys = new HashSet<>();
 
   /** The objects whose evicted replicas the peer requested, once per request. */
@@ -78,7 +84,7 @@ final class FetchAnswers {
   /** Set only during {@link #handleRefusal}. */
   private long refusedBatch = Long.MAX_VALUE;
 
-  FetchAnswers(Outbox outbox, EvictedTransfers evicted) {
+  FetchAnswers(Outbox outbox, ObjectTransfers evicted) {
     this.outbox = outbox;
     this.evicted = evicted;
   }
@@ -86,26 +92,27 @@ final class FetchAnswers {
   /**
    * Sends an answer, after the states that did not fit in it.
    *
-   * @param mayLack tests the key hashes of the object's evicted replicas; empty if none are needed
+   * @param evictedChanges returns a new cursor over the evicted replicas that the peer needs, if there are any
    * @param lastBatch the number of the latest batch that was sent to the peer
    */
   void send(
       ObjectKey object,
       FetchReply reply,
-      Optional<LongPredicate> mayLack,
+      Supplier<Optional<ChangeCursor>> evictedChanges,
       long lastBatch,
       Consumer<PeerFrame> peer) {
-    if (reply.left().isEmpty() && mayLack.isEmpty()) {
+    boolean isOfObject = evictedChanges.get().isPresent();
+    if (reply.left().isEmpty() && !isOfObject) {
       peer.accept(Frames.restoreAnswer(reply.answer()));
     } else if (waiting >= MAX_WAITING) {
       peer.accept(incomplete(reply.answer()));
     } else {
       waiting++;
       requestedKeys.addAll(reply.left());
-      if (mayLack.isPresent()) {
+      if (isOfObject) {
         requestedObjects.add(object);
       }
-      new Answer(object, reply, mayLack, lastBatch, peer).transfer();
+      new Answer(object, reply, evictedChanges, isOfObject, lastBatch, peer).transfer();
     }
   }
 

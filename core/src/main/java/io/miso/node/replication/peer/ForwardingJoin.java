@@ -1,35 +1,66 @@
 package io.miso.node.replication.peer;
 
+import static java.util.Objects.requireNonNull;
+
+import io.miso.grpc.replication.v1.Source;
 import io.miso.node.engine.Engine;
 import io.miso.node.engine.JoinReport;
 import io.miso.node.engine.table.Durability;
 import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.engine.table.LocalChange;
+import io.miso.node.operation.CrdtKey;
 import io.miso.node.replication.stream.PeerIdentity;
 import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** Joins a peer's states, and forwards those that were new to this node once they are on its disk. Thread-safe. */
-record ForwardingJoin(Engine engine, Durability durability, Fanout fanout, PeerIdentity origin) {
-
-  /** See {@link Engine#join(Collection, JoinReport, Runnable)}. */
-  void join(Collection<Incoming> states, JoinReport report, Runnable joined) {
-    if (!fanout.forwardsFrom(origin)) {
-      engine.join(states, report, joined);
-      return;
-    }
+/** Joins a peer's states, and puts those that were new to this node into its log once they are on its disk. Thread-safe. */
+record ForwardingJoin(Engine engine, Durability durability, Fanout fanout) {
+  /**
+   * See {@link Engine#join(Collection, JoinReport, Runnable)}.
+   *
+   * @param origin null for states that no peer has sent
+   * @param sources those of the frame
+   */
+  void join(
+      @Nullable PeerIdentity origin,
+      List<Source> sources,
+      Collection<Incoming> states,
+      Consumer<CrdtKey> damaged,
+      Runnable joined) {
+    Set<String> functions = functionsOf(states);
+    ReplicationLog.OpenJoin open = fanout.log().beginJoin(engine.table().numbers());
+    boolean isForwarded = origin == null || fanout.hasOthers(functions, origin);
     Queue<LocalChange> changed = new ConcurrentLinkedQueue<>();
-    engine.join(states, new JoinReport(report.damaged(), report.tombstone(), changed::add), () -> {
+    engine.join(states, new JoinReport(damaged, isForwarded ? changed::add : null), () -> {
       if (!changed.isEmpty()) {
-        // If the disk fails, the states are left to anti-entropy instead of waiting in memory.
         durability.whenSafe(isSaved -> {
+          // If the disk fails, the states are left to a scan instead of waiting in memory.
           if (isSaved) {
-            fanout.forward(origin, changed);
+            fanout.forward(origin, sources, open.after(), changed);
+          } else {
+            fanout.leaveToScans(functions, origin, open.after());
           }
+          fanout.log().endJoin(open);
         });
+      } else {
+        if (!isForwarded && fanout.hasOthers(functions, requireNonNull(origin))) {
+          fanout.leaveToScans(functions, origin, open.after());
+        }
+        fanout.log().endJoin(open);
       }
       joined.run();
     });
+  }
+
+  static Set<String> functionsOf(Collection<Incoming> states) {
+    Set<String> functions = new LinkedHashSet<>(2);
+    states.forEach(state -> functions.add(state.key().object().function()));
+    return functions;
   }
 }

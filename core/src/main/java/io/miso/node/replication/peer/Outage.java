@@ -9,9 +9,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Decides when the node stops queueing a function's changes for a peer that is offline. A CRDT whose
- * change is queued needs a tombstone until the peer returns, so a queue of short-lived CRDTs would
- * fill the heap. A bulk transfer replaces the changes.
+ * Decides when the node stops queueing a function's changes for a peer that is offline. A CRDT whose change is queued needs a tombstone until the peer returns, so
+ * a queue of short-lived CRDTs would fill the disk. A scan replaces the changes.
  */
 final class Outage {
   private final long maxShortLived;
@@ -47,7 +46,7 @@ final class Outage {
     return suspended.contains(function);
   }
 
-  /** Resumes all queueing. This must precede the bulk transfers, so that they read every change that was not queued. */
+  /** Resumes all queueing. This must precede the scans, so that they read every change that was not queued. */
   void end() {
     shortLived.clear();
     suspended.clear();

@@ -5,22 +5,22 @@ import io.miso.grpc.node.v1.PeerStatus.Reachability;
 import io.miso.grpc.replication.v1.Batch;
 import io.miso.grpc.replication.v1.BatchRefusal;
 import io.miso.grpc.replication.v1.CrdtAddress;
+import io.miso.grpc.replication.v1.Digests;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.Goodbye;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RestoreRequest;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.engine.debounce.Delta;
-import io.miso.node.engine.debounce.Versions;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.Intake;
-import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.function.FunctionView;
 import io.miso.node.function.RowExchange;
+import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
-import io.miso.node.replication.antientropy.AntiEntropy;
-import io.miso.node.replication.antientropy.DigestUpdates;
+import io.miso.node.replication.audit.Audit;
+import io.miso.node.replication.audit.DigestTable;
 import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.exchange.Covered;
 import io.miso.node.replication.exchange.Frames;
@@ -31,16 +31,17 @@ import io.miso.node.replication.fetch.PeerFetches;
 import io.miso.node.replication.fetch.Question;
 import io.miso.node.replication.log.LogEntry;
 import io.miso.node.replication.log.LogWriter;
-import io.miso.node.replication.outbox.LogReview;
 import io.miso.node.replication.outbox.Outbox;
 import io.miso.node.replication.outbox.PeerTraffic;
+import io.miso.node.replication.position.Feeds;
+import io.miso.node.replication.position.Joined;
+import io.miso.node.replication.position.Positions;
+import io.miso.node.replication.position.Reports;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.replication.stream.StreamLink;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.site.SiteLink;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,8 +51,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
-import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +63,7 @@ import org.jspecify.annotations.Nullable;
 public final class Peer {
 
   /** The services that this state machine needs from its environment. */
-  public interface Effects {
+  public interface Effects extends Feeds.Effects {
 
     /** Schedules a call of {@link Peer#wake} after the delay. */
     void wakeAfter(long ms);
@@ -72,17 +71,32 @@ public final class Peer {
     /** Schedules a prompt call of {@link Peer#flushFetches}. Thread-safe. */
     default void wakeForFetches() {}
 
-    /** Updates the functions' digests on another thread, and then calls {@link Peer#digestsUpdated}. */
-    void updateDigests(List<String> functions);
+    /** See {@link Audit.Link#read}. */
+    void readDigests(Set<String> functions, Consumer<DigestTable> then);
+
+    /** Returns the time by the clock that the methods of {@link Peer} are given. */
+    long steadyMs();
+
+    /** See {@link Reports.Link#misses}. */
+    default boolean misses(NodeId node) {
+      return false;
+    }
+
+    /** See {@link Reports.Link#isSaved}. */
+    default boolean isSaved() {
+      return true;
+    }
+
+    /** Returns true if damage has cost this node data that it cannot name. */
+    default boolean isIncomplete() {
+      return false;
+    }
+
+    /** See {@link Reports.Link#startOver}. */
+    void startOver();
 
     /** Returns the number of peers that receive a function's deltas. */
     int receivers(String function);
-
-    /**
-     * Reports that the peer had this version, at that time or later, of a replica that this node
-     * may no longer need.
-     */
-    void acknowledged(CrdtKey key, long version, long asOfMs);
 
     /**
      * Runs the action once all earlier joins and writes are as durable as this node can make them.
@@ -138,6 +152,15 @@ public final class Peer {
   /** A peer is behind if a change has waited this long for it, apart from the interval of an uplink. */
   private static final long BEHIND_AFTER_MS = 10_000;
 
+  /** Within a site, audits are this many repair intervals apart. */
+  private static final int REPAIR_INTERVALS_PER_AUDIT = 360;
+
+  /**
+   * A third node's change is forwarded after this many pauses between reports. One passes until that node has granted the peer the position, and one until the
+   * peer has reported it. On an uplink, the position has to reach the peer through its site as well.
+   */
+  private static final int PAUSES_PER_FORWARD = 3;
+
   /** Null if the peer is a node of this site. A peer whose uplink changes gets a new state machine. */
   private final @Nullable SiteLink uplink;
 
@@ -146,23 +169,21 @@ public final class Peer {
   private final Effects effects;
   private final Outbox outbox;
   private final Shipping shipping;
-  private final EvictedTransfers evicted;
-  private final BulkTransfers bulk;
-  private final GapWaits gapWaits;
   private final Outage outage;
-  private final List<PeerCore.Drain> drainsAfterBulk = new ArrayList<>();
   private final IncomingBulk incomingBulk = new IncomingBulk();
   private final Pacing pace;
   private final StreamInUse stream;
-  private final DigestUpdates digestUpdates;
-  private final AntiEntropy antiEntropy;
+  private final Positions positions;
+  private final Feeds feeds;
+  private final Reports reports;
+  private final Audit audit;
+  private final Supplier<FunctionView> view;
   private final PeerFetches fetches;
   private final RightsExchange rights = new RightsExchange();
   private final RowExchange rows;
   private final TheirRow theirRow;
   private PeerIdentity identity;
   private long attachedAtMs;
-  private boolean bulkCompleted;
   private boolean announcedFull;
 
   public Peer(
@@ -170,6 +191,7 @@ public final class Peer {
       PeerIdentity identity,
       Supplier<FunctionView> view,
       Copies copies,
+      Positions positions,
       PeerTraffic traffic,
       Liveness liveness,
       Effects effects) {
@@ -182,14 +204,21 @@ public final class Peer {
     this.copies = copies;
     this.traffic = traffic;
     this.effects = effects;
-    this.outbox = new Outbox(
-        Outbox.Bounds.of(replication, identity.maxFrameBytes()),
-        new LogReview(copies, replication.collectAfter()));
-    this.bulk = new BulkTransfers(outbox, copies, identity.toString(), () -> bulkCompleted = true);
-    this.gapWaits = new GapWaits(outbox);
+    this.view = view;
+    this.positions = positions;
+    long repairMs = replication.repairInterval().toMillis();
+    this.feeds = new Feeds(
+        replication,
+        identity,
+        copies,
+        positions,
+        (PAUSES_PER_FORWARD + (uplink == null ? 0 : 1)) * repairMs,
+        effects);
+    this.outbox = feeds.outbox();
+    long scope = uplink == null ? 0 : uplink.scope(settings.site().name());
+    this.reports = new Reports(identity, scope, repairMs, feeds, new ReportLink());
     this.outage = new Outage(outbox.bounds().maxEvicted());
-    this.evicted = new EvictedTransfers(outbox, copies);
-    this.shipping = new Shipping(identity, outbox, copies, evicted, traffic, this::isUnwanted);
+    this.shipping = new Shipping(identity, feeds, copies, traffic);
     this.pace = uplink == null
         ? new BatchRateLimiter(replication.batchesPerSecond())
         : new UplinkPacing(uplink.terms());
@@ -201,28 +230,73 @@ public final class Peer {
     traffic.ownRow(ownRow);
     SplittableRandom jitter =
         new SplittableRandom(identity.id().low() + 31L * ownRow.getNodeId().hashCode());
-    this.digestUpdates = new DigestUpdates(copies, effects::updateDigests);
-    this.antiEntropy = new AntiEntropy(
-        replication,
-        ownRow,
-        outbox,
-        traffic,
-        copies,
-        digestUpdates,
-        jitter,
-        this::send,
-        effects::acknowledged);
+    Duration auditInterval = uplink == null
+        ? replication.repairInterval().multipliedBy(REPAIR_INTERVALS_PER_AUDIT)
+        : settings.site().idleRepairInterval();
+    this.audit =
+        new Audit(identity, auditInterval, feeds, copies, traffic, jitter, new AuditLink());
+    audit.ownRow(ownRow);
+    reports.ownRow(ownRow);
     this.fetches =
         new PeerFetches(settings.restore(), identity, ownRow, copies, traffic, new FetchLink());
-    if (uplink != null) {
-      antiEntropy.skipIdleRounds(settings.site().idleRepairInterval());
+  }
+
+  private final class ReportLink implements Reports.Link {
+    @Override
+    public void send(PeerFrame frame) {
+      stream.send(frame);
+    }
+
+    @Override
+    public boolean misses(NodeId node) {
+      return effects.misses(node);
+    }
+
+    @Override
+    public boolean mayLink() {
+      FunctionRow row = view.get().row(identity.id());
+      return (row != null && row.getHasUplinks())
+          || !view.get().sites().children().isEmpty();
+    }
+
+    @Override
+    public boolean isSaved() {
+      return effects.isSaved();
+    }
+
+    @Override
+    public boolean hasIntact(String function) {
+      return copies.count(function) > 0 && !effects.isIncomplete();
+    }
+
+    @Override
+    public void startOver() {
+      effects.startOver();
+    }
+  }
+
+  private final class AuditLink implements Audit.Link {
+    @Override
+    public void send(Digests frame) {
+      stream.send(Frames.digests(frame));
+      ship(nowMs());
+    }
+
+    @Override
+    public void read(Set<String> functions, Consumer<DigestTable> then) {
+      effects.readDigests(functions, then);
+    }
+
+    @Override
+    public long nowMs() {
+      return effects.steadyMs();
     }
   }
 
   private final class FetchLink implements PeerFetches.Link {
     @Override
     public void send(PeerFrame frame) {
-      stream.send(frame);
+      Peer.this.send(frame);
     }
 
     @Override
@@ -257,20 +331,22 @@ public final class Peer {
 
     @Override
     public boolean replicates(String function) {
-      return antiEntropy.isPeerKnown() && !isUnwanted(function);
+      return feeds.isPeerKnown() && !isUnwanted(function);
     }
 
     @Override
     public BooleanSupplier progress(String function) {
-      if (antiEntropy.isFilling(function)) {
-        bulk.restartIfYoung(function);
-      }
-      return antiEntropy.progress(function, bulk.nextCompleted(function));
+      return feeds.catchUp(function, effects.steadyMs());
     }
   }
 
   FetchTarget fetchTarget() {
     return fetches.target();
+  }
+
+  /** Thread-safe. See {@link Feeds#tombstones}. */
+  long tombstones(String function) {
+    return feeds.tombstones(function);
   }
 
   Outage outage() {
@@ -309,12 +385,11 @@ public final class Peer {
       before.end(Frames.goodbye(Goodbye.Reason.DUPLICATE_STREAM, ""));
     }
     if (who.incarnation() != identity.incarnation()) {
-      outbox.peerRestarted();
-      evicted.fail();
+      feeds.peerRestarted();
     }
     identity = who;
     shipping.attached(who);
-    antiEntropy.attached(who);
+    audit.attached(who);
     stream.opened(link, nowMs);
     pace.reset();
     announcedFull = false;
@@ -326,6 +401,7 @@ public final class Peer {
       sendHeartbeat(false);
     }
     rows.attached(who.rowReceiver(), nowMs).forEach(this::sendMembership);
+    reports.attached(who, view.get().row(who.id()), nowMs);
     fetches.attached(who, nowMs);
     rights.again().forEach(this::send);
   }
@@ -353,39 +429,51 @@ public final class Peer {
   }
 
   /**
-   * Queues deltas of one function for the same batch, unless the peer has said meanwhile that it
-   * does not want the function.
+   * Queues deltas of one function for the same batch, unless the peer has said meanwhile that it does not want the function. The parameters are those of
+   * {@link #append}.
    */
-  public void enqueue(Map<CrdtKey, Delta> deltas, long nowMs) {
+  public void enqueue(Map<CrdtKey, Delta> deltas, long index, boolean isRelayed, long nowMs) {
     String function = deltas.keySet().iterator().next().object().function();
-    if (!antiEntropy.isUnwanted(function)) {
+    if (!isUnwanted(function)) {
       Map<CrdtKey, Delta> readable = new LinkedHashMap<>(deltas);
       readable.keySet().removeIf(key -> !copies.maySend(key.object()));
-      outbox.add(antiEntropy.sent(readable));
+      outbox.add(readable);
+      feeds.appended(function, index, isRelayed);
       ship(nowMs);
     }
   }
 
-  /** Queues log entries of one function, unless the peer has said meanwhile that it does not want it. */
-  public void append(List<LogEntry> entries, long nowMs) {
-    if (antiEntropy.isUnwanted(entries.get(0).function())) {
+  /**
+   * Queues log entries of one function, unless the peer has said meanwhile that it does not want it.
+   *
+   * @param index their place in this node's log
+   * @param isRelayed true if other peers do not get them
+   */
+  public void append(List<LogEntry> entries, long index, boolean isRelayed, long nowMs) {
+    String function = entries.get(0).function();
+    if (isUnwanted(function)) {
       return;
     }
     for (LogEntry entry : entries) {
       if (uplink != null && !entry.keys().stream().allMatch(key -> copies.maySend(key.object()))) {
-        // It was encoded for an earlier grant. The new stream's first round makes up for it.
+        // It was encoded for an earlier grant. The first scan under this one makes up for it.
         continue;
       }
       if (stream.reachability(nowMs) == Reachability.UNREACHABLE && !outage.admits(entry)) {
-        outbox.log().replaceByTransfer(entry, copies.count(entry.function()));
-      } else if (!antiEntropy.withheld().isFull() && !joinsWaitingDeltas()) {
-        outbox.log().append(entry);
+        outbox.log().replaceByScan(entry);
+      } else if (joinsWaitingDeltas()) {
+        LogWriter.forEachTransaction(entry.records(), outbox::add);
       } else {
-        LogWriter.forEachTransaction(
-            entry.records(), deltas -> outbox.add(antiEntropy.sent(deltas)));
+        outbox.log().append(entry);
       }
     }
+    feeds.appended(function, index, isRelayed);
     ship(nowMs);
+  }
+
+  /** See {@link Feeds#defer}. */
+  void defer(Joined joined, long nowMs) {
+    feeds.defer(joined, nowMs);
   }
 
   private boolean joinsWaitingDeltas() {
@@ -398,7 +486,9 @@ public final class Peer {
    */
   public void confirm(CrdtKey key, long nowMs) {
     if (reachable(nowMs)) {
-      antiEntropy.confirm(key);
+      if (feeds.isPeerKnown() && !isUnwanted(key.object().function())) {
+        outbox.addFull(key);
+      }
       ship(nowMs);
     }
   }
@@ -407,89 +497,45 @@ public final class Peer {
   public void ownRow(FunctionRow changed, long nowMs) {
     traffic.ownRow(changed);
     send(rows.row(changed, nowMs));
-    antiEntropy.ownRow(changed, nowMs);
+    audit.ownRow(changed);
+    reports.ownRow(changed);
+    reports.update(nowMs);
     fetches.ownRow(changed, nowMs);
     ship(nowMs);
   }
 
   /** Sends a frame if there is a stream. */
   public void send(PeerFrame frame) {
-    stream.send(frame);
+    stream.send(shipping.withSources(frame));
   }
 
   /**
    * Sends the peer the covered data that this node has now.
    *
-   * @param over receives true once the peer has it; false if the peer is not reachable, its stream
-   *     breaks first, its heap is full, or it has not yet announced itself that it wants the
-   *     function
+   * @param over receives true once the peer has it; false if the peer is not reachable, its stream breaks first, its heap is full, or it has not yet announced
+   *     itself that it wants the function
    */
   public void sync(Covered covered, Consumer<Boolean> over, long nowMs) {
     if (!reachable(nowMs) || isUnwanted(covered.object().function())) {
       over.accept(false);
-      return;
-    }
-    boolean inVain = false;
-    // Local changes are queued, so only joined states may be missing, unless entries were dropped.
-    boolean hasGap = outbox.log().gaps().has(covered.object().function());
-    boolean hasCoverage = outbox.known().coverage().covers(covered.object().function());
-    if (hasCoverage && covered.onlyLocalWrites()) {
-      if (hasGap) {
-        gapWaits.start(covered, over);
-      } else {
-        outbox.whenAcknowledged(covered, over);
-      }
-      ship(nowMs);
-      return;
-    }
-    boolean isCovered = hasCoverage && !hasGap;
-    Map<CrdtKey, Long> joined = new LinkedHashMap<>();
-    List<Copies.Copy> replicas = copies.covered(covered);
-    boolean hasAllLive = !hasGap && antiEntropy.hasAllLive(covered.object().function());
-    for (Copies.Copy copy : replicas) {
-      if (hasAllLive && copy.latest().isLive() && copy.latest().version() != Versions.EVICTED) {
-        continue;
-      }
-      if (antiEntropy.isInVain(copy, nowMs)) {
-        inVain = true;
-      } else if (!isCovered || !copy.latest().isLive() || copy.latest().joinedVersion() > 0) {
-        joined.put(copy.key(), hasGap ? copy.latest().version() : copy.latest().joinedVersion());
-      }
-    }
-    // After the replicas in memory, so that one that is being evicted is not missed.
-    Optional<LongPredicate> unsettled =
-        covered.crdt() == null ? antiEntropy.unsettled(covered.object()) : Optional.empty();
-    outbox.bring(joined);
-    if (inVain) {
-      over.accept(false);
-    } else if (unsettled.isPresent()) {
-      evicted.start(covered.object(), unsettled.get(), over);
     } else {
-      outbox.whenAcknowledged(covered, over);
+      feeds.sync(covered, over, nowMs);
+      ship(nowMs);
     }
-    ship(nowMs);
   }
 
   /**
    * Sends the peer the tombstones of a function that this node has now.
    *
    * @param over receives true once they are on its disk
-   * @return the callback to pass to {@link #stopWaiting}
    */
-  Consumer<Boolean> syncTombstones(String function, Consumer<Boolean> over, long nowMs) {
-    if (!reachable(nowMs)
-        || !antiEntropy.isPeerKnown()
-        || (uplink != null && isUnwanted(function))) {
+  void syncTombstones(String function, Consumer<Boolean> over, long nowMs) {
+    if (!reachable(nowMs) || !feeds.isPeerKnown() || (uplink != null && isUnwanted(function))) {
       over.accept(false);
-      return over;
+    } else {
+      feeds.whenTombstonesSaved(function, over, nowMs);
+      ship(nowMs);
     }
-    Map<CrdtKey, Long> versions = antiEntropy.bringTombstones(function);
-    Consumer<Boolean> acknowledged = all -> over.accept(all
-        && versions.entrySet().stream()
-            .allMatch(each -> outbox.known().has(each.getKey(), each.getValue())));
-    outbox.whenAcknowledged(versions::containsKey, acknowledged);
-    ship(nowMs);
-    return acknowledged;
   }
 
   /** Returns true if the peer is reachable, but has not announced on this stream that it wants the function. */
@@ -497,15 +543,16 @@ public final class Peer {
     return reachable(nowMs) && isUnwanted(function);
   }
 
-  /** See {@link AntiEntropy#repairNow}. */
-  void repairNow(long nowMs) {
-    antiEntropy.repairNow(nowMs);
+  /** See {@link Feeds#forwardNow}. */
+  void forwardNow(long nowMs) {
+    feeds.forwardNow(nowMs);
+    ship(nowMs);
   }
 
   /** Returns true if changes have waited long for the peer, or if either node lacks much. */
   boolean isBehind(long nowMs) {
     long intervalMs = uplink == null ? 0 : uplink.terms().interval().toMillis();
-    return bulk.isRunning()
+    return feeds.isScanning()
         || incomingBulk.status(nowMs).isPresent()
         || (outbox.waitingStates() > LogEntry.MAX_RECORDS && !joinsWaitingDeltas())
         || nowMs - outbox.undelivered().oldestMs().orElse(nowMs) > BEHIND_AFTER_MS + intervalMs;
@@ -518,7 +565,7 @@ public final class Peer {
 
   /** Returns true if the peer is connected and its heap is full. */
   public boolean isFull() {
-    return stream.isOpen() && antiEntropy.withheld().isFull();
+    return stream.isOpen() && feeds.isFull();
   }
 
   /**
@@ -545,32 +592,20 @@ public final class Peer {
 
   /** Cancels a wait of {@link #sync} or {@link #awaitQueued} without calling its callback. */
   public void stopWaiting(Consumer<Boolean> over) {
-    outbox.stopWaiting(over);
-    evicted.stop(over);
-    gapWaits.stop(over);
+    feeds.stopWaiting(over);
   }
 
   /**
-   * Runs the action once the covered changes are acknowledged, or the peer is unreachable. If some were left to
-   * anti-entropy it never runs, so the caller needs a timeout.
+   * Runs the action once the covered changes are acknowledged, or the peer is unreachable. A scan may take long, so
+   * the caller needs a timeout.
    */
   public void drain(Predicate<CrdtKey> covers, Runnable drained, long nowMs) {
     if (reachable(nowMs)) {
-      awaitDrain(new PeerCore.Drain(covers, drained));
+      feeds.drain(covers, drained);
       ship(nowMs);
     } else {
       drained.run();
     }
-  }
-
-  private void awaitDrain(PeerCore.Drain drain) {
-    outbox.whenAcknowledged(drain.covers(), acknowledged -> {
-      if (acknowledged && outbox.log().hasDropped(drain.covers())) {
-        drainsAfterBulk.add(drain);
-      } else if (!acknowledged || !outbox.undelivered().hasShed(drain.covers())) {
-        drain.drained().run();
-      }
-    });
   }
 
   /** Asks the peer for its replicas. A suspected peer is asked too, but the question does not wait for it. */
@@ -587,25 +622,19 @@ public final class Peer {
    * Acknowledges a batch whose states are joined.
    *
    * @param untaken the states that were not joined
-   * @param ofTombstones at least those of the states whose local replicas are tombstones
    */
-  public void joined(
-      Batch batch, BatchRefusal untaken, Collection<Incoming> ofTombstones, long nowMs) {
+  public void joined(Batch batch, Set<String> functions, BatchRefusal untaken, long nowMs) {
     if (Intake.count(untaken) > 0) {
       fetches.fellBehind();
     }
-    boolean endsBulk = incomingBulk.received(batch, nowMs);
-    Map<CrdtKey, Long> left = antiEntropy.leftovers().received(ofTombstones);
+    incomingBulk.received(batch, nowMs);
     long sequence = batch.getSequence();
     whenSafe(isSaved -> {
-      antiEntropy.leftovers().compare(left);
+      feeds.received(functions);
       send(
           Intake.count(untaken) == 0
               ? Frames.acknowledgement(sequence, isSaved)
               : Frames.refusal(sequence, isSaved, untaken));
-      if (endsBulk) {
-        antiEntropy.incomingBulkCompleted(nowMs);
-      }
     });
     ship(nowMs);
   }
@@ -618,26 +647,26 @@ public final class Peer {
   public void take(PeerFrame frame, long nowMs) throws MalformedStateException {
     switch (frame.getFrameCase()) {
       case FUNCTION_ROW ->
-        theirRow
-            .taken(frame.getFunctionRow())
-            .ifPresent(taken -> antiEntropy.peerRow(taken, nowMs));
+        theirRow.taken(frame.getFunctionRow()).ifPresent(taken -> peerRow(taken, nowMs));
       case BATCH -> throw new IllegalArgumentException("a batch must be joined first");
       case BATCH_REFUSAL -> {
-        antiEntropy.full(true, shipping::isAsked, nowMs);
-        shipping.refused(frame.getBatchRefusal(), antiEntropy.withheld(), nowMs);
+        feeds.setFull(true);
+        shipping.refused(frame.getBatchRefusal(), nowMs);
       }
       case BATCH_ACKNOWLEDGEMENT -> shipping.acknowledged(frame.getBatchAcknowledgement(), nowMs);
-      case CATCH_UP_REQUEST -> {
-        frame.getCatchUpRequest().getFunctionsMap().keySet().forEach(this::beginCoverage);
+      case POSITION_REPORT -> reports.take(frame.getPositionReport(), nowMs);
+      case CATCH_UP_REQUEST, RESTORE_ANSWER, FETCH_REQUEST, FETCH_ANSWER, CAUGHT_UP ->
         fetches.take(frame, nowMs);
+      case DIGESTS -> {
+        if (!effects.isFull()) {
+          audit.take(frame.getDigests(), nowMs);
+        }
       }
-      case RESTORE_ANSWER, FETCH_REQUEST, FETCH_ANSWER, CAUGHT_UP -> fetches.take(frame, nowMs);
-      case DIGESTS -> antiEntropy.take(frame.getDigests(), nowMs);
       case SUMMARY_REQUEST ->
         send(Frames.summaryAnswer(SummaryExchange.answer(frame.getSummaryRequest(), copies)));
       case SUMMARY_ANSWER -> shipping.answered(frame.getSummaryAnswer(), nowMs);
       case HEARTBEAT -> {
-        antiEntropy.full(frame.getHeartbeat().getFull(), shipping::isAsked, nowMs);
+        feeds.setFull(frame.getHeartbeat().getFull());
         rows.heard(frame.getHeartbeat(), nowMs).forEach(this::sendMembership);
         if (frame.getHeartbeat().getWantsReply()) {
           sendHeartbeat(false);
@@ -646,8 +675,8 @@ public final class Peer {
           effects.hasTime(frame.getHeartbeat().getTimeMs());
         }
         theirRow
-            .missed(frame.getHeartbeat(), antiEntropy.isPeerKnown(), identity)
-            .ifPresent(missed -> antiEntropy.peerRow(missed, nowMs));
+            .missed(frame.getHeartbeat(), feeds.isPeerKnown(), identity)
+            .ifPresent(missed -> peerRow(missed, nowMs));
       }
       case FUNCTION_TABLE,
           KNOWN_NODES,
@@ -674,29 +703,16 @@ public final class Peer {
     proceed(nowMs);
   }
 
-  /** Resumes the work that waited for {@link Effects#updateDigests}. */
-  void digestsUpdated(long nowMs) {
-    digestUpdates.updated(nowMs);
-    proceed(nowMs);
+  private void peerRow(FunctionRow row, long nowMs) {
+    feeds.peerRow(row, nowMs);
+    reports.peerRow(row, nowMs);
+    reports.update(nowMs);
   }
 
-  /** Runs work once reading the function's digests no longer delays the deltas. */
-  void withDigests(String function, long nowMs, LongConsumer work) {
-    digestUpdates.run(work, Set.of(function), nowMs, work);
-  }
-
-  private void proceed(long nowMs) {
-    antiEntropy.tellAcknowledged();
-    fetches.progressed();
+  /** Sends what has become possible. */
+  void proceed(long nowMs) {
     ship(nowMs);
-  }
-
-  private void beginCoverage(String function) {
-    if (antiEntropy.isPeerKnown()
-        && !isUnwanted(function)
-        && !antiEntropy.withheld().isFull()) {
-      whenSafe(outbox.known().coverage().queuing(function));
-    }
+    fetches.progressed();
   }
 
   /**
@@ -724,11 +740,11 @@ public final class Peer {
       return;
     }
     if (copies.areSaved(address)) {
-      shipping.answer(request, copies.asked(address), antiEntropy::unsettled, this::send);
+      shipping.answer(request, copies.asked(address), nowMs, this::send);
       return;
     }
     whenSafe(isSaved -> {
-      shipping.answer(request, copies.asked(address), antiEntropy::unsettled, this::send);
+      shipping.answer(request, copies.asked(address), nowMs, this::send);
       ship(nowMs);
     });
   }
@@ -753,7 +769,7 @@ public final class Peer {
             .map(
                 copy -> new Copies.Copy(copy.key(), states.getOrDefault(copy.key(), copy.latest())))
             .toList();
-        shipping.answer(request, replicas, antiEntropy::unsettled, this::send);
+        shipping.answer(request, replicas, nowMs, this::send);
         ship(nowMs);
       }
     });
@@ -775,6 +791,8 @@ public final class Peer {
    */
   public void tick(long nowMs) {
     outbox.shed(copies::isHere);
+    audit.tick(
+        stream.isOpen() && feeds.isPeerKnown() && !feeds.isFull() && !effects.isFull(), nowMs);
     fetches.tick(nowMs, effects.isFull());
     StreamLink open = stream.link();
     if (open == null) {
@@ -791,11 +809,9 @@ public final class Peer {
         sendHeartbeat(uplink != null);
       }
       outbox.resendOverdue(nowMs);
-      if ((bulk.isRunning() && !isFull()) || incomingBulk.status(nowMs).isPresent()) {
-        antiEntropy.postpone(nowMs);
-      }
-      antiEntropy.tick(nowMs, effects.isFull());
-      ship(nowMs);
+      feeds.tick(nowMs);
+      proceed(nowMs);
+      reports.update(nowMs);
     }
   }
 
@@ -838,16 +854,15 @@ public final class Peer {
         .setUnacknowledged((int) Math.min(
             Integer.MAX_VALUE,
             outbox.unacknowledged() + outbox.log().gaps().droppedCrdts(copies::count)))
-        .setFull(isFull())
-        .setWithheld(antiEntropy.withheld().size());
-    bulk.status().ifPresent(status::addBulkTransfers);
+        .setFull(isFull());
+    feeds.describe(status);
     incomingBulk.status(nowMs).ifPresent(status::addBulkTransfers);
     traffic.into(status, outbox.undelivered(), nowMs);
     return status.build();
   }
 
   private boolean isUnwanted(String function) {
-    return antiEntropy.isUnwanted(function);
+    return feeds.isUnwanted(function);
   }
 
   private void ship(long nowMs) {
@@ -856,17 +871,14 @@ public final class Peer {
 
   /** Sends nothing before the peer's row arrives, because its functions may have changed since the last stream. */
   private void ship(long nowMs, boolean isUrgent) {
-    boolean isReady = stream.isOpen() && antiEntropy.isPeerKnown();
-    boolean continues = evicted.advance();
-    if (isReady) {
-      continues |= advanceBulk(nowMs);
-    }
+    boolean isReady = stream.isOpen() && feeds.isPeerKnown() && !positions.isOutdated();
+    boolean continues = feeds.advance(nowMs);
     while (isReady
         && stream.isOpen()
         && !pace.waits(nowMs, isUrgent || outbox.isAwaited(), effects)) {
       Optional<PeerFrame> frame = shipping.next(nowMs);
       if (frame.isEmpty()) {
-        if (!outbox.isWindowFull() && !bulk.isRunning()) {
+        if (!outbox.isWindowFull() && !feeds.isScanning()) {
           pace.drained(nowMs);
         }
         break;
@@ -878,53 +890,26 @@ public final class Peer {
       }
       send(frame.get());
     }
-    outbox.log().trim(copies::count);
-    gapWaits.settle((covered, over) -> sync(covered, over, nowMs));
+    outbox.log().trim();
     if (continues) {
       effects.wakeAfter(1);
     }
   }
 
-  /** Returns true if the transfer should continue soon. */
-  private boolean advanceBulk(long nowMs) {
-    if (bulkCompleted) {
-      bulkCompleted = false;
-      antiEntropy.bulkCompleted(incomingBulk.status(nowMs).isPresent(), nowMs);
-      fetches.progressed();
-      takeDrains().forEach(this::awaitDrain);
-    }
-    return !antiEntropy.withheld().isFull() && (bulk.advance(nowMs) || bulkCompleted);
-  }
-
   /** Queues everything in flight, including requests, for the next stream. */
   private void replaced() {
-    outbox.streamReplaced();
-    pauseTransfers();
+    feeds.streamReplaced();
+    outbox.log().trim();
+    incomingBulk.streamLost();
     fetches.streamReplaced();
-    antiEntropy.streamLost();
   }
 
   private void lost() {
-    outbox.streamLost();
-    pauseTransfers();
-    evicted.fail();
-    gapWaits.fail();
-    antiEntropy.streamLost();
+    feeds.streamLost();
+    outbox.log().trim();
+    incomingBulk.streamLost();
     fetches.streamLost();
     rights.streamLost();
-    takeDrains().forEach(drain -> drain.drained().run());
-  }
-
-  private void pauseTransfers() {
-    outbox.log().trim(copies::count);
-    incomingBulk.streamLost();
-    bulk.streamLost();
-  }
-
-  private List<PeerCore.Drain> takeDrains() {
-    List<PeerCore.Drain> drains = List.copyOf(drainsAfterBulk);
-    drainsAfterBulk.clear();
-    return drains;
   }
 
   boolean reachable(long nowMs) {

@@ -1,17 +1,19 @@
 package io.miso.node.replication.peer;
 
+import io.miso.crdt.Crdt;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.replication.v1.Batch;
 import io.miso.grpc.replication.v1.BatchRefusal;
 import io.miso.grpc.replication.v1.CrdtUpdate;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.FunctionTable;
+import io.miso.grpc.replication.v1.GoneNode;
 import io.miso.grpc.replication.v1.Goodbye;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RelayRequest;
+import io.miso.grpc.replication.v1.Source;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.engine.Engine;
-import io.miso.node.engine.JoinReport;
 import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.replica.Published;
@@ -27,6 +29,7 @@ import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.SyncResult.NodeInfo;
+import io.miso.node.replication.audit.DigestTable;
 import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.exchange.Covered;
 import io.miso.node.replication.exchange.FrameCompression;
@@ -38,6 +41,9 @@ import io.miso.node.replication.log.LogEntry;
 import io.miso.node.replication.outbox.PeerTraffic;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
 import io.miso.node.replication.peer.PeerReplication.PeerTable;
+import io.miso.node.replication.position.Feeds;
+import io.miso.node.replication.position.Joined;
+import io.miso.node.replication.position.LogMark;
 import io.miso.node.replication.stream.PeerFaultException;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.replication.stream.StreamLink;
@@ -46,16 +52,17 @@ import io.miso.node.runtime.Mailbox;
 import io.miso.node.runtime.Runner;
 import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings;
+import io.miso.node.site.Prefixes;
 import io.miso.node.site.SiteLink;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -74,19 +81,27 @@ public final class PeerCore implements Core<PeerCore.Command> {
     void on(PeerCore core);
   }
 
-  /** Log entries of one function for this peer. */
-  record Append(List<LogEntry> entries) implements Command {
+  /** See {@link Peer#append}. */
+  record Append(List<LogEntry> entries, long index, boolean isRelayed) implements Command {
     @Override
     public void on(PeerCore core) {
-      core.peer.append(entries, core.now());
+      core.peer.append(entries, index, isRelayed, core.now());
+    }
+  }
+
+  /** Changes that the peer should get from a third node. */
+  record Defer(Joined joined) implements Command {
+    @Override
+    public void on(PeerCore core) {
+      core.peer.defer(joined, core.now());
     }
   }
 
   /** Deltas of one transaction that do not fit into a log entry. */
-  record Enqueue(Map<CrdtKey, Delta> deltas) implements Command {
+  record Enqueue(Map<CrdtKey, Delta> deltas, long index, boolean isRelayed) implements Command {
     @Override
     public void on(PeerCore core) {
-      core.peer.enqueue(deltas, core.now());
+      core.peer.enqueue(deltas, index, isRelayed, core.now());
     }
   }
 
@@ -166,10 +181,8 @@ public final class PeerCore implements Core<PeerCore.Command> {
     public void on(PeerCore core) {
       NodeInfo info = core.peer.identity().info();
       Consumer<Boolean> over = had -> reply.accept(new SyncAnswer(info, had, false));
-      core.peer.withDigests(
-          function,
-          core.now(),
-          nowMs -> core.stopOnCancel(core.peer.syncTombstones(function, over, nowMs), cancelled));
+      core.peer.syncTombstones(function, over, core.now());
+      core.stopOnCancel(over, cancelled);
     }
   }
 
@@ -276,7 +289,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
     this.table = table;
     this.topology = scope.directory().topology();
     this.fanout = new Fanout(scope.directory(), table, scope.settings().replication());
-    this.joins = new ForwardingJoin(scope.objects(), scope.durability(), fanout, identity);
+    this.joins = new ForwardingJoin(scope.objects(), scope.durability(), fanout);
     SiteLink link = identity.uplink();
     this.uplink = link == null ? null : new PeerUplink(scope, table, identity.id(), link);
     this.copies = copiesFor(identity, scope.objects().table());
@@ -285,6 +298,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
         identity,
         uplink == null ? scope.directory()::view : uplink::view,
         copies,
+        table.positions(),
         traffic,
         link == null ? scope.liveness().get() : new UplinkLiveness(link),
         new Effects(identity));
@@ -296,6 +310,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
     this.broadcasts = new PeerBroadcasts(scope, table.broadcasts(), peer, runner);
     table.setFetchTarget(identity.id(), peer.fetchTarget());
     table.setOutage(identity.id(), peer.outage());
+    table.setTombstones(identity.id(), peer::tombstones);
     runner.tellEvery("heartbeat", scope.settings().peers().heartbeatInterval(), PeerCore::tick);
   }
 
@@ -331,20 +346,21 @@ public final class PeerCore implements Core<PeerCore.Command> {
     peer.tick(now());
     relays.tick();
     tombstones.advance();
-    Mailbox<Consumer<PeersCore>> owner = table.owner;
-    if (owner != null
-        && uplink == null
-        && scope.directory().view().ownRow().getHasSiteTombstones()) {
-      owner.tell(PeersCore::standBy);
-    }
+
     rights.tick();
     broadcasts.tick();
     table.setConnected(id, peer.connectedForMs(now()) > 0);
     table.setInSync(id, peer.connectedForMs(now()) >= IN_SYNC_AFTER_MS);
     updateTopology();
     if (topology.takeRepair(id)) {
-      peer.repairNow(now());
+      peer.forwardNow(now());
     }
+    table
+        .positions()
+        .storeIfDue(
+            now(),
+            function -> scope.directory().view().wantsHere(function)
+                || scope.objects().table().has(function));
   }
 
   @SuppressWarnings("ReferenceEquality") // the target identifies this actor
@@ -457,6 +473,9 @@ public final class PeerCore implements Core<PeerCore.Command> {
   }
 
   private boolean isIgnored(PeerFrame frame) {
+    if (table.positions().isOutdated() && !isOfTheOverlay(frame) && !frame.hasPositionReport()) {
+      return true;
+    }
     if (uplink == null) {
       return isGone() && !isOfTheOverlay(frame);
     }
@@ -499,32 +518,36 @@ public final class PeerCore implements Core<PeerCore.Command> {
         }
       }
       case FUNCTION_TABLE -> scope.rows().heard(rows(frame), counted);
-      case BATCH -> join(link, frame.getBatch(), handled);
+      case BATCH -> join(link, frame.getBatch(), frame.getSourcesList(), handled);
       case RESTORE_ANSWER ->
-        joins.join(decode(frame.getRestoreAnswer().getUpdatesList()), JoinReport.NONE, counted);
+        join(frame, decode(frame.getRestoreAnswer().getUpdatesList()), counted);
       case FETCH_ANSWER -> {
         List<CrdtUpdate> updates = frame.getFetchAnswer().getUpdatesList();
         if (updates.isEmpty()) {
           count(link, frame, handled);
         } else {
-          joins.join(decode(updates), JoinReport.NONE, counted);
+          join(frame, decode(updates), counted);
         }
       }
-      case RIGHTS_ANSWER ->
-        joins.join(decode(frame.getRightsAnswer().getUpdatesList()), JoinReport.NONE, counted);
+      case RIGHTS_ANSWER -> join(frame, decode(frame.getRightsAnswer().getUpdatesList()), counted);
       case RIGHTS_INVITATION -> {
         List<Incoming> states =
             new ArrayList<>(decode(frame.getRightsInvitation().getUpdatesList()));
         // A full node takes no new CRDT, and so declines the invitation.
         states.removeIf(
             state -> scope.heap().isFull() && scope.objects().table().here(state.key()) == null);
-        joins.join(states, JoinReport.NONE, counted);
+        join(frame, states, counted);
       }
       default -> count(link, frame, handled);
     }
   }
 
-  private void join(StreamLink link, Batch frame, Runnable handled) throws MalformedStateException {
+  private void join(PeerFrame frame, List<Incoming> states, Runnable joined) {
+    joins.join(peer.identity(), frame.getSourcesList(), states, damaged -> {}, joined);
+  }
+
+  private void join(StreamLink link, Batch frame, List<Source> sources, Runnable handled)
+      throws MalformedStateException {
     traffic.batchReceived(frame.getSerializedSize());
     ReceivedBatch batch =
         ReceivedBatch.decode(frame, scope.settings().replication().maxFrameBytes());
@@ -533,8 +556,10 @@ public final class PeerCore implements Core<PeerCore.Command> {
       parts.add(granted(part));
     }
     batch.countIn(traffic);
+    Set<String> functions = new HashSet<>();
+    parts.forEach(part -> functions.addAll(ForwardingJoin.functionsOf(part)));
     boolean isSmall = batch.parts().stream().mapToInt(List::size).sum() < MANY_STATES;
-    BiConsumer<BatchRefusal, Collection<Incoming>> joined = (untaken, ofTombstones) -> {
+    Consumer<BatchRefusal> joined = untaken -> {
       traffic.refused(Intake.count(untaken));
       if (isSmall) {
         handled.run();
@@ -542,10 +567,13 @@ public final class PeerCore implements Core<PeerCore.Command> {
         readOn(handled, now());
       }
       if (peer.uses(link)) {
-        peer.joined(frame, untaken, ofTombstones, now());
+        peer.joined(frame, functions, untaken, now());
       }
     };
-    new BatchJoin(joins, intake, peer, task -> runner.tell(core -> task.run()), parts, joined)
+    PeerIdentity origin = peer.identity();
+    BatchJoin.Step step =
+        (states, damaged, next) -> joins.join(origin, sources, states, damaged, next);
+    new BatchJoin(step, intake, peer, task -> runner.tell(core -> task.run()), parts, joined)
         .next();
   }
 
@@ -591,7 +619,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
       return;
     }
     if (uplink != null && frame.hasFunctionRow()) {
-      // First, so that no change falls between anti-entropy's first round and the queue.
+      // First, so that no change falls between the first scan and the queue.
       uplink.refresh(peer);
       updateTopology();
     }
@@ -644,7 +672,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
   public void stopped() {
     peer.close();
     releaseIfEnded();
-    copies.close();
+
     if (table.get(peer.identity().id()) == null) {
       topology.remove(peer.identity().id());
       rights.reset();
@@ -670,11 +698,59 @@ public final class PeerCore implements Core<PeerCore.Command> {
     }
 
     @Override
-    public void updateDigests(List<String> functions) {
-      scope
-          .objects()
-          .updateDigests(
-              functions, () -> runner.tell(core -> core.peer.digestsUpdated(core.now())));
+    @SuppressWarnings("FutureReturnValueIgnored") // sending a message does not fail
+    public void mark(String function, Feeds.Freshness freshness, Consumer<LogMark> marked) {
+      table
+          .log
+          .mark(scope.objects(), function, freshness, now())
+          .thenAccept(mark -> runner.tell(core -> {
+            marked.accept(mark);
+            core.peer.proceed(core.now());
+          }));
+    }
+
+    @Override
+    public boolean hasExpired(Crdt<?> state) {
+      return state.expires() && !state.at(scope.clock().millis()).isLive();
+    }
+
+    @Override
+    public void readDigests(Set<String> functions, Consumer<DigestTable> then) {
+      SiteLink link = identity.uplink();
+      Prefixes prefixes = link == null ? Prefixes.ALL : link.grant().readable();
+      scope.objects().runAudit(() -> {
+        DigestTable digests = new DigestTable(scope.objects().table(), functions, prefixes);
+        runner.tell(core -> then.accept(digests));
+      });
+    }
+
+    @Override
+    public long steadyMs() {
+      return now();
+    }
+
+    @Override
+    public boolean misses(NodeId node) {
+      return topology.connections().missedBy(node).contains(identity.id());
+    }
+
+    @Override
+    public boolean isSaved() {
+      return scope.durability().refusal().isEmpty();
+    }
+
+    @Override
+    public boolean isIncomplete() {
+      return scope.durability().isIncomplete();
+    }
+
+    @Override
+    public void startOver() {
+      GoneNode mark = GoneNode.newBuilder()
+          .setNodeId(scope.directory().view().self().toBytes())
+          .setGoneAtMs(scope.clock().millis())
+          .build();
+      scope.rows().heard(FunctionTable.newBuilder().addGone(mark).build(), () -> {});
     }
 
     @Override

@@ -4,11 +4,13 @@ import io.miso.crdt.ReplicaId;
 import io.miso.grpc.replication.v1.KnownNodes;
 import io.miso.grpc.replication.v1.RightsRequest;
 import io.miso.grpc.replication.v1.SiteRoute;
-import io.miso.node.engine.debounce.Delta;
+import io.miso.node.engine.Engine;
 import io.miso.node.engine.rights.OtherSites;
 import io.miso.node.engine.rights.Participants;
 import io.miso.node.engine.rights.RightsQuestion;
-import io.miso.node.engine.table.CrdtTable;
+import io.miso.node.engine.table.ChangeNumbers;
+import io.miso.node.engine.table.Durability;
+import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.engine.table.LocalChange;
 import io.miso.node.engine.table.Replication;
 import io.miso.node.engine.table.Replication.FetchEnd;
@@ -28,20 +30,22 @@ import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.exchange.RightsExchange;
 import io.miso.node.replication.fetch.FetchTarget;
 import io.miso.node.replication.fetch.Fetches;
+import io.miso.node.replication.position.Positions;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.runtime.Mailbox;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.site.SiteNames;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,7 +55,6 @@ import org.jspecify.annotations.Nullable;
 public final class PeerReplication implements Replication {
   private final FunctionDirectory directory;
   private final PeerTable table;
-  private final CrdtTable copies;
   private final Fanout fanout;
   private final RelayedTombstones tombstones;
   private final RightsRoutes rights;
@@ -59,16 +62,13 @@ public final class PeerReplication implements Replication {
   private final CompletableFuture<Consumer<String>> released = new CompletableFuture<>();
 
   public PeerReplication(
-      FunctionDirectory directory,
-      PeerTable table,
-      CrdtTable copies,
-      NodeSettings.Replication settings) {
+      FunctionDirectory directory, PeerTable table, NodeSettings.Replication settings) {
     this.fanout = new Fanout(directory, table, settings);
     this.tombstones = new RelayedTombstones(directory);
     this.rights = new RightsRoutes(directory, table);
     this.directory = directory;
     this.table = table;
-    this.copies = copies;
+
     table.broadcasts().routeBy(directory);
   }
 
@@ -104,18 +104,20 @@ public final class PeerReplication implements Replication {
     fanout.publish(changes);
   }
 
-  /** Sends a state that was imported into a function that does not run here, which anti-entropy would not compare. */
-  public void publishImported(CrdtKey key, Delta delta) {
-    copies.share(List.of(key));
-    targets(key.object().function())
-        .forEach(peer -> peer.tell(new PeerCore.Enqueue(Map.of(key, delta))));
+  /** Joins a state that no peer has sent, and passes it on. The action must only send a message. */
+  public void importState(Engine engine, Durability durability, Incoming state, Runnable joined) {
+    new ForwardingJoin(engine, durability, fanout)
+        .join(null, List.of(), List.of(state), damaged -> {}, joined);
   }
 
-  private List<Mailbox<PeerCore.Command>> targets(String function) {
-    return directory.view().interestedPeers(function).stream()
-        .map(table::get)
-        .filter(Objects::nonNull)
-        .toList();
+  @Override
+  public void collected(String function, long number) {
+    table.positions().noteCollected(function, number);
+  }
+
+  @Override
+  public void losesData(String function) {
+    table.positions().discard(function);
   }
 
   @Override
@@ -252,8 +254,12 @@ public final class PeerReplication implements Replication {
   @Override
   public Holders holders(String function) {
     FunctionView view = directory.view();
+    List<NodeId> holding = view.holdingPeers(function);
     return new Holders(
-        view.wantsHere(function), view.interestedPeers(function), view.holdingPeers(function));
+        view.wantsHere(function),
+        view.interestedPeers(function),
+        holding,
+        table.horizon(function, holding));
   }
 
   @Override
@@ -315,7 +321,10 @@ public final class PeerReplication implements Replication {
     private final Map<NodeId, Outage> outages = new ConcurrentHashMap<>();
     private final Set<NodeId> connected = ConcurrentHashMap.newKeySet();
     private final Set<NodeId> inSync = ConcurrentHashMap.newKeySet();
+    private final Map<NodeId, ToLongFunction<String>> tombstones = new ConcurrentHashMap<>();
     private final Broadcasts broadcasts;
+    private final Positions positions;
+    final ReplicationLog log;
 
     final OpenStreams streams = new OpenStreams();
     final RemoteNodes remoteNodes = new RemoteNodes();
@@ -327,13 +336,35 @@ public final class PeerReplication implements Replication {
     /** The actor that runs relayed waits; null until it has started. */
     volatile @Nullable Mailbox<Consumer<PeersCore>> owner;
 
+    /** Creates the table of a node without storage. */
     public PeerTable() {
-      this(new Broadcasts());
+      this(new Broadcasts(), new Positions(Durability.NONE, 1));
     }
 
-    /** Creates the table of a node that keeps its subscribers, because it only takes a new id. */
-    public PeerTable(Broadcasts broadcasts) {
+    /** @param broadcasts those of the node's previous id, if it had one */
+    public PeerTable(Broadcasts broadcasts, Positions positions) {
       this.broadcasts = broadcasts;
+      this.positions = positions;
+      this.log = new ReplicationLog(positions);
+    }
+
+    public Positions positions() {
+      return positions;
+    }
+
+    void setTombstones(NodeId node, ToLongFunction<String> saved) {
+      tombstones.put(node, saved);
+    }
+
+    /** Returns up to which number all the nodes have this node's tombstones of a function. */
+    long horizon(String function, Collection<NodeId> nodes) {
+      long horizon = Long.MAX_VALUE;
+      for (NodeId node : nodes) {
+        ToLongFunction<String> saved = tombstones.get(node);
+        horizon =
+            Math.min(horizon, saved == null ? ChangeNumbers.NONE : saved.applyAsLong(function));
+      }
+      return horizon;
     }
 
     public Broadcasts broadcasts() {
@@ -418,6 +449,7 @@ public final class PeerReplication implements Replication {
       identities.remove(node);
       fetchTargets.remove(node);
       outages.remove(node);
+      tombstones.remove(node);
       connected.remove(node);
       inSync.remove(node);
       return peers.remove(node);

@@ -55,7 +55,6 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
   private final PeerTable table;
   private final Listeners listeners;
   private final Runner<Consumer<PeersCore>> runner;
-  private final StandbyDigests standby;
   private int syncs;
   private int relayedSyncs;
 
@@ -68,8 +67,7 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
     this.table = table;
     this.listeners = listeners;
     this.runner = runner;
-    this.standby =
-        new StandbyDigests(scope.objects().table(), task -> runner.tell(peers -> task.run()));
+
     table.owner = runner;
   }
 
@@ -98,12 +96,10 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
       return;
     }
     if (before != null && !Objects.equals(before.uplink(), identity.uplink())) {
-      // The queues and all knowledge of the peer's replicas are about other objects.
+      // The queues and the peer's progress are about other objects.
       remove(identity.id());
     }
-    if (identity.uplink() != null) {
-      standBy();
-    }
+
     @Nullable Mailbox<PeerCore.Command> known = table.get(identity.id());
     Mailbox<PeerCore.Command> peer = known == null ? start(identity) : known;
     table.put(identity, peer);
@@ -137,6 +133,7 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
   /** Removes a peer permanently. */
   public void remove(NodeId node) {
     @Nullable Mailbox<PeerCore.Command> peer = table.remove(node);
+    table.positions().forget(node);
     scope.directory().topology().remove(node);
     if (peer != null) {
       peer.tell(new PeerCore.Stop());
@@ -154,11 +151,6 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
     if (known != null && known.uplink() != null && known.uplink().key().equals(siteKey)) {
       remove(node);
     }
-  }
-
-  /** Prepares for the children that are not connected to this node. */
-  void standBy() {
-    standby.tick(scope.directory().view().sites(), scope.clock().steadyMillis());
   }
 
   /** Runs an action after a delay. A later call for the same timer replaces it. */

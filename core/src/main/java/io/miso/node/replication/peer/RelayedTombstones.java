@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks up to when the neighbouring sites, and the peers that this node reaches only through others, have its tombstones. It asks them only while a tombstone
+ * Tracks up to which number the neighbouring sites, and the peers that this node reaches only through others, have its tombstones. It asks them only while a tombstone
  * waits for that. Thread-safe.
  */
 final class RelayedTombstones implements TombstoneRule.Relayed {
@@ -39,7 +39,14 @@ final class RelayedTombstones implements TombstoneRule.Relayed {
 
   /** One site's confirmations for one function. */
   private static final class Site {
-    private long confirmedMs = Long.MIN_VALUE;
+    private long confirmed = Long.MIN_VALUE;
+
+    /** The highest number of a tombstone that has waited for the site. */
+    private long wanted = Long.MIN_VALUE;
+
+    /** What that was when the site was asked. */
+    private long asked;
+
     private long retryAtMs = Long.MIN_VALUE;
     private long backoffMs;
     private boolean isAsked;
@@ -75,25 +82,26 @@ final class RelayedTombstones implements TombstoneRule.Relayed {
   }
 
   @Override
-  public boolean haveAll(ObjectKey object, boolean isWithPeers, long sinceMs) {
+  public boolean haveAll(ObjectKey object, boolean isWithPeers, long number) {
     Node started = node;
     if (started == null || directory.hasYetToMeetSite() || (!isWithPeers && !hasStrangers())) {
       return false;
     }
     List<String> keys = new ArrayList<>(isWithPeers ? List.of() : List.of(SiteNames.OWN));
     directory.view().holdingSites(object).forEach(site -> keys.add(site.key()));
-    return keys.isEmpty() || haveConfirmed(object.function(), keys, sinceMs, started);
+    return keys.isEmpty() || haveConfirmed(object.function(), keys, number, started);
   }
 
   private synchronized boolean haveConfirmed(
-      String name, List<String> keys, long sinceMs, Node started) {
+      String name, List<String> keys, long number, Node started) {
     OfFunction function = functions.computeIfAbsent(name, same -> new OfFunction());
     function.usedMs = started.clock().steadyMillis();
     boolean wasScheduled = !function.wanted.isEmpty();
     boolean haveAll = true;
     for (String key : keys) {
       Site site = function.sites.computeIfAbsent(key, same -> new Site());
-      if (site.confirmedMs < sinceMs) {
+      if (site.confirmed < number) {
+        site.wanted = Math.max(site.wanted, number);
         haveAll = false;
         if (!site.isAsked && function.usedMs >= site.retryAtMs) {
           function.wanted.add(key);
@@ -123,20 +131,24 @@ final class RelayedTombstones implements TombstoneRule.Relayed {
         .toList();
     function.wanted.clear();
     if (!keys.isEmpty()) {
-      keys.forEach(key -> requireNonNull(function.sites.get(key)).isAsked = true);
+      for (String key : keys) {
+        Site site = requireNonNull(function.sites.get(key));
+        site.isAsked = true;
+        site.asked = site.wanted;
+      }
       peers
           .relay(SyncPlan.ofTombstones(name, keys, TIMEOUT))
-          .thenAccept(report -> answered(function, keys, report, nowMs, clock.steadyMillis()));
+          .thenAccept(report -> answered(function, keys, report, clock.steadyMillis()));
     }
   }
 
   private synchronized void answered(
-      OfFunction function, List<String> keys, SyncReport report, long askedMs, long nowMs) {
+      OfFunction function, List<String> keys, SyncReport report, long nowMs) {
     for (String key : keys) {
       Site site = requireNonNull(function.sites.get(key));
       site.isAsked = false;
       if (report.completeSites().contains(key)) {
-        site.confirmedMs = askedMs;
+        site.confirmed = site.asked;
         site.backoffMs = 0;
       } else {
         site.backoffMs = Math.min(MAX_BACKOFF_MS, Math.max(FIRST_BACKOFF_MS, 2 * site.backoffMs));

@@ -9,13 +9,14 @@ import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RestoreRequest;
 import io.miso.grpc.replication.v1.SummaryAnswer;
 import io.miso.node.codec.MalformedStateException;
+import io.miso.node.engine.table.ChangeCursor;
+import io.miso.node.engine.table.ChangeNumbers;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.exchange.SummaryExchange;
-import io.miso.node.replication.exchange.Withheld;
 import io.miso.node.replication.fetch.FetchReply;
 import io.miso.node.replication.log.LogCodec;
 import io.miso.node.replication.log.LogEntry;
@@ -28,16 +29,17 @@ import io.miso.node.replication.outbox.Packing.Outgoing.Question;
 import io.miso.node.replication.outbox.Packing.Outgoing.Shipment;
 import io.miso.node.replication.outbox.PeerTraffic;
 import io.miso.node.replication.outbox.Undelivered;
+import io.miso.node.replication.position.Feeds;
 import io.miso.node.replication.stream.PeerIdentity;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.LongPredicate;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,27 +61,17 @@ final class Shipping {
   private final Copies copies;
   private final FetchAnswers answers;
   private final PeerTraffic traffic;
-  private final Predicate<String> unwanted;
+  private final Feeds feeds;
   private final Set<String> functionsSent = new HashSet<>();
   private long lastSequence = Long.MIN_VALUE;
 
-  /**
-   * @param unwanted tests whether the peer does not want a function's updates; it then gets only
-   *     tombstones and the states that it requests
-   */
-  Shipping(
-      PeerIdentity to,
-      Outbox outbox,
-      Copies copies,
-      EvictedTransfers evicted,
-      PeerTraffic traffic,
-      Predicate<String> unwanted) {
+  Shipping(PeerIdentity to, Feeds feeds, Copies copies, PeerTraffic traffic) {
     attached(to);
-    this.outbox = outbox;
+    this.feeds = feeds;
+    this.outbox = feeds.outbox();
     this.copies = copies;
-    this.answers = new FetchAnswers(outbox, evicted);
+    this.answers = new FetchAnswers(outbox, feeds.objects());
     this.traffic = traffic;
-    this.unwanted = unwanted;
   }
 
   /** Adopts the identity and limits from the peer's latest handshake. */
@@ -88,12 +80,13 @@ final class Shipping {
     maxBytes = who.maxFrameBytes() - FRAME_OVERHEAD;
   }
 
+  /** A peer that does not want a function gets only its tombstones, and the states that it requests. */
   private Outbox.@Nullable Snapshot snapshot(CrdtKey key) {
     Outbox.Snapshot latest = copies.snapshot(key);
     boolean isForThem = latest == null
         || !latest.isLive()
-        || !unwanted.test(key.object().function())
-        || isAsked(key);
+        || !feeds.isUnwanted(key.object().function())
+        || answers.isRequested(key);
     return isForThem ? latest : Outbox.Snapshot.nothing(key);
   }
 
@@ -111,14 +104,15 @@ final class Shipping {
       Shipment shipment = (Shipment) next.get();
       assert isGranted(shipment) : "a state outside the grant is sent to " + to;
       Batch batch = pack(shipment);
+      PeerFrame frame = withSources(Frames.batch(batch), shipment);
       // The peer applies its limit to inflated entries, too.
       long bytes = Math.max(
-          batch.getSerializedSize(),
+          frame.getSerializedSize(),
           batch.getEncodedList().stream().mapToLong(LogCodec::plainBytes).sum());
       if (bytes <= maxBytes) {
         count(shipment, batch);
         lastSequence = shipment.sequence();
-        return Optional.of(Frames.batch(batch));
+        return Optional.of(frame);
       }
       LOG.error(
           "cannot send a replication batch of {} bytes containing {}: peer {} accepts at most {} bytes per frame",
@@ -129,6 +123,48 @@ final class Shipping {
       traffic.batchUnsent();
       outbox.abandon(shipment.sequence());
     }
+  }
+
+  private PeerFrame withSources(PeerFrame frame, Shipment shipment) {
+    Map<String, Boolean> hasStates = new TreeMap<>();
+    shipment
+        .items()
+        .forEach(item -> hasStates.merge(
+            item.key().object().function(), item.kind().isOfFull(), Boolean::logicalOr));
+    shipment
+        .entries()
+        .forEach(each ->
+            hasStates.merge(each.entry().function(), each.entry().isBulk(), Boolean::logicalOr));
+    return withSources(frame, hasStates);
+  }
+
+  /** Adds the sources to a frame that answers a fetch or a question about rights. Returns any other frame as it is. */
+  PeerFrame withSources(PeerFrame frame) {
+    List<CrdtUpdate> updates = switch (frame.getFrameCase()) {
+      case FETCH_ANSWER -> frame.getFetchAnswer().getUpdatesList();
+      case RESTORE_ANSWER -> frame.getRestoreAnswer().getUpdatesList();
+      case RIGHTS_ANSWER -> frame.getRightsAnswer().getUpdatesList();
+      case RIGHTS_INVITATION -> frame.getRightsInvitation().getUpdatesList();
+      default -> List.of();
+    };
+    if (updates.isEmpty()) {
+      return frame;
+    }
+    Map<String, Boolean> hasStates = new TreeMap<>();
+    updates.forEach(update -> hasStates.put(update.getAddress().getFunction(), true));
+    return withSources(frame, hasStates);
+  }
+
+  private PeerFrame withSources(PeerFrame frame, Map<String, Boolean> hasStates) {
+    if (!to.hasPositions()) {
+      return frame;
+    }
+    PeerFrame.Builder tagged = frame.toBuilder();
+    hasStates.forEach((function, states) -> tagged.addSources(feeds.source(function, states)));
+    if (hasStates.size() == 1) {
+      tagged.getSourcesBuilder(0).clearFunction();
+    }
+    return tagged.build();
   }
 
   private boolean isGranted(Shipment shipment) {
@@ -150,27 +186,14 @@ final class Shipping {
   }
 
   /** Handles a batch that the peer partly rejected because its heap is full. */
-  void refused(BatchRefusal batch, Withheld withheld, long nowMs) {
-    Set<Long> lacking = new HashSet<>(batch.getLackingList());
-    Set<Long> growing = new HashSet<>(batch.getGrowingList());
-    Predicate<CrdtKey> isRefused = key -> {
-      long hash = KeyHash.of(key);
-      if (lacking.contains(hash)) {
-        withheld.lacks(key);
-      } else if (growing.contains(hash)) {
-        withheld.grows(key, nowMs);
-      }
-      return lacking.contains(hash) || growing.contains(hash);
-    };
+  void refused(BatchRefusal batch, long nowMs) {
+    Set<Long> hashes = new HashSet<>(batch.getLackingList());
+    hashes.addAll(batch.getGrowingList());
     answers.handleRefusal(
         batch.getSequence(),
-        () -> outbox.acknowledge(batch.getSequence(), !batch.getUnsaved(), isRefused));
+        () -> outbox.acknowledge(
+            batch.getSequence(), !batch.getUnsaved(), key -> hashes.contains(KeyHash.of(key))));
     countDelivered(nowMs);
-  }
-
-  /** Whether a large state is on its way because the peer asked for it. */
-  boolean isAsked(CrdtKey key) {
-    return answers.isRequested(key);
   }
 
   /**
@@ -186,22 +209,22 @@ final class Shipping {
   /**
    * Answers an initial fetch. Large states and the evicted replicas of a whole object are sent before the answer.
    *
-   * @param unsettled see {@link io.miso.node.replication.antientropy.AntiEntropy#unsettled}
    */
   void answer(
-      RestoreRequest request,
-      List<Copies.Copy> replicas,
-      Function<ObjectKey, Optional<LongPredicate>> unsettled,
-      Consumer<PeerFrame> peer) {
+      RestoreRequest request, List<Copies.Copy> replicas, long nowMs, Consumer<PeerFrame> peer) {
     FetchReply reply = FetchReply.of(request, replicas, to.maxFrameBytes());
     ObjectKey object = Frames.object(request.getAddress());
-    Optional<LongPredicate> mayLack =
-        request.getAddress().getName().isEmpty() ? unsettled.apply(object) : Optional.empty();
+    long above =
+        feeds.isTailing(object.function()) ? feeds.covered(object.function()) : ChangeNumbers.NONE;
+    Supplier<Optional<ChangeCursor>> evicted =
+        () -> request.getAddress().getName().isEmpty()
+            ? copies.evictedChanges(object, above, nowMs)
+            : Optional.empty();
     for (CrdtUpdate update : reply.answer().getUpdatesList()) {
       String function = update.getAddress().getFunction();
       traffic.stateSent(function, Kind.FULL, false, update.getSerializedSize());
     }
-    answers.send(object, reply, mayLack, lastSequence, peer);
+    answers.send(object, reply, evicted, lastSequence, peer);
   }
 
   private void countDelivered(long nowMs) {

@@ -79,7 +79,7 @@ final class SyncCore implements Core<Runnable> {
         runner.tell(this::finish);
       }
     });
-    Runnable flushed = () -> runner.tell(this::flushed);
+    Runnable flushed = () -> table.log.afterJoins(() -> runner.tell(this::flushed));
     unflushed = Math.max(1, plan.covered().size());
     if (plan.isOfTombstones()) {
       scope.durability().whenSaved(flushed);

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param address the address that it advertises
  * @param maxFrameBytes the largest frame it accepts
  * @param durable true if it keeps its id wherever it restarts
+ * @param hasPositions false for an earlier release, which reports no positions
  * @param uplink null if the peer is a node of this site
  */
 public record PeerIdentity(
@@ -23,17 +24,19 @@ public record PeerIdentity(
     Seed address,
     long maxFrameBytes,
     boolean durable,
+    boolean hasPositions,
     @Nullable SiteLink uplink) {
 
-  /** Creates the identity of a node of this site. */
+  /** Creates the identity of a node of this site and release. */
   public PeerIdentity(
       NodeId id, long incarnation, String name, Seed address, long maxFrameBytes, boolean durable) {
-    this(id, incarnation, name, address, maxFrameBytes, durable, null);
+    this(id, incarnation, name, address, maxFrameBytes, durable, true, null);
   }
 
   /** Returns this identity for a node of a neighbouring site. */
   public PeerIdentity across(SiteLink link) {
-    return new PeerIdentity(id, incarnation, name, address, maxFrameBytes, durable, link);
+    return new PeerIdentity(
+        id, incarnation, name, address, maxFrameBytes, durable, hasPositions, link);
   }
 
   public NodeInfo info() {

@@ -1,8 +1,10 @@
 package io.miso.node.engine.table;
 
+import io.miso.grpc.storage.v1.StoredPositions;
 import io.miso.node.operation.Outcome.Refused;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Durability as it is, for one in which a part is watched or wrong. */
 public class ForwardingDurability implements Durability {
@@ -100,5 +102,20 @@ public class ForwardingDurability implements Durability {
   @Override
   public long reserve(long stamp) {
     return sound.reserve(stamp);
+  }
+
+  @Override
+  public long lastNumber() {
+    return sound.lastNumber();
+  }
+
+  @Override
+  public StoredPositions positions() {
+    return sound.positions();
+  }
+
+  @Override
+  public void storePositions(Supplier<StoredPositions> source) {
+    sound.storePositions(source);
   }
 }

@@ -83,4 +83,14 @@ public class ForwardingStoredReplicas implements StoredReplicas {
   public void discard(CrdtKey key) {
     target.discard(key);
   }
+
+  @Override
+  public List<Numbered> numbers(ObjectKey object, String from, int limit) {
+    return target.numbers(object, from, limit);
+  }
+
+  @Override
+  public List<Numbered> tombstones(String function, @Nullable CrdtKey after, int limit) {
+    return target.tombstones(function, after, limit);
+  }
 }

@@ -2,17 +2,15 @@ package io.miso.node.replication.exchange;
 
 import io.miso.crdt.Crdt;
 import io.miso.node.engine.replica.Published;
+import io.miso.node.engine.table.ChangeCursor;
+import io.miso.node.engine.table.LastNumbers;
 import io.miso.node.operation.CrdtKey;
-import io.miso.node.operation.KeyHash;
 import io.miso.node.operation.ObjectKey;
-import io.miso.node.replication.digest.CopyDigest;
-import io.miso.node.replication.digest.FunctionDigests;
-import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Copies that a test makes up, in the order in which it put them. */
@@ -62,23 +60,39 @@ public final class HeldCopies implements Copies {
   }
 
   @Override
-  public Iterator<Copy> scan(String function) {
-    return List.copyOf(copies.keySet()).stream()
+  public long count(String function) {
+    return copies.keySet().stream()
         .filter(key -> key.object().function().equals(function))
-        .map(copies::get)
-        .iterator();
+        .count();
   }
 
   @Override
-  public FunctionDigests digests(String function) {
-    List<CopyDigest> digests = new ArrayList<>();
-    for (Copy copy : copies.values()) {
-      CrdtKey key = copy.key();
-      CopyDigest digest = CopyDigest.of(key, KeyHash.of(key), copy.latest());
-      if (digest != null && key.object().function().equals(function)) {
-        digests.add(digest);
-      }
-    }
-    return FunctionDigests.of(digests);
+  public LastNumbers lastNumbers(String function) {
+    return new LastNumbers();
+  }
+
+  @Override
+  public boolean mayHaveChanged(CrdtKey key, long number) {
+    return copies.containsKey(key);
+  }
+
+  @Override
+  public boolean isNewerInMemory(CrdtKey key, long number) {
+    return copies.containsKey(key);
+  }
+
+  @Override
+  public ChangeCursor changes(String function, ChangeCursor.Selection selection, long nowMs) {
+    throw new UnsupportedOperationException("a scan needs a table");
+  }
+
+  @Override
+  public ChangeCursor changes(ObjectKey object, long above, long nowMs) {
+    throw new UnsupportedOperationException("a scan needs a table");
+  }
+
+  @Override
+  public Optional<ChangeCursor> evictedChanges(ObjectKey object, long above, long nowMs) {
+    return Optional.empty();
   }
 }

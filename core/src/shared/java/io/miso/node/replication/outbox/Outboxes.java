@@ -9,6 +9,10 @@ public final class Outboxes {
   private Outboxes() {}
 
   public static Outbox of(Outbox.Bounds bounds) {
-    return new Outbox(bounds, new LogReview(new HeldCopies(), Duration.ofMinutes(1)));
+    return of(bounds, new RecordedLosses());
+  }
+
+  public static Outbox of(Outbox.Bounds bounds, Outbox.Listener listener) {
+    return new Outbox(bounds, new LogReview(new HeldCopies(), Duration.ofMinutes(1)), listener);
   }
 }

@@ -33,13 +33,12 @@ public final class PeerBounds {
   /**
    * What should be with the peer, or forgotten, once all is told and nobody waits.
    *
-   * @param copies that this node has
    */
-  public static Optional<String> leftOver(Peer peer, int copies) {
-    return leftOver(peer.load(), copies);
+  public static Optional<String> leftOver(Peer peer) {
+    return leftOver(peer.load());
   }
 
-  static Optional<String> leftOver(Outbox.Load load, int copies) {
+  static Optional<String> leftOver(Outbox.Load load) {
     if (load.unacknowledged() + load.batches() + load.transfers() > 0) {
       return Optional.of("is still to be told of " + load.unacknowledged() + " CRDTs");
     }
@@ -49,14 +48,12 @@ public final class PeerBounds {
     if (load.waits() > 0) {
       return Optional.of(load.waits() + " wait for what is over");
     }
-    if (load.known() > copies) {
-      return Optional.of("is known to have " + load.known() + " CRDTs, of " + copies);
-    }
+
     return Optional.empty();
   }
 
-  /** A sync each, the end of a function each, and answers that wait for large states. */
+  /** One per sync, and per answer that waits for large states. Each function may have a handover, a step or a scan, and a scan for tombstones. */
   static int mostWaits(NodeSettings.Limits limits) {
-    return limits.syncs() + limits.functions() + FetchAnswers.MAX_WAITING;
+    return limits.syncs() + 3 * limits.functions() + FetchAnswers.MAX_WAITING;
   }
 }

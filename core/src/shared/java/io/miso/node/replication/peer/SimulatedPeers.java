@@ -86,8 +86,8 @@ public final class SimulatedPeers {
         over.accept(id, false);
       } else {
         CompletableFuture<Void> cancelled = new CompletableFuture<>();
-        peer.tell(new PeerCore.Sync(
-            Covered.all(object), answer -> over.accept(id, answer.acknowledged()), cancelled));
+        table.log.afterJoins(() -> peer.tell(new PeerCore.Sync(
+            Covered.all(object), answer -> over.accept(id, answer.acknowledged()), cancelled)));
         later.after(
             scope.settings().defaultSyncTimeout().toMillis(), () -> cancelled.complete(null));
       }
@@ -99,12 +99,9 @@ public final class SimulatedPeers {
     return first(peer -> PeerBounds.beyond(bounds, peer.peer()));
   }
 
-  /** What is still kept for a peer though all is told; empty as long as that is nothing. */
+  /** Describes what is still queued for a peer; empty if that is nothing. */
   public Optional<String> leftOver() {
-    int copies = scope.objects().table().functions().stream()
-        .mapToInt(function -> scope.objects().table().count(function))
-        .sum();
-    return first(peer -> PeerBounds.leftOver(peer.peer(), copies));
+    return first(peer -> PeerBounds.leftOver(peer.peer()));
   }
 
   /** Returns a figure of the outboxes, summed over the peers. */

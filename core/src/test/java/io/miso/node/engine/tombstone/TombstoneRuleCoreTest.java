@@ -40,39 +40,94 @@ final class TombstoneRuleCoreTest {
   }
 
   @Test
-  void whatOthersMayHave_goesOnceAllHoldersHaveIt_reachableOrNot_andItRested() {
+  void sharedTombstone_goesOnceTheHorizonHasReachedIt_andItRested() {
     CrdtHandle copy = copy(CrdtType.PNCOUNTER);
     copy.share();
-    publish(copy, added(), 1);
-    copy.isWith(TWO, 1);
     publish(copy, deleted(), 2);
-    copy.isWith(ONE, 2);
-    nowMs.set(40_000);
-    assertThat(rule.mayGo(copy, holders(ONE, TWO)))
-        .as("one has an older version")
-        .isFalse();
-    assertThat(rule.mayGo(copy, holders(ONE))).isTrue();
+    check(0, 2);
+    check(29_999, 2);
+    assertThat(rule.mayGo(copy, horizon(2))).as("a message may be in flight").isFalse();
 
-    copy.isWith(TWO, 2);
+    check(30_000, 2);
 
-    assertThat(rule.mayGo(copy, holders(ONE, TWO))).isTrue();
-    nowMs.set(20_000);
-    assertThat(rule.mayGo(copy, holders(ONE, TWO))).as("a row may be under way").isFalse();
+    assertThat(rule.mayGo(copy, horizon(1))).isFalse();
+    assertThat(rule.mayGo(copy, holders(ONE, TWO))).isFalse();
+    assertThat(rule.mayGo(copy, horizon(2))).isTrue();
   }
 
   @Test
-  void whatIsWrittenAgain_isNeeded_andWhoHadIt_isAskedAnew() {
+  void secondDeletion_needsItsOwnRestAndHorizon() {
     CrdtHandle copy = copy(CrdtType.PNCOUNTER);
     copy.share();
     publish(copy, deleted(), 2);
-    copy.isWith(ONE, 2);
+    check(0, 2);
     publish(copy, added(), 3);
-    nowMs.set(40_000);
-    assertThat(rule.mayGo(copy, holders(ONE))).isFalse();
+    check(40_000, 3);
+    assertThat(rule.mayGo(copy, horizon(9))).as("it is live").isFalse();
 
     publish(copy, deleted(), 4);
+    check(41_000, 4);
+    assertThat(rule.mayGo(copy, horizon(9))).isFalse();
 
-    assertThat(rule.mayGo(copy, holders(ONE))).isFalse();
+    check(71_000, 4);
+    assertThat(rule.mayGo(copy, horizon(3))).isFalse();
+    assertThat(rule.mayGo(copy, horizon(4))).isTrue();
+  }
+
+  @Test
+  void bound_isTheLowerOfTheHorizonAndTheRestedNumber() {
+    check(0, 5);
+    check(30_000, 8);
+
+    assertThat(rule.bound(horizon(3))).isEqualTo(3);
+    assertThat(rule.bound(horizon(7))).isEqualTo(5);
+  }
+
+  @Test
+  void tombstone_isOverdueAfterOneRetention() {
+    check(0, 5);
+    check(59_999, 8);
+    assertThat(rule.isOverdue(5)).isFalse();
+
+    check(60_000, 8);
+
+    assertThat(rule.isOverdue(5)).isTrue();
+    assertThat(rule.isOverdue(6)).isFalse();
+  }
+
+  @Test
+  void withOtherSites_theirConfirmationsAreNeededToo() {
+    TombstoneRule ofSites =
+        new TombstoneRule(nowMs::get, Duration.ofMinutes(1), new TombstoneRule.Relayed() {
+          @Override
+          public boolean isNeeded() {
+            return true;
+          }
+
+          @Override
+          public boolean haveAll(ObjectKey object, boolean isWithPeers, long number) {
+            return isWithPeers && number <= 3;
+          }
+        });
+    ObjectKey object = ObjectKey.defaultOf("f");
+    ofSites.noteNumber(5);
+    assertThat(ofSites.mayGo(object, 3, horizon(9))).as("it has not rested").isFalse();
+    nowMs.set(30_000);
+    ofSites.noteNumber(5);
+
+    assertThat(ofSites.mayGo(object, 3, horizon(9))).isTrue();
+    assertThat(ofSites.mayGo(object, 4, horizon(9))).isFalse();
+    assertThat(ofSites.mayGo(object, 3, horizon(2))).isFalse();
+    assertThat(ofSites.bound(horizon(2))).isEqualTo(5);
+  }
+
+  private void check(long atMs, long lastNumber) {
+    nowMs.set(atMs);
+    rule.noteNumber(lastNumber);
+  }
+
+  private static Holders horizon(long number) {
+    return new Holders(true, List.of(ONE), List.of(ONE, TWO), number);
   }
 
   private static PNCounter added() {
@@ -95,6 +150,8 @@ final class TombstoneRuleCoreTest {
   }
 
   private static void publish(CrdtHandle copy, Crdt<?> state, long version) {
-    copy.publish(new Published(state, true, version, 0, REPLICA, 0), state);
+    Published next = new Published(state, true, version, 0, REPLICA, 0);
+    copy.setNumber(version, next);
+    copy.publish(next, state);
   }
 }

@@ -29,10 +29,10 @@ final class ReturnCoreTest {
     core.begin();
     assertThat(effects.asked).containsExactlyInAnyOrder(ONE.object(), ELSEWHERE.object());
 
-    core.answered(ONE.object(), 0, ONE::equals);
+    core.answered(ONE.object(), 0, (key, state) -> key.equals(ONE));
     core.joined(ONE);
     assertThat(effects.exports).as("one object is not asked for yet").isEmpty();
-    core.answered(ELSEWHERE.object(), 2, key -> false);
+    core.answered(ELSEWHERE.object(), 2, (key, state) -> false);
 
     assertThat(effects.joins).containsExactly(ONE);
     assertThat(effects.exports).hasSize(1);
@@ -45,7 +45,7 @@ final class ReturnCoreTest {
   void nothingIsOver_beforeWhatIsJoinedIsSaidToBe() {
     Return core = core(Map.of(ONE, FIVE));
     core.begin();
-    core.answered(ONE.object(), 0, key -> true);
+    core.answered(ONE.object(), 0, (key, state) -> true);
     assertThat(effects.outcomes).isEmpty();
 
     core.joined(ONE);
@@ -60,7 +60,7 @@ final class ReturnCoreTest {
     Return core = core(Map.of(ONE, deleted, TWO, deleted));
     core.begin();
 
-    core.answered(ONE.object(), 0, ONE::equals);
+    core.answered(ONE.object(), 0, (key, state) -> key.equals(ONE));
     core.joined(ONE);
 
     assertThat(effects.exports).isEmpty();
@@ -71,7 +71,7 @@ final class ReturnCoreTest {
   void fileThatCannotBeWritten_isTriedAgain_withAllThatItWasToHold() {
     Return core = core(Map.of(ONE, FIVE));
     core.begin();
-    core.answered(ONE.object(), 0, key -> false);
+    core.answered(ONE.object(), 0, (key, state) -> false);
     core.notExported();
     assertThat(effects.later).isOne();
 
@@ -92,10 +92,10 @@ final class ReturnCoreTest {
     Return core = core(many);
     core.begin();
     assertThat(effects.asked).as("a few at a time").hasSize(8);
-    core.answered(effects.asked.get(0), 0, key -> true);
+    core.answered(effects.asked.get(0), 0, (key, state) -> true);
 
     core.leaving();
-    core.answered(effects.asked.get(1), 0, key -> true);
+    core.answered(effects.asked.get(1), 0, (key, state) -> true);
     core.joined(effects.joins.get(0));
 
     assertThat(effects.exports).hasSize(1);

@@ -32,6 +32,7 @@ final class ReturnInPartsCoreTest implements Present {
       GCounter.empty().add(new ReplicaId(1, 1, 1), 1).state();
 
   private final CompletableFuture<Integer> answer = new CompletableFuture<>();
+  private boolean isOutdated;
   private int read;
   private int asked;
   private int joined;
@@ -52,6 +53,17 @@ final class ReturnInPartsCoreTest implements Present {
   }
 
   @Test
+  void outdatedNode_exportsAStateThatPeersLack_althoughTheyHaveTheCrdt() throws IOException {
+    isOutdated = true;
+    start();
+
+    answer.complete(0);
+
+    assertThat(joined).isEqualTo(STATES - 3);
+    assertThat(linesPerFile()).containsExactly(2, 1);
+  }
+
+  @Test
   void nodeThatLeaves_exportsAllParts() throws IOException {
     start().tell(ReturnCore::leave);
 
@@ -63,7 +75,7 @@ final class ReturnInPartsCoreTest implements Present {
         () -> IntStream.range(0, STATES).mapToObj(this::read).iterator();
     return SimulatedRunner.start(
         (delayMs, action) -> {},
-        ReturnCore.of(TestNodes.id(1), held, directory, () -> 1_000, this));
+        ReturnCore.of(TestNodes.id(1), isOutdated, held, directory, () -> 1_000, this));
   }
 
   private Map.Entry<CrdtKey, Crdt<?>> read(int number) {
@@ -95,6 +107,16 @@ final class ReturnInPartsCoreTest implements Present {
   @Override
   public boolean hasFromOthers(CrdtKey key) {
     return !key.name().equals("n0") && !key.name().equals("n" + (STATES - 1));
+  }
+
+  @Override
+public boolean hasOtherHolders(ObjectKey object) {
+return true;
+}
+
+@Override
+public boolean includes(CrdtKey key, Crdt<?> state) {
+    return hasFromOthers(key) && !key.name().equals("n1");
   }
 
   @Override

@@ -90,7 +90,8 @@ final class JointDeltasCoreTest {
   void whatIsDropped_isNotWaitedFor() {
     Outbox outbox = outbox(ROOMY);
     outbox.add(joint("a", "b"));
-    outbox.drop(key("b")::equals);
+    outbox.dropFunctions(function -> true);
+    outbox.add(key("a"), Deltas.of(counted(1)));
 
     assertThat(next(outbox)).containsExactly("a");
   }

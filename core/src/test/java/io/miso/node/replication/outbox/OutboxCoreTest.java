@@ -33,12 +33,14 @@ final class OutboxCoreTest {
   private static final CrdtKey A = key("a");
   private static final CrdtKey B = key("b");
   private static final CrdtKey C = key("c");
+  private static final CrdtKey OF_G = new CrdtKey(ObjectKey.defaultOf("g"), "a", CrdtType.GCOUNTER);
   private static final CrdtKey SET = new CrdtKey(ObjectKey.defaultOf("f"), "set", CrdtType.GSET);
   private static final CrdtKey OTHER_SET =
       new CrdtKey(ObjectKey.defaultOf("f"), "other", CrdtType.GSET);
   private static final long ROOMY = 1 << 20;
   private static final long RESEND_MS = 1_000;
 
+  private final RecordedLosses reported = new RecordedLosses();
   private final Outbox outbox = outbox(2, ROOMY, ROOMY);
 
   @Test
@@ -130,7 +132,7 @@ final class OutboxCoreTest {
     Question question = (Question) ofState.next(key -> held, 0).orElseThrow();
     ofState.answered(SET, question.number(), before.summary(64), key -> held, 0);
     assertThat(takeEachPartAlone(ofState, before)).isEqualTo(after);
-    assertThat(ofState.known().has(SET, 2)).isTrue();
+    assertThat(reported.versions).containsEntry(SET, 2L);
   }
 
   /** Of the batches under way a peer may take any, and refuse the others. */
@@ -208,7 +210,7 @@ final class OutboxCoreTest {
     assertThat(shipment.items().get(0).state().weight()).isLessThan(100);
     assertThat(elements(999).join((GSet) shipment.items().get(0).state())).isEqualTo(held);
     outbox.acknowledge(shipment.sequence());
-    assertThat(outbox.known().has(SET, 4)).isTrue();
+    assertThat(reported.versions).containsEntry(SET, 4L);
     assertThat(outbox.unacknowledged()).isZero();
   }
 
@@ -219,8 +221,7 @@ final class OutboxCoreTest {
     outbox.answeredSame(SET, 1);
 
     assertThat(next(outbox)).isEmpty();
-    assertThat(outbox.known().has(SET, 4)).isTrue();
-    assertThat(outbox.known().has(SET, 5)).isFalse();
+    assertThat(reported.versions).containsEntry(SET, 4L);
   }
 
   @Test
@@ -230,10 +231,10 @@ final class OutboxCoreTest {
     ask(elements(1001), 5);
 
     outbox.answeredSame(SET, 1);
-    assertThat(outbox.known().has(SET, 5)).isFalse();
+    assertThat(reported.versions).isEmpty();
 
     outbox.answeredSame(SET, 2);
-    assertThat(outbox.known().has(SET, 5)).isTrue();
+    assertThat(reported.versions).containsEntry(SET, 5L);
   }
 
   @Test
@@ -242,7 +243,7 @@ final class OutboxCoreTest {
     outbox.answered(
         SET, 1, elements(1).summary(16), key -> new Outbox.Snapshot(elements(1000), 4), 0);
 
-    assertThat(outbox.known().has(SET, 0)).isFalse();
+    assertThat(reported.versions).isEmpty();
     assertThat(next(outbox)).isEmpty();
   }
 
@@ -257,7 +258,7 @@ final class OutboxCoreTest {
     small.answered(SET, 1, GSet.empty().summary(16), key -> new Outbox.Snapshot(held, 4), 0);
 
     GSet arrived = GSet.empty();
-    while (!small.known().has(SET, 4)) {
+    while (!Long.valueOf(4).equals(reported.versions.get(SET))) {
       assertThat(done).isEmpty();
       Shipment shipment = shipment(small, held, 4);
       for (Item item : shipment.items()) {
@@ -283,7 +284,7 @@ final class OutboxCoreTest {
 
     assertThat(small.next(key -> new Outbox.Snapshot(held, 5), 0))
         .contains(new Question(SET, 2, held.digest()));
-    assertThat(small.known().has(SET, 4)).isFalse();
+    assertThat(reported.versions).isEmpty();
   }
 
   @Test
@@ -479,29 +480,29 @@ final class OutboxCoreTest {
 
   @Test
   void whatIsDroppedInFlight_isNotSentAgain_norTakenForKnown() {
-    outbox.addFull(A);
+    outbox.addFull(OF_G);
     outbox.add(B, Deltas.of(counted(1)));
     Shipment shipment = shipment(outbox, counted(1), 1);
     assertThat(shipment.items()).hasSize(2);
-    outbox.drop(A::equals);
+    outbox.dropFunctions("g"::equals);
     assertThat(outbox.unacknowledged()).isEqualTo(1);
 
     outbox.streamReplaced();
 
     assertThat(next(outbox)).containsExactly(new Item(B, counted(1), Kind.DELTA, Versions.UNKNOWN));
     outbox.acknowledge(shipment.sequence());
-    assertThat(outbox.known().has(A, 0)).isFalse();
+    assertThat(reported.versions).isEmpty();
   }
 
   @Test
   void wait_endsInVain_whenWhatItWaitsForIsDropped() {
-    outbox.add(A, Deltas.of(counted(1)));
+    outbox.add(OF_G, Deltas.of(counted(1)));
     outbox.add(B, Deltas.of(counted(1)));
     List<String> done = new ArrayList<>();
-    outbox.whenAcknowledged(A::equals, had -> done.add("A " + had));
+    outbox.whenAcknowledged(OF_G::equals, had -> done.add("A " + had));
     outbox.whenAcknowledged(B::equals, had -> done.add("B " + had));
 
-    outbox.drop(A::equals);
+    outbox.dropFunctions("g"::equals);
 
     assertThat(done).containsExactly("A false");
     outbox.acknowledge(shipment(outbox, counted(1), 1).sequence());
@@ -541,11 +542,11 @@ final class OutboxCoreTest {
 
   @Test
   void wait_endsInVain_whenWhatItWaitsForIsDroppedInFlight() {
-    ship(A, 1);
+    ship(OF_G, 1);
     List<String> done = new ArrayList<>();
-    outbox.whenAcknowledged(A::equals, had -> done.add("A " + had));
+    outbox.whenAcknowledged(OF_G::equals, had -> done.add("A " + had));
 
-    outbox.drop(A::equals);
+    outbox.dropFunctions("g"::equals);
     outbox.streamReplaced();
 
     assertThat(done).containsExactly("A false");
@@ -591,134 +592,97 @@ final class OutboxCoreTest {
   void fullState_isKnownOnceAcknowledged_upToItsVersion() {
     outbox.addFull(A);
     long sent = shipment(outbox, counted(1), 5).sequence();
-    assertThat(outbox.known().has(A, 0)).isFalse();
+    assertThat(reported.versions).isEmpty();
 
     outbox.acknowledge(sent);
 
-    assertThat(outbox.known().has(A, 5)).isTrue();
-    assertThat(outbox.known().has(A, 6)).isFalse();
+    assertThat(reported.versions).containsEntry(A, 5L);
   }
 
   @Test
-  void fullState_isNoLongerKnown_onceThePeerWantsItNoMore() {
-    knownInFull(A);
-
-    outbox.drop(A::equals);
-
-    assertThat(outbox.known().has(A, 0)).isFalse();
-  }
-
-  @Test
-  void batchThatCannotBeSent_leavesTheWindow_andIsNotTakenForKnown() {
-    knownInFull(A);
+  void batchThatCannotBeSent_leavesTheWindow_failsItsWaits_andIsReported() {
     long sent = ship(A, 1);
-    List<String> done = new ArrayList<>();
-    outbox.whenAcknowledged(A::equals, had -> done.add("over"));
+    List<Boolean> done = new ArrayList<>();
+    outbox.whenAcknowledged(A::equals, done::add);
 
     outbox.abandon(sent);
 
-    assertThat(done).isEmpty();
-    assertThat(outbox.known().has(A, 0)).isFalse();
+    assertThat(done).containsExactly(false);
+    assertThat(reported.givenUp).containsExactly("f");
     assertThat(outbox.unacknowledged()).isZero();
   }
 
   @Test
-  void acknowledgedDeltas_tellThatThePeerHasAll_whereNoneIsMissing() {
-    outbox.add(A, delta(1, 0, 5));
-    long first = shipment(outbox).sequence();
-    outbox.add(A, delta(2, 5, 6));
-    outbox.add(A, delta(3, 6, 7));
-    long joined = shipment(outbox).sequence();
-
-    outbox.acknowledge(first);
-    assertThat(outbox.known().has(A, 5)).isTrue();
-    assertThat(outbox.known().has(A, 6)).isFalse();
-    outbox.acknowledge(joined);
-
-    assertThat(outbox.known().has(A, 7)).isTrue();
-  }
-
-  @Test
-  void acknowledgedDelta_tellsNothing_whereThePeerIsNotKnownToHaveWhatWasBefore() {
-    knownInFull(A);
-    outbox.add(A, delta(1, 2, 3));
-
-    outbox.acknowledge(shipment(outbox).sequence());
-
-    assertThat(outbox.known().has(A, 1)).isTrue();
-    assertThat(outbox.known().has(A, 2)).isFalse();
-  }
-
-  @Test
-  void deltasWithAGapBetweenThem_tellNothing_onceTheyAreJoined() {
-    outbox.add(A, delta(1, 0, 1));
-    outbox.add(A, delta(2, 2, 3));
-
-    outbox.acknowledge(shipment(outbox).sequence());
-
-    assertThat(outbox.known().has(A, 0)).isFalse();
-  }
-
-  @Test
-  void deltaThatGoesOutAgain_tellsTheSameOnceItIsAcknowledged() {
-    outbox.add(A, delta(1, 0, 1));
-    shipment(outbox);
-    outbox.add(A, delta(2, 1, 2));
-    outbox.streamReplaced();
-
-    outbox.acknowledge(shipment(outbox).sequence());
-
-    assertThat(outbox.known().has(A, 2)).isTrue();
-  }
-
-  @Test
-  void whatThePeerHas_isAsOldAsWhatItAcknowledged_andADeltaMakesWhatWasBeforeNoNewer() {
-    outbox.known().same(B, 5);
+  void refusedState_isReported_andNotSentAgain() {
     outbox.addFull(A);
-    outbox.add(B, delta(1, 5, 6));
-    Shipment shipment =
-        (Shipment) outbox.next(key -> new Outbox.Snapshot(counted(2), 6), 700).orElseThrow();
+    outbox.addFull(B);
 
-    outbox.acknowledge(shipment.sequence());
+    outbox.acknowledge(shipment(outbox, counted(1), 5).sequence(), true, A::equals);
 
-    assertThat(outbox.known().takeAcknowledged())
-        .containsExactly(new Known.Has(A, 6, 700), new Known.Has(B, 6, Known.SOMETIME));
-    assertThat(outbox.known().takeAcknowledged()).isEmpty();
+    assertThat(reported.refused).containsExactly(A);
+    assertThat(reported.versions).containsOnlyKeys(B);
+    assertThat(outbox.unacknowledged()).isZero();
   }
 
   @Test
-  void ofCopiesOutOfMemory_theOldestWait_andNothingIsKnownOfTheRest() {
+  void onlyWholeStatesThatThePeerSaved_areReported_asOfTheirSending() {
+    List<String> had = new ArrayList<>();
+    Outbox.Listener listener = new Outbox.Listener() {
+      @Override
+      public void overflowed(String function) {}
+
+      @Override
+      public void gaveUp(String function) {}
+
+      @Override
+      public void refused(CrdtKey key) {}
+
+      @Override
+      public void has(CrdtKey key, long version, long asOfMs) {
+        had.add(key.name() + " " + version + " " + asOfMs);
+      }
+    };
+    Outbox timed = Outboxes.of(new Outbox.Bounds(2, ROOMY, ROOMY, RESEND_MS), listener);
+    timed.addFull(C);
+    timed.acknowledge(shipment(timed, counted(1), 1).sequence(), false);
+    timed.addFull(A);
+    timed.add(B, delta(1, 5, 6));
+    Shipment shipment =
+        (Shipment) timed.next(key -> new Outbox.Snapshot(counted(2), 6), 700).orElseThrow();
+
+    timed.acknowledge(shipment.sequence());
+
+    assertThat(had).containsExactly("a 6 700");
+  }
+
+  @Test
+  void ofCopiesOutOfMemory_theOldestWait_andTheRestIsLeftToAScan() {
     Outbox ofOne = outbox(2, ROOMY, 1024);
-    ofOne.known().same(B, 1);
     List.of(A, B, C).forEach(key -> ofOne.add(key, delta(2, 1, 2)));
 
     ofOne.shed(C::equals);
 
     assertThat(ofOne.unacknowledgedKeys()).containsOnly(A, C);
-    assertThat(ofOne.known().get(B)).isNull();
+    assertThat(reported.givenUp).containsExactly("f");
   }
 
   @Test
-  void whatIsAwaited_orFollowsAChangeInFlight_isNotShed() {
+  void whatACallerWaitsFor_isNotShed_andOtherWaitsFail() {
     Outbox ofOne = outbox(2, ROOMY, 1024);
-    ofOne.add(B, delta(1, 0, 1));
-    shipment(ofOne);
+    List<Boolean> done = new ArrayList<>();
     List.of(A, B, C).forEach(key -> ofOne.add(key, delta(2, 1, 2)));
+    ofOne.whenAcknowledged(B::equals, false, done::add);
     ofOne.whenAcknowledged(C::equals, over -> {});
 
     ofOne.shed(key -> false);
 
-    assertThat(next(ofOne)).extracting(Item::key).containsExactly(A, B, C);
+    assertThat(next(ofOne)).extracting(Item::key).containsExactly(A, C);
+    assertThat(done).containsExactly(false);
+    assertThat(ofOne.log().gaps().functionsWith(key -> true)).containsExactly("f");
   }
 
   private static Delta delta(long amount, long from, long to) {
     return new Delta(counted(amount), 0, new Versions(from, to));
-  }
-
-  private void knownInFull(CrdtKey key) {
-    outbox.addFull(key);
-    outbox.acknowledge(shipment(outbox, counted(1), 1).sequence());
-    assertThat(outbox.known().has(key, 1)).isTrue();
   }
 
   private long ship(CrdtKey key, long amount) {
@@ -741,8 +705,8 @@ final class OutboxCoreTest {
     return (Shipment) outbox.next(key -> new Outbox.Snapshot(held, version), 0).orElseThrow();
   }
 
-  private static Outbox outbox(int window, long batchBytes, long pendingBytes) {
-    return Outboxes.of(new Outbox.Bounds(window, batchBytes, pendingBytes, RESEND_MS));
+  private Outbox outbox(int window, long batchBytes, long pendingBytes) {
+    return Outboxes.of(new Outbox.Bounds(window, batchBytes, pendingBytes, RESEND_MS), reported);
   }
 
   private static Outbox.@Nullable Snapshot nothingHeld(CrdtKey key) {

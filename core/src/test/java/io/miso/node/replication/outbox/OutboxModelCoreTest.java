@@ -61,6 +61,7 @@ final class OutboxModelCoreTest {
     private final Random random;
     private final int window;
     private final long pendingBytes;
+    private final RecordedLosses reported = new RecordedLosses();
     private final Outbox outbox;
     private final Map<CrdtKey, Crdt<?>> held = new HashMap<>();
     private final Map<CrdtKey, Long> versions = new HashMap<>();
@@ -88,7 +89,8 @@ final class OutboxModelCoreTest {
       this.window = 1 + random.nextInt(3);
       this.pendingBytes = 50L + random.nextInt(400);
       this.outbox = Outboxes.of(
-          new Outbox.Bounds(window, 50L + random.nextInt(300), pendingBytes, Long.MAX_VALUE / 2));
+          new Outbox.Bounds(window, 50L + random.nextInt(300), pendingBytes, Long.MAX_VALUE / 2),
+          reported);
     }
 
     void step() {
@@ -107,11 +109,11 @@ final class OutboxModelCoreTest {
 
     private void whatThePeerIsKnownToHave_itHas() {
       for (CrdtKey key : KEYS) {
-        Known.Has has = outbox.known().get(key);
-        if (has != null && has.version() > 0) {
+        long version = reported.versions.getOrDefault(key, 0L);
+        if (version > 0) {
           Crdt<?> there = peer.getOrDefault(key, key.type().empty());
-          Crdt<?> then = history.getOrDefault(key, List.of()).get((int) has.version() - 1);
-          assertThat(Crdt.join(there, then)).as("version %s", has.version()).isEqualTo(there);
+          Crdt<?> then = history.getOrDefault(key, List.of()).get((int) version - 1);
+          assertThat(Crdt.join(there, then)).as("version %s", version).isEqualTo(there);
         }
       }
     }

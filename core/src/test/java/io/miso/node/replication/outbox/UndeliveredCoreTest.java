@@ -184,7 +184,7 @@ final class UndeliveredCoreTest {
     long sent = shipment(outbox).sequence();
     outbox.add(A, Deltas.of(counted(2), 200));
 
-    outbox.drop(A::equals);
+    outbox.dropFunctions(A.object().function()::equals);
     outbox.acknowledge(sent);
 
     assertThat(undelivered.takeDelivered()).isEmpty();

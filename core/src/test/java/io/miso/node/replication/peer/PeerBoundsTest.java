@@ -15,36 +15,34 @@ final class PeerBoundsTest {
 
   @Test
   void whatIsAtEachBound_isWithin() {
-    assertThat(PeerBounds.beyond(SETTINGS, new Outbox.Load(300, 9, 9, 2, 4, WAITS, 9)))
+    assertThat(PeerBounds.beyond(SETTINGS, new Outbox.Load(300, 9, 9, 2, 4, WAITS)))
         .isEmpty();
   }
 
   @Test
   void oneMoreOfAnything_isBeyond() {
-    assertThat(PeerBounds.beyond(SETTINGS, new Outbox.Load(301, 9, 9, 2, 4, WAITS, 9)))
+    assertThat(PeerBounds.beyond(SETTINGS, new Outbox.Load(301, 9, 9, 2, 4, WAITS)))
         .hasValue("301 bytes wait");
-    assertThat(PeerBounds.beyond(SETTINGS, new Outbox.Load(300, 9, 9, 3, 4, WAITS, 9)))
+    assertThat(PeerBounds.beyond(SETTINGS, new Outbox.Load(300, 9, 9, 3, 4, WAITS)))
         .hasValue("3 batches are unacknowledged");
-    assertThat(PeerBounds.beyond(SETTINGS, new Outbox.Load(300, 9, 9, 2, 5, WAITS, 9)))
+    assertThat(PeerBounds.beyond(SETTINGS, new Outbox.Load(300, 9, 9, 2, 5, WAITS)))
         .hasValue("5 transfers are under way");
-    assertThat(PeerBounds.beyond(SETTINGS, new Outbox.Load(300, 9, 9, 2, 4, WAITS + 1, 9)))
+    assertThat(PeerBounds.beyond(SETTINGS, new Outbox.Load(300, 9, 9, 2, 4, WAITS + 1)))
         .hasValue(WAITS + 1 + " wait for it");
   }
 
   @Test
   void fewerBytesThanNone_areBeyond() {
-    assertThat(PeerBounds.beyond(SETTINGS, new Outbox.Load(-1, 0, 0, 0, 0, 0, 0)))
-        .isPresent();
+    assertThat(PeerBounds.beyond(SETTINGS, new Outbox.Load(-1, 0, 0, 0, 0, 0))).isPresent();
   }
 
   @Test
   void atQuiet_anythingLeftIsSeen() {
-    assertThat(PeerBounds.leftOver(new Outbox.Load(0, 0, 0, 0, 0, 0, 3), 3)).isEmpty();
-    assertThat(PeerBounds.leftOver(new Outbox.Load(0, 1, 1, 0, 0, 0, 3), 3)).isPresent();
-    assertThat(PeerBounds.leftOver(new Outbox.Load(0, 0, 0, 1, 0, 0, 3), 3)).isPresent();
-    assertThat(PeerBounds.leftOver(new Outbox.Load(0, 0, 0, 0, 1, 0, 3), 3)).isPresent();
-    assertThat(PeerBounds.leftOver(new Outbox.Load(5, 0, 0, 0, 0, 0, 3), 3)).isPresent();
-    assertThat(PeerBounds.leftOver(new Outbox.Load(0, 0, 0, 0, 0, 1, 3), 3)).isPresent();
-    assertThat(PeerBounds.leftOver(new Outbox.Load(0, 0, 0, 0, 0, 0, 4), 3)).isPresent();
+    assertThat(PeerBounds.leftOver(new Outbox.Load(0, 0, 0, 0, 0, 0))).isEmpty();
+    assertThat(PeerBounds.leftOver(new Outbox.Load(0, 1, 1, 0, 0, 0))).isPresent();
+    assertThat(PeerBounds.leftOver(new Outbox.Load(0, 0, 0, 1, 0, 0))).isPresent();
+    assertThat(PeerBounds.leftOver(new Outbox.Load(0, 0, 0, 0, 1, 0))).isPresent();
+    assertThat(PeerBounds.leftOver(new Outbox.Load(5, 0, 0, 0, 0, 0))).isPresent();
+    assertThat(PeerBounds.leftOver(new Outbox.Load(0, 0, 0, 0, 0, 1))).isPresent();
   }
 }

@@ -21,22 +21,23 @@ import io.miso.grpc.replication.v1.SummaryAnswer;
 import io.miso.node.ExpectedLog;
 import io.miso.node.TestNodes;
 import io.miso.node.codec.SummaryCodec;
+import io.miso.node.engine.table.Durability;
 import io.miso.node.function.KnownRows;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.exchange.HeldCopies;
-import io.miso.node.replication.exchange.Withheld;
 import io.miso.node.replication.outbox.Deltas;
 import io.miso.node.replication.outbox.Outbox;
-import io.miso.node.replication.outbox.Outboxes;
 import io.miso.node.replication.outbox.PeerTraffic;
+import io.miso.node.replication.position.Feeds;
+import io.miso.node.replication.position.LogMark;
+import io.miso.node.replication.position.Positions;
 import io.miso.node.replication.stream.PeerIdentity;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -48,12 +49,31 @@ final class ShippingCoreTest {
   private static final PeerIdentity NARROW =
       new PeerIdentity(TestNodes.id(3), 1, "narrow", TestNodes.peer(3).address(), 64 * 1024, false);
 
-  private final Outbox outbox = Outboxes.of(new Outbox.Bounds(2, 32 * 1024, 1 << 20, 1_000));
   private final HeldCopies copies = new HeldCopies();
+  private final Feeds feeds = new Feeds(
+      TestNodes.settings("replication { window = 2 }").replication(),
+      NARROW,
+      copies,
+      new Positions(Durability.NONE, 1),
+      1_000,
+      new NoEffects());
+  private final Outbox outbox = feeds.outbox();
   private final List<RestoreAnswer> answers = new ArrayList<>();
   private final PeerTraffic traffic = new PeerTraffic(100, new PeerTraffic.PeerEvents());
-  private final Shipping shipping = new Shipping(
-      NARROW, outbox, copies, new EvictedTransfers(outbox, copies), traffic, function -> false);
+  private final Shipping shipping = new Shipping(NARROW, feeds, copies, traffic);
+
+  private static final class NoEffects implements Feeds.Effects {
+    @Override
+    public void mark(String function, Feeds.Freshness freshness, Consumer<LogMark> marked) {}
+
+    @Override
+    public void acknowledged(CrdtKey key, long version, long asOfMs) {}
+
+    @Override
+    public boolean hasExpired(Crdt<?> state) {
+      return false;
+    }
+  }
 
   @Test
   void fullState_isTheOneHeldWhenItsTurnComes() {
@@ -123,10 +143,10 @@ final class ShippingCoreTest {
     CrdtUpdate delta = onlyUpdate(0);
     outbox.addFull(SMALL);
     CrdtUpdate full = onlyUpdate(0);
-    outbox.resendOverdue(1_001);
-    CrdtUpdate again = onlyUpdate(1_001);
+    outbox.resendOverdue(15_001);
+    CrdtUpdate again = onlyUpdate(15_001);
     outbox.addFull(LARGE);
-    assertThat(shipping.next(1_001).orElseThrow().hasSummaryRequest()).isTrue();
+    assertThat(shipping.next(15_001).orElseThrow().hasSummaryRequest()).isTrue();
     shipping.answered(
         SummaryAnswer.newBuilder()
             .setAddress(Frames.address(OBJECT, LARGE.name()))
@@ -134,8 +154,8 @@ final class ShippingCoreTest {
             .setNumber(1)
             .setSummary(SummaryCodec.encode(elements(999).summary(16)))
             .build(),
-        1_001);
-    CrdtUpdate difference = onlyUpdate(1_001);
+        15_001);
+    CrdtUpdate difference = onlyUpdate(15_001);
 
     PeerStatus.Builder status = PeerStatus.newBuilder();
     traffic.into(status, outbox.undelivered(), 0);
@@ -171,8 +191,7 @@ final class ShippingCoreTest {
   @Test
   void whatLivesAgain_sinceThePeerWasAskedWhatItHas_isNotForAPeerThatDoesNotWantIt()
       throws Exception {
-    Shipping toHolder = new Shipping(
-        NARROW, outbox, copies, new EvictedTransfers(outbox, copies), traffic, function -> true);
+    feeds.peerRow(KnownRows.row(NARROW.id(), 1, "f", false), 0);
     PNCounter left = PNCounter.of(
         LongStream.rangeClosed(1, 100)
             .mapToObj(birth -> new CounterEntry(new ReplicaId(9, 9, birth), 1, 1))
@@ -180,10 +199,10 @@ final class ShippingCoreTest {
         List.of());
     copies.put(SMALL, left, true);
     outbox.addFull(SMALL);
-    assertThat(toHolder.next(0).orElseThrow().hasSummaryRequest()).isTrue();
+    assertThat(shipping.next(0).orElseThrow().hasSummaryRequest()).isTrue();
 
     copies.put(SMALL, left.add(REPLICA, 1).state(), true);
-    toHolder.answered(
+    shipping.answered(
         SummaryAnswer.newBuilder()
             .setAddress(Frames.address(OBJECT, SMALL.name()))
             .setType(SMALL.type().number())
@@ -192,7 +211,7 @@ final class ShippingCoreTest {
             .build(),
         0);
 
-    assertThat(toHolder.next(0)).isEmpty();
+    assertThat(shipping.next(0)).isEmpty();
   }
 
   @Test
@@ -200,7 +219,7 @@ final class ShippingCoreTest {
     copies.put(LARGE, elements(1_000), true);
     ask();
 
-    outbox.drop(LARGE::equals);
+    outbox.dropFunctions("f"::equals);
 
     assertThat(answers).extracting(RestoreAnswer::getComplete).containsExactly(false);
   }
@@ -217,7 +236,6 @@ final class ShippingCoreTest {
             .setSequence(earlier)
             .addLacking(KeyHash.of(LARGE))
             .build(),
-        new Withheld(Duration.ofSeconds(10)),
         0);
 
     assertThat(answers).isEmpty();
@@ -258,7 +276,7 @@ final class ShippingCoreTest {
     shipping.answer(
         request,
         copies.asked(request.getAddress()),
-        object -> Optional.empty(),
+        0,
         frame -> answers.add(frame.getRestoreAnswer()));
   }
 

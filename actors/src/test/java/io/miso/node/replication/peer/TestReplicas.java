@@ -1,0 +1,121 @@
+package io.miso.node.replication.peer;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miso.crdt.Crdt;
+import io.miso.node.engine.debounce.Delta;
+import io.miso.node.engine.debounce.Versions;
+import io.miso.node.engine.replica.Published;
+import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.table.CrdtTable;
+import io.miso.node.engine.table.Durability;
+import io.miso.node.engine.table.ForwardingStoredReplicas;
+import io.miso.node.engine.table.LocalChange;
+import io.miso.node.engine.table.ObjectReplicas;
+import io.miso.node.engine.table.QueuedChange;
+import io.miso.node.engine.table.SavedCrdt;
+import io.miso.node.engine.table.StoredReplicas;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** A table in memory that a test fills. Each change gets the next number. */
+final class TestReplicas {
+  final CrdtTable table = new CrdtTable();
+  private final Map<ObjectKey, ObjectReplicas> objects = new HashMap<>();
+  private final Map<CrdtKey, SavedCrdt> evicted = new HashMap<>();
+  private long lastNumber;
+
+  TestReplicas() {
+    table.attach(new Disk(false, new Checkpoints()));
+  }
+
+  long lastNumber() {
+    return lastNumber;
+  }
+
+  /** Sets the state of a replica that peers may know. */
+  LocalChange put(CrdtKey key, Crdt<?> state) {
+    ObjectReplicas object = objects.computeIfAbsent(key.object(), table::open);
+    CrdtHandle replica = table.here(key);
+    if (replica == null) {
+      replica = new CrdtHandle(key, Durability.NONE, Published.empty(key.type(), true));
+      replica.share();
+      object.add(replica);
+    }
+    long before = replica.published().version();
+    Published after = new Published(state, true, before + 1, 0, null, 0);
+    object.function().lastNumbers.noteChange(++lastNumber, after.isTombstone());
+    replica.setNumber(lastNumber, after);
+    replica.publish(after, null);
+    if (before == 0) {
+      table.created(object, replica);
+    }
+    return new LocalChange(
+        replica, new Delta(state, 0, new Versions(before, before + 1)), after, false);
+  }
+
+  void remove(CrdtKey key) {
+    table.drop(requireNonNull(objects.get(key.object())), requireNonNull(table.here(key)));
+  }
+
+  /** Moves a replica out of memory. It can still be read by its key, but scans do not list it. */
+  void evict(CrdtKey key) {
+    ObjectReplicas object = requireNonNull(objects.get(key.object()));
+    CrdtHandle unsaved = requireNonNull(table.here(key));
+    CrdtHandle saved = new CrdtHandle(key, new Disk(true, table.stored()), unsaved.published());
+    saved.setNumber(unsaved.number(), saved.published());
+    object.remove(unsaved);
+    object.add(saved);
+    evicted.put(
+        key,
+        new SavedCrdt(
+            key, saved.published().state(), null, List.of(), saved.isTombstone(), loaded -> {}));
+    assertThat(table.evict(object, saved, 0)).isTrue();
+  }
+
+  private final class Checkpoints extends ForwardingStoredReplicas {
+    Checkpoints() {
+      super(StoredReplicas.NONE);
+    }
+
+    @Override
+    public boolean mayContain(ObjectKey object, String name) {
+      return !read(object, name).isEmpty();
+    }
+
+    @Override
+    public List<SavedCrdt> read(ObjectKey object, String name) {
+      return evicted.values().stream()
+          .filter(
+              each -> each.key().object().equals(object) && each.key().name().equals(name))
+          .toList();
+    }
+
+    @Override
+    public boolean release(CrdtHandle replica) {
+      return evicted.containsKey(replica.key());
+    }
+  }
+
+  private record Disk(boolean keeps, StoredReplicas stored) implements Durability {
+    @Override
+    public void changed(QueuedChange change) {}
+
+    @Override
+    public void dropped(CrdtHandle handle) {}
+
+    @Override
+    public void whenSaved(Runnable action) {
+      action.run();
+    }
+
+    @Override
+    public long reserve(long stamp) {
+      return Durability.NONE.reserve(stamp);
+    }
+  }
+}

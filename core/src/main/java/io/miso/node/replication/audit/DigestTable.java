@@ -1,0 +1,191 @@
+package io.miso.node.replication.audit;
+
+import io.miso.grpc.replication.v1.Fingerprint;
+import io.miso.node.engine.replica.Published;
+import io.miso.node.engine.table.ChangeNumbers;
+import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.table.CrdtTable;
+import io.miso.node.engine.table.StoredReplicas;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.KeyHash;
+import io.miso.node.site.Prefixes;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replicas with content of some functions, by unsigned key hash. The fingerprint of a range is the number of its replicas and the sum of a hash of each key and
+ * digest. The replicas in memory are a snapshot. Of the evicted ones it has the sums of whole ranges, and reads anything finer from disk; a change in between costs
+ * only a needless comparison. Not thread-safe.
+ */
+public final class DigestTable {
+  /** Positioning a scan costs about as much as reading this many entries. */
+  private static final int SEEK_COST = 16;
+
+  private static final int RANGES = 1 << StoredReplicas.RANGE_BITS;
+  private static final long WITHIN_RANGE = -1L >>> StoredReplicas.RANGE_BITS;
+  private static final Comparator<Entry> BY_HASH =
+      (one, other) -> Long.compareUnsigned(one.hash(), other.hash());
+
+  /**
+   * One replica.
+   *
+   * @param digest never 0, which means that a node lacks the replica
+   * @param number that of its last change; {@link ChangeNumbers#NONE} if it is evicted
+   * @param mayExpire true if a peer whose clock is ahead may count it as expired
+   */
+  record Entry(CrdtKey key, long hash, long digest, long number, boolean mayExpire) {
+    private long sum() {
+      return KeyHash.with(hash, digest);
+    }
+  }
+
+  private final CrdtTable table;
+  private final Prefixes prefixes;
+  private final List<String> withEvicted;
+  private final List<Entry> inMemory = new ArrayList<>();
+
+  /** For each index of {@link #inMemory}, the sum of the entries before it. */
+  private final long[] sumsBefore;
+
+  private final int[] evictedCounts;
+  private final long[] evictedSums;
+  private long diskCost;
+
+  /** Reads all replicas of the functions whose object ids have one of the prefixes. That takes long, and reads the disk. */
+  public DigestTable(CrdtTable table, Collection<String> functions, Prefixes prefixes) {
+    this.table = table;
+    this.prefixes = prefixes;
+    functions.forEach(function -> table.forEachHere(function, this::add));
+    inMemory.sort(BY_HASH);
+    this.sumsBefore = new long[inMemory.size() + 1];
+    for (int i = 0; i < inMemory.size(); i++) {
+      sumsBefore[i + 1] = sumsBefore[i] + inMemory.get(i).sum();
+    }
+    this.withEvicted = functions.stream()
+        .filter(function -> !table.evictedTypes(function).isEmpty())
+        .toList();
+    this.evictedCounts = new int[withEvicted.isEmpty() ? 0 : RANGES];
+    this.evictedSums = new long[evictedCounts.length];
+    scanEvicted(0, -1, entry -> {
+      evictedCounts[StoredReplicas.rangeOf(entry.hash())]++;
+      evictedSums[StoredReplicas.rangeOf(entry.hash())] += entry.sum();
+      return true;
+    });
+  }
+
+  private void add(CrdtHandle replica) {
+    Published saved = replica.durable();
+    if (saved.isLive() && prefixes.matches(replica.key().object().objectId())) {
+      long digest = saved.transientState().digest();
+      inMemory.add(new Entry(
+          replica.key(),
+          KeyHash.of(replica.key()),
+          digest == 0 ? 1 : digest,
+          replica.number(),
+          saved.expires()));
+    }
+  }
+
+  /** Visits each function's evicted replicas in a range, until the visitor returns false. */
+  private void scanEvicted(long first, long last, Predicate<Entry> visitor) {
+    for (String function : withEvicted) {
+      diskCost += SEEK_COST;
+      table.stored().scanDigests(function, first, last, each -> {
+        diskCost++;
+        boolean counts = !each.isTombstone()
+            && prefixes.matches(each.key().object().objectId())
+            && table.here(each.key()) == null
+            && !isInMemory(each.hash());
+        return !counts
+            || visitor.test(
+                new Entry(each.key(), each.hash(), each.digest(), ChangeNumbers.NONE, false));
+      });
+    }
+  }
+
+  private boolean isInMemory(long hash) {
+    return indexAfter(hash) > indexOf(hash);
+  }
+
+  /** Returns the work on disk since the previous call, in entries read. */
+  long takeDiskCost() {
+    long cost = diskCost;
+    diskCost = 0;
+    return cost;
+  }
+
+  Fingerprint fingerprint(long first, long last) {
+    Fingerprint.Builder total = Fingerprint.newBuilder();
+    if (Long.compareUnsigned(first, last) > 0) {
+      return total.build();
+    }
+    int from = indexOf(first);
+    int to = indexAfter(last);
+    total.setCount(to - from).setSum(sumsBefore[to] - sumsBefore[from]);
+    for (int range = StoredReplicas.rangeOf(first);
+        range <= StoredReplicas.rangeOf(last) && range < evictedCounts.length;
+        range++) {
+      if (evictedCounts[range] > 0) {
+        addEvicted(range, first, last, total);
+      }
+    }
+    return total.build();
+  }
+
+  private void addEvicted(int range, long first, long last, Fingerprint.Builder total) {
+    long start = (long) range << (Long.SIZE - StoredReplicas.RANGE_BITS);
+    long from = Long.compareUnsigned(first, start) > 0 ? first : start;
+    long to = Long.compareUnsigned(last, start | WITHIN_RANGE) < 0 ? last : start | WITHIN_RANGE;
+    if (to - from == WITHIN_RANGE) {
+      total
+          .setCount(total.getCount() + evictedCounts[range])
+          .setSum(total.getSum() + evictedSums[range]);
+    } else {
+      scanEvicted(from, to, entry -> {
+        total.setCount(total.getCount() + 1).setSum(total.getSum() + entry.sum());
+        return true;
+      });
+    }
+  }
+
+  /** Returns entries of a range by ascending hash: all of them, or about as many as the limit. */
+  List<Entry> within(long first, long last, int limit) {
+    if (Long.compareUnsigned(first, last) > 0) {
+      return List.of();
+    }
+    int from = indexOf(first);
+    List<Entry> found =
+        new ArrayList<>(inMemory.subList(from, from + Math.min(limit, indexAfter(last) - from)));
+    scanEvicted(first, last, entry -> found.add(entry) && found.size() < limit);
+    found.sort(BY_HASH);
+    return found;
+  }
+
+  @Nullable
+  Entry get(long hash) {
+    List<Entry> found = within(hash, hash, 1);
+    return found.isEmpty() ? null : found.get(0);
+  }
+
+  /** Returns the index of the first entry in memory with this or a higher hash. */
+  private int indexOf(long hash) {
+    int low = 0;
+    for (int high = inMemory.size(); low < high; ) {
+      int middle = (low + high) >>> 1;
+      if (Long.compareUnsigned(inMemory.get(middle).hash(), hash) < 0) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+
+  private int indexAfter(long hash) {
+    return hash == -1 ? inMemory.size() : indexOf(hash + 1);
+  }
+}

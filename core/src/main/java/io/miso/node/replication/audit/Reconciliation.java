@@ -1,0 +1,211 @@
+package io.miso.node.replication.audit;
+
+import io.miso.grpc.replication.v1.DigestList;
+import io.miso.grpc.replication.v1.DigestRange;
+import io.miso.grpc.replication.v1.Digests;
+import io.miso.grpc.replication.v1.Fingerprint;
+import io.miso.node.replication.audit.DigestTable.Entry;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Finds the replicas that differ between two nodes, by range-based set reconciliation (Meyer, "Range-Based Set Reconciliation", SRDS 2023). An equal range of key
+ * hashes costs one fingerprint; other ranges are split until they are short enough to list. Each frame is answered from the table alone, so frames may be lost,
+ * duplicated or delayed. Pure.
+ *
+ * <p>If very many ranges differ, only part of a frame is processed, and the next such frame starts at another offset.
+ */
+final class Reconciliation {
+  /** Knows what is on its way to the peer, and receives the differences. */
+  interface View {
+    /** Returns true if the peer may not have the replica's last change yet, so that a difference is normal. */
+    boolean isChanging(Entry replica);
+
+    /** Reports that the peer lacks some or all of a replica. */
+    void repair(Entry replica);
+  }
+
+  /** A list of this length costs about as much as the next level of fingerprints. */
+  private static final int LISTED = 48;
+
+  private static final int PARTS = 16;
+
+  /** The limit per frame. Further ranges wait for the next round. */
+  private static final int MAX_RANGES = 4096;
+
+  /** The replicas that one frame may list or repair. */
+  private static final int MAX_ENTRIES = 8192;
+
+  /** The digests that one frame may read from disk, which takes about a tenth of a second. */
+  private static final long MAX_DISK_COST = 200_000;
+
+  /** The fractional parts of its multiples are spread evenly, even if only every nth is used. */
+  private static final double GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
+
+  private static final long LAST = -1;
+
+  private final View view;
+
+  /** The number of frames that were only partly processed. */
+  private long partial;
+
+  private int entriesLeft;
+
+  Reconciliation(View view) {
+    this.view = view;
+  }
+
+  /** Returns the first frame of a round. */
+  static Digests start(DigestTable table) {
+    return Digests.newBuilder().addRanges(fingerprint(table, 0, LAST)).build();
+  }
+
+  static boolean isStart(Digests frame) {
+    return frame.getRangesCount() == 1
+        && frame.getRanges(0).hasFingerprint()
+        && frame.getRanges(0).getFirst() == 0
+        && frame.getRanges(0).getLast() == LAST;
+  }
+
+  /** Processes a frame from the peer, and returns the response if there is one. */
+  Optional<Digests> take(Digests frame, DigestTable table) {
+    Digests.Builder answer = Digests.newBuilder();
+    entriesLeft = MAX_ENTRIES;
+    var unused = table.takeDiskCost();
+    long diskCost = 0;
+    int count = frame.getRangesCount();
+    int from = (int) (partial * GOLDEN_RATIO % 1 * count);
+    for (int i = 0; i < count; i++) {
+      diskCost += table.takeDiskCost();
+      if (Math.max(i, answer.getRangesCount()) >= MAX_RANGES
+          || entriesLeft <= 0
+          || diskCost >= MAX_DISK_COST) {
+        partial++;
+        break;
+      }
+      DigestRange range = frame.getRanges((from + i) % count);
+      switch (range.getContentCase()) {
+        case FINGERPRINT -> compare(range, table, answer);
+        case ALL -> compareAll(range, table, answer);
+        case DIFFERING -> repairDiffering(range.getDiffering(), table);
+        case EQUAL, CONTENT_NOT_SET -> {
+          // Nothing differs, or the range is from a later version.
+        }
+      }
+    }
+    return answer.getRangesCount() == 0 ? Optional.empty() : Optional.of(answer.build());
+  }
+
+  private void compare(DigestRange range, DigestTable table, Digests.Builder answer) {
+    long first = range.getFirst();
+    long last = range.getLast();
+    Fingerprint theirs = range.getFingerprint();
+    Fingerprint mine = table.fingerprint(first, last);
+    if (mine.equals(theirs)) {
+      answer.addRanges(of(range).setEqual(mine));
+    } else if (theirs.getCount() == 0) {
+      table.within(first, last, entriesLeft).forEach(this::lacking);
+    } else if (mine.getCount() <= LISTED) {
+      answer.addRanges(of(range).setAll(list(table.within(first, last, 2 * LISTED))));
+    } else if (theirs.getCount() <= LISTED) {
+      // Let the peer list its replicas.
+      answer.addRanges(fingerprint(table, first, last));
+    } else {
+      split(first, last, table, answer);
+    }
+  }
+
+  private static void split(long first, long last, DigestTable table, Digests.Builder answer) {
+    long step = Long.divideUnsigned(last - first, PARTS) + 1;
+    long from = first;
+    while (Long.compareUnsigned(last - from, step) >= 0) {
+      answer.addRanges(fingerprint(table, from, from + step - 1));
+      from += step;
+    }
+    answer.addRanges(fingerprint(table, from, last));
+  }
+
+  private void compareAll(DigestRange range, DigestTable table, Digests.Builder answer) {
+    DigestList theirs = range.getAll();
+    int count = Math.min(MAX_ENTRIES, Math.min(theirs.getHashesCount(), theirs.getDigestsCount()));
+    int limit = entriesLeft + count;
+    List<Entry> inRange = table.within(range.getFirst(), range.getLast(), limit);
+    Map<Long, Entry> unlisted = new LinkedHashMap<>();
+    inRange.forEach(entry -> unlisted.put(entry.hash(), entry));
+    Set<Integer> busy = new HashSet<>(theirs.getBusyList());
+    DigestList.Builder differing = DigestList.newBuilder();
+    for (int i = 0; i < count; i++) {
+      long hash = theirs.getHashes(i);
+      Entry mine = unlisted.remove(hash);
+      mine = mine == null && inRange.size() >= limit ? table.get(hash) : mine;
+      if (mine == null) {
+        differing.addHashes(hash).addDigests(0);
+      } else if (mine.digest() != theirs.getDigests(i)) {
+        addTo(differing, mine);
+        if (!busy.contains(i)) {
+          repair(mine);
+        }
+      }
+    }
+    unlisted.values().forEach(this::lacking);
+    if (differing.getHashesCount() > 0) {
+      answer.addRanges(of(range).setDiffering(differing));
+    }
+  }
+
+  private void repairDiffering(DigestList theirs, DigestTable table) {
+    Set<Integer> busy = new HashSet<>(theirs.getBusyList());
+    int count = Math.min(MAX_ENTRIES, Math.min(theirs.getHashesCount(), theirs.getDigestsCount()));
+    for (int i = 0; i < count; i++) {
+      Entry mine = table.get(theirs.getHashes(i));
+      if (mine != null && theirs.getDigests(i) == 0) {
+        lacking(mine);
+      } else if (mine != null && mine.digest() != theirs.getDigests(i) && !busy.contains(i)) {
+        repair(mine);
+      }
+    }
+  }
+
+  private void lacking(Entry entry) {
+    if (!entry.mayExpire()) {
+      repair(entry);
+    }
+  }
+
+  private void repair(Entry entry) {
+    if (!view.isChanging(entry)) {
+      entriesLeft--;
+      view.repair(entry);
+    }
+  }
+
+  private DigestList list(List<Entry> entries) {
+    DigestList.Builder list = DigestList.newBuilder();
+    entries.forEach(entry -> addTo(list, entry));
+    return list.build();
+  }
+
+  private void addTo(DigestList.Builder list, Entry entry) {
+    entriesLeft--;
+    if (view.isChanging(entry)) {
+      list.addBusy(list.getHashesCount());
+    }
+    list.addHashes(entry.hash()).addDigests(entry.digest());
+  }
+
+  private static DigestRange.Builder of(DigestRange range) {
+    return DigestRange.newBuilder().setFirst(range.getFirst()).setLast(range.getLast());
+  }
+
+  private static DigestRange fingerprint(DigestTable table, long first, long last) {
+    return DigestRange.newBuilder()
+        .setFirst(first)
+        .setLast(last)
+        .setFingerprint(table.fingerprint(first, last))
+        .build();
+  }
+}

@@ -1,0 +1,51 @@
+package io.miso.node.replication.position;
+
+import io.miso.grpc.storage.v1.LogEpoch;
+import io.miso.grpc.storage.v1.StoredPositions;
+import io.miso.node.engine.table.ChangeNumbers;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The starts of this node. They show whether a peer's position refers to commits that this disk has. Immutable. */
+final class Epochs {
+  /** A peer that has missed more starts gets everything again. */
+  private static final int MAX_EPOCHS = 100;
+
+  private final List<LogEpoch> epochs;
+  private final long listedFrom;
+
+  /** @param lastNumber the number of the last commit before this start */
+  Epochs(StoredPositions stored, long incarnation, long lastNumber) {
+    List<LogEpoch> all = new ArrayList<>(stored.getEpochsList());
+    all.add(
+        LogEpoch.newBuilder().setIncarnation(incarnation).setAfter(lastNumber).build());
+    this.epochs = List.copyOf(all.subList(Math.max(0, all.size() - MAX_EPOCHS), all.size()));
+    this.listedFrom =
+        all.size() > MAX_EPOCHS ? epochs.get(0).getIncarnation() : stored.getEpochsFrom();
+  }
+
+  long current() {
+    return epochs.get(epochs.size() - 1).getIncarnation();
+  }
+
+  /** Returns up to which number a peer with this position has the changes that this node has now. */
+  long covered(Position position) {
+    long last = Long.MAX_VALUE;
+    for (int i = epochs.size() - 1; i >= 0; i--) {
+      if (epochs.get(i).getIncarnation() == position.epoch()) {
+        return Math.min(position.covered(), last);
+      }
+      last = epochs.get(i).getAfter();
+    }
+    return ChangeNumbers.NONE;
+  }
+
+  /** Returns true if the position includes commits that this disk lacks, which proves that the disk is an old copy. */
+  boolean isAhead(Position position) {
+    return position.epoch() >= listedFrom && covered(position) < position.covered();
+  }
+
+  void writeTo(StoredPositions.Builder stored) {
+    stored.addAllEpochs(epochs).setEpochsFrom(listedFrom);
+  }
+}

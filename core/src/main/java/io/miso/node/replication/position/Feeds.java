@@ -1,0 +1,557 @@
+package io.miso.node.replication.position;
+
+import io.miso.crdt.Crdt;
+import io.miso.grpc.node.v1.PeerPosition;
+import io.miso.grpc.node.v1.PeerStatus;
+import io.miso.grpc.replication.v1.FunctionEntry;
+import io.miso.grpc.replication.v1.FunctionRow;
+import io.miso.grpc.replication.v1.Source;
+import io.miso.node.engine.table.ChangeNumbers;
+import io.miso.node.engine.table.LastNumbers;
+import io.miso.node.function.FunctionView;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.replication.exchange.Copies;
+import io.miso.node.replication.exchange.Covered;
+import io.miso.node.replication.outbox.LogReview;
+import io.miso.node.replication.outbox.Outbox;
+import io.miso.node.replication.stream.PeerIdentity;
+import io.miso.node.settings.NodeSettings;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings one peer everything that this node has of the functions that the peer wants, and the tombstones of those that it only holds. It has a {@link Feed} for
+ * each, and answers every question about what the peer has by comparing numbers. Pure; time is an input.
+ */
+public final class Feeds {
+  /** A deferred or refused key takes about this much heap. */
+  private static final int BYTES_PER_KEY = 64;
+
+  /** The longest time for which a wait lets intervals and delays run their course. */
+  private static final long MAX_PATIENCE_MS = 5_000;
+
+  /** How recent a {@link LogMark} has to be. */
+  public enum Freshness {
+    /** It may be shared with other peers. */
+    RECENT,
+    /** It is taken after the request. */
+    NEW,
+    /** It is taken after the function's changes have been flushed from their debouncers. */
+    FLUSHED
+  }
+
+  /** The services of the peer's actor. */
+  public interface Effects {
+    /** Takes a mark, and passes it on in a later message of the actor. */
+    void mark(String function, Freshness freshness, Consumer<LogMark> marked);
+
+    /** See {@link Outbox.Listener#has}. */
+    void acknowledged(CrdtKey key, long version, long asOfMs);
+
+    /** Returns true if a state has no content left, by this node's clock. */
+    boolean hasExpired(Crdt<?> state);
+  }
+
+  /** Why a caller waits. */
+  private enum Purpose {
+    /** For all changes. It outlasts a time in which the peer's heap is full. */
+    CATCH_UP,
+    /** For all changes. It fails if the peer's heap is full. */
+    DELIVERY,
+    TOMBSTONES
+  }
+
+  /** A caller that waits until the peer has the changes up to a number. */
+  private record Wait(
+      String function, long number, Purpose purpose, long sinceMs, Consumer<Boolean> over) {
+    private boolean onlyTombstones() {
+      return purpose == Purpose.TOMBSTONES;
+    }
+  }
+
+  private final Outbox outbox;
+  private final Copies copies;
+  private final Positions positions;
+  private final Effects effects;
+  private final Scans scans;
+  private final ObjectTransfers objects;
+  private final long retryMs;
+  private final long forwardAfterMs;
+
+  /** Sorted, so that a simulation is repeatable. Other threads read it for {@link #tombstones}. */
+  private final Map<String, Feed> feeds = new ConcurrentSkipListMap<>();
+
+  private final List<Wait> waits = new ArrayList<>();
+  private final Deque<String> scanned = new ArrayDeque<>();
+  private Set<String> wanted = Set.of();
+  private Set<String> onlyHeld = Set.of();
+  private boolean isPeerKnown;
+  private long knownSinceMs;
+  private boolean isFull;
+  private int refusals;
+  private long nowMs;
+
+  /** @param forwardAfterMs the time within which the peer normally reports that it has a third node's change */
+  public Feeds(
+      NodeSettings.Replication settings,
+      PeerIdentity peer,
+      Copies copies,
+      Positions positions,
+      long forwardAfterMs,
+      Effects effects) {
+    this.outbox = new Outbox(
+        Outbox.Bounds.of(settings, peer.maxFrameBytes()),
+        new LogReview(copies, settings.collectAfter()),
+        new Losses());
+    this.copies = copies;
+    this.positions = positions;
+    this.effects = effects;
+    this.scans = new Scans(outbox, copies, peer.toString(), effects::hasExpired);
+    this.objects = new ObjectTransfers(outbox);
+    this.retryMs = settings.repairInterval().toMillis();
+    this.forwardAfterMs = forwardAfterMs;
+  }
+
+  private final class Losses implements Outbox.Listener {
+    @Override
+    public void overflowed(String function) {
+      ifFed(function, Feed::overflowed);
+    }
+
+    @Override
+    public void gaveUp(String function) {
+      ifFed(function, feed -> feed.gaveUp(nowMs));
+    }
+
+    @Override
+    public void refused(CrdtKey key) {
+      refusals = (int) Math.min(Integer.MAX_VALUE, refusals + 1L);
+      ifFed(key.object().function(), feed -> feed.refused(key));
+    }
+
+    @Override
+    public void has(CrdtKey key, long version, long asOfMs) {
+      effects.acknowledged(key, version, asOfMs);
+    }
+  }
+
+  private void ifFed(String function, Consumer<Feed> action) {
+    Feed feed = feeds.get(function);
+    if (feed != null) {
+      action.accept(feed);
+    }
+  }
+
+  public Outbox outbox() {
+    return outbox;
+  }
+
+  public ObjectTransfers objects() {
+    return objects;
+  }
+
+  Copies copies() {
+    return copies;
+  }
+
+  Positions positions() {
+    return positions;
+  }
+
+  Scans scans() {
+    return scans;
+  }
+
+  long retryMs() {
+    return retryMs;
+  }
+
+  long maxDeferredKeys() {
+    return Math.max(1, outbox.bounds().pendingBytes() / BYTES_PER_KEY);
+  }
+
+  void mark(String function, Freshness freshness, Consumer<LogMark> marked) {
+    effects.mark(function, freshness, marked);
+  }
+
+  @Nullable
+  Feed feed(String function) {
+    return feeds.get(function);
+  }
+
+  /** Returns true if the peer's membership record has arrived on this stream. */
+  public boolean isPeerKnown() {
+    return isPeerKnown;
+  }
+
+  /** Returns true if the peer is known not to want updates of the function. */
+  public boolean isUnwanted(String function) {
+    return isPeerKnown && !wanted.contains(function);
+  }
+
+  /** Returns the functions that the peer wants, according to its latest record. */
+  public Set<String> wanted() {
+    return wanted;
+  }
+
+  boolean onlyHolds(String function) {
+    return onlyHeld.contains(function);
+  }
+
+  /** Takes the peer's first or updated membership record. */
+  public void peerRow(FunctionRow row, long now) {
+    nowMs = now;
+    knownSinceMs = isPeerKnown ? knownSinceMs : now;
+    isPeerKnown = true;
+    wanted = FunctionView.wantedIn(row);
+    onlyHeld = row.getFunctionsList().stream()
+        .filter(entry -> entry.getHolds() && !FunctionView.wants(entry))
+        .map(FunctionEntry::getFunction)
+        .collect(Collectors.toSet());
+    for (Feed feed : feeds.values()) {
+      if (!wanted.contains(feed.progress.function)) {
+        feed.interrupt(Progress::unwanted);
+        feed.cancelTombstoneScan();
+      }
+    }
+    feeds.keySet().removeIf(function -> !wanted.contains(function) && !onlyHeld.contains(function));
+    Stream.concat(wanted.stream(), onlyHeld.stream())
+        .forEach(function -> feeds.computeIfAbsent(function, same -> new Feed(function, this)));
+    outbox.dropFunctions(function -> !wanted.contains(function));
+    endWaits(wait -> !wait.onlyTombstones() && !wanted.contains(wait.function()), false);
+    endWaits(wait -> !feeds.containsKey(wait.function()), false);
+  }
+
+  /**
+   * Takes the peer's report of where to continue in a function that it wants.
+   *
+   * @param stored up to which number it has this node's changes
+   */
+  public void resume(String function, long token, long stored, long now) {
+    nowMs = now;
+    Feed feed = feeds.get(function);
+    if (feed == null || !wanted.contains(function)) {
+      return;
+    }
+    if (token == feed.progress.token()) {
+      feed.progress.hasTombstones(stored);
+    } else {
+      feed.interrupt(progress -> progress.restart(token, stored));
+    }
+    if (feed.progress.state() == Progress.State.BEHIND) {
+      feed.advance(false, now);
+    }
+    advanced(feed);
+  }
+
+  /** Forgets everything about a peer that has restarted. */
+  public void peerRestarted() {
+    for (Feed feed : feeds.values()) {
+      feed.interrupt(Progress::peerRestarted);
+      feed.cancelTombstoneScan();
+    }
+    outbox.peerRestarted();
+    objects.fail();
+  }
+
+  /** Has every function scanned from the peer's position on. */
+  void rescan() {
+    feeds.values().forEach(feed -> feed.interrupt(Progress::fellBehind));
+  }
+
+  /** Keeps the waits for the next stream. */
+  public void streamReplaced() {
+    outbox.streamReplaced();
+    isPeerKnown = false;
+    setFull(false);
+  }
+
+  public void streamLost() {
+    streamReplaced();
+    outbox.streamLost();
+    objects.fail();
+    endWaits(wait -> true, false);
+  }
+
+  /** Returns true if the peer refuses states that need more memory. */
+  public boolean isFull() {
+    return isFull;
+  }
+
+  public void setFull(boolean full) {
+    isFull = full;
+    refusals = full ? refusals : 0;
+    endWaits(wait -> full && wait.purpose() == Purpose.DELIVERY, false);
+  }
+
+  /** Notes that a log entry of the function has entered the outbox. */
+  public void appended(String function, long index, boolean isRelayed) {
+    ifFed(function, feed -> feed.appended(index, isRelayed));
+  }
+
+  /** Notes that states of the peer have been joined and saved. Its position has to pass them, or the next scan would send them back. */
+  public void received(Set<String> functions) {
+    functions.forEach(function -> ifFed(function, Feed::noteChange));
+  }
+
+  /** Notes changes of a third node that the peer should get from there. */
+  public void defer(Joined joined, long now) {
+    ifFed(joined.function(), feed -> {
+      if (feed.progress.state() == Progress.State.SCANNING
+          || feed.progress.state() == Progress.State.TAILING) {
+        feed.progress.joins.add(joined, now);
+        feed.noteChange();
+      }
+    });
+  }
+
+  /** Forwards all deferred changes, because a route to the peer has failed. */
+  public void forwardNow(long now) {
+    feeds.values().forEach(feed -> feed.forwardUpTo(now));
+  }
+
+  /** Returns the position in this node's log from which a node has the states of a frame that is sent now. */
+  public Source source(String function, boolean hasStates) {
+    Feed feed = feeds.get(function);
+    return (feed == null ? new Feed(function, this) : feed).source(hasStates || feed == null);
+  }
+
+  /** Does the periodic work of an open stream. */
+  public void tick(long now) {
+    nowMs = now;
+    if (!isPeerKnown) {
+      return;
+    }
+    Set<String> awaited = new HashSet<>();
+    for (Wait wait : List.copyOf(waits)) {
+      awaited.add(wait.function());
+      if (now - wait.sinceMs() >= Math.min(MAX_PATIENCE_MS, retryMs / 2)) {
+        ifFed(wait.function(), feed -> feed.hurry(wait.onlyTombstones(), now));
+      }
+    }
+    for (Feed feed : feeds.values()) {
+      if (!awaited.contains(feed.progress.function)) {
+        feed.relax();
+      }
+      if (now - knownSinceMs >= forwardAfterMs) {
+        feed.forwardUpTo(now - forwardAfterMs);
+      }
+      feed.advance(awaited.contains(feed.progress.function), now);
+    }
+  }
+
+  /** Queues the next ranges and pages. Returns true if it should be called again soon. */
+  public boolean advance(long now) {
+    nowMs = now;
+    boolean continues = objects.advance();
+    if (!isPeerKnown) {
+      return continues;
+    }
+    continues |= scans.advance(isFull, now);
+    while (!scanned.isEmpty()) {
+      continueAfterScan(scanned.remove());
+    }
+    return continues;
+  }
+
+  /** A scan may leave the peer behind, or short of what a caller waits for. */
+  private void continueAfterScan(String function) {
+    ifFed(function, feed -> {
+      boolean isAwaited = waits.stream().anyMatch(wait -> wait.function().equals(function));
+      if (isAwaited || feed.progress.state() == Progress.State.BEHIND) {
+        feed.advance(isAwaited, nowMs);
+      }
+    });
+  }
+
+  /** A scan has ended, so the next one or the first step need not wait for a tick. */
+  void scanned(Feed feed) {
+    scanned.add(feed.progress.function);
+    advanced(feed);
+  }
+
+  void advanced(Feed feed) {
+    endWaits(wait -> wait.function().equals(feed.progress.function) && isReached(wait), true);
+  }
+
+  private boolean isReached(Wait wait) {
+    Feed feed = feeds.get(wait.function());
+    return feed == null
+        || (wait.onlyTombstones() ? feed.progress.tombstones() : feed.progress.covered())
+            >= wait.number();
+  }
+
+  private void endWaits(Predicate<Wait> matches, boolean result) {
+    if (!waits.isEmpty()) {
+      List<Wait> ended = waits.stream().filter(matches).toList();
+      waits.removeIf(matches);
+      ended.forEach(wait -> wait.over().accept(result));
+    }
+  }
+
+  private void await(Wait wait) {
+    if (isReached(wait)) {
+      wait.over().accept(true);
+    } else {
+      waits.add(wait);
+      ifFed(wait.function(), feed -> feed.advance(true, wait.sinceMs()));
+    }
+  }
+
+  /**
+   * Waits until the peer has everything that this node's disk has of a function that the peer wants.
+   *
+   * @param over receives false if the stream breaks first, or if the peer stops wanting the function
+   */
+  private void whenCovered(String function, Purpose purpose, Consumer<Boolean> over, long now) {
+    await(new Wait(function, copies.lastNumbers(function).ofChanges(), purpose, now, over));
+  }
+
+  /** Returns a test for the result of {@link #whenCovered}. It replaces the function's previous test, which then stays false. */
+  public BooleanSupplier catchUp(String function, long now) {
+    boolean[] isCovered = {false};
+    Consumer<Boolean> over = result -> isCovered[0] = result;
+    ifFed(function, feed -> {
+      Optional.ofNullable(feed.catchUp).ifPresent(this::stopWaiting);
+      feed.catchUp = over;
+    });
+    whenCovered(function, Purpose.CATCH_UP, over, now);
+    return () -> isCovered[0];
+  }
+
+  /** Like {@link #whenCovered}, for the tombstones of a function, which the peer need not want. */
+  public void whenTombstonesSaved(String function, Consumer<Boolean> over, long now) {
+    long number = copies.lastNumbers(function).ofTombstones();
+    if (number > ChangeNumbers.NONE) {
+      // A new node of a parent site needs them before it has announced the function.
+      feeds.computeIfAbsent(function, same -> new Feed(function, this));
+    }
+    await(new Wait(function, number, Purpose.TOMBSTONES, now, over));
+  }
+
+  /** Sends the peer the covered data that it may lack, and waits for it. The local changes must have been flushed. */
+  public void sync(Covered covered, Consumer<Boolean> over, long now) {
+    String function = covered.object().function();
+    Feed feed = feeds.get(function);
+
+    if (feed != null
+        && feed.progress.state() == Progress.State.TAILING
+        && (covered.onlyLocalWrites() || feed.progress.joins.forward(covered, feed::queue))) {
+      feed.progress.refused.stream().filter(covered).forEach(feed::queue);
+      outbox.whenAcknowledged(covered, over);
+    } else if (!copies.maySend(covered.object())) {
+      over.accept(true);
+    } else if (!covered.onlyLocalWrites() || feed == null) {
+      syncByNumber(covered, covered(function), over, now);
+    } else if (isFull) {
+      over.accept(false);
+    } else {
+      // A scan is cheaper than a second pass over a database.
+      whenCovered(function, Purpose.DELIVERY, over, now);
+    }
+  }
+
+  private void syncByNumber(Covered covered, long above, Consumer<Boolean> over, long now) {
+    CrdtKey crdt = covered.crdt();
+    if (crdt == null) {
+      objects.start(covered.object(), copies.changes(covered.object(), above, now), over);
+      return;
+    }
+    if (copies.mayHaveChanged(crdt, above)) {
+      outbox.addFull(crdt);
+    }
+    outbox.whenAcknowledged(covered, over);
+  }
+
+  /** Runs an action once the peer has the queued changes that match, and the scans that replace dropped ones. It also runs if the peer fails or refuses some. */
+  public void drain(Predicate<CrdtKey> covers, Runnable drained) {
+    outbox.whenAcknowledged(covers, acknowledged -> {
+      List<String> dropped =
+          acknowledged && !isFull ? outbox.log().gaps().functionsWith(covers) : List.of();
+      if (dropped.isEmpty()) {
+        drained.run();
+      } else {
+        drainScans(dropped, drained);
+      }
+    });
+  }
+
+  private void drainScans(List<String> functions, Runnable drained) {
+    int[] left = {functions.size()};
+    for (String function : functions) {
+      whenCovered(
+          function,
+          Purpose.DELIVERY,
+          covered -> {
+            if (--left[0] == 0) {
+              drained.run();
+            }
+          },
+          nowMs);
+    }
+  }
+
+  /** Cancels a wait without calling its callback. */
+  @SuppressWarnings("ReferenceEquality") // the callback identifies the wait
+  public void stopWaiting(Consumer<Boolean> over) {
+    outbox.stopWaiting(over);
+    objects.stop(over);
+    waits.removeIf(wait -> wait.over() == over);
+  }
+
+  /** Returns up to which number the peer has this node's changes of a function. */
+  public long covered(String function) {
+    Feed feed = feeds.get(function);
+    return feed == null ? ChangeNumbers.NONE : feed.progress.covered();
+  }
+
+  /** Returns up to which number the peer has this node's tombstones of a function on its disk. Thread-safe. */
+  public long tombstones(String function) {
+    Feed feed = feeds.get(function);
+    return feed == null ? ChangeNumbers.NONE : feed.progress.tombstones();
+  }
+
+  /** Returns true if the peer gets the function's changes from the log, and lacks no older ones. */
+  public boolean isTailing(String function) {
+    Feed feed = feeds.get(function);
+    return feed != null && feed.progress.state() == Progress.State.TAILING;
+  }
+
+  /** Returns true if a scan has sent something and has more to read. */
+  public boolean isScanning() {
+    return scans.status().isPresent();
+  }
+
+  /** Adds how far the peer is behind. */
+  public void describe(PeerStatus.Builder status) {
+    status.setWithheld(refusals);
+    scans.status().ifPresent(status::addBulkTransfers);
+    for (Feed feed : feeds.values()) {
+      Progress progress = feed.progress;
+      LastNumbers last = feed.last();
+      boolean isWanted = wanted.contains(progress.function);
+      long behind = isWanted ? last.ofChanges() - progress.covered() : 0;
+      boolean holdsTombstones = last.ofTombstones() > progress.tombstones();
+      if (behind > 0 || holdsTombstones) {
+        status.addPositions(PeerPosition.newBuilder()
+            .setFunction(progress.function)
+            .setCommitsBehind(Math.max(0, behind))
+            .setScans(isWanted && progress.state() != Progress.State.TAILING)
+            .setHoldsTombstones(holdsTombstones));
+      }
+    }
+  }
+}
