@@ -482,28 +482,34 @@ final class CrdtActorTest {
   }
 
   @Test
-  void copyThatIsNotWanted_asksAPeer_andGoesWithItsAnswer() throws Exception {
+  void unwantedReplica_isDropped_onlyAfterARecentConfirmationThatCoversIt() throws Exception {
     replication.holders = new Holders(false, List.of(PEER), List.of(PEER));
     Running counter = start(CrdtType.PNCOUNTER, true, "functions.drop-after = 10 s");
     counter.add(1);
     counter.flush();
-    long version = counter.handle().published().version();
+    long number = counter.handle().number();
     now.set(10_000);
     counter.objects.passes(SWEEP);
-    counter.engine.acknowledged(PEER, counter.key, version, 9_000);
-    counter.settled();
-    assertThat(counter.lifeCycle()).as("before it is to go").isEqualTo(LifeCycle.PASSIVATED);
-    now.set(20_000);
+    assertThat(replication.confirming).as("before drop-after").isEmpty();
 
-    counter.objects.passes(SWEEP);
-    assertThat(counter.lifeCycle())
-        .as("the peer may have ended since")
-        .isEqualTo(LifeCycle.PASSIVATED);
-    assertThat(replication.confirming).containsExactly(PEER);
-    counter.engine.acknowledged(PEER, counter.key, version, 20_000);
-    counter.settled();
+    confirmAfter(counter, 3_000, number);
+    assertThat(counter.lifeCycle()).as("a late reply").isEqualTo(LifeCycle.PASSIVATED);
+    confirmAfter(counter, 0, number - 1);
+    assertThat(counter.lifeCycle()).as("an earlier position").isEqualTo(LifeCycle.PASSIVATED);
+    confirmAfter(counter, 0, number);
 
     assertThat(counter.lifeCycle()).isEqualTo(LifeCycle.ABSENT);
+  }
+
+  private void confirmAfter(Running counter, long delayMs, long number) throws Exception {
+    replication.confirming.clear();
+    now.addAndGet(10_000);
+    counter.objects.passes(SWEEP);
+    now.addAndGet(delayMs);
+    assertThat(replication.confirming).isNotEmpty().allMatch(each -> each.peer().equals(PEER));
+    replication.confirming.forEach(each -> each.reply().accept(number));
+    counter.settled();
+    counter.settled();
   }
 
   /** @param alone false if the first operation has to wait for {@link Running#fetched} */

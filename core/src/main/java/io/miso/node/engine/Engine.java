@@ -451,15 +451,6 @@ public final class Engine {
     next.run();
   }
 
-  /** Notes that a peer had a version of a replica at the given time, by the steady clock, or later. */
-  public void acknowledged(NodeId peer, CrdtKey key, long version, long asOfMs) {
-    CrdtHandle handle = table.here(key);
-    if (handle != null && handle.confirmations() != null) {
-      ifInMemory(
-          key, replica -> replica.object.shard().sweeper.confirmed(replica, peer, version, asOfMs));
-    }
-  }
-
   /** Gives rights of a bounded counter to a peer. Without content there is nothing to give. */
   public void give(CrdtKey key, GiveRights gift) {
     CrdtHandle counter = table.here(key);

@@ -2,13 +2,12 @@ package io.miso.node.engine;
 
 import io.miso.crdt.CrdtType;
 import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.tombstone.Handover;
 import io.miso.node.engine.tombstone.Holders;
-import io.miso.node.engine.tombstone.PeersWithCopy;
-import io.miso.node.engine.tombstone.Unwanted;
 import io.miso.node.identity.NodeId;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -26,23 +25,20 @@ final class Sweeper {
   /** Evicting or packing a replica counts as this many visits. */
   private static final int SHRINK_COST = 20;
 
-  /** Per pass and function, this many replicas are loaded, and confirmed with peers, to be handed over. */
+  /** Per pass and function, this many evicted replicas are loaded to be handed over. */
   private static final int MAX_HANDED_OVER = 1_000;
-
-  /** A peer's confirmation is valid for this many heartbeats. */
-  private static final int FRESH_HEARTBEATS = 2;
 
   private final Shard shard;
   private final EngineScope scope;
-  private final Unwanted unwanted;
+  /** The functions that have state here, but are no longer wanted. */
+  private final Map<String, Handover> handovers = new HashMap<>();
+
   private Iterator<Shard.Function> functions = Collections.emptyIterator();
   private Iterator<ObjectCore> objects = Collections.emptyIterator();
   private Iterator<CrdtHandle> names = Collections.emptyIterator();
   private @Nullable ObjectCore object;
   private String functionName = "";
   private Holders holders = new Holders(true, List.of(), List.of());
-  private Set<String> dueFunctions = Set.of();
-  private int confirming;
 
   /** For each function, the replicas that the latest pass kept in memory to hand them over. */
   private final Map<String, Integer> offered = new HashMap<>();
@@ -63,7 +59,6 @@ final class Sweeper {
     this.shard = shard;
     this.scope = shard.scope;
     this.lastFullPassMs = shard.clock.steadyMillis();
-    this.unwanted = new Unwanted(scope.settings().functions().dropAfter());
   }
 
   /** Starts a pass after the current message, unless one is running. */
@@ -98,17 +93,19 @@ final class Sweeper {
       lastFullPassMs = nowMs;
     }
     Set<String> all = scope.table().functions();
-    dueFunctions = new HashSet<>();
+
     for (String function : all) {
       Holders now = scope.replication().holders(function);
-      if (unwanted.isDue(function, now.wantedHere(), shard.clock.steadyMillis())) {
-        dueFunctions.add(function);
+      if (now.wantedHere()) {
+        handovers.remove(function);
+      } else {
+        askPeers(function, now.wanting(), nowMs);
       }
       if (isOffered(now) && offered.getOrDefault(function, 0) < MAX_HANDED_OVER) {
         loadSome(function);
       }
     }
-    unwanted.retain(all);
+    handovers.keySet().retainAll(all);
     offered.clear();
     functions = shard.functions().iterator();
     slice();
@@ -117,6 +114,29 @@ final class Sweeper {
   /** Returns true if the function left this node, and peers want its replicas. They are offered from memory. */
   private static boolean isOffered(Holders holders) {
     return !holders.wantedHere() && !holders.wanting().isEmpty();
+  }
+
+  private void askPeers(String function, Collection<NodeId> peers, long nowMs) {
+    Handover handover = handovers.computeIfAbsent(
+        function,
+        same -> new Handover(
+            nowMs + scope.settings().functions().dropAfter().toMillis(),
+            scope.settings().peers().heartbeatInterval()));
+    for (NodeId peer : peers) {
+      if (handover.isDue(nowMs) && !handover.isFresh(peer, nowMs)) {
+        scope
+            .replication()
+            .confirm(
+                peer,
+                function,
+                number -> shard.tell(() -> {
+                  handover.confirmed(peer, number, nowMs);
+                  if (handover.isFresh(peer, shard.clock.steadyMillis())) {
+                    startSoon();
+                  }
+                }));
+      }
+    }
   }
 
   private void loadSome(String function) {
@@ -146,7 +166,7 @@ final class Sweeper {
         functionName = function.name;
         holders = scope.replication().holders(functionName);
         objects = function.objects.values().iterator();
-        confirming = 0;
+
       } else {
         object = null;
         end();
@@ -237,11 +257,7 @@ final class Sweeper {
       // Bounded counters are never evicted, and may have to stay for their rights.
       offered.merge(
           functionName, replica.key().type() == CrdtType.BOUNDED_COUNTER ? 0 : 1, Integer::sum);
-      if (dueFunctions.contains(replica.key().object().function())
-          && confirming < MAX_HANDED_OVER) {
-        confirming++;
-        handOver(replica, holders);
-      }
+      handOver(replica);
     } else if ((unchanged && replica.published().endsUse())
         || ((tight || replica.published().isPacked()) && replica.mayLeave())) {
       visitsLeft -= SHRINK_COST;
@@ -249,45 +265,20 @@ final class Sweeper {
     }
   }
 
-  /** Drops a replica of a function that left this node, if a peer has just confirmed that it has all of it. Otherwise asks a peer. */
-  private void handOver(Replica replica, Holders now) {
-    if (now.wantedHere()) {
-      replica.setConfirmations(null);
-      return;
-    }
+  /** Drops a replica of a function that left this node, if a peer has just confirmed that it has all of it. */
+  private void handOver(Replica replica) {
+    Handover handover = handovers.get(functionName);
     CrdtCore counter = CrdtCore.withRights(replica);
-    if (replica.hasUnconfirmedResults() || (counter != null && counter.keepsRights(now))) {
+    if (handover == null
+        || !handover.isDue(shard.clock.steadyMillis())
+        || replica.hasUnconfirmedResults()
+        || (counter != null && counter.keepsRights(holders))) {
       return;
     }
-    PeersWithCopy confirmations = replica.confirmations();
-    if (confirmations == null) {
-      confirmations = new PeersWithCopy(
-          scope.settings().peers().heartbeatInterval().multipliedBy(FRESH_HEARTBEATS));
-      replica.setConfirmations(confirmations);
-    }
-    long nowMs = shard.clock.steadyMillis();
-    if (confirmations.of(replica.published().version()).haveOneNow(now.wanting(), nowMs)) {
-      scope.replication().losesData(replica.key().object().function());
+    if (replica.isSaved()
+        && handover.isWithPeer(replica.number(), holders.wanting(), shard.clock.steadyMillis())) {
+      scope.replication().losesData(functionName);
       replica.object.drop(replica);
-    } else {
-      confirmations
-          .toAsk(now.wanting(), nowMs)
-          .ifPresent(peer -> scope.replication().confirm(peer, replica.key()));
-    }
-  }
-
-  /** Handles a peer's confirmation that it had a version at the given time, by the steady clock. */
-  void confirmed(Replica replica, NodeId peer, long version, long asOfMs) {
-    PeersWithCopy confirmations = replica.confirmations();
-    if (confirmations == null || version != replica.published().version()) {
-      return;
-    }
-    confirmations.of(version).add(peer, asOfMs);
-    if (replica.state() == LifeCycle.PASSIVATED
-        && !replica.object.isPinned(replica.key().name())
-        && confirmations.areAsked(shard.clock.steadyMillis())) {
-      handOver(replica, scope.replication().holders(replica.key().object().function()));
-      replica.object.release();
     }
   }
 }

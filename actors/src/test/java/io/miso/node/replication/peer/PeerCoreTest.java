@@ -324,38 +324,6 @@ final class PeerCoreTest {
     assertThat(wire.frames(FrameCase.BATCH)).hasSize(1);
   }
 
-  /** It may have lost what it had. */
-  @Test
-  void copyThatIsToGo_isSentOnceMore_andToldOfTheAcknowledgement() throws Exception {
-    RecordedStream wire = attachTold(0);
-    node.replicas.put(COUNTER, counted(5));
-    node.enqueue(COUNTER, new Delta(counted(5), 0, new Versions(0, 1)), 0);
-    peer.take(Frames.acknowledgement(sequenceOf(wire, 0), true), 40);
-    node.has.clear();
-    peer.ownRow(heldOnly(2), 1_000);
-    assertThat(wire.frames(FrameCase.BATCH)).hasSize(1);
-
-    peer.confirm(COUNTER, 3_000);
-    assertThat(node.has).isEmpty();
-    peer.take(Frames.acknowledgement(sequenceOf(wire, 1), true), 3_500);
-
-    assertThat(node.has).containsExactly(new TestPeer.Has(COUNTER, 1, 3_000));
-  }
-
-  @Test
-  void suspectedPeer_isNotAskedWhetherItHasACopyThatIsToGo() throws Exception {
-    RecordedStream wire = attachTold(0);
-    peer.ownRow(heldOnly(2), 0);
-    node.replicas.put(COUNTER, counted(5));
-
-    peer.confirm(COUNTER, 8_000);
-    assertThat(wire.frames(FrameCase.BATCH)).isEmpty();
-    peer.detached(8_000);
-    peer.confirm(COUNTER, 8_000);
-
-    assertThat(peer.status(8_000).getUnacknowledged()).isZero();
-  }
-
   /** This node's row once the function runs here no more. */
   private static FunctionRow heldOnly(long version) {
     return FunctionRow.newBuilder()

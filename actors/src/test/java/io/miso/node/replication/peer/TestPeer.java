@@ -65,12 +65,8 @@ final class TestPeer {
   /** The peer's first token. */
   static final long TOKEN = 100;
 
-  /** See {@link Peer.Effects#acknowledged}. */
-  record Has(CrdtKey key, long version, long asOfMs) {}
-
   final TestReplicas replicas = new TestReplicas();
   final List<Long> wakes = new ArrayList<>();
-  final List<Has> has = new ArrayList<>();
   final List<String> ends = new ArrayList<>();
   final Positions positions;
   final Peer peer;
@@ -341,11 +337,6 @@ final class TestPeer {
     @Override
     public void readDigests(Set<String> functions, Consumer<DigestTable> then) {
       mailbox.add(() -> then.accept(new DigestTable(replicas.table, functions, Prefixes.ALL)));
-    }
-
-    @Override
-    public void acknowledged(CrdtKey key, long version, long asOfMs) {
-      has.add(new Has(key, version, asOfMs));
     }
 
     @Override

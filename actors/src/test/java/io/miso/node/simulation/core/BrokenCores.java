@@ -48,6 +48,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -456,8 +457,8 @@ final class BrokenCores {
     }
 
     @Override
-    public void confirm(NodeId peer, CrdtKey key) {
-      sound.confirm(peer, key);
+    public void confirm(NodeId peer, String function, LongConsumer confirmed) {
+      sound.confirm(peer, function, confirmed);
     }
 
     @Override

@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Replication as the peers have it, but nobody is asked before the first look for peers is over. */
@@ -71,8 +72,8 @@ final class FirstRoundGate implements Replication {
   }
 
   @Override
-  public void confirm(NodeId peer, CrdtKey key) {
-    peers.confirm(peer, key);
+  public void confirm(NodeId peer, String function, LongConsumer confirmed) {
+    peers.confirm(peer, function, confirmed);
   }
 
   @Override

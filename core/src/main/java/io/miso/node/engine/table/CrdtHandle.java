@@ -6,7 +6,6 @@ import io.miso.crdt.Crdt;
 import io.miso.crdt.Deadlines;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.SessionRecords;
-import io.miso.node.engine.tombstone.PeersWithCopy;
 import io.miso.node.engine.tombstone.TombstoneRule;
 import io.miso.node.engine.types.SortedIndexes;
 import io.miso.node.engine.watch.Marks;
@@ -33,9 +32,6 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
     private volatile @Nullable Marks marks;
     private volatile boolean hadNamesakes;
     private volatile boolean withheld;
-
-    /** Set while the node asks peers whether it may drop this replica. */
-    private volatile @Nullable PeersWithCopy confirmations;
   }
 
   /** Shared by the replicas without extras, and never changed. */
@@ -306,15 +302,6 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
     }
     extras.withheld = false;
     return true;
-  }
-
-  /** Returns null unless the node is asking peers whether it may drop this replica. */
-  public final @Nullable PeersWithCopy confirmations() {
-    return extras.confirmations;
-  }
-
-  public final void setConfirmations(@Nullable PeersWithCopy confirmations) {
-    extras().confirmations = confirmations;
   }
 
   @Override

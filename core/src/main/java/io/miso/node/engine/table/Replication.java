@@ -12,6 +12,7 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.RestoreMode;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The engine's interface to replication. Thread-safe and non-blocking. */
@@ -49,9 +50,11 @@ public interface Replication {
   }
 
   /**
-   * Asks a peer whether it has the whole state of a CRDT. If so, the peer sends an acknowledgement.
+   * Asks a peer to confirm its position in a function that it wants.
+   *
+   * @param confirmed receives the number up to which the peer has this node's changes; it may never run, and must only send a message
    */
-  void confirm(NodeId peer, CrdtKey key);
+  void confirm(NodeId peer, String function, LongConsumer confirmed);
 
   /**
    * Asks peers for their replicas, joins them, and runs {@code proceed} after the first complete answer, the last answer or the deadline.

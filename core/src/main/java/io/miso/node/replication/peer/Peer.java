@@ -51,6 +51,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -480,16 +481,10 @@ public final class Peer {
     return uplink != null && uplink.terms().interval().compareTo(MAX_UNJOINED_INTERVAL) > 0;
   }
 
-  /**
-   * Asks the peer to confirm that it has all of a replica that this node is about to drop. Does
-   * nothing unless the peer is reachable.
-   */
-  public void confirm(CrdtKey key, long nowMs) {
+  /** See {@link Reports#confirm}. Does nothing unless the peer is reachable. */
+  public void confirm(String function, LongConsumer confirmed, long nowMs) {
     if (reachable(nowMs)) {
-      if (feeds.isPeerKnown() && !isUnwanted(key.object().function())) {
-        outbox.addFull(key);
-      }
-      ship(nowMs);
+      reports.confirm(function, confirmed, nowMs);
     }
   }
 

@@ -65,6 +65,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -105,11 +106,11 @@ public final class PeerCore implements Core<PeerCore.Command> {
     }
   }
 
-  /** Asks the peer whether it has all of a replica, and notifies the replica if so. */
-  record Confirm(CrdtKey key) implements Command {
+  /** See {@link Peer#confirm}. */
+  record Confirm(String function, LongConsumer confirmed) implements Command {
     @Override
     public void on(PeerCore core) {
-      core.peer.confirm(key, core.now());
+      core.peer.confirm(function, confirmed, core.now());
     }
   }
 
@@ -756,11 +757,6 @@ public final class PeerCore implements Core<PeerCore.Command> {
     @Override
     public int receivers(String function) {
       return Math.max(1, scope.directory().view().interestedPeers(function).size());
-    }
-
-    @Override
-    public void acknowledged(CrdtKey key, long version, long asOfMs) {
-      scope.objects().acknowledged(identity.id(), key, version, asOfMs);
     }
 
     @Override

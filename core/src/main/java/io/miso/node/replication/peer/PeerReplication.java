@@ -45,6 +45,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -147,10 +148,10 @@ public final class PeerReplication implements Replication {
   }
 
   @Override
-  public void confirm(NodeId node, CrdtKey key) {
+  public void confirm(NodeId node, String function, LongConsumer confirmed) {
     @Nullable Mailbox<PeerCore.Command> peer = table.get(node);
     if (peer != null) {
-      peer.tell(new PeerCore.Confirm(key));
+      peer.tell(new PeerCore.Confirm(function, confirmed));
     }
   }
 

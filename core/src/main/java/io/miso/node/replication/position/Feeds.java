@@ -58,9 +58,6 @@ public final class Feeds {
     /** Takes a mark, and passes it on in a later message of the actor. */
     void mark(String function, Freshness freshness, Consumer<LogMark> marked);
 
-    /** See {@link Outbox.Listener#has}. */
-    void acknowledged(CrdtKey key, long version, long asOfMs);
-
     /** Returns true if a state has no content left, by this node's clock. */
     boolean hasExpired(Crdt<?> state);
   }
@@ -143,9 +140,7 @@ public final class Feeds {
     }
 
     @Override
-    public void has(CrdtKey key, long version, long asOfMs) {
-      effects.acknowledged(key, version, asOfMs);
-    }
+    public void has(CrdtKey key, long version, long asOfMs) {}
   }
 
   private void ifFed(String function, Consumer<Feed> action) {

@@ -11,12 +11,14 @@ import io.miso.node.function.FunctionView;
 import io.miso.node.identity.NodeId;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.site.SiteLink;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +53,9 @@ public final class Reports {
     /** Has this node start over, because {@link Positions#isOutdated}. */
     void startOver();
   }
+
+  /** A caller that waits until the peer has seen a report. */
+  private record Confirmation(long version, long sinceMs, LongConsumer confirmed) {}
 
   /** Both nodes' reports of one function, on the current stream. */
   private static final class Exchange {
@@ -89,6 +94,8 @@ public final class Reports {
 
     /** The peer's latest report that could not be applied, because the peer's record was still to come. */
     private @Nullable PositionReport early;
+
+    private final List<Confirmation> confirmations = new ArrayList<>(0);
   }
 
   private final Positions positions;
@@ -316,6 +323,36 @@ public final class Reports {
     link.send(PeerFrame.newBuilder().setPositionReport(report).build());
   }
 
+  /**
+   * Asks the peer for a report. If its token is unchanged, it still has everything that it has acknowledged. An earlier release cannot confirm that.
+   *
+   * @param confirmed receives the number up to which the peer has this node's changes, unless the peer does not reply in time
+   */
+  public void confirm(String function, LongConsumer confirmed, long nowMs) {
+    Exchange exchange = exchanges.get(function);
+    if (exchange != null && exchange.version > 0 && feeds.isTailing(function)) {
+      exchange.version = ++lastVersion;
+      exchange.confirmations.removeIf(each -> nowMs - each.sinceMs() > resendMs);
+      exchange.confirmations.add(new Confirmation(exchange.version, nowMs, confirmed));
+      send(function, exchange, true, nowMs);
+    }
+  }
+
+  private void endConfirmations(Exchange exchange, PositionReport reply) {
+    Feed feed = feeds.feed(reply.getFunction());
+    boolean isValid = feed != null
+        && reply.getToken() != 0
+        && reply.getToken() == feed.progress.token()
+        && !feeds.outbox().mayLose();
+    while (!exchange.confirmations.isEmpty()
+        && exchange.confirmations.get(0).version() <= reply.getSeen()) {
+      Confirmation first = exchange.confirmations.remove(0);
+      if (isValid) {
+        first.confirmed().accept(feeds.covered(reply.getFunction()));
+      }
+    }
+  }
+
   private Positions.Origin origin() {
     return new Positions.Origin(peer.id(), scope);
   }
@@ -349,10 +386,12 @@ public final class Reports {
     }
     exchange.latestArrived = report.getVersion();
     resume(exchange, report, nowMs);
+    endConfirmations(exchange, report);
     // The peer repeats the report until this node can store what it grants.
     if (!report.hasDelivered() || link.isSaved()) {
       exchange.owesReply |= report.getWantsReply();
-      if (report.getVersion() > exchange.theirVersion) {
+      boolean isNew = report.getVersion() > exchange.theirVersion;
+      if (isNew) {
         exchange.theirVersion = report.getVersion();
         exchange.unconfirmedSinceMs = Math.min(exchange.unconfirmedSinceMs, nowMs);
       }
@@ -360,6 +399,9 @@ public final class Reports {
         exchange.theyAsk = report.getAsksList().stream().map(NodeId::of).toList();
       }
       store(report);
+      if (isNew && report.getWantsReply()) {
+        update(function, exchange, nowMs);
+      }
     }
   }
 

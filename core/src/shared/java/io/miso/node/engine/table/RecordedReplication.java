@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongConsumer;
 
 /** Keeps what objects asked of replication, for tests to look at and to answer. */
 public final class RecordedReplication implements Replication {
@@ -27,7 +28,7 @@ public final class RecordedReplication implements Replication {
   public final List<Crdt<?>> published = new CopyOnWriteArrayList<>();
   public final List<Map<CrdtKey, Delta>> together = new CopyOnWriteArrayList<>();
   public final List<List<LocalChange>> calls = new CopyOnWriteArrayList<>();
-  public final List<NodeId> confirming = new CopyOnWriteArrayList<>();
+  public final List<Confirming> confirming = new CopyOnWriteArrayList<>();
   public final List<Asked> asked = new CopyOnWriteArrayList<>();
   public final List<String> held = new CopyOnWriteArrayList<>();
   public final List<String> released = new CopyOnWriteArrayList<>();
@@ -90,8 +91,8 @@ public final class RecordedReplication implements Replication {
   }
 
   @Override
-  public void confirm(NodeId peer, CrdtKey key) {
-    confirming.add(peer);
+  public void confirm(NodeId peer, String function, LongConsumer confirmed) {
+    confirming.add(new Confirming(peer, confirmed));
   }
 
   @Override
@@ -134,4 +135,7 @@ public final class RecordedReplication implements Replication {
   public Holders holders(String function) {
     return holders;
   }
+
+  /** A request for a confirmation of a position. */
+  public record Confirming(NodeId peer, LongConsumer reply) {}
 }
