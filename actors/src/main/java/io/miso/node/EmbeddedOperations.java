@@ -2,6 +2,7 @@ package io.miso.node;
 
 import io.miso.crdt.Crdt;
 import io.miso.grpc.node.v1.StatusResponse;
+import io.miso.grpc.node.v1.VerifyResponse;
 import io.miso.node.operation.BatchOutcome;
 import io.miso.node.operation.BatchStep;
 import io.miso.node.operation.CrdtKey;
@@ -238,6 +239,11 @@ final class EmbeddedOperations implements NodeOperations {
   @Override
   public void instanceGone(String function, String pod) {
     node.instanceGone(function, pod);
+  }
+
+  @Override
+  public CompletionStage<VerifyResponse> verify(String function, Duration timeout) {
+    return node.verify(function, timeout);
   }
 
   @Override

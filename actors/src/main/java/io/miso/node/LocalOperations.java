@@ -2,6 +2,7 @@ package io.miso.node;
 
 import io.miso.crdt.Crdt;
 import io.miso.grpc.node.v1.StatusResponse;
+import io.miso.grpc.node.v1.VerifyResponse;
 import io.miso.node.actor.Life;
 import io.miso.node.actor.Lives;
 import io.miso.node.engine.Engine;
@@ -546,6 +547,16 @@ public final class LocalOperations implements NodeOperations {
     if (!switches.leaving) {
       lives.functions().tell(functions -> functions.instanceGone(function, pod));
     }
+  }
+
+  @Override
+  public CompletionStage<VerifyResponse> verify(String function, Duration timeout) {
+    if (switches.leaving) {
+      return left();
+    }
+    CompletableFuture<VerifyResponse> reply = new CompletableFuture<>();
+    lives.peers().tell(peers -> peers.verify(function, timeout, reply));
+    return reply;
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.miso.app.object.RightsCommand;
 import io.miso.app.object.SyncCommand;
 import io.miso.app.status.StatusCommand;
 import io.miso.app.status.TopCommand;
+import io.miso.app.status.VerifyCommand;
 import io.miso.app.terminal.Launcher;
 import io.miso.app.terminal.Printable;
 import io.miso.app.terminal.UserFailure;
@@ -70,6 +71,7 @@ final class Commands implements Runnable {
       "spread",
       "transfer",
       "sync",
+      "verify",
       "export",
       "import",
       "backup",
@@ -141,6 +143,7 @@ final class Commands implements Runnable {
       case "spread" -> new RightsCommand.Spread();
       case "transfer" -> new RightsCommand.Transfer();
       case "sync" -> new SyncCommand();
+      case "verify" -> new VerifyCommand();
       case "export" -> new ExportCommand();
       case "import" -> new ImportCommand();
       case "backup" -> new BackupCommand();

@@ -92,6 +92,7 @@ final class BadRequestsTest {
         NODE_SERVICE + "DeleteObject",
         NODE_SERVICE + "SetReplicationInterval",
         NODE_SERVICE + "Status",
+        NODE_SERVICE + "Verify",
         EXPIRY + "Expire",
         EXPIRY + "ExpireObject",
         EXPIRY + "GetEnd",

@@ -2,6 +2,7 @@ package io.miso.node.operation;
 
 import io.miso.crdt.Crdt;
 import io.miso.grpc.node.v1.StatusResponse;
+import io.miso.grpc.node.v1.VerifyResponse;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -315,4 +316,11 @@ public interface NodeOperations {
 
   /** Returns this node's identity, peers, data and traffic statistics. */
   CompletionStage<StatusResponse> status();
+
+  /**
+   * Compares this node's data with that of each peer, and repairs the differences. Fails with {@link UnavailableException} while another call is running.
+   *
+   * @param function empty for all functions
+   */
+  CompletionStage<VerifyResponse> verify(String function, Duration timeout);
 }

@@ -2,6 +2,7 @@ package io.miso.node.security;
 
 import io.miso.crdt.Crdt;
 import io.miso.grpc.node.v1.StatusResponse;
+import io.miso.grpc.node.v1.VerifyResponse;
 import io.miso.node.operation.BatchOutcome;
 import io.miso.node.operation.BatchStep;
 import io.miso.node.operation.CrdtKey;
@@ -314,6 +315,11 @@ final class GuardedOperations implements NodeOperations {
   public void instanceGone(String function, String pod) {
     require(Right.WRITE, function);
     node.instanceGone(function, pod);
+  }
+
+  @Override
+  public CompletionStage<VerifyResponse> verify(String function, Duration timeout) {
+    return allowed(Right.OPERATE, "", () -> node.verify(function, timeout));
   }
 
   @Override

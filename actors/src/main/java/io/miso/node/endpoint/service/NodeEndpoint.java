@@ -17,6 +17,8 @@ import io.miso.grpc.node.v1.StatusRequest;
 import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.grpc.node.v1.SyncRequest;
 import io.miso.grpc.node.v1.SyncResponse;
+import io.miso.grpc.node.v1.VerifyRequest;
+import io.miso.grpc.node.v1.VerifyResponse;
 import io.miso.node.codec.SyncCodec;
 import io.miso.node.endpoint.call.CallDeadline;
 import io.miso.node.endpoint.call.Statuses;
@@ -177,6 +179,18 @@ record NodeEndpoint(
   @Override
   public CompletionStage<StatusResponse> status(StatusRequest request) {
     return operations.status();
+  }
+
+  @Override
+  public CompletionStage<VerifyResponse> verify(VerifyRequest request) {
+    long maxMs = SyncResult.LONGEST_WAIT.toMillis();
+    if (request.getTimeoutMs() < 1 || request.getTimeoutMs() > maxMs) {
+      throw Statuses.invalid("timeout_ms", "must be from 1 to " + maxMs);
+    }
+    String function = request.getFunction();
+    return operations.verify(
+        function.isEmpty() ? "" : requests.checked("function", function),
+        Duration.ofMillis(request.getTimeoutMs()));
   }
 
   private static @Nullable Duration interval(SetReplicationIntervalRequest request) {

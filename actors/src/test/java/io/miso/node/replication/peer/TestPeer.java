@@ -335,8 +335,10 @@ final class TestPeer {
     }
 
     @Override
-    public void readDigests(Set<String> functions, Consumer<DigestTable> then) {
-      mailbox.add(() -> then.accept(new DigestTable(replicas.table, functions, Prefixes.ALL)));
+    public void readDigests(
+        Set<String> functions, boolean followsLoads, Consumer<DigestTable> then) {
+      mailbox.add(() ->
+          then.accept(new DigestTable(replicas.table, functions, Prefixes.ALL, followsLoads)));
     }
 
     @Override

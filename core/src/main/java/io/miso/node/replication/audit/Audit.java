@@ -33,14 +33,14 @@ public final class Audit {
   private static final long TABLE_KEPT_MS = 10_000;
 
   /** The pause after reading a table is this many times as long as the reading, however often the peer starts a round. */
-  private static final int PAUSE_PER_WORK = 10;
+  static final int PAUSE_PER_WORK = 10;
 
   /** The rest of the conversation with the peer. */
   public interface Link {
     void send(Digests frame);
 
     /** Reads a table on another thread, and passes it on in a later message of the peer's actor. */
-    void read(Set<String> functions, Consumer<DigestTable> then);
+    void read(Set<String> functions, boolean followsLoads, Consumer<DigestTable> then);
 
     /** Returns the time by the clock that the other methods are given. */
     long nowMs();
@@ -117,7 +117,8 @@ public final class Audit {
     wantedHere = FunctionView.wantedIn(row);
   }
 
-  private Set<String> compared() {
+  /** Returns the functions that both nodes want. */
+  public Set<String> compared() {
     Set<String> both = new TreeSet<>(wantedHere);
     both.retainAll(feeds.wanted());
     return both;
@@ -190,7 +191,7 @@ public final class Audit {
     isReading = true;
     Set<String> functions = compared();
     covered = functions.stream().collect(Collectors.toMap(function -> function, feeds::covered));
-    link.read(functions, fresh -> {
+    link.read(functions, false, fresh -> {
       isReading = false;
       table = fresh;
       lastFrameMs = link.nowMs();

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,7 @@ public final class DigestTable {
 
   private final CrdtTable table;
   private final Prefixes prefixes;
+  private final boolean followsLoads;
   private final List<String> withEvicted;
   private final List<Entry> inMemory = new ArrayList<>();
 
@@ -55,11 +57,22 @@ public final class DigestTable {
   private final long[] evictedSums;
   private long diskCost;
 
-  /** Reads all replicas of the functions whose object ids have one of the prefixes. That takes long, and reads the disk. */
   public DigestTable(CrdtTable table, Collection<String> functions, Prefixes prefixes) {
+    this(table, functions, prefixes, false);
+  }
+
+  /**
+   * Reads all replicas of the functions whose object ids have one of the prefixes. That takes long, and reads the disk.
+   *
+   * @param followsLoads false if an evicted replica counts as missing once it has been loaded
+   */
+  public DigestTable(
+      CrdtTable table, Collection<String> functions, Prefixes prefixes, boolean followsLoads) {
+    this.followsLoads = followsLoads;
     this.table = table;
     this.prefixes = prefixes;
-    functions.forEach(function -> table.forEachHere(function, this::add));
+    functions.forEach(function ->
+        table.forEachHere(function, replica -> entry(replica).ifPresent(inMemory::add)));
     inMemory.sort(BY_HASH);
     this.sumsBefore = new long[inMemory.size() + 1];
     for (int i = 0; i < inMemory.size(); i++) {
@@ -77,17 +90,18 @@ public final class DigestTable {
     });
   }
 
-  private void add(CrdtHandle replica) {
+  private Optional<Entry> entry(CrdtHandle replica) {
     Published saved = replica.durable();
-    if (saved.isLive() && prefixes.matches(replica.key().object().objectId())) {
-      long digest = saved.transientState().digest();
-      inMemory.add(new Entry(
-          replica.key(),
-          KeyHash.of(replica.key()),
-          digest == 0 ? 1 : digest,
-          replica.number(),
-          saved.expires()));
+    if (!saved.isLive() || !prefixes.matches(replica.key().object().objectId())) {
+      return Optional.empty();
     }
+    long digest = saved.transientState().digest();
+    return Optional.of(new Entry(
+        replica.key(),
+        KeyHash.of(replica.key()),
+        digest == 0 ? 1 : digest,
+        replica.number(),
+        saved.expires()));
   }
 
   /** Visits each function's evicted replicas in a range, until the visitor returns false. */
@@ -96,11 +110,14 @@ public final class DigestTable {
       diskCost += SEEK_COST;
       table.stored().scanDigests(function, first, last, each -> {
         diskCost++;
-        boolean counts = !each.isTombstone()
-            && prefixes.matches(each.key().object().objectId())
-            && table.here(each.key()) == null
-            && !isInMemory(each.hash());
-        return !counts
+        if (each.isTombstone() || isInMemory(each.hash())) {
+          return true;
+        }
+        CrdtHandle loaded = table.here(each.key());
+        if (loaded != null) {
+          return !followsLoads || entry(loaded).map(visitor::test).orElse(true);
+        }
+        return !prefixes.matches(each.key().object().objectId())
             || visitor.test(
                 new Entry(each.key(), each.hash(), each.digest(), ChangeNumbers.NONE, false));
       });

@@ -27,6 +27,14 @@ final class Reconciliation {
 
     /** Reports that the peer lacks some or all of a replica. */
     void repair(Entry replica);
+
+    /** Reports a replica that differs. Only one of the two nodes reports each. */
+    default void found(Entry replica, boolean isInFlight) {}
+
+    /** Returns true if the peer may lack a replica because it has expired there. */
+    default boolean mayHaveExpired(Entry replica) {
+      return replica.mayExpire();
+    }
   }
 
   /** A list of this length costs about as much as the next level of fingerprints. */
@@ -50,13 +58,39 @@ final class Reconciliation {
 
   private final View view;
 
+  /** No further range is begun with so few entries left. */
+  private final int reserve;
+
   /** The number of frames that were only partly processed. */
   private long partial;
 
   private int entriesLeft;
 
+  private int skipped;
+  private boolean isCut;
+
   Reconciliation(View view) {
+    this(view, 0);
+  }
+
+  private Reconciliation(View view, int reserve) {
     this.view = view;
+    this.reserve = reserve;
+  }
+
+  /** Returns an instance for one frame, whose caller must know what was left out. */
+  static Reconciliation ofOneFrame(View view) {
+    return new Reconciliation(view, MAX_ENTRIES / 2);
+  }
+
+  /** Returns the number of ranges at the end of that frame that were not processed. */
+  int skipped() {
+    return skipped;
+  }
+
+  /** Returns true if the peer lacked so many replicas of a range that some were not examined. */
+  boolean isCut() {
+    return isCut;
   }
 
   /** Returns the first frame of a round. */
@@ -82,9 +116,10 @@ final class Reconciliation {
     for (int i = 0; i < count; i++) {
       diskCost += table.takeDiskCost();
       if (Math.max(i, answer.getRangesCount()) >= MAX_RANGES
-          || entriesLeft <= 0
+          || entriesLeft <= reserve
           || diskCost >= MAX_DISK_COST) {
         partial++;
+        skipped = count - i;
         break;
       }
       DigestRange range = frame.getRanges((from + i) % count);
@@ -108,6 +143,7 @@ final class Reconciliation {
     if (mine.equals(theirs)) {
       answer.addRanges(of(range).setEqual(mine));
     } else if (theirs.getCount() == 0) {
+      isCut |= mine.getCount() > entriesLeft;
       table.within(first, last, entriesLeft).forEach(this::lacking);
     } else if (mine.getCount() <= LISTED) {
       answer.addRanges(of(range).setAll(list(table.within(first, last, 2 * LISTED))));
@@ -134,6 +170,7 @@ final class Reconciliation {
     int count = Math.min(MAX_ENTRIES, Math.min(theirs.getHashesCount(), theirs.getDigestsCount()));
     int limit = entriesLeft + count;
     List<Entry> inRange = table.within(range.getFirst(), range.getLast(), limit);
+    isCut |= inRange.size() >= limit;
     Map<Long, Entry> unlisted = new LinkedHashMap<>();
     inRange.forEach(entry -> unlisted.put(entry.hash(), entry));
     Set<Integer> busy = new HashSet<>(theirs.getBusyList());
@@ -146,6 +183,7 @@ final class Reconciliation {
         differing.addHashes(hash).addDigests(0);
       } else if (mine.digest() != theirs.getDigests(i)) {
         addTo(differing, mine);
+        view.found(mine, busy.contains(i) || view.isChanging(mine));
         if (!busy.contains(i)) {
           repair(mine);
         }
@@ -171,7 +209,9 @@ final class Reconciliation {
   }
 
   private void lacking(Entry entry) {
-    if (!entry.mayExpire()) {
+    boolean mayHaveExpired = view.mayHaveExpired(entry);
+    view.found(entry, mayHaveExpired || view.isChanging(entry));
+    if (!mayHaveExpired) {
       repair(entry);
     }
   }

@@ -1,5 +1,6 @@
 package io.miso.node.replication.peer;
 
+import io.miso.grpc.node.v1.PeerComparison;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.PeerStatus.Reachability;
 import io.miso.grpc.replication.v1.Batch;
@@ -21,6 +22,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.audit.Audit;
 import io.miso.node.replication.audit.DigestTable;
+import io.miso.node.replication.audit.Verification;
 import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.exchange.Covered;
 import io.miso.node.replication.exchange.Frames;
@@ -73,7 +75,7 @@ public final class Peer {
     default void wakeForFetches() {}
 
     /** See {@link Audit.Link#read}. */
-    void readDigests(Set<String> functions, Consumer<DigestTable> then);
+    void readDigests(Set<String> functions, boolean followsLoads, Consumer<DigestTable> then);
 
     /** Returns the time by the clock that the methods of {@link Peer} are given. */
     long steadyMs();
@@ -178,6 +180,7 @@ public final class Peer {
   private final Feeds feeds;
   private final Reports reports;
   private final Audit audit;
+  private final Verification verification;
   private final Supplier<FunctionView> view;
   private final PeerFetches fetches;
   private final RightsExchange rights = new RightsExchange();
@@ -236,6 +239,7 @@ public final class Peer {
         : settings.site().idleRepairInterval();
     this.audit =
         new Audit(identity, auditInterval, feeds, copies, traffic, jitter, new AuditLink());
+    this.verification = new Verification(audit::compared, feeds, copies, traffic, new AuditLink());
     audit.ownRow(ownRow);
     reports.ownRow(ownRow);
     this.fetches =
@@ -276,16 +280,44 @@ public final class Peer {
     }
   }
 
-  private final class AuditLink implements Audit.Link {
+  private final class AuditLink implements Verification.Link {
     @Override
     public void send(Digests frame) {
       stream.send(Frames.digests(frame));
-      ship(nowMs());
+      ship();
     }
 
     @Override
-    public void read(Set<String> functions, Consumer<DigestTable> then) {
-      effects.readDigests(functions, then);
+    public void ship() {
+      Peer.this.ship(nowMs());
+    }
+
+    @Override
+    public void read(Set<String> functions, boolean followsLoads, Consumer<DigestTable> then) {
+      effects.readDigests(functions, followsLoads, then);
+    }
+
+    @Override
+    public Optional<PeerComparison.Result> obstacle() {
+      if (!reachable(nowMs()) || !feeds.isPeerKnown()) {
+        return Optional.of(PeerComparison.Result.OFFLINE);
+      }
+      if (!identity.hasPositions()) {
+        return Optional.of(PeerComparison.Result.EARLIER_RELEASE);
+      }
+      return feeds.isFull() || effects.isFull()
+          ? Optional.of(PeerComparison.Result.FULL)
+          : Optional.empty();
+    }
+
+    @Override
+    public int receivers(String function) {
+      return effects.receivers(function);
+    }
+
+    @Override
+    public long timeMs() {
+      return effects.timeMs();
     }
 
     @Override
@@ -533,6 +565,11 @@ public final class Peer {
     }
   }
 
+  /** See {@link Verification#start}. */
+  void verify(String function, long deadlineMs, Consumer<PeerComparison> over) {
+    verification.start(function, deadlineMs, over);
+  }
+
   /** Returns true if the peer is reachable, but has not announced on this stream that it wants the function. */
   boolean hasYetToWant(String function, long nowMs) {
     return reachable(nowMs) && isUnwanted(function);
@@ -653,7 +690,9 @@ public final class Peer {
       case CATCH_UP_REQUEST, RESTORE_ANSWER, FETCH_REQUEST, FETCH_ANSWER, CAUGHT_UP ->
         fetches.take(frame, nowMs);
       case DIGESTS -> {
-        if (!effects.isFull()) {
+        if (frame.getDigests().hasVerify()) {
+          verification.take(frame.getDigests());
+        } else if (!effects.isFull()) {
           audit.take(frame.getDigests(), nowMs);
         }
       }
@@ -708,6 +747,7 @@ public final class Peer {
   void proceed(long nowMs) {
     ship(nowMs);
     fetches.progressed();
+    verification.proceed();
   }
 
   /**
@@ -897,6 +937,7 @@ public final class Peer {
     outbox.log().trim();
     incomingBulk.streamLost();
     fetches.streamReplaced();
+    verification.streamEnded();
   }
 
   private void lost() {
@@ -905,6 +946,7 @@ public final class Peer {
     incomingBulk.streamLost();
     fetches.streamLost();
     rights.streamLost();
+    verification.streamEnded();
   }
 
   boolean reachable(long nowMs) {

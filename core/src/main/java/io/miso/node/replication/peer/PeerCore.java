@@ -716,11 +716,13 @@ public final class PeerCore implements Core<PeerCore.Command> {
     }
 
     @Override
-    public void readDigests(Set<String> functions, Consumer<DigestTable> then) {
+    public void readDigests(
+        Set<String> functions, boolean followsLoads, Consumer<DigestTable> then) {
       SiteLink link = identity.uplink();
       Prefixes prefixes = link == null ? Prefixes.ALL : link.grant().readable();
       scope.objects().runAudit(() -> {
-        DigestTable digests = new DigestTable(scope.objects().table(), functions, prefixes);
+        DigestTable digests =
+            new DigestTable(scope.objects().table(), functions, prefixes, followsLoads);
         runner.tell(core -> then.accept(digests));
       });
     }

@@ -2,6 +2,7 @@ package io.miso.node.replication.peer;
 
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.PeerStatus.Reachability;
+import io.miso.grpc.node.v1.VerifyResponse;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.Goodbye;
 import io.miso.grpc.replication.v1.KnownNodes;
@@ -12,6 +13,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.SyncResult;
 import io.miso.node.operation.SyncScope;
+import io.miso.node.operation.UnavailableException;
 import io.miso.node.replication.exchange.Covered;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.fetch.Fetches;
@@ -57,6 +59,8 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
   private final Runner<Consumer<PeersCore>> runner;
   private int syncs;
   private int relayedSyncs;
+  private CompletableFuture<VerifyResponse> verified =
+      CompletableFuture.completedFuture(VerifyResponse.getDefaultInstance());
 
   private PeersCore(
       PeerCore.Scope scope,
@@ -276,6 +280,18 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
         .flush(function)
         .thenRun(() -> runner.tell(
             peers -> peers.drain(key -> key.object().function().equals(function), handedOver)));
+  }
+
+  /** See {@link io.miso.node.operation.NodeOperations#verify}. */
+  public void verify(String function, Duration timeout, CompletableFuture<VerifyResponse> reply) {
+    if (!verified.isDone()) {
+      reply.completeExceptionally(
+          new UnavailableException("another verify is running on this node; try again later"));
+      return;
+    }
+    verified = reply;
+    var unused = runner.<Runnable>start(
+        "verify", own -> new VerifyCore(scope, table, function, timeout, reply, own));
   }
 
   /** Replies with the status of each peer in this site, sorted by node id. */

@@ -415,6 +415,11 @@ public final class Feeds {
     await(new Wait(function, copies.lastNumbers(function).ofChanges(), purpose, now, over));
   }
 
+  /** See {@link #whenCovered}. It also fails if the peer's heap is full. */
+  public void whenDelivered(String function, Consumer<Boolean> over, long now) {
+    whenCovered(function, Purpose.DELIVERY, over, now);
+  }
+
   /** Returns a test for the result of {@link #whenCovered}. It replaces the function's previous test, which then stays false. */
   public BooleanSupplier catchUp(String function, long now) {
     boolean[] isCovered = {false};
