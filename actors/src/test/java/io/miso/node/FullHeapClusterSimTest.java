@@ -36,7 +36,8 @@ final class FullHeapClusterSimTest {
         done(cluster, cluster.node(i % 2), name(i), new Update.CounterAdd(1));
       }
       done(cluster, cluster.node(0), COUNTER, new Update.CounterAdd(1));
-      cluster.advance(Duration.ofSeconds(30));
+      // Each node also forwards the other's changes, after 30 seconds.
+      cluster.advance(Duration.ofSeconds(40));
 
       assertThat(full.copies("f")).isEqualTo(1);
       assertThat(counter(cluster, full, COUNTER)).isEqualTo(6);

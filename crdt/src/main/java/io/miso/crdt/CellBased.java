@@ -6,7 +6,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** The types whose dots carry a {@link Cell}. They share one encoding, and a deletion that writes resets. */
-public sealed interface CellBased permits CellCrdt {
+public sealed interface CellBased extends Dotted<Cell> permits CellCrdt {
 
   /** Returns the number of visible elements. A register and a sketch have at most one. */
   int size();
@@ -41,6 +41,7 @@ public sealed interface CellBased permits CellCrdt {
   boolean hasResets();
 
   /** Calls the action for each live dot and its cell, in dot order. */
+  @Override
   void forEachLive(BiConsumer<Dot, Cell> action);
 
   /** Returns an unmodifiable copy of the live dots and their cells, in dot order. */

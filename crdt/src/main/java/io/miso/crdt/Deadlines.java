@@ -79,6 +79,9 @@ public final class Deadlines {
    * @throws IllegalArgumentException if two lifetimes have the same id
    */
   public static Deadlines of(Collection<Lifetime> lifetimes, @Nullable Crdt<?> observed) {
+    if (lifetimes.size() == 1) {
+      return of(lifetimes.iterator().next()).withObserved(observed);
+    }
     TreeMap<ReplicaId, Lifetime> sorted = new TreeMap<>();
     for (Lifetime each : lifetimes) {
       if (sorted.put(each.id(), each) != null) {

@@ -98,11 +98,13 @@ public final class WriteTimes {
     return onlyReplica == null ? replicas.length : 1;
   }
 
-  private ReplicaId replica(int index) {
+  /** Returns one of the {@link #size} replicas, which are in ascending order. */
+  public ReplicaId replica(int index) {
     return onlyReplica == null ? replicas[index] : onlyReplica;
   }
 
-  private long timeMs(int index) {
+  /** Returns the time of the {@link #replica} with an index. */
+  public long timeMs(int index) {
     return onlyReplica == null ? times[index] : onlyTimeMs;
   }
 

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  * content leaves no per-element tombstones.
  */
 abstract sealed class WritesCrdt<S extends WritesCrdt<S, W>, W extends Write<W>>
-    extends CausalCrdt<S, Writes<W>>
+    extends CausalCrdt<S, Writes<W>> implements Dotted<W>
     permits GSet, ORSet, RWSet, MVRegister, LWWRegister, MaxRegister, MinRegister, EWFlag, DWFlag {
 
   WritesCrdt(Writes<W> store, CausalContext context, Deadlines deadlines, WriteTimes times) {
@@ -67,7 +67,7 @@ abstract sealed class WritesCrdt<S extends WritesCrdt<S, W>, W extends Write<W>>
     return store().dots().toList();
   }
 
-  /** Calls the action for each live dot and its payload, in dot order. */
+  @Override
   public final void forEachLive(BiConsumer<Dot, W> action) {
     for (Live<W> each : store().dots()) {
       action.accept(each.dot(), each.write());

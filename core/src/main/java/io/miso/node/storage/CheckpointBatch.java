@@ -1,8 +1,8 @@
 package io.miso.node.storage;
 
+import io.miso.node.codec.record.RecordBuffer;
 import com.google.protobuf.UnsafeByteOperations;
 import io.miso.crdt.Crdt;
-import io.miso.node.codec.StateCodec;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.SessionRecords;
 import io.miso.node.engine.table.StoredReplicas;
@@ -178,7 +178,7 @@ final class CheckpointBatch {
   }
 
   private void putPart(CrdtKey key, long position, Crdt<?> part) {
-    batch.put(checkpoints.keys.part(key, position), StateCodec.encode(part).toByteArray());
+    batch.put(checkpoints.keys.part(key, position), ReplicaCodec.encodePart(part));
   }
 
   private void deleteParts(Checkpoint checkpoint) {

@@ -54,7 +54,7 @@ final class Checkpoints {
    * @throws DamageException if a part is missing, which also happens if the checkpoint has just been replaced
    */
   StoredState load(Checkpoint checkpoint) throws IOException {
-    ReplicaCodec.Body body = new ReplicaCodec().read(checkpoint.body().newCodedInput());
+    ReplicaCodec.Body body = new ReplicaCodec().read(checkpoint.body().newCodedInput(), checkpoint.key().type());
     Crdt<?> state = body.state() == null ? null : body.state().get();
     for (long position : checkpoint.parts().positions()) {
       Crdt<?> part = part(checkpoint.key(), position);
@@ -68,7 +68,7 @@ final class Checkpoints {
     if (part == null) {
       throw new DamageException("a part of " + key + " is missing", null);
     }
-    return ReplicaCodec.decodeState(part);
+    return ReplicaCodec.decodePart(part, key.type());
   }
 
   ObjectCount count(ObjectKey object) throws IOException {

@@ -1,5 +1,6 @@
 package io.miso.node.storage;
 
+import io.miso.node.codec.record.RecordBuffer;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.CodedInputStream;

@@ -1,5 +1,6 @@
 package io.miso.node.storage;
 
+import io.miso.node.codec.record.RecordBuffer;
 import com.google.protobuf.CodedInputStream;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
@@ -109,6 +110,11 @@ public final class JournalEntry {
     add(0, key, isFull ? Kind.STATE : Kind.DELTA, state, null, List.of());
   }
 
+  /** Like {@link #addForPeers}, in a form that release 0.4.0 reads. */
+  public void addForEarlierRelease(CrdtKey key, Crdt<?> state, boolean isFull) {
+    ReplicaCodec.writeForEarlierRelease(begin(0, key, isFull ? Kind.STATE : Kind.DELTA).records, state);
+  }
+
   private Section begin(long life, CrdtKey key, Kind kind) {
     String function = key.object().function();
     Section section = current;
@@ -183,7 +189,7 @@ public final class JournalEntry {
       Kind kind = KINDS.get(typeAndKind & ((1 << KIND_BITS) - 1));
       CrdtKey key = new CrdtKey(
           objects.get(index), in.readString(), CrdtType.ofNumber(typeAndKind >>> KIND_BITS));
-      visitor.record(id.life(), key, kind, kind == Kind.REMOVAL ? null : codec.read(in));
+      visitor.record(id.life(), key, kind, kind == Kind.REMOVAL ? null : codec.read(in, key.type()));
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.miso.node.storage;
 
+import io.miso.node.codec.record.RecordBuffer;
 import com.google.protobuf.CodedInputStream;
 import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.storage.v1.NodeRecord;

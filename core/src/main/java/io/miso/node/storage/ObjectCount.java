@@ -1,5 +1,6 @@
 package io.miso.node.storage;
 
+import io.miso.node.codec.record.RecordBuffer;
 import com.google.protobuf.CodedInputStream;
 import java.io.IOException;
 

@@ -267,9 +267,7 @@ final class EvictionCoreTest {
       passes(1);
     }
     assertThat(replication.confirming).isNotEmpty();
-    objects
-        .way()
-        .acknowledged(TestNodes.id(2), COUNTER, copy(COUNTER).published().version(), nowMs);
+    replication.confirming.forEach(each -> each.reply().accept(copy(COUNTER).number()));
     passes(1);
 
     assertThat(objects.table().get(COUNTER)).isNull();

@@ -1,5 +1,6 @@
 package io.miso.node.storage;
 
+import io.miso.node.codec.record.RecordBuffer;
 import static io.miso.node.storage.NodeOnStorage.OBJECT;
 import static io.miso.node.storage.NodeOnStorage.counter;
 import static io.miso.node.storage.NodeOnStorage.set;

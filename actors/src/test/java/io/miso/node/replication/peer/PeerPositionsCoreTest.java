@@ -539,7 +539,7 @@ final class PeerPositionsCoreTest {
     assertThat(node.wire.frames(FrameCase.DIGESTS)).isEmpty();
     node.passSeconds(2_000);
 
-    assertThat(node.wire.frames(FrameCase.DIGESTS)).hasSize(1);
+    assertThat(node.wire.frames(FrameCase.DIGESTS)).filteredOn(frame -> frame.getDigests().getVerify().getFunctionsCount() > 0).hasSize(1);
     assertThat(node.peer.status(node.nowMs).getRepairRounds()).isOne();
   }
 

@@ -336,9 +336,9 @@ final class TestPeer {
 
     @Override
     public void readDigests(
-        Set<String> functions, boolean followsLoads, Consumer<DigestTable> then) {
+        Set<String> functions, Consumer<DigestTable> then) {
       mailbox.add(() ->
-          then.accept(new DigestTable(replicas.table, functions, Prefixes.ALL, followsLoads)));
+          then.accept(new DigestTable(replicas.table, functions, Prefixes.ALL)));
     }
 
     @Override

@@ -1,14 +1,13 @@
 package io.miso.node.engine.replica;
 
-import com.google.protobuf.InvalidProtocolBufferException;
+import java.io.IOException;
+import io.miso.node.codec.record.StateEncoder;
+import io.miso.node.codec.record.EncodedState;
 import io.miso.crdt.CountingRegister;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
 import io.miso.crdt.ReplicaId;
-import io.miso.grpc.replication.v1.CrdtState;
-import io.miso.node.codec.MalformedStateException;
-import io.miso.node.codec.StateCodec;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;
@@ -311,8 +310,8 @@ public sealed class Published
 
   private static Crdt<?> decode(byte[] packed) {
     try {
-      return StateCodec.decode(CrdtState.parseFrom(packed));
-    } catch (InvalidProtocolBufferException | MalformedStateException e) {
+      return EncodedState.decode(packed);
+    } catch (IOException e) {
       throw new AssertionError("cannot decode a state that this node encoded", e);
     }
   }
@@ -340,7 +339,7 @@ public sealed class Published
       if (expiring != null) {
         expiring.shown = null;
       }
-      STATE.setRelease(this, StateCodec.encode(unpacked).toByteArray());
+      STATE.setRelease(this, StateEncoder.encode(unpacked));
     }
   }
 

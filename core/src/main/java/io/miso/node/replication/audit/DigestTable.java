@@ -46,7 +46,6 @@ public final class DigestTable {
 
   private final CrdtTable table;
   private final Prefixes prefixes;
-  private final boolean followsLoads;
   private final List<String> withEvicted;
   private final List<Entry> inMemory = new ArrayList<>();
 
@@ -57,18 +56,11 @@ public final class DigestTable {
   private final long[] evictedSums;
   private long diskCost;
 
-  public DigestTable(CrdtTable table, Collection<String> functions, Prefixes prefixes) {
-    this(table, functions, prefixes, false);
-  }
 
-  /**
-   * Reads all replicas of the functions whose object ids have one of the prefixes. That takes long, and reads the disk.
-   *
-   * @param followsLoads false if an evicted replica counts as missing once it has been loaded
-   */
+  /** Reads all replicas of the functions whose object ids have one of the prefixes. That takes long, and reads the disk. */
   public DigestTable(
-      CrdtTable table, Collection<String> functions, Prefixes prefixes, boolean followsLoads) {
-    this.followsLoads = followsLoads;
+      CrdtTable table, Collection<String> functions, Prefixes prefixes) {
+    
     this.table = table;
     this.prefixes = prefixes;
     functions.forEach(function ->
@@ -115,7 +107,7 @@ public final class DigestTable {
         }
         CrdtHandle loaded = table.here(each.key());
         if (loaded != null) {
-          return !followsLoads || entry(loaded).map(visitor::test).orElse(true);
+          return  entry(loaded).map(visitor::test).orElse(true);
         }
         return !prefixes.matches(each.key().object().objectId())
             || visitor.test(

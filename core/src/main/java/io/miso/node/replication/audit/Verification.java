@@ -23,22 +23,34 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rounds of {@code miso verify} with one peer. Unlike in the periodic {@link Audit}, every request has a response, and no range is dropped. Both nodes deliver
+ * Compares this node's data with one peer's, and repairs the differences. Every request has a response, and no range is dropped. Both nodes deliver
  * their changes before either reads its table, so that only later ones count as in flight. They do so again afterwards, because a table does not show deletions. Pure.
  */
 public final class Verification {
   /** A replica that expires this soon may have expired by the peer's clock. */
   private static final long CLOCK_MARGIN_MS = 60_000;
 
+  /** The pause after a comparison is this many times as long as its computation, however often the peer starts a round. */
+  static final int PAUSE_PER_WORK = 10;
+
   /** Only a faulty peer causes a longer queue. */
   private static final int MAX_QUEUED = 40;
 
   /** The rest of the conversation with the peer. */
-  public interface Link extends Audit.Link {
+  public interface Link {
+    void send(Digests frame);
+
+    /** Returns the functions that both nodes want. */
+    Set<String> shared();
+
+    /** Reads a table on another thread, and passes it on in a later message of the peer's actor. */
+    void read(Set<String> functions, Consumer<DigestTable> then);
+
+    /** Returns the time by the steady clock. */
+    long nowMs();
     /** Returns why the two nodes cannot compare anything now. */
     Optional<Result> obstacle();
 
@@ -52,7 +64,7 @@ public final class Verification {
     long timeMs();
   }
 
-  private final Supplier<Set<String>> shared;
+  
   private final Feeds feeds;
   private final Copies copies;
   private final PeerTraffic traffic;
@@ -60,13 +72,14 @@ public final class Verification {
   private @Nullable Own own;
   private @Nullable Served served;
   private long lastId;
+  private long rounds;
   private int reads;
   private long pausedUntilMs = Long.MIN_VALUE;
 
-  /** @param shared supplies the functions that both nodes want */
+  
   public Verification(
-      Supplier<Set<String>> shared, Feeds feeds, Copies copies, PeerTraffic traffic, Link link) {
-    this.shared = shared;
+      Feeds feeds, Copies copies, PeerTraffic traffic, Link link) {
+    
     this.feeds = feeds;
     this.copies = copies;
     this.traffic = traffic;
@@ -81,7 +94,7 @@ public final class Verification {
    */
   public void start(String function, long deadlineMs, Consumer<PeerComparison> over) {
     proceed();
-    Set<String> functions = new TreeSet<>(shared.get());
+    Set<String> functions = new TreeSet<>(link.shared());
     functions.removeIf(each -> !function.isEmpty() && !function.equals(each));
     Own round = new Own(functions, deadlineMs, over);
     Optional<Result> refusal = own == null ? round.refusal() : Optional.of(Result.BUSY);
@@ -90,6 +103,7 @@ public final class Verification {
       return;
     }
     own = round;
+ rounds++;
     traffic.repairRound();
     int timeoutMs = (int) (deadlineMs - link.nowMs());
     round.send(
@@ -97,14 +111,20 @@ public final class Verification {
     proceed();
   }
 
-  /** Takes a frame of such a round. Call {@link #proceed} afterwards. */
+  /** Returns the number of rounds that either node has started. */
+  long rounds() {
+    return rounds;
+  }
+
+  /** Takes a frame of a round. Call {@link #proceed} afterwards. */
   public void take(Digests frame) {
     VerifyStep step = frame.getVerify();
     if (step.getFunctionsCount() > 0) {
       if (served != null) {
         served.close();
       }
-      served = new Served(step);
+      rounds++;
+ served = new Served(step);
       served.refusal().ifPresent(served::end);
       return;
     }
@@ -179,7 +199,7 @@ public final class Verification {
     Optional<Result> refusal() {
       return obstacle()
           .or(() -> when(functions.isEmpty(), Result.NOT_SHARED))
-          .or(() -> when(!shared.get().containsAll(functions), Result.SCANNING))
+          .or(() -> when(!link.shared().containsAll(functions), Result.SCANNING))
           .or(() -> when(reads > 0 || link.nowMs() < pausedUntilMs, Result.BUSY));
     }
 
@@ -204,7 +224,7 @@ public final class Verification {
       long sinceMs = link.nowMs();
       waits++;
       reads++;
-      link.read(functions, true, fresh -> {
+      link.read(functions, fresh -> {
         waits--;
         reads--;
         table = fresh;
@@ -218,7 +238,7 @@ public final class Verification {
       long nowMs = link.nowMs();
       int peers = functions.stream().mapToInt(link::receivers).max().orElse(1);
       pausedUntilMs =
-          Math.max(pausedUntilMs, nowMs) + (nowMs - sinceMs) * Audit.PAUSE_PER_WORK * peers;
+          Math.max(pausedUntilMs, nowMs) + (nowMs - sinceMs) * PAUSE_PER_WORK * peers;
     }
 
     DigestTable table() {

@@ -1,5 +1,7 @@
 package io.miso.node.replication.peer;
 
+import java.util.TreeSet;
+import io.miso.node.replication.audit.LegacyRounds;
 import io.miso.grpc.node.v1.PeerComparison;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.PeerStatus.Reachability;
@@ -74,8 +76,8 @@ public final class Peer {
     /** Schedules a prompt call of {@link Peer#flushFetches}. Thread-safe. */
     default void wakeForFetches() {}
 
-    /** See {@link Audit.Link#read}. */
-    void readDigests(Set<String> functions, boolean followsLoads, Consumer<DigestTable> then);
+    /** See {@link Verification.Link#read}. */
+    void readDigests(Set<String> functions, Consumer<DigestTable> then);
 
     /** Returns the time by the clock that the methods of {@link Peer} are given. */
     long steadyMs();
@@ -181,6 +183,7 @@ public final class Peer {
   private final Reports reports;
   private final Audit audit;
   private final Verification verification;
+  private final LegacyRounds legacyRounds;
   private final Supplier<FunctionView> view;
   private final PeerFetches fetches;
   private final RightsExchange rights = new RightsExchange();
@@ -237,10 +240,10 @@ public final class Peer {
     Duration auditInterval = uplink == null
         ? replication.repairInterval().multipliedBy(REPAIR_INTERVALS_PER_AUDIT)
         : settings.site().idleRepairInterval();
-    this.audit =
-        new Audit(identity, auditInterval, feeds, copies, traffic, jitter, new AuditLink());
-    this.verification = new Verification(audit::compared, feeds, copies, traffic, new AuditLink());
-    audit.ownRow(ownRow);
+    
+    this.verification = new Verification(feeds, copies, traffic, new AuditLink());
+    this.audit = new Audit(verification, auditInterval, jitter);
+    this.legacyRounds = new LegacyRounds(feeds, copies, traffic, new AuditLink());
     reports.ownRow(ownRow);
     this.fetches =
         new PeerFetches(settings.restore(), identity, ownRow, copies, traffic, new FetchLink());
@@ -288,13 +291,20 @@ public final class Peer {
     }
 
     @Override
+    public Set<String> shared() {
+      Set<String> both = new TreeSet<>(FunctionView.wantedIn(view.get().ownRow()));
+      both.retainAll(feeds.wanted());
+      return both;
+    }
+
+    @Override
     public void ship() {
       Peer.this.ship(nowMs());
     }
 
     @Override
-    public void read(Set<String> functions, boolean followsLoads, Consumer<DigestTable> then) {
-      effects.readDigests(functions, followsLoads, then);
+    public void read(Set<String> functions, Consumer<DigestTable> then) {
+      effects.readDigests(functions, then);
     }
 
     @Override
@@ -422,7 +432,7 @@ public final class Peer {
     }
     identity = who;
     shipping.attached(who);
-    audit.attached(who);
+    
     stream.opened(link, nowMs);
     pace.reset();
     announcedFull = false;
@@ -524,7 +534,7 @@ public final class Peer {
   public void ownRow(FunctionRow changed, long nowMs) {
     traffic.ownRow(changed);
     send(rows.row(changed, nowMs));
-    audit.ownRow(changed);
+    
     reports.ownRow(changed);
     reports.update(nowMs);
     fetches.ownRow(changed, nowMs);
@@ -693,7 +703,7 @@ public final class Peer {
         if (frame.getDigests().hasVerify()) {
           verification.take(frame.getDigests());
         } else if (!effects.isFull()) {
-          audit.take(frame.getDigests(), nowMs);
+          legacyRounds.take(frame.getDigests(), nowMs);
         }
       }
       case SUMMARY_REQUEST ->
@@ -826,8 +836,8 @@ public final class Peer {
    */
   public void tick(long nowMs) {
     outbox.shed(copies::isHere);
-    audit.tick(
-        stream.isOpen() && feeds.isPeerKnown() && !feeds.isFull() && !effects.isFull(), nowMs);
+    audit.tick(identity, nowMs);
+    legacyRounds.tick(nowMs);
     fetches.tick(nowMs, effects.isFull());
     StreamLink open = stream.link();
     if (open == null) {

@@ -717,12 +717,12 @@ public final class PeerCore implements Core<PeerCore.Command> {
 
     @Override
     public void readDigests(
-        Set<String> functions, boolean followsLoads, Consumer<DigestTable> then) {
+        Set<String> functions, Consumer<DigestTable> then) {
       SiteLink link = identity.uplink();
       Prefixes prefixes = link == null ? Prefixes.ALL : link.grant().readable();
       scope.objects().runAudit(() -> {
         DigestTable digests =
-            new DigestTable(scope.objects().table(), functions, prefixes, followsLoads);
+            new DigestTable(scope.objects().table(), functions, prefixes);
         runner.tell(core -> then.accept(digests));
       });
     }

@@ -66,8 +66,6 @@ final class ShippingCoreTest {
     @Override
     public void mark(String function, Feeds.Freshness freshness, Consumer<LogMark> marked) {}
 
-    @Override
-    public void acknowledged(CrdtKey key, long version, long asOfMs) {}
 
     @Override
     public boolean hasExpired(Crdt<?> state) {

@@ -1,4 +1,4 @@
-package io.miso.node.storage;
+package io.miso.node.codec.record;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -11,7 +11,7 @@ import java.util.Arrays;
  * A growing byte array with the primitives of the protobuf wire format, but without field tags.
  * {@link com.google.protobuf.CodedInputStream} reads them back. Not thread-safe.
  */
-final class RecordBuffer {
+public final class RecordBuffer {
   private static final int MAX_VARINT_BYTES = 10;
 
   /** A larger buffer grows by half, to waste less memory. */
@@ -20,26 +20,26 @@ final class RecordBuffer {
   private byte[] bytes;
   private int size;
 
-  RecordBuffer(int capacity) {
+  public RecordBuffer(int capacity) {
     bytes = new byte[capacity];
   }
 
-  int size() {
+  public int size() {
     return size;
   }
 
-  RecordBuffer clear() {
+  public RecordBuffer clear() {
     size = 0;
     return this;
   }
 
-  RecordBuffer putByte(int value) {
+  public RecordBuffer putByte(int value) {
     reserve(1);
     bytes[size++] = (byte) value;
     return this;
   }
 
-  RecordBuffer putVarint(long value) {
+  public RecordBuffer putVarint(long value) {
     reserve(MAX_VARINT_BYTES);
     long rest = value;
     while ((rest & ~0x7FL) != 0) {
@@ -50,12 +50,12 @@ final class RecordBuffer {
     return this;
   }
 
-  RecordBuffer putSigned(long value) {
+  public RecordBuffer putSigned(long value) {
     return putVarint(CodedOutputStream.encodeZigZag64(value));
   }
 
   /** Appends eight bytes, little-endian. */
-  RecordBuffer putFixed(long value) {
+  public RecordBuffer putFixed(long value) {
     reserve(Long.BYTES);
     for (int shift = 0; shift < Long.SIZE; shift += Byte.SIZE) {
       bytes[size++] = (byte) (value >>> shift);
@@ -64,18 +64,18 @@ final class RecordBuffer {
   }
 
   /** Appends eight bytes, big-endian, so that keys sort like unsigned numbers. */
-  RecordBuffer putOrdered(long value) {
+  public RecordBuffer putOrdered(long value) {
     return putFixed(Long.reverseBytes(value));
   }
 
-  RecordBuffer putRaw(byte[] raw) {
+  public RecordBuffer putRaw(byte[] raw) {
     reserve(raw.length);
     System.arraycopy(raw, 0, bytes, size, raw.length);
     size += raw.length;
     return this;
   }
 
-  RecordBuffer putRaw(RecordBuffer other) {
+  public RecordBuffer putRaw(RecordBuffer other) {
     reserve(other.size);
     System.arraycopy(other.bytes, 0, bytes, size, other.size);
     size += other.size;
@@ -83,15 +83,15 @@ final class RecordBuffer {
   }
 
   /** Appends the length and the bytes. */
-  RecordBuffer putBytes(byte[] raw) {
+  public RecordBuffer putBytes(byte[] raw) {
     return putVarint(raw.length).putRaw(raw);
   }
 
-  RecordBuffer putString(String text) {
+  public RecordBuffer putString(String text) {
     return putBytes(text.getBytes(UTF_8));
   }
 
-  RecordBuffer putMessage(MessageLite message) {
+  public RecordBuffer putMessage(MessageLite message) {
     int length = message.getSerializedSize();
     putVarint(length);
     reserve(length);
@@ -104,7 +104,7 @@ final class RecordBuffer {
     return this;
   }
 
-  byte[] toArray() {
+  public byte[] toArray() {
     return Arrays.copyOf(bytes, size);
   }
 

@@ -1,0 +1,205 @@
+package io.miso.node.codec.record;
+
+import com.google.protobuf.CodedInputStream;
+import io.miso.crdt.CausalContext;
+import io.miso.crdt.Cell;
+import io.miso.crdt.CellBased;
+import io.miso.crdt.CounterEntry;
+import io.miso.crdt.Crdt;
+import io.miso.crdt.CrdtType;
+import io.miso.crdt.DWFlag;
+import io.miso.crdt.Deadlines;
+import io.miso.crdt.Dot;
+import io.miso.crdt.DotRange;
+import io.miso.crdt.EWFlag;
+import io.miso.crdt.GCounter;
+import io.miso.crdt.GSet;
+import io.miso.crdt.LWWRegister;
+import io.miso.crdt.Lifetime;
+import io.miso.crdt.MVRegister;
+import io.miso.crdt.Mark;
+import io.miso.crdt.MaxRegister;
+import io.miso.crdt.MinRegister;
+import io.miso.crdt.ORSet;
+import io.miso.crdt.PNCounter;
+import io.miso.crdt.RWSet;
+import io.miso.crdt.ReplicaId;
+import io.miso.crdt.Stamped;
+import io.miso.crdt.Value;
+import io.miso.crdt.WriteTimes;
+import io.miso.node.codec.parts.CausalCodec;
+import io.miso.node.codec.parts.ReplicaTable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Decodes the body of one state of {@link StateEncoder}. It trusts no count, and throws {@link IllegalArgumentException} if the state breaks an invariant. */
+final class StateDecoder {
+  private static final List<Cell.Kind> CELL_KINDS = List.of(Cell.Kind.ASSIGNMENT, Cell.Kind.CONTRIBUTION, Cell.Kind.RESET);
+
+  /** Reads the payload of a dot, after its tag. */
+  private interface Payload<W> {
+    W read(int tag) throws IOException;
+  }
+
+  private final CodedInputStream in;
+  private final List<ReplicaId> replicas;
+  private final long baseMs;
+  private long lastStamp;
+
+  StateDecoder(CodedInputStream in, List<ReplicaId> replicas, long baseMs) {
+    this.in = in;
+    this.replicas = replicas;
+    this.baseMs = baseMs;
+  }
+
+  Crdt<?> read(CrdtType type, WriteTimes times) throws IOException {
+    Crdt<?> content = readContent(type);
+    Deadlines deadlines = in.isAtEnd() ? content.deadlines() : readDeadlines(type);
+    require(in.isAtEnd(), "a state has trailing bytes");
+    return content.withMetadata(deadlines, times);
+  }
+
+  private static void require(boolean condition, String otherwise) {
+    if (!condition) {
+      throw new IllegalArgumentException(otherwise);
+    }
+  }
+
+  private static boolean hasFlag(long flagged) {
+    return (flagged & 1) != 0;
+  }
+
+  private ReplicaId replica(long index) {
+    require(index >= 0 && index < replicas.size(), "a replica index is out of range");
+    return replicas.get((int) index);
+  }
+
+  private Crdt<?> readContent(CrdtType type) throws IOException {
+    if (type == CrdtType.PNCOUNTER || type == CrdtType.GCOUNTER) {
+      return readCounter(type);
+    }
+    CausalContext context = readContext();
+    return switch (type) {
+      case LWW_REGISTER -> LWWRegister.of(readLive(this::readStamped), context);
+      case MV_REGISTER -> MVRegister.of(readLive(this::readValue), context);
+      case MAX_REGISTER -> MaxRegister.of(readLive(this::readValue), context);
+      case MIN_REGISTER -> MinRegister.of(readLive(this::readValue), context);
+      case GSET -> GSet.of(readLive(this::readValue), context);
+      case OR_SET -> ORSet.of(readLive(this::readValue), context);
+      case RW_SET -> RWSet.of(readLive(tag -> new Mark(readValue(tag), tag >> Values.FORM_BITS != 0)), context);
+      case EW_FLAG -> EWFlag.of(readLive(this::readValue).keySet(), context);
+      case DW_FLAG -> DWFlag.of(readLive(this::readValue), context);
+      default -> ((CellBased) type.empty()).rebuilt(readLive(this::readCell), context);
+    };
+  }
+
+  private Crdt<?> readCounter(CrdtType type) throws IOException {
+    long count = in.readRawVarint64();
+    List<CounterEntry> additions = readEntries(count >>> 1);
+    if (type == CrdtType.GCOUNTER) {
+      require(!hasFlag(count), "a GCounter has subtractions");
+      return GCounter.of(additions);
+    }
+    return PNCounter.of(additions, hasFlag(count) ? readEntries(in.readRawVarint64()) : List.of());
+  }
+
+  private List<CounterEntry> readEntries(long count) throws IOException {
+    List<CounterEntry> entries = new ArrayList<>(2);
+    while (entries.size() < count) {
+      long index = in.readRawVarint64();
+      entries.add(new CounterEntry(replica(index >>> 1), in.readRawVarint64(), hasFlag(index) ? in.readRawVarint64() : 0));
+    }
+    return entries;
+  }
+
+  private CausalContext readContext() throws IOException {
+    List<DotRange> runs = new ArrayList<>(1);
+    Dot end = null;
+    for (int left = in.readRawVarint32(); left > 0; left--) {
+      Dot first = readStep(in.readRawVarint64(), end);
+      end = new Dot(first.replica(), CausalCodec.above(first.sequence(), in.readRawVarint64()));
+      runs.add(new DotRange(first.replica(), first.sequence(), end.sequence()));
+    }
+    return CausalContext.ofRanges(runs);
+  }
+
+  /** Returns a dot that is greater than the previous one. */
+  private Dot readStep(long step, @Nullable Dot previous) throws IOException {
+    Dot dot = hasFlag(step) || previous == null
+        ? new Dot(replica(in.readRawVarint64()), step >>> 1)
+        : new Dot(previous.replica(), CausalCodec.above(previous.sequence(), step >>> 1));
+    require(previous == null || previous.compareTo(dot) < 0, "dots are not in ascending order");
+    return dot;
+  }
+
+  private <W> Map<Dot, W> readLive(Payload<W> payload) throws IOException {
+    Map<Dot, W> live = new LinkedHashMap<>();
+    lastStamp = 0;
+    Dot dot = null;
+    for (long step = in.readRawVarint64(); step != 0; step = in.readRawVarint64()) {
+      dot = readStep(step, dot);
+      live.put(dot, payload.read(Byte.toUnsignedInt(in.readRawByte())));
+    }
+    return live;
+  }
+
+  private Value readValue(int tag) throws IOException {
+    return Values.read(in, tag & Values.FORM_MASK);
+  }
+
+  private long readStamp() throws IOException {
+    lastStamp += in.readSInt64();
+    return lastStamp;
+  }
+
+  private Stamped readStamped(int tag) throws IOException {
+    Value value = readValue(tag);
+    return new Stamped(readStamp(), value);
+  }
+
+  private Cell readCell(int tag) throws IOException {
+    int number = tag >> (2 * Values.FORM_BITS);
+    require(number < CELL_KINDS.size(), "a cell is of an unknown kind");
+    Cell.Kind kind = CELL_KINDS.get(number);
+    Value key = readValue(tag);
+    Value value = readValue(tag >> Values.FORM_BITS);
+    long stamp = readStamp();
+    Dot target = kind == Cell.Kind.RESET ? new Dot(replica(in.readRawVarint64()), in.readRawVarint64()) : null;
+    return new Cell(kind, key, stamp, value, target);
+  }
+
+  private Deadlines readDeadlines(CrdtType type) throws IOException {
+    long count = in.readRawVarint64();
+    require(count >>> 1 > 0, "the list of lifetimes is empty");
+    List<Lifetime> lifetimes = new ArrayList<>(1);
+    while (lifetimes.size() < count >>> 1) {
+      lifetimes.add(readLifetime());
+    }
+    return Deadlines.of(lifetimes, hasFlag(count) ? readContent(type) : null);
+  }
+
+  private Lifetime readLifetime() throws IOException {
+    ReplicaId id = replica(in.readRawVarint64());
+    long assignments = in.readRawVarint64();
+    if (assignments != 0) {
+      long deadlineMs = baseMs + in.readSInt64();
+      return Lifetime.ofOneReplica(id, assignments, deadlineMs, deadlineMs + in.readSInt64(), baseMs + in.readSInt64(), in.readRawVarint64());
+    }
+    List<ReplicaId> members = new ArrayList<>(2);
+    for (int left = in.readRawVarint32(); left > 0; left--) {
+      members.add(replica(in.readRawVarint64()));
+    }
+    ReplicaTable.requireAscending(members, "members of a lifetime");
+    MVRegister deadline = (MVRegister) readContent(CrdtType.MV_REGISTER);
+    deadline.forEachLive((dot, value) -> require(value instanceof Value.Whole, "a deadline is not an integer"));
+    long keepUntilMs = baseMs + in.readSInt64();
+    long startMs = baseMs + in.readSInt64();
+    long deletions = in.readRawVarint64();
+    require(startMs >= 0 && deletions >= 0, "a lifetime has a number that is out of range");
+    return new Lifetime(id, members, deadline, keepUntilMs, startMs, deletions);
+  }
+}

@@ -1,0 +1,242 @@
+package io.miso.node.codec.record;
+
+import io.miso.crdt.BoundedCounter;
+import io.miso.crdt.CausalContext;
+import io.miso.crdt.Cell;
+import io.miso.crdt.CounterEntry;
+import io.miso.crdt.Crdt;
+import io.miso.crdt.CrdtType;
+import io.miso.crdt.Deadlines;
+import io.miso.crdt.Dot;
+import io.miso.crdt.DotRange;
+import io.miso.crdt.Dotted;
+import io.miso.crdt.GCounter;
+import io.miso.crdt.Lifetime;
+import io.miso.crdt.Mark;
+import io.miso.crdt.ORMap;
+import io.miso.crdt.PNCounter;
+import io.miso.crdt.ReplicaId;
+import io.miso.crdt.Stamped;
+import io.miso.crdt.Value;
+import io.miso.crdt.WriteTimes;
+import io.miso.node.codec.StateCodec;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes the states and deltas of one {@link RecordSequence}, with any number of writers. The body refers to replicas by their index in the header, so it can be
+ * decoded later. The caller stores the type. All numbers are varints, and "x+f" is twice x plus the flag f.
+ *
+ * <pre>
+ * state:     count+others, (replica, write time)*, [count, replica*], length, content, [deadlines]
+ * counter:   entries+subtractions, entry*, [count, entry*]
+ * entry:     index+removed, total, [removed]
+ * causal:    count, (gap+new replica, [index], further dots)*, (step+new replica, [index], write)*, 0
+ * write:     tag, [key], value, [stamp minus the previous one], [index, sequence of a reset's target]
+ * deadlines: count+observed, lifetime*, [content]
+ * lifetime:  index, assignments, deadline, keep until, start, deletions; the times as differences
+ *            index, 0, count, member index*, causal, keep until, start, deletions
+ * </pre>
+ *
+ * <p>The content of an {@link ORMap} or a {@link BoundedCounter} is a {@code CrdtState}, which includes the deadlines and write times.
+ */
+public final class StateEncoder {
+  /** Up to this many replicas are found without an index. */
+  private static final int MAX_UNINDEXED = 8;
+
+  private final RecordSequence sequence;
+  private final RecordBuffer body = new RecordBuffer(0);
+  private final List<ReplicaId> replicas = new ArrayList<>(2);
+  private @Nullable Map<ReplicaId, Integer> indexes;
+  private @Nullable Dot lastDot;
+  private long lastStamp;
+
+  public StateEncoder(RecordSequence sequence) {
+    this.sequence = sequence;
+  }
+
+  /** Encodes a state outside any sequence. */
+  public static byte[] encode(Crdt<?> state) {
+    RecordBuffer out = new RecordBuffer(0).putByte(state.type().number());
+    new StateEncoder(new RecordSequence()).write(out, state);
+    return out.toArray();
+  }
+
+  static boolean isMessage(CrdtType type) {
+    return type == CrdtType.OR_MAP || type == CrdtType.BOUNDED_COUNTER;
+  }
+
+  public void write(RecordBuffer out, Crdt<?> state) {
+    if (isMessage(state.type())) {
+      out.putByte(0).putMessage(StateCodec.encode(state));
+      return;
+    }
+    replicas.clear();
+    indexes = null;
+    body.clear();
+    WriteTimes times = state.writeTimes();
+    long baseMs = sequence.lastTimeMs();
+    for (int i = 0; i < times.size(); i++) {
+      add(times.replica(i));
+      baseMs = times.timeMs(i);
+    }
+    writeContent(state);
+    if (!state.deadlines().isEmpty()) {
+      writeDeadlines(state.deadlines(), baseMs);
+    }
+    writeHeader(out, times);
+    out.putVarint(body.size()).putRaw(body);
+  }
+
+  private void writeHeader(RecordBuffer out, WriteTimes times) {
+    int others = replicas.size() - times.size();
+    out.putVarint(flagged(times.size(), others > 0));
+    for (int i = 0; i < times.size(); i++) {
+      sequence.writeReplica(out, times.replica(i));
+      sequence.writeTime(out, times.timeMs(i));
+    }
+    if (others > 0) {
+      out.putVarint(others);
+      for (int i = times.size(); i < replicas.size(); i++) {
+        sequence.writeReplica(out, replicas.get(i));
+      }
+    }
+  }
+
+  private static long flagged(long number, boolean flag) {
+    return number << 1 | (flag ? 1 : 0);
+  }
+
+  private int indexOf(ReplicaId replica) {
+    int known = indexes == null ? replicas.indexOf(replica) : indexes.getOrDefault(replica, -1);
+    return known >= 0 ? known : add(replica);
+  }
+
+  private int add(ReplicaId replica) {
+    replicas.add(replica);
+    if (replicas.size() > MAX_UNINDEXED) {
+      indexes = indexes == null ? new HashMap<>() : indexes;
+      while (indexes.size() < replicas.size()) {
+        indexes.put(replicas.get(indexes.size()), indexes.size());
+      }
+    }
+    return replicas.size() - 1;
+  }
+
+  private void writeContent(Crdt<?> state) {
+    if (state instanceof PNCounter counter) {
+      writeCounter(counter.additions(), counter.subtractions());
+    } else if (state instanceof GCounter counter) {
+      writeCounter(counter.entries(), List.of());
+    } else {
+      writeContext(state.context());
+      lastDot = null;
+      lastStamp = 0;
+      ((Dotted<?>) state).forEachLive(this::writeLive);
+      body.putByte(0);
+    }
+  }
+
+  private void writeCounter(List<CounterEntry> additions, List<CounterEntry> subtractions) {
+    body.putVarint(flagged(additions.size(), !subtractions.isEmpty()));
+    writeEntries(additions);
+    if (!subtractions.isEmpty()) {
+      body.putVarint(subtractions.size());
+      writeEntries(subtractions);
+    }
+  }
+
+  private void writeEntries(List<CounterEntry> entries) {
+    for (int i = 0; i < entries.size(); i++) {
+      CounterEntry entry = entries.get(i);
+      body.putVarint(flagged(indexOf(entry.replica()), entry.removed() > 0)).putVarint(entry.total());
+      if (entry.removed() > 0) {
+        body.putVarint(entry.removed());
+      }
+    }
+  }
+
+  private void writeContext(CausalContext context) {
+    List<DotRange> runs = context.ranges();
+    body.putVarint(runs.size());
+    DotRange last = null;
+    for (int i = 0; i < runs.size(); i++) {
+      DotRange run = runs.get(i);
+      writeStep(run.replica(), run.first(), last == null || !last.replica().equals(run.replica()) ? 0 : last.last());
+      body.putVarint(run.last() - run.first());
+      last = run;
+    }
+  }
+
+  /** @param previous the sequence number from which the step leads; 0 if that was of another replica */
+  private void writeStep(ReplicaId replica, long number, long previous) {
+    body.putVarint(flagged(number - previous, previous == 0));
+    if (previous == 0) {
+      body.putVarint(indexOf(replica));
+    }
+  }
+
+  private void writeLive(Dot dot, Object write) {
+    writeStep(dot.replica(), dot.sequence(), lastDot == null || !lastDot.replica().equals(dot.replica()) ? 0 : lastDot.sequence());
+    lastDot = dot;
+    if (write instanceof Cell cell) {
+      writeCell(cell);
+    } else if (write instanceof Stamped stamped) {
+      writeValue(stamped.value(), 0);
+      writeStamp(stamped.stamp());
+    } else if (write instanceof Mark mark) {
+      writeValue(mark.element(), mark.present() ? 1 : 0);
+    } else {
+      writeValue((Value) write, 0);
+    }
+  }
+
+  /** @param above the bits of the tag above the form */
+  private void writeValue(Value value, int above) {
+    int form = Values.formOf(value);
+    Values.write(body.putByte(above << Values.FORM_BITS | form), form, value);
+  }
+
+  private void writeCell(Cell cell) {
+    int form = Values.formOf(cell.value());
+    writeValue(cell.key(), cell.kind().number() << Values.FORM_BITS | form);
+    Values.write(body, form, cell.value());
+    writeStamp(cell.stamp());
+    Dot target = cell.target();
+    if (target != null) {
+      body.putVarint(indexOf(target.replica())).putVarint(target.sequence());
+    }
+  }
+
+  private void writeStamp(long stamp) {
+    body.putSigned(stamp - lastStamp);
+    lastStamp = stamp;
+  }
+
+  private void writeDeadlines(Deadlines deadlines, long baseMs) {
+    List<Lifetime> lifetimes = deadlines.lifetimes();
+    body.putVarint(flagged(lifetimes.size(), deadlines.observed().isPresent()));
+    for (int i = 0; i < lifetimes.size(); i++) {
+      writeLifetime(lifetimes.get(i), baseMs);
+    }
+    deadlines.observed().ifPresent(this::writeContent);
+  }
+
+  private void writeLifetime(Lifetime lifetime, long baseMs) {
+    long assignments = lifetime.assignmentsIfOnlyOf(lifetime.id());
+    body.putVarint(indexOf(lifetime.id())).putVarint(assignments);
+    if (assignments > 0) {
+      body.putSigned(lifetime.deadlineMs() - baseMs);
+    } else {
+      body.putVarint(lifetime.members().size());
+      lifetime.members().forEach(member -> body.putVarint(indexOf(member)));
+      writeContent(lifetime.deadline());
+    }
+    body.putSigned(lifetime.keepUntilMs() - (assignments > 0 ? lifetime.deadlineMs() : baseMs))
+        .putSigned(lifetime.startMs() - baseMs)
+        .putVarint(lifetime.deletions());
+  }
+}

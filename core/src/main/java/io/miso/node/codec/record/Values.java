@@ -1,0 +1,57 @@
+package io.miso.node.codec.record;
+
+import com.google.protobuf.CodedInputStream;
+import io.miso.crdt.ByteValue;
+import io.miso.crdt.Value;
+import io.miso.node.codec.parts.ValueCodec;
+import java.io.IOException;
+
+/** Encodes a value. Its form takes three bits, which the caller writes. */
+final class Values {
+  static final int FORM_BITS = 3;
+  static final int FORM_MASK = (1 << FORM_BITS) - 1;
+
+  private static final int TEXT = 0;
+  private static final int WHOLE = 1;
+  private static final int TRUE = 2;
+  private static final int BYTES = 3;
+  private static final int REAL = 4;
+  private static final int MESSAGE = 5;
+
+  private Values() {}
+
+  static int formOf(Value value) {
+    return switch (value.kind()) {
+      case TEXT -> TEXT;
+      case BYTES -> BYTES;
+      case NUMBER -> value instanceof Value.Whole ? WHOLE : REAL;
+      case BOOLEAN -> ((Value.Bool) value).value() ? TRUE : MESSAGE;
+      case NULL, ARRAY, OBJECT -> MESSAGE;
+    };
+  }
+
+  static void write(RecordBuffer out, int form, Value value) {
+    switch (form) {
+      case TEXT -> out.putString(((Value.Text) value).value());
+      case WHOLE -> out.putSigned(((Value.Whole) value).value());
+      case BYTES -> out.putBytes(((ByteValue) value).bytes());
+      case REAL -> out.putFixed(Double.doubleToLongBits(((Value.Real) value).value()));
+      case MESSAGE -> out.putMessage(ValueCodec.encode(value));
+      default -> {
+        assert form == TRUE : "unknown form " + form;
+      }
+    }
+  }
+
+  static Value read(CodedInputStream in, int form) throws IOException {
+    return switch (form) {
+      case TEXT -> Value.of(in.readStringRequireUtf8());
+      case WHOLE -> Value.of(in.readSInt64());
+      case TRUE -> Value.of(true);
+      case BYTES -> Value.of(in.readByteArray());
+      case REAL -> Value.of(in.readDouble());
+      case MESSAGE -> ValueCodec.decode(io.miso.grpc.replication.v1.Value.parseFrom(in.readByteArray()));
+      default -> throw new IOException("a value has the unknown form " + form);
+    };
+  }
+}
