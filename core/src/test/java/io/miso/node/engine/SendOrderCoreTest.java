@@ -14,7 +14,7 @@ import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.outbox.LogReview;
 import io.miso.node.replication.outbox.Outbox;
-import io.miso.node.replication.outbox.Packing.Outgoing;
+import io.miso.node.replication.outbox.Outgoing;
 import io.miso.node.replication.outbox.RecordedLosses;
 import java.io.IOException;
 import java.time.Duration;
@@ -156,6 +156,7 @@ final class SendOrderCoreTest {
     Copies copies = Copies.in(node.objects.table());
     Outbox outbox = new Outbox(
         new Outbox.Bounds(1, 1 << 20, 1 << 20, 1_000),
+        false,
         new LogReview(copies, Duration.ofMinutes(1)),
         new RecordedLosses());
 

@@ -37,7 +37,7 @@ final class LogReplicationCoreTest {
 
     assertThat(node.batches().get(0).getEncoded(0)).isSameAs(entry.encoded());
     assertThat(peer.status(node.nowMs + 30).getOldestUnacknowledgedMs()).isEqualTo(30);
-    assertThat(peer.load().byKey()).isZero();
+    assertThat(peer.load().states()).isZero();
     node.acknowledgeAll();
     assertThat(peer.load().unacknowledged()).isZero();
     assertThat(status().getLag().getCount()).isOne();
@@ -63,7 +63,7 @@ final class LogReplicationCoreTest {
 
     node.refuse(1, 2);
 
-    assertThat(synced).containsExactly(false, true);
+    assertThat(synced).containsExactly(true, false);
   }
 
   @Test

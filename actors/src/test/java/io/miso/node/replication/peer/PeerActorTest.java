@@ -40,7 +40,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -203,7 +202,8 @@ final class PeerActorTest {
   void whatWasNotAcknowledged_goesOutOnTheNextStream() throws Exception {
     Stream broken = attach();
     broken.row(1, "f", true);
-    peer.tell(new PeerCore.Enqueue(Map.of(TestScope.COUNTER, Deltas.of(counted(5))), 1, false));
+    peer.tell(new PeerCore.Append(
+        List.of(Deltas.entry(TestScope.COUNTER, Deltas.of(counted(5)))), 1, false));
     settle();
     assertThat(onlyUpdate(broken).getFull()).isFalse();
     broken.link.onClosed(null);
@@ -356,7 +356,7 @@ final class PeerActorTest {
         .get(20, TimeUnit.SECONDS);
     for (int i = 0; i < 1000; i++) {
       CrdtKey key = new CrdtKey(TestScope.OBJECT, i + "x".repeat(200), CrdtType.PNCOUNTER);
-      narrow.tell(new PeerCore.Enqueue(Map.of(key, Deltas.of(counted(1))), 1, false));
+      narrow.tell(new PeerCore.Append(List.of(Deltas.entry(key, Deltas.of(counted(1)))), 1, false));
     }
     CompletableFuture<PeerStatus> status = new CompletableFuture<>();
     narrow.tell(new PeerCore.GetStatus(status));

@@ -32,6 +32,7 @@ import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.log.LogEntry;
 import io.miso.node.replication.log.LogRecord;
+import io.miso.node.replication.outbox.Deltas;
 import io.miso.node.replication.outbox.PeerTraffic;
 import io.miso.node.replication.position.Feeds;
 import io.miso.node.replication.position.Joined;
@@ -48,7 +49,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -235,7 +235,7 @@ final class TestPeer {
   }
 
   void enqueue(CrdtKey key, Delta delta, long atMs) {
-    peer.enqueue(Map.of(key, delta), ++lastIndex, false, atMs);
+    peer.append(List.of(Deltas.entry(key, delta)), ++lastIndex, false, atMs);
   }
 
   /**

@@ -129,7 +129,7 @@ final class LargeStateSimTest {
   }
 
   private void assertQueuesWereBounded() {
-    assertThat(mostWaiting).as("CRDTs queued by key").isLessThanOrEqualTo(MOST_WAITING);
+    assertThat(mostWaiting).as("due states").isLessThanOrEqualTo(MOST_WAITING);
     assertThat(mostBytes).as("queued bytes").isLessThanOrEqualTo(256 * 1024);
     assertThat(mostWaiting + mostBytes).isPositive();
   }
@@ -172,7 +172,7 @@ final class LargeStateSimTest {
   private void run(int seconds) {
     for (int i = 0; i < 10 * seconds; i++) {
       world.time().runUntil(world.time().nowMs() + 100);
-      mostWaiting = Math.max(mostWaiting, life(one).peers().sumOfLoads(Outbox.Load::byKey));
+      mostWaiting = Math.max(mostWaiting, life(one).peers().sumOfLoads(Outbox.Load::states));
       mostBytes = Math.max(mostBytes, life(one).peers().sumOfLoads(Outbox.Load::pendingBytes));
     }
   }

@@ -20,7 +20,7 @@ import io.miso.grpc.replication.v1.SummaryRequest;
 import io.miso.node.codec.StateCodec;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
-import io.miso.node.replication.outbox.Packing.Outgoing;
+import io.miso.node.replication.outbox.Outgoing;
 import io.miso.node.replication.stream.PeerIdentity;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,8 +8,6 @@ import io.miso.node.codec.MalformedStateException;
 import io.miso.node.codec.SummaryCodec;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.replication.outbox.Outbox;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Exchanges summaries of large replicas with a peer, so that each node sends only the data that the
@@ -51,15 +49,9 @@ public final class SummaryExchange {
   /**
    * Handles a peer's response.
    *
-   * @param snapshots returns the latest full state to send for a CRDT, or null if this node no
-   *     longer has a replica
    * @throws MalformedStateException if the response is not of a type that this node knows
    */
-  public static void answered(
-      SummaryAnswer answer,
-      Outbox outbox,
-      Function<CrdtKey, Outbox.@Nullable Snapshot> snapshots,
-      long nowMs)
+  public static void answered(SummaryAnswer answer, Outbox outbox, Outbox.Snapshots snapshots)
       throws MalformedStateException {
     CrdtKey key = key(answer.getAddress(), answer.getType());
     switch (answer.getContentCase()) {
@@ -70,7 +62,7 @@ public final class SummaryExchange {
               "the type of a summary differs from the type of its CRDT");
         }
         outbox.answered(
-            key, answer.getNumber(), SummaryCodec.decode(answer.getSummary()), snapshots, nowMs);
+            key, answer.getNumber(), SummaryCodec.decode(answer.getSummary()), snapshots);
       }
       case CONTENT_NOT_SET -> {
         // From a later version. The request will be repeated.

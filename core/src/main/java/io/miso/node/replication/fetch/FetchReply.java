@@ -7,7 +7,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.log.LogRecord;
-import io.miso.node.replication.outbox.Packing;
+import io.miso.node.replication.outbox.DueStates;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -43,7 +43,7 @@ public record FetchReply(RestoreAnswer answer, Set<CrdtKey> left) {
       // A replica without an initial fetch of its own may lack what other peers have.
       answer.setComplete(answer.getComplete() || replica.latest().restored());
       room -= LogRecord.weight(key, state);
-      if (room < 0 || state.weight() > Packing.DIRECT_BYTES) {
+      if (room < 0 || state.weight() > DueStates.DIRECT_BYTES) {
         left.add(key);
       } else {
         answer.addUpdates(Frames.update(key, state, true));

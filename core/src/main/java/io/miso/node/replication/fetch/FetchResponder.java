@@ -9,7 +9,6 @@ import io.miso.grpc.replication.v1.RestoreRequest;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.exchange.Frames;
-import io.miso.node.replication.outbox.Packing.Outgoing.Kind;
 import io.miso.node.replication.outbox.PeerTraffic;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,7 +57,10 @@ record FetchResponder(Copies copies, PeerTraffic traffic, PeerFetches.Link link)
     for (CrdtUpdate update : reply.answer().getUpdatesList()) {
       answer.addUpdates(update);
       traffic.stateSent(
-          update.getAddress().getFunction(), Kind.FULL, false, update.getSerializedSize());
+          update.getAddress().getFunction(),
+          PeerTraffic.As.FULL,
+          false,
+          update.getSerializedSize());
     }
     if (reply.answer().getComplete()) {
       answer.addComplete(index);

@@ -19,8 +19,7 @@ public final class LogCodec {
   static EncodedStates encode(List<LogRecord> records) {
     JournalEntry entry = new JournalEntry();
     for (LogRecord record : records) {
-      entry.addForPeers(
-          record.key(), record.delta().state(), record.kind() != LogRecord.Kind.DELTA);
+      entry.addForPeers(record.key(), record.delta().state(), record.kind().isFull());
     }
     return EncodedStates.newBuilder()
         .setCount(records.size())

@@ -68,7 +68,7 @@ public final class LogEntry {
       sinceMs[i] = record.delta().sinceMs();
       joinsPrevious.set(i, record.joinsPrevious());
       totalWeight += record.weight();
-      deltaCount += record.kind() == LogRecord.Kind.DELTA ? 1 : 0;
+      deltaCount += record.kind().isFull() ? 0 : 1;
       expiring.set(i, record.delta().state().expires());
     }
     weight = totalWeight;
@@ -95,9 +95,9 @@ public final class LogEntry {
     return Math.min(MAX_WEIGHT, batchBytes);
   }
 
-  /** Returns an entry that replaces this one, with only some of its records. */
-  public LogEntry with(List<LogRecord> remaining) {
-    return isBulk() ? ofBulk(remaining, encoded.getBulk()) : of(function, remaining);
+  /** Returns an entry that replaces this one, with other records. */
+  public LogEntry with(List<LogRecord> records) {
+    return isBulk() ? ofBulk(records, encoded.getBulk()) : of(function, records);
   }
 
   public String function() {
@@ -106,6 +106,24 @@ public final class LogEntry {
 
   public boolean isBulk() {
     return encoded.hasBulk();
+  }
+
+  /** Returns true if the entry is a part of a split delta. Such an entry has one record. */
+  public boolean isPart() {
+    return kinds.length == 1 && kinds[0].isPart();
+  }
+
+  /** Returns true if both entries are parts of the same split delta. */
+  public boolean isPartOfSameDelta(LogEntry other) {
+    return isPart()
+        && other.isPart()
+        && keys[0].equals(other.keys[0])
+        && versions(0).equals(other.versions(0));
+  }
+
+  /** Returns true if a receiver may reject the encoded entry for its size, so that its records have to travel as plain updates. */
+  public boolean isOversized() {
+    return size() > MAX_ATOMIC_RECORDS || plainBytes() > 3 * MAX_ATOMIC_WEIGHT;
   }
 
   public EncodedStates encoded() {
@@ -128,6 +146,10 @@ public final class LogEntry {
 
   /** Returns how much of a batch's size the entry takes; compression does not count. */
   public long wireWeight() {
+    return isOversized() ? Math.max(weight, plainBytes()) : plainBytes();
+  }
+
+  private long plainBytes() {
     return Math.max(encoded.getSerializedSize(), LogCodec.plainBytes(encoded));
   }
 

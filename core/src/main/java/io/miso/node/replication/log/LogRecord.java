@@ -18,10 +18,22 @@ public record LogRecord(CrdtKey key, Kind kind, Delta delta, boolean joinsPrevio
   public enum Kind {
     /** Local changes. */
     DELTA,
+    /** A part of a delta that is too large for one entry. */
+    PART,
+    /** Such a part that must follow the acknowledgement of the others. See {@link Parts}. */
+    REMOVALS,
     /** The whole state of a deleted CRDT. */
     TOMBSTONE,
-    /** The whole state of a live CRDT, in a scan. */
-    STATE
+    /** The whole state of a live CRDT, in a scan or in place of an outdated record. */
+    STATE;
+
+    public boolean isPart() {
+      return this == PART || this == REMOVALS;
+    }
+
+    public boolean isFull() {
+      return this == TOMBSTONE || this == STATE;
+    }
   }
 
   /** Returns an estimate of the record's size in bytes. */

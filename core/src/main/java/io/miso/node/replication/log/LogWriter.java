@@ -1,83 +1,106 @@
 package io.miso.node.replication.log;
 
+import io.miso.crdt.Crdt;
 import io.miso.node.engine.debounce.Delta;
-import io.miso.node.operation.CrdtKey;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
-/** Cuts the records of one function into entries. Adjacent records of one object stay in one entry if they fit, and otherwise those of each transaction. */
+/**
+ * Cuts the records of one function into entries. Adjacent records of one object stay in one entry if they fit, and otherwise those of each transaction. A
+ * transaction that exceeds a batch takes several entries, and such a delta is split into {@link Parts}.
+ */
 public final class LogWriter {
   private final String function;
-  private final long maxWeight;
-  private final Consumer<LogEntry> entries;
+  private final long batchBytes;
+  private final List<LogEntry> entries = new ArrayList<>();
   private final List<LogRecord> entry = new ArrayList<>();
   private long entryWeight;
 
-  private LogWriter(String function, long maxWeight, Consumer<LogEntry> entries) {
+  private LogWriter(String function, long batchBytes) {
     this.function = function;
-    this.maxWeight = maxWeight;
-    this.entries = entries;
+    this.batchBytes = batchBytes;
   }
 
-  /**
-   * Encodes records.
-   *
-   * @param tooLarge receives the deltas of each transaction that is larger than an entry may be
-   */
-  public static void write(
-      String function,
-      List<LogRecord> records,
-      long maxWeight,
-      Consumer<LogEntry> entries,
-      Consumer<Map<CrdtKey, Delta>> tooLarge) {
-    LogWriter writer = new LogWriter(function, maxWeight, entries);
-    forEachRun(records, LogWriter::areOfOneObject, ofObject -> {
-      if (!writer.tryAdd(ofObject)) {
-        forEachRun(ofObject, LogWriter::areOfOneTransaction, transaction -> {
-          if (!writer.tryAdd(transaction)) {
-            writer.finishEntry();
-            tooLarge.accept(deltas(transaction));
-          }
-        });
-      }
-    });
+  /** Encodes records. Only an entry with a single value that cannot be split is larger than a batch. */
+  public static List<LogEntry> write(String function, List<LogRecord> records, long batchBytes) {
+    LogWriter writer = new LogWriter(function, batchBytes);
+    forEachRun(records, LogWriter::areOfOneObject, writer::addObject);
     writer.finishEntry();
+    return writer.entries;
   }
 
-  /** Adds records to one entry. Returns false if they are too large for that. */
-  private boolean tryAdd(List<LogRecord> records) {
+  private void addObject(List<LogRecord> records) {
+    if (records.size() > LogEntry.MAX_ATOMIC_RECORDS
+        || !tryAdd(records, Math.min(batchBytes, LogEntry.MAX_ATOMIC_WEIGHT))) {
+      forEachRun(records, (previous, next) -> next.joinsPrevious(), this::addTransaction);
+    }
+  }
+
+  private void addTransaction(List<LogRecord> records) {
+    if (tryAdd(records, batchBytes)) {
+      return;
+    }
+    List<LogRecord> small =
+        records.stream().filter(each -> each.weight() <= batchBytes).toList();
+    if (!tryAdd(small, batchBytes)) {
+      small.forEach(each -> add(List.of(each), each.weight()));
+    }
+    records.stream().filter(each -> each.weight() > batchBytes).forEach(this::addInParts);
+  }
+
+  private void addInParts(LogRecord record) {
+    finishEntry();
+    Crdt<?> state = record.delta().state();
+    // The size of a part is approximate, and its address comes on top.
+    long weight = Math.max(1, LogEntry.maxWeight(batchBytes - batchBytes / 8));
+    if (state.isEmpty()) {
+      add(List.of(record), record.weight());
+    } else if (record.kind() == LogRecord.Kind.DELTA) {
+      Parts parts = Parts.of(state, state.context(), weight);
+      addParts(record, LogRecord.Kind.PART, parts.writes());
+      addParts(record, LogRecord.Kind.REMOVALS, parts.removals());
+    } else {
+      addParts(record, record.kind(), state.chunks(weight));
+    }
+  }
+
+  private void addParts(LogRecord whole, LogRecord.Kind kind, Iterator<? extends Crdt<?>> parts) {
+    parts.forEachRemaining(part -> {
+      Delta delta = new Delta(part, whole.delta().sinceMs(), whole.delta().versions());
+      entries.add(LogEntry.of(function, List.of(new LogRecord(whole.key(), kind, delta, false))));
+    });
+  }
+
+  /** Adds records to one entry. Returns false if they exceed the given weight. */
+  private boolean tryAdd(List<LogRecord> records, long maxWeight) {
     long weight = 0;
     for (int i = 0; i < records.size(); i++) {
       weight += records.get(i).weight();
     }
-    if (weight > maxWeight || records.size() > LogEntry.MAX_ATOMIC_RECORDS) {
-      return false;
+    if (weight <= maxWeight) {
+      add(records, weight);
     }
-    if (entryWeight + weight > LogEntry.maxWeight(maxWeight)
+    return weight <= maxWeight;
+  }
+
+  private void add(List<LogRecord> records, long weight) {
+    if (entryWeight + weight > LogEntry.maxWeight(batchBytes)
         || entry.size() + records.size() > LogEntry.MAX_RECORDS) {
       finishEntry();
     }
     entry.addAll(records);
     entryWeight += weight;
-    return true;
   }
 
   private void finishEntry() {
     if (!entry.isEmpty()) {
-      entries.accept(LogEntry.of(function, entry));
+      entries.add(LogEntry.of(function, entry));
       entry.clear();
       entryWeight = 0;
     }
-  }
-
-  /** Visits the deltas of records, those of one transaction together. */
-  public static void forEachTransaction(
-      List<LogRecord> records, Consumer<Map<CrdtKey, Delta>> visitor) {
-    forEachRun(records, LogWriter::areOfOneTransaction, run -> visitor.accept(deltas(run)));
   }
 
   /** Visits the longest sublists in which each record belongs to the previous one. */
@@ -96,15 +119,5 @@ public final class LogWriter {
 
   private static boolean areOfOneObject(LogRecord previous, LogRecord next) {
     return previous.key().object().equals(next.key().object());
-  }
-
-  private static boolean areOfOneTransaction(LogRecord previous, LogRecord next) {
-    return next.joinsPrevious() && areOfOneObject(previous, next);
-  }
-
-  private static Map<CrdtKey, Delta> deltas(List<LogRecord> records) {
-    Map<CrdtKey, Delta> deltas = new LinkedHashMap<>();
-    records.forEach(record -> deltas.put(record.key(), record.delta()));
-    return deltas;
   }
 }

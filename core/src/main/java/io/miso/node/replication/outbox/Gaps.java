@@ -1,25 +1,28 @@
 package io.miso.node.replication.outbox;
 
 import io.miso.node.operation.CrdtKey;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
-import java.util.stream.Stream;
 
 /** The local changes that were dropped from one peer's queue, and that a scan has yet to replace.  */
 public final class Gaps {
-  /** @param oldest the first dropped change and its time, which stand for all */
-  private record Gap(Map.Entry<CrdtKey, Long> oldest, long records) {}
+  /** @param first the key of the first dropped change, which stands for all */
+  private record Gap(CrdtKey first, long sinceMs, long records) {}
 
   private final Map<String, Gap> gaps = new LinkedHashMap<>();
 
   void add(CrdtKey first, long sinceMs, long records) {
     gaps.merge(
         first.object().function(),
-        new Gap(Map.entry(first, sinceMs), records),
-        (before, more) -> new Gap(before.oldest(), before.records() + more.records()));
+        new Gap(first, sinceMs, records),
+        (before, more) -> new Gap(
+            before.first(),
+            Math.min(before.sinceMs(), more.sinceMs()),
+            before.records() + more.records()));
   }
 
   /**
@@ -35,8 +38,8 @@ public final class Gaps {
 
   /** Returns the functions with dropped changes. The test has to select whole functions. */
   public List<String> functionsWith(Predicate<CrdtKey> covers) {
-    return oldestChanges()
-        .map(Map.Entry::getKey)
+    return gaps.values().stream()
+        .map(Gap::first)
         .filter(covers)
         .map(key -> key.object().function())
         .toList();
@@ -46,8 +49,10 @@ public final class Gaps {
     gaps.keySet().removeIf(functions);
   }
 
-  /** Returns one dropped change per function, and its time. */
-  Stream<Map.Entry<CrdtKey, Long>> oldestChanges() {
-    return gaps.values().stream().map(Gap::oldest);
+  /** Returns a new map with the time of each function's oldest dropped change. */
+  Map<String, Long> oldestMsByFunction() {
+    Map<String, Long> oldest = new HashMap<>();
+    gaps.forEach((function, gap) -> oldest.put(function, gap.sinceMs()));
+    return oldest;
   }
 }

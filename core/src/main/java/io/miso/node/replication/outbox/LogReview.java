@@ -5,6 +5,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.replication.log.LogEntry;
 import io.miso.node.replication.log.LogRecord;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -36,12 +37,9 @@ public final class LogReview {
   /** No node drops a tombstone that is this young, even if messages take their longest. */
   private final long recentMs;
 
-  /** A node keeps a tombstone for at least twice this long. */
-  private final long keptMs;
-
   public LogReview(Replicas replicas, Duration tombstoneRetention) {
     this.replicas = replicas;
-    this.keptMs = tombstoneRetention.toMillis() / 4;
+
     this.recentMs = Math.min(MAX_RECENT_MS, tombstoneRetention.toMillis() / 8);
   }
 
@@ -68,21 +66,18 @@ public final class LogReview {
   }
 
   /** Returns true if a delta may renew data that has expired and is gone on the peer, so that the peer needs the whole state. */
-  boolean isLateRenewal(boolean hasDeadline, Versions versions, long ageMs) {
+  private boolean isLateRenewal(boolean hasDeadline, Versions versions, long ageMs) {
     return hasDeadline && versions.from() != 0 && ageMs >= recentMs;
   }
 
-  /** Returns true if this node may have deleted a replica and dropped its tombstone within this time. */
-  boolean mayHaveCollected(long elapsedMs) {
-    return elapsedMs >= keptMs;
-  }
-
-  List<CrdtKey> predecessors(CrdtKey key) {
-    return replicas.predecessors(key);
-  }
-
-  boolean isAbsent(CrdtKey key) {
-    return !replicas.isHere(key);
+  /**
+   * Returns the replicas to send for a key's current state, with the key last. Without the others, the peer could see a type conflict, and delete the new value
+   * when the old one expires.
+   */
+  List<CrdtKey> withPredecessors(CrdtKey key) {
+    List<CrdtKey> keys = new ArrayList<>(replicas.predecessors(key));
+    keys.add(key);
+    return keys;
   }
 
   private boolean isStillLive(CrdtKey key, Versions versions) {

@@ -8,7 +8,6 @@ import io.miso.grpc.node.v1.StateTraffic;
 import io.miso.grpc.replication.v1.FunctionEntry;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.PeerFrame;
-import io.miso.node.replication.outbox.Packing.Outgoing.Kind;
 import io.miso.node.replication.stream.PeerIdentity;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -111,14 +110,14 @@ public final class PeerTraffic {
    *
    * @param again true if they were sent before
    */
-  public void statesSent(String function, Kind kind, boolean again, int count, long bytes) {
-    As as = again ? As.AGAIN : countedAs(kind);
+  public void statesSent(String function, As kind, boolean again, int count, long bytes) {
+    As as = again ? As.AGAIN : kind;
     sent.add(as, count, bytes);
     functions.of(function).ifPresent(exchanged -> exchanged.sent.add(as, count, bytes));
-    fullStatesSent += kind.isOfFull() ? count : 0;
+    fullStatesSent += kind == As.DELTA ? 0 : count;
   }
 
-  public void stateSent(String function, Kind kind, boolean again, long bytes) {
+  public void stateSent(String function, As kind, boolean again, long bytes) {
     statesSent(function, kind, again, 1, bytes);
   }
 
@@ -185,14 +184,6 @@ public final class PeerTraffic {
         .setFrameBytesSent(framesSent.bytes)
         .setFrameBytesReceived(framesReceived.bytes)
         .addAllTraffic(functions.status(ages));
-  }
-
-  private static As countedAs(Kind kind) {
-    return switch (kind) {
-      case DELTA, PART_OF_DELTA -> As.DELTA;
-      case FULL -> As.FULL;
-      case PART_OF_FULL -> As.DIFFERENCE;
-    };
   }
 
   /**
@@ -300,7 +291,7 @@ public final class PeerTraffic {
   }
 
   /** The category in which a state is counted. */
-  enum As {
+  public enum As {
     DELTA,
     FULL,
     DIFFERENCE,

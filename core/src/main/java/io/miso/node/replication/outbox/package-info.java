@@ -1,6 +1,6 @@
 /**
- * The replication queue for one peer: joins deltas, packs batches and tracks acknowledgements. In:
- * deltas, acknowledgements. Out: the next batch.
+ * The replication queue for one peer: packs batches and tracks acknowledgements. In: log entries,
+ * keys whose states are due, acknowledgements. Out: the next batch.
  */
 @NullMarked
 package io.miso.node.replication.outbox;

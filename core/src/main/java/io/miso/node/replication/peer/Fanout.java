@@ -46,12 +46,12 @@ import org.jspecify.annotations.Nullable;
 final class Fanout {
   private final FunctionDirectory directory;
   private final PeerTable table;
-  private final long maxEntryWeight;
+  private final long batchBytes;
 
   Fanout(FunctionDirectory directory, PeerTable table, NodeSettings.Replication settings) {
     this.directory = directory;
     this.table = table;
-    this.maxEntryWeight = Math.min(settings.batchBytes(), LogEntry.MAX_ATOMIC_WEIGHT);
+    this.batchBytes = settings.batchBytes();
   }
 
   private Connections connections() {
@@ -259,7 +259,7 @@ final class Fanout {
       List<LongConsumer> messages) {
     assert changes.stream().allMatch(LocalChange::isOnDisk)
         : "a change of " + function + " is sent before it is on disk";
-    addEntries(function, changes, peers.stream(), maxEntryWeight, isRelayed, messages);
+    addEntries(function, changes, peers.stream(), batchBytes, isRelayed, messages);
   }
 
   private void addForUplinks(
@@ -269,7 +269,7 @@ final class Fanout {
       List<LongConsumer> messages) {
     long maxWeight = uplinks.stream()
         .mapToLong(uplink -> uplink.link().terms().batchBytes())
-        .reduce(maxEntryWeight, Math::min);
+        .reduce(batchBytes, Math::min);
     addEntries(
         function, changes, uplinks.stream().map(UplinkState::node), maxWeight, true, messages);
   }
@@ -323,21 +323,11 @@ final class Fanout {
     }
     List<LogRecord> records = new ArrayList<>(changes.size());
     changes.forEach(change -> records.add(toRecord(change)));
-    List<LogEntry> entries = new ArrayList<>();
-    Runnable flush = () -> {
-      if (!entries.isEmpty()) {
-        List<LogEntry> some = List.copyOf(entries);
-        messages.add(index ->
-            targets.forEach(peer -> peer.tell(new PeerCore.Append(some, index, isRelayed))));
-        entries.clear();
-      }
-    };
-    LogWriter.write(function, records, maxWeight, entries::add, deltas -> {
-      flush.run();
+    List<LogEntry> entries = List.copyOf(LogWriter.write(function, records, maxWeight));
+    if (!entries.isEmpty()) {
       messages.add(index ->
-          targets.forEach(peer -> peer.tell(new PeerCore.Enqueue(deltas, index, isRelayed))));
-    });
-    flush.run();
+          targets.forEach(peer -> peer.tell(new PeerCore.Append(entries, index, isRelayed))));
+    }
   }
 
   /** A deletion travels as the whole tombstone, because the peer may not have all the content that it removes. */

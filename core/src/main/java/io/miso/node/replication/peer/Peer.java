@@ -14,7 +14,6 @@ import io.miso.grpc.replication.v1.Goodbye;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RestoreRequest;
 import io.miso.node.codec.MalformedStateException;
-import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.Intake;
 import io.miso.node.function.FunctionView;
@@ -34,7 +33,6 @@ import io.miso.node.replication.fetch.FetchTarget;
 import io.miso.node.replication.fetch.PeerFetches;
 import io.miso.node.replication.fetch.Question;
 import io.miso.node.replication.log.LogEntry;
-import io.miso.node.replication.log.LogWriter;
 import io.miso.node.replication.outbox.Outbox;
 import io.miso.node.replication.outbox.PeerTraffic;
 import io.miso.node.replication.position.Feeds;
@@ -46,7 +44,6 @@ import io.miso.node.replication.stream.StreamLink;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.site.SiteLink;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -150,9 +147,6 @@ public final class Peer {
       return 0;
     }
   }
-
-  /** Changes wait so long on an uplink with a longer interval that joining them pays. */
-  private static final Duration MAX_UNJOINED_INTERVAL = Duration.ofSeconds(1);
 
   /** A peer is behind if a change has waited this long for it, apart from the interval of an uplink. */
   private static final long BEHIND_AFTER_MS = 10_000;
@@ -472,21 +466,6 @@ public final class Peer {
   }
 
   /**
-   * Queues deltas of one function for the same batch, unless the peer has said meanwhile that it does not want the function. The parameters are those of
-   * {@link #append}.
-   */
-  public void enqueue(Map<CrdtKey, Delta> deltas, long index, boolean isRelayed, long nowMs) {
-    String function = deltas.keySet().iterator().next().object().function();
-    if (!isUnwanted(function)) {
-      Map<CrdtKey, Delta> readable = new LinkedHashMap<>(deltas);
-      readable.keySet().removeIf(key -> !copies.maySend(key.object()));
-      outbox.add(readable);
-      feeds.appended(function, index, isRelayed);
-      ship(nowMs);
-    }
-  }
-
-  /**
    * Queues log entries of one function, unless the peer has said meanwhile that it does not want it.
    *
    * @param index their place in this node's log
@@ -504,8 +483,6 @@ public final class Peer {
       }
       if (stream.reachability(nowMs) == Reachability.UNREACHABLE && !outage.admits(entry)) {
         outbox.log().replaceByScan(entry);
-      } else if (joinsWaitingDeltas()) {
-        LogWriter.forEachTransaction(entry.records(), outbox::add);
       } else {
         outbox.log().append(entry);
       }
@@ -519,9 +496,6 @@ public final class Peer {
     feeds.defer(joined, nowMs);
   }
 
-  private boolean joinsWaitingDeltas() {
-    return uplink != null && uplink.terms().interval().compareTo(MAX_UNJOINED_INTERVAL) > 0;
-  }
 
   /** See {@link Reports#confirm}. Does nothing unless the peer is reachable. */
   public void confirm(String function, LongConsumer confirmed, long nowMs) {
@@ -596,7 +570,7 @@ public final class Peer {
     long intervalMs = uplink == null ? 0 : uplink.terms().interval().toMillis();
     return feeds.isScanning()
         || incomingBulk.status(nowMs).isPresent()
-        || (outbox.waitingStates() > LogEntry.MAX_RECORDS && !joinsWaitingDeltas())
+        || (outbox.waitingStates() > LogEntry.MAX_RECORDS && !identity.hasLongInterval())
         || nowMs - outbox.undelivered().oldestMs().orElse(nowMs) > BEHIND_AFTER_MS + intervalMs;
   }
 
@@ -835,7 +809,7 @@ public final class Peer {
    * abandons the stream instead, which causes a reconnect.
    */
   public void tick(long nowMs) {
-    outbox.shed(copies::isHere);
+    outbox.limitStates();
     audit.tick(identity, nowMs);
     legacyRounds.tick(nowMs);
     fetches.tick(nowMs, effects.isFull());
@@ -923,7 +897,7 @@ public final class Peer {
         && !pace.waits(nowMs, isUrgent || outbox.isAwaited(), effects)) {
       Optional<PeerFrame> frame = shipping.next(nowMs);
       if (frame.isEmpty()) {
-        if (!outbox.isWindowFull() && !feeds.isScanning()) {
+        if (!outbox.awaitsAcknowledgement() && !feeds.isScanning()) {
           pace.drained(nowMs);
         }
         break;

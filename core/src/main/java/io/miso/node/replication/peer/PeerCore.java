@@ -14,7 +14,6 @@ import io.miso.grpc.replication.v1.RelayRequest;
 import io.miso.grpc.replication.v1.Source;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.engine.Engine;
-import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtTable;
@@ -98,13 +97,6 @@ public final class PeerCore implements Core<PeerCore.Command> {
     }
   }
 
-  /** Deltas of one transaction that do not fit into a log entry. */
-  record Enqueue(Map<CrdtKey, Delta> deltas, long index, boolean isRelayed) implements Command {
-    @Override
-    public void on(PeerCore core) {
-      core.peer.enqueue(deltas, index, isRelayed, core.now());
-    }
-  }
 
   /** See {@link Peer#confirm}. */
   record Confirm(String function, LongConsumer confirmed) implements Command {

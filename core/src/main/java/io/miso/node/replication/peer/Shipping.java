@@ -20,18 +20,20 @@ import io.miso.node.replication.exchange.SummaryExchange;
 import io.miso.node.replication.fetch.FetchReply;
 import io.miso.node.replication.log.LogCodec;
 import io.miso.node.replication.log.LogEntry;
-import io.miso.node.replication.outbox.LogQueue;
+import io.miso.node.replication.log.LogRecord;
 import io.miso.node.replication.outbox.Outbox;
-import io.miso.node.replication.outbox.Packing.Outgoing;
-import io.miso.node.replication.outbox.Packing.Outgoing.Item;
-import io.miso.node.replication.outbox.Packing.Outgoing.Kind;
-import io.miso.node.replication.outbox.Packing.Outgoing.Question;
-import io.miso.node.replication.outbox.Packing.Outgoing.Shipment;
+import io.miso.node.replication.outbox.Outgoing;
+import io.miso.node.replication.outbox.Outgoing.Item;
+import io.miso.node.replication.outbox.Outgoing.Question;
+import io.miso.node.replication.outbox.Outgoing.Shipment;
 import io.miso.node.replication.outbox.PeerTraffic;
+import io.miso.node.replication.outbox.PeerTraffic.As;
+import io.miso.node.replication.outbox.Queued;
 import io.miso.node.replication.outbox.Undelivered;
 import io.miso.node.replication.position.Feeds;
 import io.miso.node.replication.stream.PeerIdentity;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -117,7 +119,7 @@ final class Shipping {
       LOG.error(
           "cannot send a replication batch of {} bytes containing {}: peer {} accepts at most {} bytes per frame",
           bytes,
-          shipment.items().isEmpty() ? "log entries" : shipment.items().get(0).key(),
+          keys(shipment).findFirst().map(CrdtKey::toString).orElse("no state"),
           to,
           to.maxFrameBytes());
       traffic.batchUnsent();
@@ -127,14 +129,11 @@ final class Shipping {
 
   private PeerFrame withSources(PeerFrame frame, Shipment shipment) {
     Map<String, Boolean> hasStates = new TreeMap<>();
-    shipment
-        .items()
-        .forEach(item -> hasStates.merge(
-            item.key().object().function(), item.kind().isOfFull(), Boolean::logicalOr));
+    shipment.items().forEach(item -> hasStates.put(item.key().object().function(), true));
     shipment
         .entries()
-        .forEach(each ->
-            hasStates.merge(each.entry().function(), each.entry().isBulk(), Boolean::logicalOr));
+        .forEach(
+            each -> hasStates.merge(each.entry().function(), each.hasStates(), Boolean::logicalOr));
     return withSources(frame, hasStates);
   }
 
@@ -168,17 +167,20 @@ final class Shipping {
   }
 
   private boolean isGranted(Shipment shipment) {
+    return keys(shipment).allMatch(key -> copies.maySend(key.object()));
+  }
+
+  private static Stream<CrdtKey> keys(Shipment shipment) {
     return Stream.concat(
-            shipment.items().stream().map(Item::key),
-            shipment.entries().stream().flatMap(each -> each.entry().keys().stream()))
-        .allMatch(key -> copies.maySend(key.object()));
+        shipment.items().stream().map(Item::key),
+        shipment.entries().stream().flatMap(each -> each.entry().keys().stream()));
   }
 
   /** The peer joined a batch. */
   void acknowledged(BatchAcknowledgement batch, long nowMs) {
     OptionalLong sentAtMs = outbox.sentAtMs(batch.getSequence());
     int states = outbox.statesIn(batch.getSequence());
-    outbox.acknowledge(batch.getSequence(), !batch.getUnsaved());
+    outbox.acknowledge(batch.getSequence(), !batch.getUnsaved(), key -> false);
     if (sentAtMs.isPresent()) {
       traffic.batchAcknowledged(to, states, nowMs - sentAtMs.getAsLong());
     }
@@ -202,7 +204,7 @@ final class Shipping {
    * @throws MalformedStateException if it is not of a type that this node knows
    */
   void answered(SummaryAnswer answer, long nowMs) throws MalformedStateException {
-    SummaryExchange.answered(answer, outbox, this::snapshot, nowMs);
+    SummaryExchange.answered(answer, outbox, this::snapshot);
     countDelivered(nowMs);
   }
 
@@ -222,7 +224,7 @@ final class Shipping {
             : Optional.empty();
     for (CrdtUpdate update : reply.answer().getUpdatesList()) {
       String function = update.getAddress().getFunction();
-      traffic.stateSent(function, Kind.FULL, false, update.getSerializedSize());
+      traffic.stateSent(function, As.FULL, false, update.getSerializedSize());
     }
     answers.send(object, reply, evicted, lastSequence, peer);
   }
@@ -234,34 +236,39 @@ final class Shipping {
   }
 
   private void count(Shipment shipment, Batch batch) {
-    boolean anyAgain = false;
     functionsSent.clear();
-    shipment.items().forEach(item -> functionsSent.add(item.key().object().function()));
-    for (LogQueue.Queued each : shipment.entries()) {
-      anyAgain |= each.again();
-      count(each.entry(), each.again());
-    }
-    for (int i = 0; i < shipment.items().size(); i++) {
-      Item item = shipment.items().get(i);
-      boolean again = outbox.undelivered().isAgain(shipment.sequence(), item);
+    Iterator<CrdtUpdate> updates = batch.getUpdatesList().iterator();
+    boolean anyAgain = false;
+    for (Item item : shipment.items()) {
+      String function = item.key().object().function();
+      boolean again = item.due().isResent();
       anyAgain |= again;
+      functionsSent.add(function);
       traffic.stateSent(
-          item.key().object().function(),
-          item.kind(),
+          function,
+          item.isPart() ? As.DIFFERENCE : As.FULL,
           again,
-          batch.getUpdates(i).getSerializedSize());
+          updates.next().getSerializedSize());
+    }
+    for (Queued.Entry each : shipment.entries()) {
+      LogEntry entry = each.entry();
+      long bytes = updates.hasNext() ? 0 : entry.encoded().getSerializedSize();
+      for (int i = 0; i < entry.size() && updates.hasNext(); i++) {
+        bytes += updates.next().getSerializedSize();
+      }
+      anyAgain |= each.isResent();
+      count(entry, bytes, each.isResent());
     }
     traffic.batchSent(batch.getSerializedSize(), anyAgain);
   }
 
   /** The records share the entry's size equally. */
-  private void count(LogEntry entry, boolean again) {
-    long bytes = entry.encoded().getSerializedSize();
+  private void count(LogEntry entry, long bytes, boolean again) {
     long deltaBytes = bytes * entry.deltas() / Math.max(1, entry.size());
     functionsSent.add(entry.function());
-    traffic.statesSent(entry.function(), Kind.DELTA, again, entry.deltas(), deltaBytes);
+    traffic.statesSent(entry.function(), As.DELTA, again, entry.deltas(), deltaBytes);
     traffic.statesSent(
-        entry.function(), Kind.FULL, again, entry.size() - entry.deltas(), bytes - deltaBytes);
+        entry.function(), As.FULL, again, entry.size() - entry.deltas(), bytes - deltaBytes);
   }
 
   /** Returns the functions in the latest batch. */
@@ -269,16 +276,36 @@ final class Shipping {
     return functionsSent;
   }
 
+  /** On an uplink with a long interval every byte counts, and a few records take fewer as plain updates, whose addresses are shorter. */
+  private boolean isSmallRound(Shipment shipment) {
+    return to.hasLongInterval()
+        && outbox.statesIn(shipment.sequence()) <= LogEntry.MAX_RECORDS
+        && shipment.entries().stream().noneMatch(each -> each.entry().isBulk())
+        && shipment.entries().stream().mapToLong(each -> each.entry().weight()).sum()
+            <= outbox.bounds().batchBytes();
+  }
+
+  /** The entries that travel as plain updates precede the others. */
   private Batch pack(Shipment shipment) {
     Batch.Builder batch = Batch.newBuilder().setSequence(shipment.sequence());
     @Nullable ObjectKey before = null;
     for (Item item : shipment.items()) {
-      CrdtKey key = item.key();
-      CrdtAddress address = Frames.shortAddress(key, before);
-      batch.addUpdates(Frames.update(address, item.state(), item.kind().isOfFull()));
-      before = key.object();
+      batch.addUpdates(Frames.update(Frames.shortAddress(item.key(), before), item.state(), true));
+      before = item.key().object();
     }
-    shipment.entries().forEach(each -> batch.addEncoded(each.entry().encoded()));
+    boolean isSmallRound = isSmallRound(shipment);
+    for (Queued.Entry each : shipment.entries()) {
+      if (!isSmallRound && !each.entry().isOversized()) {
+        batch.addEncoded(each.entry().encoded());
+        continue;
+      }
+      for (LogRecord record : each.entry().records()) {
+        CrdtAddress address = Frames.shortAddress(record.key(), before);
+        batch.addUpdates(
+            Frames.update(address, record.delta().state(), record.kind().isFull()));
+        before = record.key().object();
+      }
+    }
     return batch.build();
   }
 }

@@ -111,6 +111,7 @@ public final class Feeds {
       Effects effects) {
     this.outbox = new Outbox(
         Outbox.Bounds.of(settings, peer.maxFrameBytes()),
+        peer.hasLongInterval(),
         new LogReview(copies, settings.collectAfter()),
         new Losses());
     this.copies = copies;

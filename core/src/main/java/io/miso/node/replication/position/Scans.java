@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,7 +60,7 @@ final class Scans {
       cursor = changes;
       long maxWeight = LogEntry.maxWeight(outbox.bounds().batchBytes());
       long weight = 0;
-      long position = 0;
+      BooleanSupplier isSettled = null;
       for (int i = 0;
           i < RANGES_PER_SLICE
               && !isRead
@@ -71,12 +72,12 @@ final class Scans {
         if (!range.isEmpty() || (isRead && ranges > 0)) {
           LogEntry entry = LogEntry.ofBulk(range, progress(changes));
           weight += entry.weight();
-          position = outbox.log().append(entry);
+          isSettled = outbox.log().appendRange(entry);
           count(range);
         }
       }
-      if (position > 0) {
-        slices.add(position);
+      if (isSettled != null) {
+        slices.add(isSettled);
       }
     }
 
@@ -147,8 +148,8 @@ final class Scans {
   private final Predicate<Crdt<?>> hasExpired;
   private final List<Scan> scans = new ArrayList<>();
 
-  /** The position of the last range of each unacknowledged slice. */
-  private final Deque<Long> slices = new ArrayDeque<>();
+  /** For each unacknowledged slice, a test of whether its last range has left the outbox. */
+  private final Deque<BooleanSupplier> slices = new ArrayDeque<>();
 
   Scans(Outbox outbox, Copies copies, String peer, Predicate<Crdt<?>> hasExpired) {
     this.outbox = outbox;
@@ -195,7 +196,7 @@ final class Scans {
   }
 
   private boolean hasRoom() {
-    slices.removeIf(outbox.log().queue()::isSettled);
+    slices.removeIf(BooleanSupplier::getAsBoolean);
     return slices.size() < Math.max(1, outbox.bounds().window() - 1)
         && outbox.waitingStates() < LogEntry.MAX_RECORDS;
   }

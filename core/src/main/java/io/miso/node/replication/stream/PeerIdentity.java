@@ -6,6 +6,7 @@ import io.miso.node.identity.NodeId;
 import io.miso.node.operation.SyncResult.NodeInfo;
 import io.miso.node.settings.NodeSettings.Seed;
 import io.miso.node.site.SiteLink;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,5 +60,10 @@ public record PeerIdentity(
   @Override
   public String toString() {
     return name + " (" + address + ")";
+  }
+
+  /** Returns true for an uplink on which changes wait so long that joining them pays. */
+  public boolean hasLongInterval() {
+    return uplink != null && uplink.terms().interval().compareTo(Duration.ofSeconds(1)) > 0;
   }
 }

@@ -1,7 +1,7 @@
 package io.miso.node.replication.peer;
 
+import io.miso.node.replication.outbox.DueStates;
 import io.miso.node.replication.outbox.Outbox;
-import io.miso.node.replication.outbox.Transfers;
 import io.miso.node.settings.NodeSettings;
 import java.util.Optional;
 
@@ -21,7 +21,7 @@ public final class PeerBounds {
     if (load.batches() > settings.replication().window()) {
       return Optional.of(load.batches() + " batches are unacknowledged");
     }
-    if (load.transfers() > Transfers.MOST_ACTIVE) {
+    if (load.transfers() > DueStates.MAX_TRANSFERS) {
       return Optional.of(load.transfers() + " transfers are under way");
     }
     if (load.waits() > mostWaits(settings.limits())) {

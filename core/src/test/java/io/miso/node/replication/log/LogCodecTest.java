@@ -22,7 +22,6 @@ import io.miso.node.replication.exchange.ReceivedBatch;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -99,7 +98,7 @@ final class LogCodecTest {
   }
 
   @Test
-  void writer_neverSplitsATransaction_andPassesOnOneThatIsTooLarge() {
+  void writer_splitsOnlyATransactionThatIsTooLarge() {
     List<LogRecord> records = new ArrayList<>();
     for (int size : new int[] {3, 3, 9, 1}) {
       for (int i = 0; i < size; i++) {
@@ -110,13 +109,9 @@ final class LogCodecTest {
             new LogRecord(key, LogRecord.Kind.DELTA, new Delta(state, 0, Versions.UNKNOWN), i > 0));
       }
     }
-    List<LogEntry> entries = new ArrayList<>();
-    List<Map<CrdtKey, Delta>> tooLarge = new ArrayList<>();
+    List<LogEntry> entries = LogWriter.write("f", records, 5 * records.get(0).weight());
 
-    LogWriter.write("f", records, 5 * records.get(0).weight(), entries::add, tooLarge::add);
-
-    assertThat(entries).extracting(LogEntry::size).containsExactly(3, 3, 1);
-    assertThat(tooLarge).extracting(Map::size).containsExactly(9);
+    assertThat(entries).extracting(LogEntry::size).containsExactly(3, 5, 5, 3);
   }
 
   private static List<LogRecord> records(SplittableRandom random, int count) {

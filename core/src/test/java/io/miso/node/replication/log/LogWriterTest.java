@@ -3,8 +3,10 @@ package io.miso.node.replication.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.CrdtType;
+import io.miso.crdt.GSet;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.ReplicaId;
+import io.miso.crdt.Value;
 import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.debounce.Versions;
 import io.miso.node.operation.CrdtKey;
@@ -18,7 +20,6 @@ final class LogWriterTest {
       new Delta(PNCounter.empty().add(new ReplicaId(1, 1, 1), 1).delta(), 0, Versions.upTo(1));
 
   private final List<LogRecord> records = new ArrayList<>();
-  private final List<Integer> tooLarge = new ArrayList<>();
 
   @Test
   void recordsOfOneObject_stayInOneEntry_evenAboveTheUsualSize() {
@@ -37,16 +38,47 @@ final class LogWriterTest {
     add("a", 5, false);
 
     assertThat(entrySizes(10 * records.get(0).weight())).containsExactly(7, 10, 2);
-    assertThat(tooLarge).isEmpty();
   }
 
   @Test
-  void transactionThatExceedsAnEntry_isPassedOnWhole() {
+  void transactionThatExceedsABatch_takesConsecutiveEntries() {
     add("a", 2, false);
     add("a", 11, true);
 
-    assertThat(entrySizes(10 * records.get(0).weight())).containsExactly(2);
-    assertThat(tooLarge).containsExactly(11);
+    assertThat(entrySizes(10 * records.get(0).weight())).containsExactly(10, 3);
+  }
+
+  @Test
+  void transactionThatFitsIntoABatch_staysWhole_beyondTheLimitsForAnObject() {
+    add("a", 30_000, true);
+
+    assertThat(entrySizes(16 << 20)).containsExactly(30_000);
+  }
+
+  @Test
+  void largeDelta_isSplit_withItsRemovalsLast_andTheRestOfItsTransactionStaysWhole() {
+    GSet set = GSet.empty();
+    for (int i = 0; i < 600; i++) {
+      set = set.add(new ReplicaId(1, 1, 1), Value.of(i % 300)).state();
+    }
+    add("a", 3, true);
+    CrdtKey key = new CrdtKey(new ObjectKey("f", "a"), "set", CrdtType.GSET);
+    records.add(
+        1, new LogRecord(key, LogRecord.Kind.DELTA, new Delta(set, 0, Versions.upTo(1)), true));
+
+    List<LogEntry> entries = LogWriter.write("f", records, 1_000);
+
+    assertThat(entries).allMatch(entry -> entry.weight() <= 1_000);
+    assertThat(entries.get(0).size()).isEqualTo(3);
+    List<LogRecord> parts =
+        entries.stream().skip(1).map(entry -> entry.records().get(0)).toList();
+    assertThat(parts.stream().map(LogRecord::kind).toList())
+        .isSorted()
+        .containsOnly(LogRecord.Kind.PART, LogRecord.Kind.REMOVALS);
+    assertThat(parts.stream()
+            .map(part -> (GSet) part.delta().state())
+            .reduce((one, other) -> one.join(other)))
+        .hasValue(set);
   }
 
   private void add(String object, int count, boolean isTransaction) {
@@ -57,14 +89,9 @@ final class LogWriterTest {
     }
   }
 
-  private List<Integer> entrySizes(long maxWeight) {
-    List<Integer> sizes = new ArrayList<>();
-    LogWriter.write(
-        "f",
-        records,
-        maxWeight,
-        entry -> sizes.add(entry.size()),
-        deltas -> tooLarge.add(deltas.size()));
-    return sizes;
+  private List<Integer> entrySizes(long batchBytes) {
+    return LogWriter.write("f", records, batchBytes).stream()
+        .map(LogEntry::size)
+        .toList();
   }
 }

@@ -1,5 +1,8 @@
 package io.miso.node.replication.outbox;
 
+import static io.miso.node.replication.outbox.Outboxes.acknowledge;
+import static io.miso.node.replication.outbox.Outboxes.append;
+import static io.miso.node.replication.outbox.Outboxes.contents;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.Crdt;
@@ -16,10 +19,9 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.log.LogRecord;
-import io.miso.node.replication.outbox.Packing.Outgoing.Item;
-import io.miso.node.replication.outbox.Packing.Outgoing.Kind;
-import io.miso.node.replication.outbox.Packing.Outgoing.Question;
-import io.miso.node.replication.outbox.Packing.Outgoing.Shipment;
+import io.miso.node.replication.outbox.Outboxes.Sent;
+import io.miso.node.replication.outbox.Outgoing.Question;
+import io.miso.node.replication.outbox.Outgoing.Shipment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -44,69 +46,77 @@ final class OutboxCoreTest {
   private final Outbox outbox = outbox(2, ROOMY, ROOMY);
 
   @Test
-  void deltasOfOneCrdt_joinWhileTheyWait() {
-    outbox.add(A, Deltas.of(counted(3)));
-    outbox.add(A, Deltas.of(counted(8)));
+  void deltas_leaveInTheOrderOfTheLog() {
+    append(outbox, B, Deltas.of(counted(1)));
+    append(outbox, A, Deltas.of(counted(1)));
+    append(outbox, B, Deltas.of(counted(2)));
 
-    assertThat(next(outbox)).containsExactly(new Item(A, counted(8), Kind.DELTA, Versions.UNKNOWN));
-    assertThat(next(outbox)).isEmpty();
+    assertThat(next(outbox)).extracting(Sent::key).containsExactly(B, A, B);
   }
 
   @Test
-  void batchesCarryWhatWaitedLongestFirst() {
-    outbox.add(B, Deltas.of(counted(1)));
-    outbox.add(A, Deltas.of(counted(1)));
-    outbox.add(B, Deltas.of(counted(2)));
+  void dueState_isSentOnce_andTakesTurnsWithALongLog() {
+    Outbox small = outbox(9, weight(A, counted(1)), ROOMY);
+    for (int i = 1; i < 100; i++) {
+      append(small, B, Deltas.of(counted(i)));
+    }
+    small.addFull(A);
+    small.addFull(A);
 
-    assertThat(next(outbox)).extracting(Item::key).containsExactly(B, A);
+    List<Sent> sent = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      sent.addAll(contents(shipment(small, counted(1), 1)));
+    }
+
+    assertThat(sent).extracting(Sent::key).containsOnlyOnce(A).startsWith(B).endsWith(B);
   }
 
   @Test
   void windowBoundsWhatIsUnacknowledged_andAnAcknowledgementMakesRoom() {
     long first = ship(A, 1);
     ship(B, 1);
-    outbox.add(C, Deltas.of(counted(1)));
+    append(outbox, C, Deltas.of(counted(1)));
     assertThat(next(outbox)).isEmpty();
 
-    outbox.acknowledge(first);
+    acknowledge(outbox, first);
 
-    assertThat(next(outbox)).extracting(Item::key).containsExactly(C);
+    assertThat(next(outbox)).extracting(Sent::key).containsExactly(C);
   }
 
   @Test
   void batchLargerThanTheWholeWindow_isAloneInFlight() {
-    Outbox small = outbox(2, 100, 2_000);
+    Outbox small = outbox(2, 200, 2_000);
     GSet large = GSet.empty().add(REPLICA, Value.of("x".repeat(1_500))).state();
-    small.add(SET, Deltas.of(large));
-    assertThat(next(small)).extracting(Item::key).containsExactly(SET);
+    append(small, SET, Deltas.of(large));
+    assertThat(next(small)).extracting(Sent::key).containsExactly(SET);
 
-    small.add(A, Deltas.of(counted(1)));
+    append(small, A, Deltas.of(counted(1)));
     assertThat(next(small)).isEmpty();
 
-    small.acknowledge(1);
-    assertThat(next(small)).extracting(Item::key).containsExactly(A);
+    acknowledge(small, 1);
+    assertThat(next(small)).extracting(Sent::key).containsExactly(A);
   }
 
   @Test
   void batchEndsBeforeTheItemThatWouldPassItsSize() {
-    Outbox small = outbox(9, 2 * weight(A, elements(10)) + 1, ROOMY);
-    small.add(A, Deltas.of(elements(10)));
-    small.add(B, Deltas.of(elements(10)));
-    small.add(C, Deltas.of(elements(10)));
+    Outbox small = outbox(9, 2 * weight(A, counted(1)) + 1, ROOMY);
+    List.of(A, B, C).forEach(small::addFull);
 
-    assertThat(next(small)).extracting(Item::key).containsExactly(A, B);
-    assertThat(next(small)).extracting(Item::key).containsExactly(C);
+    assertThat(contents(shipment(small, counted(1), 1)))
+        .extracting(Sent::key)
+        .containsExactly(A, B);
+    assertThat(contents(shipment(small, counted(1), 1))).extracting(Sent::key).containsExactly(C);
   }
 
   @Test
   void deltaLargerThanABatch_goesInParts_whichMakeItUp() {
     Outbox small = outbox(99, 1000, ROOMY);
-    small.add(A, Deltas.of(counted(1)));
-    small.add(SET, Deltas.of(elements(1000)));
+    append(small, A, Deltas.of(counted(1)));
+    append(small, SET, Deltas.of(elements(1000)));
 
     Crdt<?> arrived = GSet.empty();
-    for (List<Item> items = next(small); !items.isEmpty(); items = next(small)) {
-      for (Item item : items) {
+    for (List<Sent> items = next(small); !items.isEmpty(); items = next(small)) {
+      for (Sent item : items) {
         assertThat(item.state().weight()).isLessThan(2000);
         arrived = item.key().equals(SET) ? Crdt.join(arrived, item.state()) : arrived;
       }
@@ -123,14 +133,14 @@ final class OutboxCoreTest {
       after = after.add(REPLICA, element).state();
     }
     Outbox ofDelta = outbox(99, 1000, ROOMY);
-    ofDelta.add(SET, Deltas.of(after));
+    append(ofDelta, SET, Deltas.of(after));
     assertThat(takeEachPartAlone(ofDelta, before)).isEqualTo(after);
 
     Outbox ofState = outbox(99, 1000, ROOMY);
     Outbox.Snapshot held = new Outbox.Snapshot(after, 2);
     ofState.addFull(SET);
     Question question = (Question) ofState.next(key -> held, 0).orElseThrow();
-    ofState.answered(SET, question.number(), before.summary(64), key -> held, 0);
+    ofState.answered(SET, question.number(), before.summary(64), key -> held);
     assertThat(takeEachPartAlone(ofState, before)).isEqualTo(after);
     assertThat(reported.versions).containsEntry(SET, 2L);
   }
@@ -146,11 +156,11 @@ final class OutboxCoreTest {
       assertThat(underWay).isNotEmpty();
       GSet acknowledged = peer;
       for (Shipment shipment : underWay) {
-        for (Item item : shipment.items()) {
+        for (Sent item : contents(shipment)) {
           assertThat(acknowledged.join((GSet) item.state()).size()).isEqualTo(before.size());
           peer = peer.join((GSet) item.state());
         }
-        outbox.acknowledge(shipment.sequence());
+        acknowledge(outbox, shipment.sequence());
       }
     }
     return peer;
@@ -160,11 +170,11 @@ final class OutboxCoreTest {
   void whoWaitsAcrossARestartOfThePeer_waitsInVain_whereItCouldNotKeepWhatItAcknowledged() {
     List<Boolean> told = new ArrayList<>();
     for (boolean isSaved : List.of(false, true)) {
-      outbox.acknowledge(ship(A, 1), isSaved);
+      outbox.acknowledge(ship(A, 1), isSaved, key -> false);
       long last = ship(B, 1);
       outbox.whenAcknowledged(key -> true, told::add);
       outbox.peerRestarted();
-      outbox.acknowledge(last);
+      acknowledge(outbox, last);
     }
 
     assertThat(told).containsExactly(false, true);
@@ -174,10 +184,10 @@ final class OutboxCoreTest {
   void manySmallItemsWithLongNames_stayWithinTheBatch() {
     Outbox small = outbox(9, 10_000, ROOMY);
     for (int i = 0; i < 200; i++) {
-      small.add(key(i + "n".repeat(250)), Deltas.of(counted(1)));
+      small.addFull(key(i + "n".repeat(250)));
     }
 
-    List<Item> items = next(small);
+    List<Sent> items = contents(shipment(small, counted(1), 1));
 
     long bytes = items.stream()
         .mapToLong(i -> Frames.update(i.key(), i.state(), false).getSerializedSize())
@@ -186,13 +196,59 @@ final class OutboxCoreTest {
   }
 
   @Test
-  void pastTheSizeBound_deltasGiveWayToTheFullState() {
+  void overflow_leavesDeltasToAScan_andFailsTheWaitsThatAreNotUrgent() {
     Outbox bounded = outbox(1, ROOMY, 500);
-    bounded.add(A, Deltas.of(elements(1000)));
+    List<Boolean> done = new ArrayList<>();
+    List.of(A, B, C).forEach(key -> append(bounded, key, delta(2, 1, 2)));
+    bounded.whenAcknowledged(B::equals, false, done::add);
+    bounded.whenAcknowledged(C::equals, done::add);
+
+    bounded.log().trim();
+
+    assertThat(done).containsExactly(false);
+    assertThat(bounded.load().pendingBytes()).isZero();
+    assertThat(bounded.log().gaps().functionsWith(key -> true)).containsExactly("f");
+    assertThat(reported.overflowed).containsOnly("f");
+    Shipment awaited = shipment(bounded, counted(3), 7);
+    assertThat(contents(awaited)).containsExactly(new Sent(C, counted(3), true));
+    acknowledge(bounded, awaited.sequence());
+    assertThat(done).containsExactly(false, true);
+  }
+
+  @Test
+  void deltaLargerThanTheQueue_givesWayToTheFullState_withoutAScan() {
+    Outbox bounded = outbox(1, 1000, 2000);
+    append(bounded, SET, Deltas.of(elements(1000)));
+
+    bounded.log().trim();
 
     assertThat(bounded.load().pendingBytes()).isZero();
-    assertThat(shipment(bounded, counted(3), 7).items())
-        .containsExactly(new Item(A, counted(3), Kind.FULL, Versions.upTo(7)));
+    assertThat(reported.overflowed).isEmpty();
+    assertThat(bounded.next(key -> new Outbox.Snapshot(elements(1000), 4), 0))
+        .containsInstanceOf(Question.class);
+  }
+
+  @Test
+  void removalsOfASplitDelta_areNotSent_ifThePeerRefusesAWrite() {
+    GSet after = elements(300);
+    for (Value element : elements(300).elements()) {
+      after = after.add(REPLICA, element).state();
+    }
+    Outbox small = outbox(99, 1000, ROOMY);
+    List<Boolean> done = new ArrayList<>();
+    append(small, SET, Deltas.of(after));
+    append(small, A, Deltas.of(counted(1)));
+    small.whenAcknowledged(SET::equals, done::add);
+    while (!next(small).isEmpty()) {
+      assertThat(done).isEmpty();
+    }
+    assertThat(small.awaitsAcknowledgement()).isTrue();
+
+    small.acknowledge(1, true, SET::equals);
+
+    assertThat(next(small)).extracting(Sent::key).containsExactly(A);
+    assertThat(reported.refused).containsOnly(SET);
+    assertThat(done).containsExactly(false);
   }
 
   @Test
@@ -203,13 +259,13 @@ final class OutboxCoreTest {
         .contains(new Question(SET, 1, held.digest()));
     assertThat(outbox.next(key -> new Outbox.Snapshot(held, 4), 0)).isEmpty();
 
-    outbox.answered(SET, 1, elements(999).summary(16), key -> new Outbox.Snapshot(held, 4), 0);
+    outbox.answered(SET, 1, elements(999).summary(16), key -> new Outbox.Snapshot(held, 4));
     Shipment shipment = shipment(outbox, held, 4);
 
-    assertThat(shipment.items()).hasSize(1);
-    assertThat(shipment.items().get(0).state().weight()).isLessThan(100);
-    assertThat(elements(999).join((GSet) shipment.items().get(0).state())).isEqualTo(held);
-    outbox.acknowledge(shipment.sequence());
+    assertThat(contents(shipment)).hasSize(1);
+    assertThat(contents(shipment).get(0).state().weight()).isLessThan(100);
+    assertThat(elements(999).join((GSet) contents(shipment).get(0).state())).isEqualTo(held);
+    acknowledge(outbox, shipment.sequence());
     assertThat(reported.versions).containsEntry(SET, 4L);
     assertThat(outbox.unacknowledged()).isZero();
   }
@@ -240,8 +296,7 @@ final class OutboxCoreTest {
   @Test
   void answerThatNobodyAskedFor_meansNothing() {
     outbox.answeredSame(SET, 1);
-    outbox.answered(
-        SET, 1, elements(1).summary(16), key -> new Outbox.Snapshot(elements(1000), 4), 0);
+    outbox.answered(SET, 1, elements(1).summary(16), key -> new Outbox.Snapshot(elements(1000), 4));
 
     assertThat(reported.versions).isEmpty();
     assertThat(next(outbox)).isEmpty();
@@ -255,16 +310,16 @@ final class OutboxCoreTest {
     small.addFull(SET);
     small.whenAcknowledged(SET::equals, done::add);
     small.next(key -> new Outbox.Snapshot(held, 4), 0);
-    small.answered(SET, 1, GSet.empty().summary(16), key -> new Outbox.Snapshot(held, 4), 0);
+    small.answered(SET, 1, GSet.empty().summary(16), key -> new Outbox.Snapshot(held, 4));
 
     GSet arrived = GSet.empty();
     while (!Long.valueOf(4).equals(reported.versions.get(SET))) {
       assertThat(done).isEmpty();
       Shipment shipment = shipment(small, held, 4);
-      for (Item item : shipment.items()) {
+      for (Sent item : contents(shipment)) {
         arrived = arrived.join((GSet) item.state());
       }
-      small.acknowledge(shipment.sequence());
+      acknowledge(small, shipment.sequence());
     }
 
     assertThat(arrived).isEqualTo(held);
@@ -277,7 +332,7 @@ final class OutboxCoreTest {
     GSet held = elements(1000);
     small.addFull(SET);
     small.next(key -> new Outbox.Snapshot(held, 4), 0);
-    small.answered(SET, 1, GSet.empty().summary(16), key -> new Outbox.Snapshot(held, 4), 0);
+    small.answered(SET, 1, GSet.empty().summary(16), key -> new Outbox.Snapshot(held, 4));
     shipment(small, held, 4);
 
     small.streamLost();
@@ -306,7 +361,7 @@ final class OutboxCoreTest {
   @Test
   void changeAfterTheQuestion_isSentAsWell() {
     ask(elements(1000), 4);
-    outbox.add(SET, Deltas.of(elements(1001)));
+    append(outbox, SET, Deltas.of(elements(1001)));
     outbox.answeredSame(SET, 1);
 
     assertThat(next(outbox)).hasSize(1);
@@ -314,31 +369,18 @@ final class OutboxCoreTest {
 
   @Test
   void whatIsOverdue_goesOutAgain_andNothingElse() {
-    outbox.add(A, Deltas.of(counted(1)));
+    append(outbox, A, Deltas.of(counted(1)));
     Shipment early = (Shipment) outbox.next(OutboxCoreTest::nothingHeld, 0).orElseThrow();
-    outbox.add(B, Deltas.of(counted(1)));
+    append(outbox, B, Deltas.of(counted(1)));
     assertThat(outbox.next(OutboxCoreTest::nothingHeld, 500)).isPresent();
 
     outbox.resendOverdue(RESEND_MS);
     assertThat(next(outbox)).isEmpty();
     outbox.resendOverdue(RESEND_MS + 1);
 
-    assertThat(next(outbox)).containsExactly(new Item(A, counted(1), Kind.DELTA, Versions.UNKNOWN));
-    assertThat(outbox.acknowledge(early.sequence())).isEmpty();
-  }
-
-  /** What it brings may have been deleted since, and nobody knows of that any more. */
-  @Test
-  void deltaOfACopyThatWasDropped_isNotSentAgain_butTheStateOfTheOneAfterIt() {
-    long dropped = 1L << 32;
-    long latest = 2L << 32;
-    outbox.add(A, new Delta(counted(5), 0, new Versions(dropped, dropped + 1)));
-    assertThat(next(outbox)).hasSize(1);
-    outbox.resendOverdue(RESEND_MS + 1);
-
-    Outbox.Snapshot since = new Outbox.Snapshot(counted(1), latest);
-    assertThat(((Shipment) outbox.next(key -> since, 0).orElseThrow()).items())
-        .containsExactly(new Item(A, counted(1), Kind.FULL, Versions.upTo(latest)));
+    assertThat(next(outbox)).containsExactly(new Sent(A, counted(1), false));
+    acknowledge(outbox, early.sequence());
+    assertThat(outbox.unacknowledgedKeys()).containsOnly(A, B);
   }
 
   @Test
@@ -352,16 +394,6 @@ final class OutboxCoreTest {
   }
 
   @Test
-  void deltaAfterTheFullMark_isCoveredByIt() {
-    outbox.addFull(A);
-    outbox.add(A, Deltas.of(counted(9)));
-
-    assertThat(shipment(outbox, counted(9), 4).items())
-        .containsExactly(new Item(A, counted(9), Kind.FULL, Versions.upTo(4)));
-    assertThat(next(outbox)).isEmpty();
-  }
-
-  @Test
   void fullMarkOfWhatIsNotHeld_vanishes() {
     outbox.addFull(A);
 
@@ -370,13 +402,13 @@ final class OutboxCoreTest {
   }
 
   @Test
-  void brokenStream_sendsWhatWasInFlightAgain_joinedWithWhatCame() {
+  void brokenStream_sendsWhatWasInFlightAgain_beforeLaterChanges() {
     ship(A, 2);
-    outbox.add(A, Deltas.of(counted(5)));
+    append(outbox, A, Deltas.of(counted(5)));
 
     outbox.streamLost();
 
-    assertThat(next(outbox)).containsExactly(new Item(A, counted(5), Kind.DELTA, Versions.UNKNOWN));
+    assertThat(next(outbox)).extracting(Sent::state).containsExactly(counted(2), counted(5));
   }
 
   @Test
@@ -386,8 +418,8 @@ final class OutboxCoreTest {
 
     outbox.streamLost();
 
-    assertThat(shipment(outbox, counted(2), 2).items())
-        .containsExactly(new Item(A, counted(2), Kind.FULL, Versions.upTo(2)));
+    assertThat(contents(shipment(outbox, counted(2), 2)))
+        .containsExactly(new Sent(A, counted(2), true));
   }
 
   @Test
@@ -395,7 +427,8 @@ final class OutboxCoreTest {
     long sent = ship(A, 2);
     outbox.streamLost();
 
-    assertThat(outbox.acknowledge(sent)).isEmpty();
+    acknowledge(outbox, sent);
+
     assertThat(next(outbox)).hasSize(1);
   }
 
@@ -403,24 +436,27 @@ final class OutboxCoreTest {
   void acknowledgementThatComesTwiceOrWasNeverDue_isIgnored() {
     long sent = ship(A, 2);
 
-    assertThat(outbox.acknowledge(sent + 1)).isEmpty();
-    assertThat(outbox.acknowledge(sent)).hasSize(1);
-    assertThat(outbox.acknowledge(sent)).isEmpty();
+    acknowledge(outbox, sent + 1);
+    assertThat(outbox.unacknowledged()).isEqualTo(1);
+    acknowledge(outbox, sent);
+    acknowledge(outbox, sent);
+
+    assertThat(outbox.undelivered().takeDelivered()).hasSize(1);
     assertThat(outbox.unacknowledged()).isZero();
   }
 
   @Test
   void unacknowledged_countsEachCrdtOnce() {
     ship(A, 1);
-    outbox.add(A, Deltas.of(counted(2)));
-    outbox.add(B, Deltas.of(counted(1)));
+    append(outbox, A, Deltas.of(counted(2)));
+    append(outbox, B, Deltas.of(counted(1)));
 
     assertThat(outbox.unacknowledged()).isEqualTo(2);
   }
 
   @Test
   void wait_isOverAtOnce_whereNothingMatches() {
-    outbox.add(A, Deltas.of(counted(1)));
+    append(outbox, A, Deltas.of(counted(1)));
     List<String> done = new ArrayList<>();
 
     outbox.whenAcknowledged(B::equals, had -> done.add("b"));
@@ -431,15 +467,15 @@ final class OutboxCoreTest {
   @Test
   void wait_coversWhatWaitsAndWhatIsInFlight_andNothingLater() {
     long first = ship(A, 1);
-    outbox.add(B, Deltas.of(counted(1)));
+    append(outbox, B, Deltas.of(counted(1)));
     List<String> done = new ArrayList<>();
     outbox.whenAcknowledged(key -> true, had -> done.add("over"));
     long second = shipment(outbox).sequence();
-    outbox.add(C, Deltas.of(counted(1)));
+    append(outbox, C, Deltas.of(counted(1)));
 
-    outbox.acknowledge(second);
+    acknowledge(outbox, second);
     assertThat(done).isEmpty();
-    outbox.acknowledge(first);
+    acknowledge(outbox, first);
     assertThat(done).containsExactly("over");
   }
 
@@ -451,14 +487,14 @@ final class OutboxCoreTest {
 
     outbox.streamReplaced();
     assertThat(done).isEmpty();
-    outbox.acknowledge(shipment(outbox).sequence());
+    acknowledge(outbox, shipment(outbox).sequence());
 
     assertThat(done).containsExactly("over");
   }
 
   @Test
   void delta_isNotSent_ifItsReplicaWasDeletedAndDroppedWhileItWaited() {
-    outbox.add(A, delta(1, 0, 1));
+    append(outbox, A, delta(1, 0, 1));
 
     assertThat(outbox.next(OutboxCoreTest::nothingHeld, 40_000)).isEmpty();
     assertThat(outbox.unacknowledged()).isZero();
@@ -467,13 +503,13 @@ final class OutboxCoreTest {
   @Test
   void wait_endsInVain_whenTheStreamBreaks() {
     ship(A, 1);
-    outbox.add(B, Deltas.of(counted(1)));
+    append(outbox, B, Deltas.of(counted(1)));
     List<Boolean> done = new ArrayList<>();
     outbox.whenAcknowledged(A::equals, done::add);
     outbox.whenAcknowledged(B::equals, done::add);
 
     outbox.streamLost();
-    outbox.acknowledge(shipment(outbox).sequence());
+    acknowledge(outbox, shipment(outbox).sequence());
 
     assertThat(done).containsExactly(false, false);
   }
@@ -481,23 +517,23 @@ final class OutboxCoreTest {
   @Test
   void whatIsDroppedInFlight_isNotSentAgain_norTakenForKnown() {
     outbox.addFull(OF_G);
-    outbox.add(B, Deltas.of(counted(1)));
+    append(outbox, B, Deltas.of(counted(1)));
     Shipment shipment = shipment(outbox, counted(1), 1);
-    assertThat(shipment.items()).hasSize(2);
+    assertThat(contents(shipment)).hasSize(2);
     outbox.dropFunctions("g"::equals);
     assertThat(outbox.unacknowledged()).isEqualTo(1);
 
     outbox.streamReplaced();
 
-    assertThat(next(outbox)).containsExactly(new Item(B, counted(1), Kind.DELTA, Versions.UNKNOWN));
-    outbox.acknowledge(shipment.sequence());
+    assertThat(next(outbox)).containsExactly(new Sent(B, counted(1), false));
+    acknowledge(outbox, shipment.sequence());
     assertThat(reported.versions).isEmpty();
   }
 
   @Test
   void wait_endsInVain_whenWhatItWaitsForIsDropped() {
-    outbox.add(OF_G, Deltas.of(counted(1)));
-    outbox.add(B, Deltas.of(counted(1)));
+    append(outbox, OF_G, Deltas.of(counted(1)));
+    append(outbox, B, Deltas.of(counted(1)));
     List<String> done = new ArrayList<>();
     outbox.whenAcknowledged(OF_G::equals, had -> done.add("A " + had));
     outbox.whenAcknowledged(B::equals, had -> done.add("B " + had));
@@ -505,7 +541,7 @@ final class OutboxCoreTest {
     outbox.dropFunctions("g"::equals);
 
     assertThat(done).containsExactly("A false");
-    outbox.acknowledge(shipment(outbox, counted(1), 1).sequence());
+    acknowledge(outbox, shipment(outbox, counted(1), 1).sequence());
     assertThat(done).containsExactly("A false", "B true");
     assertThat(outbox.load().pendingBytes()).isZero();
   }
@@ -533,8 +569,8 @@ final class OutboxCoreTest {
     }
     Summary none = GSet.empty().summary(16);
 
-    outbox.answered(SET, 1, none, key -> null, 0);
-    outbox.answered(OTHER_SET, 2, none, Outbox.Snapshot::nothing, 0);
+    outbox.answered(SET, 1, none, key -> null);
+    outbox.answered(OTHER_SET, 2, none, Outbox.Snapshot::nothing);
 
     assertThat(done).containsExactly("set false", "other true");
     assertThat(outbox.unacknowledged()).isZero();
@@ -571,7 +607,7 @@ final class OutboxCoreTest {
     outbox.whenAcknowledged(A::equals, action);
 
     outbox.stopWaiting(action);
-    outbox.acknowledge(sent);
+    acknowledge(outbox, sent);
 
     assertThat(done).isEmpty();
   }
@@ -583,7 +619,7 @@ final class OutboxCoreTest {
     outbox.whenAcknowledged(
         A::equals, had -> outbox.whenAcknowledged(A::equals, inner -> done.add("inner")));
 
-    outbox.acknowledge(sent);
+    acknowledge(outbox, sent);
 
     assertThat(done).containsExactly("inner");
   }
@@ -594,7 +630,7 @@ final class OutboxCoreTest {
     long sent = shipment(outbox, counted(1), 5).sequence();
     assertThat(reported.versions).isEmpty();
 
-    outbox.acknowledge(sent);
+    acknowledge(outbox, sent);
 
     assertThat(reported.versions).containsEntry(A, 5L);
   }
@@ -644,41 +680,35 @@ final class OutboxCoreTest {
     };
     Outbox timed = Outboxes.of(new Outbox.Bounds(2, ROOMY, ROOMY, RESEND_MS), listener);
     timed.addFull(C);
-    timed.acknowledge(shipment(timed, counted(1), 1).sequence(), false);
+    timed.acknowledge(shipment(timed, counted(1), 1).sequence(), false, key -> false);
     timed.addFull(A);
-    timed.add(B, delta(1, 5, 6));
+    append(timed, B, delta(1, 5, 6));
     Shipment shipment =
         (Shipment) timed.next(key -> new Outbox.Snapshot(counted(2), 6), 700).orElseThrow();
 
-    timed.acknowledge(shipment.sequence());
+    acknowledge(timed, shipment.sequence());
 
     assertThat(had).containsExactly("a 6 700");
   }
 
   @Test
-  void ofCopiesOutOfMemory_theOldestWait_andTheRestIsLeftToAScan() {
-    Outbox ofOne = outbox(2, ROOMY, 1024);
-    List.of(A, B, C).forEach(key -> ofOne.add(key, delta(2, 1, 2)));
-
-    ofOne.shed(C::equals);
-
-    assertThat(ofOne.unacknowledgedKeys()).containsOnly(A, C);
-    assertThat(reported.givenUp).containsExactly("f");
-  }
-
-  @Test
-  void whatACallerWaitsFor_isNotShed_andOtherWaitsFail() {
-    Outbox ofOne = outbox(2, ROOMY, 1024);
+  void dueStatesBeyondTheBound_areLeftToAScan_unlessACallerWaitsForThem() {
+    Outbox bounded = outbox(2, ROOMY, 1024);
     List<Boolean> done = new ArrayList<>();
-    List.of(A, B, C).forEach(key -> ofOne.add(key, delta(2, 1, 2)));
-    ofOne.whenAcknowledged(B::equals, false, done::add);
-    ofOne.whenAcknowledged(C::equals, over -> {});
+    for (int i = 0; i < bounded.bounds().maxStates(); i++) {
+      bounded.addFull(key("early " + i));
+    }
+    bounded.limitStates();
+    assertThat(reported.givenUp).isEmpty();
+    List.of(B, C).forEach(bounded::addFull);
+    bounded.whenAcknowledged(B::equals, false, done::add);
+    bounded.whenAcknowledged(C::equals, over -> {});
 
-    ofOne.shed(key -> false);
+    bounded.limitStates();
 
-    assertThat(next(ofOne)).extracting(Item::key).containsExactly(A, C);
+    assertThat(bounded.unacknowledgedKeys()).contains(key("early 0"), C).doesNotContain(B);
     assertThat(done).containsExactly(false);
-    assertThat(ofOne.log().gaps().functionsWith(key -> true)).containsExactly("f");
+    assertThat(reported.givenUp).containsExactly("f");
   }
 
   private static Delta delta(long amount, long from, long to) {
@@ -686,14 +716,14 @@ final class OutboxCoreTest {
   }
 
   private long ship(CrdtKey key, long amount) {
-    outbox.add(key, Deltas.of(counted(amount)));
+    append(outbox, key, Deltas.of(counted(amount)));
     return shipment(outbox).sequence();
   }
 
-  private static List<Item> next(Outbox outbox) {
+  private static List<Sent> next(Outbox outbox) {
     return outbox
         .next(OutboxCoreTest::nothingHeld, 0)
-        .map(next -> ((Shipment) next).items())
+        .map(next -> contents(next))
         .orElse(List.of());
   }
 

@@ -1,5 +1,8 @@
 package io.miso.node.replication.outbox;
 
+import static io.miso.node.replication.outbox.Outboxes.acknowledge;
+import static io.miso.node.replication.outbox.Outboxes.append;
+import static io.miso.node.replication.outbox.Outboxes.contents;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.Crdt;
@@ -16,9 +19,9 @@ import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.debounce.Versions;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
-import io.miso.node.replication.outbox.Packing.Outgoing;
-import io.miso.node.replication.outbox.Packing.Outgoing.Question;
-import io.miso.node.replication.outbox.Packing.Outgoing.Shipment;
+import io.miso.node.replication.exchange.HeldCopies;
+import io.miso.node.replication.outbox.Outgoing.Question;
+import io.miso.node.replication.outbox.Outgoing.Shipment;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -80,6 +83,7 @@ final class OutboxModelCoreTest {
     private final List<Local> locals = new ArrayList<>();
 
     private long nowMs;
+    private boolean hasScanned;
 
     /** A local update. */
     private record Local(CrdtKey key, Crdt<?> delta, long atMs) {}
@@ -87,9 +91,11 @@ final class OutboxModelCoreTest {
     Run(Random random) {
       this.random = random;
       this.window = 1 + random.nextInt(3);
-      this.pendingBytes = 50L + random.nextInt(400);
+      this.pendingBytes = 200L + random.nextInt(4_000);
       this.outbox = Outboxes.of(
           new Outbox.Bounds(window, 50L + random.nextInt(300), pendingBytes, Long.MAX_VALUE / 2),
+          random.nextBoolean(),
+          new HeldCopies(),
           reported);
     }
 
@@ -98,13 +104,24 @@ final class OutboxModelCoreTest {
         case 0, 1, 2 -> mutate();
         case 3, 4 -> send();
         case 5, 6 -> arrive();
-        case 7 -> acknowledge();
+        case 7 -> respond();
         case 8 -> disturb();
         default -> await();
+      }
+      outbox.log().trim();
+      if (!reported.overflowed.isEmpty()) {
+        scan();
       }
       assertThat(outbox.load().pendingBytes()).isBetween(0L, pendingBytes);
       whatThePeerLacks_isUndelivered();
       whatThePeerIsKnownToHave_itHas();
+    }
+
+    /** Queues the states that replace dropped deltas. */
+    private void scan() {
+      reported.overflowed.clear();
+      KEYS.forEach(outbox::addFull);
+      hasScanned = true;
     }
 
     private void whatThePeerIsKnownToHave_itHas() {
@@ -147,7 +164,7 @@ final class OutboxModelCoreTest {
         return;
       }
       locals.add(new Local(key, mutation.delta(), ++nowMs));
-      outbox.add(key, new Delta(mutation.delta(), nowMs, new Versions(version - 1, version)));
+      append(outbox, key, new Delta(mutation.delta(), nowMs, new Versions(version - 1, version)));
       if (random.nextInt(10) == 0) {
         outbox.addFull(key);
       }
@@ -187,8 +204,8 @@ final class OutboxModelCoreTest {
     private void arrive() {
       Outgoing arrived = towardsPeer.poll();
       if (arrived instanceof Shipment shipment) {
-        shipment.items().forEach(item -> peer.merge(item.key(), item.state(), Crdt::join));
-        towardsUs.add(() -> outbox.acknowledge(shipment.sequence()));
+        contents(shipment).forEach(item -> peer.merge(item.key(), item.state(), Crdt::join));
+        towardsUs.add(() -> acknowledge(outbox, shipment.sequence()));
       } else if (arrived instanceof Question question) {
         Crdt<?> there = peer.getOrDefault(question.key(), question.key().type().empty());
         Summary summary = there.summary(1 + random.nextInt(3));
@@ -197,13 +214,13 @@ final class OutboxModelCoreTest {
           if (same) {
             outbox.answeredSame(question.key(), question.number());
           } else {
-            outbox.answered(question.key(), question.number(), summary, this::snapshot, 0);
+            outbox.answered(question.key(), question.number(), summary, this::snapshot);
           }
         });
       }
     }
 
-    private void acknowledge() {
+    private void respond() {
       Runnable back = towardsUs.poll();
       if (back != null) {
         back.run();
@@ -224,7 +241,7 @@ final class OutboxModelCoreTest {
         long old = everSent.get(random.nextInt(everSent.size()));
         if (towardsPeer.stream()
             .noneMatch(sent -> sent instanceof Shipment s && s.sequence() == old)) {
-          outbox.acknowledge(old);
+          acknowledge(outbox, old);
         }
       }
     }
@@ -258,8 +275,9 @@ final class OutboxModelCoreTest {
       joined.forEach(outbox::addFull);
       while (send() || !towardsPeer.isEmpty() || !towardsUs.isEmpty()) {
         arrive();
-        acknowledge();
+        respond();
       }
+      outbox.log().gaps().close(function -> hasScanned);
     }
   }
 }

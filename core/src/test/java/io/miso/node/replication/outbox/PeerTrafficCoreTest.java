@@ -8,13 +8,13 @@ import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.ReplicationLag;
 import io.miso.grpc.replication.v1.FunctionEntry;
 import io.miso.grpc.replication.v1.FunctionRow;
-import io.miso.node.replication.outbox.Packing.Outgoing.Kind;
+import io.miso.node.replication.outbox.PeerTraffic.As;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class PeerTrafficCoreTest {
-  private final Undelivered undelivered = new Undelivered(Stream::empty);
+  private final Undelivered undelivered = new Undelivered(new Backlog(), new Gaps());
   private final PeerTraffic traffic = new PeerTraffic(3, new PeerTraffic.PeerEvents());
 
   @Test
@@ -42,11 +42,11 @@ final class PeerTrafficCoreTest {
   @Test
   void eachKindOfState_isCountedAsItself_orAsSentAgain() {
     here("f");
-    traffic.stateSent("f", Kind.DELTA, false, 1);
-    traffic.stateSent("f", Kind.PART_OF_DELTA, false, 10);
-    traffic.stateSent("f", Kind.FULL, false, 100);
-    traffic.stateSent("f", Kind.PART_OF_FULL, false, 1_000);
-    traffic.stateSent("f", Kind.DELTA, true, 10_000);
+    traffic.stateSent("f", As.DELTA, false, 1);
+    traffic.stateSent("f", As.DELTA, false, 10);
+    traffic.stateSent("f", As.FULL, false, 100);
+    traffic.stateSent("f", As.DIFFERENCE, false, 1_000);
+    traffic.stateSent("f", As.DELTA, true, 10_000);
 
     PeerStatus status = status();
 

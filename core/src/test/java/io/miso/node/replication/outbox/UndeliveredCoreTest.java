@@ -1,5 +1,8 @@
 package io.miso.node.replication.outbox;
 
+import static io.miso.node.replication.outbox.Outboxes.acknowledge;
+import static io.miso.node.replication.outbox.Outboxes.append;
+import static io.miso.node.replication.outbox.Outboxes.contents;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.Crdt;
@@ -10,13 +13,14 @@ import io.miso.crdt.ReplicaId;
 import io.miso.crdt.Value;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
-import io.miso.node.replication.outbox.Packing.Outgoing.Item;
-import io.miso.node.replication.outbox.Packing.Outgoing.Question;
-import io.miso.node.replication.outbox.Packing.Outgoing.Shipment;
+import io.miso.node.replication.exchange.HeldCopies;
+import io.miso.node.replication.outbox.Outboxes.Sent;
+import io.miso.node.replication.outbox.Outgoing.Question;
+import io.miso.node.replication.outbox.Outgoing.Shipment;
 import io.miso.node.replication.outbox.Undelivered.Delivered;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -29,32 +33,32 @@ final class UndeliveredCoreTest {
   private static final long ROOMY = 1 << 20;
   private static final long RESEND_MS = 1_000;
 
-  private final Outbox outbox = outbox(ROOMY, ROOMY);
+  private final Outbox outbox = outbox(ROOMY);
   private final Undelivered undelivered = outbox.undelivered();
 
   @Test
   void changeIsAsOldAsTheFirstOfTheUpdatesThatWereJoined() {
-    outbox.add(A, Deltas.of(counted(1), 100));
-    outbox.add(A, Deltas.of(counted(2), 300));
+    append(outbox, A, Deltas.of(counted(1), 100));
+    append(outbox, A, Deltas.of(counted(2), 300));
 
-    outbox.acknowledge(shipment(outbox).sequence());
+    acknowledge(outbox, shipment(outbox).sequence());
 
-    assertThat(undelivered.takeDelivered()).containsExactly(new Delivered(A, 100));
+    assertThat(undelivered.takeDelivered()).containsExactly(new Delivered("f", 100));
     assertThat(undelivered.takeDelivered()).as("each is told once").isEmpty();
   }
 
   @Test
   void oldestIsTheOldestAnywhereOnTheWay_andNoneOnceAllIsAcknowledged() {
-    outbox.add(A, Deltas.of(counted(1), 100));
+    append(outbox, A, Deltas.of(counted(1), 100));
     long first = shipment(outbox).sequence();
-    outbox.add(B, Deltas.of(counted(1), 200));
-    outbox.add(A, Deltas.of(counted(2), 300));
+    append(outbox, B, Deltas.of(counted(1), 200));
+    append(outbox, A, Deltas.of(counted(2), 300));
     assertThat(undelivered.oldestMs()).hasValue(100);
     assertThat(undelivered.oldestMsByFunction()).isEqualTo(Map.of("f", 100L, "g", 200L));
 
-    outbox.acknowledge(first);
+    acknowledge(outbox, first);
     assertThat(undelivered.oldestMs()).hasValue(200);
-    outbox.acknowledge(shipment(outbox).sequence());
+    acknowledge(outbox, shipment(outbox).sequence());
 
     assertThat(undelivered.oldestMs()).isEmpty();
     assertThat(undelivered.oldestMsByFunction()).isEmpty();
@@ -62,21 +66,21 @@ final class UndeliveredCoreTest {
 
   @Test
   void brokenStream_makesNothingYounger_andCountsItOnce() {
-    outbox.add(A, Deltas.of(counted(1), 100));
+    append(outbox, A, Deltas.of(counted(1), 100));
     long lost = shipment(outbox).sequence();
     outbox.streamLost();
-    outbox.add(A, Deltas.of(counted(2), 300));
+    append(outbox, A, Deltas.of(counted(2), 300));
 
-    outbox.acknowledge(lost);
+    acknowledge(outbox, lost);
     assertThat(undelivered.takeDelivered()).isEmpty();
-    outbox.acknowledge(shipment(outbox).sequence());
+    acknowledge(outbox, shipment(outbox).sequence());
 
-    assertThat(undelivered.takeDelivered()).containsExactly(new Delivered(A, 100));
+    assertThat(undelivered.takeDelivered()).containsExactly(new Delivered("f", 100));
   }
 
   @Test
   void whatIsOverdue_isAsOldAsBefore_andIsSentAgain() {
-    outbox.add(A, Deltas.of(counted(1), 100));
+    append(outbox, A, Deltas.of(counted(1), 100));
     Shipment first = shipment(outbox);
     assertThat(again(first)).containsExactly(false);
 
@@ -89,7 +93,7 @@ final class UndeliveredCoreTest {
 
   @Test
   void whatWasNeverSentBefore_isNotSentAgain() {
-    outbox.add(A, Deltas.of(counted(1), 100));
+    append(outbox, A, Deltas.of(counted(1), 100));
     outbox.streamLost();
     assertThat(again(shipment(outbox))).containsExactly(false);
     outbox.addFull(B);
@@ -99,78 +103,84 @@ final class UndeliveredCoreTest {
 
   @Test
   void fullStateThatTookThePlaceOfADelta_bringsTheUpdatesInIt() {
-    Outbox bounded = outbox(ROOMY, 500);
-    bounded.add(SET, Deltas.of(elements(1000), 100));
-    bounded.add(SET, Deltas.of(elements(1001), 200));
-    assertThat(bounded.undelivered().oldestMs()).hasValue(100);
+    append(outbox, SET, Deltas.of(elements(1), 100));
+    append(outbox, SET, Deltas.of(elements(2), 200));
+    overflow();
+    assertThat(undelivered.oldestMs()).hasValue(100);
 
-    GSet held = elements(3);
-    Shipment full = shipment(bounded, held);
-    bounded.acknowledge(full.sequence());
+    Shipment full = shipment(outbox, elements(3));
+    acknowledge(outbox, full.sequence());
 
-    assertThat(full.items()).extracting(Item::state).containsExactly(held);
-    assertThat(bounded.undelivered().takeDelivered()).containsExactly(new Delivered(SET, 100));
+    assertThat(contents(full)).containsExactly(new Sent(SET, elements(3), true));
+    assertThat(undelivered.takeDelivered()).containsExactly(new Delivered("f", 100));
+  }
+
+  /** Turns the unsent deltas into due states. */
+  private void overflow() {
+    outbox.whenAcknowledged(key -> true, acknowledged -> {});
+    outbox.log().replaceByScan(Deltas.entry(A, Deltas.of(counted(1), 0)));
+    outbox.log().gaps().close(function -> true);
   }
 
   @Test
   void peerThatHasALargeStateAlready_hasTheUpdatesInIt() {
-    outbox.add(SET, Deltas.of(elements(1), 100));
-    outbox.addFull(SET);
+    append(outbox, SET, Deltas.of(elements(1), 100));
+    overflow();
     outbox.next(key -> new Outbox.Snapshot(elements(1000), 4), 0);
-    outbox.add(SET, Deltas.of(elements(1001), 200));
+    append(outbox, SET, Deltas.of(elements(1001), 200));
 
     outbox.answeredSame(SET, 1);
 
-    assertThat(undelivered.takeDelivered()).containsExactly(new Delivered(SET, 100));
+    assertThat(undelivered.takeDelivered()).containsExactly(new Delivered("f", 100));
     assertThat(undelivered.oldestMs()).as("of what came after the question").hasValue(200);
   }
 
   @Test
   void deltaInParts_isThereWithItsLastPart() {
-    Outbox small = outbox(1000, ROOMY);
-    small.add(SET, Deltas.of(elements(1000), 100));
+    Outbox small = outbox(1000);
+    append(small, SET, Deltas.of(elements(1000), 100));
     int parts = 0;
-    for (List<Item> items = next(small); !items.isEmpty(); items = next(small)) {
+    for (List<Sent> items = next(small); !items.isEmpty(); items = next(small)) {
       assertThat(small.undelivered().takeDelivered()).isEmpty();
       assertThat(small.undelivered().oldestMs()).hasValue(100);
-      small.acknowledge(++parts);
+      acknowledge(small, ++parts);
     }
 
     assertThat(parts).isGreaterThan(3);
-    assertThat(small.undelivered().takeDelivered()).containsExactly(new Delivered(SET, 100));
+    assertThat(small.undelivered().takeDelivered()).containsExactly(new Delivered("f", 100));
     assertThat(small.undelivered().oldestMs()).isEmpty();
   }
 
   @Test
-  void deltaInParts_thatIsCutShort_isAsOldAsBefore_whenTheRestOfItIsThere() {
-    Outbox small = outbox(1000, ROOMY);
+  void transferThatIsCutShort_isAsOldAsBefore_whenTheRestOfItIsThere() {
     GSet held = elements(1000);
-    small.add(SET, Deltas.of(held, 100));
-    small.acknowledge(shipment(small, held).sequence());
-    Shipment lost = shipment(small, held);
-    assertThat(again(small, lost)).containsOnly(false);
-    small.streamLost();
-    assertThat(small.undelivered().oldestMs()).hasValue(100);
+    append(outbox, SET, Deltas.of(elements(1), 100));
+    overflow();
+    outbox.next(key -> new Outbox.Snapshot(held, 4), 0);
+    outbox.answered(SET, 1, GSet.empty().summary(16), key -> new Outbox.Snapshot(held, 4));
+    assertThat(again(shipment(outbox, held))).containsOnly(false);
+    outbox.streamLost();
+    assertThat(undelivered.oldestMs()).hasValue(100);
 
-    assertThat(small.next(key -> new Outbox.Snapshot(held, 4), 0))
+    assertThat(outbox.next(key -> new Outbox.Snapshot(held, 4), 0))
         .containsInstanceOf(Question.class);
-    small.answered(SET, 1, elements(995).summary(16), key -> new Outbox.Snapshot(held, 4), 0);
-    Shipment rest = shipment(small, held);
+    outbox.answered(SET, 2, elements(995).summary(16), key -> new Outbox.Snapshot(held, 4));
+    Shipment rest = shipment(outbox, held);
 
-    assertThat(again(small, rest)).containsOnly(true);
-    small.acknowledge(rest.sequence());
-    assertThat(small.undelivered().takeDelivered()).containsExactly(new Delivered(SET, 100));
+    assertThat(again(rest)).containsOnly(true);
+    acknowledge(outbox, rest.sequence());
+    assertThat(undelivered.takeDelivered()).containsExactly(new Delivered("f", 100));
   }
 
   @Test
   void questionThatIsAskedAgain_makesNothingYounger_andWhatFollowsIsSentOnce() {
     GSet held = elements(1000);
-    outbox.add(SET, Deltas.of(elements(1), 100));
-    outbox.addFull(SET);
+    append(outbox, SET, Deltas.of(elements(1), 100));
+    overflow();
     outbox.next(key -> new Outbox.Snapshot(held, 4), 0);
     outbox.resendOverdue(RESEND_MS + 1);
     outbox.next(key -> new Outbox.Snapshot(held, 4), RESEND_MS + 1);
-    outbox.answered(SET, 2, GSet.empty().summary(16), key -> new Outbox.Snapshot(held, 4), 0);
+    outbox.answered(SET, 2, GSet.empty().summary(16), key -> new Outbox.Snapshot(held, 4));
 
     Shipment shipment = shipment(outbox, held);
 
@@ -180,12 +190,12 @@ final class UndeliveredCoreTest {
 
   @Test
   void whatThePeerWantsNoMore_isNeitherDeliveredNorAwaited() {
-    outbox.add(A, Deltas.of(counted(1), 100));
+    append(outbox, A, Deltas.of(counted(1), 100));
     long sent = shipment(outbox).sequence();
-    outbox.add(A, Deltas.of(counted(2), 200));
+    append(outbox, A, Deltas.of(counted(2), 200));
 
     outbox.dropFunctions(A.object().function()::equals);
-    outbox.acknowledge(sent);
+    acknowledge(outbox, sent);
 
     assertThat(undelivered.takeDelivered()).isEmpty();
     assertThat(undelivered.oldestMs()).isEmpty();
@@ -193,8 +203,8 @@ final class UndeliveredCoreTest {
 
   @Test
   void whatIsNoLongerHeld_isNeitherDeliveredNorAwaited() {
-    outbox.add(A, Deltas.of(counted(1), 100));
-    outbox.addFull(A);
+    append(outbox, A, Deltas.of(counted(1), 100));
+    overflow();
 
     assertThat(next(outbox)).isEmpty();
 
@@ -204,11 +214,11 @@ final class UndeliveredCoreTest {
 
   @Test
   void batchThatCannotBeSent_isNotDelivered() {
-    outbox.add(A, Deltas.of(counted(1), 100));
+    append(outbox, A, Deltas.of(counted(1), 100));
     long sequence = shipment(outbox).sequence();
 
     outbox.abandon(sequence);
-    outbox.acknowledge(sequence);
+    acknowledge(outbox, sequence);
 
     assertThat(undelivered.takeDelivered()).isEmpty();
   }
@@ -219,27 +229,22 @@ final class UndeliveredCoreTest {
     Shipment shipment = shipment(outbox, counted(1));
     assertThat(undelivered.oldestMs()).isEmpty();
 
-    outbox.acknowledge(shipment.sequence());
+    acknowledge(outbox, shipment.sequence());
 
     assertThat(undelivered.takeDelivered()).isEmpty();
   }
 
-  private List<Boolean> again(Shipment shipment) {
-    return again(outbox, shipment);
+  private static List<Boolean> again(Shipment shipment) {
+    return Stream.concat(
+            shipment.items().stream().map(Outgoing.Item::due), shipment.entries().stream())
+        .map(Queued::isResent)
+        .toList();
   }
 
-  private static List<Boolean> again(Outbox outbox, Shipment shipment) {
-    List<Boolean> again = new ArrayList<>();
-    for (Item item : shipment.items()) {
-      again.add(outbox.undelivered().isAgain(shipment.sequence(), item));
-    }
-    return again;
-  }
-
-  private static List<Item> next(Outbox outbox) {
+  private static List<Sent> next(Outbox outbox) {
     return outbox
         .next(UndeliveredCoreTest::nothingHeld, 0)
-        .map(next -> ((Shipment) next).items())
+        .map(next -> contents(next))
         .orElse(List.of());
   }
 
@@ -251,8 +256,12 @@ final class UndeliveredCoreTest {
     return (Shipment) outbox.next(key -> new Outbox.Snapshot(held, 4), 0).orElseThrow();
   }
 
-  private static Outbox outbox(long batchBytes, long pendingBytes) {
-    return Outboxes.of(new Outbox.Bounds(2, batchBytes, pendingBytes, RESEND_MS));
+  private static Outbox outbox(long batchBytes) {
+    return Outboxes.of(
+        new Outbox.Bounds(2, batchBytes, ROOMY, RESEND_MS),
+        true,
+        new HeldCopies(),
+        new RecordedLosses());
   }
 
   private static Outbox.@Nullable Snapshot nothingHeld(CrdtKey key) {

@@ -15,19 +15,24 @@ import io.miso.grpc.node.v1.StateTraffic;
 import io.miso.grpc.replication.v1.Batch;
 import io.miso.grpc.replication.v1.BatchRefusal;
 import io.miso.grpc.replication.v1.CrdtUpdate;
+import io.miso.grpc.replication.v1.EncodedStates;
 import io.miso.grpc.replication.v1.RestoreAnswer;
 import io.miso.grpc.replication.v1.RestoreRequest;
 import io.miso.grpc.replication.v1.SummaryAnswer;
 import io.miso.node.ExpectedLog;
 import io.miso.node.TestNodes;
+import io.miso.node.codec.MalformedStateException;
 import io.miso.node.codec.SummaryCodec;
 import io.miso.node.engine.table.Durability;
+import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.function.KnownRows;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.exchange.HeldCopies;
+import io.miso.node.replication.exchange.ReceivedBatch;
+import io.miso.node.replication.log.LogEntry;
 import io.miso.node.replication.outbox.Deltas;
 import io.miso.node.replication.outbox.Outbox;
 import io.miso.node.replication.outbox.PeerTraffic;
@@ -35,11 +40,17 @@ import io.miso.node.replication.position.Feeds;
 import io.miso.node.replication.position.LogMark;
 import io.miso.node.replication.position.Positions;
 import io.miso.node.replication.stream.PeerIdentity;
+import io.miso.node.site.Grant;
+import io.miso.node.site.SiteLink;
+import io.miso.node.site.UplinkTerms;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ShippingCoreTest {
   private static final ObjectKey OBJECT = ObjectKey.defaultOf("f");
@@ -105,7 +116,8 @@ final class ShippingCoreTest {
     List<CrdtKey> keys = new ArrayList<>();
     for (ObjectKey object : List.of(OBJECT, OBJECT, cart, cart, OBJECT, ObjectKey.defaultOf("g"))) {
       CrdtKey key = new CrdtKey(object, Character.toString('a' + keys.size()), CrdtType.PNCOUNTER);
-      outbox.add(key, Deltas.of(counted(1)));
+      copies.put(key, counted(1), true);
+      outbox.addFull(key);
       keys.add(key);
     }
     return keys;
@@ -114,13 +126,13 @@ final class ShippingCoreTest {
   @Test
   void entryLargerThanThePeerAccepts_holdsUpNothingElse_andIsNotCountedAsSent() throws Exception {
     traffic.ownRow(KnownRows.row(TestNodes.id(1), 1, "f", true));
-    outbox.add(LARGE, Deltas.of(large()));
-    outbox.add(SMALL, Deltas.of(counted(1)));
+    outbox.log().append(Deltas.entry(LARGE, Deltas.of(large())));
+    outbox.log().append(Deltas.entry(SMALL, Deltas.of(counted(1))));
 
-    assertThat(shipping.next(0).orElseThrow().getBatch().getUpdatesList())
-        .extracting(update -> update.getAddress().getName())
-        .containsExactly("small");
-    ExpectedLog.of(() -> assertThat(shipping.next(0)).isEmpty(), "cannot send a replication batch");
+    ExpectedLog.of(
+        () -> assertThat(received()).extracting(Incoming::key).containsExactly(SMALL),
+        "cannot send a replication batch");
+    assertThat(shipping.next(0)).isEmpty();
 
     PeerStatus.Builder status = PeerStatus.newBuilder();
     traffic.into(status, outbox.undelivered(), 0);
@@ -131,14 +143,60 @@ final class ShippingCoreTest {
         .containsExactly(1L);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {2 << 20, 5 << 20})
+  void valueLargerThanABatch_travelsAsADelta_evenIfNoEntryMayBeSoLarge(int bytes) {
+    PeerIdentity wide = new PeerIdentity(NARROW.id(), 1, "wide", NARROW.address(), 16 << 20, false);
+    Crdt<?> delta = GSet.empty().add(REPLICA, Value.of("x".repeat(bytes))).delta();
+    shipping.attached(wide);
+    outbox.log().append(Deltas.entry(LARGE, Deltas.of(delta)));
+
+    assertThat(received()).containsExactly(new Incoming(LARGE, delta, false));
+  }
+
+  @Test
+  void fewDeltasOnAnUplinkWithALongInterval_travelAsPlainUpdates_andAreCountedAsSuch() {
+    Duration interval = Duration.ofSeconds(10);
+    SiteLink link = new SiteLink(
+        false,
+        "edge",
+        Grant.ALL,
+        new UplinkTerms(interval, interval, interval.multipliedBy(3), 0, true));
+    shipping.attached(
+        new PeerIdentity(NARROW.id(), 1, "edge", NARROW.address(), 1 << 20, false, true, link));
+    LogEntry entry = Deltas.entry(SMALL, Deltas.of(counted(1)));
+    outbox.log().append(entry);
+
+    CrdtUpdate update = onlyUpdate(0);
+
+    assertThat(update.getFull()).isFalse();
+    assertThat(update.getSerializedSize()).isLessThan(entry.encoded().getSerializedSize());
+    PeerStatus.Builder status = PeerStatus.newBuilder();
+    traffic.into(status, outbox.undelivered(), 0);
+    assertThat(status.getSent().getDeltaBytes()).isEqualTo(update.getSerializedSize());
+  }
+
+  private List<Incoming> received() {
+    try {
+      return ReceivedBatch.decode(shipping.next(0).orElseThrow().getBatch(), 16 << 20)
+          .parts()
+          .stream()
+          .flatMap(List::stream)
+          .toList();
+    } catch (MalformedStateException e) {
+      throw new AssertionError(e);
+    }
+  }
+
   @Test
   void bytesOfEachKind_areThoseOfTheUpdatesThatWent() throws Exception {
     traffic.ownRow(KnownRows.row(TestNodes.id(1), 1, "f", true));
     GSet set = elements(1_000);
     copies.put(SMALL, counted(7), true);
     copies.put(LARGE, set, true);
-    outbox.add(SMALL, Deltas.of(counted(1), 0));
-    CrdtUpdate delta = onlyUpdate(0);
+    outbox.log().append(Deltas.entry(SMALL, Deltas.of(counted(1), 0)));
+    EncodedStates delta = shipping.next(0).orElseThrow().getBatch().getEncoded(0);
+    shipping.acknowledged(Frames.acknowledgement(1, true).getBatchAcknowledgement(), 0);
     outbox.addFull(SMALL);
     CrdtUpdate full = onlyUpdate(0);
     outbox.resendOverdue(15_001);
@@ -225,7 +283,7 @@ final class ShippingCoreTest {
   @Test
   void refusalOfABatchFromBeforeTheRequest_doesNotEndTheAnswer() throws Exception {
     copies.put(LARGE, elements(1_000), true);
-    outbox.add(LARGE, Deltas.of(elements(1)));
+    outbox.log().append(Deltas.entry(LARGE, Deltas.of(elements(1))));
     long earlier = shipping.next(0).orElseThrow().getBatch().getSequence();
     ask();
 

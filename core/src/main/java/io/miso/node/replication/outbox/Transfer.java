@@ -1,0 +1,71 @@
+package io.miso.node.replication.outbox;
+
+import io.miso.crdt.Crdt;
+import io.miso.node.replication.log.Parts;
+import io.miso.node.replication.outbox.Outgoing.Item;
+import java.util.Collections;
+import java.util.Iterator;
+import org.jspecify.annotations.Nullable;
+
+/** Sends one large state. The peer is asked for a summary, and gets only the difference, in parts from one immutable snapshot. Each part is a valid delta. Pure. */
+final class Transfer {
+  final Queued.State due;
+  final long question;
+  final long askedAtMs;
+
+  /** The version that the peer has after the transfer. */
+  private long version;
+
+  /** Null until the peer has answered. */
+  private @Nullable Iterator<? extends Crdt<?>> parts;
+
+  private Iterator<? extends Crdt<?>> removals = Collections.emptyIterator();
+  private @Nullable Crdt<?> next;
+  private int unacknowledged;
+
+  Transfer(Queued.State due, long question, long version, long nowMs) {
+    this.due = due;
+    this.question = question;
+    this.version = version;
+    this.askedAtMs = nowMs;
+  }
+
+  long version() {
+    return version;
+  }
+
+  boolean isAnswered() {
+    return parts != null;
+  }
+
+  /** Starts to send the difference to a version. */
+  void start(long newVersion, Parts difference) {
+    version = newVersion;
+    parts = difference.writes();
+    removals = difference.removals();
+  }
+
+  /** Returns the next part without consuming it, or null if none may be sent now. */
+  @Nullable
+  Item peek() {
+    if (next == null && parts != null) {
+      if (!parts.hasNext() && unacknowledged == 0) {
+        parts = removals;
+      }
+      next = parts.hasNext() ? parts.next() : null;
+    }
+    return next == null ? null : new Item(due, next, version, true);
+  }
+
+  /** Consumes the result of {@link #peek}. */
+  void sent() {
+    next = null;
+    unacknowledged++;
+  }
+
+  /** Counts an acknowledged part. Returns true if the peer now has all. */
+  boolean acknowledged() {
+    assert unacknowledged > 0 : "a part is acknowledged twice";
+    return --unacknowledged == 0 && peek() == null;
+  }
+}
