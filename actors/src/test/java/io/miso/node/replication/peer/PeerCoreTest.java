@@ -263,6 +263,17 @@ final class PeerCoreTest {
   }
 
   @Test
+  void sync_succeeds_ifTheReplicaOfADeferredChangeWasDropped() {
+    attachTold(0);
+    node.join(COUNTER, counted(5), null);
+    node.replicas.remove(COUNTER);
+
+    peer.sync(Covered.all(OBJECT), had -> ran.add("synced " + had), 0);
+
+    assertThat(ran).containsExactly("synced true");
+  }
+
+  @Test
   void drain_endsWithTheLastAcknowledgement() throws Exception {
     RecordedStream wire = attachTold(0);
     node.enqueue(COUNTER, Deltas.of(counted(5)), 0);

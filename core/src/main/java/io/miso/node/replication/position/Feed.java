@@ -148,6 +148,13 @@ final class Feed {
     }
   }
 
+  /** Like {@link #queue}, but skips a replica whose tombstone has been dropped. A wait for its state would fail. */
+  void queueIfPresent(CrdtKey key) {
+    if (peer.copies().snapshot(key) != null) {
+      queue(key);
+    }
+  }
+
   /** Cancels the scan or step, and applies a change that voids it. */
   void interrupt(Consumer<Progress> change) {
     if (main != null) {

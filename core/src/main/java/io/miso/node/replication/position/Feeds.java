@@ -450,7 +450,8 @@ public final class Feeds {
 
     if (feed != null
         && feed.progress.state() == Progress.State.TAILING
-        && (covered.onlyLocalWrites() || feed.progress.joins.forward(covered, feed::queue))) {
+        && (covered.onlyLocalWrites()
+            || feed.progress.joins.forward(covered, feed::queueIfPresent))) {
       feed.progress.refused.stream().filter(covered).forEach(feed::queue);
       outbox.whenAcknowledged(covered, over);
     } else if (!copies.maySend(covered.object())) {
