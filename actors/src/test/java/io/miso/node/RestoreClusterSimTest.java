@@ -28,9 +28,10 @@ final class RestoreClusterSimTest {
   private static final CrdtKey DELETED = key("deleted");
   private static final CrdtKey REUSED = key("reused");
 
-  private static final CrdtKey UNSHARED = new CrdtKey(ObjectKey.defaultOf("local"), "n", CrdtType.PNCOUNTER);
+  private static final CrdtKey UNSHARED =
+      new CrdtKey(ObjectKey.defaultOf("local"), "n", CrdtType.PNCOUNTER);
 
-@TempDir
+  @TempDir
   Path exports;
 
   @Test
@@ -44,7 +45,7 @@ final class RestoreClusterSimTest {
       restore(cluster);
 
       assertValues(cluster, 0, 1);
-assertThat(counter(cluster, cluster.node(1), UNSHARED)).isEqualTo(7);
+      assertThat(counter(cluster, cluster.node(1), UNSHARED)).isEqualTo(7);
       try (Stream<Path> files = Files.list(exports)) {
         assertThat(Files.readString(files.findFirst().orElseThrow()))
             .contains("deleted", "reused")
@@ -98,7 +99,7 @@ assertThat(counter(cluster, cluster.node(1), UNSHARED)).isEqualTo(7);
       cluster.nodes().forEach(node -> done(cluster, node, key, new Update.CounterAdd(50)));
     }
     done(cluster, cluster.node(1), UNSHARED, new Update.CounterAdd(7));
-cluster.advance(Duration.ofSeconds(15));
+    cluster.advance(Duration.ofSeconds(15));
     cluster.copyDisk(1, BACKUP);
     return cluster;
   }

@@ -363,6 +363,10 @@ sealed class Cells extends Store<Cells> permits BufferedCells, ListedCells {
     return assignments < size();
   }
 
+  boolean hasAssignments() {
+    return assignments > 0;
+  }
+
   /** Returns some resets of a replica's runs. Different seeds select different ones. */
   List<Live<Cell>> resetsOf(ReplicaId replica, long seed, int max) {
     return resets == 0 ? List.of() : index().resetsOf(replica, seed, max);

@@ -89,6 +89,11 @@ public final class CountingRegister extends CellCrdt<CountingRegister> {
     return cell.key().equals(KEY) && CellEdit.isAssignmentOrAmount(cell);
   }
 
+  /** Returns true if the value includes an assignment, and is not only a sum of increments. */
+  public boolean isAssigned() {
+    return store().hasAssignments();
+  }
+
   @Override
   public CrdtType type() {
     return CrdtType.COUNTING_REGISTER;

@@ -149,7 +149,9 @@ public final class Lives implements Present {
   @Override
   public boolean hasOtherHolders(ObjectKey object) {
     FunctionView view = node().directory().view();
-    return view.hasParent() || !view.holdingPeers(object.function()).isEmpty() || !view.holdingSites(object).isEmpty();
+    return view.hasParent()
+        || !view.holdingPeers(object.function()).isEmpty()
+        || !view.holdingSites(object).isEmpty();
   }
 
   @Override

@@ -481,37 +481,6 @@ final class CrdtActorTest {
     assertThat(counter.value()).isEqualTo(1);
   }
 
-  @Test
-  void unwantedReplica_isDropped_onlyAfterARecentConfirmationThatCoversIt() throws Exception {
-    replication.holders = new Holders(false, List.of(PEER), List.of(PEER));
-    Running counter = start(CrdtType.PNCOUNTER, true, "functions.drop-after = 10 s");
-    counter.add(1);
-    counter.flush();
-    long number = counter.handle().number();
-    now.set(10_000);
-    counter.objects.passes(SWEEP);
-    assertThat(replication.confirming).as("before drop-after").isEmpty();
-
-    confirmAfter(counter, 3_000, number);
-    assertThat(counter.lifeCycle()).as("a late reply").isEqualTo(LifeCycle.PASSIVATED);
-    confirmAfter(counter, 0, number - 1);
-    assertThat(counter.lifeCycle()).as("an earlier position").isEqualTo(LifeCycle.PASSIVATED);
-    confirmAfter(counter, 0, number);
-
-    assertThat(counter.lifeCycle()).isEqualTo(LifeCycle.ABSENT);
-  }
-
-  private void confirmAfter(Running counter, long delayMs, long number) throws Exception {
-    replication.confirming.clear();
-    now.addAndGet(10_000);
-    counter.objects.passes(SWEEP);
-    now.addAndGet(delayMs);
-    assertThat(replication.confirming).isNotEmpty().allMatch(each -> each.peer().equals(PEER));
-    replication.confirming.forEach(each -> each.reply().accept(number));
-    counter.settled();
-    counter.settled();
-  }
-
   /** @param alone false if the first operation has to wait for {@link Running#fetched} */
   private Running start(CrdtType type, boolean alone, String changedSettings) {
     replication.isAlone = alone;

@@ -58,6 +58,9 @@ public final class DatabaseTransaction {
   private boolean writes;
   private boolean isBlind;
 
+  /** True if the next steps neither change nor remove a value. */
+  private boolean keepsValues;
+
   private int runs;
   private long repeatableMs;
 
@@ -88,7 +91,13 @@ public final class DatabaseTransaction {
   public void expect(boolean mayWrite, boolean blind) {
     writes = mayWrite;
     isBlind = blind;
+    keepsValues = !mayWrite;
     lastAdmitted = null;
+  }
+
+  /** Notes that the steps that follow only read values, and set TTLs that have not passed. */
+  public void expectRenewal() {
+    keepsValues = true;
   }
 
   /** Returns the time of this run as Unix time in milliseconds. */
@@ -418,8 +427,10 @@ public final class DatabaseTransaction {
   }
 
   private boolean admit(ObjectCore object, String name, @Nullable CrdtHandle known) {
-    return (known != null && object.isReady((Replica) known, writes, isBlind))
-        || waits().admit(object, name, writes, isBlind);
+    boolean defersFetch = isBlind
+        || (keepsValues && known != null && !known.isFetched() && FetchRules.isAssigned(known));
+    return (known != null && object.isReady((Replica) known, writes, defersFetch))
+        || waits().admit(object, name, writes, defersFetch);
   }
 
   /** Publishes an expiry before the timer does, so that the listener learns of it even if this transaction creates the CRDT again. */

@@ -1,6 +1,8 @@
 package io.miso.node.engine;
 
+import io.miso.crdt.CountingRegister;
 import io.miso.crdt.CrdtType;
+import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.operation.RestoreMode;
 
@@ -36,5 +38,15 @@ final class FetchRules {
       }
     }
     return false;
+  }
+
+  /** Returns true if a Redis string has an assigned value. That overrides what peers had before, so only a removal has to see their writes. */
+  static boolean isAssigned(CrdtHandle replica) {
+    Published latest = replica.published();
+    return replica.namesakes().isEmpty()
+        && latest.isLive()
+        && replica.key().type() == CrdtType.COUNTING_REGISTER
+        && !Backlog.isSlowToUnpack(latest)
+        && ((CountingRegister) latest.unretainedState()).isAssigned();
   }
 }

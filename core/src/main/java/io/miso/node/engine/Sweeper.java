@@ -123,7 +123,7 @@ final class Sweeper {
             nowMs + scope.settings().functions().dropAfter().toMillis(),
             scope.settings().peers().heartbeatInterval()));
     for (NodeId peer : peers) {
-      if (handover.isDue(nowMs) && !handover.isFresh(peer, nowMs)) {
+      if (handover.isDue(nowMs)) {
         scope
             .replication()
             .confirm(
@@ -131,9 +131,11 @@ final class Sweeper {
                 function,
                 number -> shard.tell(() -> {
                   handover.confirmed(peer, number, nowMs);
-                  if (handover.isFresh(peer, shard.clock.steadyMillis())) {
-                    startSoon();
-                  }
+                  shard.walk(
+                      function,
+                      each -> handover.isFresh(peer, shard.clock.steadyMillis()),
+                      slice -> handOver(function, slice),
+                      () -> {});
                 }));
       }
     }
@@ -257,7 +259,7 @@ final class Sweeper {
       // Bounded counters are never evicted, and may have to stay for their rights.
       offered.merge(
           functionName, replica.key().type() == CrdtType.BOUNDED_COUNTER ? 0 : 1, Integer::sum);
-      handOver(replica);
+
     } else if ((unchanged && replica.published().endsUse())
         || ((tight || replica.published().isPacked()) && replica.mayLeave())) {
       visitsLeft -= SHRINK_COST;
@@ -265,20 +267,32 @@ final class Sweeper {
     }
   }
 
-  /** Drops a replica of a function that left this node, if a peer has just confirmed that it has all of it. */
-  private void handOver(Replica replica) {
-    Handover handover = handovers.get(functionName);
-    CrdtCore counter = CrdtCore.withRights(replica);
-    if (handover == null
-        || !handover.isDue(shard.clock.steadyMillis())
-        || replica.hasUnconfirmedResults()
-        || (counter != null && counter.keepsRights(holders))) {
+  /** Drops the replicas of a function that left this node, if a peer has just confirmed that it has all of them. */
+  private void handOver(String function, List<Replica> slice) {
+    Holders now = scope.replication().holders(function);
+    Handover handover = handovers.get(function);
+    long nowMs = shard.clock.steadyMillis();
+    if (now.wantedHere() || handover == null) {
       return;
     }
-    if (replica.isSaved()
-        && handover.isWithPeer(replica.number(), holders.wanting(), shard.clock.steadyMillis())) {
-      scope.replication().losesData(functionName);
-      replica.object.drop(replica);
+    for (Replica replica : slice) {
+      if (mayHandOver(replica, now)
+          && handover.isWithPeer(replica.number(), now.wanting(), nowMs)) {
+        scope.replication().losesData(function);
+        replica.object.drop(replica);
+        replica.object.release();
+      }
     }
+  }
+
+  private static boolean mayHandOver(Replica replica, Holders now) {
+    if (replica.state() != LifeCycle.PASSIVATED
+        || replica.pending != null
+        || !replica.isSaved()
+        || replica.object.isPinned(replica.key().name())) {
+      return false;
+    }
+    CrdtCore counter = CrdtCore.withRights(replica);
+    return !replica.hasUnconfirmedResults() && (counter == null || !counter.keepsRights(now));
   }
 }

@@ -1,8 +1,8 @@
 package io.miso.node.storage;
 
-import io.miso.node.codec.record.RecordBuffer;
 import com.google.protobuf.CodedInputStream;
 import io.miso.crdt.Deadlines;
+import io.miso.node.codec.record.RecordBuffer;
 import java.io.IOException;
 
 /**

@@ -1,10 +1,10 @@
 package io.miso.node.storage;
 
-import io.miso.node.codec.record.RecordBuffer;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
+import io.miso.node.codec.record.RecordBuffer;
 import io.miso.node.operation.CrdtKey;
 import java.io.IOException;
 import java.util.ArrayList;

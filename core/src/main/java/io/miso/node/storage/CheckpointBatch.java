@@ -1,8 +1,8 @@
 package io.miso.node.storage;
 
-import io.miso.node.codec.record.RecordBuffer;
 import com.google.protobuf.UnsafeByteOperations;
 import io.miso.crdt.Crdt;
+import io.miso.node.codec.record.RecordBuffer;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.SessionRecords;
 import io.miso.node.engine.table.StoredReplicas;

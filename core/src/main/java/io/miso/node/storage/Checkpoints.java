@@ -54,7 +54,8 @@ final class Checkpoints {
    * @throws DamageException if a part is missing, which also happens if the checkpoint has just been replaced
    */
   StoredState load(Checkpoint checkpoint) throws IOException {
-    ReplicaCodec.Body body = new ReplicaCodec().read(checkpoint.body().newCodedInput(), checkpoint.key().type());
+    ReplicaCodec.Body body = new ReplicaCodec()
+        .read(checkpoint.body().newCodedInput(), checkpoint.key().type());
     Crdt<?> state = body.state() == null ? null : body.state().get();
     for (long position : checkpoint.parts().positions()) {
       Crdt<?> part = part(checkpoint.key(), position);

@@ -21,6 +21,9 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
   /** In mode {@code async}, the maximum number of commits per interval. */
   private static final int COMMITS_IN_AN_INTERVAL = 5;
 
+  /** Long enough to reach the commit for the next shipment to near peers. */
+  private static final long MAX_SHARING_GAP_MS = 25;
+
   /** How long a stop writes checkpoints. The next start replays the rest of the journal. */
   private static final long DRAIN_MS = 1_000;
 
@@ -47,6 +50,8 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
 
   /** Fires when a commit is due. */
   private CompletableFuture<Void> timer = CompletableFuture.completedFuture(null);
+
+  private long timerDueMs;
 
   private Committing(
       Storage storage, Duration interval, NodeClock clock, Runner<Consumer<Committing>> runner) {
@@ -93,6 +98,12 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
   }
 
   @Override
+  public void shortly() {
+    runner.tell(own ->
+        own.commitNow(Math.max(gapMs, Math.min(MAX_SHARING_GAP_MS, interval.toMillis() / 2))));
+  }
+
+  @Override
   public void every(Duration shorter) {
     if (shorter.toMillis() < gapMs) {
       runner.tell(own -> own.commitNow(shorter.toMillis()));
@@ -133,6 +144,7 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
     }
     long until = patientUntilMicros;
     timer.cancel(false);
+    timerDueMs = clock.steadyMillis() + (until - nowMicros) / 1_000;
     timer = clock.afterMicros(until - nowMicros, () -> runner.tell(own -> own.waitedUntil(until)));
     return true;
   }
@@ -145,9 +157,14 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
     }
   }
 
+  /** Does not postpone a commit that is due earlier. */
   private void commitAfter(long delayMs) {
-    timer.cancel(false);
-    timer = clock.after(delayMs, () -> runner.tell(Committing::commit));
+    long dueMs = clock.steadyMillis() + delayMs;
+    if (timer.isDone() || dueMs < timerDueMs) {
+      timer.cancel(false);
+      timerDueMs = dueMs;
+      timer = clock.after(delayMs, () -> runner.tell(Committing::commit));
+    }
   }
 
   private void commit() {

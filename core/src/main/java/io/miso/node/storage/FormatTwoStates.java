@@ -60,11 +60,13 @@ final class FormatTwoStates {
 
   static PNCounter readCounter(CodedInputStream in, RecordSequence sequence) throws IOException {
     Map<ReplicaId, Long> times = new HashMap<>();
-    PNCounter counter = PNCounter.of(readEntries(in, sequence, times), readEntries(in, sequence, times));
+    PNCounter counter =
+        PNCounter.of(readEntries(in, sequence, times), readEntries(in, sequence, times));
     return counter.withMetadata(counter.deadlines(), WriteTimes.of(times));
   }
 
-  private static List<CounterEntry> readEntries(CodedInputStream in, RecordSequence sequence, Map<ReplicaId, Long> times) throws IOException {
+  private static List<CounterEntry> readEntries(
+      CodedInputStream in, RecordSequence sequence, Map<ReplicaId, Long> times) throws IOException {
     List<CounterEntry> entries = new ArrayList<>();
     for (int left = in.readRawVarint32(); left > 0; left--) {
       ReplicaId replica = sequence.readReplica(in);
@@ -83,7 +85,9 @@ final class FormatTwoStates {
       if ((flags & ~(REGISTER | LIFETIME | TEXT_REGISTER | CELLS)) != 0 || timeMs <= 0) {
         throw new IOException("a compact state has invalid flags or no write time");
       }
-      Deadlines deadlines = (flags & LIFETIME) == 0 ? LWWRegister.empty().deadlines() : Deadlines.of(readLifetime(in, writer, timeMs));
+      Deadlines deadlines = (flags & LIFETIME) == 0
+          ? LWWRegister.empty().deadlines()
+          : Deadlines.of(readLifetime(in, writer, timeMs));
       Crdt<?> content = readContent(in, writer, flags);
       if (!in.isAtEnd()) {
         throw new IOException("a compact state has trailing bytes");
@@ -94,21 +98,31 @@ final class FormatTwoStates {
     }
   }
 
-  private static Lifetime readLifetime(CodedInputStream in, ReplicaId writer, long timeMs) throws IOException {
-    return Lifetime.ofOneReplica(writer, in.readRawVarint64(), timeMs + in.readSInt64(), timeMs + in.readSInt64(), timeMs + in.readSInt64(), in.readRawVarint64());
+  private static Lifetime readLifetime(CodedInputStream in, ReplicaId writer, long timeMs)
+      throws IOException {
+    return Lifetime.ofOneReplica(
+        writer,
+        in.readRawVarint64(),
+        timeMs + in.readSInt64(),
+        timeMs + in.readSInt64(),
+        timeMs + in.readSInt64(),
+        in.readRawVarint64());
   }
 
-  private static Crdt<?> readContent(CodedInputStream in, ReplicaId writer, int flags) throws IOException {
+  private static Crdt<?> readContent(CodedInputStream in, ReplicaId writer, int flags)
+      throws IOException {
     if ((flags & CELLS) != 0) {
       return readCellBased(in, writer);
     }
     if ((flags & REGISTER) == 0) {
-      return PNCounter.of(List.of(new CounterEntry(writer, in.readRawVarint64(), in.readRawVarint64())), List.of());
+      return PNCounter.of(
+          List.of(new CounterEntry(writer, in.readRawVarint64(), in.readRawVarint64())), List.of());
     }
     long first = in.readRawVarint64();
     DotRange dots = new DotRange(writer, first, first + in.readRawVarint64());
     long stamp = in.readRawVarint64();
-    return LWWRegister.ofLast(dots, new Stamped(stamp, readValue(in, (flags & TEXT_REGISTER) == 0 ? MESSAGE : TEXT)));
+    return LWWRegister.ofLast(
+        dots, new Stamped(stamp, readValue(in, (flags & TEXT_REGISTER) == 0 ? MESSAGE : TEXT)));
   }
 
   private static Crdt<?> readCellBased(CodedInputStream in, ReplicaId writer) throws IOException {
@@ -125,7 +139,8 @@ final class FormatTwoStates {
     return type.rebuilt(readCells(in, writer), CausalContext.ofRanges(runs));
   }
 
-  private static Map<Dot, Cell> readCells(CodedInputStream in, ReplicaId writer) throws IOException {
+  private static Map<Dot, Cell> readCells(CodedInputStream in, ReplicaId writer)
+      throws IOException {
     Map<Dot, Cell> cells = new LinkedHashMap<>();
     long sequence = 0;
     long stamp = 0;
@@ -146,7 +161,8 @@ final class FormatTwoStates {
       case TEXT -> Value.of(in.readStringRequireUtf8());
       case WHOLE -> Value.of(in.readSInt64());
       case TRUE -> Value.of(true);
-      case MESSAGE -> ValueCodec.decode(io.miso.grpc.replication.v1.Value.parseFrom(in.readByteArray()));
+      case MESSAGE ->
+        ValueCodec.decode(io.miso.grpc.replication.v1.Value.parseFrom(in.readByteArray()));
       default -> throw new IllegalArgumentException("a cell has an invalid tag");
     };
   }

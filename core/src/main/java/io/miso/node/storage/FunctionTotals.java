@@ -1,10 +1,10 @@
 package io.miso.node.storage;
 
-import io.miso.node.codec.record.RecordBuffer;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.CodedInputStream;
 import io.miso.crdt.CrdtType;
+import io.miso.node.codec.record.RecordBuffer;
 import io.miso.node.engine.table.StoredReplicas;
 import io.miso.node.operation.KeyHash;
 import java.io.IOException;

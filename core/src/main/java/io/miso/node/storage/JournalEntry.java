@@ -1,10 +1,10 @@
 package io.miso.node.storage;
 
-import io.miso.node.codec.record.RecordBuffer;
 import com.google.protobuf.CodedInputStream;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.ReplicaId;
+import io.miso.node.codec.record.RecordBuffer;
 import io.miso.node.engine.replica.SessionRecords;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
@@ -112,7 +112,8 @@ public final class JournalEntry {
 
   /** Like {@link #addForPeers}, in a form that release 0.4.0 reads. */
   public void addForEarlierRelease(CrdtKey key, Crdt<?> state, boolean isFull) {
-    ReplicaCodec.writeForEarlierRelease(begin(0, key, isFull ? Kind.STATE : Kind.DELTA).records, state);
+    ReplicaCodec.writeForEarlierRelease(
+        begin(0, key, isFull ? Kind.STATE : Kind.DELTA).records, state);
   }
 
   private Section begin(long life, CrdtKey key, Kind kind) {
@@ -189,7 +190,8 @@ public final class JournalEntry {
       Kind kind = KINDS.get(typeAndKind & ((1 << KIND_BITS) - 1));
       CrdtKey key = new CrdtKey(
           objects.get(index), in.readString(), CrdtType.ofNumber(typeAndKind >>> KIND_BITS));
-      visitor.record(id.life(), key, kind, kind == Kind.REMOVAL ? null : codec.read(in, key.type()));
+      visitor.record(
+          id.life(), key, kind, kind == Kind.REMOVAL ? null : codec.read(in, key.type()));
     }
   }
 }

@@ -1,10 +1,10 @@
 package io.miso.node.storage;
 
-import io.miso.node.codec.record.RecordBuffer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.CodedInputStream;
 import io.miso.crdt.CrdtType;
+import io.miso.node.codec.record.RecordBuffer;
 import io.miso.node.engine.table.StoredReplicas;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;

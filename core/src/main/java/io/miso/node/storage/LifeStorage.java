@@ -169,6 +169,11 @@ final class LifeStorage implements Durability {
   }
 
   @Override
+  public void whenSafeShortly(Consumer<Boolean> action) {
+    storage.whenSafeShortly(action);
+  }
+
+  @Override
   public void whenSafeToAnswer(Consumer<Boolean> action) {
     storage.whenSafeToAnswer(action);
   }

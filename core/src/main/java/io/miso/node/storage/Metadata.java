@@ -1,9 +1,9 @@
 package io.miso.node.storage;
 
-import io.miso.node.codec.record.RecordBuffer;
 import com.google.protobuf.CodedInputStream;
 import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.storage.v1.NodeRecord;
+import io.miso.node.codec.record.RecordBuffer;
 import io.miso.node.storage.store.Batch;
 import io.miso.node.storage.store.KeyValueStore;
 import io.miso.node.storage.store.Loss;

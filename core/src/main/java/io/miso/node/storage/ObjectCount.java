@@ -1,7 +1,7 @@
 package io.miso.node.storage;
 
-import io.miso.node.codec.record.RecordBuffer;
 import com.google.protobuf.CodedInputStream;
+import io.miso.node.codec.record.RecordBuffer;
 import java.io.IOException;
 
 /** The numbers of an object's indexed checkpoints, or a change to them. */

@@ -44,13 +44,20 @@ final class ReplicaCodec {
    * @param state null if the state is stored elsewhere
    * @param writer null if the replica has not written
    */
-  record Body(@Nullable LazyState state, @Nullable ReplicaId writer, List<SessionRecords.Saved> sessions) {}
+  record Body(
+      @Nullable LazyState state, @Nullable ReplicaId writer, List<SessionRecords.Saved> sessions) {}
 
   private final RecordSequence sequence = new RecordSequence();
   private final StateEncoder states = new StateEncoder(sequence);
 
-  void write(RecordBuffer out, @Nullable Crdt<?> state, @Nullable ReplicaId writer, List<SessionRecords.Saved> sessions) {
-    out.putByte((state == null ? 0 : STATE) | (writer == null ? 0 : WRITER) | (sessions.isEmpty() ? 0 : SESSIONS));
+  void write(
+      RecordBuffer out,
+      @Nullable Crdt<?> state,
+      @Nullable ReplicaId writer,
+      List<SessionRecords.Saved> sessions) {
+    out.putByte((state == null ? 0 : STATE)
+        | (writer == null ? 0 : WRITER)
+        | (sessions.isEmpty() ? 0 : SESSIONS));
     if (writer != null) {
       sequence.writeReplica(out, writer);
     }
@@ -71,7 +78,9 @@ final class ReplicaCodec {
   Body read(CodedInputStream in, CrdtType type) throws IOException {
     int flags = in.readRawByte();
     ReplicaId writer = (flags & WRITER) == 0 ? null : sequence.readReplica(in);
-    LazyState state = (flags & STATE) == 0 ? readFormatTwo(in, flags) : new EncodedState(in, type, sequence)::decode;
+    LazyState state = (flags & STATE) == 0
+        ? readFormatTwo(in, flags)
+        : new EncodedState(in, type, sequence)::decode;
     return new Body(state, writer, (flags & SESSIONS) == 0 ? List.of() : readSessions(in));
   }
 
@@ -100,7 +109,9 @@ final class ReplicaCodec {
 
   static Crdt<?> decodePart(byte[] part, CrdtType type) throws IOException {
     CodedInputStream in = CodedInputStream.newInstance(part);
-    return in.readRawByte() == PART ? new EncodedState(in, type, new RecordSequence()).decode() : decodeState(CrdtState.parseFrom(part));
+    return in.readRawByte() == PART
+        ? new EncodedState(in, type, new RecordSequence()).decode()
+        : decodeState(CrdtState.parseFrom(part));
   }
 
   static Crdt<?> decodeState(CrdtState message) throws IOException {

@@ -50,6 +50,11 @@ public final class Storage implements AutoCloseable {
     /** Commits without delay, because something waits for it. */
     void now();
 
+    /** Like {@link #now}, but a busy node leaves it to the next commit if that begins shortly. */
+    default void shortly() {
+      now();
+    }
+
     /** Like {@link #now}, if commits are further apart than an interval. */
     default void every(Duration interval) {}
 
@@ -455,6 +460,15 @@ public final class Storage implements AutoCloseable {
     if (fault == null) {
       waiters.whenAttempted(action);
       commitNow(waiters.stopExpecting());
+    } else {
+      action.accept(false);
+    }
+  }
+
+  void whenSafeShortly(Consumer<Boolean> action) {
+    if (fault == null) {
+      waiters.whenAttempted(action);
+      tellCommitter(Committer::shortly);
     } else {
       action.accept(false);
     }

@@ -267,7 +267,8 @@ final class EvictionCoreTest {
       passes(1);
     }
     assertThat(replication.confirming).isNotEmpty();
-    replication.confirming.forEach(each -> each.reply().accept(copy(COUNTER).number()));
+    long number = copy(COUNTER).number();
+    List.copyOf(replication.confirming).forEach(each -> each.reply().accept(number));
     passes(1);
 
     assertThat(objects.table().get(COUNTER)).isNull();

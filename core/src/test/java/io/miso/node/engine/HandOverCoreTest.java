@@ -9,8 +9,8 @@ import io.miso.node.TestNodes;
 import io.miso.node.engine.tombstone.Holders;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A replica of a function that left the node is dropped only after a peer has just confirmed it. */
@@ -32,78 +32,72 @@ final class HandOverCoreTest {
   void wantedReplica_stays() {
     node.replication.holders = new Holders(true, List.of(ONE), List.of(ONE));
     node.time.passes(HOURS_MS);
-    acknowledge(ONE, node.time.nowMs);
 
     assertThat(node.replication.confirming).isEmpty();
     assertThat(node.engine.lifeCycle(KEY)).isEqualTo(PASSIVATED);
   }
 
   @Test
-  void onlyAPeerThatWantsTheReplica_releasesIt() {
-    node.replication.holders = new Holders(false, List.of(TWO), List.of(ONE, TWO));
+  void onlyAPeerThatStillWantsTheReplica_releasesIt() {
+    wantedOnlyBy(ONE, TWO);
     awaitQuestion();
+    node.replication.holders = new Holders(false, List.of(TWO), List.of(ONE, TWO));
 
-    acknowledge(ONE, node.time.nowMs);
+    confirm(ONE, number());
     assertThat(node.engine.lifeCycle(KEY)).isEqualTo(PASSIVATED);
-    acknowledge(TWO, node.time.nowMs);
+    confirm(TWO, number());
     assertThat(node.engine.lifeCycle(KEY)).isEqualTo(ABSENT);
     assertThat(node.replication.released).containsExactly("f");
   }
 
   @Test
-  void replicaThatChangedAfterTheQuestion_stays() {
+  void replicaThatChangedAfterThePosition_stays() {
     wantedOnlyBy(ONE);
     awaitQuestion();
-    long version = node.replica(KEY).published().version();
+    long position = number();
     node.increment(KEY);
     node.time.passes(200);
 
-    node.engine.acknowledged(ONE, KEY, version, node.time.nowMs);
+    confirm(ONE, position);
 
     assertThat(node.engine.lifeCycle(KEY)).isEqualTo(PASSIVATED);
+  }
+
+  @Test
+  void noPeerIsAsked_beforeTheFunctionHasBeenUnwantedForLong() {
+    wantedOnlyBy(ONE);
+
+    node.time.passes(3_500_000);
+
+    assertThat(node.replication.confirming).isEmpty();
   }
 
   /** The peer may have lost its data since. */
   @Test
-  void peerThatAcknowledgedLongAgo_isAskedAgain() {
+  void lateResponse_doesNotReleaseTheReplica_andThePeerIsAskedAgain() {
     wantedOnlyBy(ONE);
-    acknowledge(ONE, node.time.nowMs);
     awaitQuestion();
-    assertThat(node.replication.confirming).containsExactly(ONE);
+    node.time.passes(FRESH_MS + 1);
+
+    confirm(ONE, number());
+    node.replication.confirming.clear();
+    awaitQuestion();
     assertThat(node.engine.lifeCycle(KEY)).isEqualTo(PASSIVATED);
 
-    acknowledge(ONE, node.time.nowMs);
-
+    confirm(ONE, number());
     assertThat(node.engine.lifeCycle(KEY)).isEqualTo(ABSENT);
   }
 
   @Test
-  void lateResponse_doesNotReleaseTheReplica() {
+  void manyReplicas_goAfterOneConfirmation() {
+    IntStream.range(0, 3 * ReplicaWalk.SLICE).forEach(i -> node.increment(counter("n" + i)));
     wantedOnlyBy(ONE);
     awaitQuestion();
-    long askedAtMs = node.time.nowMs;
-    node.time.passes(FRESH_MS + 1);
 
-    acknowledge(ONE, askedAtMs);
-    node.time.passes(60_000);
+    confirm(ONE, Long.MAX_VALUE);
+    node.time.passes(100);
 
-    assertThat(node.engine.lifeCycle(KEY)).isEqualTo(PASSIVATED);
-  }
-
-  @Test
-  void silentPeers_areAskedInTurn_withBackoff() {
-    wantedOnlyBy(ONE, TWO);
-    awaitQuestion();
-    List<Integer> askedAfterS = new ArrayList<>(List.of(0));
-    for (int seconds = 10; seconds <= 100; seconds += 10) {
-      node.time.passes(10_000);
-      if (node.replication.confirming.size() > askedAfterS.size()) {
-        askedAfterS.add(seconds);
-      }
-    }
-
-    assertThat(askedAfterS).containsExactly(0, 10, 20, 40, 80);
-    assertThat(node.replication.confirming).startsWith(ONE, TWO, ONE, TWO);
+    assertThat(node.replication.released).containsExactly("f");
   }
 
   private void wantedOnlyBy(NodeId... peers) {
@@ -117,7 +111,13 @@ final class HandOverCoreTest {
     assertThat(node.replication.confirming).isNotEmpty();
   }
 
-  private void acknowledge(NodeId peer, long asOfMs) {
-    node.engine.acknowledged(peer, KEY, node.replica(KEY).published().version(), asOfMs);
+  private long number() {
+    return node.replica(KEY).number();
+  }
+
+  private void confirm(NodeId peer, long number) {
+    List.copyOf(node.replication.confirming).stream()
+        .filter(each -> each.peer().equals(peer))
+        .forEach(each -> each.reply().accept(number));
   }
 }

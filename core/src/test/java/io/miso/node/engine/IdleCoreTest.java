@@ -223,10 +223,8 @@ final class IdleCoreTest {
     for (int seconds = 0; seconds < 2 * 3_600 && replication.confirming.isEmpty(); seconds++) {
       time.passes(1_000);
     }
-    assertThat(replication.confirming).containsExactly(TestNodes.id(2));
-    objects
-        .way()
-        .acknowledged(TestNodes.id(2), COUNTER, copy(COUNTER).published().version(), time.nowMs);
+    long number = copy(COUNTER).number();
+    List.copyOf(replication.confirming).forEach(each -> each.reply().accept(number));
 
     assertThat(objects.table().get(COUNTER)).isNull();
   }

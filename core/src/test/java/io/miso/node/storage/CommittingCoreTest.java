@@ -86,6 +86,40 @@ final class CommittingCoreTest {
   }
 
   @Test
+  void unhurriedWaiter_sharesTheNextCommit_andDoesNotPostponeIt() throws IOException {
+    NodeOnStorage node =
+        new NodeOnStorage(new Storage(new MemoryDisk().mount(), false, TestNodes.id(7), nowMs));
+    List<Runnable> told = new ArrayList<>();
+    List<String> released = new ArrayList<>();
+    var unused = SimulatedRunner.start(
+        (delayMs, action) -> told.add(action),
+        () -> 1,
+        Committing.of(node.storage, Duration.ofMillis(100), clock));
+    runAll(told);
+    node.add(NodeOnStorage.counter("joined"), 1);
+    told.clear(); // the test node itself waits for the disk after each write
+
+    node.storage.whenSafeShortly(isSaved -> released.add("first"));
+    runAll(told);
+    assertThat(delays).endsWith(25L);
+    node.storage.commitEvery(Duration.ofMillis(5));
+    node.storage.whenSafeShortly(isSaved -> released.add("second"));
+    runAll(told);
+    assertThat(delays).endsWith(5L);
+    assertThat(released).isEmpty();
+
+    due.run();
+    runAll(told);
+    assertThat(released).containsExactly("first", "second");
+  }
+
+  private static void runAll(List<Runnable> told) {
+    while (!told.isEmpty()) {
+      told.remove(0).run();
+    }
+  }
+
+  @Test
   void betweenStepsOfCompaction_aCommitHasItsTurn() throws IOException {
     List<String> done = new ArrayList<>();
     Storage storage =

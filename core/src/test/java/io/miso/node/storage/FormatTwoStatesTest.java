@@ -25,11 +25,13 @@ final class FormatTwoStatesTest {
   private static final ReplicaId WRITER = new ReplicaId(1, 2, 3);
   private static final String WRITER_BYTES = "01" + "0100000000000000" + "0200000000000000" + "03";
   private static final String REGISTER = "07" + "64" + "0114140000" + "010007" + "026869";
-  private static final String CELLS = "08" + "64" + "0e" + "010101" + "010001610e026869" + "01090162090a" + "00";
+  private static final String CELLS =
+      "08" + "64" + "0e" + "010101" + "010001610e026869" + "01090162090a" + "00";
 
   @Test
   void registerWithATtl() throws IOException {
-    TimedChange<LWWRegister> change = TimedChange.of(LWWRegister.empty(), TimedChange.Context.at(100));
+    TimedChange<LWWRegister> change =
+        TimedChange.of(LWWRegister.empty(), TimedChange.Context.at(100));
     change.write(change.visible().assign(WRITER, 7, Value.of("hi")), WRITER, 110);
 
     assertReads("10" + WRITER_BYTES + "0d" + REGISTER, change.state());
@@ -37,7 +39,8 @@ final class FormatTwoStatesTest {
 
   @Test
   void cells() throws IOException {
-    TimedChange<CountingMap> change = TimedChange.of(CountingMap.empty(), TimedChange.Context.at(100));
+    TimedChange<CountingMap> change =
+        TimedChange.of(CountingMap.empty(), TimedChange.Context.at(100));
     change.write(change.visible().put(WRITER, 7, Value.of("a"), Value.of("hi")), WRITER);
     change.write(change.visible().increment(WRITER, Value.of("b"), Value.of(5)), WRITER);
 
@@ -46,7 +49,8 @@ final class FormatTwoStatesTest {
 
   @Test
   void counterOfTwoWriters() throws IOException {
-    PNCounter counter = PNCounter.ofOnlyAdder(WRITER, 5, 100).join(PNCounter.ofOnlyAdder(new ReplicaId(1, 2, 4), 6, 101));
+    PNCounter counter = PNCounter.ofOnlyAdder(WRITER, 5, 100)
+        .join(PNCounter.ofOnlyAdder(new ReplicaId(1, 2, 4), 6, 101));
 
     assertReads("01" + "02" + WRITER_BYTES + "0500c801" + "0104" + "060002" + "00", counter);
   }
@@ -59,7 +63,9 @@ final class FormatTwoStatesTest {
 
     assertThat(out.toArray()).startsWith(2);
     assertReads(HexFormat.of().formatHex(out.toArray()), counter);
-    assertThat(ReplicaCodec.decodePart(StateCodec.encode(counter).toByteArray(), CrdtType.PNCOUNTER)).isEqualTo(counter);
+    assertThat(
+            ReplicaCodec.decodePart(StateCodec.encode(counter).toByteArray(), CrdtType.PNCOUNTER))
+        .isEqualTo(counter);
   }
 
   @Test
@@ -72,7 +78,9 @@ final class FormatTwoStatesTest {
       bytes[random.nextInt(bytes.length)] = (byte) random.nextInt(random.nextBoolean() ? 4 : 256);
       try {
         Crdt<?> decoded = FormatTwoStates.readOfOneWriter(bytes, WRITER);
-        assertThat(StateCodec.decode(StateCodec.encode(decoded))).as("seed %d", seed).isEqualTo(decoded);
+        assertThat(StateCodec.decode(StateCodec.encode(decoded)))
+            .as("seed %d", seed)
+            .isEqualTo(decoded);
       } catch (IOException expected) {
         rejected++;
       }
@@ -83,7 +91,8 @@ final class FormatTwoStatesTest {
   /** The messages are compared because equality ignores write times. */
   private static void assertReads(String hex, Crdt<?> expected) throws IOException {
     CodedInputStream in = CodedInputStream.newInstance(HexFormat.of().parseHex(hex));
-    Crdt<?> state = requireNonNull(new ReplicaCodec().read(in, expected.type()).state()).get();
+    Crdt<?> state =
+        requireNonNull(new ReplicaCodec().read(in, expected.type()).state()).get();
 
     assertThat(in.isAtEnd()).isTrue();
     assertThat(StateCodec.encode(state)).isEqualTo(StateCodec.encode(expected));

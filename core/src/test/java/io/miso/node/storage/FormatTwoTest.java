@@ -1,6 +1,5 @@
 package io.miso.node.storage;
 
-import io.miso.node.codec.record.RecordBuffer;
 import static io.miso.node.storage.NodeOnStorage.OBJECT;
 import static io.miso.node.storage.NodeOnStorage.counter;
 import static io.miso.node.storage.NodeOnStorage.set;
@@ -10,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.miso.crdt.Crdt;
 import io.miso.grpc.storage.v1.NodeRecord;
 import io.miso.node.TestNodes;
+import io.miso.node.codec.record.RecordBuffer;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.storage.store.Batch;
 import io.miso.node.storage.store.KeyValueStore;

@@ -93,6 +93,9 @@ final class Expiry {
   private static Reply expire(Call call, boolean isMilliseconds, boolean isAbsolute) {
     Set<String> conditions = call.size() == 3 ? Set.of() : conditions(call);
     long timeMs = ExpiryTimes.of(call, call.integer(2), isMilliseconds, isAbsolute);
+    if (conditions.isEmpty() && timeMs > call.db().nowMs()) {
+      call.db().expectRenewal();
+    }
     Key key = call.key(1);
     Crdt<?> state = call.db().find(key);
     if (state == null) {

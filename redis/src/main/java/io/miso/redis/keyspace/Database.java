@@ -98,6 +98,11 @@ public final class Database {
     transaction.expect(true, false);
   }
 
+  /** Declares that a write command only renews a TTL, so that a string that this node has just assigned needs no fetch. Call this before any other access. */
+  public void expectRenewal() {
+    transaction.expectRenewal();
+  }
+
   /** Loads or fetches several keys at the same time. Use this before a loop over keys that are not arguments of the command. */
   public void prepare(List<Key> keys) {
     transaction.prepare(object, validNames(keys));

@@ -75,6 +75,11 @@ final class SetOptions {
     return ttlOption.equals("keepttl");
   }
 
+  /** Returns true if the expiry time is absolute, and so may have passed. */
+  boolean mayDelete() {
+    return ttlOption.endsWith("at");
+  }
+
   boolean persists() {
     return ttlOption.equals("persist");
   }

@@ -159,6 +159,9 @@ public final class StringCommands {
 
   private static Reply getEx(Call call) {
     SetOptions options = SetOptions.ofGetEx(call);
+    if (!options.mayDelete()) {
+      call.db().expectRenewal();
+    }
     Key key = call.key(1);
     Value value = Strings.valueOf(call.db().find(key));
     if (value == null) {

@@ -9,7 +9,6 @@ import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.PeerFrame.FrameCase;
 import io.miso.node.TestNodes;
 import io.miso.node.function.KnownRows;
-import io.miso.node.operation.CrdtKey;
 import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.position.Feeds;
 import io.miso.node.replication.position.LogMark;
@@ -65,9 +64,6 @@ final class CatchUpRequestsCoreTest {
   private static final class NoEffects implements Feeds.Effects {
     @Override
     public void mark(String function, Feeds.Freshness freshness, Consumer<LogMark> marked) {}
-
-    @Override
-    public void acknowledged(CrdtKey key, long version, long asOfMs) {}
 
     @Override
     public boolean hasExpired(Crdt<?> state) {

@@ -17,6 +17,7 @@ import io.miso.grpc.replication.v1.CrdtUpdate;
 import io.miso.grpc.replication.v1.DigestList;
 import io.miso.grpc.replication.v1.DigestRange;
 import io.miso.grpc.replication.v1.Digests;
+import io.miso.grpc.replication.v1.EncodedStates;
 import io.miso.grpc.replication.v1.Fingerprint;
 import io.miso.grpc.replication.v1.LogPosition;
 import io.miso.grpc.replication.v1.PeerFrame;
@@ -25,6 +26,7 @@ import io.miso.grpc.replication.v1.PositionReport;
 import io.miso.grpc.replication.v1.Source;
 import io.miso.node.TestNodes;
 import io.miso.node.codec.MalformedStateException;
+import io.miso.node.codec.StateCodec;
 import io.miso.node.engine.table.ChangeNumbers;
 import io.miso.node.engine.table.Durability;
 import io.miso.node.function.KnownRows;
@@ -32,6 +34,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;
 import io.miso.node.replication.exchange.Batches;
 import io.miso.node.replication.exchange.Frames;
+import io.miso.node.replication.log.LogEntry;
 import io.miso.node.replication.position.Position;
 import io.miso.node.replication.position.Positions;
 import io.miso.node.replication.stream.PeerIdentity;
@@ -531,6 +534,34 @@ final class PeerPositionsCoreTest {
     assertThat(old.received()).containsExactly("n1");
   }
 
+  /** The flags of a record precede its state; 2 is the form that every release reads. */
+  @Test
+  void earlierRelease_getsStatesInItsOwnEncoding() throws Exception {
+    TestPeer old = withEarlierRelease();
+    old.acknowledgeAll();
+
+    LogEntry entry = old.write(5, 6);
+
+    EncodedStates sent = Objects.requireNonNull(old.nextBatch()).getEncoded(0);
+    ByteString message =
+        StateCodec.encode(entry.records().get(0).delta().state()).toByteString();
+    assertThat(sent.getRecords()
+            .endsWith(ByteString.copyFrom(new byte[] {2, (byte) message.size()}).concat(message)))
+        .isTrue();
+  }
+
+  @Test
+  void batch_isUnhurried_unlessACallerWaitsOrItBelongsToAScan() {
+    catchUp();
+    assertThat(node.batches()).isNotEmpty().noneMatch(Batch::getUnhurried);
+
+    var unused = node.write(5, 6);
+    assertThat(Objects.requireNonNull(node.nextBatch()).getUnhurried()).isTrue();
+    node.peer.awaitQueued(key -> true, acknowledged -> {}, node.nowMs);
+    unused = node.write(6, 7);
+    assertThat(Objects.requireNonNull(node.nextBatch()).getUnhurried()).isFalse();
+  }
+
   @Test
   void audit_startsOnlyAfterManyRepairIntervals() {
     catchUp();
@@ -539,7 +570,9 @@ final class PeerPositionsCoreTest {
     assertThat(node.wire.frames(FrameCase.DIGESTS)).isEmpty();
     node.passSeconds(2_000);
 
-    assertThat(node.wire.frames(FrameCase.DIGESTS)).filteredOn(frame -> frame.getDigests().getVerify().getFunctionsCount() > 0).hasSize(1);
+    assertThat(node.wire.frames(FrameCase.DIGESTS))
+        .filteredOn(frame -> frame.getDigests().getVerify().getFunctionsCount() > 0)
+        .hasSize(1);
     assertThat(node.peer.status(node.nowMs).getRepairRounds()).isOne();
   }
 

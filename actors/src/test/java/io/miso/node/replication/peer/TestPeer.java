@@ -335,10 +335,8 @@ final class TestPeer {
     }
 
     @Override
-    public void readDigests(
-        Set<String> functions, Consumer<DigestTable> then) {
-      mailbox.add(() ->
-          then.accept(new DigestTable(replicas.table, functions, Prefixes.ALL)));
+    public void readDigests(Set<String> functions, Consumer<DigestTable> then) {
+      mailbox.add(() -> then.accept(new DigestTable(replicas.table, functions, Prefixes.ALL)));
     }
 
     @Override
@@ -382,7 +380,7 @@ final class TestPeer {
     }
 
     @Override
-    public void whenSafe(Consumer<Boolean> action) {
+    public void whenSafe(boolean isUnhurried, Consumer<Boolean> action) {
       action.accept(isSaved);
     }
   }

@@ -687,6 +687,25 @@ final class BrokenCores {
     }
   }
 
+  /** A node hands a function over without waiting for the peer's position. */
+  static final class UnconfirmedHandover implements CoreVariant {
+    @Override
+    public Set<FaultKind> faults() {
+      return EnumSet.of(
+          FaultKind.UNREGISTRATION, FaultKind.CRASH_WITHOUT_DISK, FaultKind.ISOLATION);
+    }
+
+    @Override
+    public Replication replication(Replication sound) {
+      return new Forwarding(sound) {
+        @Override
+        public void confirm(NodeId peer, String function, LongConsumer confirmed) {
+          confirmed.accept(Long.MAX_VALUE);
+        }
+      };
+    }
+  }
+
   /** The receiver joins only the first log entry of a batch, and acknowledges all. */
   static class SkippedEntries extends LinkFaults {
     List<EncodedStates> joined(List<EncodedStates> entries) {

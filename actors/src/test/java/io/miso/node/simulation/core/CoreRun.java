@@ -88,7 +88,7 @@ final class CoreRun {
       new SpreadCheck(world, workload::keepCalling).of(workload.keys());
     }
     new SellOut(world).of(workload.keys(), workload::keepCalling);
-forget();
+    forget();
     if (world.variant().readsLargeStates()) {
       readLargeStates();
     }

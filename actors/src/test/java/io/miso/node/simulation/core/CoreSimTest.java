@@ -2,7 +2,6 @@ package io.miso.node.simulation.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.fail;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -22,10 +21,12 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.LongFunction;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -48,28 +49,34 @@ final class CoreSimTest {
   private static final int CASES_THAT_MEET_EVERYTHING = 30;
 
   /** A mistake has to be seen in so many runs, whatever the number of cases. */
-  private static final int CASES_FOR_A_MISTAKE = 300;
+  private static final int CASES_FOR_A_MISTAKE = Integer.getInteger("miso.search", 300);
 
-  /** Where the search for a run that shows a mistake starts. A seed that no longer shows it only costs time. */
+  /** The first seed that is tried for a mistake. A seed that no longer shows it only costs time. */
   private static final Map<String, Integer> KNOWN_SEEDS = Map.ofEntries(
+      Map.entry("bytes wait", 22),
+      Map.entry("DoubledRights", 43),
+      Map.entry("EndlessCopies", 15),
+      Map.entry("ForgetfulDisk", 19),
+      Map.entry("GoneByAge", 21),
+      Map.entry("HastyReturn", 188),
+      Map.entry("HollowAcknowledgement", 22),
+      Map.entry("Insatiable", 22),
+      Map.entry("into a batch", 46),
+      Map.entry("is run or kept by", 20),
+      Map.entry("KeptPositions", 20),
+      Map.entry("LostResend", 58),
+      Map.entry("OverstatedOthers", 43),
+      Map.entry("OverstatedPosition", 44),
       Map.entry("RawClocks", 40),
       Map.entry("returns without a renewal", 60),
-      Map.entry("GoneByAge", 64),
-      Map.entry("stashes 3 operations", 17),
-      Map.entry("UnchangedToken", 36),
-      Map.entry("EndlessCopies", 15),
-      Map.entry("ForgetfulDisk", 158),
-      Map.entry("TrustedBackup", 40),
-      Map.entry("LostResend", 58),
-      Map.entry("HastyReturn", 36),
-      Map.entry("into a batch", 10),
-      Map.entry("is run or kept by", 20),
-      Map.entry("ReusedReplicaId", 21),
-      Map.entry("SkippedEntries", 88),
-      Map.entry("SkippedRanges", 43));
-
-  /** A search that takes more runs prints the seed that it found. */
-  private static final int SLOW_SEARCH = 4;
+      Map.entry("ReusedReplicaId", 44),
+      Map.entry("SkippedEntries", 43),
+      Map.entry("SkippedRanges", 43),
+      Map.entry("stashes 3 operations", 34),
+      Map.entry("TrustedBackup", 44),
+      Map.entry("UnchangedToken", 152),
+      Map.entry("UnconfirmedHandover", 58),
+      Map.entry("UnsavedAnswers", 61));
 
   private static final int CASES_IN_OTHER_PROCESSES = Effort.of("miso.repeated", 2, 12);
 
@@ -353,6 +360,11 @@ final class CoreSimTest {
   }
 
   @Test
+  void coreThatHandsOver_withoutAConfirmation_isCaught() {
+    assertCaught(new BrokenCores.UnconfirmedHandover(), DEPARTING, "nobody else has all of it");
+  }
+
+  @Test
   void coreThatAcknowledgesAPosition_withoutItsEntry_isCaught() {
     assertCaught(new BrokenCores.SkippedEntries(), STEADY_SETTINGS.get(0), "which it has not");
   }
@@ -418,7 +430,7 @@ final class CoreSimTest {
 
   @Test
   void coreThatLosesTheEndsOfCopies_isCaught() {
-    assertCaught(new BrokenCores.EndlessCopies(), "has what is over");
+    assertCaught(new BrokenCores.EndlessCopies(), "keeps data that has expired");
   }
 
   @Test
@@ -576,7 +588,7 @@ final class CoreSimTest {
   }
 
   /**
-   * Searches the seeds for a run that reports the mistake, starting at the seed that did so last.
+   * Searches the seeds for a run that reports the mistake, unless the known seed does.
    *
    * @param always null if the settings differ from run to run
    */
@@ -585,27 +597,27 @@ final class CoreSimTest {
     String name = mistake instanceof BrokenCores.OtherSettings || KNOWN_SEEDS.containsKey(broken)
         ? broken
         : mistake.getClass().getSimpleName();
-    int known = KNOWN_SEEDS.getOrDefault(name, 0);
-    Set<String> others = new TreeSet<>();
-    for (int tried = 0; tried < CASES_FOR_A_MISTAKE; tried++) {
-      int seed = (known + tried) % CASES_FOR_A_MISTAKE;
+    Set<String> others = new ConcurrentSkipListSet<>();
+    IntPredicate shows = seed -> {
       try {
         new CoreRun(seed, always == null ? settings(seed, mistake) : always, mistake, false).run();
-      } catch (Violation caught) {
-        if (String.valueOf(caught.getMessage()).contains(broken)) {
-          if (tried > SLOW_SEARCH) {
-            System.out.printf(
-                "\"%s\" is caught by seed %d: put that into KNOWN_SEEDS%n", name, seed);
-          }
-          return;
-        }
-        others.add(String.valueOf(caught.getMessage()));
-      } catch (AssertionError internal) {
+        return false;
+      } catch (AssertionError caught) {
         // A broken core may also trip an assertion of the production code.
-        others.add(String.valueOf(internal.getMessage()));
+        others.add("seed " + seed + ": " + caught.getMessage());
+        return caught instanceof Violation
+            && String.valueOf(caught.getMessage()).contains(broken);
       }
+    };
+    if (!shows.test(KNOWN_SEEDS.getOrDefault(name, 0))) {
+      int seed = IntStream.range(0, CASES_FOR_A_MISTAKE)
+          .parallel()
+          .filter(shows)
+          .findAny()
+          .orElseThrow(
+              () -> new AssertionError("not caught as '" + broken + "', only as " + others));
+      System.out.printf("\"%s\" is caught by seed %d: put that into KNOWN_SEEDS%n", name, seed);
     }
-    fail("not caught as '%s', only as %s", broken, others);
   }
 
   /**

@@ -36,7 +36,6 @@ interface CoreVariant {
     return false;
   }
 
-
   /** Whether there are {@link WrongClocks}. */
   default boolean hasWrongClocks() {
     return false;
@@ -96,7 +95,6 @@ interface CoreVariant {
   default HeapRoom heap(HeapRoom sound) {
     return sound;
   }
-
 
   /** Lets a node respond to a frame before its cores see it. */
   default void responds(NodeLife life, PeerFrame frame, StreamLink link) {}

@@ -60,7 +60,7 @@ final class Expiring {
       for (CrdtKey key : List.of(COUNTER, MAP)) {
         Violation.unless(
             life == null || !life.table().hasContent(key),
-            "{} has what is over on all nodes",
+            "{} keeps data that has expired on all nodes",
             place);
       }
     }

@@ -97,8 +97,7 @@ final class Quiet {
   /** If a name is used again after only some nodes have collected its tombstone, only an audit makes the tombstones equal. */
   private Crdt<?> comparable(CrdtKey key, Crdt<?> state) {
     Crdt<?> collected = world.collected().get(key);
-    return collected == null ? state
-        : Crdt.join(state, collected);
+    return collected == null ? state : Crdt.join(state, collected);
   }
 
   private static List<NodeLife> wanting(List<NodeLife> lives, String function) {

@@ -33,8 +33,12 @@ final class Text {
                 .filter(FunctionEntry::getRuns)
                 .map(FunctionEntry::getFunction)
                 .toList();
-      case POSITION_REPORT -> "reports " + TextFormat.printer().emittingSingleLine(true).printToString(frame.getPositionReport());
- default -> frame.getFrameCase().toString();
+      case POSITION_REPORT ->
+        "reports "
+            + TextFormat.printer()
+                .emittingSingleLine(true)
+                .printToString(frame.getPositionReport());
+      default -> frame.getFrameCase().toString();
     };
   }
 

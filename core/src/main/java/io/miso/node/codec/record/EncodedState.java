@@ -23,7 +23,8 @@ public final class EncodedState {
   private final byte[] body;
 
   /** Reads the next state of a sequence. */
-  public EncodedState(CodedInputStream in, CrdtType type, RecordSequence sequence) throws IOException {
+  public EncodedState(CodedInputStream in, CrdtType type, RecordSequence sequence)
+      throws IOException {
     this.type = type;
     long timed = in.readRawVarint64();
     this.times = readTimes(in, timed >>> 1, sequence);
@@ -34,7 +35,8 @@ public final class EncodedState {
     this.body = in.readByteArray();
   }
 
-  private WriteTimes readTimes(CodedInputStream in, long count, RecordSequence sequence) throws IOException {
+  private WriteTimes readTimes(CodedInputStream in, long count, RecordSequence sequence)
+      throws IOException {
     if (count == 1) {
       replicas.add(sequence.readReplica(in));
       return WriteTimes.of(replicas.get(0), sequence.readTime(in));
@@ -58,7 +60,8 @@ public final class EncodedState {
     try {
       return StateEncoder.isMessage(type)
           ? StateCodec.decode(CrdtState.parseFrom(body))
-          : new StateDecoder(CodedInputStream.newInstance(body), replicas, baseMs).read(type, times);
+          : new StateDecoder(CodedInputStream.newInstance(body), replicas, baseMs)
+              .read(type, times);
     } catch (IllegalArgumentException | MalformedStateException e) {
       throw new IOException("cannot decode a state: " + e.getMessage(), e);
     }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What consecutive records share: a node id is written once, and a time as the difference from the previous one. An instance either writes or reads. */
+/** The context of consecutive records: a node id is written once, and a time as the difference from the previous one. An instance either writes or reads. */
 public final class RecordSequence {
   /** Refers to the replica id that was written last. */
   private static final int SAME_REPLICA = 0;

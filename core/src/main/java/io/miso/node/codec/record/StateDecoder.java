@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Decodes the body of one state of {@link StateEncoder}. It trusts no count, and throws {@link IllegalArgumentException} if the state breaks an invariant. */
 final class StateDecoder {
-  private static final List<Cell.Kind> CELL_KINDS = List.of(Cell.Kind.ASSIGNMENT, Cell.Kind.CONTRIBUTION, Cell.Kind.RESET);
+  private static final List<Cell.Kind> CELL_KINDS =
+      List.of(Cell.Kind.ASSIGNMENT, Cell.Kind.CONTRIBUTION, Cell.Kind.RESET);
 
   /** Reads the payload of a dot, after its tag. */
   private interface Payload<W> {
@@ -90,7 +91,8 @@ final class StateDecoder {
       case MIN_REGISTER -> MinRegister.of(readLive(this::readValue), context);
       case GSET -> GSet.of(readLive(this::readValue), context);
       case OR_SET -> ORSet.of(readLive(this::readValue), context);
-      case RW_SET -> RWSet.of(readLive(tag -> new Mark(readValue(tag), tag >> Values.FORM_BITS != 0)), context);
+      case RW_SET ->
+        RWSet.of(readLive(tag -> new Mark(readValue(tag), tag >> Values.FORM_BITS != 0)), context);
       case EW_FLAG -> EWFlag.of(readLive(this::readValue).keySet(), context);
       case DW_FLAG -> DWFlag.of(readLive(this::readValue), context);
       default -> ((CellBased) type.empty()).rebuilt(readLive(this::readCell), context);
@@ -111,7 +113,8 @@ final class StateDecoder {
     List<CounterEntry> entries = new ArrayList<>(2);
     while (entries.size() < count) {
       long index = in.readRawVarint64();
-      entries.add(new CounterEntry(replica(index >>> 1), in.readRawVarint64(), hasFlag(index) ? in.readRawVarint64() : 0));
+      entries.add(new CounterEntry(
+          replica(index >>> 1), in.readRawVarint64(), hasFlag(index) ? in.readRawVarint64() : 0));
     }
     return entries;
   }
@@ -168,7 +171,9 @@ final class StateDecoder {
     Value key = readValue(tag);
     Value value = readValue(tag >> Values.FORM_BITS);
     long stamp = readStamp();
-    Dot target = kind == Cell.Kind.RESET ? new Dot(replica(in.readRawVarint64()), in.readRawVarint64()) : null;
+    Dot target = kind == Cell.Kind.RESET
+        ? new Dot(replica(in.readRawVarint64()), in.readRawVarint64())
+        : null;
     return new Cell(kind, key, stamp, value, target);
   }
 
@@ -187,7 +192,13 @@ final class StateDecoder {
     long assignments = in.readRawVarint64();
     if (assignments != 0) {
       long deadlineMs = baseMs + in.readSInt64();
-      return Lifetime.ofOneReplica(id, assignments, deadlineMs, deadlineMs + in.readSInt64(), baseMs + in.readSInt64(), in.readRawVarint64());
+      return Lifetime.ofOneReplica(
+          id,
+          assignments,
+          deadlineMs,
+          deadlineMs + in.readSInt64(),
+          baseMs + in.readSInt64(),
+          in.readRawVarint64());
     }
     List<ReplicaId> members = new ArrayList<>(2);
     for (int left = in.readRawVarint32(); left > 0; left--) {
@@ -195,7 +206,8 @@ final class StateDecoder {
     }
     ReplicaTable.requireAscending(members, "members of a lifetime");
     MVRegister deadline = (MVRegister) readContent(CrdtType.MV_REGISTER);
-    deadline.forEachLive((dot, value) -> require(value instanceof Value.Whole, "a deadline is not an integer"));
+    deadline.forEachLive(
+        (dot, value) -> require(value instanceof Value.Whole, "a deadline is not an integer"));
     long keepUntilMs = baseMs + in.readSInt64();
     long startMs = baseMs + in.readSInt64();
     long deletions = in.readRawVarint64();

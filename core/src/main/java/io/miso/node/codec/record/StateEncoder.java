@@ -152,7 +152,8 @@ public final class StateEncoder {
   private void writeEntries(List<CounterEntry> entries) {
     for (int i = 0; i < entries.size(); i++) {
       CounterEntry entry = entries.get(i);
-      body.putVarint(flagged(indexOf(entry.replica()), entry.removed() > 0)).putVarint(entry.total());
+      body.putVarint(flagged(indexOf(entry.replica()), entry.removed() > 0))
+          .putVarint(entry.total());
       if (entry.removed() > 0) {
         body.putVarint(entry.removed());
       }
@@ -165,7 +166,10 @@ public final class StateEncoder {
     DotRange last = null;
     for (int i = 0; i < runs.size(); i++) {
       DotRange run = runs.get(i);
-      writeStep(run.replica(), run.first(), last == null || !last.replica().equals(run.replica()) ? 0 : last.last());
+      writeStep(
+          run.replica(),
+          run.first(),
+          last == null || !last.replica().equals(run.replica()) ? 0 : last.last());
       body.putVarint(run.last() - run.first());
       last = run;
     }
@@ -180,7 +184,10 @@ public final class StateEncoder {
   }
 
   private void writeLive(Dot dot, Object write) {
-    writeStep(dot.replica(), dot.sequence(), lastDot == null || !lastDot.replica().equals(dot.replica()) ? 0 : lastDot.sequence());
+    writeStep(
+        dot.replica(),
+        dot.sequence(),
+        lastDot == null || !lastDot.replica().equals(dot.replica()) ? 0 : lastDot.sequence());
     lastDot = dot;
     if (write instanceof Cell cell) {
       writeCell(cell);

@@ -50,7 +50,8 @@ final class Values {
       case TRUE -> Value.of(true);
       case BYTES -> Value.of(in.readByteArray());
       case REAL -> Value.of(in.readDouble());
-      case MESSAGE -> ValueCodec.decode(io.miso.grpc.replication.v1.Value.parseFrom(in.readByteArray()));
+      case MESSAGE ->
+        ValueCodec.decode(io.miso.grpc.replication.v1.Value.parseFrom(in.readByteArray()));
       default -> throw new IOException("a value has the unknown form " + form);
     };
   }

@@ -1,13 +1,13 @@
 package io.miso.node.engine.replica;
 
-import java.io.IOException;
-import io.miso.node.codec.record.StateEncoder;
-import io.miso.node.codec.record.EncodedState;
 import io.miso.crdt.CountingRegister;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
 import io.miso.crdt.ReplicaId;
+import io.miso.node.codec.record.EncodedState;
+import io.miso.node.codec.record.StateEncoder;
+import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;

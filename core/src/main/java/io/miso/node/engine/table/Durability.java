@@ -95,6 +95,11 @@ public interface Durability extends HybridClock.HighWater {
     whenSaved(() -> action.accept(true));
   }
 
+  /** Like {@link #whenSafe}, for an action that can wait some milliseconds to share a commit. */
+  default void whenSafeShortly(Consumer<Boolean> action) {
+    whenSafe(action);
+  }
+
   /** Starts the commit that {@link #whenSaved} waits for at most this long after the previous one. */
   default void commitEvery(Duration interval) {}
 

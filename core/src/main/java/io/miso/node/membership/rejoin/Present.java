@@ -25,9 +25,9 @@ public interface Present {
   boolean hasFromOthers(CrdtKey key);
 
   /** Returns whether another node or site may have the object. */
- boolean hasOtherHolders(ObjectKey object);
+  boolean hasOtherHolders(ObjectKey object);
 
-/** Returns whether joining a state would not change the local replica of a CRDT. May read the disk. */
+  /** Returns whether joining a state would not change the local replica of a CRDT. May read the disk. */
   boolean includes(CrdtKey key, Crdt<?> state);
 
   /**

@@ -164,14 +164,13 @@ public final class ReturnCore implements Core<Consumer<ReturnCore>>, Return.Effe
 
   private void answered(ObjectKey object, int missed) {
     runner.cancel(object);
-    returning.answered(
-        object,
-        missed,
-        this::mayJoin);
-}
+    returning.answered(object, missed, this::mayJoin);
+  }
 
-private boolean mayJoin(CrdtKey key, Crdt<?> state) {
-return isOutdated ? !present.hasOtherHolders(key.object()) || present.includes(key, state) : present.hasFromOthers(key);
+  private boolean mayJoin(CrdtKey key, Crdt<?> state) {
+    return isOutdated
+        ? !present.hasOtherHolders(key.object()) || present.includes(key, state)
+        : present.hasFromOthers(key);
   }
 
   @Override

@@ -43,7 +43,9 @@ public final class Audit {
     if (result.getDiffering() > 0) {
       LOG.info(
           "an audit found {} CRDTs that differ on {} without a change in flight, such as {}, and repaired them. A few are normal if deleted names are used again; many point to damaged data or a bug.",
-          result.getDiffering(), peer, result.getExample());
+          result.getDiffering(),
+          peer,
+          result.getExample());
     }
   }
 }

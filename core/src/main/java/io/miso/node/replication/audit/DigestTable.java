@@ -56,11 +56,9 @@ public final class DigestTable {
   private final long[] evictedSums;
   private long diskCost;
 
-
   /** Reads all replicas of the functions whose object ids have one of the prefixes. That takes long, and reads the disk. */
-  public DigestTable(
-      CrdtTable table, Collection<String> functions, Prefixes prefixes) {
-    
+  public DigestTable(CrdtTable table, Collection<String> functions, Prefixes prefixes) {
+
     this.table = table;
     this.prefixes = prefixes;
     functions.forEach(function ->
@@ -107,7 +105,7 @@ public final class DigestTable {
         }
         CrdtHandle loaded = table.here(each.key());
         if (loaded != null) {
-          return  entry(loaded).map(visitor::test).orElse(true);
+          return entry(loaded).map(visitor::test).orElse(true);
         }
         return !prefixes.matches(each.key().object().objectId())
             || visitor.test(

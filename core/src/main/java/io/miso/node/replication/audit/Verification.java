@@ -64,7 +64,6 @@ public final class Verification {
     long timeMs();
   }
 
-  
   private final Feeds feeds;
   private final Copies copies;
   private final PeerTraffic traffic;
@@ -76,10 +75,8 @@ public final class Verification {
   private int reads;
   private long pausedUntilMs = Long.MIN_VALUE;
 
-  
-  public Verification(
-      Feeds feeds, Copies copies, PeerTraffic traffic, Link link) {
-    
+  public Verification(Feeds feeds, Copies copies, PeerTraffic traffic, Link link) {
+
     this.feeds = feeds;
     this.copies = copies;
     this.traffic = traffic;
@@ -103,7 +100,7 @@ public final class Verification {
       return;
     }
     own = round;
- rounds++;
+    rounds++;
     traffic.repairRound();
     int timeoutMs = (int) (deadlineMs - link.nowMs());
     round.send(
@@ -124,7 +121,7 @@ public final class Verification {
         served.close();
       }
       rounds++;
- served = new Served(step);
+      served = new Served(step);
       served.refusal().ifPresent(served::end);
       return;
     }
@@ -237,8 +234,7 @@ public final class Verification {
     private void pauseForWork(long sinceMs) {
       long nowMs = link.nowMs();
       int peers = functions.stream().mapToInt(link::receivers).max().orElse(1);
-      pausedUntilMs =
-          Math.max(pausedUntilMs, nowMs) + (nowMs - sinceMs) * PAUSE_PER_WORK * peers;
+      pausedUntilMs = Math.max(pausedUntilMs, nowMs) + (nowMs - sinceMs) * PAUSE_PER_WORK * peers;
     }
 
     DigestTable table() {

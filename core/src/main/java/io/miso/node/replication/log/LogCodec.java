@@ -21,8 +21,25 @@ public final class LogCodec {
     for (LogRecord record : records) {
       entry.addForPeers(record.key(), record.delta().state(), record.kind().isFull());
     }
+    return toMessage(entry, records.size());
+  }
+
+  /** Encodes an entry again, for a release without positions. */
+  public static EncodedStates forEarlierRelease(LogEntry current) {
+    JournalEntry entry = new JournalEntry();
+    for (LogRecord record : current.records()) {
+      entry.addForEarlierRelease(
+          record.key(), record.delta().state(), record.kind().isFull());
+    }
+    EncodedStates plain = toMessage(entry, current.size());
+    return current.isBulk()
+        ? compress(plain).toBuilder().setBulk(current.encoded().getBulk()).build()
+        : plain;
+  }
+
+  private static EncodedStates toMessage(JournalEntry entry, int count) {
     return EncodedStates.newBuilder()
-        .setCount(records.size())
+        .setCount(count)
         .setRecords(UnsafeByteOperations.unsafeWrap(entry.encode()))
         .build();
   }

@@ -123,7 +123,9 @@ public final class LogEntry {
 
   /** Returns true if a receiver may reject the encoded entry for its size, so that its records have to travel as plain updates. */
   public boolean isOversized() {
-    return size() > MAX_ATOMIC_RECORDS || plainBytes() > 3 * MAX_ATOMIC_WEIGHT;
+    return size() > MAX_ATOMIC_RECORDS
+        || weight > MAX_ATOMIC_WEIGHT
+        || plainBytes() > 3 * MAX_ATOMIC_WEIGHT;
   }
 
   public EncodedStates encoded() {
@@ -144,9 +146,9 @@ public final class LogEntry {
     return weight;
   }
 
-  /** Returns how much of a batch's size the entry takes; compression does not count. */
+  /** Returns how much of a batch's size the entry takes; compression does not count. The encoding for an earlier release is longer, and must fit into a frame too. */
   public long wireWeight() {
-    return isOversized() ? Math.max(weight, plainBytes()) : plainBytes();
+    return Math.max(isOversized() ? weight : weight / 2, plainBytes());
   }
 
   private long plainBytes() {

@@ -105,6 +105,10 @@ final class Compaction {
       return earlier;
     }
     Versions both = earlier.and(later);
-    return both.isKnown() ? both : later;
+    if (both.isKnown() || !earlier.isKnown()) {
+      return both.isKnown() ? both : later;
+    }
+    // After a gap the join is no whole state, but still belongs to this replica.
+    return later.isKnown() ? later : new Versions(Math.max(1, earlier.from()), earlier.to());
   }
 }

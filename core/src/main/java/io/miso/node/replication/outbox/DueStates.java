@@ -35,7 +35,6 @@ public final class DueStates {
   private final Outbox.Bounds bounds;
   private final Backlog backlog;
   private final Undelivered undelivered;
-  private final Outbox.Listener listener;
 
   /** Oldest first. Invariant: no key is both here and in {@link #large}. */
   private final Map<CrdtKey, Queued.State> unsent = new LinkedHashMap<>();
@@ -46,12 +45,10 @@ public final class DueStates {
   private final Map<CrdtKey, Transfer> transfers = new LinkedHashMap<>();
   private long lastQuestion;
 
-  DueStates(
-      Outbox.Bounds bounds, Backlog backlog, Undelivered undelivered, Outbox.Listener listener) {
+  DueStates(Outbox.Bounds bounds, Backlog backlog, Undelivered undelivered) {
     this.bounds = bounds;
     this.backlog = backlog;
     this.undelivered = undelivered;
-    this.listener = listener;
   }
 
   /** Queues a state, or merges it with the waiting state of the same replica. */
@@ -107,7 +104,7 @@ public final class DueStates {
       Outbox.Snapshot snapshot = read(due, snapshots);
       if (snapshot != null) {
         large.remove(due.key);
-        transfers.put(due.key, new Transfer(due, ++lastQuestion, snapshot.version(), nowMs));
+        transfers.put(due.key, new Transfer(due, ++lastQuestion, nowMs));
         return Optional.of(new Question(due.key, lastQuestion, snapshot.state().digest()));
       }
     }
@@ -124,7 +121,7 @@ public final class DueStates {
       if (snapshot == null) {
         continue;
       }
-      Item item = new Item(due, snapshot.state(), snapshot.version(), false);
+      Item item = new Item(due, snapshot.state(), false);
       if (item.weight() > bounds.directBytes()) {
         large.put(due.key, due);
       } else if (fits(item, bytes)) {
@@ -168,7 +165,7 @@ public final class DueStates {
   void answeredSame(CrdtKey key, long question) {
     Transfer transfer = unanswered(key, question);
     if (transfer != null) {
-      delivered(transfer.due, transfer.version(), transfer.askedAtMs);
+      delivered(transfer.due);
     }
   }
 
@@ -181,10 +178,9 @@ public final class DueStates {
     }
     Crdt<?> difference = snapshot.state().difference(summary);
     if (difference.isEmpty()) {
-      delivered(transfer.due, snapshot.version(), transfer.askedAtMs);
+      delivered(transfer.due);
     } else {
-      transfer.start(
-          snapshot.version(), Parts.of(difference, summary.context(), bounds.batchBytes()));
+      transfer.start(Parts.of(difference, summary.context(), bounds.batchBytes()));
     }
   }
 
@@ -196,25 +192,15 @@ public final class DueStates {
   }
 
   /** Settles an item that the peer has joined. */
-  void acknowledged(Item item, boolean isSaved, long sentAtMs) {
-    long version = isSaved ? item.version() : 0;
-    if (!item.isPart()) {
-      delivered(item.due(), version, sentAtMs);
-      return;
-    }
-    Transfer transfer = requireNonNull(transfers.get(item.key()));
-    if (transfer.acknowledged()) {
-      delivered(item.due(), version, transfer.askedAtMs);
+  void acknowledged(Item item) {
+    if (!item.isPart() || requireNonNull(transfers.get(item.key())).acknowledged()) {
+      delivered(item.due());
     }
   }
 
-  /** @param version 0 if the peer is not known to have a version on its disk */
-  private void delivered(Queued.State due, long version, long asOfMs) {
+  private void delivered(Queued.State due) {
     remove(due);
     undelivered.delivered(due.function(), due.sinceMs);
-    if (version > 0) {
-      listener.has(due.key, version, asOfMs);
-    }
   }
 
   /** Queues a state again. A transfer starts over, and the peer's summary will show which parts have arrived. */

@@ -31,6 +31,8 @@ public final class LogQueue {
   /** Between rounds, fewer new bytes are not worth a compaction. */
   private static final long MIN_COMPACTED_BYTES = 64 * 1024;
 
+  private static final long MAX_COMPACTED_WEIGHT = 16 << 20;
+
   private final Outbox.Bounds bounds;
   private final boolean compacts;
   private final Backlog backlog;
@@ -74,6 +76,10 @@ public final class LogQueue {
 
   public Gaps gaps() {
     return gaps;
+  }
+
+  boolean isEmpty() {
+    return unsent.isEmpty();
   }
 
   long unsentBytes() {
@@ -308,6 +314,13 @@ public final class LogQueue {
     if (compacts && isCompactionDue()) {
       compact();
     }
+    if (unsentBytes > bounds.pendingBytes()) {
+      // One large change must not cost the other changes their order.
+      unsentChanges()
+          .filter(each -> each.entry.isPart() || each.entry.isOversized())
+          .toList()
+          .forEach(this::replaceByStates);
+    }
     if (unsentBytes <= bounds.pendingBytes()) {
       return;
     }
@@ -335,17 +348,22 @@ public final class LogQueue {
         unsentChanges().filter(queued -> queued.function().equals(function)).toList()) {
       LogEntry entry = each.entry;
       if (entry.isPart() || backlog.isUrgent(each)) {
-        for (int i = 0; i < entry.size(); i++) {
-          long sinceMs = entry.sinceMs(i);
-          review.withPredecessors(entry.key(i)).forEach(key -> addState(each, key, sinceMs));
-        }
-        remove(each);
+        replaceByStates(each);
       } else {
         drop(each);
         gaps.add(entry.key(0), entry.oldestMs(), entry.size());
         listener.overflowed(function);
       }
     }
+  }
+
+  private void replaceByStates(Queued.Entry queued) {
+    LogEntry entry = queued.entry;
+    for (int i = 0; i < entry.size(); i++) {
+      long sinceMs = entry.sinceMs(i);
+      review.withPredecessors(entry.key(i)).forEach(key -> addState(queued, key, sinceMs));
+    }
+    remove(queued);
   }
 
   private Stream<Queued.Entry> unsentChanges() {
@@ -370,7 +388,25 @@ public final class LogQueue {
       }
     }
     newBytes = 0;
-    byFunction.values().stream().filter(entries -> entries.size() > 1).forEach(this::compact);
+    byFunction.values().forEach(this::compactInRuns);
+  }
+
+  /** Decoded records take far more heap than encoded ones, so each run has a limited weight. A split delta stays in one run. */
+  private void compactInRuns(List<Queued.Entry> entries) {
+    int from = 0;
+    long weight = 0;
+    for (int to = 1; to <= entries.size(); to++) {
+      LogEntry last = entries.get(to - 1).entry;
+      weight += last.weight();
+      if (to == entries.size()
+          || (weight >= MAX_COMPACTED_WEIGHT && !last.isPartOfSameDelta(entries.get(to).entry))) {
+        if (to - from > 1) {
+          compact(entries.subList(from, to));
+        }
+        from = to;
+        weight = 0;
+      }
+    }
   }
 
   private void compact(List<Queued.Entry> entries) {

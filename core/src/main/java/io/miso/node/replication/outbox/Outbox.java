@@ -99,7 +99,7 @@ public final class Outbox {
     }
   }
 
-  /** Learns which changes do not reach the peer, and which states do. */
+  /** Learns which changes do not reach the peer. */
   public interface Listener {
     /** Deltas of the function were dropped, because the queue was full. */
     void overflowed(String function);
@@ -109,9 +109,6 @@ public final class Outbox {
 
     /** The peer has refused a delta or state. It is not sent again. */
     void refused(CrdtKey key);
-
-    /** The peer had this whole state on its disk at the given time or later. */
-    void has(CrdtKey key, long version, long asOfMs);
   }
 
   /** A batch that the peer has not acknowledged. */
@@ -153,7 +150,7 @@ public final class Outbox {
     this.bounds = bounds;
     this.review = review;
     this.listener = listener;
-    this.states = new DueStates(bounds, backlog, undelivered, listener);
+    this.states = new DueStates(bounds, backlog, undelivered);
     this.log = new LogQueue(bounds, compacts, backlog, states, review, listener, gaps, undelivered);
   }
 
@@ -242,6 +239,14 @@ public final class Outbox {
         || bytes > Math.max(bounds.window() * bounds.batchBytes(), bounds.pendingBytes() / 2);
   }
 
+  /** Returns true if neither a caller nor further batches wait for the acknowledgements. */
+  public boolean isUnhurried() {
+    return !isAwaited()
+        && log.isEmpty()
+        && !states.hasItems()
+        && 2 * inFlight.size() <= bounds.window();
+  }
+
   /** Returns true if the next batch has to wait for an acknowledgement. */
   public boolean awaitsAcknowledgement() {
     return isWindowFull() || log.awaitsWrites();
@@ -278,7 +283,7 @@ public final class Outbox {
             states.drop(item.due());
             listener.refused(item.key());
           } else {
-            states.acknowledged(item, isSaved, flight.sentAtMs());
+            states.acknowledged(item);
           }
         },
         entry -> log.acknowledged(entry, refused));

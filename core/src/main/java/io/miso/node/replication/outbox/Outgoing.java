@@ -19,12 +19,8 @@ public sealed interface Outgoing {
    */
   record Question(CrdtKey key, long number, long digest) implements Outgoing {}
 
-  /**
-   * A whole state in a batch, or a part of its difference to the peer's state.
-   *
-   * @param version the version of the whole state
-   */
-  record Item(Queued.State due, Crdt<?> state, long version, boolean isPart) {
+  /** A whole state in a batch, or a part of its difference to the peer's state. */
+  record Item(Queued.State due, Crdt<?> state, boolean isPart) {
     public CrdtKey key() {
       return due.key;
     }

@@ -13,9 +13,6 @@ final class Transfer {
   final long question;
   final long askedAtMs;
 
-  /** The version that the peer has after the transfer. */
-  private long version;
-
   /** Null until the peer has answered. */
   private @Nullable Iterator<? extends Crdt<?>> parts;
 
@@ -23,24 +20,19 @@ final class Transfer {
   private @Nullable Crdt<?> next;
   private int unacknowledged;
 
-  Transfer(Queued.State due, long question, long version, long nowMs) {
+  Transfer(Queued.State due, long question, long nowMs) {
     this.due = due;
     this.question = question;
-    this.version = version;
-    this.askedAtMs = nowMs;
-  }
 
-  long version() {
-    return version;
+    this.askedAtMs = nowMs;
   }
 
   boolean isAnswered() {
     return parts != null;
   }
 
-  /** Starts to send the difference to a version. */
-  void start(long newVersion, Parts difference) {
-    version = newVersion;
+  void start(Parts difference) {
+
     parts = difference.writes();
     removals = difference.removals();
   }
@@ -54,7 +46,7 @@ final class Transfer {
       }
       next = parts.hasNext() ? parts.next() : null;
     }
-    return next == null ? null : new Item(due, next, version, true);
+    return next == null ? null : new Item(due, next, true);
   }
 
   /** Consumes the result of {@link #peek}. */

@@ -1,7 +1,5 @@
 package io.miso.node.replication.peer;
 
-import java.util.TreeSet;
-import io.miso.node.replication.audit.LegacyRounds;
 import io.miso.grpc.node.v1.PeerComparison;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.PeerStatus.Reachability;
@@ -23,6 +21,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.audit.Audit;
 import io.miso.node.replication.audit.DigestTable;
+import io.miso.node.replication.audit.LegacyRounds;
 import io.miso.node.replication.audit.Verification;
 import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.exchange.Covered;
@@ -49,6 +48,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -103,9 +103,10 @@ public final class Peer {
     /**
      * Runs the action once all earlier joins and writes are as durable as this node can make them.
      *
+     * @param isUnhurried true if it can wait some milliseconds to share a commit
      * @param action receives true if they are as durable as the settings require
      */
-    void whenSafe(Consumer<Boolean> action);
+    void whenSafe(boolean isUnhurried, Consumer<Boolean> action);
 
     /**
      * See {@link io.miso.node.engine.Engine#flushName}. The action runs in the actor, after the changes have reached the outbox. Returns false, and does
@@ -234,7 +235,7 @@ public final class Peer {
     Duration auditInterval = uplink == null
         ? replication.repairInterval().multipliedBy(REPAIR_INTERVALS_PER_AUDIT)
         : settings.site().idleRepairInterval();
-    
+
     this.verification = new Verification(feeds, copies, traffic, new AuditLink());
     this.audit = new Audit(verification, auditInterval, jitter);
     this.legacyRounds = new LegacyRounds(feeds, copies, traffic, new AuditLink());
@@ -363,7 +364,7 @@ public final class Peer {
 
     @Override
     public void afterCommit(Runnable action) {
-      whenSafe(isSaved -> action.run());
+      whenSafe(false, isSaved -> action.run());
     }
 
     @Override
@@ -426,7 +427,7 @@ public final class Peer {
     }
     identity = who;
     shipping.attached(who);
-    
+
     stream.opened(link, nowMs);
     pace.reset();
     announcedFull = false;
@@ -496,7 +497,6 @@ public final class Peer {
     feeds.defer(joined, nowMs);
   }
 
-
   /** See {@link Reports#confirm}. Does nothing unless the peer is reachable. */
   public void confirm(String function, LongConsumer confirmed, long nowMs) {
     if (reachable(nowMs)) {
@@ -508,7 +508,7 @@ public final class Peer {
   public void ownRow(FunctionRow changed, long nowMs) {
     traffic.ownRow(changed);
     send(rows.row(changed, nowMs));
-    
+
     reports.ownRow(changed);
     reports.update(nowMs);
     fetches.ownRow(changed, nowMs);
@@ -645,7 +645,7 @@ public final class Peer {
     }
     incomingBulk.received(batch, nowMs);
     long sequence = batch.getSequence();
-    whenSafe(isSaved -> {
+    whenSafe(batch.getUnhurried(), isSaved -> {
       feeds.received(functions);
       send(
           Intake.count(untaken) == 0
@@ -762,7 +762,7 @@ public final class Peer {
       shipping.answer(request, copies.asked(address), nowMs, this::send);
       return;
     }
-    whenSafe(isSaved -> {
+    whenSafe(false, isSaved -> {
       shipping.answer(request, copies.asked(address), nowMs, this::send);
       ship(nowMs);
     });
@@ -795,9 +795,9 @@ public final class Peer {
   }
 
   /** Runs the action after the commit, unless the stream has changed by then. */
-  private void whenSafe(Consumer<Boolean> action) {
+  private void whenSafe(boolean isUnhurried, Consumer<Boolean> action) {
     StreamLink from = stream.link();
-    effects.whenSafe(isSaved -> {
+    effects.whenSafe(isUnhurried, isSaved -> {
       if (from == stream.link()) {
         action.accept(isSaved);
       }

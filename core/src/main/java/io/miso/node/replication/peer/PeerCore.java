@@ -97,7 +97,6 @@ public final class PeerCore implements Core<PeerCore.Command> {
     }
   }
 
-
   /** See {@link Peer#confirm}. */
   record Confirm(String function, LongConsumer confirmed) implements Command {
     @Override
@@ -708,13 +707,11 @@ public final class PeerCore implements Core<PeerCore.Command> {
     }
 
     @Override
-    public void readDigests(
-        Set<String> functions, Consumer<DigestTable> then) {
+    public void readDigests(Set<String> functions, Consumer<DigestTable> then) {
       SiteLink link = identity.uplink();
       Prefixes prefixes = link == null ? Prefixes.ALL : link.grant().readable();
       scope.objects().runAudit(() -> {
-        DigestTable digests =
-            new DigestTable(scope.objects().table(), functions, prefixes);
+        DigestTable digests = new DigestTable(scope.objects().table(), functions, prefixes);
         runner.tell(core -> then.accept(digests));
       });
     }
@@ -793,11 +790,14 @@ public final class PeerCore implements Core<PeerCore.Command> {
     }
 
     @Override
-    public void whenSafe(Consumer<Boolean> action) {
-      if (scope.durability().keeps()) {
-        scope.durability().whenSafe(isSafe -> runner.tell(core -> action.accept(isSafe)));
-      } else {
+    public void whenSafe(boolean isUnhurried, Consumer<Boolean> action) {
+      Consumer<Boolean> inActor = isSafe -> runner.tell(core -> action.accept(isSafe));
+      if (!scope.durability().keeps()) {
         action.accept(true);
+      } else if (isUnhurried) {
+        scope.durability().whenSafeShortly(inActor);
+      } else {
+        scope.durability().whenSafe(inActor);
       }
     }
 

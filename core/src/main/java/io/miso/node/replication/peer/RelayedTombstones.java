@@ -44,7 +44,7 @@ final class RelayedTombstones implements TombstoneRule.Relayed {
     /** The highest number of a tombstone that has waited for the site. */
     private long wanted = Long.MIN_VALUE;
 
-    /** What that was when the site was asked. */
+    /** The value of {@link #wanted} when the site was asked. */
     private long asked;
 
     private long retryAtMs = Long.MIN_VALUE;

@@ -285,9 +285,17 @@ final class Shipping {
             <= outbox.bounds().batchBytes();
   }
 
+  private boolean isUnhurried(Shipment shipment) {
+    return to.uplink() == null
+        && outbox.isUnhurried()
+        && shipment.items().isEmpty()
+        && shipment.entries().stream().noneMatch(each -> each.entry().isBulk());
+  }
+
   /** The entries that travel as plain updates precede the others. */
   private Batch pack(Shipment shipment) {
-    Batch.Builder batch = Batch.newBuilder().setSequence(shipment.sequence());
+    Batch.Builder batch =
+        Batch.newBuilder().setSequence(shipment.sequence()).setUnhurried(isUnhurried(shipment));
     @Nullable ObjectKey before = null;
     for (Item item : shipment.items()) {
       batch.addUpdates(Frames.update(Frames.shortAddress(item.key(), before), item.state(), true));
@@ -296,7 +304,8 @@ final class Shipping {
     boolean isSmallRound = isSmallRound(shipment);
     for (Queued.Entry each : shipment.entries()) {
       if (!isSmallRound && !each.entry().isOversized()) {
-        batch.addEncoded(each.entry().encoded());
+        batch.addEncoded(
+            to.hasPositions() ? each.entry().encoded() : LogCodec.forEarlierRelease(each.entry()));
         continue;
       }
       for (LogRecord record : each.entry().records()) {

@@ -139,9 +139,6 @@ public final class Feeds {
       refusals = (int) Math.min(Integer.MAX_VALUE, refusals + 1L);
       ifFed(key.object().function(), feed -> feed.refused(key));
     }
-
-    @Override
-    public void has(CrdtKey key, long version, long asOfMs) {}
   }
 
   private void ifFed(String function, Consumer<Feed> action) {
@@ -363,7 +360,7 @@ public final class Feeds {
     return continues;
   }
 
-  /** A scan may leave the peer behind, or short of what a caller waits for. */
+  /** A scan may leave the peer behind, or below the number that a caller waits for. */
   private void continueAfterScan(String function) {
     ifFed(function, feed -> {
       boolean isAwaited = waits.stream().anyMatch(wait -> wait.function().equals(function));

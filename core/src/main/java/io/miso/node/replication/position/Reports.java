@@ -83,7 +83,7 @@ public final class Reports {
     /** The peer has the inherited positions up to this revision. */
     private long inheritedRevision;
 
-    /** What that becomes when the peer has seen the latest report. */
+    /** The value of {@link #inheritedRevision} once the peer has seen the latest report. */
     private long sentRevision;
 
     /** The inherited positions in the latest report, until the peer has seen it. */

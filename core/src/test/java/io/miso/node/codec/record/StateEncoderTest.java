@@ -8,10 +8,10 @@ import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.ORSet;
 import io.miso.crdt.PNCounter;
-import io.miso.node.codec.RandomStates;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.TimedChange;
 import io.miso.crdt.Value;
+import io.miso.node.codec.RandomStates;
 import io.miso.node.codec.StateCodec;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -47,7 +47,9 @@ final class StateEncoderTest {
       for (int i = states.size() - 1; i >= 0; i--) {
         Crdt<?> decoded = encoded.get(i).decode();
         assertThat(decoded).as("seed %d", seed).isEqualTo(states.get(i));
-        assertThat(StateCodec.encode(decoded)).as("seed %d", seed).isEqualTo(StateCodec.encode(states.get(i)));
+        assertThat(StateCodec.encode(decoded))
+            .as("seed %d", seed)
+            .isEqualTo(StateCodec.encode(states.get(i)));
       }
     }
   }
@@ -61,7 +63,8 @@ final class StateEncoderTest {
       Random random = new Random(seed);
       for (Crdt<?> state : samples(type, random)) {
         byte[] bytes = StateEncoder.encode(state);
-        bytes[1 + random.nextInt(bytes.length - 1)] = (byte) random.nextInt(random.nextBoolean() ? 4 : 256);
+        bytes[1 + random.nextInt(bytes.length - 1)] =
+            (byte) random.nextInt(random.nextBoolean() ? 4 : 256);
         Crdt<?> decoded;
         try {
           decoded = EncodedState.decode(bytes);
@@ -69,7 +72,9 @@ final class StateEncoderTest {
           rejected++;
           continue;
         }
-        assertThat(StateCodec.decode(StateCodec.encode(decoded))).as("seed %d", seed).isEqualTo(decoded);
+        assertThat(StateCodec.decode(StateCodec.encode(decoded)))
+            .as("seed %d", seed)
+            .isEqualTo(decoded);
         accepted++;
       }
     }
@@ -90,21 +95,26 @@ final class StateEncoderTest {
   /** These bytes are stored on disk and sent to peers. */
   @Test
   void stringWithATtl_andItsRenewal_haveAFixedEncoding() {
-    TimedChange<CountingRegister> set = TimedChange.of(CountingRegister.empty(), TimedChange.Context.at(100));
+    TimedChange<CountingRegister> set =
+        TimedChange.of(CountingRegister.empty(), TimedChange.Context.at(100));
     set.write(set.visible().assign(WRITER, 7, Value.of("hi")), WRITER, 110);
-    TimedChange<CountingRegister> renewal = TimedChange.of(set.state(), TimedChange.Context.at(105));
+    TimedChange<CountingRegister> renewal =
+        TimedChange.of(set.state(), TimedChange.Context.at(105));
     renewal.expireAt(WRITER, 115);
 
     String content = "01" + "030000" + "0300" + "02" + "026869" + "0e" + "00";
     assertThat(hex(set.state(), renewal.delta()))
-        .isEqualTo("02" + WRITER_BYTES + "c801" + "13" + content + "02" + "000114000000" + "010100" + "09" + "0000" + "02" + "00021e000000");
+        .isEqualTo("02" + WRITER_BYTES + "c801" + "13" + content + "02" + "000114000000" + "010100"
+            + "09" + "0000" + "02" + "00021e000000");
   }
 
   @Test
   void counterOfTwoWriters_hasAFixedEncoding() {
-    PNCounter counter = PNCounter.ofOnlyAdder(WRITER, 5, 100).join(PNCounter.ofOnlyAdder(new ReplicaId(1, 2, 4), 6, 101));
+    PNCounter counter = PNCounter.ofOnlyAdder(WRITER, 5, 100)
+        .join(PNCounter.ofOnlyAdder(new ReplicaId(1, 2, 4), 6, 101));
 
-    assertThat(hex(counter)).isEqualTo("04" + WRITER_BYTES + "c801" + "010402" + "05" + "04" + "0005" + "0206");
+    assertThat(hex(counter))
+        .isEqualTo("04" + WRITER_BYTES + "c801" + "010402" + "05" + "04" + "0005" + "0206");
   }
 
   private static String hex(Crdt<?>... states) {

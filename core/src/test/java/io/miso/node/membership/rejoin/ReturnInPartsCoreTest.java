@@ -110,12 +110,12 @@ final class ReturnInPartsCoreTest implements Present {
   }
 
   @Override
-public boolean hasOtherHolders(ObjectKey object) {
-return true;
-}
+  public boolean hasOtherHolders(ObjectKey object) {
+    return true;
+  }
 
-@Override
-public boolean includes(CrdtKey key, Crdt<?> state) {
+  @Override
+  public boolean includes(CrdtKey key, Crdt<?> state) {
     return hasFromOthers(key) && !key.name().equals("n1");
   }
 

@@ -72,6 +72,19 @@ final class OutboxCoreTest {
   }
 
   @Test
+  void deltaThatExceedsTheQueue_becomesADueState_andOtherChangesStay() {
+    Outbox small = outbox(2, 1000, 2000);
+    append(small, SET, Deltas.of(elements(5000)));
+    append(small, A, Deltas.of(counted(1)));
+
+    small.log().trim();
+
+    assertThat(reported.overflowed).isEmpty();
+    assertThat(small.waitingStates()).isOne();
+    assertThat(small.unacknowledgedKeys()).containsExactlyInAnyOrder(SET, A);
+  }
+
+  @Test
   void windowBoundsWhatIsUnacknowledged_andAnAcknowledgementMakesRoom() {
     long first = ship(A, 1);
     ship(B, 1);
@@ -142,7 +155,7 @@ final class OutboxCoreTest {
     Question question = (Question) ofState.next(key -> held, 0).orElseThrow();
     ofState.answered(SET, question.number(), before.summary(64), key -> held);
     assertThat(takeEachPartAlone(ofState, before)).isEqualTo(after);
-    assertThat(reported.versions).containsEntry(SET, 2L);
+    assertThat(ofState.unacknowledged()).isZero();
   }
 
   /** Of the batches under way a peer may take any, and refuse the others. */
@@ -266,7 +279,6 @@ final class OutboxCoreTest {
     assertThat(contents(shipment).get(0).state().weight()).isLessThan(100);
     assertThat(elements(999).join((GSet) contents(shipment).get(0).state())).isEqualTo(held);
     acknowledge(outbox, shipment.sequence());
-    assertThat(reported.versions).containsEntry(SET, 4L);
     assertThat(outbox.unacknowledged()).isZero();
   }
 
@@ -277,7 +289,7 @@ final class OutboxCoreTest {
     outbox.answeredSame(SET, 1);
 
     assertThat(next(outbox)).isEmpty();
-    assertThat(reported.versions).containsEntry(SET, 4L);
+    assertThat(outbox.unacknowledged()).isZero();
   }
 
   @Test
@@ -287,10 +299,10 @@ final class OutboxCoreTest {
     ask(elements(1001), 5);
 
     outbox.answeredSame(SET, 1);
-    assertThat(reported.versions).isEmpty();
+    assertThat(outbox.unacknowledged()).isOne();
 
     outbox.answeredSame(SET, 2);
-    assertThat(reported.versions).containsEntry(SET, 5L);
+    assertThat(outbox.unacknowledged()).isZero();
   }
 
   @Test
@@ -298,7 +310,6 @@ final class OutboxCoreTest {
     outbox.answeredSame(SET, 1);
     outbox.answered(SET, 1, elements(1).summary(16), key -> new Outbox.Snapshot(elements(1000), 4));
 
-    assertThat(reported.versions).isEmpty();
     assertThat(next(outbox)).isEmpty();
   }
 
@@ -313,7 +324,7 @@ final class OutboxCoreTest {
     small.answered(SET, 1, GSet.empty().summary(16), key -> new Outbox.Snapshot(held, 4));
 
     GSet arrived = GSet.empty();
-    while (!Long.valueOf(4).equals(reported.versions.get(SET))) {
+    while (small.unacknowledged() > 0) {
       assertThat(done).isEmpty();
       Shipment shipment = shipment(small, held, 4);
       for (Sent item : contents(shipment)) {
@@ -339,7 +350,6 @@ final class OutboxCoreTest {
 
     assertThat(small.next(key -> new Outbox.Snapshot(held, 5), 0))
         .contains(new Question(SET, 2, held.digest()));
-    assertThat(reported.versions).isEmpty();
   }
 
   @Test
@@ -527,7 +537,7 @@ final class OutboxCoreTest {
 
     assertThat(next(outbox)).containsExactly(new Sent(B, counted(1), false));
     acknowledge(outbox, shipment.sequence());
-    assertThat(reported.versions).isEmpty();
+    assertThat(outbox.unacknowledged()).isOne();
   }
 
   @Test
@@ -625,17 +635,6 @@ final class OutboxCoreTest {
   }
 
   @Test
-  void fullState_isKnownOnceAcknowledged_upToItsVersion() {
-    outbox.addFull(A);
-    long sent = shipment(outbox, counted(1), 5).sequence();
-    assertThat(reported.versions).isEmpty();
-
-    acknowledge(outbox, sent);
-
-    assertThat(reported.versions).containsEntry(A, 5L);
-  }
-
-  @Test
   void batchThatCannotBeSent_leavesTheWindow_failsItsWaits_andIsReported() {
     long sent = ship(A, 1);
     List<Boolean> done = new ArrayList<>();
@@ -656,39 +655,8 @@ final class OutboxCoreTest {
     outbox.acknowledge(shipment(outbox, counted(1), 5).sequence(), true, A::equals);
 
     assertThat(reported.refused).containsExactly(A);
-    assertThat(reported.versions).containsOnlyKeys(B);
+
     assertThat(outbox.unacknowledged()).isZero();
-  }
-
-  @Test
-  void onlyWholeStatesThatThePeerSaved_areReported_asOfTheirSending() {
-    List<String> had = new ArrayList<>();
-    Outbox.Listener listener = new Outbox.Listener() {
-      @Override
-      public void overflowed(String function) {}
-
-      @Override
-      public void gaveUp(String function) {}
-
-      @Override
-      public void refused(CrdtKey key) {}
-
-      @Override
-      public void has(CrdtKey key, long version, long asOfMs) {
-        had.add(key.name() + " " + version + " " + asOfMs);
-      }
-    };
-    Outbox timed = Outboxes.of(new Outbox.Bounds(2, ROOMY, ROOMY, RESEND_MS), listener);
-    timed.addFull(C);
-    timed.acknowledge(shipment(timed, counted(1), 1).sequence(), false, key -> false);
-    timed.addFull(A);
-    append(timed, B, delta(1, 5, 6));
-    Shipment shipment =
-        (Shipment) timed.next(key -> new Outbox.Snapshot(counted(2), 6), 700).orElseThrow();
-
-    acknowledge(timed, shipment.sequence());
-
-    assertThat(had).containsExactly("a 6 700");
   }
 
   @Test

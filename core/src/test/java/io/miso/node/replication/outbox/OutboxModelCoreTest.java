@@ -114,7 +114,6 @@ final class OutboxModelCoreTest {
       }
       assertThat(outbox.load().pendingBytes()).isBetween(0L, pendingBytes);
       whatThePeerLacks_isUndelivered();
-      whatThePeerIsKnownToHave_itHas();
     }
 
     /** Queues the states that replace dropped deltas. */
@@ -122,17 +121,6 @@ final class OutboxModelCoreTest {
       reported.overflowed.clear();
       KEYS.forEach(outbox::addFull);
       hasScanned = true;
-    }
-
-    private void whatThePeerIsKnownToHave_itHas() {
-      for (CrdtKey key : KEYS) {
-        long version = reported.versions.getOrDefault(key, 0L);
-        if (version > 0) {
-          Crdt<?> there = peer.getOrDefault(key, key.type().empty());
-          Crdt<?> then = history.getOrDefault(key, List.of()).get((int) version - 1);
-          assertThat(Crdt.join(there, then)).as("version %s", version).isEqualTo(there);
-        }
-      }
     }
 
     /** Since the update or longer. */

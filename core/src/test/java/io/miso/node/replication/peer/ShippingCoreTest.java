@@ -77,7 +77,6 @@ final class ShippingCoreTest {
     @Override
     public void mark(String function, Feeds.Freshness freshness, Consumer<LogMark> marked) {}
 
-
     @Override
     public boolean hasExpired(Crdt<?> state) {
       return false;
