@@ -33,7 +33,6 @@ public final class Handshake {
       .setReadsBroadcasts(true)
       .setSpreadsRights(true)
       .setRelays(true)
-      .setHasPositions(true)
       .build();
 
   private static final int MAX_NAME_LENGTH = NodeSettings.LONGEST_NODE_NAME;
@@ -78,6 +77,7 @@ public final class Handshake {
   public PeerFrame hello(Seed own, long stream) {
     return PeerFrame.newBuilder()
         .setHello(CAPABILITIES.toBuilder()
+            .setHasPositions(true)
             .setProtocolVersion(PROTOCOL_VERSION)
             .setCluster(settings.clusterName())
             .setNodeId(self.toBytes())

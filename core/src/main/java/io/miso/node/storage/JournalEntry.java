@@ -110,7 +110,7 @@ public final class JournalEntry {
     add(0, key, isFull ? Kind.STATE : Kind.DELTA, state, null, List.of());
   }
 
-  /** Like {@link #addForPeers}, in a form that release 0.4.0 reads. */
+  /** Like {@link #addForPeers}, in a form that release 0.3.0 reads. */
   public void addForEarlierRelease(CrdtKey key, Crdt<?> state, boolean isFull) {
     ReplicaCodec.writeForEarlierRelease(
         begin(0, key, isFull ? Kind.STATE : Kind.DELTA).records, state);

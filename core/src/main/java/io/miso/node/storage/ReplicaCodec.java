@@ -70,7 +70,7 @@ final class ReplicaCodec {
     }
   }
 
-  /** Writes a state in a form that release 0.4.0 reads. */
+  /** Writes a state in a form that release 0.3.0 reads. */
   static void writeForEarlierRelease(RecordBuffer out, Crdt<?> state) {
     out.putByte(OLD_MESSAGE).putMessage(StateCodec.encode(state));
   }

@@ -80,6 +80,16 @@ final class HandshakeCoreTest {
   }
 
   @Test
+  void positions_areAnnounced_butRelease03IsAcceptedWithoutThem() {
+    PeerFrame.Builder hello = one.hello(new Seed("10.0.0.1", 5001), 1).toBuilder();
+    assertThat(hello.getHello().getHasPositions()).isTrue();
+
+    hello.getHelloBuilder().clearHasPositions();
+
+    assertThat(other.judge(hello.build())).isInstanceOf(Verdict.Accepted.class);
+  }
+
+  @Test
   void prefixDb1_ofAChildOfRelease03_includesDb10_unlessItsCertificateHasOnlyDb1() {
     NodeSettings shop = TestNodes.settings("site { name = shop, prefixes = [db1] }");
     PeerFrame current = new UplinkHandshake(new Handshake(OTHER, 1, 2, shop), shop.site())

@@ -4,12 +4,14 @@ import io.miso.grpc.node.v1.NodeLabel;
 import io.miso.grpc.node.v1.PeerComparison;
 import io.miso.grpc.node.v1.PeerComparison.Result;
 import io.miso.grpc.node.v1.VerifyResponse;
+import io.miso.node.function.Connections;
 import io.miso.node.function.FunctionView;
 import io.miso.node.identity.NodeId;
 import io.miso.node.replication.peer.PeerReplication.PeerTable;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.runtime.Core;
 import io.miso.node.runtime.Runner;
+import io.miso.node.site.SiteLink;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -42,8 +44,9 @@ final class VerifyCore implements Core<Runnable> {
     boolean knowsParent = false;
     for (var peer : table.all().entrySet()) {
       PeerIdentity identity = table.identity(peer.getKey());
-      if (identity != null) {
-        knowsParent |= identity.uplink() != null && identity.uplink().isToParent();
+      knowsParent |=
+          identity != null && identity.uplink() != null && identity.uplink().isToParent();
+      if (identity != null && !hasMoved(identity, scope)) {
         PeerComparison.Builder entry = add(identity.label(), Result.TIMEOUT);
         waiting.add(() -> peer.getValue()
             .tell(core -> core.peer()
@@ -68,6 +71,16 @@ final class VerifyCore implements Core<Runnable> {
     }
     runner.tellAfter("timeout", timeout.plus(GRACE), runner::stop);
     runner.tell(() -> {});
+  }
+
+  /** Returns true for the other end of a former uplink, if its site is linked through other nodes now. */
+  private static boolean hasMoved(PeerIdentity node, PeerCore.Scope scope) {
+    SiteLink link = node.uplink();
+    Connections connections = scope.directory().topology().connections();
+    return link != null
+        && connections.uplinksTo(link.key()).stream()
+            .noneMatch(each -> each.node().equals(node.id()))
+        && connections.onlineSites().contains(link.key());
   }
 
   private static NodeLabel label(NodeId node, String name) {
