@@ -237,7 +237,7 @@ public final class MillionBenchmark {
         done("replicate to the peer", daemon, peer);
         sync(here);
         if (before > 0) {
-          atMostTimesRedis("an empty node gets all counters", began, redis, 10);
+          atMostTimesRedis("an empty node gets all counters", began, redis, 6);
         }
         done("confirm by `sync`", daemon, peer);
         cut(second, here, there);
@@ -251,7 +251,7 @@ public final class MillionBenchmark {
         done("reconcile", daemon, peer);
         sync(here);
         sync(there);
-        atMostTimesRedis("two nodes reconcile all counters", began, redis, 25);
+        atMostTimesRedis("two nodes reconcile all counters", began, redis, 12);
         done("confirm by `sync` on both", daemon, peer);
         // Otherwise a read could fetch from the peer what replication did not deliver.
         cut(second, here, there);
