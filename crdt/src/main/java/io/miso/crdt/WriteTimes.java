@@ -2,6 +2,7 @@ package io.miso.crdt;
 
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -52,6 +53,20 @@ public final class WriteTimes {
   /** Returns the time of one replica. Ignores a time that is not positive. */
   public static WriteTimes of(ReplicaId replica, long timeMs) {
     return NONE.with(replica, timeMs);
+  }
+
+  /**
+   * Rebuilds the times from {@link #replica} and {@link #timeMs}.
+   *
+   * @throws IllegalArgumentException if the replicas are not ascending, or a time is not positive
+   */
+  public static WriteTimes ofAscending(List<ReplicaId> replicas, long[] times) {
+    for (int i = 0; i < replicas.size(); i++) {
+      if (times[i] <= UNKNOWN || (i > 0 && replicas.get(i - 1).compareTo(replicas.get(i)) >= 0)) {
+        throw new IllegalArgumentException("the write time of " + replicas.get(i) + " is invalid");
+      }
+    }
+    return of(replicas.toArray(new ReplicaId[0]), times, replicas.size());
   }
 
   /** Rebuilds the times from {@link #toMap()}. Ignores times that are not positive. */

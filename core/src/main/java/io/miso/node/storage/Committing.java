@@ -30,6 +30,9 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
   /** After waiting for callers in vain, this many commits do not wait. */
   private static final int IMPATIENT_COMMITS = 32;
 
+  /** A burst ends after this long without a range of a scan. */
+  private static final Duration BURST_PAUSE = Duration.ofSeconds(2);
+
   private static final Duration RETRY = Duration.ofSeconds(1);
   private static final Logger LOG = LoggerFactory.getLogger(Committing.class);
 
@@ -108,6 +111,19 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
     if (shorter.toMillis() < gapMs) {
       runner.tell(own -> own.commitNow(shorter.toMillis()));
     }
+  }
+
+  @Override
+  public void expectBurst() {
+    runner.tell(own -> {
+      storage.setBurst(true);
+      runner.tellAfter("burst", BURST_PAUSE, Committing::endBurst);
+    });
+  }
+
+  private void endBurst() {
+    storage.setBurst(false);
+    startMaintenance();
   }
 
   @Override

@@ -20,7 +20,7 @@ public final class Journal {
    *
    * @param bytes the usual size
    * @param maxBytes the size to which a half grows if its replicas are large
-   * @param burstReplicas replaces {@code replicas} when deciding whether writes wait for checkpoints
+   * @param burstReplicas replaces {@code replicas} during a burst, and when deciding whether writes wait for checkpoints
    */
   public record Limits(long bytes, int replicas, long maxBytes, int burstReplicas) {
     public Limits(long bytes, int replicas) {
@@ -64,6 +64,9 @@ public final class Journal {
   private long youngDeletedBytes;
   private volatile boolean overdue;
 
+  /** True while a peer's scan is arriving. Checkpoints then wait until the burst limit, so that the node catches up sooner. */
+  private boolean isInBurst;
+
   /** Starts an empty journal. */
   Journal(Limits limits, long next) {
     this.limits = limits;
@@ -105,14 +108,19 @@ public final class Journal {
     overdue = fill(limits.burstReplicas()) > 1.25;
   }
 
+  void setBurst(boolean inBurst) {
+    isInBurst = inBurst;
+  }
+
   /** Returns true if the old half has to be deleted. */
   boolean isFull() {
-    return fill(limits.replicas()) >= 1;
+    return fill(isInBurst ? limits.burstReplicas() : limits.replicas()) >= 1;
   }
 
   /** Returns true if so many replicas lack a checkpoint that the work should start before the young half is full. */
   boolean isCrowded(int dirtyReplicas) {
-    return dirtyReplicas > 1.25 * limits.replicas();
+    return dirtyReplicas > 1.25 * limits.replicas()
+        && !(isInBurst && limits.burstReplicas() > limits.replicas());
   }
 
   /** Returns true if checkpoints lag behind, so that writes to further replicas should wait. */

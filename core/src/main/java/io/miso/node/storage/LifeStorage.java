@@ -174,6 +174,11 @@ final class LifeStorage implements Durability {
   }
 
   @Override
+  public void expectBurst() {
+    storage.expectBurst();
+  }
+
+  @Override
   public void whenSafeToAnswer(Consumer<Boolean> action) {
     storage.whenSafeToAnswer(action);
   }

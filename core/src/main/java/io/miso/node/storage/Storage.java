@@ -58,6 +58,9 @@ public final class Storage implements AutoCloseable {
     /** Like {@link #now}, if commits are further apart than an interval. */
     default void every(Duration interval) {}
 
+    /** Postpones checkpoints for a moment, because a peer's scan is arriving. */
+    default void expectBurst() {}
+
     /** Has only {@link #maintain} called. */
     void maintain();
 
@@ -430,6 +433,17 @@ public final class Storage implements AutoCloseable {
       task.run();
     } else {
       current.execute(task);
+    }
+  }
+
+  void expectBurst() {
+    tellCommitter(Committer::expectBurst);
+  }
+
+  /** See {@link Committer#expectBurst}. */
+  void setBurst(boolean isInBurst) {
+    synchronized (writer) {
+      journal.setBurst(isInBurst);
     }
   }
 

@@ -60,4 +60,19 @@ final class JournalTest {
     journal.appended(1, 0);
     assertThat(journal.isFull()).isTrue();
   }
+
+  @Test
+  void burst_postponesCheckpoints_upToItsOwnLimit() {
+    Journal burst = new Journal(new Journal.Limits(1 << 20, 10, 1 << 20, 30), 1);
+    burst.setBurst(true);
+    IntStream.range(0, 29).forEach(i -> burst.countReplica(1));
+    assertThat(burst.isFull() || burst.isCrowded(29)).isFalse();
+
+    burst.setBurst(false);
+    assertThat(burst.isFull() && burst.isCrowded(29)).isTrue();
+
+    burst.setBurst(true);
+    burst.countReplica(1);
+    assertThat(burst.isFull()).isTrue();
+  }
 }

@@ -10,9 +10,8 @@ import io.miso.node.codec.MalformedStateException;
 import io.miso.node.codec.StateCodec;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 
 /** A state of {@link StateEncoder} whose header has been read. Its body no longer depends on the sequence. Immutable. */
 public final class EncodedState {
@@ -37,16 +36,17 @@ public final class EncodedState {
 
   private WriteTimes readTimes(CodedInputStream in, long count, RecordSequence sequence)
       throws IOException {
-    if (count == 1) {
-      replicas.add(sequence.readReplica(in));
-      return WriteTimes.of(replicas.get(0), sequence.readTime(in));
-    }
-    Map<ReplicaId, Long> all = new HashMap<>();
+    long[] timesMs = new long[2];
     for (int i = 0; i < count; i++) {
       replicas.add(sequence.readReplica(in));
-      all.put(replicas.get(i), sequence.readTime(in));
+      timesMs = i < timesMs.length ? timesMs : Arrays.copyOf(timesMs, 2 * i);
+      timesMs[i] = sequence.readTime(in);
     }
-    return count == 0 ? type.empty().writeTimes() : WriteTimes.of(all);
+    try {
+      return WriteTimes.ofAscending(replicas, timesMs);
+    } catch (IllegalArgumentException e) {
+      throw new IOException("cannot decode a state: " + e.getMessage(), e);
+    }
   }
 
   /** Decodes the result of {@link StateEncoder#encode}. */

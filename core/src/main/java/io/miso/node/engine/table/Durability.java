@@ -100,6 +100,9 @@ public interface Durability extends HybridClock.HighWater {
     whenSafe(action);
   }
 
+  /** Notes that a peer's scan is arriving, which takes precedence over checkpoints. */
+  default void expectBurst() {}
+
   /** Starts the commit that {@link #whenSaved} waits for at most this long after the previous one. */
   default void commitEvery(Duration interval) {}
 

@@ -548,6 +548,10 @@ public final class PeerCore implements Core<PeerCore.Command> {
       parts.add(granted(part));
     }
     batch.countIn(traffic);
+    if (frame.getEncodedList().stream()
+        .anyMatch(entry -> entry.hasBulk() && !entry.getBulk().getLast())) {
+      scope.durability().expectBurst();
+    }
     Set<String> functions = new HashSet<>();
     parts.forEach(part -> functions.addAll(ForwardingJoin.functionsOf(part)));
     boolean isSmall = batch.parts().stream().mapToInt(List::size).sum() < MANY_STATES;
