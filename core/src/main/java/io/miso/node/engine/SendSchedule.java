@@ -8,7 +8,7 @@ import java.time.Duration;
  * next node soon, so databases have a short interval if none is configured and a peer is near. That
  * interval runs from the previous shipment, so an idle node sends at once.
  *
- * <p>Each shipment costs a commit here and one on each peer. If shipments wait long for their commits, the CPU or the disk is
+ * <p>Each shipment costs a commit. If shipments wait long for their commits, the CPU or the disk is
  * overloaded, so the interval grows with that wait, up to the default.
  */
 final class SendSchedule {
@@ -16,7 +16,7 @@ final class SendSchedule {
   private static final Duration NEAR_INTERVAL = Duration.ofMillis(NEAR_INTERVAL_MS);
 
   /** The interval is at least this many times as long as the wait for a commit. */
-  private static final int INTERVAL_PER_WAIT = 4;
+  private static final int INTERVAL_PER_WAIT = 2;
 
   /** The average wait follows about this many shipments. */
   private static final int AVERAGED_WAITS = 8;

@@ -136,14 +136,15 @@ public final class JournalEntry {
   }
 
   public byte[] encode() {
-    RecordBuffer out = new RecordBuffer(0);
+    List<RecordBuffer> parts = new ArrayList<>(2 * sections.size());
     for (Section section : sections.values()) {
-      out.putVarint(section.id.life())
+      parts.add(new RecordBuffer(0)
+          .putVarint(section.id.life())
           .putString(section.id.function())
-          .putVarint(section.records.size())
-          .putRaw(section.records);
+          .putVarint(section.records.size()));
+      parts.add(section.records);
     }
-    return out.toArray();
+    return RecordBuffer.concat(parts);
   }
 
   static void decode(byte[] entry, Visitor visitor) throws IOException {

@@ -6,6 +6,7 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * A growing byte array with the primitives of the protobuf wire format, but without field tags.
@@ -106,6 +107,17 @@ public final class RecordBuffer {
 
   public byte[] toArray() {
     return Arrays.copyOf(bytes, size);
+  }
+
+  /** Returns the contents of the buffers, which are copied once. */
+  public static byte[] concat(List<RecordBuffer> parts) {
+    int size = 0;
+    for (RecordBuffer part : parts) {
+      size = Math.addExact(size, part.size);
+    }
+    RecordBuffer all = new RecordBuffer(size);
+    parts.forEach(all::putRaw);
+    return all.bytes;
   }
 
   private void reserve(int more) {
