@@ -79,7 +79,6 @@ public final class Engine {
 
   private static final int MAX_REPAIRS = 1_000;
   private static final Duration REPAIR_INTERVAL = Duration.ofSeconds(5);
-  private static final int MAX_EXPIRED_LOADS = 5_000;
   private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(1);
   private static final Duration NAME_INDEX_IDLE = Duration.ofMinutes(1);
 
@@ -160,7 +159,9 @@ public final class Engine {
   }
 
   private Core<Runnable> startHousekeeping(Runner<Runnable> runner, FunctionUses uses) {
-    runner.tellEvery("expire", EXPIRY_INTERVAL, this::loadExpired);
+    EvictedExpiries expiries =
+        new EvictedExpiries(scope, runner::tell, this::onObject, this::isEvictionBehind);
+    runner.tellEvery("expire", EXPIRY_INTERVAL, expiries::tick);
     if (scope.durability().keeps()) {
       runner.tellEvery("repair", REPAIR_INTERVAL, this::repairDamaged);
       EvictedTombstones tombstones = new EvictedTombstones(scope, runner::tell, this::onObject);
@@ -190,15 +191,6 @@ public final class Engine {
         scans.forEach(scan -> scan.completeExceptionally(new NodeLeftException()));
       }
     };
-  }
-
-  /** Loading a replica hides its expired data, which may leave a tombstone in memory. */
-  private void loadExpired() {
-    if (scope.heap().admitsLoads()) {
-      for (CrdtKey key : table.expiredEvicted(scope.clock().millis(), MAX_EXPIRED_LOADS)) {
-        onObject(key.object(), object -> object.whenLoaded(List.of(key.name()), () -> {}));
-      }
-    }
   }
 
   /** Rewrites damaged replicas from memory, or else fetches them from peers as a read would. */

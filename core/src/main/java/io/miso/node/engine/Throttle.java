@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** Delays writes while memory is short and relief is near: a commit of the unsaved replicas, or evictions. */
+/** Delays writes while memory is short and relief is near: a commit of the unsaved replicas, evictions, or the expiry of evicted replicas. */
 final class Throttle {
   /** Bounds the size and duration of one commit, whatever the heap. */
   private static final long MAX_UNSAVED = 100_000;
@@ -63,7 +63,8 @@ final class Throttle {
     Durability durability = shard.scope.durability();
     return (durability.unsaved() > Math.min(MAX_UNSAVED, heap.spareReplicas())
             || hasTooManyUnsavedBytes()
-            || shard.evictor.isBehind())
+            || shard.evictor.isBehind()
+            || shard.scope.table().isExpiryBehind())
         && durability.refusal().isEmpty();
   }
 

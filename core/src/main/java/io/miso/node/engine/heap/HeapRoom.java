@@ -32,6 +32,7 @@ public final class HeapRoom {
 
   private volatile boolean full;
   private volatile boolean tight;
+  private volatile boolean onlyGarbage;
   private volatile boolean ample;
   private volatile boolean emptying;
   private final LongAdder left = new LongAdder();
@@ -90,6 +91,11 @@ public final class HeapRoom {
     return tight;
   }
 
+  /** Returns true if the heap {@link #isTight}, and was so even after its last full collection. */
+  public boolean isTightWithoutGarbage() {
+    return tight && !onlyGarbage;
+  }
+
   /** Returns true if so much of the heap is free that evicting an idle replica gains nothing. */
   public boolean isAmple() {
     return ample;
@@ -100,6 +106,11 @@ public final class HeapRoom {
   }
 
   public void tighten(boolean isTight) {
+    tighten(isTight, isTight);
+  }
+
+  public void tighten(boolean isTight, boolean isTightWithoutGarbage) {
+    onlyGarbage = !isTightWithoutGarbage;
     tight = isTight;
   }
 

@@ -105,7 +105,8 @@ public final class HeapWatch implements Runnable {
       resizeClientMemory(allowed - use.used());
     }
     room.see(use, gauge.isFull());
-    room.tighten(use.used() > (budget > 0 ? budget : allowed - Math.min(allowed / 2, SPARE_BYTES)));
+    long tightBytes = budget > 0 ? budget : allowed - Math.min(allowed / 2, SPARE_BYTES);
+    room.tighten(use.used() > tightBytes, use.live() > tightBytes || gauge.isFull());
     room.setAmple(budget == 0 && allowed - use.used() > Math.max(allowed / 2, 2 * SPARE_BYTES));
     if (gauge.isFull() && !wasFull) {
       LOG.warn(

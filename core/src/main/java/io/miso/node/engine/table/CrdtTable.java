@@ -42,6 +42,8 @@ public final class CrdtTable {
   /** No evicted replica has an expiry event before this time. */
   private final AtomicLong nextEvictedDueMs = new AtomicLong(Deadlines.NEVER);
 
+  private final ExpiryDebt expiryDebt = new ExpiryDebt();
+
   private volatile StoredReplicas stored = StoredReplicas.NONE;
   private volatile ChangeNumbers numbers = new ChangeNumbers(Durability.NONE);
 
@@ -247,6 +249,7 @@ public final class CrdtTable {
   public List<CrdtKey> expiredEvicted(long nowMs, int max) {
     List<CrdtKey> expired = new ArrayList<>();
     if (nextEvictedDueMs.get() > nowMs) {
+      expiryDebt.expired(0, false);
       return expired;
     }
     // Reset first: a concurrent eviction is either found below, or lowers the time afterwards.
@@ -261,7 +264,13 @@ public final class CrdtTable {
       }
       return true;
     });
+    expiryDebt.expired(expired.size(), expired.size() == max);
     return expired;
+  }
+
+  /** Returns true if writes should wait for the expiry of evicted replicas. */
+  public boolean isExpiryBehind() {
+    return expiryDebt.isExceeded();
   }
 
   /** Returns how often the function has stopped running here. A replica evicted in an earlier era needs a new initial fetch. */
@@ -397,7 +406,8 @@ public final class CrdtTable {
     names.remove(key);
     if (replica.isTombstone()) {
       keepEvictedTombstone(function.name, replica.number());
-    } else if (replica.published().nextMs() < nextEvictedDueMs.get()) {
+    } else if (replica.published().nextMs() != Deadlines.NEVER) {
+      expiryDebt.evicted();
       nextEvictedDueMs.accumulateAndGet(replica.published().nextMs(), Math::min);
     }
     return true;
