@@ -55,7 +55,7 @@ final class CoreSimTest {
   private static final Map<String, Integer> KNOWN_SEEDS = Map.ofEntries(
       Map.entry("bytes wait", 22),
       Map.entry("DoubledRights", 43),
-      Map.entry("EndlessCopies", 15),
+      Map.entry("EndlessCopies", 75),
       Map.entry("ForgetfulDisk", 19),
       Map.entry("GoneByAge", 21),
       Map.entry("HastyReturn", 188),
