@@ -123,6 +123,9 @@ public final class CausalContext {
    * Returns the context with exactly the dots of these ranges, which can overlap and be unordered.
    */
   public static CausalContext ofRanges(Collection<DotRange> ranges) {
+    if (ranges.size() == 1) {
+      return of(ranges.iterator().next());
+    }
     ReplicaId only = onlyReplicaOf(ranges);
     if (only != null) {
       return of(new ReplicaId[] {only}, new long[][] {Runs.ofUnordered(ranges)}, 1);

@@ -452,9 +452,9 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
     return this == other
         || (other instanceof CausalCrdt<?, ?> that
             && type() == that.type()
-            && store.equals(that.store)
             && context.equals(that.context)
-            && deadlines.equals(that.deadlines));
+            && deadlines.equals(that.deadlines)
+            && store.equals(that.store));
   }
 
   @Override

@@ -31,8 +31,13 @@ public sealed interface CellBased extends Dotted<Cell> permits CellCrdt {
    */
   Crdt<?> changesSince(Crdt<?> earlier);
 
-  /** Frees the replaced cells that a large state keeps while it buffers writes. The state's value does not change. */
-  void releaseWriteBuffer();
+  /**
+   * Does nothing.
+   *
+   * @deprecated states have no write buffer
+   */
+  @Deprecated
+  default void releaseWriteBuffer() {}
 
   /** Returns true if the state has the index for reads in its type's order. The first such read builds it, and later states inherit it. */
   boolean isSorted();

@@ -71,11 +71,6 @@ abstract sealed class CellCrdt<S extends CellCrdt<S>> extends CausalCrdt<S, Cell
   }
 
   @Override
-  public final void releaseWriteBuffer() {
-    var unused = store().merged();
-  }
-
-  @Override
   public final Mutation<S> clear(ReplicaId replica) {
     return edit(replica).replaceAll(null);
   }
@@ -121,7 +116,7 @@ abstract sealed class CellCrdt<S extends CellCrdt<S>> extends CausalCrdt<S, Cell
       covered.add(new DotRange(dot.replica(), dot.sequence(), dot.sequence()));
     };
     List<Live<Cell>> added = new ArrayList<>();
-    store().diff(before.store(), before.context(), cover, added::add);
+    store().diff(before.store(), cover, added::add);
     return withContent(Cells.of(added), CausalContext.ofRanges(covered));
   }
 

@@ -103,28 +103,6 @@ record CellIndex(
     return Collisions.find(slots.get(hash), key);
   }
 
-  /**
-   * Adds or replaces many slots at once. There must be no resets and no {@link #sorted} index.
-   *
-   * @param added have distinct names, and are sorted by this method
-   * @param replaced receives the cells of the replaced slots
-   */
-  CellIndex withSlots(List<Slot> added, List<Live<Cell>> replaced) {
-    added.sort((one, other) -> Long.compareUnsigned(one.key(), other.key()));
-    List<Slot> heads = new ArrayList<>(added.size());
-    for (Slot slot : added) {
-      boolean collides = !heads.isEmpty() && heads.get(heads.size() - 1).key() == slot.key();
-      Slot first = collides ? heads.remove(heads.size() - 1) : slots.get(slot.key());
-      Slot before = Collisions.find(first, slot.name());
-      if (before != null) {
-        replaced.addAll(before.cells());
-      }
-      heads.add(Collisions.plus(first, slot));
-    }
-    Trie<Slot> next = slots.plusAll(heads);
-    return new CellIndex(next, resets, null, Ordering.after(keyOrder, next.count(), added.size()));
-  }
-
   CellIndex with(List<Live<Cell>> removed, List<Live<Cell>> added) {
     if (removed.size() == 1
         && added.size() == 1

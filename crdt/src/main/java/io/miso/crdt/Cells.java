@@ -13,18 +13,12 @@ import org.jspecify.annotations.Nullable;
  * An immutable store of live dots with their {@link Cell}s. The first query builds an index, and later states inherit it, so a delta that is only
  * joined and encoded never pays for one.
  */
-sealed class Cells extends Store<Cells> permits BufferedCells, ListedCells {
+sealed class Cells extends Store<Cells> permits ListedCells {
 
   static final Cells EMPTY = new Cells(Dots.empty(), 0, 0, 0, null);
 
   private static final long DOT_WEIGHT = 6;
   private static final int MAX_UNINDEXED = 8;
-
-  /** In a smaller store, a write copies few nodes, and those are in the CPU's cache. */
-  private static final int MIN_BUFFERED_SIZE = 1_024;
-
-  /** A store starts to buffer after this many {@link #overwrite}s without another change or an ordered query. */
-  private static final int WRITES_BEFORE_BUFFERING = 64;
 
   static final Comparator<Live<Cell>> BY_DOT = Comparator.comparing(Live::dot);
 
@@ -33,45 +27,11 @@ sealed class Cells extends Store<Cells> permits BufferedCells, ListedCells {
   private final int assignments;
   private final int resets;
 
-  /** The number of {@link #overwrite}s in a row that led to this store. */
-  private final int overwrites;
-
   /** Threads that race build equal indexes, whose fields are final. */
   private @Nullable CellIndex index;
 
   Cells(
       Dots<Live<Cell>> dots, long weight, int assignments, int resets, @Nullable CellIndex index) {
-    this(dots, weight, assignments, resets, index, 0);
-  }
-
-  /** Creates the totals of a buffered store, after one {@link #overwrite}. */
-  Cells(Cells before, @Nullable Live<Cell> removed, Live<Cell> added) {
-    this(before, removed, added, Dots.empty(), null);
-  }
-
-  private Cells(
-      Cells before,
-      @Nullable Live<Cell> removed,
-      Live<Cell> added,
-      Dots<Live<Cell>> dots,
-      @Nullable CellIndex index) {
-    this(
-        dots,
-        before.weight - weight(removed) + weight(added),
-        before.assignments - countAssignment(removed) + countAssignment(added),
-        0,
-        index,
-        Math.min(before.overwrites + 1, WRITES_BEFORE_BUFFERING));
-  }
-
-  private Cells(
-      Dots<Live<Cell>> dots,
-      long weight,
-      int assignments,
-      int resets,
-      @Nullable CellIndex index,
-      int overwrites) {
-    this.overwrites = overwrites;
     this.dots = dots;
     this.weight = weight;
     this.assignments = assignments;
@@ -172,31 +132,14 @@ sealed class Cells extends Store<Cells> permits BufferedCells, ListedCells {
       return of(added);
     }
     CellIndex known = index;
-    if (overwrites == WRITES_BEFORE_BUFFERING
-        && size() >= MIN_BUFFERED_SIZE
-        && known != null
-        && known.sorted() == null) {
-      // The buffer gets its own instance, because a query can add a sorted index to this one.
-      Cells base = new Cells(dots, weight, assignments, 0, known);
-      return BufferedCells.start(base, hash, removed, added);
-    }
     return new Cells(
-        this,
-        removed,
-        added,
         (removed == null ? dots : dots.minus(removed.dot())).plus(added),
+        weight - weight(removed) + weight(added),
+        assignments - countAssignment(removed) + countAssignment(added),
+        0,
         known == null
             ? null
             : known.replace(isSmall() ? added.write().key().hash() : hash, removed, added));
-  }
-
-  /** Like {@link #overwrite} for many slots with one cell and distinct names, at less cost. */
-  final Cells withSlots(List<Slot> slots) {
-    List<Live<Cell>> added = new ArrayList<>(slots.size());
-    slots.forEach(slot -> added.add(slot.first()));
-    List<Live<Cell>> removed = new ArrayList<>(slots.size());
-    CellIndex changed = index().withSlots(slots, removed);
-    return successor(removed, added, dots.replaceAll(removed, added), changed);
   }
 
   /** Returns an equal store that has all its cells in tries. */
@@ -204,22 +147,10 @@ sealed class Cells extends Store<Cells> permits BufferedCells, ListedCells {
     return this;
   }
 
-  /** Like {@link #dots}, but later writes may continue a buffer. */
-  Dots<Live<Cell>> dotsWithoutMerging() {
-    return dots();
-  }
-
-  /**
-   * Finds the differences from an earlier store.
-   *
-   * @param seen the context of the earlier store
-   */
-  void diff(
-      Cells earlier, CausalContext seen, Consumer<Live<Cell>> removed, Consumer<Live<Cell>> added) {
-    Dots<Live<Cell>> before = earlier.dotsWithoutMerging();
-    Dots<Live<Cell>> after = dotsWithoutMerging();
-    before.forEachNew(after, removed);
-    after.forEachNew(before, added);
+  /** Finds the differences from an earlier store. */
+  final void diff(Cells earlier, Consumer<Live<Cell>> removed, Consumer<Live<Cell>> added) {
+    earlier.dots().forEachNew(dots(), removed);
+    dots().forEachNew(earlier.dots(), added);
   }
 
   /** Visits the cells in dot order. Unlike {@link #dots}, this builds no trie. */
@@ -240,13 +171,6 @@ sealed class Cells extends Store<Cells> permits BufferedCells, ListedCells {
       merged.index = known;
     }
     return known;
-  }
-
-  /** Returns the {@link Trie#root} of the key index, without building the index. */
-  @Nullable
-  Object indexRoot() {
-    CellIndex known = index;
-    return known == null ? null : known.slots().root();
   }
 
   /** Returns the cells of a key, which may all be resets, or null if it has none. */

@@ -3,14 +3,9 @@ package io.miso.crdt;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.NoSuchElementException;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -118,13 +113,6 @@ final class Dots<E extends Dots.Entry> implements Iterable<E> {
     return index < 0 ? null : trie(index).get(dot.sequence());
   }
 
-  /** See {@link Trie#root}. */
-  @Nullable
-  Object rootOf(ReplicaId replica) {
-    int index = indexOf(replica);
-    return index < 0 ? null : tries[index].root();
-  }
-
   /** Adds an entry, replacing any entry with the same dot. */
   Dots<E> plus(E entry) {
     boolean alone = only == null ? isEmpty() : only.dot().equals(entry.dot());
@@ -152,37 +140,6 @@ final class Dots<E extends Dots.Entry> implements Iterable<E> {
     int index = indexOf(dot.replica());
     Dots<E> rest = index < 0 ? this : with(index, trie(index).minus(dot.sequence()));
     return rest.size == 1 ? of(rest.iterator().next()) : rest;
-  }
-
-  /** Like {@link #minus} and then {@link #plus} for many entries with distinct dots, at less cost. */
-  Dots<E> replaceAll(List<E> removed, List<E> added) {
-    SortedMap<ReplicaId, Trie<E>> changed = new TreeMap<>();
-    Dots<E> all = inTries();
-    for (int i = 0; i < all.replicas.length; i++) {
-      changed.put(all.replicas[i], all.trie(i));
-    }
-    byReplica(removed).forEach((replica, entries) -> {
-      long[] keys = entries.stream().mapToLong(Entry::key).sorted().toArray();
-      changed.put(replica, changed.getOrDefault(replica, Trie.empty()).minusAll(keys));
-    });
-    byReplica(added).forEach((replica, entries) -> {
-      entries.sort(Comparator.comparingLong(Entry::key));
-      changed.put(replica, changed.getOrDefault(replica, Trie.empty()).plusAll(entries));
-    });
-    changed.values().removeIf(Trie::isEmpty);
-    Dots<E> result = new Dots<>(
-        changed.keySet().toArray(new ReplicaId[0]),
-        changed.values().toArray(new Trie<?>[0]),
-        changed.values().stream().mapToInt(Trie::count).sum());
-    return result.size == 1 ? of(result.iterator().next()) : result;
-  }
-
-  private static <E extends Entry> Map<ReplicaId, List<E>> byReplica(List<E> entries) {
-    Map<ReplicaId, List<E>> groups = new HashMap<>();
-    for (E entry : entries) {
-      groups.computeIfAbsent(entry.dot().replica(), absent -> new ArrayList<>()).add(entry);
-    }
-    return groups;
   }
 
   private Dots<E> with(int index, Trie<E> changed) {

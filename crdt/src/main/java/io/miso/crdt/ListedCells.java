@@ -23,7 +23,7 @@ final class ListedCells extends Cells {
   /** Sorts and keeps the list. */
   static ListedCells keep(List<Live<Cell>> cells) {
     CellTotals totals = new CellTotals();
-    CellPrefetcher.forEach(cells, totals);
+    cells.forEach(totals);
     if (!totals.isSorted) {
       cells.sort(BY_DOT);
     }
@@ -43,7 +43,7 @@ final class ListedCells extends Cells {
   @Override
   void forEach(Consumer<Live<Cell>> action) {
     if (content instanceof List<?> list) {
-      CellPrefetcher.forEach(cells(list), action);
+      cells(list).forEach(action);
     } else {
       merged().forEach(action);
     }
@@ -57,12 +57,6 @@ final class ListedCells extends Cells {
   @Override
   Cells overwrite(long hash, @Nullable Live<Cell> removed, Live<Cell> added) {
     return merged().overwrite(hash, removed, added);
-  }
-
-  @Override
-  @Nullable
-  Object indexRoot() {
-    return content instanceof Cells cells ? cells.indexRoot() : null;
   }
 
   @Override

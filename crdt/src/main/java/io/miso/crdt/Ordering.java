@@ -37,12 +37,6 @@ final class Ordering<E extends Collisions.Entry<E>, N extends Comparable<? super
   /** Returns the index for a changed trie with this many names, or null if there are few. */
   static <E extends Collisions.Entry<E>, N extends Comparable<? super N>> @Nullable
       Ordering<E, N> after(@Nullable Ordering<E, N> before, int count) {
-    return after(before, count, 1);
-  }
-
-  /** Like the method above, after several changes. */
-  static <E extends Collisions.Entry<E>, N extends Comparable<? super N>> @Nullable
-      Ordering<E, N> after(@Nullable Ordering<E, N> before, int count, int changes) {
     if (count <= FEW) {
       return null;
     }
@@ -50,7 +44,7 @@ final class Ordering<E extends Collisions.Entry<E>, N extends Comparable<? super
       return new Ordering<>();
     }
     if (before.known != null) {
-      before.changes += changes;
+      before.changes++;
       if (before.changes > MAX_CHANGES) {
         before.known = null;
       }

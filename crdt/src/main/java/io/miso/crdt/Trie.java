@@ -1,6 +1,5 @@
 package io.miso.crdt;
 
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
@@ -55,12 +54,6 @@ public final class Trie<E extends Trie.Entry> implements Iterable<E> {
     return entries.isEmpty() ? empty() : new Trie<>(TrieNode.ofAscending(entries));
   }
 
-  /** Returns nothing, an entry or a {@link TrieNode}, for prefetching. */
-  @Nullable
-  Object root() {
-    return root;
-  }
-
   /** Returns true if the trie has no entries. */
   public boolean isEmpty() {
     return root == null;
@@ -95,23 +88,6 @@ public final class Trie<E extends Trie.Entry> implements Iterable<E> {
     }
     Object rest = TrieNode.minus(root, key);
     return rest == root ? this : rest == null ? empty() : new Trie<>(rest);
-  }
-
-  /** Like {@link #plus} for entries with strictly ascending keys. It copies each node at most once. */
-  Trie<E> plusAll(List<E> entries) {
-    long[] keys = new long[entries.size()];
-    Arrays.setAll(keys, index -> entries.get(index).key());
-    return changed(new TrieUpdate(keys, entries));
-  }
-
-  /** Like {@link #minus} for strictly ascending keys. It copies each node at most once. */
-  Trie<E> minusAll(long[] keys) {
-    return changed(new TrieUpdate(keys, null));
-  }
-
-  private Trie<E> changed(TrieUpdate update) {
-    Object changed = update.applyTo(root);
-    return changed == null ? empty() : new Trie<>(changed);
   }
 
   /** Iterates in order over the entries in the inclusive key range. */

@@ -44,30 +44,6 @@ class TrieTest {
   }
 
   @Test
-  void bulkChanges_haveTheEffectOfSingleOnes() {
-    Cases.forAll(getClass(), "bulkChanges_haveTheEffectOfSingleOnes", random -> {
-      NavigableMap<Long, Entry> model = new TreeMap<>(Long::compareUnsigned);
-      Trie<Entry> trie = Trie.empty();
-      for (int step = 0; step < 30; step++) {
-        NavigableMap<Long, Entry> batch = new TreeMap<>(Long::compareUnsigned);
-        for (int left = random.nextInt(1 << random.nextInt(8)); left > 0; left--) {
-          long key = key(random);
-          batch.put(key, new Entry(key, random.nextLong(), 1 + random.nextInt(2)));
-        }
-        if (random.nextBoolean()) {
-          model.putAll(batch);
-          trie = trie.plusAll(new ArrayList<>(batch.values()));
-        } else {
-          batch.putAll(model.headMap(key(random)));
-          model.keySet().removeAll(batch.keySet());
-          trie = trie.minusAll(batch.keySet().stream().mapToLong(key -> key).toArray());
-        }
-        check(trie, model, random);
-      }
-    });
-  }
-
-  @Test
   @SuppressWarnings("ReferenceEquality") // it is about the very same entries
   void whatIsNew_isEachEntryThatTheTrieBeforeDidNotHave() {
     Cases.forAll(getClass(), "whatIsNew_isEachEntryThatTheTrieBeforeDidNotHave", random -> {

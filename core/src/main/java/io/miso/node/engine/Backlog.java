@@ -80,14 +80,6 @@ final class Backlog {
   /** @param evicted the number of the object's evicted replicas, if it was not known */
   private record Loaded(int evicted, StoredName name) {}
 
-  /** Work that continues on a name, whose place in the object can be prefetched. */
-  record Resumption(ObjectCore object, int hash, Runnable work) implements Runnable {
-    @Override
-    public void run() {
-      work.run();
-    }
-  }
-
   private final ObjectCore object;
   private final Shard shard;
   private final Map<String, Name> names = new HashMap<>(2);
@@ -374,11 +366,11 @@ final class Backlog {
     entry.fetching = true;
     entry.loaded = true;
     shard.fetches++;
-    int hash = object.replicas.hash(name);
+
     shard.scope.replication().restore(object.key(), name, mode, new Replication.FetchEnd() {
       @Override
       public void run() {
-        shard.tell(new Resumption(object, hash, () -> fetchEnded(name, entry, true)));
+        shard.tell(() -> fetchEnded(name, entry, true));
       }
 
       @Override

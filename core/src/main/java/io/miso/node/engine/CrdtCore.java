@@ -96,6 +96,7 @@ final class CrdtCore implements RightsFetch.Effects, SpreadEffects {
       actor = replica.object.activate().startChild(this);
       replica.on(Event.ACTIVATE);
       replica.actor = this;
+      replica.published().unpack();
       replica.usage = Usage.plus(replica.usage, 0, shard.clock.steadyMillis());
     }
     return actor;
@@ -111,6 +112,7 @@ final class CrdtCore implements RightsFetch.Effects, SpreadEffects {
     requireNonNull(actor).stop();
     replica.actor = null;
     replica.on(Event.PASSIVATE);
+    replica.packIfSmall();
     if (!replica.hasContent()) {
       replica.on(Event.EMPTY);
     }

@@ -144,10 +144,10 @@ public final class DatabaseTransaction {
 
   /** Like {@link #prepare}, but returns false if the run has to wait. */
   public boolean request(ObjectKey key, Collection<String> names) {
-    ObjectCore object = open(key).object;
+    UncommittedChanges changes = open(key);
     boolean ready = true;
     for (String name : names) {
-      ready &= admit(object, name, object.replicas.any(name));
+      ready &= admit(changes, name, changes.object.replicas.any(name));
     }
     return ready;
   }
@@ -416,7 +416,7 @@ public final class DatabaseTransaction {
     if (known != null && changes.has(known) && known.isFetched()) {
       return;
     }
-    if (!admit(changes.object, name, known)) {
+    if (!admit(changes, name, known)) {
       throw new NotReadyException();
     }
     if (known == null) {
@@ -426,9 +426,13 @@ public final class DatabaseTransaction {
     }
   }
 
-  private boolean admit(ObjectCore object, String name, @Nullable CrdtHandle known) {
+  private boolean admit(UncommittedChanges changes, String name, @Nullable CrdtHandle known) {
+    ObjectCore object = changes.object;
     boolean defersFetch = isBlind
-        || (keepsValues && known != null && !known.isFetched() && FetchRules.isAssigned(known));
+        || (keepsValues
+            && known != null
+            && !known.isFetched()
+            && FetchRules.isAssigned(known, changes));
     return (known != null && object.isReady((Replica) known, writes, defersFetch))
         || waits().admit(object, name, writes, defersFetch);
   }

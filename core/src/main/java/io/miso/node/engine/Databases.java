@@ -1,11 +1,9 @@
 package io.miso.node.engine;
 
-import io.miso.crdt.Value;
 import io.miso.node.engine.DatabaseListener.Cause;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.operation.ObjectKey;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +20,6 @@ public final class Databases {
 
   private final Shard shard;
   private @Nullable DatabaseListener listener;
-  private @Nullable ObjectCore prefetched;
   private boolean isCommitting;
 
   Databases(Shard shard) {
@@ -32,28 +29,6 @@ public final class Databases {
   /** Creates a transaction for one command, script or block of commands. */
   public DatabaseTransaction transaction() {
     return new DatabaseTransaction(this, shard);
-  }
-
-  /**
-   * Starts a batch of {@link #prefetch} calls, which {@link #endPrefetch} must end in the same task. Returns false, and starts nothing, if
-   * prefetching would not help.
-   */
-  public boolean beginPrefetch(ObjectKey database, int operations) {
-    boolean fits = operations >= Prefetcher.MIN_BATCH && operations <= Prefetcher.MAX_BATCH;
-    prefetched = fits ? shard.find(database) : null;
-    return prefetched != null;
-  }
-
-  /** Announces an operation on a name, and on one of its fields or members if that is not null. */
-  public void prefetch(String name, @Nullable Value member) {
-    ObjectCore object = Objects.requireNonNull(prefetched);
-    shard.prefetcher.add(object, object.replicas.hash(name), member);
-  }
-
-  /** Loads the data of the announced operations into the CPU's cache. */
-  public void endPrefetch() {
-    prefetched = null;
-    shard.prefetcher.prefetch();
   }
 
   /** Replaces the listener; null removes it. */

@@ -41,12 +41,12 @@ final class FetchRules {
   }
 
   /** Returns true if a Redis string has an assigned value. That overrides what peers had before, so only a removal has to see their writes. */
-  static boolean isAssigned(CrdtHandle replica) {
+  static boolean isAssigned(CrdtHandle replica, UncommittedChanges changes) {
     Published latest = replica.published();
     return replica.namesakes().isEmpty()
         && latest.isLive()
         && replica.key().type() == CrdtType.COUNTING_REGISTER
         && !Backlog.isSlowToUnpack(latest)
-        && ((CountingRegister) latest.unretainedState()).isAssigned();
+        && ((CountingRegister) changes.decoded(replica).state()).isAssigned();
   }
 }

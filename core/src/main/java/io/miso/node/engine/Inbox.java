@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * shard's actor processes a batch of it.
  */
 final class Inbox {
-  private static final int BATCH = Prefetcher.MAX_BATCH;
+  private static final int BATCH = 64;
 
   /** Pipelining begins with a full batch of operations, and ends with this many small ones in a row. */
   private static final int SMALL_BATCHES = 64;
@@ -73,9 +73,7 @@ final class Inbox {
     } else if (batch.length < BATCH / 2) {
       smallBatchesLeft = Math.max(0, smallBatchesLeft - 1);
     }
-    if (batch.length >= Prefetcher.MIN_BATCH) {
-      prefetch(batch);
-    }
+
     for (Object entry : batch) {
       if (entry instanceof Request.OnCrdt request) {
         shard.run(request.key().object(), request);
@@ -88,17 +86,6 @@ final class Inbox {
     if (size.addAndGet(-batch.length) > 0) {
       shard.mailbox.tell(drain);
     }
-  }
-
-  private void prefetch(Object[] batch) {
-    for (Object entry : batch) {
-      if (entry instanceof Request.OnCrdt request) {
-        shard.prefetcher.add(request.key().object(), request.hash());
-      } else if (entry instanceof Backlog.Resumption resumption) {
-        shard.prefetcher.add(resumption.object(), resumption.hash());
-      }
-    }
-    shard.prefetcher.prefetch();
   }
 
   /** Refuses the queued requests of a shard that has stopped. Thread-safe. */

@@ -120,8 +120,7 @@ final class LargeJoin {
 
   /** Returns the join of a replica's latest state with a peer's state, from a prepared join if there is one. */
   @SuppressWarnings("ReferenceEquality") // comparing contents would cost as much as the join
-  static Crdt<?> join(Replica replica, Incoming theirs, List<LargeJoin> prepared) {
-    Crdt<?> latest = replica.published().state();
+  static Crdt<?> join(Replica replica, Crdt<?> latest, Incoming theirs, List<LargeJoin> prepared) {
     for (LargeJoin each : prepared) {
       Crdt<?> all = each.joined;
       if (each.theirs == theirs && each.replica == replica && each.deltas != null && all != null) {

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -46,29 +45,9 @@ final class ObjectActor {
   }
 
   private void runQueued() {
-    int prefetched = 0;
     while (!queued.isEmpty()) {
-      if (prefetched == 0) {
-        prefetched = prefetch();
-      }
-      prefetched--;
       queued.remove().run(object);
     }
-  }
-
-  /** Prefetches for the first queued requests, and returns their number. */
-  private int prefetch() {
-    int count = Math.min(queued.size(), Prefetcher.MAX_BATCH);
-    if (count >= Prefetcher.MIN_BATCH) {
-      Iterator<Request> requests = queued.iterator();
-      for (int i = 0; i < count; i++) {
-        if (requests.next() instanceof Request.OnCrdt request) {
-          shard.prefetcher.add(object, request.hash());
-        }
-      }
-      shard.prefetcher.prefetch();
-    }
-    return count;
   }
 
   Actor startChild(CrdtCore child) {

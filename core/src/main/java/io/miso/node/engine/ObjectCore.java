@@ -306,9 +306,7 @@ final class ObjectCore {
     HiddenValues.expireOwnerIfDue(replica);
     long before = replica.published().version();
     try {
-      if (!replica.updater().tryJoinAdditions(theirs.state())) {
-        replica.updater().join(theirs.state(), LargeJoin.join(replica, theirs, prepared));
-      }
+      replica.updater().join(theirs.state(), own -> LargeJoin.join(replica, own, theirs, prepared));
       HiddenValues.afterJoin(replica);
 
       Consumer<LocalChange> changed = report.changed();
@@ -396,6 +394,7 @@ final class ObjectCore {
         countContent(1);
       }
       saved.loaded().accept(replica);
+      replica.packIfSmall();
       loaded.add(replica);
       scope().heap().loaded(replica.published().weight());
       shard().evictor.entered();
@@ -457,6 +456,7 @@ final class ObjectCore {
     Replica replica = new Replica(this, saved.key(), state, LifeCycle.ABSENT);
     replica.on(state.isLive() ? Event.FILL : Event.EMPTY);
     saved.loaded().accept(replica);
+    replica.packIfSmall();
     shard().sessions.load(replica, saved.sessions());
     replicas.add(replica);
     contentChanged(replica, Published.empty(saved.key().type(), false));

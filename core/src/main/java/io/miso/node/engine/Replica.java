@@ -7,7 +7,6 @@ import io.miso.crdt.CrdtType;
 import io.miso.node.engine.LifeCycle.Event;
 import io.miso.node.engine.debounce.Versions;
 import io.miso.node.engine.replica.Changes;
-import io.miso.node.engine.replica.CounterRun;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.ReplicaUpdater;
 import io.miso.node.engine.replica.SessionRecords;
@@ -130,6 +129,15 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
     }
     shard.databases.published(this, before, next);
     shard.scope.observer().published(key(), before, next);
+    packIfSmall();
+  }
+
+  /** Turns a small state into a record, unless the replica is busy. */
+  void packIfSmall() {
+    Published latest = published();
+    if (latest.isSmall() && actor == null) {
+      latest.pack();
+    }
   }
 
   @Override
@@ -195,18 +203,6 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
     } else {
       var unused = withholdIfOnlyHere();
     }
-  }
-
-  @Override
-  public void replicate(CounterRun latest, long from) {
-    if (isReplicated()) {
-      requireNonNull(pending).add(latest, from);
-    }
-  }
-
-  @Override
-  public boolean needsDeltas() {
-    return pending != null || object.needsDeltas(this);
   }
 
   /** Returns true if peers need the next delta. The replica then waits for a debouncer. */

@@ -76,8 +76,6 @@ final class Shard {
   final SendSchedule schedule;
   final Throttle throttle;
   final Sweeper sweeper;
-  private final RecentObjects recent = new RecentObjects();
-  final Prefetcher prefetcher = new Prefetcher(recent);
   final Evictor evictor;
   final UnseenReplicas unseen;
   final Balancer balancer = new Balancer(this);
@@ -268,15 +266,8 @@ final class Shard {
 
   @Nullable
   ObjectCore find(ObjectKey key) {
-    ObjectCore object = recent.get(key);
-    if (object == null) {
-      Function function = functions.get(key.function());
-      object = function == null ? null : function.objects.get(key.objectId());
-      if (object != null) {
-        recent.put(object);
-      }
-    }
-    return object;
+    Function function = functions.get(key.function());
+    return function == null ? null : function.objects.get(key.objectId());
   }
 
   /** Returns an object, and creates it if necessary. {@link ObjectCore#release} must follow. */
@@ -289,14 +280,14 @@ final class Shard {
         key.function(), name -> new Function(this, name, uses.joined(name)));
     ObjectCore object = new ObjectCore(function, new ObjectKey(function.name, key.objectId()));
     function.objects.put(key.objectId(), object);
-    recent.opened();
+
     return object;
   }
 
   void remove(ObjectCore object) {
     Function function = object.function;
     if (function.objects.remove(object.key().objectId(), object)) {
-      recent.removed(object);
+
       scope.table().close(object.replicas);
       if (function.objects.isEmpty()) {
         functions.remove(function.name);

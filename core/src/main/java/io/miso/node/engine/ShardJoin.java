@@ -1,15 +1,17 @@
 package io.miso.node.engine;
 
 import io.miso.node.engine.table.Intake.Incoming;
-import io.miso.node.engine.table.ObjectReplicas;
 import io.miso.node.operation.ObjectKey;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** One shard's part of the states in a peer's frame. It joins them object by object, and prefetches across small objects. */
+/** One shard's part of the states in a peer's frame. It joins them object by object. */
 final class ShardJoin {
+
+  /** Small objects share a task up to this many states, so that local calls run in between. */
+  private static final int MAX_GROUPED = 64;
 
   private final Shard shard;
   private final Map<ObjectKey, List<Incoming>> byObject = new LinkedHashMap<>();
@@ -28,7 +30,7 @@ final class ShardJoin {
     List<List<Incoming>> group = new ArrayList<>();
     int states = 0;
     for (List<Incoming> ofObject : byObject.values()) {
-      if (states > 0 && states + ofObject.size() > Prefetcher.MAX_BATCH) {
+      if (states > 0 && states + ofObject.size() > MAX_GROUPED) {
         submit(group, report, next);
         group = new ArrayList<>();
         states = 0;
@@ -39,26 +41,14 @@ final class ShardJoin {
     submit(group, report, next);
   }
 
-  /** A group is one object, or several with at most {@link Prefetcher#MAX_BATCH} states. */
+  /** A group is one object, or several with at most {@link #MAX_GROUPED} states. */
   private void submit(List<List<Incoming>> group, JoinReport report, Runnable joined) {
     shard.tell(() -> {
-      group.forEach(this::addToPrefetcher);
-      shard.prefetcher.prefetch();
       for (List<Incoming> states : group) {
         Shard.route(
             shard.open(states.get(0).key().object()),
             object -> object.join(states, report, joined));
       }
     });
-  }
-
-  private void addToPrefetcher(List<Incoming> states) {
-    for (int i = 0; i < states.size(); i++) {
-      if (i > 0 && i % Prefetcher.MAX_BATCH == 0) {
-        shard.prefetcher.prefetch();
-      }
-      shard.prefetcher.add(
-          states.get(i).key().object(), ObjectReplicas.hash(states.get(i).key()));
-    }
   }
 }

@@ -2,7 +2,6 @@ package io.miso.node.engine;
 
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.LocalChange;
-import io.miso.node.engine.table.RecordPrefetcher;
 import io.miso.node.engine.table.Replication;
 import io.miso.node.replication.log.LogEntry;
 import java.util.ArrayList;
@@ -13,7 +12,7 @@ import java.util.List;
  * if a crash undid a change that peers have seen, this node would reuse its dots.
  */
 final class Shipment {
-  /** Deltas are built and encoded in groups of about this size, so that a group stays in the CPU's cache until it is encoded. */
+  /** Deltas are encoded in groups of about this size, so that a group stays in the CPU's cache. */
   private static final int GROUP = 256;
 
   /** The changes of one object stay in one group up to this size. No log entry could take more. */
@@ -73,18 +72,15 @@ final class Shipment {
     });
   }
 
-  /** Runs on any thread. Building the deltas only now spares the event loop, and they become garbage at once. */
+  /** Runs on any thread, which spares the event loop the encoding. */
   private void publish(Replication replication) {
-    RecordPrefetcher records = items.size() < Prefetcher.MIN_BATCH ? null : new RecordPrefetcher();
+
     List<LocalChange> group = new ArrayList<>();
     PendingDelta previous = null;
     int ofObject = 0;
-    for (int i = 0; i < items.size(); i++) {
-      if (records != null && i % RecordPrefetcher.GROUP == 0) {
-        prefetch(i, records);
-      }
-      PendingDelta delta = items.get(i).delta();
-      Published after = items.get(i).after();
+    for (Item item : items) {
+      PendingDelta delta = item.delta();
+      Published after = item.after();
       if (after.isTombstone() && delta.replica.withholdIfOnlyHere()) {
         continue;
       }
@@ -103,12 +99,5 @@ final class Shipment {
     if (!group.isEmpty()) {
       replication.publish(group);
     }
-  }
-
-  private void prefetch(int from, RecordPrefetcher records) {
-    for (Item item : items.subList(from, Math.min(items.size(), from + RecordPrefetcher.GROUP))) {
-      records.add(item.delta().replica.key(), item.after());
-    }
-    records.prefetch();
   }
 }

@@ -265,8 +265,10 @@ final class Sweeper {
       offered.merge(
           functionName, replica.key().type() == CrdtType.BOUNDED_COUNTER ? 0 : 1, Integer::sum);
 
-    } else if ((unchanged && replica.published().endsUse())
-        || ((tight || replica.published().isPacked()) && replica.mayLeave())) {
+    } else if ((unchanged
+            && replica.published().endsUse()
+            && (replica.mayLeave() || replica.mayPack()))
+        || (tight && replica.mayLeave())) {
       visitsLeft -= SHRINK_COST;
       shard.evictor.shrink(replica);
     }

@@ -28,11 +28,9 @@ final class UncommittedChanges {
     private final boolean wasVisible;
     private final boolean wasHidden;
 
-    @SuppressWarnings("ReferenceEquality") // the same version
     private Part(Replica replica) {
       this.replica = replica;
-      this.changes =
-          replica.updater().begin(this, replica.published() == lastPeeked ? lastVisible : null);
+      this.changes = replica.updater().begin(this, decoded(replica));
       this.wasVisible = changes.visible().isLive();
       this.wasHidden = wasVisible && !replica.ownsName();
     }
@@ -73,9 +71,9 @@ final class UncommittedChanges {
   private String lastName = "";
   private @Nullable CrdtHandle lastFound;
 
-  // A command reads its key before it writes, and a flat version builds its state for each reader.
-  private @Nullable Published lastPeeked;
-  private @Nullable Crdt<?> lastVisible;
+  // A command reads its key before it writes, and decodes its record only once.
+  private @Nullable Published lastRead;
+  private @Nullable Published lastDecoded;
 
   UncommittedChanges(ObjectCore object) {
     this.object = object;
@@ -142,11 +140,18 @@ final class UncommittedChanges {
     if (part != null) {
       return part.changes.visible();
     }
+    return decoded(replica).at(nowMs());
+  }
+
+  /** Returns the latest published version of a replica; see {@link Published#decoded}. */
+  @SuppressWarnings("ReferenceEquality") // the same version
+  Published decoded(CrdtHandle replica) {
     Published latest = replica.published();
-    Crdt<?> visible = latest.peek(nowMs());
-    lastPeeked = latest;
-    lastVisible = visible;
-    return visible;
+    if (latest != lastRead || lastDecoded == null) {
+      lastRead = latest;
+      lastDecoded = latest.decoded();
+    }
+    return lastDecoded;
   }
 
   private long nowMs() {

@@ -80,18 +80,17 @@ final class CheckpointBatch {
       @Nullable Crdt<?> delta,
       long position)
       throws IOException {
-    Crdt<?> state = published.unretainedState();
+    Crdt<?> state = published.transientState();
     Checkpoint before = find(key);
     Checkpoint.Parts parts = putParts(key, before, state, delta, position);
     RecordBuffer body = new RecordBuffer(128);
     new ReplicaCodec()
-        .write(body, parts.positions().isEmpty() ? state : null, published.replica(), sessions);
+        .write(body, parts.positions().isEmpty() ? published : null, published.replica(), sessions);
 
     Checkpoint after = new Checkpoint(
         key,
         statusOf(key, published, sessions),
-        new CatalogEntry(
-            position, StoredReplicas.digestOf(published), Math.max(0, published.nextMs())),
+        new CatalogEntry(position, StoredReplicas.digestOf(state), Math.max(0, published.nextMs())),
         parts,
         UnsafeByteOperations.unsafeWrap(body.toArray()));
     replace(key, before, after);

@@ -26,7 +26,7 @@ final class Checkpointer {
 
   private final LifeStorage life;
   private final DirtyReplicas dirty;
-  private final CommitPrefetcher prefetcher = new CommitPrefetcher();
+
   private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
   private final List<Runnable> completed = new ArrayList<>();
 
@@ -56,10 +56,8 @@ final class Checkpointer {
     takeRequested(step, neededBefore > 0 ? MAX_REPLICAS_PER_STEP / 2 : MAX_REPLICAS_PER_STEP);
     boolean anyDue = neededBefore > 0 && takeDue(step, neededBefore);
     CheckpointBatch batch = new CheckpointBatch(life.checkpoints, write.batch);
-    List<CrdtHandle> replicas = List.copyOf(step.replicas);
-    for (int i = 0; i < replicas.size(); i++) {
-      prefetcher.beforeCheckpointing(replicas, i);
-      stage(replicas.get(i), batch, write);
+    for (CrdtHandle replica : step.replicas) {
+      stage(replica, batch, write);
     }
     life.finish(batch, write);
     return anyDue;

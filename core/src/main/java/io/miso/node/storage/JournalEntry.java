@@ -4,6 +4,7 @@ import com.google.protobuf.CodedInputStream;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.ReplicaId;
+import io.miso.node.codec.record.Encodable;
 import io.miso.node.codec.record.RecordBuffer;
 import io.miso.node.engine.replica.SessionRecords;
 import io.miso.node.operation.CrdtKey;
@@ -97,7 +98,7 @@ public final class JournalEntry {
       long life,
       CrdtKey key,
       Kind kind,
-      Crdt<?> state,
+      Encodable state,
       @Nullable ReplicaId writer,
       List<SessionRecords.Saved> sessions) {
     Section section = begin(life, key, kind);
@@ -107,7 +108,7 @@ public final class JournalEntry {
 
   /** Adds a record without the parts that concern only this node. */
   public void addForPeers(CrdtKey key, Crdt<?> state, boolean isFull) {
-    add(0, key, isFull ? Kind.STATE : Kind.DELTA, state, null, List.of());
+    add(0, key, isFull ? Kind.STATE : Kind.DELTA, Encodable.of(state), null, List.of());
   }
 
   /** Like {@link #addForPeers}, in a form that release 0.3.0 reads. */

@@ -2,6 +2,7 @@ package io.miso.node.storage;
 
 import io.miso.crdt.Crdt;
 import io.miso.grpc.storage.v1.StoredPositions;
+import io.miso.node.codec.record.Encodable;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.SessionRecords;
 import io.miso.node.engine.table.CheckpointState;
@@ -54,7 +55,7 @@ final class LifeStorage implements Durability {
   private final Storage storage;
   private final Journal journal;
   private final DirtyReplicas dirty = new DirtyReplicas();
-  private final CommitPrefetcher prefetcher = new CommitPrefetcher();
+
   private final long lastStamp;
   private final AtomicLong stamp;
 
@@ -277,9 +278,8 @@ final class LifeStorage implements Durability {
   /** Takes the changes of the closed commit. */
   void take() {
     changes = new ArrayList<>(taken.changed.size());
-    for (int i = 0; i < taken.changed.size(); i++) {
-      prefetcher.beforeTaking(taken.changed, i);
-      changes.add(taken.changed.get(i).take());
+    for (QueuedChange change : taken.changed) {
+      changes.add(change.take());
     }
   }
 
@@ -287,20 +287,19 @@ final class LifeStorage implements Durability {
   void stage(JournalEntry entry, PendingWrite write) throws IOException {
     // Removals come first, because a new replica may have the same key.
     stageRemovals(entry, write);
-    for (int i = 0; i < changes.size(); i++) {
-      prefetcher.beforeEncoding(changes, i);
-      CrdtHandle replica = changes.get(i).replica();
-      Published published = changes.get(i).published();
-      if (isRecorded(changes.get(i))) {
-        Crdt<?> delta = changes.get(i).delta();
+    for (Unsaved.Change change : changes) {
+      CrdtHandle replica = change.replica();
+      Published published = change.published();
+      if (isRecorded(change)) {
+        Crdt<?> delta = change.delta();
         entry.add(
             number,
             replica.key(),
             delta == null ? JournalEntry.Kind.STATE : JournalEntry.Kind.DELTA,
-            delta == null ? published.transientState() : delta,
+            delta == null ? published : Encodable.of(delta),
             published.replica(),
             sessionsOf(replica, published));
-      } else if (hasExpired(changes.get(i))) {
+      } else if (hasExpired(change)) {
         entry.keep();
       }
     }
@@ -357,7 +356,7 @@ final class LifeStorage implements Durability {
       CheckpointState state = replica.checkpointState();
       if (state.isDirty()) {
         dirty.remove(replica);
-        if (replica.durable().isHeavierThan(Unsaved.MAX_SMALL_WEIGHT)) {
+        if (replica.durable().weight() > Unsaved.MAX_SMALL_WEIGHT) {
           journal.countDeleted(replica.durable().weight());
         }
       } else if (state.exists()) {
@@ -366,9 +365,7 @@ final class LifeStorage implements Durability {
       state.checkpointed(0, 0, 0, 0);
     }
     boolean isNumbered = false;
-    for (int i = 0; i < changes.size(); i++) {
-      prefetcher.beforeCompleting(changes, i);
-      Unsaved.Change change = changes.get(i);
+    for (Unsaved.Change change : changes) {
       if (isRecorded(change)) {
         journaled(change, position);
       }
@@ -406,7 +403,7 @@ final class LifeStorage implements Durability {
   /** Has the space freed that a large state gives up. Must precede {@link CrdtHandle#saved}. */
   private void noteShrinking(CrdtHandle replica, Published next) {
     Published before = replica.durable();
-    if (!before.isHeavierThan(Unsaved.MAX_SMALL_WEIGHT)) {
+    if (before.weight() <= Unsaved.MAX_SMALL_WEIGHT) {
       return;
     }
     journal.countDeleted(Math.max(0, before.weight() - next.weight()));

@@ -8,6 +8,7 @@ import io.miso.grpc.replication.v1.CrdtState;
 import io.miso.grpc.storage.v1.SessionRecord;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.codec.StateCodec;
+import io.miso.node.codec.record.Encodable;
 import io.miso.node.codec.record.EncodedState;
 import io.miso.node.codec.record.RecordBuffer;
 import io.miso.node.codec.record.RecordSequence;
@@ -52,7 +53,7 @@ final class ReplicaCodec {
 
   void write(
       RecordBuffer out,
-      @Nullable Crdt<?> state,
+      @Nullable Encodable state,
       @Nullable ReplicaId writer,
       List<SessionRecords.Saved> sessions) {
     out.putByte((state == null ? 0 : STATE)
@@ -62,7 +63,7 @@ final class ReplicaCodec {
       sequence.writeReplica(out, writer);
     }
     if (state != null) {
-      states.write(out, state);
+      state.writeTo(out, states);
     }
     if (!sessions.isEmpty()) {
       out.putVarint(sessions.size());

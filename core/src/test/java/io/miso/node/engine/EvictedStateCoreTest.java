@@ -123,7 +123,7 @@ final class EvictedStateCoreTest {
       for (CrdtHandle each : all) {
         long hash = KeyHash.of(each.key());
         if (Long.compareUnsigned(hash, from) >= 0 && each.durable().isLive()) {
-          expected += KeyHash.with(hash, StoredReplicas.digestOf(each.durable()));
+          expected += KeyHash.with(hash, StoredReplicas.digestOf(each.durable().state()));
         }
       }
       assertThat(Fingerprints.sum(digests, from)).isEqualTo(expected);

@@ -10,6 +10,7 @@ import io.miso.crdt.PNCounter;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.Value;
 import io.miso.node.TestNodes;
+import io.miso.node.codec.record.Encodable;
 import io.miso.node.engine.EngineScope;
 import io.miso.node.engine.SimulatedObjects;
 import io.miso.node.engine.replica.Operation;
@@ -189,7 +190,12 @@ final class SessionsOnDiskCoreTest {
           without.addRemoval(life, key);
         } else {
           without.add(
-              life, key, kind, requireNonNull(body.state()).get(), body.writer(), List.of());
+              life,
+              key,
+              kind,
+              Encodable.of(requireNonNull(body.state()).get()),
+              body.writer(),
+              List.of());
         }
       });
       return without.encode();

@@ -185,9 +185,8 @@ public final class Database {
         transaction.update(object, key.name(), type, update));
   }
 
-  @SuppressWarnings("ReferenceEquality") // a change always gives a new instance
   private Crdt<?> changed(Key key, Crdt<?> before, Crdt<?> after) {
-    if (after != before && (before.isLive() || after.isLive())) {
+    if (!after.equals(before) && (before.isLive() || after.isLive())) {
       observer.changed(object, key, !before.isLive());
     }
     return after;

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,7 +51,6 @@ public final class Connection implements SocketLoop.Handler {
   private final ReplyWriter writer;
   private final RequestHandler handler;
   private final RequestParser parser;
-  private final ReadAhead requests;
 
   /** The limit for a request and for the output. It changes only between commands, so a reply that was checked still fits. */
   private int maxBytes;
@@ -85,7 +83,6 @@ public final class Connection implements SocketLoop.Handler {
     this.key = owner.loop().register(channel, SelectionKey.OP_READ, this);
     this.handler = owner.newHandler(this);
     this.parser = new RequestParser(handler, maxBytes);
-    this.requests = new ReadAhead(parser, handler);
   }
 
   public String remoteAddress() {
@@ -187,7 +184,7 @@ public final class Connection implements SocketLoop.Handler {
     }
     stalledSeconds++;
     // The selector reports a writable socket only after a slow reader has freed much of its buffer.
-    takeTurn();
+    serve(false);
     if (stalledSeconds < MAX_STALLED_SECONDS) {
       return;
     }
@@ -215,49 +212,19 @@ public final class Connection implements SocketLoop.Handler {
 
   @Override
   public void ready(SelectionKey selected) {
-    if (serve(wantsInput() && selected.isReadable(), true)) {
-      owner.loneRequests().add(this);
-    }
+    serve(wantsInput() && selected.isReadable());
   }
 
-  /** Adds the request that has been parsed but not handled, if there is one. */
-  void addNextRequest(List<byte[][]> batch) {
-    byte[][] request = requests.peek();
-    if (request != null) {
-      batch.add(request);
-    }
-  }
-
-  void prefetch(List<byte[][]> batch) {
-    if (!isClosed) {
-      handler.prefetch(batch);
-    }
-  }
-
-  /** Handles the requests that have been read, and sends the output. */
-  void takeTurn() {
-    serve(false);
-  }
-
+  /** Handles the requests that have arrived, and sends the output. */
   private void serve(boolean reads) {
-    var unused = serve(reads, false);
-  }
-
-  /** Returns true if it has only parsed a single request, and left the rest of the turn to the caller. */
-  private boolean serve(boolean reads, boolean mayPostpone) {
     if (isClosed) {
-      return false;
+      return;
     }
     isServing = true;
     updateLimit();
     try {
       releaseDurableReplies();
-      ByteBuffer received = reads ? read() : owner.noInput();
-      if (mayPostpone && input.isEmpty() && acceptsRequests() && requests.parseLone(received)) {
-        hasBacklog = true;
-        return true;
-      }
-      handleInput(received);
+      handleInput(reads ? read() : owner.noInput());
       if (!isClosed) {
         flush();
         planNextTurn();
@@ -272,7 +239,6 @@ public final class Connection implements SocketLoop.Handler {
       isServing = false;
     }
     enforceMemoryLimit();
-    return false;
   }
 
   private void updateLimit() {
@@ -311,14 +277,14 @@ public final class Connection implements SocketLoop.Handler {
       // Verifying a token takes as long as many commands.
       int turn = handler.isAuthenticated() ? REQUESTS_PER_TURN : 1;
       for (int left = turn; left > 0 && acceptsRequests(); left--) {
-        byte[][] request = requests.next(bytes);
+        byte[][] request = parser.next(bytes);
         if (request == null) {
           hasBacklog = false;
           return;
         }
         handler.handle(request);
       }
-      hasBacklog = bytes.hasRemaining() || requests.hasNext();
+      hasBacklog = bytes.hasRemaining();
     } catch (ProtocolException e) {
       owner.statistics().countError(String.valueOf(e.getMessage()));
       send(e.reply(), 2);
@@ -414,7 +380,7 @@ public final class Connection implements SocketLoop.Handler {
     long bytes = isClosed
         ? 0
         : BASE_BYTES
-            + requests.bufferedBytes()
+            + parser.bufferedBytes()
             + handler.bufferedBytes()
             + transport.bufferedBytes()
             + input.capacity()
@@ -458,7 +424,7 @@ public final class Connection implements SocketLoop.Handler {
     Connections.close(channel);
     input.discard();
     output.discard();
-    requests.discard();
+    parser.reset();
     heldBytes = 0;
     owner.closed(this);
     account();

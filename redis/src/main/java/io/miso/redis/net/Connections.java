@@ -47,7 +47,6 @@ public final class Connections implements SocketLoop.Handler {
 
   private final ServerContext context;
   private final SocketLoop loop;
-  private final LoneRequests loneRequests;
   private final ServerSocketChannel server;
   private final SelectionKey key;
   private final Function<Connection, RequestHandler> handlers;
@@ -81,7 +80,7 @@ public final class Connections implements SocketLoop.Handler {
       throws IOException {
     this.context = context;
     this.loop = loop;
-    this.loneRequests = new LoneRequests(loop);
+
     this.server = server;
     this.tls = tls;
     this.handlers = handlers;
@@ -225,10 +224,6 @@ public final class Connections implements SocketLoop.Handler {
 
   RequestHandler newHandler(Connection connection) {
     return handlers.apply(connection);
-  }
-
-  LoneRequests loneRequests() {
-    return loneRequests;
   }
 
   SocketLoop loop() {

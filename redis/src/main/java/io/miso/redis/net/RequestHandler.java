@@ -1,7 +1,6 @@
 package io.miso.redis.net;
 
 import io.miso.redis.resp.RequestParser;
-import java.util.List;
 
 /** Executes the requests of one {@link Connection}, in order. */
 public interface RequestHandler extends RequestParser.Limits {
@@ -11,9 +10,6 @@ public interface RequestHandler extends RequestParser.Limits {
 
   /** Returns true if the reply may take indefinitely long, so that a closing connection should not wait for it. */
   boolean isBlocked();
-
-  /** Announces the next requests, so that the handler can load their data into the CPU's cache. */
-  void prefetch(List<byte[][]> requests);
 
   void handle(byte[][] request);
 

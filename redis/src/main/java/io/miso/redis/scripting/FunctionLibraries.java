@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -164,10 +165,9 @@ final class FunctionLibraries {
     return HashValue.of(call.libraries(), SOURCES);
   }
 
-  @SuppressWarnings("ReferenceEquality") // states are immutable, and a change gives a new instance
   private void refresh(Call call) {
     Object state = call.libraries().find(SOURCES);
-    if (isCurrent && state == source) {
+    if (isCurrent && Objects.equals(state, source)) {
       return;
     }
     isCurrent = false;

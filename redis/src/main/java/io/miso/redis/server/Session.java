@@ -256,15 +256,6 @@ final class Session implements Client, RequestHandler {
   }
 
   @Override
-  public void prefetch(List<byte[][]> requests) {
-    PipelinePrefetch.run(
-        requests,
-        server.dispatcher.index(),
-        server.databases(),
-        login.databases().get(selected));
-  }
-
-  @Override
   public void handle(byte[][] request) {
     server.dispatcher.dispatch(this, request);
   }

@@ -39,6 +39,20 @@ final class FunctionCommandsTest {
   }
 
   @Test
+  void smallLibraryThatGrowsSlowly_isResetAtTheLimit() {
+    load(library("a", "f", "table.insert(state, string.rep('x', 500000) .. #state) return #state"));
+    long calls = 2 * ScriptLimits.standard(ClientMemory::new).retainedBytes() / 500_000;
+
+    String reply = "";
+    for (int call = 0; call < calls && !reply.startsWith("ERR"); call++) {
+      reply = redis.call("FCALL f 0");
+    }
+
+    assertThat(reply).contains("their local variables were reset");
+    assertThat(redis.call("FCALL f 0")).isEqualTo("1");
+  }
+
+  @Test
   void function_keepsItsVariablesBetweenCalls() {
     assertThat(load(library("a", "f", "table.insert(state, keys[1] .. args[1]) return state")))
         .isEqualTo("a");

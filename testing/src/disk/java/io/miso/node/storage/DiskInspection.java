@@ -75,7 +75,7 @@ final class DiskInspection {
 
   private boolean hasItsDigest(Checkpoint checkpoint) throws IOException {
     return checkpoint.isDamaged()
-        || StoredReplicas.digestOf(checkpoints.load(checkpoint).published())
+        || StoredReplicas.digestOf(checkpoints.load(checkpoint).state())
             == checkpoint.entry().digest();
   }
 

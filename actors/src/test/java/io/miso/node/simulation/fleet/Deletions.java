@@ -82,7 +82,7 @@ final class Deletions implements Activity {
     }
     if (state.isLive() && job.informed.contains(machine)) {
       fleet.fail("the deleted {} has returned on {}", key, machine);
-    } else if (!state.isLive() && !state.unretainedState().isEmpty()) {
+    } else if (!state.isLive() && !state.transientState().isEmpty()) {
       job.informed.add(machine);
     }
   }

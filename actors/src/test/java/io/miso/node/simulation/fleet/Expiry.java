@@ -66,7 +66,7 @@ final class Expiry implements Activity {
     Node node = machine.node();
     if (node != null && sessions.containsKey(key)) {
       long nowMs = node.timeOfDayMs();
-      check(machine, key, state.peek(nowMs), nowMs);
+      check(machine, key, state.at(nowMs), nowMs);
     }
   }
 

@@ -90,7 +90,7 @@ final class Machine {
     CrdtHandle replica = node == null ? null : node.table().get(key);
     Crdt<?> state = node == null
         ? disk.states().get(key)
-        : replica == null ? null : replica.published().unretainedState();
+        : replica == null ? null : replica.published().transientState();
     return state == null ? key.type().empty() : state;
   }
 

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A state of {@link StateEncoder} whose header has been read. Its body no longer depends on the sequence. Immutable. */
 public final class EncodedState {
@@ -19,10 +20,20 @@ public final class EncodedState {
   private final List<ReplicaId> replicas = new ArrayList<>(2);
   private final WriteTimes times;
   private final long baseMs;
-  private final byte[] body;
+  /** The body is the end of this array. */
+  private final byte[] bytes;
+
+  private final int bodyStart;
 
   /** Reads the next state of a sequence. */
   public EncodedState(CodedInputStream in, CrdtType type, RecordSequence sequence)
+      throws IOException {
+    this(in, type, sequence, null);
+  }
+
+  /** @param record the array that the stream reads, if the state ends with it; null to copy the body */
+  private EncodedState(
+      CodedInputStream in, CrdtType type, RecordSequence sequence, byte @Nullable [] record)
       throws IOException {
     this.type = type;
     long timed = in.readRawVarint64();
@@ -31,7 +42,8 @@ public final class EncodedState {
       replicas.add(sequence.readReplica(in));
     }
     this.baseMs = sequence.lastTimeMs();
-    this.body = in.readByteArray();
+    this.bytes = record == null ? in.readByteArray() : record;
+    this.bodyStart = record == null ? 0 : record.length - in.readRawVarint32();
   }
 
   private WriteTimes readTimes(CodedInputStream in, long count, RecordSequence sequence)
@@ -49,19 +61,48 @@ public final class EncodedState {
     }
   }
 
-  /** Decodes the result of {@link StateEncoder#encode}. */
-  public static Crdt<?> decode(byte[] encoded) throws IOException {
-    CodedInputStream in = CodedInputStream.newInstance(encoded);
-    return new EncodedState(in, CrdtType.ofNumber(in.readRawByte()), new RecordSequence()).decode();
+  /** Decodes the result of {@link StateEncoder#encode}, which has not left this process. */
+  public static Crdt<?> decodeOwn(byte[] record) {
+    try {
+      return ofOwn(record).decode();
+    } catch (IOException e) {
+      throw new AssertionError("cannot decode a state that this node encoded", e);
+    }
+  }
+
+  /** Reads the header of a result of {@link StateEncoder#encode}. */
+  static EncodedState ofOwn(byte[] record) {
+    CodedInputStream in = CodedInputStream.newInstance(record);
+    try {
+      return new EncodedState(
+          in, CrdtType.ofNumber(in.readRawByte()), new RecordSequence(), record);
+    } catch (IOException e) {
+      throw new AssertionError("cannot read a header that this node encoded", e);
+    }
+  }
+
+  WriteTimes times() {
+    return times;
+  }
+
+  /** Returns the replicas to which the body refers, beginning with those of the {@link #times}. */
+  List<ReplicaId> replicas() {
+    return replicas;
+  }
+
+  /** Appends the body with its length. */
+  void writeBodyTo(RecordBuffer out) {
+    out.putVarint(bytes.length - bodyStart).putRaw(bytes, bodyStart);
   }
 
   /** Decodes the state. The bytes may come from a peer, so every invariant is checked. */
   public Crdt<?> decode() throws IOException {
     try {
-      return StateEncoder.isMessage(type)
-          ? StateCodec.decode(CrdtState.parseFrom(body))
-          : new StateDecoder(CodedInputStream.newInstance(body), replicas, baseMs)
-              .read(type, times);
+      CodedInputStream body =
+          CodedInputStream.newInstance(bytes, bodyStart, bytes.length - bodyStart);
+      return StateEncoder.isCompact(type)
+          ? new StateDecoder(body, replicas, baseMs).read(type, times)
+          : StateCodec.decode(CrdtState.parseFrom(body));
     } catch (IllegalArgumentException | MalformedStateException e) {
       throw new IOException("cannot decode a state: " + e.getMessage(), e);
     }

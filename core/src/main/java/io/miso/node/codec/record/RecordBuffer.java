@@ -70,9 +70,15 @@ public final class RecordBuffer {
   }
 
   public RecordBuffer putRaw(byte[] raw) {
-    reserve(raw.length);
-    System.arraycopy(raw, 0, bytes, size, raw.length);
-    size += raw.length;
+    return putRaw(raw, 0);
+  }
+
+  /** Appends an array from an index to its end. */
+  RecordBuffer putRaw(byte[] raw, int from) {
+    int length = raw.length - from;
+    reserve(length);
+    System.arraycopy(raw, from, bytes, size, length);
+    size += length;
     return this;
   }
 

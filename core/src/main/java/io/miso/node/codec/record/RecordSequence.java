@@ -15,8 +15,11 @@ public final class RecordSequence {
   /** Refers to the replica id that was written last. */
   private static final int SAME_REPLICA = 0;
 
+  /** Up to this many nodes are found without an index. */
+  private static final int MAX_UNINDEXED = 8;
+
   private final List<NodeId> nodes = new ArrayList<>(1);
-  private final Map<NodeId, Integer> nodeIndexes = new HashMap<>();
+  private @Nullable Map<NodeId, Integer> nodeIndexes;
   private @Nullable ReplicaId lastReplica;
   private int lastNodeIndex;
   private long lastTimeMs;
@@ -39,11 +42,22 @@ public final class RecordSequence {
   }
 
   private void writeNode(RecordBuffer out, NodeId node) {
-    Integer known = nodeIndexes.putIfAbsent(node, nodeIndexes.size());
-    lastNodeIndex = known == null ? nodeIndexes.size() - 1 : known;
+    int known = nodeIndexes == null ? nodes.indexOf(node) : nodeIndexes.getOrDefault(node, -1);
+    lastNodeIndex = known < 0 ? nodes.size() : known;
     out.putVarint(lastNodeIndex + 1L);
-    if (known == null) {
+    if (known < 0) {
       out.putFixed(node.high()).putFixed(node.low());
+      add(node);
+    }
+  }
+
+  private void add(NodeId node) {
+    nodes.add(node);
+    if (nodes.size() > MAX_UNINDEXED) {
+      nodeIndexes = nodeIndexes == null ? new HashMap<>() : nodeIndexes;
+      while (nodeIndexes.size() < nodes.size()) {
+        nodeIndexes.put(nodes.get(nodeIndexes.size()), nodeIndexes.size());
+      }
     }
   }
 

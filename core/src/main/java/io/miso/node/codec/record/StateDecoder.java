@@ -140,12 +140,19 @@ final class StateDecoder {
   }
 
   private <W> Map<Dot, W> readLive(Payload<W> payload) throws IOException {
-    Map<Dot, W> live = new LinkedHashMap<>();
+    Map<Dot, W> live = Map.of();
     lastStamp = 0;
     Dot dot = null;
     for (long step = in.readRawVarint64(); step != 0; step = in.readRawVarint64()) {
       dot = readStep(step, dot);
-      live.put(dot, payload.read(Byte.toUnsignedInt(in.readRawByte())));
+      W write = payload.read(Byte.toUnsignedInt(in.readRawByte()));
+      // Most states have one write, which needs no hash table.
+      if (live.isEmpty()) {
+        live = Map.of(dot, write);
+      } else {
+        live = live.size() == 1 ? new LinkedHashMap<>(live) : live;
+        live.put(dot, write);
+      }
     }
     return live;
   }

@@ -47,36 +47,69 @@ public final class StateEncoder {
   /** Up to this many replicas are found without an index. */
   private static final int MAX_UNINDEXED = 8;
 
+  /** Enough for the header of a state with two writers. */
+  private static final int HEADER_CAPACITY = 72;
+
+  /** A state's weight is only an estimate, so a larger body grows as needed. */
+  private static final int MAX_BODY_CAPACITY = 4_096;
+
   private final RecordSequence sequence;
-  private final RecordBuffer body = new RecordBuffer(0);
+  private final RecordBuffer body;
   private final List<ReplicaId> replicas = new ArrayList<>(2);
   private @Nullable Map<ReplicaId, Integer> indexes;
   private @Nullable Dot lastDot;
   private long lastStamp;
 
   public StateEncoder(RecordSequence sequence) {
+    this(sequence, 0);
+  }
+
+  private StateEncoder(RecordSequence sequence, int bodyCapacity) {
     this.sequence = sequence;
+    this.body = new RecordBuffer(bodyCapacity);
   }
 
-  /** Encodes a state outside any sequence. */
+  /** Encodes a state outside any sequence, with its type. */
   public static byte[] encode(Crdt<?> state) {
-    RecordBuffer out = new RecordBuffer(0).putByte(state.type().number());
-    new StateEncoder(new RecordSequence()).write(out, state);
-    return out.toArray();
+    RecordBuffer header = new RecordBuffer(HEADER_CAPACITY).putByte(state.type().number());
+    StateEncoder encoder =
+        new StateEncoder(new RecordSequence(), (int) Math.min(MAX_BODY_CAPACITY, state.weight()));
+    encoder.encodeBody(header, state);
+    return RecordBuffer.concat(List.of(header, encoder.body));
   }
 
-  static boolean isMessage(CrdtType type) {
-    return type == CrdtType.OR_MAP || type == CrdtType.BOUNDED_COUNTER;
+  /** Returns false if the content of a type is a protobuf message. */
+  public static boolean isCompact(CrdtType type) {
+    return type != CrdtType.OR_MAP && type != CrdtType.BOUNDED_COUNTER;
   }
 
   public void write(RecordBuffer out, Crdt<?> state) {
-    if (isMessage(state.type())) {
-      out.putByte(0).putMessage(StateCodec.encode(state));
+    encodeBody(out, state);
+    out.putRaw(body);
+  }
+
+  /** Writes the result of {@link #encode} as {@link #write} would write its state. Only the header depends on the sequence. */
+  public void copy(RecordBuffer out, byte[] record) {
+    EncodedState state = EncodedState.ofOwn(record);
+    // Without a write time of its own, a state's deadlines refer to the last time in the sequence.
+    if (state.times().isEmpty()) {
+      write(out, EncodedState.decodeOwn(record));
+    } else {
+      writeHeader(out, state.times(), state.replicas());
+      state.writeBodyTo(out);
+    }
+  }
+
+  /** Fills the body, and writes everything that precedes it. */
+  private void encodeBody(RecordBuffer out, Crdt<?> state) {
+    body.clear();
+    if (!isCompact(state.type())) {
+      out.putByte(0);
+      body.putMessage(StateCodec.encode(state));
       return;
     }
     replicas.clear();
     indexes = null;
-    body.clear();
     WriteTimes times = state.writeTimes();
     long baseMs = sequence.lastTimeMs();
     for (int i = 0; i < times.size(); i++) {
@@ -87,12 +120,12 @@ public final class StateEncoder {
     if (!state.deadlines().isEmpty()) {
       writeDeadlines(state.deadlines(), baseMs);
     }
-    writeHeader(out, times);
-    out.putVarint(body.size()).putRaw(body);
+    writeHeader(out, times, replicas);
+    out.putVarint(body.size());
   }
 
-  private void writeHeader(RecordBuffer out, WriteTimes times) {
-    int others = replicas.size() - times.size();
+  private void writeHeader(RecordBuffer out, WriteTimes times, List<ReplicaId> mentioned) {
+    int others = mentioned.size() - times.size();
     out.putVarint(flagged(times.size(), others > 0));
     for (int i = 0; i < times.size(); i++) {
       sequence.writeReplica(out, times.replica(i));
@@ -100,8 +133,8 @@ public final class StateEncoder {
     }
     if (others > 0) {
       out.putVarint(others);
-      for (int i = times.size(); i < replicas.size(); i++) {
-        sequence.writeReplica(out, replicas.get(i));
+      for (int i = times.size(); i < mentioned.size(); i++) {
+        sequence.writeReplica(out, mentioned.get(i));
       }
     }
   }

@@ -71,7 +71,6 @@ public final class Changes {
       Admission admission,
       ReplicaUpdater.Scope scope,
       Published before,
-      @Nullable Crdt<?> peeked,
       TimedChange.Context context) {
     this.target = target;
     this.key = target.key();
@@ -79,9 +78,7 @@ public final class Changes {
     this.scope = scope;
     this.context = context;
     Published now = before.asOf(context.nowMs());
-    Crdt<?> visible = peeked == null || now.expires() ? now.peek(context.nowMs()) : peeked;
-    Crdt<?> state = now.expires() ? now.state() : visible;
-    this.change = TimedChange.of(state, visible, context);
+    this.change = TimedChange.of(now.state(), now.shown(), context);
     this.replica = before.replica();
   }
 

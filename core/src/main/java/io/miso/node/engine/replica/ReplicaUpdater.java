@@ -1,11 +1,9 @@
 package io.miso.node.engine.replica;
 
 import io.miso.crdt.Crdt;
-import io.miso.crdt.CrdtType;
 import io.miso.crdt.ORMap;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.TimedChange;
-import io.miso.crdt.Value;
 import io.miso.node.engine.debounce.ReplicationIntervals;
 import io.miso.node.engine.debounce.Versions;
 import io.miso.node.engine.types.Recipients;
@@ -28,6 +26,7 @@ import io.miso.node.operation.Update;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,16 +53,6 @@ public final class ReplicaUpdater {
 
     /** Queues a local delta for the peers. */
     void replicate(Crdt<?> delta, Versions versions);
-
-    /**
-     * Queues the delta of the latest addition for the peers.
-     *
-     * @param from the version before the addition
-     */
-    void replicate(CounterRun latest, long from);
-
-    /** Returns true if a peer needs the delta of a local change. */
-    boolean needsDeltas();
 
     /** Returns the records in which the session's results are stored. */
     SessionRecords recordsFor(SessionId session);
@@ -169,89 +158,10 @@ public final class ReplicaUpdater {
   }
 
   StepResult change(Update update) {
-    Published added = null;
-    if (update instanceof Update.CounterAdd add && createsCounter(add)) {
-      Refused refused = target.refuseCreation(add);
-      if (refused != null) {
-        return StepResult.of(refused);
-      }
-      added = newCounter(add.amount());
-    } else if (update instanceof Update.CounterAdd add) {
-      added = tryAdd(add.amount());
-    }
-    if (added instanceof CounterRun run) {
-      long from = target.published().version();
-      target.publish(added, null);
-      target.replicate(run, from);
-      return new StepResult.Count(run.value());
-    }
-    StepResult assigned =
-        update instanceof Update.RegisterAssign assign ? tryAssign(assign.value()) : null;
-    if (assigned != null) {
-      return assigned;
-    }
     Changes changes = begin(target);
     StepResult result = changes.change(update);
     commit(changes);
     return result;
-  }
-
-  /** Returns null if the addition needs {@link Changes}, for example because it may be refused. */
-  private @Nullable Published tryAdd(long amount) {
-    if (!mayContinueWriting()) {
-      return null;
-    }
-    return target.published() instanceof FlatCounter flat
-        ? flat.plus(amount, scope.clock().millis(), quietAtMs())
-        : Additions.after(target.published(), amount, scope.clock().millis(), quietAtMs());
-  }
-
-  private boolean createsCounter(Update.CounterAdd add) {
-    return target.published().version() == 0
-        && key().type() == CrdtType.PNCOUNTER
-        && add.amount() > 0
-        && target.refuseType() == null
-        && scope.environment().writeRefusal(key().object()).isEmpty();
-  }
-
-  private Published newCounter(long amount) {
-    Published before = target.published();
-    ReplicaId writer = scope.nextId(key(), before.state());
-    return new FlatCounter(
-        before,
-        new Published.Succession(nextVersion(before), 0, writer, quietAtMs()),
-        writer,
-        amount,
-        scope.clock().millis());
-  }
-
-  /** Returns null, and applies nothing, if the assignment needs {@link Changes}. A delta would cost as much as the state that a run saves. */
-  private @Nullable StepResult tryAssign(Value value) {
-    if (key().type() != CrdtType.LWW_REGISTER || target.needsDeltas() || !mayContinueWriting()) {
-      return null;
-    }
-    Published before = target.published();
-    Assignments next;
-    try {
-      next = Assignments.after(before, value, scope.rules(), scope.clock().millis(), quietAtMs());
-    } catch (UpdateRules.RefusedException e) {
-      return StepResult.of(e.refused());
-    }
-    if (next == null) {
-      return null;
-    }
-    target.publish(next, null);
-    // A peer that appeared meanwhile may have been sent the replica before the publication.
-    if (target.needsDeltas()) {
-      target.replicate(next.state(), new Versions(before.version(), next.version()));
-    }
-    return StepResult.DONE;
-  }
-
-  private boolean mayContinueWriting() {
-    return replica() != null
-        && target.refuseType() == null
-        && scope.environment().writeRefusal(key().object()).isEmpty();
   }
 
   /** Performs the steps of a session. Steps that were applied before return their recorded results. */
@@ -303,18 +213,18 @@ public final class ReplicaUpdater {
 
   /** Begins changes that stay invisible until {@link #commit}. To discard them, do not commit. */
   public Changes begin(Changes.Admission admission) {
-    return begin(admission, null);
+    return begin(admission, target.published().decoded());
   }
 
   /**
    * Like the method above.
    *
-   * @param peeked the result of {@link Published#peek} on the latest version if the caller has it, which saves building it again
+   * @param latest the result of {@link Published#decoded} for the latest version
    */
-  public Changes begin(Changes.Admission admission, @Nullable Crdt<?> peeked) {
+  public Changes begin(Changes.Admission admission, Published latest) {
     TimedChange.Context context =
         new TimedChange.Context(scope.clock().millis(), target.isShared(), false);
-    return new Changes(target, admission, scope, target.published(), peeked, context);
+    return new Changes(target, admission, scope, latest, context);
   }
 
   /** Records a request's results with changes that are about to be committed. */
@@ -344,36 +254,18 @@ public final class ReplicaUpdater {
     }
     publish(next, isJoin ? delta : null);
     sendWithheldTombstone(before);
-    if (next instanceof FlatCounter flat && flat.isLocal()) {
-      target.replicate(flat, before.version());
-    } else {
-      target.replicate(delta, new Versions(before.version(), next.version()));
-    }
+    target.replicate(delta, new Versions(before.version(), next.version()));
   }
 
   /** Joins a peer's state or delta. */
   public void join(Crdt<?> theirs) {
-    join(theirs, Crdt.join(state(), theirs));
+    join(theirs, own -> Crdt.join(own, theirs));
   }
 
-  /** Joins a peer's delta without building the result, if it only adds to a counter. Otherwise returns false, and changes nothing. */
-  public boolean tryJoinAdditions(Crdt<?> theirs) {
-    Published before = target.published();
-    if (before.replica() == null && scope.births().knowsDropped()) {
-      return false;
-    }
-    Published next = before instanceof FlatCounter flat
-        ? flat.joined(theirs, quietAtMs())
-        : PeerAdditions.after(before, theirs, quietAtMs());
-    if (next != null) {
-      target.publish(next, theirs);
-    }
-    return next != null;
-  }
-
-  /** Like {@link #join(Crdt)}, for a caller that has computed the join with the latest state. */
-  public void join(Crdt<?> theirs, Crdt<?> all) {
-    Published before = target.published();
+  /** Like {@link #join(Crdt)}, for a caller that computes the join with the latest state. */
+  public void join(Crdt<?> theirs, UnaryOperator<Crdt<?>> withTheirs) {
+    Published before = target.published().decoded();
+    Crdt<?> all = withTheirs.apply(before.state());
     Crdt<?> joined = purged(all);
     ReplicaId replica = replicaIdAfterPurge(before.replica(), all, joined);
     if (replica != null && Crdt.exceeds(theirs, before.state(), replica)) {
@@ -392,7 +284,7 @@ public final class ReplicaUpdater {
     }
     long version = nextVersion(before);
     publish(
-        before.afterJoin(joined, new Published.Succession(version, version, replica, quietAtMs())),
+        new Published(joined, before.restored(), version, version, replica, quietAtMs()),
         joined.equals(all) ? theirs : null);
     sendWithheldTombstone(before);
   }
@@ -407,7 +299,7 @@ public final class ReplicaUpdater {
 
   /** Hides data whose deadline has passed, and purges data that is no longer retained. */
   public void expire() {
-    Published before = target.published();
+    Published before = target.published().decoded();
     Crdt<?> purged = purged(before.state());
     if (!purged.equals(before.state())) {
       publish(

@@ -100,11 +100,14 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
     number = next;
   }
 
-  /** Returns the latest state that lists and watches may show. */
+  /** Returns the latest version that lists and watches may show. */
+  final Published visibleVersion() {
+    return durability().isStrict() && durability().refusal().isEmpty() ? durable() : published;
+  }
+
   @Override
   public final Crdt<?> visible() {
-    return (durability().isStrict() && durability().refusal().isEmpty() ? durable() : published)
-        .shown();
+    return visibleVersion().shown();
   }
 
   public final boolean hasContent() {
@@ -218,10 +221,10 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
         && StoredReplicas.isEvictable(key.type(), latest);
   }
 
-  /** Returns true if the state may be replaced by its encoding. Watches compare states by identity, so theirs may not. */
+  /** Returns true if the state may be replaced by its encoding. Watches compare large states by identity, so theirs may not. */
   public final boolean mayPack() {
     Published latest = published;
-    return latest.isWorthPacking()
+    return !latest.isPacked()
         && latest == durable()
         && !isWatched()
         && latest.weight() <= StoredReplicas.MAX_BYTES;

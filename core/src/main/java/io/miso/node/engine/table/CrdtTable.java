@@ -161,7 +161,7 @@ public final class CrdtTable {
   /** Returns true if the replica has a value, even one that a type conflict hides. */
   static boolean hasValue(CrdtHandle replica, long nowMs) {
     Published latest = replica.published();
-    return (latest.isPacked() ? latest.isLive() : replica.visible().isLive())
+    return replica.visibleVersion().isLive()
         && (!latest.expires() || latest.asOf(nowMs).isLive());
   }
 

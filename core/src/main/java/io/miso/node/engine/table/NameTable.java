@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One replica per name, in a hash table with linear probing. It needs a third of the memory of a
- * {@code ConcurrentHashMap}, and its lookups can be prefetched. One thread writes; any thread reads.
+ * {@code ConcurrentHashMap}. One thread writes; any thread reads.
  *
  * <p>Invariant: an entry never moves within an array. Removal leaves a marker, and resizing fills a
  * new array, so a concurrent reader finds every entry that is present throughout its read.
@@ -40,13 +40,6 @@ final class NameTable {
 
   boolean isEmpty() {
     return size == 0;
-  }
-
-  /** Returns the entry that a lookup examines in one of its steps, without examining it. */
-  @Nullable
-  Object probe(int hash, int step) {
-    @Nullable Object[] table = slots;
-    return table[(hash + step) & (table.length - 1)];
   }
 
   @Nullable

@@ -100,16 +100,6 @@ public final class ObjectReplicas {
     return NameTable.hash(crdt.object(), crdt.name());
   }
 
-  /** Returns the {@code hashCode} of the replicas under a name of this object. */
-  public int hash(String name) {
-    return NameTable.hash(key, name);
-  }
-
-  /** Returns what a lookup examines in one of its steps, counted from 0. For prefetching. */
-  public @Nullable Object probe(int hash, int step) {
-    return byName.probe(hash, step);
-  }
-
   public @Nullable CrdtHandle get(String name, CrdtType type) {
     return get(name, type, NameTable.hash(key, name));
   }

@@ -26,7 +26,7 @@ public final class QueuedChange {
   }
 
   /**
-   * @param deltas null for a {@link CellBased} type, whose delta is derived from the states at less cost
+   * @param deltas null for a large {@link CellBased} state, whose delta is derived from the states at less cost
    * @param latest the state that the deltas lead to
    * @param earlier the large deltas that {@code deltas} does not include; the versions do
    */
@@ -38,7 +38,7 @@ public final class QueuedChange {
 
     static Collected of(Crdt<?> delta, long from, Published latest) {
       return new Collected(
-          delta instanceof CellBased ? null : DeltaSeries.plus(null, delta),
+          delta instanceof CellBased && !latest.isSmall() ? null : DeltaSeries.plus(null, delta),
           new Versions(from, latest.version()),
           latest,
           null);

@@ -1,5 +1,6 @@
 package io.miso.node.engine.table;
 
+import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.operation.CrdtKey;
@@ -100,7 +101,7 @@ public interface StoredReplicas {
   static boolean isEvictable(CrdtType type, Published state) {
     return (state.isLive() || (state.isTombstone() && !state.isEmptyWithDeadline()))
         && type != CrdtType.BOUNDED_COUNTER
-        && (state.isPacked() || state.weight() <= MAX_BYTES);
+        && state.weight() <= MAX_BYTES;
   }
 
   static int rangeOf(long keyHash) {
@@ -108,8 +109,8 @@ public interface StoredReplicas {
   }
 
   /** Returns the digest of a state. It is never 0, which means "absent" to peers. */
-  static long digestOf(Published state) {
-    long digest = state.unretainedState().digest();
+  static long digestOf(Crdt<?> state) {
+    long digest = state.digest();
     return digest == 0 ? 1 : digest;
   }
 

@@ -84,7 +84,7 @@ public final class Unsaved extends CheckpointState {
   /** Releases a part that its commit has taken, and adapts to the size of the state. */
   void taken(QueuedChange part, Published latest) {
     QUEUED.compareAndSet(this, part, null);
-    boolean isLarge = latest.isHeavierThan(MAX_SMALL_WEIGHT);
+    boolean isLarge = latest.weight() > MAX_SMALL_WEIGHT;
     if (collects != isLarge) {
       collects = isLarge;
     }

@@ -6,9 +6,7 @@ import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Mutation;
 import io.miso.crdt.ReplicaId;
-import io.miso.crdt.Stamped;
 import io.miso.crdt.TimedChange;
-import io.miso.crdt.Value;
 import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.identity.HybridClock;
 import io.miso.node.operation.Outcome.Reason;
@@ -115,9 +113,6 @@ public final class UpdateRules {
   private Mutation<? extends Crdt<?>> applyIn(
       WriteScope within, Crdt<?> state, Update update, ReplicaId replica) throws RefusedException {
     UpdateHandler<Crdt<?>> handler = Handlers.require(state.type(), update);
-    if (room.isTight() && state instanceof CellBased cells) {
-      cells.releaseWriteBuffer();
-    }
     Mutation<? extends Crdt<?>> mutation = handler.apply(state, update, replica, within);
     if (state instanceof CellBased) {
       scope.limits().checkEdit(state, mutation);
@@ -132,9 +127,6 @@ public final class UpdateRules {
   @SuppressWarnings("unchecked") // the caller selects the state by the edit's type
   public <S extends Crdt<?>> Mutation<? extends Crdt<?>> edit(
       Crdt<?> state, Edit<S> edit, ReplicaId replica) throws RefusedException {
-    if (room.isTight() && state instanceof CellBased cells) {
-      cells.releaseWriteBuffer();
-    }
     Mutation<? extends Crdt<?>> mutation = edit.apply((S) state, replica);
     scope.limits().checkEdit(state, mutation);
     // Removing the contribution of another replica writes a reset, which must pass.
@@ -154,17 +146,6 @@ public final class UpdateRules {
   /** Returns a new timestamp of the node's hybrid logical clock. */
   public long nextStamp(long nowMs) {
     return scope.clock().next(nowMs);
-  }
-
-  /** Returns true if the heap allows a state to grow. */
-  public boolean hasHeadroom() {
-    return !room.isFull();
-  }
-
-  /** Checks and stamps an assignment to an LWWRegister, for a caller that builds the state later. It does not check the heap. */
-  public Stamped stamp(Value value, long replacedStamp) throws RefusedException {
-    scope.limits().checkValue(value);
-    return new Stamped(RegisterType.LastWriterWins.stampAfter(replacedStamp, scope), value);
   }
 
   private Refused noRoom() {

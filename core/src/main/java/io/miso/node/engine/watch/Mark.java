@@ -2,6 +2,7 @@ package io.miso.node.engine.watch;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
+import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.types.Views;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.TypeViews;
@@ -32,6 +33,9 @@ public final class Mark implements Watch.Entry {
    * not retain an old one.
    */
   private @Nullable Reference<Crdt<?>> taken;
+
+  /** The digest of that state if it is small, and otherwise 0. Each read of a record gives another instance. */
+  private long takenDigest;
 
   /** The state from which the reader follows changes; cleared if the reader misses too many. */
   private volatile @Nullable Crdt<?> followed;
@@ -70,7 +74,7 @@ public final class Mark implements Watch.Entry {
    * Returns the latest state, even if the replica was dropped after it changed. Returns null if
    * that state was already taken, or if the first state has no content.
    */
-  @SuppressWarnings("ReferenceEquality") // a changed state is a new instance
+  @SuppressWarnings("ReferenceEquality") // a large state is a new instance only after a change
   @Nullable
   Seen take() {
     set.set(false);
@@ -82,9 +86,13 @@ public final class Mark implements Watch.Entry {
     }
     Crdt<?> state = handle.visible();
     Crdt<?> shown = state.isLive() ? Views.as(key.type(), state) : null;
-    if (taken == null ? shown == null : taken.get() == state) {
+    long digest = Published.isSmall(state) ? state.digest() : 0;
+    if (taken == null
+        ? shown == null
+        : taken.get() == state || (digest != 0 && digest == takenDigest)) {
       return null;
     }
+    takenDigest = digest;
     taken = new WeakReference<>(state);
     if (shown == null) {
       followed = null;
@@ -116,6 +124,7 @@ public final class Mark implements Watch.Entry {
       followed = null;
       Mark successor = source.marks().of(watch, source);
       successor.taken = new WeakReference<>(null);
+      successor.takenDigest = 0;
       successor.followed = null;
       successor.set();
     }

@@ -56,6 +56,23 @@ final class StateEncoderTest {
 
   @ParameterizedTest
   @EnumSource
+  void copyOfARecord_hasTheBytesOfItsState(CrdtType type) {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      RecordBuffer written = new RecordBuffer(0);
+      RecordBuffer copied = new RecordBuffer(0);
+      StateEncoder writer = new StateEncoder(new RecordSequence());
+      StateEncoder copier = new StateEncoder(new RecordSequence());
+      for (Crdt<?> state : samples(type, new Random(seed))) {
+        writer.write(written, state);
+        copier.copy(copied, StateEncoder.encode(state));
+      }
+
+      assertThat(copied.toArray()).as("seed %d", seed).isEqualTo(written.toArray());
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
   void changedBytes_areRejected_orValid(CrdtType type) throws Exception {
     int rejected = 0;
     int accepted = 0;
@@ -67,7 +84,11 @@ final class StateEncoderTest {
             (byte) random.nextInt(random.nextBoolean() ? 4 : 256);
         Crdt<?> decoded;
         try {
-          decoded = EncodedState.decode(bytes);
+          decoded = new EncodedState(
+                  CodedInputStream.newInstance(bytes, 1, bytes.length - 1),
+                  type,
+                  new RecordSequence())
+              .decode();
         } catch (IOException expected) {
           rejected++;
           continue;
@@ -89,7 +110,7 @@ final class StateEncoderTest {
       set = set.add(new ReplicaId(node, -node, node), Value.of("of " + node)).state();
     }
 
-    assertThat(EncodedState.decode(StateEncoder.encode(set))).isEqualTo(set);
+    assertThat(EncodedState.decodeOwn(StateEncoder.encode(set))).isEqualTo(set);
   }
 
   /** These bytes are stored on disk and sent to peers. */

@@ -58,11 +58,6 @@ public final class RecordedTarget extends CrdtHandle implements ReplicaUpdater.T
   }
 
   @Override
-  public void replicate(CounterRun latest, long from) {
-    replicated.add(latest.delta());
-  }
-
-  @Override
   public SessionRecords recordsFor(SessionId session) {
     return records;
   }
@@ -75,10 +70,5 @@ public final class RecordedTarget extends CrdtHandle implements ReplicaUpdater.T
   @Override
   public Outcome.@Nullable Refused refuseCreation(@Nullable Update update) {
     return null;
-  }
-
-  @Override
-  public boolean needsDeltas() {
-    return true;
   }
 }

@@ -1,0 +1,112 @@
+package io.miso.node.engine;
+
+import static io.miso.node.engine.TestEngine.OBJECT;
+import static io.miso.node.engine.TestEngine.PEER;
+import static io.miso.node.engine.TestEngine.counter;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miso.crdt.CrdtType;
+import io.miso.crdt.ORSet;
+import io.miso.crdt.PNCounter;
+import io.miso.crdt.Value;
+import io.miso.node.engine.replica.Published;
+import io.miso.node.engine.watch.Watch;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.Update;
+import io.miso.node.operation.WatchedNames;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+/** A small passivated CRDT is held as its encoding. */
+final class RecordCoreTest {
+  private static final CrdtKey COUNTER = counter("counter");
+  private static final CrdtKey SET = new CrdtKey(OBJECT, "set", CrdtType.OR_SET);
+
+  @Test
+  void counterWithTwoWritersAndATtl_staysARecord_throughReadsAndItsExpiry() {
+    TestEngine node = new TestEngine("");
+    node.increment(COUNTER);
+    node.join(COUNTER, 5);
+    node.apply(COUNTER, new Update.Expire(5_000, true));
+
+    assertThat(node.value(COUNTER)).isEqualTo(6);
+    assertThat(published(node, COUNTER).isPacked()).isTrue();
+
+    node.time.passes(7_000);
+
+    assertThat(published(node, COUNTER))
+        .matches(Published::isTombstone)
+        .matches(Published::isPacked);
+    assertThat(((PNCounter) published(node, COUNTER).state()).value()).isEqualTo(6);
+  }
+
+  @Test
+  void busyCrdt_isDecoded_untilItIsPassivated() {
+    TestEngine node = new TestEngine("engine.activate-after = 3");
+    for (int i = 0; i < 5; i++) {
+      node.increment(COUNTER);
+    }
+    assertThat(node.engine.lifeCycle(COUNTER)).isEqualTo(LifeCycle.ACTIVE);
+    assertThat(published(node, COUNTER).isPacked()).isFalse();
+
+    node.time.passes(10_000);
+
+    assertThat(node.engine.lifeCycle(COUNTER)).isEqualTo(LifeCycle.PASSIVATED);
+    assertThat(published(node, COUNTER).isPacked()).isTrue();
+    assertThat(node.value(COUNTER)).isEqualTo(5);
+  }
+
+  @Test
+  void setThatOutgrowsARecord_staysDecoded_andIsOneAgainAfterRemovals() {
+    TestEngine node = new TestEngine("");
+    Value large = Value.of("x".repeat((int) Published.MAX_RECORD_WEIGHT));
+    node.join(SET, ORSet.empty().add(PEER, Value.of("small")).state());
+    node.apply(SET, new Update.SetAdd(large));
+    assertThat(published(node, SET).isPacked()).isFalse();
+
+    node.apply(SET, new Update.SetRemove(large));
+
+    assertThat(published(node, SET).isPacked()).isTrue();
+    assertThat(((ORSet) published(node, SET).state()).elements())
+        .containsExactly(Value.of("small"));
+  }
+
+  @Test
+  void watchedRecord_staysARecord_andIsReportedOncePerChange() {
+    TestEngine node = new TestEngine("");
+    node.increment(COUNTER);
+    try (Watch watch = node.engine.watch(OBJECT, new WatchedNames.Everything(), () -> {})) {
+      assertThat(requireNonNull(watch.take()).key()).isEqualTo(COUNTER);
+
+      node.replica(COUNTER).marks().set();
+      assertThat(watch.take()).as("without a change").isNull();
+
+      node.increment(COUNTER);
+      assertThat(watch.take()).isNotNull();
+      assertThat(watch.take()).isNull();
+      assertThat(published(node, COUNTER).isPacked()).isTrue();
+    }
+  }
+
+  @Test
+  void record_isEvictedOnlyOnceItIsIdle_andLoadedAsARecord() throws IOException {
+    TestEngine node = TestEngine.withDisk("");
+    node.increment(COUNTER);
+    for (int seconds = 0; seconds < 120; seconds++) {
+      node.time.passes(1_000);
+      node.commit();
+      assertThat(node.engine.lifeCycle(COUNTER)).isEqualTo(LifeCycle.PASSIVATED);
+      assertThat(node.value(COUNTER)).isEqualTo(1);
+    }
+
+    node.evict(COUNTER);
+
+    assertThat(node.value(COUNTER)).isEqualTo(1);
+    assertThat(published(node, COUNTER).isPacked()).isTrue();
+  }
+
+  private static Published published(TestEngine node, CrdtKey key) {
+    return node.replica(key).published();
+  }
+}
