@@ -1,6 +1,7 @@
 package io.miso.redis.admin;
 
 import io.miso.crdt.Crdt;
+import io.miso.node.engine.HeapEstimate;
 import io.miso.redis.command.Call;
 import io.miso.redis.command.Flag;
 import io.miso.redis.command.KeySpec;
@@ -88,7 +89,7 @@ final class ToolCommands {
             -3,
             KeySpec.range(2, 2, 1),
             ToolCommands::memoryUsage,
-            "Estimates the encoded size of a key with its value and metadata. It can take more heap than that.");
+            "Estimates the heap that a key takes while it is in memory, with its value and metadata.");
   }
 
   private static Reply time(Call call) {
@@ -104,6 +105,6 @@ final class ToolCommands {
       }
     }
     Crdt<?> value = call.db().find(call.key(2));
-    return value == null ? Reply.NULL : Reply.of(call.arg(2).length + value.weight());
+    return value == null ? Reply.NULL : Reply.of(call.arg(2).length + HeapEstimate.of(value));
   }
 }

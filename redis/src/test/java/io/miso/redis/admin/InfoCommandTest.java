@@ -6,6 +6,8 @@ import io.miso.redis.TestClient;
 import io.miso.redis.TestNode;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -100,6 +102,9 @@ final class InfoCommandTest {
     client.call("RPUSH", "k", "x".repeat(1000));
 
     assertThat(Long.parseLong(client.call("MEMORY USAGE k SAMPLES 0"))).isBetween(1000L, 2000L);
+    client.call("SADD members "
+        + IntStream.range(0, 100).mapToObj(i -> "member:" + i).collect(Collectors.joining(" ")));
+    assertThat(Long.parseLong(client.call("MEMORY USAGE members"))).isBetween(20_000L, 30_000L);
     assertThat(client.call("MEMORY USAGE nothing")).isEqualTo("nil");
     assertThat(client.call("MEMORY USAGE k SAMPLES")).isEqualTo("ERR syntax error");
   }
