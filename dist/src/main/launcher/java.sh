@@ -3,12 +3,14 @@
 
 # The JVM options that a node has in every package, including the container image.
 # ExitOnOutOfMemoryError: exit with code 3 instead of sending unreliable data to peers. A supervisor restarts the node.
-# NewRatio, MarkSweepDeadRatio: state is long-lived, so the old generation gets 80% of the heap. Garbage left there would count as state.
+# MaxNewSize: a pause grows with the young generation, which would otherwise grow with the heap and stay resident.
+# MarkSweepDeadRatio: garbage left in the old generation would count as state.
 # MaxTenuringThreshold: an object that survives two young collections is state, and copying it again only lengthens pauses.
-# The inlining, trap and loop limits: the optimizing compiler would otherwise take half of a small machine for minutes.
+# The inlining, trap and loop limits, and the thresholds: the optimizing compiler would otherwise take half of a small machine for minutes.
 # A trap limit of 0 would also turn off intrinsics, such as the allocation of lambdas.
-node_flags=(-XX:+ExitOnOutOfMemoryError -XX:NewRatio=4 -XX:MarkSweepDeadRatio=1 -XX:MaxTenuringThreshold=1
-  -XX:MaxInlineLevel=9 -XX:FreqInlineSize=150 -XX:InlineSmallCode=1200 -XX:PerMethodTrapLimit=1 -XX:LoopOptsCount=5)
+node_flags=(-XX:+ExitOnOutOfMemoryError -XX:MaxNewSize=16m -XX:MarkSweepDeadRatio=1 -XX:MaxTenuringThreshold=1
+  -XX:MaxInlineLevel=9 -XX:FreqInlineSize=150 -XX:InlineSmallCode=1200 -XX:PerMethodTrapLimit=1 -XX:LoopOptsCount=5
+  -XX:Tier4InvocationThreshold=30000 -XX:Tier4MinInvocationThreshold=3600 -XX:Tier4CompileThreshold=90000)
 
 warn() {
   printf 'miso: %s\n' "$1" >&2
