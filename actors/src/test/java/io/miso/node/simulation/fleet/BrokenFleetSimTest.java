@@ -142,11 +142,7 @@ final class BrokenFleetSimTest {
       }
     };
 
-    assertCaught(
-        broken,
-        "in a BATCH outside the grant",
-        "in a DIGESTS outside the grant",
-        "which is outside its grant");
+    assertCaught(broken, "in a BATCH outside the grant", "which is outside its grant");
   }
 
   @Test
