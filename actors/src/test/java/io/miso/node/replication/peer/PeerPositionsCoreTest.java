@@ -381,6 +381,32 @@ final class PeerPositionsCoreTest {
             lost.toBuilder().setSeen(reply.getVersion()).setWantsReply(false).build());
   }
 
+  /** Under load, the peer's next report of its own never confirms the latest version. */
+  @Test
+  void manyInheritedPositions_askForAReply_andAreNotRepeatedAfterIt() {
+    catchUp();
+    node.missesOthers = true;
+    PositionReport.Builder grant =
+        grant(7, node.lastReport().getToken()).setSeen(node.lastReport().getVersion());
+    for (int other = 3; other < 13; other++) {
+      grant.addInherited(position(1, 1).setNodeId(TestNodes.id(other).toBytes()));
+    }
+    node.take(grant);
+    node.passSeconds(13);
+    PositionReport withPositions = node.lastReport();
+    assertThat(withPositions.getInheritedCount()).isEqualTo(10);
+    assertThat(withPositions.getWantsReply()).isTrue();
+
+    node.take(node.report(TOKEN).setSeen(withPositions.getVersion()));
+    node.write(5, 6);
+    node.acknowledgeAll();
+    node.passSeconds(13);
+
+    assertThat(node.lastReport().getVersion()).isGreaterThan(withPositions.getVersion());
+    assertThat(node.lastReport().getInheritedCount()).isZero();
+    assertThat(node.lastReport().getWantsReply()).isFalse();
+  }
+
   /** The first reply may have been lost. */
   @Test
   void duplicatedReport_isAnsweredAgain_andStartsNoScan() {

@@ -23,6 +23,7 @@ import io.miso.node.engine.table.ChangeNumbers;
 import io.miso.node.engine.table.Durability;
 import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.KnownRows;
+import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;
 import io.miso.node.operation.ObjectKey;
@@ -79,6 +80,7 @@ final class TestPeer {
   int startsOver;
   boolean isFull;
   boolean isSaved = true;
+  boolean missesOthers;
   boolean isIncomplete;
 
   private final Deque<Runnable> mailbox = new ArrayDeque<>();
@@ -352,6 +354,11 @@ final class TestPeer {
     @Override
     public long steadyMs() {
       return nowMs;
+    }
+
+    @Override
+    public boolean misses(NodeId node) {
+      return missesOthers;
     }
 
     @Override

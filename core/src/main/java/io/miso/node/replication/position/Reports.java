@@ -34,6 +34,9 @@ public final class Reports {
   /** Within a site, a position that has advanced by this many log entries is reported at once. That costs little beside them, and keeps deferred changes few. */
   private static final int ENTRIES_PER_REPORT = 32;
 
+  /** Within a site, a report with this many inherited positions asks for a reply. Each later report would repeat them until the peer has seen the latest. */
+  private static final int POSITIONS_WORTH_A_REPLY = 4;
+
   /** The rest of the conversation with the peer. */
   public interface Link {
     void send(PeerFrame frame);
@@ -226,7 +229,12 @@ public final class Reports {
           exchange.unseen.isEmpty() ? exchange.inheritedRevision : last(inherited);
     }
     if (isDue) {
-      send(function, exchange, isOverdue || exchange.seenByPeer < exchange.tokenVersion, nowMs);
+      boolean isLong = scope == 0 && exchange.unseen.size() >= POSITIONS_WORTH_A_REPLY;
+      send(
+          function,
+          exchange,
+          isOverdue || isLong || exchange.seenByPeer < exchange.tokenVersion,
+          nowMs);
     }
   }
 
