@@ -37,7 +37,7 @@ public sealed interface CellBased extends Dotted<Cell> permits CellCrdt {
    * @deprecated states have no write buffer
    */
   @Deprecated
-  default void releaseWriteBuffer() {}
+  void releaseWriteBuffer();
 
   /** Returns true if the state has the index for reads in its type's order. The first such read builds it, and later states inherit it. */
   boolean isSorted();

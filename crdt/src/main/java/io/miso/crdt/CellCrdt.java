@@ -70,6 +70,11 @@ abstract sealed class CellCrdt<S extends CellCrdt<S>> extends CausalCrdt<S, Cell
         create(store.size() == 1 ? store : Cells.of(added), covered));
   }
 
+  /** @deprecated states have no write buffer */
+  @Deprecated
+  @Override
+  public final void releaseWriteBuffer() {}
+
   @Override
   public final Mutation<S> clear(ReplicaId replica) {
     return edit(replica).replaceAll(null);

@@ -322,5 +322,8 @@ public interface NodeOperations {
    *
    * @param function empty for all functions
    */
-  CompletionStage<VerifyResponse> verify(String function, Duration timeout);
+  default CompletionStage<VerifyResponse> verify(String function, Duration timeout) {
+    return CompletableFuture.failedStage(
+        new UnsupportedOperationException("this implementation cannot compare nodes"));
+  }
 }
