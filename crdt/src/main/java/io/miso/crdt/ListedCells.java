@@ -22,8 +22,7 @@ final class ListedCells extends Cells {
 
   /** Sorts and keeps the list. */
   static ListedCells keep(List<Live<Cell>> cells) {
-    CellTotals totals = new CellTotals();
-    cells.forEach(totals);
+    CellTotals totals = CellTotals.of(cells);
     if (!totals.isSorted) {
       cells.sort(BY_DOT);
     }

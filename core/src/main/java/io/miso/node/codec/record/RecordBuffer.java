@@ -73,7 +73,7 @@ public final class RecordBuffer {
     return putRaw(raw, 0);
   }
 
-  /** Appends an array from an index to its end. */
+  /** Appends the bytes of an array, starting at index {@code from}. */
   RecordBuffer putRaw(byte[] raw, int from) {
     int length = raw.length - from;
     reserve(length);

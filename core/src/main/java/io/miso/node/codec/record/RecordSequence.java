@@ -5,9 +5,7 @@ import io.miso.crdt.ReplicaId;
 import io.miso.node.identity.NodeId;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The context of consecutive records: a node id is written once, and a time as the difference from the previous one. An instance either writes or reads. */
@@ -15,11 +13,8 @@ public final class RecordSequence {
   /** Refers to the replica id that was written last. */
   private static final int SAME_REPLICA = 0;
 
-  /** Up to this many nodes are found without an index. */
-  private static final int MAX_UNINDEXED = 8;
-
-  private final List<NodeId> nodes = new ArrayList<>(1);
-  private @Nullable Map<NodeId, Integer> nodeIndexes;
+  private final List<NodeId> readNodes = new ArrayList<>(1);
+  private @Nullable IdTable<NodeId> writtenNodes;
   private @Nullable ReplicaId lastReplica;
   private int lastNodeIndex;
   private long lastTimeMs;
@@ -42,36 +37,26 @@ public final class RecordSequence {
   }
 
   private void writeNode(RecordBuffer out, NodeId node) {
-    int known = nodeIndexes == null ? nodes.indexOf(node) : nodeIndexes.getOrDefault(node, -1);
-    lastNodeIndex = known < 0 ? nodes.size() : known;
+    writtenNodes = writtenNodes == null ? new IdTable<>() : writtenNodes;
+    int known = writtenNodes.ids().size();
+    lastNodeIndex = writtenNodes.indexOf(node);
     out.putVarint(lastNodeIndex + 1L);
-    if (known < 0) {
+    if (lastNodeIndex == known) {
       out.putFixed(node.high()).putFixed(node.low());
-      add(node);
-    }
-  }
-
-  private void add(NodeId node) {
-    nodes.add(node);
-    if (nodes.size() > MAX_UNINDEXED) {
-      nodeIndexes = nodeIndexes == null ? new HashMap<>() : nodeIndexes;
-      while (nodeIndexes.size() < nodes.size()) {
-        nodeIndexes.put(nodes.get(nodeIndexes.size()), nodeIndexes.size());
-      }
     }
   }
 
   public ReplicaId readReplica(CodedInputStream in) throws IOException {
     int reference = in.readRawVarint32();
     if (reference != SAME_REPLICA) {
-      if (reference == nodes.size() + 1) {
-        nodes.add(new NodeId(in.readRawLittleEndian64(), in.readRawLittleEndian64()));
+      if (reference == readNodes.size() + 1) {
+        readNodes.add(new NodeId(in.readRawLittleEndian64(), in.readRawLittleEndian64()));
       }
       long birth = in.readRawVarint64();
-      if (reference < 0 || reference > nodes.size() || birth < 1) {
+      if (reference < 0 || reference > readNodes.size() || birth < 1) {
         throw new IOException("a replica id is invalid");
       }
-      NodeId node = nodes.get(reference - 1);
+      NodeId node = readNodes.get(reference - 1);
       lastReplica = new ReplicaId(node.high(), node.low(), birth);
     }
     if (lastReplica == null) {

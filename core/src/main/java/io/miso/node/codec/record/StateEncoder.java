@@ -20,10 +20,7 @@ import io.miso.crdt.Stamped;
 import io.miso.crdt.Value;
 import io.miso.crdt.WriteTimes;
 import io.miso.node.codec.StateCodec;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,8 +41,6 @@ import org.jspecify.annotations.Nullable;
  * <p>The content of an {@link ORMap} or a {@link BoundedCounter} is a {@code CrdtState}, which includes the deadlines and write times.
  */
 public final class StateEncoder {
-  /** Up to this many replicas are found without an index. */
-  private static final int MAX_UNINDEXED = 8;
 
   /** Enough for the header of a state with two writers. */
   private static final int HEADER_CAPACITY = 72;
@@ -55,8 +50,7 @@ public final class StateEncoder {
 
   private final RecordSequence sequence;
   private final RecordBuffer body;
-  private final List<ReplicaId> replicas = new ArrayList<>(2);
-  private @Nullable Map<ReplicaId, Integer> indexes;
+  private final IdTable<ReplicaId> replicas = new IdTable<>();
   private @Nullable Dot lastDot;
   private long lastStamp;
 
@@ -109,18 +103,17 @@ public final class StateEncoder {
       return;
     }
     replicas.clear();
-    indexes = null;
     WriteTimes times = state.writeTimes();
     long baseMs = sequence.lastTimeMs();
     for (int i = 0; i < times.size(); i++) {
-      add(times.replica(i));
+      var unused = replicas.indexOf(times.replica(i));
       baseMs = times.timeMs(i);
     }
     writeContent(state);
     if (!state.deadlines().isEmpty()) {
       writeDeadlines(state.deadlines(), baseMs);
     }
-    writeHeader(out, times, replicas);
+    writeHeader(out, times, replicas.ids());
     out.putVarint(body.size());
   }
 
@@ -141,22 +134,6 @@ public final class StateEncoder {
 
   private static long flagged(long number, boolean flag) {
     return number << 1 | (flag ? 1 : 0);
-  }
-
-  private int indexOf(ReplicaId replica) {
-    int known = indexes == null ? replicas.indexOf(replica) : indexes.getOrDefault(replica, -1);
-    return known >= 0 ? known : add(replica);
-  }
-
-  private int add(ReplicaId replica) {
-    replicas.add(replica);
-    if (replicas.size() > MAX_UNINDEXED) {
-      indexes = indexes == null ? new HashMap<>() : indexes;
-      while (indexes.size() < replicas.size()) {
-        indexes.put(replicas.get(indexes.size()), indexes.size());
-      }
-    }
-    return replicas.size() - 1;
   }
 
   private void writeContent(Crdt<?> state) {
@@ -185,7 +162,7 @@ public final class StateEncoder {
   private void writeEntries(List<CounterEntry> entries) {
     for (int i = 0; i < entries.size(); i++) {
       CounterEntry entry = entries.get(i);
-      body.putVarint(flagged(indexOf(entry.replica()), entry.removed() > 0))
+      body.putVarint(flagged(replicas.indexOf(entry.replica()), entry.removed() > 0))
           .putVarint(entry.total());
       if (entry.removed() > 0) {
         body.putVarint(entry.removed());
@@ -212,7 +189,7 @@ public final class StateEncoder {
   private void writeStep(ReplicaId replica, long number, long previous) {
     body.putVarint(flagged(number - previous, previous == 0));
     if (previous == 0) {
-      body.putVarint(indexOf(replica));
+      body.putVarint(replicas.indexOf(replica));
     }
   }
 
@@ -247,7 +224,7 @@ public final class StateEncoder {
     writeStamp(cell.stamp());
     Dot target = cell.target();
     if (target != null) {
-      body.putVarint(indexOf(target.replica())).putVarint(target.sequence());
+      body.putVarint(replicas.indexOf(target.replica())).putVarint(target.sequence());
     }
   }
 
@@ -267,12 +244,12 @@ public final class StateEncoder {
 
   private void writeLifetime(Lifetime lifetime, long baseMs) {
     long assignments = lifetime.assignmentsIfOnlyOf(lifetime.id());
-    body.putVarint(indexOf(lifetime.id())).putVarint(assignments);
+    body.putVarint(replicas.indexOf(lifetime.id())).putVarint(assignments);
     if (assignments > 0) {
       body.putSigned(lifetime.deadlineMs() - baseMs);
     } else {
       body.putVarint(lifetime.members().size());
-      lifetime.members().forEach(member -> body.putVarint(indexOf(member)));
+      lifetime.members().forEach(member -> body.putVarint(replicas.indexOf(member)));
       writeContent(lifetime.deadline());
     }
     body.putSigned(lifetime.keepUntilMs() - (assignments > 0 ? lifetime.deadlineMs() : baseMs))
