@@ -2,14 +2,31 @@ package io.miso.crdt;
 
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.Objects;
 
 /** An immutable byte string. */
 public final class ByteValue implements Value {
 
   private final byte[] bytes;
 
-  ByteValue(byte[] bytes) {
-    this.bytes = bytes.clone();
+  private ByteValue(byte[] bytes) {
+    this.bytes = bytes;
+  }
+
+  /** Returns a value with a copy of some bytes of an array. */
+  public static ByteValue copyOf(byte[] source, int from, int length) {
+    Objects.checkFromIndexSize(from, length, source.length);
+    return new ByteValue(Arrays.copyOfRange(source, from, from + length));
+  }
+
+  /** Returns the number of bytes. */
+  public int length() {
+    return bytes.length;
+  }
+
+  /** Copies the bytes into an array, from an index on. */
+  public void copyTo(byte[] target, int from) {
+    System.arraycopy(bytes, 0, target, from, bytes.length);
   }
 
   /** Returns a copy of the bytes. */

@@ -162,11 +162,14 @@ public final class CausalContext {
 
   /** Returns all runs, sorted by replica and sequence number. No two overlap or are adjacent. */
   public List<DotRange> ranges() {
-    List<DotRange> ranges = new ArrayList<>();
-    for (int i = 0; i < size(); i++) {
-      long[] own = runs(i);
+    List<DotRange> ranges = new ArrayList<>(rangeCount());
+    if (onlyReplica != null) {
+      ranges.add(new DotRange(onlyReplica, onlyFirst, onlyLast));
+    }
+    for (int i = 0; i < replicas.length; i++) {
+      long[] own = runs[i];
       for (int run = 0; run < own.length; run += 2) {
-        ranges.add(new DotRange(replica(i), own[run], own[run + 1]));
+        ranges.add(new DotRange(replicas[i], own[run], own[run + 1]));
       }
     }
     return ranges;
@@ -289,10 +292,14 @@ public final class CausalContext {
     return perReplica(other, Runs::difference);
   }
 
-  /** Without all dots of some replicas. */
+  /** Returns the context without the dots of some replicas. */
   CausalContext without(Set<ReplicaId> gone) {
-    return ofRanges(
-        ranges().stream().filter(range -> !gone.contains(range.replica())).toList());
+    if (onlyReplica != null) {
+      return gone.contains(onlyReplica) ? EMPTY : this;
+    }
+    List<DotRange> rest = ranges();
+    rest.removeIf(range -> gone.contains(range.replica()));
+    return ofRanges(rest);
   }
 
   /** Returns the intersection. */

@@ -1,6 +1,7 @@
 package io.miso.crdt;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -325,7 +326,7 @@ sealed class Cells extends Store<Cells> permits ListedCells {
 
   @Override
   Cells without(Set<ReplicaId> replicas, CausalContext rest) {
-    return dots().replicas().stream().anyMatch(replicas::contains) ? within(rest) : this;
+    return Collections.disjoint(replicas, dots().replicas()) ? this : within(rest);
   }
 
   /** A reset is not content, so its writer does not keep the CRDT from expiring. */

@@ -180,9 +180,16 @@ public final class Deadlines {
 
   /** Returns the lifetimes whose deadline is after the given time. */
   Deadlines pendingAt(long timeMs) {
-    return anyPassed(timeMs)
-        ? of(lifetimes.stream().filter(each -> deadlineOf(each) > timeMs).toList(), observed)
-        : this;
+    if (!anyPassed(timeMs)) {
+      return this;
+    }
+    List<Lifetime> pending = new ArrayList<>(0);
+    for (int i = 0; i < lifetimes.size(); i++) {
+      if (effectiveMs(i) > timeMs) {
+        pending.add(lifetimes.get(i));
+      }
+    }
+    return pending.isEmpty() ? NONE : of(pending, observed);
   }
 
   /** Returns the lifetimes after a change to each, without the observed writes. The change must keep the id. */

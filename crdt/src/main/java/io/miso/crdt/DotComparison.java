@@ -11,7 +11,7 @@ record DotComparison<W extends Write<W>>(
 
   static <W extends Write<W>> DotComparison<W> of(
       Dots<Live<W>> ours, CausalContext mine, Dots<Live<W>> theirs, CausalContext theirContext) {
-    DotComparison<W> comparison = new DotComparison<>(mine, new ArrayList<>(), new ArrayList<>());
+    DotComparison<W> comparison = new DotComparison<>(mine, new ArrayList<>(1), new ArrayList<>(1));
     for (DotRange range : theirContext.ranges()) {
       if (range.first() == range.last()) {
         Dot dot = new Dot(range.replica(), range.first());

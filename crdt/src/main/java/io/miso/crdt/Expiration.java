@@ -1,7 +1,7 @@
 package io.miso.crdt;
 
-import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Decides which writes of a state have expired. The result depends only on the state and the time, so replicas with equal states agree.
@@ -44,17 +44,21 @@ record Expiration<S extends CausalCrdt<S, T>, T extends Store<T>>(S state) {
 
   /** Returns the replicas whose writes have all expired at the given time. */
   Set<ReplicaId> expiredAt(long timeMs) {
-    Set<ReplicaId> expired = new HashSet<>(state.replicas());
-    expired.removeIf(replica -> !hasPassed(deadlineOf(replica), timeMs));
-    return expired;
+    return select(replica -> hasPassed(deadlineOf(replica), timeMs));
   }
 
   /** Returns the late writers whose observed writes have expired at the given time, but not yet their other writes. */
   Set<ReplicaId> partlyExpiredAt(long timeMs) {
-    Set<ReplicaId> late = new HashSet<>(state.replicas());
-    late.removeIf(replica ->
-        !hasPassed(memberDeadlineOf(replica), timeMs) || hasPassed(deadlineOf(replica), timeMs));
-    return late;
+    return select(replica ->
+        hasPassed(memberDeadlineOf(replica), timeMs) && !hasPassed(deadlineOf(replica), timeMs));
+  }
+
+  private Set<ReplicaId> select(Predicate<ReplicaId> test) {
+    Set<ReplicaId> selected = Set.of();
+    for (ReplicaId replica : state.replicaList()) {
+      selected = test.test(replica) ? ReplicaSets.plus(selected, replica) : selected;
+    }
+    return selected;
   }
 
   private static boolean hasPassed(long deadlineMs, long timeMs) {

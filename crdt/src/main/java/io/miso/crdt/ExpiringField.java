@@ -138,8 +138,8 @@ final class ExpiringField extends Store<ExpiringField> {
     Set<ReplicaId> pinned = shared.liveWriters();
     if (scope.inSync()) {
       Expiration<S, T> expiration = value.expiration();
-      Set<ReplicaId> expired = expiration.expiredAt(scope.cutoffMs());
-      Set<ReplicaId> late = expiration.partlyExpiredAt(scope.cutoffMs());
+      Set<ReplicaId> expired = new HashSet<>(expiration.expiredAt(scope.cutoffMs()));
+      Set<ReplicaId> late = new HashSet<>(expiration.partlyExpiredAt(scope.cutoffMs()));
       expired.retainAll(pinned);
       late.retainAll(pinned);
       S deletion = value.deletionOf(expired).join(expiration.observedOf(late));

@@ -153,8 +153,8 @@ final class Purge<S extends CausalCrdt<S, T>, T extends Store<T>> {
     if (!deadlines.anyPassed(cutoffMs)) {
       return target;
     }
-    Set<ReplicaId> forgotten = expiration.expiredAt(cutoffMs);
-    Set<ReplicaId> late = expiration.partlyExpiredAt(cutoffMs);
+    Set<ReplicaId> forgotten = new HashSet<>(expiration.expiredAt(cutoffMs));
+    Set<ReplicaId> late = new HashSet<>(expiration.partlyExpiredAt(cutoffMs));
     forgotten.removeAll(excluded);
     late.removeAll(excluded);
 

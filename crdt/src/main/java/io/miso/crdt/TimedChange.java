@@ -202,17 +202,10 @@ public final class TimedChange<S extends Crdt<S>> {
     Set<ReplicaId> found = pending.hasMember(setter) ? Set.of() : Set.of(setter);
     for (ReplicaId replica : replicas) {
       if (!replica.equals(setter) && !pending.hasMember(replica)) {
-        found = plus(found, replica);
+        found = ReplicaSets.plus(found, replica);
       }
     }
     return found;
-  }
-
-  /** Adds to a set, after copying it if it is immutable. Most changes add nothing, and then allocate no hash table. */
-  private static Set<ReplicaId> plus(Set<ReplicaId> replicas, ReplicaId added) {
-    Set<ReplicaId> more = replicas instanceof HashSet ? replicas : new HashSet<>(replicas);
-    more.add(added);
-    return more;
   }
 
   /** Returns the deletion of the new members' expired writes. A late writer must not bring them into the new lifetime. */
@@ -239,7 +232,7 @@ public final class TimedChange<S extends Crdt<S>> {
     for (ReplicaId replica : replicas) {
       if (visible.writeTimes().get(replica) >= deadlineMs
           || (!replica.equals(setter) && (earlier || newMembers.contains(replica)))) {
-        recorded = plus(recorded, replica);
+        recorded = ReplicaSets.plus(recorded, replica);
       }
     }
     return recorded.isEmpty() ? null : causal(visible).deletionOf(recorded);

@@ -116,7 +116,7 @@ public sealed interface Value extends Write<Value>
 
   /** Returns a value with a copy of the bytes. */
   static Value of(byte[] bytes) {
-    return new ByteValue(bytes);
+    return ByteValue.copyOf(bytes, 0, bytes.length);
   }
 
   /**

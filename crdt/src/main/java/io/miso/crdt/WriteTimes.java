@@ -66,7 +66,9 @@ public final class WriteTimes {
         throw new IllegalArgumentException("the write time of " + replicas.get(i) + " is invalid");
       }
     }
-    return of(replicas.toArray(new ReplicaId[0]), times, replicas.size());
+    return replicas.size() == 1
+        ? new WriteTimes(replicas.get(0), times[0])
+        : of(replicas.toArray(new ReplicaId[0]), times, replicas.size());
   }
 
   /** Rebuilds the times from {@link #toMap()}. Ignores times that are not positive. */

@@ -81,6 +81,7 @@ final class Shard {
   final Balancer balancer = new Balancer(this);
   final DroppedReplicas dropped = new DroppedReplicas(this);
   final AbsentNames absent = new AbsentNames();
+  final LastDecoded lastDecoded = new LastDecoded();
   final Databases databases = new Databases(this);
   final SessionIndex sessions = new SessionIndex();
   final Set<ObjectActor> active = new LinkedHashSet<>();

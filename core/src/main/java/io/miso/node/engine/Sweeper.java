@@ -224,7 +224,8 @@ final class Sweeper {
     } else if (shouldEvict(replica)) {
       visitsLeft -= SHRINK_COST;
       shard.evictor.shrink(replica);
-    } else if (replica.published().expires()) {
+    } else if (replica.published().mayNeedPurge(shard.clock.millis())
+        || (replica.published().expires() && !replica.namesakes().isEmpty())) {
       // A purge may have been waiting for the peers to be in sync.
       replica.updater().expire();
     }

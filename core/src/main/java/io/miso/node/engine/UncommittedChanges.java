@@ -71,10 +71,6 @@ final class UncommittedChanges {
   private String lastName = "";
   private @Nullable CrdtHandle lastFound;
 
-  // A command reads its key before it writes, and decodes its record only once.
-  private @Nullable Published lastRead;
-  private @Nullable Published lastDecoded;
-
   UncommittedChanges(ObjectCore object) {
     this.object = object;
   }
@@ -144,14 +140,8 @@ final class UncommittedChanges {
   }
 
   /** Returns the latest published version of a replica; see {@link Published#decoded}. */
-  @SuppressWarnings("ReferenceEquality") // the same version
   Published decoded(CrdtHandle replica) {
-    Published latest = replica.published();
-    if (latest != lastRead || lastDecoded == null) {
-      lastRead = latest;
-      lastDecoded = latest.decoded();
-    }
-    return lastDecoded;
+    return object.shard().lastDecoded.of(replica.published());
   }
 
   private long nowMs() {

@@ -63,8 +63,9 @@ public final class EncodedState {
 
   /** Decodes the result of {@link StateEncoder#encode}, which has not left this process. */
   public static Crdt<?> decodeOwn(byte[] record) {
+    CodedInputStream in = CodedInputStream.newInstance(record);
     try {
-      return ofOwn(record).decode();
+      return ofOwn(in, record).decode(in);
     } catch (IOException e) {
       throw new AssertionError("cannot decode a state that this node encoded", e);
     }
@@ -72,13 +73,15 @@ public final class EncodedState {
 
   /** Reads the header of a result of {@link StateEncoder#encode}. */
   static EncodedState ofOwn(byte[] record) {
-    CodedInputStream in = CodedInputStream.newInstance(record);
     try {
-      return new EncodedState(
-          in, CrdtType.ofNumber(in.readRawByte()), new RecordSequence(), record);
+      return ofOwn(CodedInputStream.newInstance(record), record);
     } catch (IOException e) {
       throw new AssertionError("cannot read a header that this node encoded", e);
     }
+  }
+
+  private static EncodedState ofOwn(CodedInputStream in, byte[] record) throws IOException {
+    return new EncodedState(in, CrdtType.ofNumber(in.readRawByte()), new RecordSequence(), record);
   }
 
   WriteTimes times() {
@@ -97,11 +100,15 @@ public final class EncodedState {
 
   /** Decodes the state. The bytes may come from a peer, so every invariant is checked. */
   public Crdt<?> decode() throws IOException {
+    CodedInputStream body = CodedInputStream.newInstance(bytes);
+    body.skipRawBytes(bodyStart);
+    return decode(body);
+  }
+
+  private Crdt<?> decode(CodedInputStream body) throws IOException {
     try {
-      CodedInputStream body =
-          CodedInputStream.newInstance(bytes, bodyStart, bytes.length - bodyStart);
       return StateEncoder.isCompact(type)
-          ? new StateDecoder(body, replicas, baseMs).read(type, times)
+          ? new StateDecoder(body, bytes, replicas, baseMs).read(type, times)
           : StateCodec.decode(CrdtState.parseFrom(body));
     } catch (IllegalArgumentException | MalformedStateException e) {
       throw new IOException("cannot decode a state: " + e.getMessage(), e);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
+import io.miso.crdt.ByteValue;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -94,6 +95,14 @@ public final class RecordBuffer {
     return putVarint(raw.length).putRaw(raw);
   }
 
+  RecordBuffer putBytes(ByteValue value) {
+    putVarint(value.length());
+    reserve(value.length());
+    value.copyTo(bytes, size);
+    size += value.length();
+    return this;
+  }
+
   public RecordBuffer putString(String text) {
     return putBytes(text.getBytes(UTF_8));
   }
@@ -111,6 +120,13 @@ public final class RecordBuffer {
     return this;
   }
 
+  /** Returns the contents of this buffer and another one. */
+  byte[] toArrayWith(RecordBuffer next) {
+    byte[] both = Arrays.copyOf(bytes, Math.addExact(size, next.size));
+    System.arraycopy(next.bytes, 0, both, size, next.size);
+    return both;
+  }
+
   public byte[] toArray() {
     return Arrays.copyOf(bytes, size);
   }
@@ -126,7 +142,8 @@ public final class RecordBuffer {
     return all.bytes;
   }
 
-  private void reserve(int more) {
+  /** Makes room for further bytes. */
+  public void reserve(int more) {
     if (bytes.length - size < more) {
       bytes = Arrays.copyOf(
           bytes,

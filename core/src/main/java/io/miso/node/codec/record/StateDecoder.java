@@ -47,12 +47,15 @@ final class StateDecoder {
   }
 
   private final CodedInputStream in;
+  private final byte[] source;
   private final List<ReplicaId> replicas;
   private final long baseMs;
   private long lastStamp;
 
-  StateDecoder(CodedInputStream in, List<ReplicaId> replicas, long baseMs) {
+  /** @param source the array that the stream reads from its start */
+  StateDecoder(CodedInputStream in, byte[] source, List<ReplicaId> replicas, long baseMs) {
     this.in = in;
+    this.source = source;
     this.replicas = replicas;
     this.baseMs = baseMs;
   }
@@ -158,7 +161,7 @@ final class StateDecoder {
   }
 
   private Value readValue(int tag) throws IOException {
-    return Values.read(in, tag & Values.FORM_MASK);
+    return Values.read(in, source, tag & Values.FORM_MASK);
   }
 
   private long readStamp() throws IOException {

@@ -42,34 +42,30 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StateEncoder {
 
-  /** Enough for the header of a state with two writers. */
-  private static final int HEADER_CAPACITY = 72;
+  /** A thread reuses its buffers for states up to this weight. */
+  private static final int MAX_REUSED_WEIGHT = 4_096;
 
-  /** A state's weight is only an estimate, so a larger body grows as needed. */
-  private static final int MAX_BODY_CAPACITY = 4_096;
+  private static final ThreadLocal<StateEncoder> REUSED =
+      ThreadLocal.withInitial(() -> new StateEncoder(new RecordSequence()));
 
   private final RecordSequence sequence;
-  private final RecordBuffer body;
+  private final RecordBuffer header = new RecordBuffer(0);
+  private final RecordBuffer body = new RecordBuffer(0);
   private final IdTable<ReplicaId> replicas = new IdTable<>();
   private @Nullable Dot lastDot;
   private long lastStamp;
 
   public StateEncoder(RecordSequence sequence) {
-    this(sequence, 0);
-  }
-
-  private StateEncoder(RecordSequence sequence, int bodyCapacity) {
     this.sequence = sequence;
-    this.body = new RecordBuffer(bodyCapacity);
   }
 
   /** Encodes a state outside any sequence, with its type. */
   public static byte[] encode(Crdt<?> state) {
-    RecordBuffer header = new RecordBuffer(HEADER_CAPACITY).putByte(state.type().number());
     StateEncoder encoder =
-        new StateEncoder(new RecordSequence(), (int) Math.min(MAX_BODY_CAPACITY, state.weight()));
-    encoder.encodeBody(header, state);
-    return RecordBuffer.concat(List.of(header, encoder.body));
+        state.weight() <= MAX_REUSED_WEIGHT ? REUSED.get() : new StateEncoder(new RecordSequence());
+    encoder.sequence.restart();
+    encoder.encodeBody(encoder.header.clear().putByte(state.type().number()), state);
+    return encoder.header.toArrayWith(encoder.body);
   }
 
   /** Returns false if the content of a type is a protobuf message. */

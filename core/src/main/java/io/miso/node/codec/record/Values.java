@@ -34,7 +34,7 @@ final class Values {
     switch (form) {
       case TEXT -> out.putString(((Value.Text) value).value());
       case WHOLE -> out.putSigned(((Value.Whole) value).value());
-      case BYTES -> out.putBytes(((ByteValue) value).bytes());
+      case BYTES -> out.putBytes((ByteValue) value);
       case REAL -> out.putFixed(Double.doubleToLongBits(((Value.Real) value).value()));
       case MESSAGE -> out.putMessage(ValueCodec.encode(value));
       default -> {
@@ -43,16 +43,23 @@ final class Values {
     }
   }
 
-  static Value read(CodedInputStream in, int form) throws IOException {
+  /** @param source the array that the stream reads from its start */
+  static Value read(CodedInputStream in, byte[] source, int form) throws IOException {
     return switch (form) {
       case TEXT -> Value.of(in.readStringRequireUtf8());
       case WHOLE -> Value.of(in.readSInt64());
       case TRUE -> Value.of(true);
-      case BYTES -> Value.of(in.readByteArray());
+      case BYTES -> readBytes(in, source);
       case REAL -> Value.of(in.readDouble());
       case MESSAGE ->
         ValueCodec.decode(io.miso.grpc.replication.v1.Value.parseFrom(in.readByteArray()));
       default -> throw new IOException("a value has the unknown form " + form);
     };
+  }
+
+  private static Value readBytes(CodedInputStream in, byte[] source) throws IOException {
+    int length = in.readRawVarint32();
+    in.skipRawBytes(length);
+    return ByteValue.copyOf(source, in.getTotalBytesRead() - length, length);
   }
 }

@@ -26,14 +26,13 @@ public final class ExpiryTimer {
 
   /** Returns the state after any purge that is due. */
   public static Crdt<?> purged(Crdt<?> state, long nowMs, BooleanSupplier peersInSync) {
-    return state.expires() && state.purgeDueMs(true) <= nowMs
+    return state.expires() && !isPending(state, nowMs) && state.purgeDueMs(true) <= nowMs
         ? state.purged(nowMs, peersInSync.getAsBoolean())
         : state;
   }
 
   /** Returns true if no deadline has passed, so that no purge is due before the next one. Map fields have their own deadlines. */
-  @SuppressWarnings("ReferenceEquality") // at() returns the same instance if nothing has expired
   private static boolean isPending(Crdt<?> state, long timeMs) {
-    return state.type() != CrdtType.OR_MAP && state.at(timeMs) == state;
+    return state.type() != CrdtType.OR_MAP && state.nextMs(Long.MIN_VALUE) > timeMs;
   }
 }

@@ -33,6 +33,7 @@ public final class Published implements Encodable {
   private final boolean expires;
   private final boolean isEmptyWithDeadline;
   private final boolean isSmall;
+  private final boolean hasLocalChanges;
   private final long weight;
   private final long version;
   private final long joinedVersion;
@@ -69,7 +70,7 @@ public final class Published implements Encodable {
       long joinedVersion,
       @Nullable ReplicaId replica,
       long quietAtMs) {
-    this(state, state, UNCOMPARED, restored, version, joinedVersion, replica, quietAtMs);
+    this(state, state, UNCOMPARED, restored, false, version, joinedVersion, replica, quietAtMs);
   }
 
   private Published(
@@ -77,6 +78,7 @@ public final class Published implements Encodable {
       Crdt<?> visible,
       long asOfMs,
       boolean restored,
+      boolean hasLocalChanges,
       long version,
       long joinedVersion,
       @Nullable ReplicaId replica,
@@ -88,6 +90,7 @@ public final class Published implements Encodable {
     this.isEmptyWithDeadline = !live && expires && visible.isEmptyWithDeadline();
     this.weight = state.weight();
     this.isSmall = isSmall(state);
+    this.hasLocalChanges = hasLocalChanges;
     this.asOfMs = asOfMs;
     this.nextMs = expires ? ExpiryTimer.nextMs(state, asOfMs) : Deadlines.NEVER;
     this.restored = restored;
@@ -106,6 +109,7 @@ public final class Published implements Encodable {
     this.isEmptyWithDeadline = other.isEmptyWithDeadline;
     this.weight = other.weight;
     this.isSmall = other.isSmall;
+    this.hasLocalChanges = other.hasLocalChanges;
     this.asOfMs = other.asOfMs;
     this.nextMs = other.nextMs;
     this.restored = restored;
@@ -140,10 +144,53 @@ public final class Published implements Encodable {
         changes.visible(),
         changes.nowMs(),
         restored,
+        true,
         nextVersion,
         joinedVersion,
         changes.replica(),
         nextQuietAtMs);
+  }
+
+  /** Returns the next version after a join, a purge or a new replica id. The parameters are those of the constructor. */
+  Published next(
+      Crdt<?> nextState,
+      long timeMs,
+      long nextVersion,
+      long nextJoinedVersion,
+      @Nullable ReplicaId nextReplica,
+      long nextQuietAtMs) {
+    Crdt<?> current = nextState.asOf(timeMs);
+    return new Published(
+        current,
+        current.at(timeMs),
+        timeMs,
+        restored,
+        hasLocalChanges,
+        nextVersion,
+        nextJoinedVersion,
+        nextReplica,
+        nextQuietAtMs);
+  }
+
+  /** Returns this version with the record of an equal state, if that is one. */
+  Published packedLike(Published equal) {
+    if (equal.isSmall && equal.stateOrEncoding() instanceof byte[] record) {
+      Published packed = new Published(this, record, restored);
+      packed.shown = null;
+      return packed;
+    }
+    return this;
+  }
+
+  /** Returns false if no purge can be due at the time. It decodes nothing. */
+  public boolean mayNeedPurge(long timeMs) {
+    // The purge of a map's fields also depends on the peers. A map is never small.
+    return expires && !(isSmall && isCurrent(timeMs));
+  }
+
+  /** Returns true if this node has changed the replica since it entered memory. */
+  public boolean hasLocalChanges() {
+    return hasLocalChanges;
   }
 
   /** Returns the same state, marked as fetched from peers or as in need of a fetch. */
@@ -168,7 +215,15 @@ public final class Published implements Encodable {
     }
     Crdt<?> looked = state().asOf(timeMs);
     return new Published(
-        looked, looked.at(timeMs), timeMs, restored, version, joinedVersion, replica, quietAtMs);
+        looked,
+        looked.at(timeMs),
+        timeMs,
+        restored,
+        hasLocalChanges,
+        version,
+        joinedVersion,
+        replica,
+        quietAtMs);
   }
 
   /** Returns the state that is stored and replicated, including expired data. */
@@ -298,6 +353,11 @@ public final class Published implements Encodable {
   /** Returns true if the CRDT is empty, but has a deadline that the next write would inherit. */
   public boolean isEmptyWithDeadline() {
     return isEmptyWithDeadline;
+  }
+
+  /** Returns true if the state has observed no write. */
+  public boolean isEmpty() {
+    return !live && !expires && transientState().isEmpty();
   }
 
   /** Returns true if the replica was written and has no visible content. */

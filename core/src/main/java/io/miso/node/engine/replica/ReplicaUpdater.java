@@ -244,9 +244,9 @@ public final class ReplicaUpdater {
     if (next.nextMs() <= changes.nowMs()) {
       Crdt<?> purged = purged(changes.state());
       isJoin = purged.equals(changes.state());
-      next = new Published(
+      next = next.next(
           purged,
-          before.restored(),
+          changes.nowMs(),
           next.version(),
           next.joinedVersion(),
           replicaIdAfterPurge(changes.replica(), changes.state(), purged),
@@ -284,7 +284,7 @@ public final class ReplicaUpdater {
     }
     long version = nextVersion(before);
     publish(
-        new Published(joined, before.restored(), version, version, replica, quietAtMs()),
+        before.next(joined, scope.clock().millis(), version, version, replica, quietAtMs()),
         joined.equals(all) ? theirs : null);
     sendWithheldTombstone(before);
   }
@@ -303,9 +303,9 @@ public final class ReplicaUpdater {
     Crdt<?> purged = purged(before.state());
     if (!purged.equals(before.state())) {
       publish(
-          new Published(
+          before.next(
               purged,
-              before.restored(),
+              scope.clock().millis(),
               nextVersion(before),
               before.joinedVersion(),
               replicaIdAfterPurge(before.replica(), before.state(), purged),
@@ -313,7 +313,7 @@ public final class ReplicaUpdater {
           null);
     } else if (before.nextMs() <= scope.clock().millis()
         || !before.isCurrent(scope.clock().millis())) {
-      publish(before, null);
+      publish(before.asOf(scope.clock().millis()).packedLike(target.published()), null);
     }
   }
 
@@ -344,8 +344,13 @@ public final class ReplicaUpdater {
     // An empty delta keeps the versions that peers receive contiguous.
     Crdt<?> empty = key().type().empty();
     publish(
-        new Published(
-            before.state(), before.restored(), version, before.joinedVersion(), fresh, quietAtMs()),
+        before.next(
+            before.state(),
+            scope.clock().millis(),
+            version,
+            before.joinedVersion(),
+            fresh,
+            quietAtMs()),
         empty);
     target.replicate(empty, new Versions(before.version(), version));
     return fresh;

@@ -327,9 +327,12 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
   @Override
   public final boolean isOver(long nowMs) {
     Published latest = published;
+    // Without an id or deadlines, an empty state is the result of a purge.
+    boolean mayBeEmpty = latest.expires()
+        ? latest.mayNeedPurge(nowMs)
+        : latest.replica() == null && latest.weight() <= key.type().empty().weight();
     return latest.isTombstone()
-        // Without an id or deadlines, an empty state is the result of a purge.
-        && (latest.expires() || latest.replica() == null)
+        && mayBeEmpty
         && latest.state().cleared(nowMs - Deadlines.RETENTION_MS).isEmpty();
   }
 

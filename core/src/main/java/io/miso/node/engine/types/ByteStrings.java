@@ -2,29 +2,26 @@ package io.miso.node.engine.types;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.protobuf.UnsafeByteOperations;
 import io.miso.crdt.ByteValue;
 import io.miso.crdt.Value;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** Relates values to the byte strings of Redis clients. The Redis port stores UTF-8 as a string, and anything else as bytes. */
 public final class ByteStrings {
 
   private static final JsonFactory JSON = new JsonFactory();
-  private static final char REPLACEMENT = '\uFFFD';
 
   private ByteStrings() {}
 
   /** Returns null if the bytes are not valid UTF-8. */
   public static @Nullable String utf8(byte[] bytes) {
-    String text = new String(bytes, StandardCharsets.UTF_8);
-    return text.indexOf(REPLACEMENT) < 0
-            || Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes)
-        ? text
+    return UnsafeByteOperations.unsafeWrap(bytes).isValidUtf8()
+        ? new String(bytes, StandardCharsets.UTF_8)
         : null;
   }
 
