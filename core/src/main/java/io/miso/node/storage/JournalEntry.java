@@ -1,5 +1,6 @@
 package io.miso.node.storage;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
@@ -57,13 +58,14 @@ public final class JournalEntry {
   }
 
   private static final int KIND_BITS = 2;
+  private static final int MAX_EXPECTED_BYTES = 1 << 20;
   private static final List<Kind> KINDS = List.of(Kind.STATE, Kind.DELTA, Kind.REMOVAL);
 
   private record SectionId(long life, String function) {}
 
   private static final class Section {
     private final SectionId id;
-    private final RecordBuffer records = new RecordBuffer(256);
+    private final RecordBuffer records = new RecordBuffer(0);
     private final ReplicaCodec codec = new ReplicaCodec();
     private final Map<String, Integer> objects = new HashMap<>();
 
@@ -75,6 +77,7 @@ public final class JournalEntry {
   private final Map<SectionId, Section> sections = new LinkedHashMap<>();
   private @Nullable Section current;
   private int deltas;
+  private int expectedBytes;
   private boolean isNeeded;
 
   boolean isEmpty() {
@@ -107,14 +110,17 @@ public final class JournalEntry {
   }
 
   /** Adds a record without the parts that concern only this node. */
-  public void addForPeers(CrdtKey key, Crdt<?> state, boolean isFull) {
-    add(0, key, isFull ? Kind.STATE : Kind.DELTA, Encodable.of(state), null, List.of());
+  public void addForPeers(CrdtKey key, Encodable state, boolean isFull) {
+    // The id of a default object alone is longer than a counter's delta.
+    CrdtKey written = key.object().isDefault()
+        ? new CrdtKey(new ObjectKey(key.object().function(), ""), key.name(), key.type())
+        : key;
+    add(0, written, isFull ? Kind.STATE : Kind.DELTA, state, null, List.of());
   }
 
-  /** Like {@link #addForPeers}, in a form that release 0.3.0 reads. */
-  public void addForEarlierRelease(CrdtKey key, Crdt<?> state, boolean isFull) {
-    ReplicaCodec.writeForEarlierRelease(
-        begin(0, key, isFull ? Kind.STATE : Kind.DELTA).records, state);
+  /** Has room made for about this many bytes of further records, which saves growing the buffer step by step. */
+  public void expect(long bytes) {
+    expectedBytes = (int) Math.min(MAX_EXPECTED_BYTES, bytes);
   }
 
   private Section begin(long life, CrdtKey key, Kind kind) {
@@ -123,6 +129,8 @@ public final class JournalEntry {
     if (section == null || section.id.life() != life || !section.id.function().equals(function)) {
       section = sections.computeIfAbsent(new SectionId(life, function), Section::new);
       current = section;
+      section.records.reserve(expectedBytes);
+      expectedBytes = 0;
     }
     String objectId = key.object().objectId();
     Integer index = section.objects.get(objectId);
@@ -151,11 +159,20 @@ public final class JournalEntry {
   static void decode(byte[] entry, Visitor visitor) throws IOException {
     CodedInputStream in = CodedInputStream.newInstance(entry);
     while (!in.isAtEnd()) {
-      SectionId id = new SectionId(in.readRawVarint64(), in.readString());
+      SectionId id = readSectionId(in);
       int outerLimit = in.pushLimit(in.readRawVarint32());
       decodeSection(id, in, visitor);
       in.popLimit(outerLimit);
     }
+  }
+
+  /** Returns the function of an entry's first section. */
+  public static String firstFunction(ByteString entry) throws IOException {
+    return readSectionId(entry.newCodedInput()).function();
+  }
+
+  private static SectionId readSectionId(CodedInputStream in) throws IOException {
+    return new SectionId(in.readRawVarint64(), in.readString());
   }
 
   /** Decodes an entry from a peer, which no checksum vouches for. */
@@ -165,8 +182,8 @@ public final class JournalEntry {
         if (body == null || body.state() == null) {
           throw new IOException("a record has no state");
         }
-        if (key.object().function().isEmpty() || key.object().objectId().isEmpty()) {
-          throw new IOException("a record has no function or object id");
+        if (key.object().function().isEmpty()) {
+          throw new IOException("a record has no function");
         }
         Crdt<?> state = body.state().get();
         if (state.type() != key.type()) {
@@ -186,7 +203,7 @@ public final class JournalEntry {
     while (!in.isAtEnd()) {
       int index = in.readRawVarint32();
       if (index == objects.size()) {
-        objects.add(new ObjectKey(id.function(), in.readString()));
+        objects.add(ObjectKey.of(id.function(), in.readString()));
       }
       int typeAndKind = in.readRawVarint32();
       Kind kind = KINDS.get(typeAndKind & ((1 << KIND_BITS) - 1));

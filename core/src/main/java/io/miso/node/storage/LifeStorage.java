@@ -285,6 +285,7 @@ final class LifeStorage implements Durability {
 
   /** Adds the taken changes to a journal entry. May be repeated until the write has succeeded. */
   void stage(JournalEntry entry, PendingWrite write) throws IOException {
+    entry.expect(expectedBytes());
     // Removals come first, because a new replica may have the same key.
     stageRemovals(entry, write);
     for (Unsaved.Change change : changes) {
@@ -305,6 +306,19 @@ final class LifeStorage implements Durability {
     }
     long position = journal.next();
     write.whenWritten(() -> committed(position));
+  }
+
+  private long expectedBytes() {
+    long bytes = 0;
+    for (Unsaved.Change change : changes) {
+      if (change.isNewVersion()) {
+        bytes += change.replica().key().name().length()
+            + (change.delta() == null
+                ? change.published().weight()
+                : change.delta().weight());
+      }
+    }
+    return bytes;
   }
 
   private void stageRemovals(JournalEntry entry, PendingWrite write) throws IOException {

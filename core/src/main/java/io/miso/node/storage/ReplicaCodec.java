@@ -71,11 +71,6 @@ final class ReplicaCodec {
     }
   }
 
-  /** Writes a state in a form that release 0.3.0 reads. */
-  static void writeForEarlierRelease(RecordBuffer out, Crdt<?> state) {
-    out.putByte(OLD_MESSAGE).putMessage(StateCodec.encode(state));
-  }
-
   Body read(CodedInputStream in, CrdtType type) throws IOException {
     int flags = in.readRawByte();
     ReplicaId writer = (flags & WRITER) == 0 ? null : sequence.readReplica(in);

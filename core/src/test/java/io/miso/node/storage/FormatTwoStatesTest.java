@@ -59,9 +59,8 @@ final class FormatTwoStatesTest {
   void message_asARecordAndAsAPart() throws IOException {
     PNCounter counter = PNCounter.ofOnlyAdder(WRITER, 5, 100);
     RecordBuffer out = new RecordBuffer(0);
-    ReplicaCodec.writeForEarlierRelease(out, counter);
+    out.putByte(2).putMessage(StateCodec.encode(counter));
 
-    assertThat(out.toArray()).startsWith(2);
     assertReads(HexFormat.of().formatHex(out.toArray()), counter);
     assertThat(
             ReplicaCodec.decodePart(StateCodec.encode(counter).toByteArray(), CrdtType.PNCOUNTER))

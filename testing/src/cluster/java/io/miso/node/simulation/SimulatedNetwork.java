@@ -2,6 +2,7 @@ package io.miso.node.simulation;
 
 import io.miso.grpc.replication.v1.EncodedStates;
 import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.stream.PeerStream;
 import io.miso.node.replication.stream.PeerTransport;
 import io.miso.node.replication.stream.StreamHandler;
@@ -255,20 +256,10 @@ public final class SimulatedNetwork {
   }
 
   synchronized void count(Seed from, Seed to, PeerFrame frame) {
-    if (frame.hasBatch()) {
-      delivered.merge(
-          new Direction(from, to),
-          frame.getBatch().getUpdatesCount()
-              + frame.getBatch().getEncodedList().stream()
-                  .mapToLong(EncodedStates::getCount)
-                  .sum(),
-          Long::sum);
-    } else if (frame.hasRestoreAnswer()) {
-      delivered.merge(
-          new Direction(from, to), (long) frame.getRestoreAnswer().getUpdatesCount(), Long::sum);
-    } else if (frame.hasFetchAnswer()) {
-      delivered.merge(
-          new Direction(from, to), (long) frame.getFetchAnswer().getUpdatesCount(), Long::sum);
+    if (frame.hasBatch() || frame.hasRestoreAnswer() || frame.hasFetchAnswer()) {
+      long states =
+          Frames.states(frame).stream().mapToLong(EncodedStates::getCount).sum();
+      delivered.merge(new Direction(from, to), states, Long::sum);
     }
   }
 }

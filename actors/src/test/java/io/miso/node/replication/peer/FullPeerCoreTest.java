@@ -13,6 +13,7 @@ import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.PeerFrame.FrameCase;
 import io.miso.node.engine.table.ChangeNumbers;
 import io.miso.node.operation.KeyHash;
+import io.miso.node.replication.exchange.Batches;
 import io.miso.node.replication.exchange.Covered;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.stream.RecordedStream;
@@ -88,7 +89,7 @@ final class FullPeerCoreTest {
     assertThat(node.granted()).as("resent, but not acknowledged").isEqualTo(1);
 
     assertThat(node.acknowledgeAll()).singleElement().satisfies(update -> {
-      assertThat(Frames.key(update)).isEqualTo(key(1));
+      assertThat(Batches.key(update)).isEqualTo(key(1));
       assertThat(update.getFull()).isTrue();
     });
     assertThat(node.granted()).isEqualTo(4);
@@ -168,7 +169,7 @@ final class FullPeerCoreTest {
 
     Batch batch = Batch.newBuilder()
         .setSequence(7)
-        .addUpdates(Frames.update(key(0), counted(1), true))
+        .addUpdates(Batches.update(key(0), counted(1), true))
         .build();
     BatchRefusal.Builder refusal = BatchRefusal.newBuilder().addLacking(KeyHash.of(key(0)));
     peer.joined(batch, Set.of(), refusal.build(), 0);

@@ -379,7 +379,9 @@ final class PeerActorTest {
         .map(PeerFrame::getRestoreAnswer)
         .toList();
     assertThat(answers).extracting(RestoreAnswer::getRequest).containsExactly(5L, 6L);
-    assertThat(answers).extracting(RestoreAnswer::getUpdatesCount).containsExactly(1, 1);
+    assertThat(answers)
+        .extracting(each -> Batches.updates(each.getStatesList()).size())
+        .containsExactly(1, 1);
     assertThat(answers).extracting(RestoreAnswer::getComplete).containsExactly(false, true);
   }
 
@@ -471,7 +473,7 @@ final class PeerActorTest {
   }
 
   private static CrdtUpdate update(Crdt<?> state, boolean full) {
-    return Frames.update(TestScope.COUNTER, state, full);
+    return Batches.update(TestScope.COUNTER, state, full);
   }
 
   private static PeerFrame answer(long request, Crdt<?> state, boolean complete) {

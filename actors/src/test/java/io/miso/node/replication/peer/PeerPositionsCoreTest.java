@@ -17,7 +17,6 @@ import io.miso.grpc.replication.v1.CrdtUpdate;
 import io.miso.grpc.replication.v1.DigestList;
 import io.miso.grpc.replication.v1.DigestRange;
 import io.miso.grpc.replication.v1.Digests;
-import io.miso.grpc.replication.v1.EncodedStates;
 import io.miso.grpc.replication.v1.Fingerprint;
 import io.miso.grpc.replication.v1.LogPosition;
 import io.miso.grpc.replication.v1.PeerFrame;
@@ -26,7 +25,6 @@ import io.miso.grpc.replication.v1.PositionReport;
 import io.miso.grpc.replication.v1.Source;
 import io.miso.node.TestNodes;
 import io.miso.node.codec.MalformedStateException;
-import io.miso.node.codec.StateCodec;
 import io.miso.node.engine.table.ChangeNumbers;
 import io.miso.node.engine.table.Durability;
 import io.miso.node.function.KnownRows;
@@ -34,7 +32,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;
 import io.miso.node.replication.exchange.Batches;
 import io.miso.node.replication.exchange.Frames;
-import io.miso.node.replication.log.LogEntry;
+import io.miso.node.replication.log.LogRecord;
 import io.miso.node.replication.position.Position;
 import io.miso.node.replication.position.Positions;
 import io.miso.node.replication.stream.PeerIdentity;
@@ -221,7 +219,7 @@ final class PeerPositionsCoreTest {
     node.row(1, false);
     node.passSeconds(1);
     Batch first = Objects.requireNonNull(node.nextBatch());
-    CrdtKey refused = Frames.key(Batches.plain(first).getUpdates(0));
+    CrdtKey refused = Batches.key(Batches.plain(first).getUpdates(0));
     assertThat(node.peer.status(node.nowMs).getBulkTransfersList())
         .as("the scan has more to read")
         .isNotEmpty();
@@ -275,7 +273,7 @@ final class PeerPositionsCoreTest {
     assertThat(resent)
         .filteredOn(update -> update.getAddress().getName().equals("n1"))
         .extracting(CrdtUpdate::getState)
-        .containsOnly(Frames.update(key(1), deleted(), true).getState());
+        .containsOnly(Batches.update(key(1), deleted(), true).getState());
   }
 
   /** The node never sees the dropped tombstones, but has to recognize a backup from before them. */
@@ -560,20 +558,17 @@ final class PeerPositionsCoreTest {
     assertThat(old.received()).containsExactly("n1");
   }
 
-  /** The flags of a record precede its state; 2 is the form that every release reads. */
   @Test
-  void earlierRelease_getsStatesInItsOwnEncoding() throws Exception {
+  void earlierRelease_getsStatesInItsOwnEncoding() {
     TestPeer old = withEarlierRelease();
     old.acknowledgeAll();
 
-    LogEntry entry = old.write(5, 6);
+    LogRecord written = old.write(5, 6).records().get(0);
 
-    EncodedStates sent = Objects.requireNonNull(old.nextBatch()).getEncoded(0);
-    ByteString message =
-        StateCodec.encode(entry.records().get(0).delta().state()).toByteString();
-    assertThat(sent.getRecords()
-            .endsWith(ByteString.copyFrom(new byte[] {2, (byte) message.size()}).concat(message)))
-        .isTrue();
+    Batch sent = Objects.requireNonNull(old.nextBatch());
+    assertThat(sent.getEncodedList()).isEmpty();
+    assertThat(Batches.plain(sent).getUpdatesList())
+        .containsExactly(Batches.update(written.key(), written.delta().state(), false));
   }
 
   @Test

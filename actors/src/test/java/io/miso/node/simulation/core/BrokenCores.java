@@ -391,7 +391,7 @@ final class BrokenCores {
           FetchAnswer.newBuilder().setFirst(frame.getFetchRequest().getFirst());
       for (CrdtAddress asked : Frames.spelledOut(frame.getFetchRequest().getAddressesList())) {
         for (CrdtHandle replica : life.table().here(Frames.object(asked), asked.getName())) {
-          answer.addUpdates(Frames.update(replica.key(), replica.published().state(), true));
+          answer.addUpdates(Batches.update(replica.key(), replica.published().state(), true));
         }
       }
       if (answer.getUpdatesCount() > 0) {

@@ -238,9 +238,9 @@ final class Checks {
   /** A node is sent state of what it wanted at some time or has on its disk, and of nothing else. */
   void joins(NodeLife life, PeerFrame frame) {
     List<CrdtUpdate> updates = new ArrayList<>(Batches.plain(frame.getBatch()).getUpdatesList());
-    updates.addAll(frame.getRestoreAnswer().getUpdatesList());
-    updates.addAll(frame.getFetchAnswer().getUpdatesList());
-    updates.addAll(frame.getRightsAnswer().getUpdatesList());
+    updates.addAll(Batches.updates(frame.getRestoreAnswer().getStatesList()));
+    updates.addAll(Batches.updates(frame.getFetchAnswer().getStatesList()));
+    updates.addAll(Batches.updates(frame.getRightsAnswer().getStatesList()));
     for (CrdtUpdate update : updates) {
       String function = update.getAddress().getFunction();
       Violation.unless(

@@ -7,7 +7,7 @@ import io.miso.node.codec.MalformedStateException;
 import io.miso.node.codec.StateCodec;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.operation.CrdtKey;
-import io.miso.node.replication.exchange.Frames;
+import io.miso.node.replication.exchange.Batches;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -26,8 +26,8 @@ final class FetchChecks {
   }
 
   void sent(NodeLife from, NodeLife to, PeerFrame frame) {
-    for (CrdtUpdate update : frame.getFetchAnswer().getUpdatesList()) {
-      CrdtKey key = Frames.key(update);
+    for (CrdtUpdate update : Batches.updates(frame.getFetchAnswer().getStatesList())) {
+      CrdtKey key = Batches.key(update);
       Violation.unless(
           contains(savedState(from, key), decode(update)),
           "{} answers with unsaved changes of {}",

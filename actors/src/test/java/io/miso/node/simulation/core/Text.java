@@ -20,13 +20,15 @@ final class Text {
             + updates(Batches.plain(frame.getBatch()).getUpdatesList());
       case BATCH_ACKNOWLEDGEMENT -> "has " + frame.getBatchAcknowledgement().getSequence();
       case BATCH_REFUSAL -> "does not take all of " + frame.getBatchRefusal().getSequence();
-      case RESTORE_ANSWER -> "answers" + updates(frame.getRestoreAnswer().getUpdatesList());
+      case RESTORE_ANSWER ->
+        "answers" + updates(Batches.updates(frame.getRestoreAnswer().getStatesList()));
       case FETCH_REQUEST ->
         "asks for "
             + frame.getFetchRequest().getAddressesList().stream()
                 .map(CrdtAddress::getName)
                 .toList();
-      case FETCH_ANSWER -> "responds" + updates(frame.getFetchAnswer().getUpdatesList());
+      case FETCH_ANSWER ->
+        "responds" + updates(Batches.updates(frame.getFetchAnswer().getStatesList()));
       case FUNCTION_ROW ->
         "row " + frame.getFunctionRow().getVersion() + " runs "
             + frame.getFunctionRow().getFunctionsList().stream()

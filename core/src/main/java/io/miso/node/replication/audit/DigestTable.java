@@ -38,7 +38,7 @@ public final class DigestTable {
    * @param number that of its last change; {@link ChangeNumbers#NONE} if it is evicted
    * @param mayExpire true if a peer whose clock is ahead may count it as expired
    */
-  record Entry(CrdtKey key, long hash, long digest, long number, boolean mayExpire) {
+  public record Entry(CrdtKey key, long hash, long digest, long number, boolean mayExpire) {
     private long sum() {
       return KeyHash.with(hash, digest);
     }

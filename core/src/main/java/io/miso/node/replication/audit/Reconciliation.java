@@ -19,9 +19,9 @@ import java.util.Set;
  *
  * <p>If very many ranges differ, only part of a frame is processed, and the next such frame starts at another offset.
  */
-final class Reconciliation {
+public final class Reconciliation {
   /** Knows what is on its way to the peer, and receives the differences. */
-  interface View {
+  public interface View {
     /** Returns true if the peer may not have the replica's last change yet, so that a difference is normal. */
     boolean isChanging(Entry replica);
 
@@ -69,7 +69,7 @@ final class Reconciliation {
   private int skipped;
   private boolean isCut;
 
-  Reconciliation(View view) {
+  public Reconciliation(View view) {
     this(view, 0);
   }
 
@@ -98,7 +98,7 @@ final class Reconciliation {
     return Digests.newBuilder().addRanges(fingerprint(table, 0, LAST)).build();
   }
 
-  static boolean isStart(Digests frame) {
+  public static boolean isStart(Digests frame) {
     return frame.getRangesCount() == 1
         && frame.getRanges(0).hasFingerprint()
         && frame.getRanges(0).getFirst() == 0
@@ -106,7 +106,7 @@ final class Reconciliation {
   }
 
   /** Processes a frame from the peer, and returns the response if there is one. */
-  Optional<Digests> take(Digests frame, DigestTable table) {
+  public Optional<Digests> take(Digests frame, DigestTable table) {
     Digests.Builder answer = Digests.newBuilder();
     entriesLeft = MAX_ENTRIES;
     var unused = table.takeDiskCost();

@@ -55,7 +55,12 @@ public interface Copies extends LogReview.Replicas {
     return true;
   }
 
-  /** Returns true if a name has changes that may still be on their way to peers. */
+  /** Like {@link #areSaved}, for a name, and only for this node's changes. The peer gets those of other nodes from there. */
+  default boolean areOwnChangesSaved(CrdtAddress asked) {
+    return areSaved(asked);
+  }
+
+  /** Returns true if a name has changes of this node that may still be on their way to peers. */
   default boolean isRecent(CrdtAddress asked, long nowMs) {
     return false;
   }

@@ -1,13 +1,12 @@
 package io.miso.node.replication.exchange;
 
-import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.grpc.replication.v1.Batch;
 import io.miso.grpc.replication.v1.BatchAcknowledgement;
 import io.miso.grpc.replication.v1.BatchRefusal;
 import io.miso.grpc.replication.v1.CrdtAddress;
-import io.miso.grpc.replication.v1.CrdtUpdate;
 import io.miso.grpc.replication.v1.Digests;
+import io.miso.grpc.replication.v1.EncodedStates;
 import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.replication.v1.GoneNode;
 import io.miso.grpc.replication.v1.Goodbye;
@@ -17,7 +16,6 @@ import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RestoreAnswer;
 import io.miso.grpc.replication.v1.SummaryAnswer;
 import io.miso.grpc.replication.v1.SummaryRequest;
-import io.miso.node.codec.StateCodec;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.outbox.Outgoing;
@@ -120,22 +118,16 @@ public final class Frames {
     return PeerFrame.newBuilder().setSummaryAnswer(answer).build();
   }
 
-  public static CrdtUpdate update(CrdtKey key, Crdt<?> state, boolean full) {
-    return update(address(key.object(), key.name()), state, full);
-  }
-
-  public static CrdtUpdate update(CrdtAddress address, Crdt<?> state, boolean full) {
-    return CrdtUpdate.newBuilder()
-        .setAddress(address)
-        .setState(StateCodec.encode(state))
-        .setFull(full)
-        .build();
-  }
-
-  /** Returns the key of an update that has already been decoded successfully. */
-  public static CrdtKey key(CrdtUpdate update) {
-    int field = update.getState().getTypeCase().getNumber();
-    return key(update.getAddress(), CrdtType.ofNumber(field - StateCodec.FIRST_TYPE_FIELD));
+  /** Returns the states in a frame of any kind. */
+  public static List<EncodedStates> states(PeerFrame frame) {
+    return switch (frame.getFrameCase()) {
+      case BATCH -> frame.getBatch().getEncodedList();
+      case FETCH_ANSWER -> frame.getFetchAnswer().getStatesList();
+      case RESTORE_ANSWER -> frame.getRestoreAnswer().getStatesList();
+      case RIGHTS_ANSWER -> frame.getRightsAnswer().getStatesList();
+      case RIGHTS_INVITATION -> frame.getRightsInvitation().getStatesList();
+      default -> List.of();
+    };
   }
 
   public static CrdtKey key(CrdtAddress address, CrdtType type) {
@@ -147,15 +139,10 @@ public final class Frames {
   }
 
   /**
-   * Returns an address for a batch that omits the parts that can be inferred. The id of a default
-   * object alone is longer than a counter's delta.
+   * Returns an address for a list, without the parts that can be inferred.
    *
-   * @param before the object of the previous update; null for the first
+   * @param before the object of the previous address; null for the first
    */
-  public static CrdtAddress shortAddress(CrdtKey key, @Nullable ObjectKey before) {
-    return shortAddress(key.object(), key.name(), before);
-  }
-
   public static CrdtAddress shortAddress(
       ObjectKey object, String name, @Nullable ObjectKey before) {
     CrdtAddress.Builder address = CrdtAddress.newBuilder().setName(name);
@@ -165,18 +152,6 @@ public final class Frames {
           .setObjectId(object.isDefault() ? "" : object.objectId());
     }
     return address.build();
-  }
-
-  /** Returns the batch with its {@link #shortAddress short} addresses expanded. */
-  public static Batch spelledOut(Batch batch) {
-    Batch.Builder whole = Batch.newBuilder().setSequence(batch.getSequence());
-    @Nullable ObjectKey object = null;
-    for (CrdtUpdate update : batch.getUpdatesList()) {
-      CrdtAddress told = update.getAddress();
-      object = object(told, object);
-      whole.addUpdates(update.toBuilder().setAddress(address(object, told.getName())));
-    }
-    return whole.build();
   }
 
   /** Expands a list of {@link #shortAddress short} addresses. */

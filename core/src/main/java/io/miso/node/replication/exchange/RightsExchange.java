@@ -2,7 +2,7 @@ package io.miso.node.replication.exchange;
 
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.ReplicaId;
-import io.miso.grpc.replication.v1.CrdtUpdate;
+import io.miso.grpc.replication.v1.EncodedStates;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RightsAnswer;
 import io.miso.grpc.replication.v1.RightsInvitation;
@@ -10,11 +10,13 @@ import io.miso.grpc.replication.v1.RightsOffer;
 import io.miso.grpc.replication.v1.RightsRequest;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.codec.RightsCodec;
+import io.miso.node.codec.record.Encodable;
 import io.miso.node.engine.rights.GiveRights;
 import io.miso.node.engine.rights.RightsQuestion;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Update;
+import io.miso.node.replication.log.OutgoingStates;
 import io.miso.node.replication.outbox.Outbox;
 import java.util.Iterator;
 import java.util.List;
@@ -69,7 +71,7 @@ public final class RightsExchange {
   public static RightsInvitation.Builder invitation(CrdtKey key, Copies copies) {
     return RightsInvitation.newBuilder()
         .setAddress(Frames.address(key.object(), key.name()))
-        .addAllUpdates(savedState(key, copies));
+        .addAllStates(savedState(key, copies));
   }
 
   /**
@@ -158,13 +160,13 @@ public final class RightsExchange {
 
   /** Returns a response with the counter's saved state. */
   public static RightsAnswer.Builder answer(long request, CrdtKey key, Copies copies) {
-    return RightsAnswer.newBuilder().setRequest(request).addAllUpdates(savedState(key, copies));
+    return RightsAnswer.newBuilder().setRequest(request).addAllStates(savedState(key, copies));
   }
 
-  private static List<CrdtUpdate> savedState(CrdtKey key, Copies copies) {
+  private static List<EncodedStates> savedState(CrdtKey key, Copies copies) {
     Outbox.Snapshot latest = copies.snapshot(key);
     return latest == null || latest.state().isEmpty()
         ? List.of()
-        : List.of(Frames.update(key, latest.state(), true));
+        : new OutgoingStates().add(key, Encodable.of(latest.state()), true).encode();
   }
 }

@@ -12,6 +12,7 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.site.Prefixes;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,9 +70,22 @@ sealed class TableCopies implements Copies permits UplinkCopies {
   }
 
   @Override
+  public boolean areOwnChangesSaved(CrdtAddress asked) {
+    return !anyChangedHere(asked, replica -> !replica.isSaved());
+  }
+
+  @Override
   public boolean isRecent(CrdtAddress asked, long nowMs) {
-    return table.here(Frames.object(asked), asked.getName()).stream()
-        .anyMatch(replica -> nowMs < replica.quietAtMs() || !replica.isSaved());
+    return anyChangedHere(asked, replica -> nowMs < replica.quietAtMs() || !replica.isSaved());
+  }
+
+  private boolean anyChangedHere(CrdtAddress asked, Predicate<CrdtHandle> test) {
+    for (CrdtHandle replica : table.here(Frames.object(asked), asked.getName())) {
+      if (replica.published().hasLocalChanges() && test.test(replica)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   @Override

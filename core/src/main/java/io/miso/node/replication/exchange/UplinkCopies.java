@@ -76,6 +76,12 @@ final class UplinkCopies extends TableCopies {
   }
 
   @Override
+  public boolean areOwnChangesSaved(CrdtAddress asked) {
+    // The other end reaches the nodes behind this one only through it.
+    return areSaved(asked);
+  }
+
+  @Override
   public ChangeCursor changes(String function, ChangeCursor.Selection selection, long nowMs) {
     Prefixes prefixes = link.grant().covers(function) ? link.outgoing() : Prefixes.NONE;
     return ChangeCursor.of(table, function, prefixes, selection, nowMs);

@@ -10,7 +10,6 @@ import io.miso.node.function.FunctionView;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.exchange.Copies;
-import io.miso.node.replication.outbox.PeerTraffic;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.settings.NodeSettings;
 import java.time.Duration;
@@ -96,7 +95,6 @@ public final class PeerFetches {
       PeerIdentity peer,
       FunctionRow ownRow,
       Copies copies,
-      PeerTraffic traffic,
       Link link) {
     this.link = link;
     this.timeoutMs = settings.timeout().toMillis();
@@ -104,7 +102,7 @@ public final class PeerFetches {
     this.peer = peer;
     this.wanted = FunctionView.wantedIn(ownRow);
     this.target = new FetchTarget(link::wake);
-    this.responder = new FetchResponder(copies, traffic, link);
+    this.responder = new FetchResponder(copies, link);
     this.catchUps = new CatchUps(link, target.caughtUp);
     this.distance = new Distance(near);
   }

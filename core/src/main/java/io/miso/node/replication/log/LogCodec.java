@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.miso.grpc.replication.v1.EncodedStates;
 import io.miso.node.codec.MalformedStateException;
+import io.miso.node.codec.record.Encodable;
 import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.storage.JournalEntry;
 import java.io.IOException;
@@ -18,26 +19,28 @@ public final class LogCodec {
 
   static EncodedStates encode(List<LogRecord> records) {
     JournalEntry entry = new JournalEntry();
+    long weight = 0;
     for (LogRecord record : records) {
-      entry.addForPeers(record.key(), record.delta().state(), record.kind().isFull());
+      weight += record.weight();
+    }
+    entry.expect(weight);
+    for (LogRecord record : records) {
+      entry.addForPeers(
+          record.key(), Encodable.of(record.delta().state()), record.kind().isFull());
     }
     return toMessage(entry, records.size());
   }
 
-  /** Encodes an entry again, for a release without positions. */
-  public static EncodedStates forEarlierRelease(LogEntry current) {
-    JournalEntry entry = new JournalEntry();
-    for (LogRecord record : current.records()) {
-      entry.addForEarlierRelease(
-          record.key(), record.delta().state(), record.kind().isFull());
+  /** Returns the function of a result of {@link OutgoingStates#encode}. */
+  public static String functionOf(EncodedStates own) {
+    try {
+      return JournalEntry.firstFunction(own.getRecords());
+    } catch (IOException e) {
+      throw new AssertionError("this node cannot decode its own states", e);
     }
-    EncodedStates plain = toMessage(entry, current.size());
-    return current.isBulk()
-        ? compress(plain).toBuilder().setBulk(current.encoded().getBulk()).build()
-        : plain;
   }
 
-  private static EncodedStates toMessage(JournalEntry entry, int count) {
+  static EncodedStates toMessage(JournalEntry entry, int count) {
     return EncodedStates.newBuilder()
         .setCount(count)
         .setRecords(UnsafeByteOperations.unsafeWrap(entry.encode()))
@@ -88,6 +91,15 @@ public final class LogCodec {
       throw new MalformedStateException("invalid encoded states: fewer records than stated");
     }
     return states;
+  }
+
+  /** Decodes records that this node has encoded. */
+  public static List<Incoming> decodeOwn(EncodedStates encoded) {
+    try {
+      return decode(encoded, Integer.MAX_VALUE);
+    } catch (MalformedStateException e) {
+      throw new AssertionError("this node cannot decode its own states", e);
+    }
   }
 
   private static byte[] inflate(EncodedStates encoded) throws IOException {

@@ -2,7 +2,6 @@ package io.miso.node.replication.log;
 
 import io.miso.grpc.replication.v1.BulkProgress;
 import io.miso.grpc.replication.v1.EncodedStates;
-import io.miso.node.codec.MalformedStateException;
 import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.debounce.Versions;
 import io.miso.node.engine.table.Intake.Incoming;
@@ -27,7 +26,7 @@ public final class LogEntry {
   /** The limit of an entry that keeps the changes of one object together. */
   public static final int MAX_ATOMIC_RECORDS = 10_000;
 
-  /** Like {@link #MAX_ATOMIC_RECORDS}. Encoded text may be three times as large, and a receiver accepts 4 MiB. */
+  /** Like {@link #MAX_ATOMIC_RECORDS}. */
   public static final long MAX_ATOMIC_WEIGHT = 1 << 20;
 
   /** The heap of an entry apart from its encoding, and of each record in it. */
@@ -121,11 +120,9 @@ public final class LogEntry {
         && versions(0).equals(other.versions(0));
   }
 
-  /** Returns true if a receiver may reject the encoded entry for its size, so that its records have to travel as plain updates. */
+  /** Returns true if the entry exceeds the limits for the changes of one object. */
   public boolean isOversized() {
-    return size() > MAX_ATOMIC_RECORDS
-        || weight > MAX_ATOMIC_WEIGHT
-        || plainBytes() > 3 * MAX_ATOMIC_WEIGHT;
+    return size() > MAX_ATOMIC_RECORDS || weight > MAX_ATOMIC_WEIGHT;
   }
 
   public EncodedStates encoded() {
@@ -146,13 +143,10 @@ public final class LogEntry {
     return weight;
   }
 
-  /** Returns how much of a batch's size the entry takes; compression does not count. The encoding for an earlier release is longer, and must fit into a frame too. */
+  /** Returns how much of a batch's size the entry takes; compression does not count. The weight bounds the heap that the receiver needs. */
   public long wireWeight() {
-    return Math.max(isOversized() ? weight : weight / 2, plainBytes());
-  }
-
-  private long plainBytes() {
-    return Math.max(encoded.getSerializedSize(), LogCodec.plainBytes(encoded));
+    return Math.max(
+        weight / 2, Math.max(encoded.getSerializedSize(), LogCodec.plainBytes(encoded)));
   }
 
   /** Returns an estimate of the heap that the entry takes. */
@@ -199,12 +193,7 @@ public final class LogEntry {
 
   /** Decodes the records. */
   public List<LogRecord> records() {
-    List<Incoming> states;
-    try {
-      states = LogCodec.decode(encoded, Integer.MAX_VALUE);
-    } catch (MalformedStateException e) {
-      throw new AssertionError("this node cannot decode its own log entry", e);
-    }
+    List<Incoming> states = LogCodec.decodeOwn(encoded);
     List<LogRecord> records = new ArrayList<>(keys.length);
     for (int i = 0; i < keys.length; i++) {
       Delta delta = new Delta(states.get(i).state(), sinceMs[i], versions(i));

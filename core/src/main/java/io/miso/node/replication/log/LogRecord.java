@@ -38,12 +38,12 @@ public record LogRecord(CrdtKey key, Kind kind, Delta delta, boolean joinsPrevio
 
   /** Returns an estimate of the record's size in bytes. */
   public long weight() {
-    return weight(key, delta.state());
+    return weight(key, delta.state().weight());
   }
 
-  /** Returns an estimate of the bytes that a state and its address take in a batch. */
-  public static long weight(CrdtKey key, Crdt<?> state) {
-    return state.weight()
+  /** Returns an estimate of the bytes that a state of some {@link Crdt#weight} and its address take in a batch. */
+  public static long weight(CrdtKey key, long stateWeight) {
+    return stateWeight
         + key.object().function().length()
         + key.object().objectId().length()
         + key.name().length()

@@ -3,7 +3,7 @@ package io.miso.node.replication.outbox;
 import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.debounce.Versions;
 import io.miso.node.operation.CrdtKey;
-import io.miso.node.replication.exchange.ReceivedBatch;
+import io.miso.node.replication.exchange.ReceivedStates;
 import io.miso.node.replication.log.LogEntry;
 import io.miso.node.replication.log.LogRecord;
 import io.miso.node.replication.log.LogWriter;
@@ -182,11 +182,9 @@ public final class LogQueue {
     return taken;
   }
 
-  /** An oversized entry has to be the first, because the peer joins plain updates before encoded entries. */
   private boolean fits(LogEntry entry, long packedBytes) {
-    long maxBytes = Math.min(bounds.batchBytes(), ReceivedBatch.MAX_ENCODED_BYTES / 2);
-    return packedBytes == 0
-        || (!entry.isOversized() && packedBytes + entry.wireWeight() <= maxBytes);
+    long maxBytes = Math.min(bounds.batchBytes(), ReceivedStates.MAX_COMPRESSED_BYTES / 2);
+    return packedBytes == 0 || packedBytes + entry.wireWeight() <= maxBytes;
   }
 
   /** Returns true if the next entry has the removals of a split delta, whose writes the peer may still refuse. */

@@ -26,7 +26,7 @@ public sealed interface Outgoing {
     }
 
     long weight() {
-      return LogRecord.weight(due.key, state);
+      return LogRecord.weight(due.key, state.weight());
     }
   }
 }

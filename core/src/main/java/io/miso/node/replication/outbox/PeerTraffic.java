@@ -117,18 +117,10 @@ public final class PeerTraffic {
     fullStatesSent += kind == As.DELTA ? 0 : count;
   }
 
-  public void stateSent(String function, As kind, boolean again, long bytes) {
-    statesSent(function, kind, again, 1, bytes);
-  }
-
   public void statesReceived(String function, boolean full, int count, long bytes) {
     As as = full ? As.FULL : As.DELTA;
     received.add(as, count, bytes);
     functions.of(function).ifPresent(exchanged -> exchanged.received.add(as, count, bytes));
-  }
-
-  public void stateReceived(String function, boolean full, long bytes) {
-    statesReceived(function, full, 1, bytes);
   }
 
   /** Records the time from a change's first local update to its acknowledgement. */

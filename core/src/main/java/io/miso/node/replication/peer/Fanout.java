@@ -233,7 +233,8 @@ final class Fanout {
     for (List<LocalChange> ofObject : byObject.values()) {
       long room = 0;
       for (LocalChange each : ofObject) {
-        long weight = LogRecord.weight(each.replica().key(), each.delta().state());
+        long weight =
+            LogRecord.weight(each.replica().key(), each.delta().state().weight());
         chained.add(each.joiningPrevious(weight <= room));
         room = (weight <= room ? room : UplinkTerms.MIN_BATCH_BYTES) - weight;
       }

@@ -6,7 +6,6 @@ import io.miso.node.engine.table.ChangeCursor;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.exchange.Frames;
-import io.miso.node.replication.fetch.FetchReply;
 import io.miso.node.replication.outbox.Outbox;
 import io.miso.node.replication.position.ObjectTransfers;
 import java.util.ArrayList;
@@ -24,7 +23,8 @@ final class FetchAnswers {
 
   private final class Answer {
     private final ObjectKey object;
-    private final FetchReply reply;
+    private final RestoreAnswer answer;
+    private final Set<CrdtKey> left;
     private final Supplier<Optional<ChangeCursor>> evictedChanges;
     private final boolean isOfObject;
     private final long lastBatchBeforeRequest;
@@ -32,13 +32,15 @@ final class FetchAnswers {
 
     private Answer(
         ObjectKey object,
-        FetchReply reply,
+        RestoreAnswer answer,
+        Set<CrdtKey> left,
         Supplier<Optional<ChangeCursor>> evictedChanges,
         boolean isOfObject,
         long lastBatchBeforeRequest,
         Consumer<PeerFrame> peer) {
       this.object = object;
-      this.reply = reply;
+      this.answer = answer;
+      this.left = left;
       this.evictedChanges = evictedChanges;
       this.isOfObject = isOfObject;
       this.lastBatchBeforeRequest = lastBatchBeforeRequest;
@@ -46,12 +48,12 @@ final class FetchAnswers {
     }
 
     private void transfer() {
-      reply.left().forEach(outbox::addFull);
+      left.forEach(outbox::addFull);
       Optional<ChangeCursor> cursor = evictedChanges.get();
       if (cursor.isPresent()) {
         evicted.start(object, cursor.get(), this::transferEnded);
       } else {
-        outbox.whenAcknowledged(reply.left()::contains, this::transferEnded);
+        outbox.whenAcknowledged(left::contains, this::transferEnded);
       }
     }
 
@@ -63,8 +65,8 @@ final class FetchAnswers {
         return;
       }
       waiting--;
-      requestedKeys.removeAll(reply.left());
-      peer.accept(isComplete ? Frames.restoreAnswer(reply.answer()) : incomplete(reply.answer()));
+      requestedKeys.removeAll(left);
+      peer.accept(isComplete ? Frames.restoreAnswer(answer) : incomplete(answer));
       if (isOfObject) {
         requestedObjects.remove(object);
       }
@@ -97,22 +99,23 @@ final class FetchAnswers {
    */
   void send(
       ObjectKey object,
-      FetchReply reply,
+      RestoreAnswer answer,
+      Set<CrdtKey> left,
       Supplier<Optional<ChangeCursor>> evictedChanges,
       long lastBatch,
       Consumer<PeerFrame> peer) {
     boolean isOfObject = evictedChanges.get().isPresent();
-    if (reply.left().isEmpty() && !isOfObject) {
-      peer.accept(Frames.restoreAnswer(reply.answer()));
+    if (left.isEmpty() && !isOfObject) {
+      peer.accept(Frames.restoreAnswer(answer));
     } else if (waiting >= MAX_WAITING) {
-      peer.accept(incomplete(reply.answer()));
+      peer.accept(incomplete(answer));
     } else {
       waiting++;
-      requestedKeys.addAll(reply.left());
+      requestedKeys.addAll(left);
       if (isOfObject) {
         requestedObjects.add(object);
       }
-      new Answer(object, reply, evictedChanges, isOfObject, lastBatch, peer).transfer();
+      new Answer(object, answer, left, evictedChanges, isOfObject, lastBatch, peer).transfer();
     }
   }
 

@@ -21,7 +21,6 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.audit.Audit;
 import io.miso.node.replication.audit.DigestTable;
-import io.miso.node.replication.audit.LegacyRounds;
 import io.miso.node.replication.audit.Verification;
 import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.exchange.Covered;
@@ -31,6 +30,7 @@ import io.miso.node.replication.exchange.SummaryExchange;
 import io.miso.node.replication.fetch.FetchTarget;
 import io.miso.node.replication.fetch.PeerFetches;
 import io.miso.node.replication.fetch.Question;
+import io.miso.node.replication.legacy.LegacyPeer;
 import io.miso.node.replication.log.LogEntry;
 import io.miso.node.replication.outbox.Outbox;
 import io.miso.node.replication.outbox.PeerTraffic;
@@ -178,7 +178,7 @@ public final class Peer {
   private final Reports reports;
   private final Audit audit;
   private final Verification verification;
-  private final LegacyRounds legacyRounds;
+  private final LegacyPeer legacy;
   private final Supplier<FunctionView> view;
   private final PeerFetches fetches;
   private final RightsExchange rights = new RightsExchange();
@@ -238,16 +238,15 @@ public final class Peer {
 
     this.verification = new Verification(feeds, copies, traffic, new AuditLink());
     this.audit = new Audit(verification, auditInterval, jitter);
-    this.legacyRounds = new LegacyRounds(feeds, copies, traffic, new AuditLink());
+    this.legacy = new LegacyPeer(identity, feeds, copies, traffic, new AuditLink());
     reports.ownRow(ownRow);
-    this.fetches =
-        new PeerFetches(settings.restore(), identity, ownRow, copies, traffic, new FetchLink());
+    this.fetches = new PeerFetches(settings.restore(), identity, ownRow, copies, new FetchLink());
   }
 
   private final class ReportLink implements Reports.Link {
     @Override
     public void send(PeerFrame frame) {
-      stream.send(frame);
+      Peer.this.send(frame);
     }
 
     @Override
@@ -307,7 +306,7 @@ public final class Peer {
       if (!reachable(nowMs()) || !feeds.isPeerKnown()) {
         return Optional.of(PeerComparison.Result.OFFLINE);
       }
-      if (!identity.hasPositions()) {
+      if (legacy.isActive()) {
         return Optional.of(PeerComparison.Result.EARLIER_RELEASE);
       }
       return feeds.isFull() || effects.isFull()
@@ -427,6 +426,7 @@ public final class Peer {
     }
     identity = who;
     shipping.attached(who);
+    legacy.attached(who);
 
     stream.opened(link, nowMs);
     pace.reset();
@@ -517,7 +517,12 @@ public final class Peer {
 
   /** Sends a frame if there is a stream. */
   public void send(PeerFrame frame) {
-    stream.send(shipping.withSources(frame));
+    legacy.outgoing(shipping.prepare(frame)).ifPresent(stream::send);
+  }
+
+  /** Returns a received frame in the form of this release. */
+  PeerFrame adapt(PeerFrame frame) throws MalformedStateException {
+    return legacy.incoming(frame);
   }
 
   /**
@@ -677,7 +682,7 @@ public final class Peer {
         if (frame.getDigests().hasVerify()) {
           verification.take(frame.getDigests());
         } else if (!effects.isFull()) {
-          legacyRounds.take(frame.getDigests(), nowMs);
+          legacy.take(frame.getDigests(), nowMs);
         }
       }
       case SUMMARY_REQUEST ->
@@ -723,6 +728,7 @@ public final class Peer {
 
   private void peerRow(FunctionRow row, long nowMs) {
     feeds.peerRow(row, nowMs);
+    legacy.peerRow(nowMs);
     reports.peerRow(row, nowMs);
     reports.update(nowMs);
   }
@@ -811,7 +817,7 @@ public final class Peer {
   public void tick(long nowMs) {
     outbox.limitStates();
     audit.tick(identity, nowMs);
-    legacyRounds.tick(nowMs);
+    legacy.tick(nowMs);
     fetches.tick(nowMs, effects.isFull());
     StreamLink open = stream.link();
     if (open == null) {

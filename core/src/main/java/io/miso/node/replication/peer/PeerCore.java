@@ -4,14 +4,12 @@ import io.miso.crdt.Crdt;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.replication.v1.Batch;
 import io.miso.grpc.replication.v1.BatchRefusal;
-import io.miso.grpc.replication.v1.CrdtUpdate;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.replication.v1.GoneNode;
 import io.miso.grpc.replication.v1.Goodbye;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RelayRequest;
-import io.miso.grpc.replication.v1.Source;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.engine.Engine;
 import io.miso.node.engine.heap.HeapRoom;
@@ -33,7 +31,7 @@ import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.exchange.Covered;
 import io.miso.node.replication.exchange.FrameCompression;
 import io.miso.node.replication.exchange.Frames;
-import io.miso.node.replication.exchange.ReceivedBatch;
+import io.miso.node.replication.exchange.ReceivedStates;
 import io.miso.node.replication.fetch.Fetches;
 import io.miso.node.replication.fetch.Question;
 import io.miso.node.replication.log.LogEntry;
@@ -445,7 +443,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
       if (isIgnored(plain)) {
         handled.run();
       } else {
-        merge(link, plain, handled);
+        merge(link, peer.adapt(plain), handled);
       }
     } catch (MalformedStateException e) {
       handled.run();
@@ -510,25 +508,21 @@ public final class PeerCore implements Core<PeerCore.Command> {
         }
       }
       case FUNCTION_TABLE -> scope.rows().heard(rows(frame), counted);
-      case BATCH -> join(link, frame.getBatch(), frame.getSourcesList(), handled);
-      case RESTORE_ANSWER ->
-        join(frame, decode(frame.getRestoreAnswer().getUpdatesList()), counted);
-      case FETCH_ANSWER -> {
-        List<CrdtUpdate> updates = frame.getFetchAnswer().getUpdatesList();
-        if (updates.isEmpty()) {
-          count(link, frame, handled);
-        } else {
-          join(frame, decode(updates), counted);
-        }
-      }
-      case RIGHTS_ANSWER -> join(frame, decode(frame.getRightsAnswer().getUpdatesList()), counted);
+      case BATCH -> join(link, frame, handled);
       case RIGHTS_INVITATION -> {
-        List<Incoming> states =
-            new ArrayList<>(decode(frame.getRightsInvitation().getUpdatesList()));
+        List<Incoming> states = flatten(decode(frame));
         // A full node takes no new CRDT, and so declines the invitation.
         states.removeIf(
             state -> scope.heap().isFull() && scope.objects().table().here(state.key()) == null);
         join(frame, states, counted);
+      }
+      case RESTORE_ANSWER, RIGHTS_ANSWER -> join(frame, flatten(decode(frame)), counted);
+      case FETCH_ANSWER -> {
+        if (frame.getFetchAnswer().getStatesCount() == 0) {
+          count(link, frame, handled);
+        } else {
+          join(frame, flatten(decode(frame)), counted);
+        }
       }
       default -> count(link, frame, handled);
     }
@@ -538,23 +532,18 @@ public final class PeerCore implements Core<PeerCore.Command> {
     joins.join(peer.identity(), frame.getSourcesList(), states, damaged -> {}, joined);
   }
 
-  private void join(StreamLink link, Batch frame, List<Source> sources, Runnable handled)
+  private void join(StreamLink link, PeerFrame frame, Runnable handled)
       throws MalformedStateException {
-    traffic.batchReceived(frame.getSerializedSize());
-    ReceivedBatch batch =
-        ReceivedBatch.decode(frame, scope.settings().replication().maxFrameBytes());
-    List<List<Incoming>> parts = new ArrayList<>();
-    for (List<Incoming> part : batch.parts()) {
-      parts.add(granted(part));
-    }
-    batch.countIn(traffic);
-    if (frame.getEncodedList().stream()
+    Batch batch = frame.getBatch();
+    traffic.batchReceived(batch.getSerializedSize());
+    List<List<Incoming>> parts = decode(frame);
+    if (batch.getEncodedList().stream()
         .anyMatch(entry -> entry.hasBulk() && !entry.getBulk().getLast())) {
       scope.durability().expectBurst();
     }
     Set<String> functions = new HashSet<>();
     parts.forEach(part -> functions.addAll(ForwardingJoin.functionsOf(part)));
-    boolean isSmall = batch.parts().stream().mapToInt(List::size).sum() < MANY_STATES;
+    boolean isSmall = parts.stream().mapToInt(List::size).sum() < MANY_STATES;
     Consumer<BatchRefusal> joined = untaken -> {
       traffic.refused(Intake.count(untaken));
       if (isSmall) {
@@ -563,12 +552,12 @@ public final class PeerCore implements Core<PeerCore.Command> {
         readOn(handled, now());
       }
       if (peer.uses(link)) {
-        peer.joined(frame, functions, untaken, now());
+        peer.joined(batch, functions, untaken, now());
       }
     };
     PeerIdentity origin = peer.identity();
-    BatchJoin.Step step =
-        (states, damaged, next) -> joins.join(origin, sources, states, damaged, next);
+    BatchJoin.Step step = (states, damaged, next) ->
+        joins.join(origin, frame.getSourcesList(), states, damaged, next);
     new BatchJoin(step, intake, peer, task -> runner.tell(core -> task.run()), parts, joined)
         .next();
   }
@@ -595,17 +584,22 @@ public final class PeerCore implements Core<PeerCore.Command> {
         : frame.getFunctionTable();
   }
 
-  private List<Incoming> decode(List<CrdtUpdate> updates) throws MalformedStateException {
-    List<Incoming> states = granted(ReceivedBatch.decode(updates));
-    for (CrdtUpdate update : updates) {
-      traffic.stateReceived(
-          update.getAddress().getFunction(), update.getFull(), update.getSerializedSize());
+  /** Returns the states of a frame that the peer may change, in the parts that are joined in one step each. */
+  private List<List<Incoming>> decode(PeerFrame frame) throws MalformedStateException {
+    ReceivedStates received = ReceivedStates.decode(
+        Frames.states(frame), scope.settings().replication().maxFrameBytes());
+    List<List<Incoming>> parts = new ArrayList<>(received.parts().size());
+    for (List<Incoming> part : received.parts()) {
+      parts.add(uplink == null ? part : uplink.granted(part));
     }
-    return states;
+    received.countIn(traffic);
+    return parts;
   }
 
-  private List<Incoming> granted(List<Incoming> states) throws MalformedStateException {
-    return uplink == null ? states : uplink.granted(states);
+  private static List<Incoming> flatten(List<List<Incoming>> parts) {
+    List<Incoming> states = new ArrayList<>();
+    parts.forEach(states::addAll);
+    return states;
   }
 
   /** Lets a frame take effect, after its accepted contents have been merged or joined. */

@@ -1,14 +1,16 @@
 package io.miso.node.replication.peer;
 
+import static java.util.Objects.requireNonNull;
+
 import io.miso.grpc.replication.v1.Batch;
 import io.miso.grpc.replication.v1.BatchAcknowledgement;
 import io.miso.grpc.replication.v1.BatchRefusal;
-import io.miso.grpc.replication.v1.CrdtAddress;
-import io.miso.grpc.replication.v1.CrdtUpdate;
+import io.miso.grpc.replication.v1.EncodedStates;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RestoreRequest;
 import io.miso.grpc.replication.v1.SummaryAnswer;
 import io.miso.node.codec.MalformedStateException;
+import io.miso.node.codec.record.Encodable;
 import io.miso.node.engine.table.ChangeCursor;
 import io.miso.node.engine.table.ChangeNumbers;
 import io.miso.node.operation.CrdtKey;
@@ -20,7 +22,7 @@ import io.miso.node.replication.exchange.SummaryExchange;
 import io.miso.node.replication.fetch.FetchReply;
 import io.miso.node.replication.log.LogCodec;
 import io.miso.node.replication.log.LogEntry;
-import io.miso.node.replication.log.LogRecord;
+import io.miso.node.replication.log.OutgoingStates;
 import io.miso.node.replication.outbox.Outbox;
 import io.miso.node.replication.outbox.Outgoing;
 import io.miso.node.replication.outbox.Outgoing.Item;
@@ -32,8 +34,8 @@ import io.miso.node.replication.outbox.Queued;
 import io.miso.node.replication.outbox.Undelivered;
 import io.miso.node.replication.position.Feeds;
 import io.miso.node.replication.stream.PeerIdentity;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,8 +56,8 @@ import org.slf4j.LoggerFactory;
 final class Shipping {
   private static final Logger LOG = LoggerFactory.getLogger(Shipping.class);
 
-  /** Tag and length around a batch. */
-  private static final int FRAME_OVERHEAD = 16;
+  /** The tags around a batch, and the longer encoding of a single value for an earlier release. */
+  private static final int FRAME_OVERHEAD = 1_024;
 
   private PeerIdentity to;
   private long maxBytes;
@@ -105,14 +107,15 @@ final class Shipping {
       }
       Shipment shipment = (Shipment) next.get();
       assert isGranted(shipment) : "a state outside the grant is sent to " + to;
-      Batch batch = pack(shipment);
+      List<EncodedStates> items = encode(shipment.items());
+      Batch batch = pack(shipment, items);
       PeerFrame frame = withSources(Frames.batch(batch), shipment);
       // The peer applies its limit to inflated entries, too.
       long bytes = Math.max(
           frame.getSerializedSize(),
           batch.getEncodedList().stream().mapToLong(LogCodec::plainBytes).sum());
       if (bytes <= maxBytes) {
-        count(shipment, batch);
+        count(shipment, items, batch);
         lastSequence = shipment.sequence();
         return Optional.of(frame);
       }
@@ -137,27 +140,22 @@ final class Shipping {
     return withSources(frame, hasStates);
   }
 
-  /** Adds the sources to a frame that answers a fetch or a question about rights. Returns any other frame as it is. */
-  PeerFrame withSources(PeerFrame frame) {
-    List<CrdtUpdate> updates = switch (frame.getFrameCase()) {
-      case FETCH_ANSWER -> frame.getFetchAnswer().getUpdatesList();
-      case RESTORE_ANSWER -> frame.getRestoreAnswer().getUpdatesList();
-      case RIGHTS_ANSWER -> frame.getRightsAnswer().getUpdatesList();
-      case RIGHTS_INVITATION -> frame.getRightsInvitation().getUpdatesList();
-      default -> List.of();
-    };
-    if (updates.isEmpty()) {
+  /** Counts the states in a frame about a fetch or about rights, and adds their sources. Returns any other frame as it is. */
+  PeerFrame prepare(PeerFrame frame) {
+    if (frame.hasBatch() || Frames.states(frame).isEmpty()) {
       return frame;
     }
     Map<String, Boolean> hasStates = new TreeMap<>();
-    updates.forEach(update -> hasStates.put(update.getAddress().getFunction(), true));
+    for (EncodedStates each : Frames.states(frame)) {
+      String function = LogCodec.functionOf(each);
+      hasStates.put(function, true);
+      traffic.statesSent(function, As.FULL, false, each.getCount(), each.getSerializedSize());
+    }
     return withSources(frame, hasStates);
   }
 
   private PeerFrame withSources(PeerFrame frame, Map<String, Boolean> hasStates) {
-    if (!to.hasPositions()) {
-      return frame;
-    }
+
     PeerFrame.Builder tagged = frame.toBuilder();
     hasStates.forEach((function, states) -> tagged.addSources(feeds.source(function, states)));
     if (hasStates.size() == 1) {
@@ -214,7 +212,7 @@ final class Shipping {
    */
   void answer(
       RestoreRequest request, List<Copies.Copy> replicas, long nowMs, Consumer<PeerFrame> peer) {
-    FetchReply reply = FetchReply.of(request, replicas, to.maxFrameBytes());
+    FetchReply reply = FetchReply.of(replicas, FetchReply.room(to.maxFrameBytes()));
     ObjectKey object = Frames.object(request.getAddress());
     long above =
         feeds.isTailing(object.function()) ? feeds.covered(object.function()) : ChangeNumbers.NONE;
@@ -222,11 +220,8 @@ final class Shipping {
         () -> request.getAddress().getName().isEmpty()
             ? copies.evictedChanges(object, above, nowMs)
             : Optional.empty();
-    for (CrdtUpdate update : reply.answer().getUpdatesList()) {
-      String function = update.getAddress().getFunction();
-      traffic.stateSent(function, As.FULL, false, update.getSerializedSize());
-    }
-    answers.send(object, reply, evicted, lastSequence, peer);
+    answers.send(
+        object, reply.answer(request.getRequest()), reply.left(), evicted, lastSequence, peer);
   }
 
   private void countDelivered(long nowMs) {
@@ -235,35 +230,34 @@ final class Shipping {
     }
   }
 
-  private void count(Shipment shipment, Batch batch) {
+  /** The items of one function share the size of its message equally. */
+  private void count(Shipment shipment, List<EncodedStates> items, Batch batch) {
     functionsSent.clear();
-    Iterator<CrdtUpdate> updates = batch.getUpdatesList().iterator();
+    Map<String, Integer> itemBytes = new HashMap<>();
+    items.forEach(each ->
+        itemBytes.put(LogCodec.functionOf(each), each.getSerializedSize() / each.getCount()));
     boolean anyAgain = false;
     for (Item item : shipment.items()) {
       String function = item.key().object().function();
-      boolean again = item.due().isResent();
-      anyAgain |= again;
+      anyAgain |= item.due().isResent();
       functionsSent.add(function);
-      traffic.stateSent(
+      traffic.statesSent(
           function,
           item.isPart() ? As.DIFFERENCE : As.FULL,
-          again,
-          updates.next().getSerializedSize());
+          item.due().isResent(),
+          1,
+          requireNonNull(itemBytes.get(function)));
     }
     for (Queued.Entry each : shipment.entries()) {
-      LogEntry entry = each.entry();
-      long bytes = updates.hasNext() ? 0 : entry.encoded().getSerializedSize();
-      for (int i = 0; i < entry.size() && updates.hasNext(); i++) {
-        bytes += updates.next().getSerializedSize();
-      }
       anyAgain |= each.isResent();
-      count(entry, bytes, each.isResent());
+      count(each.entry(), each.isResent());
     }
     traffic.batchSent(batch.getSerializedSize(), anyAgain);
   }
 
   /** The records share the entry's size equally. */
-  private void count(LogEntry entry, long bytes, boolean again) {
+  private void count(LogEntry entry, boolean again) {
+    long bytes = entry.encoded().getSerializedSize();
     long deltaBytes = bytes * entry.deltas() / Math.max(1, entry.size());
     functionsSent.add(entry.function());
     traffic.statesSent(entry.function(), As.DELTA, again, entry.deltas(), deltaBytes);
@@ -276,15 +270,6 @@ final class Shipping {
     return functionsSent;
   }
 
-  /** On an uplink with a long interval every byte counts, and a few records take fewer as plain updates, whose addresses are shorter. */
-  private boolean isSmallRound(Shipment shipment) {
-    return to.hasLongInterval()
-        && outbox.statesIn(shipment.sequence()) <= LogEntry.MAX_RECORDS
-        && shipment.entries().stream().noneMatch(each -> each.entry().isBulk())
-        && shipment.entries().stream().mapToLong(each -> each.entry().weight()).sum()
-            <= outbox.bounds().batchBytes();
-  }
-
   private boolean isUnhurried(Shipment shipment) {
     return to.uplink() == null
         && outbox.isUnhurried()
@@ -292,29 +277,18 @@ final class Shipping {
         && shipment.entries().stream().noneMatch(each -> each.entry().isBulk());
   }
 
-  /** The entries that travel as plain updates precede the others. */
-  private Batch pack(Shipment shipment) {
-    Batch.Builder batch =
-        Batch.newBuilder().setSequence(shipment.sequence()).setUnhurried(isUnhurried(shipment));
-    @Nullable ObjectKey before = null;
-    for (Item item : shipment.items()) {
-      batch.addUpdates(Frames.update(Frames.shortAddress(item.key(), before), item.state(), true));
-      before = item.key().object();
-    }
-    boolean isSmallRound = isSmallRound(shipment);
-    for (Queued.Entry each : shipment.entries()) {
-      if (!isSmallRound && !each.entry().isOversized()) {
-        batch.addEncoded(
-            to.hasPositions() ? each.entry().encoded() : LogCodec.forEarlierRelease(each.entry()));
-        continue;
-      }
-      for (LogRecord record : each.entry().records()) {
-        CrdtAddress address = Frames.shortAddress(record.key(), before);
-        batch.addUpdates(
-            Frames.update(address, record.delta().state(), record.kind().isFull()));
-        before = record.key().object();
-      }
-    }
+  private Batch pack(Shipment shipment, List<EncodedStates> items) {
+    Batch.Builder batch = Batch.newBuilder()
+        .setSequence(shipment.sequence())
+        .setUnhurried(isUnhurried(shipment))
+        .addAllEncoded(items);
+    shipment.entries().forEach(each -> batch.addEncoded(each.entry().encoded()));
     return batch.build();
+  }
+
+  private static List<EncodedStates> encode(List<Item> items) {
+    OutgoingStates states = new OutgoingStates();
+    items.forEach(item -> states.add(item.key(), Encodable.of(item.state()), true));
+    return states.encode();
   }
 }

@@ -261,7 +261,7 @@ public final class Feeds {
   }
 
   /** Has every function scanned from the peer's position on. */
-  void rescan() {
+  public void rescan() {
     feeds.values().forEach(feed -> feed.interrupt(Progress::fellBehind));
   }
 

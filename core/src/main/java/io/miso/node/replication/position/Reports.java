@@ -141,10 +141,7 @@ public final class Reports {
   public void attached(PeerIdentity identity, @Nullable FunctionRow lastKnown, long nowMs) {
     peer = identity;
     exchanges.clear();
-    if (!identity.hasPositions()) {
-      // It does not say whether it has stopped wanting a function in between.
-      feeds.rescan();
-    }
+
     listedThere = lastKnown == null ? Set.of() : listedIn(lastKnown);
     update(nowMs);
   }
@@ -164,13 +161,10 @@ public final class Reports {
         .forEach(function -> tokens.computeIfAbsent(function, same -> positions.nextToken()));
   }
 
-  /** Takes the peer's membership record, after {@link Feeds#peerRow}. An earlier release reports nothing, so it gets everything once per start. */
+  /** Takes the peer's membership record, after {@link Feeds#peerRow}.  */
   public void peerRow(FunctionRow row, long nowMs) {
     listedThere = listedIn(row);
-    if (!peer.hasPositions()) {
-      new TreeSet<>(feeds.wanted())
-          .forEach(function -> feeds.resume(function, 1, ChangeNumbers.NONE, nowMs));
-    }
+
     for (Exchange exchange : exchanges.values()) {
       if (exchange.early != null) {
         resume(exchange, exchange.early, nowMs);
@@ -180,9 +174,7 @@ public final class Reports {
 
   /** Sends the reports that are due. */
   public void update(long nowMs) {
-    if (!peer.hasPositions()) {
-      return;
-    }
+
     Set<String> functions = positions.functions();
     functions.retainAll(listedThere);
     functions.addAll(tokens.keySet());
@@ -332,7 +324,7 @@ public final class Reports {
   }
 
   /**
-   * Asks the peer for a report. If its token is unchanged, it still has everything that it has acknowledged. An earlier release cannot confirm that.
+   * Asks the peer for a report. If its token is unchanged, it still has everything that it has acknowledged.
    *
    * @param confirmed receives the number up to which the peer has this node's changes, unless the peer does not reply in time
    */

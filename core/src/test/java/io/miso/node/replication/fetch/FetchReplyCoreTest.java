@@ -8,9 +8,9 @@ import io.miso.crdt.GSet;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.Value;
-import io.miso.grpc.replication.v1.RestoreRequest;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.replication.exchange.Batches;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.exchange.HeldCopies;
 import io.miso.node.replication.log.LogRecord;
@@ -40,11 +40,11 @@ final class FetchReplyCoreTest {
     copies.put(A, counted(1), false);
     copies.put(B, PNCounter.empty(), true);
     assertThat(names(reply("", ROOMY))).containsExactly("a");
-    assertThat(reply("", ROOMY).answer().getComplete()).isFalse();
+    assertThat(reply("", ROOMY).isComplete()).isFalse();
 
     copies.put(B, counted(1), true);
 
-    assertThat(reply("", ROOMY).answer().getComplete()).isTrue();
+    assertThat(reply("", ROOMY).isComplete()).isTrue();
   }
 
   @Test
@@ -52,7 +52,7 @@ final class FetchReplyCoreTest {
     copies.put(A, counted(1), true);
     copies.put(B, counted(1), true);
 
-    FetchReply reply = reply("", 2 * LogRecord.weight(A, counted(1)));
+    FetchReply reply = reply("", 2 * LogRecord.weight(A, counted(1).weight()));
 
     assertThat(names(reply)).containsExactly("a");
     assertThat(reply.left()).containsExactly(B);
@@ -66,9 +66,9 @@ final class FetchReplyCoreTest {
 
     FetchReply reply = reply("", 64 * 1024);
 
-    assertThat(Frames.restoreAnswer(reply.answer()).getSerializedSize())
+    assertThat(Frames.restoreAnswer(reply.answer(7)).getSerializedSize())
         .isLessThanOrEqualTo(64 * 1024);
-    assertThat(reply.answer().getUpdatesCount() + reply.left().size()).isEqualTo(1000);
+    assertThat(reply.included().size() + reply.left().size()).isEqualTo(1000);
   }
 
   @Test
@@ -80,20 +80,17 @@ final class FetchReplyCoreTest {
 
     FetchReply reply = reply("", 64 * 1024);
 
-    assertThat(reply.answer().getUpdatesList()).isEmpty();
+    assertThat(names(reply)).isEmpty();
     assertThat(reply.left()).hasSize(1);
   }
 
   private FetchReply reply(String name, long maxFrameBytes) {
-    RestoreRequest request = RestoreRequest.newBuilder()
-        .setRequest(7)
-        .setAddress(Frames.address(OBJECT, name))
-        .build();
-    return FetchReply.of(request, copies.asked(request.getAddress()), maxFrameBytes);
+    return FetchReply.of(
+        copies.asked(Frames.address(OBJECT, name)), FetchReply.room(maxFrameBytes));
   }
 
   private static List<String> names(FetchReply reply) {
-    return reply.answer().getUpdatesList().stream()
+    return Batches.updates(reply.answer(7).getStatesList()).stream()
         .map(update -> update.getAddress().getName())
         .toList();
   }

@@ -22,9 +22,9 @@ import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.RestoreMode;
+import io.miso.node.replication.exchange.Batches;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.exchange.HeldCopies;
-import io.miso.node.replication.outbox.PeerTraffic;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.settings.NodeSettings;
@@ -77,8 +77,7 @@ final class FetchesCoreTest {
     private final PeerFetches peer;
 
     private Remote(PeerIdentity identity) {
-      peer = new PeerFetches(
-          SETTINGS, identity, view.ownRow(), copies, new PeerTraffic(10, new PeerEvents()), this);
+      peer = new PeerFetches(SETTINGS, identity, view.ownRow(), copies, this);
       targets.put(identity.id(), peer.target());
       peer.attached(identity, nowMs);
     }
@@ -292,7 +291,7 @@ final class FetchesCoreTest {
     two.peer.take(PeerFrame.newBuilder().setFetchRequest(request).build(), nowMs);
 
     FetchAnswer answer = two.sent.get(0).getFetchAnswer();
-    assertThat(answer.getUpdatesList())
+    assertThat(Batches.updates(answer.getStatesList()))
         .extracting(each -> each.getAddress().getName())
         .containsExactly("held");
     assertThat(answer.getCompleteList()).containsExactly(1);

@@ -18,7 +18,7 @@ import io.miso.node.engine.debounce.Versions;
 import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
-import io.miso.node.replication.exchange.ReceivedBatch;
+import io.miso.node.replication.exchange.ReceivedStates;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -86,11 +86,12 @@ final class LogCodecTest {
     EncodedStates range =
         LogEntry.ofBulk(records(new SplittableRandom(1), 500), PROGRESS).encoded();
     Batch twice = Batch.newBuilder().addEncoded(range).addEncoded(range).build();
-    assertThatThrownBy(() -> ReceivedBatch.decode(twice, range.getInflatedBytes() + 1L))
+    assertThatThrownBy(
+            () -> ReceivedStates.decode(twice.getEncodedList(), range.getInflatedBytes() + 1L))
         .hasMessageContaining("exceed the size limit");
     Batch many =
         Batch.newBuilder().addEncoded(range.toBuilder().setCount(70_000)).build();
-    assertThatThrownBy(() -> ReceivedBatch.decode(many, 1 << 20))
+    assertThatThrownBy(() -> ReceivedStates.decode(many.getEncodedList(), 1 << 20))
         .hasMessageContaining("more than 65536 states");
     assertThatThrownBy(
             () -> LogCodec.decode(range.toBuilder().setInflatedBytes(100).build(), 1 << 20))

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 final class CompactionCoreTest {
   private static final ReplicaId REPLICA = new ReplicaId(1, 2, 1);
   private static final long ROOMY = 1 << 20;
-  private static final long WEIGHT = LogRecord.weight(key("a"), counted(1));
+  private static final long WEIGHT = LogRecord.weight(key("a"), counted(1).weight());
 
   private final RecordedLosses reported = new RecordedLosses();
 
@@ -152,7 +152,7 @@ final class CompactionCoreTest {
 
   @Test
   void roundThatNeverEnds_stillJoinsChanges_andEndsAWait() {
-    Outbox outbox = outbox(2 * LogRecord.weight(key("a0"), counted(1_000)), ROOMY);
+    Outbox outbox = outbox(2 * LogRecord.weight(key("a0"), counted(1_000).weight()), ROOMY);
     List<Boolean> done = new ArrayList<>();
     for (int i = 0; i < 1_000; i++) {
       write(outbox, i + 1, "a" + (i % 5), "b" + (i % 5));

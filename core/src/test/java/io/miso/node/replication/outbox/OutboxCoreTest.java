@@ -17,7 +17,7 @@ import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.debounce.Versions;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
-import io.miso.node.replication.exchange.Frames;
+import io.miso.node.replication.exchange.Batches;
 import io.miso.node.replication.log.LogRecord;
 import io.miso.node.replication.outbox.Outboxes.Sent;
 import io.miso.node.replication.outbox.Outgoing.Question;
@@ -203,7 +203,7 @@ final class OutboxCoreTest {
     List<Sent> items = contents(shipment(small, counted(1), 1));
 
     long bytes = items.stream()
-        .mapToLong(i -> Frames.update(i.key(), i.state(), false).getSerializedSize())
+        .mapToLong(i -> Batches.update(i.key(), i.state(), false).getSerializedSize())
         .sum();
     assertThat(bytes).isLessThan(12_000);
   }
@@ -712,7 +712,7 @@ final class OutboxCoreTest {
   }
 
   private static long weight(CrdtKey key, Crdt<?> state) {
-    return LogRecord.weight(key, state);
+    return LogRecord.weight(key, state.weight());
   }
 
   private static CrdtKey key(String name) {

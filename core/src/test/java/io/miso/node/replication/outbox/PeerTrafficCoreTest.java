@@ -42,11 +42,11 @@ final class PeerTrafficCoreTest {
   @Test
   void eachKindOfState_isCountedAsItself_orAsSentAgain() {
     here("f");
-    traffic.stateSent("f", As.DELTA, false, 1);
-    traffic.stateSent("f", As.DELTA, false, 10);
-    traffic.stateSent("f", As.FULL, false, 100);
-    traffic.stateSent("f", As.DIFFERENCE, false, 1_000);
-    traffic.stateSent("f", As.DELTA, true, 10_000);
+    traffic.statesSent("f", As.DELTA, false, 1, 1);
+    traffic.statesSent("f", As.DELTA, false, 1, 10);
+    traffic.statesSent("f", As.FULL, false, 1, 100);
+    traffic.statesSent("f", As.DIFFERENCE, false, 1, 1_000);
+    traffic.statesSent("f", As.DELTA, true, 1, 10_000);
 
     PeerStatus status = status();
 
@@ -63,13 +63,13 @@ final class PeerTrafficCoreTest {
   @Test
   void functionThatIsGone_isCountedFromZero_whenItComesBack() {
     here("f", "g");
-    traffic.stateReceived("f", false, 1);
-    traffic.stateReceived("g", false, 1);
+    traffic.statesReceived("f", false, 1, 1);
+    traffic.statesReceived("g", false, 1, 1);
     here("g");
     assertThat(functions()).containsExactly("g");
 
     here("f", "g");
-    traffic.stateReceived("f", false, 1);
+    traffic.statesReceived("f", false, 1, 1);
 
     assertThat(status().getTrafficList())
         .extracting(FunctionTraffic::getStatesReceived)
@@ -80,13 +80,13 @@ final class PeerTrafficCoreTest {
   @Test
   void functionsThatAPeerMakesUp_takeNoMoreThanTheRoomThatIsLeft() {
     here("f");
-    traffic.stateReceived("f", true, 1);
+    traffic.statesReceived("f", true, 1, 1);
     for (int i = 0; i < 100; i++) {
-      traffic.stateReceived("made up " + i, true, 1);
+      traffic.statesReceived("made up " + i, true, 1, 1);
     }
     here("f", "g", "h");
-    traffic.stateReceived("g", true, 1);
-    traffic.stateReceived("h", true, 1);
+    traffic.statesReceived("g", true, 1, 1);
+    traffic.statesReceived("h", true, 1, 1);
 
     assertThat(functions()).containsExactly("f", "g", "h");
     assertThat(status().getReceived().getFullStates()).isEqualTo(103);
@@ -94,7 +94,7 @@ final class PeerTrafficCoreTest {
 
   @Test
   void firstStateOfAFunction_isCounted_thoughItIsKnownOnlyAfterwards() {
-    traffic.stateReceived("f", true, 1);
+    traffic.statesReceived("f", true, 1, 1);
     assertThat(functions()).isEmpty();
 
     here("f");

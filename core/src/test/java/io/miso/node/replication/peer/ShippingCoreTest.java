@@ -14,7 +14,6 @@ import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.StateTraffic;
 import io.miso.grpc.replication.v1.Batch;
 import io.miso.grpc.replication.v1.BatchRefusal;
-import io.miso.grpc.replication.v1.CrdtUpdate;
 import io.miso.grpc.replication.v1.EncodedStates;
 import io.miso.grpc.replication.v1.RestoreAnswer;
 import io.miso.grpc.replication.v1.RestoreRequest;
@@ -29,10 +28,10 @@ import io.miso.node.function.KnownRows;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.replication.exchange.Batches;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.exchange.HeldCopies;
-import io.miso.node.replication.exchange.ReceivedBatch;
-import io.miso.node.replication.log.LogEntry;
+import io.miso.node.replication.exchange.ReceivedStates;
 import io.miso.node.replication.outbox.Deltas;
 import io.miso.node.replication.outbox.Outbox;
 import io.miso.node.replication.outbox.PeerTraffic;
@@ -40,10 +39,6 @@ import io.miso.node.replication.position.Feeds;
 import io.miso.node.replication.position.LogMark;
 import io.miso.node.replication.position.Positions;
 import io.miso.node.replication.stream.PeerIdentity;
-import io.miso.node.site.Grant;
-import io.miso.node.site.SiteLink;
-import io.miso.node.site.UplinkTerms;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -91,23 +86,20 @@ final class ShippingCoreTest {
 
     Batch batch = shipping.next(0).orElseThrow().getBatch();
 
-    assertThat(Frames.spelledOut(batch).getUpdates(0))
-        .isEqualTo(Frames.update(SMALL, counted(2), true));
+    assertThat(Batches.plain(batch).getUpdates(0))
+        .isEqualTo(Batches.update(SMALL, counted(2), true));
     assertThat(shipping.next(0)).isEmpty();
   }
 
   @Test
-  void batch_namesAnObjectOnceInSuccession_andADefaultOneByItsFunction() {
+  void batch_hasTheStatesOfEachFunctionInOneMessage_andNamesADefaultObjectByItsFunction() {
     List<CrdtKey> keys = addOfSeveralObjects();
 
     Batch batch = shipping.next(0).orElseThrow().getBatch();
 
-    assertThat(batch.getUpdatesList())
-        .extracting(CrdtUpdate::getAddress)
-        .extracting(each -> each.getFunction() + "/" + each.getObjectId() + "/" + each.getName())
-        .containsExactly("f//a", "//b", "f/cart/c", "//d", "f//e", "g//f");
-    assertThat(Frames.spelledOut(batch).getUpdatesList().stream().map(Frames::key))
-        .isEqualTo(keys);
+    assertThat(batch.getEncodedList()).extracting(EncodedStates::getCount).containsExactly(5, 1);
+    assertThat(batch.toByteString().toStringUtf8()).doesNotContain(OBJECT.objectId());
+    assertThat(Batches.plain(batch).getUpdatesList().stream().map(Batches::key)).isEqualTo(keys);
   }
 
   private List<CrdtKey> addOfSeveralObjects() {
@@ -153,31 +145,9 @@ final class ShippingCoreTest {
     assertThat(received()).containsExactly(new Incoming(LARGE, delta, false));
   }
 
-  @Test
-  void fewDeltasOnAnUplinkWithALongInterval_travelAsPlainUpdates_andAreCountedAsSuch() {
-    Duration interval = Duration.ofSeconds(10);
-    SiteLink link = new SiteLink(
-        false,
-        "edge",
-        Grant.ALL,
-        new UplinkTerms(interval, interval, interval.multipliedBy(3), 0, true));
-    shipping.attached(
-        new PeerIdentity(NARROW.id(), 1, "edge", NARROW.address(), 1 << 20, false, true, link));
-    LogEntry entry = Deltas.entry(SMALL, Deltas.of(counted(1)));
-    outbox.log().append(entry);
-
-    CrdtUpdate update = onlyUpdate(0);
-
-    assertThat(update.getFull()).isFalse();
-    assertThat(update.getSerializedSize()).isLessThan(entry.encoded().getSerializedSize());
-    PeerStatus.Builder status = PeerStatus.newBuilder();
-    traffic.into(status, outbox.undelivered(), 0);
-    assertThat(status.getSent().getDeltaBytes()).isEqualTo(update.getSerializedSize());
-  }
-
   private List<Incoming> received() {
     try {
-      return ReceivedBatch.decode(shipping.next(0).orElseThrow().getBatch(), 16 << 20)
+      return ReceivedStates.decode(Frames.states(shipping.next(0).orElseThrow()), 16 << 20)
           .parts()
           .stream()
           .flatMap(List::stream)
@@ -197,9 +167,9 @@ final class ShippingCoreTest {
     EncodedStates delta = shipping.next(0).orElseThrow().getBatch().getEncoded(0);
     shipping.acknowledged(Frames.acknowledgement(1, true).getBatchAcknowledgement(), 0);
     outbox.addFull(SMALL);
-    CrdtUpdate full = onlyUpdate(0);
+    EncodedStates full = onlyUpdate(0);
     outbox.resendOverdue(15_001);
-    CrdtUpdate again = onlyUpdate(15_001);
+    EncodedStates again = onlyUpdate(15_001);
     outbox.addFull(LARGE);
     assertThat(shipping.next(15_001).orElseThrow().hasSummaryRequest()).isTrue();
     shipping.answered(
@@ -210,7 +180,7 @@ final class ShippingCoreTest {
             .setSummary(SummaryCodec.encode(elements(999).summary(16)))
             .build(),
         15_001);
-    CrdtUpdate difference = onlyUpdate(15_001);
+    EncodedStates difference = onlyUpdate(15_001);
 
     PeerStatus.Builder status = PeerStatus.newBuilder();
     traffic.into(status, outbox.undelivered(), 0);
@@ -335,10 +305,10 @@ final class ShippingCoreTest {
         frame -> answers.add(frame.getRestoreAnswer()));
   }
 
-  private CrdtUpdate onlyUpdate(long nowMs) {
+  private EncodedStates onlyUpdate(long nowMs) {
     Batch batch = shipping.next(nowMs).orElseThrow().getBatch();
-    assertThat(batch.getUpdatesCount()).isEqualTo(1);
-    return batch.getUpdates(0);
+    assertThat(batch.getEncodedList()).extracting(EncodedStates::getCount).containsExactly(1);
+    return batch.getEncoded(0);
   }
 
   private static GSet elements(int count) {

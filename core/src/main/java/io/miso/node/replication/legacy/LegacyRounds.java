@@ -1,7 +1,10 @@
-package io.miso.node.replication.audit;
+package io.miso.node.replication.legacy;
 
 import io.miso.grpc.replication.v1.Digests;
 import io.miso.node.engine.table.ChangeNumbers;
+import io.miso.node.replication.audit.DigestTable;
+import io.miso.node.replication.audit.Reconciliation;
+import io.miso.node.replication.audit.Verification;
 import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.outbox.PeerTraffic;
 import io.miso.node.replication.position.Feeds;
@@ -11,7 +14,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Answers the comparisons of a release without positions, which relies on them for all repairs. Its rounds have no end, so a table expires. Pure. */
-public final class LegacyRounds {
+final class LegacyRounds {
   /** A table is freed after this long without a frame, plus the pause after reading it. The peer may need that long for its own. */
   private static final long TABLE_KEPT_MS = 10_000;
 
@@ -29,7 +32,7 @@ public final class LegacyRounds {
   private long lastFrameMs;
   private long nextReadMs = Long.MIN_VALUE;
 
-  public LegacyRounds(Feeds feeds, Copies copies, PeerTraffic traffic, Verification.Link link) {
+  LegacyRounds(Feeds feeds, Copies copies, PeerTraffic traffic, Verification.Link link) {
     this.feeds = feeds;
     this.copies = copies;
     this.traffic = traffic;
@@ -56,13 +59,13 @@ public final class LegacyRounds {
   }
 
   /** Frees an unused table. */
-  public void tick(long nowMs) {
+  void tick(long nowMs) {
     if (table != null && nowMs >= Math.max(lastFrameMs, nextReadMs) + TABLE_KEPT_MS) {
       table = null;
     }
   }
 
-  public void take(Digests frame, long nowMs) {
+  void take(Digests frame, long nowMs) {
     if (!feeds.isPeerKnown()) {
       return;
     }
