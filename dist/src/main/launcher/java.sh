@@ -6,11 +6,10 @@
 # MaxNewSize: a pause grows with the young generation, which would otherwise grow with the heap and stay resident.
 # MarkSweepDeadRatio: garbage left in the old generation would count as state.
 # MaxTenuringThreshold: an object that survives two young collections is state, and copying it again only lengthens pauses.
-# The inlining, trap and loop limits, and the thresholds: the optimizing compiler would otherwise take half of a small machine for minutes.
+# The inlining, trap and loop limits: the optimizing compiler would otherwise take half of a small machine for minutes.
 # A trap limit of 0 would also turn off intrinsics, such as the allocation of lambdas.
 node_flags=(-XX:+ExitOnOutOfMemoryError -XX:MaxNewSize=16m -XX:MarkSweepDeadRatio=1 -XX:MaxTenuringThreshold=1
-  -XX:MaxInlineLevel=9 -XX:FreqInlineSize=150 -XX:InlineSmallCode=1200 -XX:PerMethodTrapLimit=1 -XX:LoopOptsCount=5
-  -XX:Tier4InvocationThreshold=30000 -XX:Tier4MinInvocationThreshold=3600 -XX:Tier4CompileThreshold=90000)
+  -XX:MaxInlineLevel=12 -XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:PerMethodTrapLimit=1 -XX:LoopOptsCount=5)
 
 warn() {
   printf 'miso: %s\n' "$1" >&2

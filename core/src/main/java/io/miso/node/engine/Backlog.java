@@ -97,6 +97,11 @@ final class Backlog {
     return names.isEmpty();
   }
 
+  boolean isLoading(String name) {
+    Name entry = names.isEmpty() ? null : names.get(name);
+    return entry != null && entry.loading;
+  }
+
   /** Returns true if a fetch of the name has just completed. */
   boolean wasFetched(String name) {
     Name entry = names.get(name);
