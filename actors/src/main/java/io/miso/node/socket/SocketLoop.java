@@ -48,6 +48,9 @@ public final class SocketLoop extends AbstractExecutorService {
   /** The sockets are polled after this many tasks, even if more are queued. */
   private static final int TASKS_PER_POLL = 32;
 
+  /** They are also polled once tasks have run for this long. */
+  private static final long MAX_NANOS_PER_POLL = 1_000_000;
+
   private static final int SCRATCH_BYTES = 64 * 1024;
 
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
@@ -136,7 +139,10 @@ public final class SocketLoop extends AbstractExecutorService {
   }
 
   private void runTasks() {
-    for (int left = TASKS_PER_POLL; left > 0; left--) {
+    long startNanos = System.nanoTime();
+    for (int left = TASKS_PER_POLL;
+        left > 0 && System.nanoTime() - startNanos < MAX_NANOS_PER_POLL;
+        left--) {
       Runnable task = tasks.poll();
       if (task == null) {
         return;

@@ -7,6 +7,7 @@ import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.Replication;
 import io.miso.node.engine.table.StoredName;
 import io.miso.node.engine.table.StoredReplicas;
+import io.miso.node.engine.types.SortedIndexes;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.RestoreMode;
@@ -28,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 final class Backlog {
   /** The name that stands for the whole object in a fetch. */
   static final String WHOLE_OBJECT = "";
+
+  /** A state of at most this weight is sorted on the event loop, by the first read that needs its order. */
+  private static final long MAX_SORTED_ON_LOOP = 256 * 1024;
 
   /** A packed state of at most this many bytes is decoded on the event loop. */
   private static final long MAX_DECODED_ON_LOOP = 16 * 1024;
@@ -320,16 +324,21 @@ final class Backlog {
     return (entry == null || !entry.loaded) && isOffHeap(object, name);
   }
 
-  /** Returns true if using the name takes a disk read or a long decoding. */
+  /** Returns true if using the name takes a disk read, or a long decoding or sorting. */
   static boolean isOffHeap(ObjectCore object, String name) {
     CrdtHandle replica = object.replicas.any(name);
     return replica == null
         ? !name.equals(WHOLE_OBJECT) && object.scope().table().needsDisk(object.replicas, name)
-        : isSlowToUnpack(replica.published());
+        : isSlowToUse(replica.published());
   }
 
-  static boolean isSlowToUnpack(Published state) {
-    return state.isPacked() && state.weight() > MAX_DECODED_ON_LOOP;
+  /** Returns true if a worker has to decode or sort the state before it is used. Later states inherit the sorting. */
+  static boolean isSlowToUse(Published state) {
+    if (state.weight() <= MAX_DECODED_ON_LOOP) {
+      return false;
+    }
+    return state.isPacked()
+        || (state.weight() > MAX_SORTED_ON_LOOP && SortedIndexes.isMissing(state.shown()));
   }
 
   private Name load(String name, Mailbox<Runnable> worker) {
@@ -342,7 +351,7 @@ final class Backlog {
           worker,
           () -> {
             if (packed != null) {
-              var unused = packed.published().state();
+              var unused = SortedIndexes.build(packed.published().shown());
               return new Loaded(0, StoredName.NONE);
             }
             StoredReplicas stored = shard.scope.durability().stored();

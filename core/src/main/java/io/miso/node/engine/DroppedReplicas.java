@@ -31,14 +31,18 @@ final class DroppedReplicas {
     List<Dropped> batch = next;
     next = new ArrayList<>();
     awaitsCommit = true;
-    shard.scope.durability().whenSaved(() -> shard.tell(() -> committed(batch)));
+    shard.scope.durability().whenSaved(() -> {
+      shard.tellEach(batch, DroppedReplicas::unhide);
+      shard.tell(this::committed);
+    });
   }
 
-  private void committed(List<Dropped> batch) {
-    for (Dropped each : batch) {
-      each.object().replicas.unhide(each.key());
-      each.object().release();
-    }
+  private static void unhide(Dropped dropped) {
+    dropped.object().replicas.unhide(dropped.key());
+    dropped.object().release();
+  }
+
+  private void committed() {
     awaitsCommit = false;
     if (!next.isEmpty()) {
       awaitCommit();

@@ -46,7 +46,7 @@ final class FetchRules {
     return replica.namesakes().isEmpty()
         && latest.isLive()
         && replica.key().type() == CrdtType.COUNTING_REGISTER
-        && !Backlog.isSlowToUnpack(latest)
+        && !Backlog.isSlowToUse(latest)
         && ((CountingRegister) changes.decoded(replica).state()).isAssigned();
   }
 }

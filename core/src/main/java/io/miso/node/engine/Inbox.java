@@ -1,10 +1,10 @@
 package io.miso.node.engine;
 
 import io.miso.node.operation.ObjectKey;
-import java.util.Arrays;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The work that other threads have queued for a shard, in the order of arrival. One message to the
@@ -12,6 +12,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class Inbox {
   private static final int BATCH = 64;
+
+  /** A task may change hundreds of replicas, so a batch also ends after this time. */
+  private static final long MAX_BATCH_MS = 2;
 
   /** Pipelining begins with a full batch of operations, and ends with this many small ones in a row. */
   private static final int SMALL_BATCHES = 64;
@@ -64,27 +67,34 @@ final class Inbox {
   }
 
   private void drain() {
-    Object[] batch = new Object[Math.min(BATCH, size.get())];
-    Arrays.setAll(batch, index -> queue.poll());
-    // After the poll, so that no operation gets a time from before its call.
+    int available = Math.min(BATCH, size.get());
+    // After the count, so that no operation gets a time from before its call.
     shard.clock.tick();
-    if (batch.length == BATCH && batch[BATCH - 1] instanceof Request.OnCrdt) {
+    long endMs = shard.clock.steadyMillis() + MAX_BATCH_MS;
+    int done = 0;
+    Object entry = null;
+    for (; done < available && shard.clock.steadyMillis() < endMs; done++) {
+      entry = queue.poll();
+      run(entry);
+    }
+    if (done == BATCH && entry instanceof Request.OnCrdt) {
       smallBatchesLeft = SMALL_BATCHES;
-    } else if (batch.length < BATCH / 2) {
+    } else if (available < BATCH / 2) {
       smallBatchesLeft = Math.max(0, smallBatchesLeft - 1);
     }
-
-    for (Object entry : batch) {
-      if (entry instanceof Request.OnCrdt request) {
-        shard.run(request.key().object(), request);
-      } else if (entry instanceof Addressed addressed) {
-        shard.run(addressed.object(), addressed.request());
-      } else if (entry instanceof Runnable task) {
-        task.run();
-      }
-    }
-    if (size.addAndGet(-batch.length) > 0) {
+    if (size.addAndGet(-done) > 0) {
       shard.mailbox.tell(drain);
+    }
+  }
+
+  private void run(@Nullable Object entry) {
+    if (entry instanceof Request.OnCrdt request) {
+      shard.run(request.key().object(), request);
+    } else if (entry instanceof Addressed addressed) {
+      shard.run(addressed.object(), addressed.request());
+    } else if (entry instanceof Runnable task) {
+      task.run();
+      shard.clock.tick();
     }
   }
 

@@ -135,7 +135,7 @@ final class ObjectCore {
   boolean isReady(Replica replica, boolean writes, boolean isBlind) {
     return (replica.isFetched() || (isBlind && acceptsBlindWrites()))
         && !isPinned(replica.key().name())
-        && !Backlog.isSlowToUnpack(replica.published())
+        && !Backlog.isSlowToUse(replica.published())
         && !(writes && shard().throttle.mayHold());
   }
 

@@ -106,6 +106,9 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
       return;
     }
     Shard shard = object.shard();
+    if (before.version() > 0) {
+      shard.scope.table().resized(next.weight() - before.weight());
+    }
     if (!shard.largeJoins.isEmpty() && next.version() != before.version()) {
       shard.largeJoins.forEach(join -> join.published(this, delta));
     }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The objects of one event loop. The shard's actor supervises the active objects and runs the
- * passivated ones. Only {@link #submit}, {@link #enqueue}, {@link #tell}, {@link #isStopped} and {@link #owns} are
+ * passivated ones. Only {@link #submit}, {@link #enqueue}, {@link #tell}, {@link #tellEach}, {@link #isStopped} and {@link #owns} are
  * thread-safe; everything else belongs to the loop.
  */
 final class Shard {
@@ -40,6 +40,7 @@ final class Shard {
   private static final int MAX_ACTORS = 10_000;
 
   private static final int EXPIRY_SLICE = 100;
+  private static final int ELEMENTS_PER_TASK = 250;
   private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(1);
   private static final Duration TIGHT_INTERVAL = Duration.ofMillis(500);
   static final Refused STOPPED = new Refused(Reason.UNAVAILABLE, "", "this node is shutting down");
@@ -180,6 +181,14 @@ final class Shard {
 
   void tell(Runnable task) {
     inbox.add(task);
+  }
+
+  /** Runs an action for each element, in tasks that are short however many there are. Thread-safe. */
+  <T> void tellEach(List<T> elements, Consumer<T> action) {
+    for (int from = 0; from < elements.size(); from += ELEMENTS_PER_TASK) {
+      List<T> slice = elements.subList(from, Math.min(elements.size(), from + ELEMENTS_PER_TASK));
+      tell(() -> slice.forEach(action));
+    }
   }
 
   boolean isStopped() {

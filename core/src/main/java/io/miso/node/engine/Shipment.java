@@ -66,9 +66,7 @@ final class Shipment {
     shard.scope.durability().whenSaved(() -> {
       shard.schedule.committedAfter(shard.scope.clock().steadyMillis() - takenMs);
       publish(shard.scope.replication());
-      if (!tombstones.isEmpty()) {
-        shard.tell(() -> tombstones.forEach(each -> each.object.reconsider(each)));
-      }
+      shard.tellEach(tombstones, each -> each.object.reconsider(each));
     });
   }
 

@@ -26,6 +26,15 @@ final class HeapGauge {
   /** Before a client is refused memory, a collection runs if usage has grown by this fraction of the heap since the last one. */
   private static final int WORTH_COLLECTING = 8;
 
+  /** If the heap is kept small, it may have this much garbage in any case. */
+  private static final long MIN_GARBAGE_BYTES = 96L << 20;
+
+  /** With this much data, it may have as much garbage as data. The ratio grows with the data, because the pause of a collection does. */
+  private static final double SMALL_DATA_BYTES = 64L << 20;
+
+  /** About a minute and a half of measurements. */
+  private static final int DECAY_CALLS = 1_000;
+
   private final double mostPart;
   private final boolean keepsSmall;
   private boolean full;
@@ -36,6 +45,7 @@ final class HeapGauge {
 
   private long collectedMs;
   private boolean asked;
+  private long minDataBytes;
 
   /** @param percent the share of the maximum heap that may be in use after a collection */
   HeapGauge(int percent) {
@@ -103,7 +113,18 @@ final class HeapGauge {
         && use.used() - live >= use.most() / GARBAGE;
     asked = full
         ? nowMs - collectedMs >= (isEmptying ? SOON_MS : LOOK_AGAIN_MS)
-        : mayBeFull || isLittered;
+        : mayBeFull || isLittered || (keepsSmall && isMostlyGarbage(use));
     return asked;
+  }
+
+  /** Notes how much of the heap is known to be in use, without a collection. A falling figure is followed slowly, so that a collection waits for the end of a mass deletion. */
+  void setMinDataBytes(long bytes) {
+    minDataBytes = Math.max(bytes, minDataBytes - minDataBytes / DECAY_CALLS);
+  }
+
+  /** The serial collector would fill the largest heap with the garbage of a little data. */
+  private boolean isMostlyGarbage(HeapUse use) {
+    double data = Math.max(live, minDataBytes);
+    return use.used() - data > Math.max(MIN_GARBAGE_BYTES, data * data / SMALL_DATA_BYTES);
   }
 }

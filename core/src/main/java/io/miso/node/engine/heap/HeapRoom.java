@@ -3,6 +3,7 @@ package io.miso.node.engine.heap;
 import io.miso.node.settings.ClientMemory;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
 
 /**
  * The heap's headroom as of the last measurement. Thread-safe. Every write checks it, so the check
@@ -12,9 +13,6 @@ public final class HeapRoom {
 
   /** The last measurement. */
   public record Seen(HeapUse use, boolean isFull) {}
-
-  /** The heap that a replica takes besides its state's weight. */
-  private static final long REPLICA_BYTES = 600;
 
   /** On a full heap, loads may take this fraction of it, and at least the minimum. */
   private static final int SHARE_OF_LOADS = 20;
@@ -36,6 +34,7 @@ public final class HeapRoom {
   private volatile boolean ample;
   private volatile boolean emptying;
   private final LongAdder left = new LongAdder();
+  private volatile LongSupplier replicaBytes = () -> 0;
 
   private volatile long spareReplicas = Long.MAX_VALUE;
   private volatile Seen seen = new Seen(new HeapUse(0, 0, 0, 0), false);
@@ -71,14 +70,24 @@ public final class HeapRoom {
   /** Counts a replica that was read from disk into memory. */
   public void loaded(long weight) {
     if (full) {
-      loadedBytes.addAndGet(REPLICA_BYTES + weight);
+      loadedBytes.addAndGet(HeapEstimate.REPLICA_BYTES + weight);
     }
+  }
+
+  /** Sets the source of {@link #replicaBytes}. It replaces that of the node's previous id. */
+  public void measureReplicasBy(LongSupplier source) {
+    replicaBytes = source;
+  }
+
+  /** Returns the heap that the replicas in memory take at least. */
+  long replicaBytes() {
+    return replicaBytes.getAsLong();
   }
 
   /** Counts a replica that was evicted or dropped. */
   public void unloaded(long weight) {
     if (full) {
-      loadedBytes.updateAndGet(bytes -> Math.max(0, bytes - REPLICA_BYTES - weight));
+      loadedBytes.updateAndGet(bytes -> Math.max(0, bytes - HeapEstimate.REPLICA_BYTES - weight));
     }
   }
 

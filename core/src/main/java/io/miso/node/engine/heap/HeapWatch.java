@@ -90,6 +90,7 @@ public final class HeapWatch implements Runnable {
   /** @param isUrgent whether the calling thread is about to refuse a client memory, which garbage must not cause */
   private synchronized void measure(boolean isUrgent) {
     lookForLeaving();
+    gauge.setMinDataBytes(room.replicaBytes());
     HeapUse use = use();
     if (gauge.look(use, clock.steadyMillis(), room.isEmptying())
         || (isUrgent && gauge.askIfWorthwhile())) {

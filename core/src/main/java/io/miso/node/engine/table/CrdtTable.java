@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
+import io.miso.node.engine.heap.HeapEstimate;
 import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.StoredReplicas.Digest;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 public final class CrdtTable {
   private final ConcurrentHashMap<String, FunctionReplicas> functions = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<String, Integer> eras = new ConcurrentHashMap<>();
+  private final LongAdder bytes = new LongAdder();
   private final Watches watches;
   private final NameIndex names = new NameIndex(this);
   private final TableScans scans = new TableScans(this);
@@ -54,6 +57,17 @@ public final class CrdtTable {
 
   public CrdtTable(HeapRoom heap) {
     this.watches = new Watches(this::watchedBy, heap::isFull, heap.clients());
+    heap.measureReplicasBy(bytes::sum);
+  }
+
+  /** Counts a change in the weight of a replica in memory. */
+  public void resized(long weight) {
+    bytes.add(weight);
+  }
+
+  /** @param sign 1 if the replica enters memory, and -1 if it leaves */
+  private void countBytes(CrdtHandle replica, int sign) {
+    bytes.add(sign * (HeapEstimate.REPLICA_BYTES + replica.published().weight()));
   }
 
   /** Returns the replica if it is in memory. It may be one that was only read. */
@@ -370,6 +384,7 @@ public final class CrdtTable {
   /** Counts a replica after its first state was published. Returns true if it is the function's first. */
   public boolean created(ObjectReplicas object, CrdtHandle replica) {
     boolean isFirst = object.function().count.getAndIncrement() == 0;
+    countBytes(replica, 1);
     names.add(replica.key());
     watches.came(replica);
     return isFirst;
@@ -378,6 +393,7 @@ public final class CrdtTable {
   /** Removes a written replica. Returns true if it was the function's last. */
   public boolean drop(ObjectReplicas object, CrdtHandle replica) {
     object.remove(replica);
+    countBytes(replica, -1);
     watches.dropped(replica);
     if (replica.namesakes().stream().noneMatch(each -> !each.equals(replica) && isWritten(each))) {
       names.remove(replica.key());
@@ -403,6 +419,7 @@ public final class CrdtTable {
     function.evicted.add(key, replica.isTombstone(), fetchedInEra);
     object.setEvicted(object.evicted() + (replica.isTombstone() ? 0 : 1));
     object.remove(replica);
+    countBytes(replica, -1);
     names.remove(key);
     if (replica.isTombstone()) {
       keepEvictedTombstone(function.name, replica.number());
@@ -430,6 +447,7 @@ public final class CrdtTable {
     object.addAll(replicas);
     digests.forEach(each -> uncount(object, each));
     for (CrdtHandle replica : replicas) {
+      countBytes(replica, 1);
       names.add(replica.key());
       watches.came(replica);
     }

@@ -1,5 +1,6 @@
 package io.miso.node.engine.table;
 
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -35,15 +36,25 @@ final class MergedCursor implements Iterator<String> {
   /** @param disk returns at most so many names, from the given one on */
   MergedCursor(
       String from, Collection<String> inMemory, BiFunction<String, Integer, List<String>> disk) {
-    this.inMemory = inMemory.stream()
-        .filter(name -> ORDER.compare(name, from) >= 0)
-        // The natural order is much faster, and differs only for surrogates.
-        .sorted()
-        .sorted(ORDER)
-        .distinct()
-        .toList();
+    this.inMemory = Arrays.asList(
+        sorted(inMemory.stream().filter(name -> ORDER.compare(name, from) >= 0).toList()));
     this.disk = disk;
     this.page = disk.apply(from, PAGE);
+  }
+
+  /** Returns the distinct names in {@link #ORDER}. */
+  static String[] sorted(Collection<String> names) {
+    String[] all = names.toArray(new String[0]);
+    // The natural order is much faster, and differs only for surrogates.
+    Arrays.sort(all);
+    Arrays.sort(all, ORDER);
+    int distinct = 0;
+    for (String name : all) {
+      if (distinct == 0 || !name.equals(all[distinct - 1])) {
+        all[distinct++] = name;
+      }
+    }
+    return Arrays.copyOf(all, distinct);
   }
 
   /** Returns the lowest string above a name. */

@@ -5,14 +5,12 @@ import io.miso.node.operation.NamePage;
 import io.miso.node.operation.ObjectKey;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
  * The sorted names in memory of the objects that are being scanned. The first page of a scan builds an
@@ -23,7 +21,7 @@ public final class NameIndex {
   private static final Comparator<String> ORDER = MergedCursor.ORDER;
 
   private static final class Index {
-    private final NavigableSet<String> names = new ConcurrentSkipListSet<>(ORDER);
+    private final SortedNames names = new SortedNames();
     private boolean used;
   }
 
@@ -36,7 +34,7 @@ public final class NameIndex {
 
   /** Returns one page; see {@link io.miso.node.operation.NodeOperations#names}. May read the disk. */
   public NamePage page(ObjectKey object, String prefix, String after, int limit, long nowMs) {
-    NavigableSet<String> names = indexOf(object).names;
+    SortedNames names = indexOf(object).names;
     List<CrdtKey> found = new ArrayList<>();
     List<CrdtKey> hidden = new ArrayList<>();
     String last = after;
@@ -44,10 +42,7 @@ public final class NameIndex {
     while (true) {
       // Memory first, so that a name that is being evicted is in one of the two.
       NavigableSet<String> merged = new TreeSet<>(ORDER);
-      for (Iterator<String> rest = names.tailSet(from, true).iterator();
-          rest.hasNext() && merged.size() <= limit; ) {
-        merged.add(rest.next());
-      }
+      names.copyTo(merged, from, limit + 1);
       merged.addAll(table.scans().storedNames(object, from, limit + 1));
       for (String name : merged.stream().limit(limit + 1L).toList()) {
         if (!name.startsWith(prefix)) {
@@ -75,11 +70,11 @@ public final class NameIndex {
 
   private Index indexOf(ObjectKey object) {
     Index index = indexes.get(object);
-    if (index == null) {
+    if (index == null || index.names.isStale()) {
       Index built = new Index();
       // Registered first, so that it also receives the names that are created meanwhile.
       indexes.put(object, built);
-      table.forEachHere(object, replica -> built.names.add(replica.key().name()));
+      built.names.setSnapshot(table.scans().namesInMemory(object));
       index = built;
     }
     index.used = true;

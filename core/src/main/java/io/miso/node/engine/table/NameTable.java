@@ -5,25 +5,39 @@ import com.dynatrace.hash4j.hashing.Hashing;
 import io.miso.node.operation.ObjectKey;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One replica per name, in a hash table with linear probing. It needs a third of the memory of a
- * {@code ConcurrentHashMap}. One thread writes; any thread reads.
+ * One replica per name, in a hash table with linear probing. It needs a third of the memory of a {@code ConcurrentHashMap}. A large table is split into child
+ * tables by the leading bits of the hash, so no resize takes a time that grows with the number of names. One thread writes; any thread reads.
  *
- * <p>Invariant: an entry never moves within an array. Removal leaves a marker, and resizing fills a
- * new array, so a concurrent reader finds every entry that is present throughout its read.
+ * <p>Invariant: an entry never moves within an array. Removal leaves a marker, and resizing or splitting fills new arrays, so a concurrent reader finds every
+ * entry that is present throughout its read.
  */
 final class NameTable {
+
   private static final Hasher64 HASHER = Hashing.komihash5_0();
   private static final VarHandle SLOT = MethodHandles.arrayElementVarHandle(Object[].class);
   private static final Object REMOVED = new Object();
   private static final int MIN_CAPACITY = 2;
 
+  /** A table that needs more slots is split. */
+  private static final int MAX_CAPACITY = 1 << 14;
+
+  private static final int CHILD_BITS = 6;
+
+  /** A table at this depth has no bits of the hash left to be split by. */
+  private static final int MAX_DEPTH = 3;
+
+  /** The entries, or a {@code NameTable[]} of children. */
   private volatile @Nullable Object[] slots = new Object[MIN_CAPACITY];
 
+  /** Includes the entries of the children. */
   private int size;
 
   /** Entries and markers. At most half of the slots are used. */
@@ -32,6 +46,10 @@ final class NameTable {
   /** Unlike {@link String#hashCode}, this has no collisions that are easy to construct. */
   static int hash(ObjectKey object, String name) {
     return (int) HASHER.hashCharsToLong(name) + object.objectId().hashCode();
+  }
+
+  private static NameTable child(NameTable[] children, int hash, int depth) {
+    return children[(hash << (CHILD_BITS * depth)) >>> (Integer.SIZE - CHILD_BITS)];
   }
 
   int size() {
@@ -45,6 +63,9 @@ final class NameTable {
   @Nullable
   CrdtHandle get(String name, int hash) {
     @Nullable Object[] table = slots;
+    for (int depth = 0; table instanceof NameTable[] children; depth++) {
+      table = child(children, hash, depth).slots;
+    }
     int mask = table.length - 1;
     for (int index = hash & mask; ; index = (index + 1) & mask) {
       Object entry = read(table, index);
@@ -61,67 +82,133 @@ final class NameTable {
 
   /** Adds a replica whose name is not present. */
   void add(CrdtHandle replica) {
-    if (2 * (used + 1) > slots.length) {
-      resize(size + 1);
+    add(replica, 0);
+  }
+
+  private void add(CrdtHandle replica, int depth) {
+    if (!(slots instanceof NameTable[]) && 2 * (used + 1) > slots.length) {
+      if (capacityFor(size + 1) > MAX_CAPACITY && depth < MAX_DEPTH) {
+        split(depth);
+      } else {
+        resize(size + 1);
+      }
     }
-    used += insert(slots, replica) ? 1 : 0;
+    if (slots instanceof NameTable[] children) {
+      child(children, replica.hashCode(), depth).add(replica, depth + 1);
+    } else {
+      used += insert(slots, replica) ? 1 : 0;
+    }
     size++;
   }
 
   /** Replaces an entry by another replica of the same name, or removes it if that is null. Does nothing if it is not present. */
   void replace(CrdtHandle replica, @Nullable CrdtHandle successor) {
+    var unused = replace(replica, successor, 0);
+  }
+
+  /** Returns false if the entry is not present. */
+  private boolean replace(CrdtHandle replica, @Nullable CrdtHandle successor, int depth) {
     @Nullable Object[] table = slots;
+    boolean isPresent = table instanceof NameTable[] children
+        ? child(children, replica.hashCode(), depth).replace(replica, successor, depth + 1)
+        : overwrite(table, replica, successor == null ? REMOVED : successor);
+    // Children are merged at about the size at which they would shrink themselves.
+    if (isPresent
+        && successor == null
+        && --size < (table instanceof NameTable[] ? MAX_CAPACITY : table.length) / 16) {
+      resize(size);
+    }
+    return isPresent;
+  }
+
+  private static boolean overwrite(@Nullable Object[] table, CrdtHandle replica, Object entry) {
     int mask = table.length - 1;
     for (int index = replica.hashCode() & mask;
         read(table, index) != null;
         index = (index + 1) & mask) {
       if (replica.equals(read(table, index))) {
-        SLOT.setVolatile(table, index, successor == null ? REMOVED : successor);
-        if (successor == null && --size < table.length / 16) {
-          resize(size);
-        }
-        return;
+        SLOT.setVolatile(table, index, entry);
+        return true;
       }
     }
+    return false;
   }
 
   /** Returns the entries. It may include some that are removed meanwhile, and miss some that are added. */
   Iterator<CrdtHandle> iterator() {
-    @Nullable Object[] table = slots;
-    return new Iterator<>() {
-      private int index;
-      private @Nullable CrdtHandle next;
+    return new Entries(slots);
+  }
 
-      @Override
-      public boolean hasNext() {
-        while (next == null && index < table.length) {
+  private static final class Entries implements Iterator<CrdtHandle> {
+    /** Null unless the table has children. */
+    private @Nullable Deque<NameTable> unvisited;
+
+    private @Nullable Object[] table = {};
+    private int index;
+    private @Nullable CrdtHandle next;
+
+    private Entries(@Nullable Object[] root) {
+      enter(root);
+    }
+
+    private void enter(@Nullable Object[] slots) {
+      if (slots instanceof NameTable[] children) {
+        unvisited = unvisited == null ? new ArrayDeque<>() : unvisited;
+        unvisited.addAll(Arrays.asList(children));
+      } else {
+        table = slots;
+        index = 0;
+      }
+    }
+
+    @Override
+    public boolean hasNext() {
+      while (next == null) {
+        if (index < table.length) {
           next = read(table, index++) instanceof CrdtHandle replica ? replica : null;
+        } else if (unvisited != null && !unvisited.isEmpty()) {
+          enter(unvisited.removeLast().slots);
+        } else {
+          return false;
         }
-        return next != null;
       }
+      return true;
+    }
 
-      @Override
-      public CrdtHandle next() {
-        CrdtHandle found = hasNext() ? next : null;
-        if (found == null) {
-          throw new NoSuchElementException();
-        }
-        next = null;
-        return found;
+    @Override
+    public CrdtHandle next() {
+      CrdtHandle found = hasNext() ? next : null;
+      if (found == null) {
+        throw new NoSuchElementException();
       }
-    };
+      next = null;
+      return found;
+    }
   }
 
   /** Leaves at least an eighth of the slots for additions before the next resize, so their cost is amortised. */
-  private void resize(int entries) {
+  private static int capacityFor(int entries) {
     int capacity = MIN_CAPACITY;
     while (3L * capacity < 8L * entries) {
       capacity *= 2;
     }
-    @Nullable Object[] table = new Object[capacity];
+    return capacity;
+  }
+
+  private void resize(int entries) {
+    @Nullable Object[] table = new Object[capacityFor(entries)];
     iterator().forEachRemaining(replica -> insert(table, replica));
     used = size;
     slots = table;
+  }
+
+  private void split(int depth) {
+    NameTable[] children = new NameTable[1 << CHILD_BITS];
+    Arrays.setAll(children, index -> new NameTable());
+    iterator()
+        .forEachRemaining(
+            replica -> child(children, replica.hashCode(), depth).add(replica, depth + 1));
+    slots = children;
   }
 
   /** Returns true if the replica took an empty slot rather than a marker's. */

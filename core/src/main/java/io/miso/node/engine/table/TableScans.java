@@ -63,7 +63,7 @@ public final class TableScans {
     return names;
   }
 
-  private List<String> namesInMemory(ObjectKey object) {
+  List<String> namesInMemory(ObjectKey object) {
     List<String> inMemory = new ArrayList<>();
     table.forEachHere(object, replica -> inMemory.add(replica.key().name()));
     return inMemory;

@@ -74,6 +74,36 @@ final class HeapGaugeCoreTest {
   }
 
   @Test
+  void largeHeapWithLittleData_isCollectedLongBeforeItIsFull() {
+    HeapGauge small = new HeapGauge(80, true);
+    small.look(inMiB(40, 40), 0);
+
+    assertThat(small.look(inMiB(130, 40), 1)).isFalse();
+    assertThat(gauge.look(inMiB(140, 40), 2)).as("another collector").isFalse();
+    assertThat(small.look(inMiB(140, 40), 2)).isTrue();
+  }
+
+  @Test
+  void largeHeap_isNotCollectedWhileDataFillsIt_norDuringItsDeletion() {
+    HeapGauge small = new HeapGauge(80, true);
+    small.look(inMiB(40, 40), 0);
+    small.setMinDataBytes(400L << 20);
+    assertThat(small.look(inMiB(900, 40), 1)).isFalse();
+
+    small.setMinDataBytes(0);
+    assertThat(small.look(inMiB(900, 40), 2)).isFalse();
+
+    for (int i = 0; i < 1_200; i++) {
+      small.setMinDataBytes(0);
+    }
+    assertThat(small.look(inMiB(900, 40), 3)).isTrue();
+  }
+
+  private static HeapUse inMiB(long used, long live) {
+    return new HeapUse(used << 20, live << 20, 8L << 30, 1);
+  }
+
+  @Test
   void collectionForAClient_isRequestedOnlyAfterUsageHasGrown_evenIfTheJvmIgnoresIt() {
     look(50, 40, 1, 0);
     assertThat(gauge.askIfWorthwhile()).isFalse();

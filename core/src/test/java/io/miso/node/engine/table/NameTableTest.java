@@ -8,10 +8,12 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -61,6 +63,32 @@ final class NameTableTest {
     }
 
     assertThat(seen).containsOnlyOnceElementsOf(staying);
+  }
+
+  @Test
+  void largeTable_keepsEveryEntry_whileItIsSplitAndMerged() {
+    List<CrdtHandle> staying =
+        IntStream.range(0, 200).mapToObj(number -> replica("stays-" + number)).toList();
+    List<CrdtHandle> passing = IntStream.range(0, 500_000)
+        .mapToObj(number -> replica("passes-" + number))
+        .toList();
+    staying.forEach(table::add);
+    passing.forEach(table::add);
+    Set<CrdtHandle> seen = new HashSet<>();
+    Iterator<CrdtHandle> all = table.iterator();
+    while (seen.size() < 1_000) {
+      seen.add(all.next());
+    }
+
+    assertThat(table.size()).isEqualTo(500_200);
+    assertThat(passing).allMatch(replica -> replica.equals(get(replica.key().name())));
+    passing.forEach(replica -> table.replace(replica, null));
+    all.forEachRemaining(seen::add);
+
+    assertThat(table.size()).isEqualTo(200);
+    assertThat(table.iterator()).toIterable().containsExactlyInAnyOrderElementsOf(staying);
+    assertThat(staying).allMatch(seen::contains);
+    assertThat(get("passes-0")).isNull();
   }
 
   private @Nullable CrdtHandle get(String name) {

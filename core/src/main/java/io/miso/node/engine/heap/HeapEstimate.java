@@ -1,4 +1,4 @@
-package io.miso.node.engine;
+package io.miso.node.engine.heap;
 
 import io.miso.crdt.CellBased;
 import io.miso.crdt.Crdt;
@@ -11,7 +11,7 @@ import io.miso.node.engine.types.SetView;
 public final class HeapEstimate {
 
   /** The handle, key and metadata of a replica, and its place in the table. */
-  private static final long REPLICA_BYTES = 350;
+  public static final long REPLICA_BYTES = 350;
 
   /** The objects of one element in a decoded state, and its places in the indexes. */
   private static final long ELEMENT_BYTES = 220;
