@@ -178,6 +178,16 @@ public final class MisoNode implements AutoCloseable {
     return lives.heap().isFull();
   }
 
+  /** Returns an estimate of the heap that this process uses, without garbage. */
+  public long liveHeapBytes() {
+    return lives.heap().liveBytes();
+  }
+
+  /** Returns an estimate of the heap that the CRDTs in memory take. */
+  public long dataHeapBytes() {
+    return lives.heap().replicaBytes();
+  }
+
   /** Returns the budget for the memory that clients hold. It is internal, and serves the Redis port. */
   public ClientMemory clientMemory() {
     return lives.heap().clients();

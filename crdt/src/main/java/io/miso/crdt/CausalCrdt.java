@@ -448,6 +448,11 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
   }
 
   @Override
+  public final int entryCount() {
+    return store.breadth();
+  }
+
+  @Override
   public final boolean equals(Object other) {
     return this == other
         || (other instanceof CausalCrdt<?, ?> that

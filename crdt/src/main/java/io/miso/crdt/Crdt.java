@@ -149,6 +149,9 @@ public sealed interface Crdt<S extends Crdt<S>> permits CausalCrdt {
   /** Returns an estimate of the encoded size in bytes, in at most O(number of replicas) time. */
   long weight();
 
+  /** Returns the number of stored entries, such as live dots and counter totals. The heap of a state grows with it. */
+  int entryCount();
+
   /**
    * Returns all observed dots. For a delta, these are exactly the dots that it adds or removes.
    * Counters do not use dots, so their context is empty.

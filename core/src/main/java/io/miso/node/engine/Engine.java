@@ -132,6 +132,7 @@ public final class Engine {
 
   /** Adds what an earlier process left on disk. Call this before any operation. Reads the disk. */
   public void load(SavedCopies saved) {
+    scope.heap().measureReplicasBy(table::heapBytes);
     StoredReplicas stored = scope.durability().stored();
     table.start().forEach(scope.replication()::held);
     Map<ObjectKey, Map<String, List<SavedCrdt>>> objects = new LinkedHashMap<>();

@@ -396,7 +396,7 @@ final class ObjectCore {
       saved.loaded().accept(replica);
       replica.packIfSmall();
       loaded.add(replica);
-      scope().heap().loaded(replica.published().weight());
+      scope().heap().loaded(replica.published());
       shard().evictor.entered();
     }
     scope().table().loaded(replicas, loaded, stored.digests());
@@ -701,7 +701,7 @@ final class ObjectCore {
     Published last = replica.published();
     crdts -= last.isLive() ? 1 : 0;
     shard().databases.conflicts.dropped(replica);
-    scope().heap().unloaded(last.weight());
+    scope().heap().unloaded(last);
     boolean mayBeStored = scope().durability().keeps();
     if (mayBeStored) {
       replicas.hide(crdt);
@@ -739,7 +739,7 @@ final class ObjectCore {
     shard().unseen.evicted(replica);
     scope().versions().dropped(replica.published().version());
     replica.on(Event.EVICT);
-    scope().heap().unloaded(replica.published().weight());
+    scope().heap().unloaded(replica.published());
     return true;
   }
 

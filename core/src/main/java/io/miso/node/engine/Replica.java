@@ -107,7 +107,7 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
     }
     Shard shard = object.shard();
     if (before.version() > 0) {
-      shard.scope.table().resized(next.weight() - before.weight());
+      shard.scope.table().changed(before, next);
     }
     if (!shard.largeJoins.isEmpty() && next.version() != before.version()) {
       shard.largeJoins.forEach(join -> join.published(this, delta));

@@ -25,9 +25,6 @@ final class Sweeper {
   /** Evicting or packing a replica counts as this many visits. */
   private static final int SHRINK_COST = 20;
 
-  /** A replica that expires within this time is evicted only if live data fills the heap. It would be written, read and removed again within seconds. */
-  private static final long SOON_MS = 10_000;
-
   /** Per pass and function, this many evicted replicas are loaded to be handed over. */
   private static final int MAX_HANDED_OVER = 1_000;
 
@@ -253,9 +250,7 @@ final class Sweeper {
     if (replica.pending != null || replica.object.isPinned(replica.key().name())) {
       return;
     }
-    boolean expiresSoon = replica.published().nextMs() - SOON_MS <= shard.clock.millis();
-    boolean tight =
-        expiresSoon ? scope.heap().isTightWithoutGarbage() : scope.heap().isTight();
+    boolean tight = scope.heap().isTight();
     long idleMs = tight ? 0 : idleAfterMs();
     boolean unchanged = shard.clock.steadyMillis() >= replica.quietAtMs() + idleMs;
     if (unchanged && !replica.hasUnconfirmedResults()) {

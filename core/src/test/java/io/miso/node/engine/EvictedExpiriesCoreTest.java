@@ -29,21 +29,6 @@ final class EvictedExpiriesCoreTest {
         .doesNotContain(LifeCycle.EVICTED, LifeCycle.PASSIVATED);
   }
 
-  @Test
-  void replicaThatExpiresSoon_isEvictedOnlyIfLiveDataFillsTheHeap() throws IOException {
-    add("soon", 9_000);
-    add("later", 60_000);
-
-    node.time.heap.tighten(true, false);
-    passSeconds(3);
-    assertThat(node.engine.lifeCycle(counter("soon"))).isEqualTo(LifeCycle.PASSIVATED);
-    assertThat(node.engine.lifeCycle(counter("later"))).isEqualTo(LifeCycle.EVICTED);
-
-    node.time.heap.tighten(true, true);
-    passSeconds(3);
-    assertThat(node.engine.lifeCycle(counter("soon"))).isEqualTo(LifeCycle.EVICTED);
-  }
-
   private void add(String name, long ttlMs) {
     node.apply(
         counter(name),

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miso.crdt.PNCounter;
 import io.miso.node.TestNodes;
 import io.miso.node.engine.heap.HeapUse;
+import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.Intake;
 import io.miso.node.engine.tombstone.Holders;
 import io.miso.node.operation.CrdtKey;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Evicted replicas cannot fill the heap by coming back. */
 final class LoadLimitsCoreTest {
-  private static final int COUNTERS = 5_000;
+  private static final int COUNTERS = 7_000;
   private static final CrdtKey LAST = numbered(COUNTERS - 1);
 
   private final TestEngine node = TestEngine.withDisk("");
@@ -85,7 +86,8 @@ final class LoadLimitsCoreTest {
         .forEach(number -> node.apply(numbered(number), new Update.Expire(100_000, true)));
     node.evict(LAST);
     setFull(true);
-    node.time.heap.loaded(1 << 30);
+    IntStream.range(0, 1_000_000)
+        .forEach(each -> node.time.heap.loaded(Published.empty(LAST.type(), true)));
 
     node.time.passes(15_000);
     assertThat(node.objects.table().countHere("f")).isZero();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Value;
+import io.miso.grpc.replication.v1.CrdtAddress;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.LocalChange;
 import io.miso.node.operation.CrdtKey;
@@ -144,6 +145,22 @@ final class SendOrderCoreTest {
     assertThat(Copies.in(node.objects.table())
             .isRecent(Frames.address(OBJECT, FIRST.name()), node.time.nowMs))
         .isTrue();
+  }
+
+  @Test
+  void nameThatOnlyAPeerHasChanged_needsNoCommitBeforeItsFetchIsAnswered() throws IOException {
+    TestEngine node = TestEngine.withDisk("");
+    Copies copies = Copies.in(node.objects.table());
+    CrdtAddress name = Frames.address(OBJECT, FIRST.name());
+
+    node.join(FIRST, 5);
+    assertThat(copies.isRecent(name, node.time.nowMs)).isFalse();
+    assertThat(copies.areOwnChangesSaved(name)).isTrue();
+
+    node.increment(FIRST);
+    node.join(FIRST, 6);
+    assertThat(copies.isRecent(name, node.time.nowMs)).isTrue();
+    assertThat(copies.areOwnChangesSaved(name)).isFalse();
   }
 
   @Test

@@ -120,7 +120,10 @@ record InfoReport(
 
   private void memory(InfoText text) {
     Runtime jvm = Runtime.getRuntime();
-    text.addSize("used_memory", jvm.totalMemory() - jvm.freeMemory())
+    long withGarbage = jvm.totalMemory() - jvm.freeMemory();
+    text.addSize("used_memory", Math.min(withGarbage, context.node().liveHeapBytes()))
+        .add("used_memory_dataset", context.node().dataHeapBytes())
+        .add("allocator_allocated", withGarbage)
         .addSize("maxmemory", 0)
         .add("maxmemory_policy", "noeviction")
         .add("mem_clients_normal", statistics().bufferedBytes.get())

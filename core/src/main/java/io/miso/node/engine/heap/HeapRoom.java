@@ -1,5 +1,6 @@
 package io.miso.node.engine.heap;
 
+import io.miso.node.engine.replica.Published;
 import io.miso.node.settings.ClientMemory;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -30,7 +31,7 @@ public final class HeapRoom {
 
   private volatile boolean full;
   private volatile boolean tight;
-  private volatile boolean onlyGarbage;
+  private volatile long otherBytes;
   private volatile boolean ample;
   private volatile boolean emptying;
   private final LongAdder left = new LongAdder();
@@ -68,9 +69,9 @@ public final class HeapRoom {
   }
 
   /** Counts a replica that was read from disk into memory. */
-  public void loaded(long weight) {
+  public void loaded(Published state) {
     if (full) {
-      loadedBytes.addAndGet(HeapEstimate.REPLICA_BYTES + weight);
+      loadedBytes.addAndGet(HeapEstimate.of(state));
     }
   }
 
@@ -79,15 +80,25 @@ public final class HeapRoom {
     replicaBytes = source;
   }
 
-  /** Returns the heap that the replicas in memory take at least. */
-  long replicaBytes() {
+  /** Returns the estimated heap of the replicas in memory. */
+  public long replicaBytes() {
     return replicaBytes.getAsLong();
   }
 
+  /** Returns the estimated heap that is in use, without garbage. */
+  public long liveBytes() {
+    return Math.max(0, otherBytes + replicaBytes());
+  }
+
+  /** Sets how much more heap is live than the {@link #replicaBytes}. It is negative if those are overestimated. */
+  void setOtherBytes(long bytes) {
+    otherBytes = bytes;
+  }
+
   /** Counts a replica that was evicted or dropped. */
-  public void unloaded(long weight) {
+  public void unloaded(Published state) {
     if (full) {
-      loadedBytes.updateAndGet(bytes -> Math.max(0, bytes - HeapEstimate.REPLICA_BYTES - weight));
+      loadedBytes.updateAndGet(bytes -> Math.max(0, bytes - HeapEstimate.of(state)));
     }
   }
 
@@ -100,11 +111,6 @@ public final class HeapRoom {
     return tight;
   }
 
-  /** Returns true if the heap {@link #isTight}, and was so even after its last full collection. */
-  public boolean isTightWithoutGarbage() {
-    return tight && !onlyGarbage;
-  }
-
   /** Returns true if so much of the heap is free that evicting an idle replica gains nothing. */
   public boolean isAmple() {
     return ample;
@@ -115,11 +121,6 @@ public final class HeapRoom {
   }
 
   public void tighten(boolean isTight) {
-    tighten(isTight, isTight);
-  }
-
-  public void tighten(boolean isTight, boolean isTightWithoutGarbage) {
-    onlyGarbage = !isTightWithoutGarbage;
     tight = isTight;
   }
 

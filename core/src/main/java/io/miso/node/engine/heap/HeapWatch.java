@@ -21,12 +21,6 @@ public final class HeapWatch implements Runnable {
   public static final Duration INTERVAL = Duration.ofMillis(100);
 
   /**
-   * The heap that a few seconds of writes to distinct replicas take. Idle replicas are evicted
-   * immediately if the headroom falls below this, or below half of the limit if that is less.
-   */
-  private static final long SPARE_BYTES = 256L << 20;
-
-  /**
    * The heap counts as emptying for this long after an eviction, because idle replicas are evicted
    * one by one.
    */
@@ -62,7 +56,7 @@ public final class HeapWatch implements Runnable {
   private final HeapGauge gauge;
   private final NodeClock clock;
   private final int percent;
-  private final long budget;
+  private final MemoryBudget budget;
   private long left;
   private long leftMs;
 
@@ -79,7 +73,7 @@ public final class HeapWatch implements Runnable {
         new HeapGauge(percent, pools.stream().anyMatch(pool -> pool.getName().equals(FILLED_POOL)));
     this.clock = clock;
     this.percent = percent;
-    this.budget = budget;
+    this.budget = new MemoryBudget(room, budget);
   }
 
   @Override
@@ -106,9 +100,7 @@ public final class HeapWatch implements Runnable {
       resizeClientMemory(allowed - use.used());
     }
     room.see(use, gauge.isFull());
-    long tightBytes = budget > 0 ? budget : allowed - Math.min(allowed / 2, SPARE_BYTES);
-    room.tighten(use.used() > tightBytes, use.live() > tightBytes || gauge.isFull());
-    room.setAmple(budget == 0 && allowed - use.used() > Math.max(allowed / 2, 2 * SPARE_BYTES));
+    budget.update(use, allowed);
     if (gauge.isFull() && !wasFull) {
       LOG.warn(
           "heap limit exceeded: {} MB live after GC, limit is {}% of {} MB (miso.limits.heap). Rejecting writes that need more memory;"

@@ -34,7 +34,8 @@ public final class Published implements Encodable {
   private final boolean isEmptyWithDeadline;
   private final boolean isSmall;
   private final boolean hasLocalChanges;
-  private final long weight;
+  private final int weight;
+  private final int entryCount;
   private final long version;
   private final long joinedVersion;
   private final @Nullable ReplicaId replica;
@@ -88,7 +89,8 @@ public final class Published implements Encodable {
     this.shown = expires ? visible : null;
     this.live = visible.isLive();
     this.isEmptyWithDeadline = !live && expires && visible.isEmptyWithDeadline();
-    this.weight = state.weight();
+    this.weight = (int) Math.min(Integer.MAX_VALUE, state.weight());
+    this.entryCount = state.entryCount();
     this.isSmall = isSmall(state);
     this.hasLocalChanges = hasLocalChanges;
     this.asOfMs = asOfMs;
@@ -108,6 +110,7 @@ public final class Published implements Encodable {
     this.live = other.live;
     this.isEmptyWithDeadline = other.isEmptyWithDeadline;
     this.weight = other.weight;
+    this.entryCount = other.entryCount;
     this.isSmall = other.isSmall;
     this.hasLocalChanges = other.hasLocalChanges;
     this.asOfMs = other.asOfMs;
@@ -310,7 +313,12 @@ public final class Published implements Encodable {
     return !was;
   }
 
-  /** Returns the {@link Crdt#weight} of the state. */
+  /** Returns the {@link Crdt#entryCount} of the state. */
+  public int entryCount() {
+    return entryCount;
+  }
+
+  /** Returns the {@link Crdt#weight} of the state, up to 2 GiB. */
   public long weight() {
     return weight;
   }

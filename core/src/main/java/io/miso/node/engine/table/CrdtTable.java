@@ -57,17 +57,22 @@ public final class CrdtTable {
 
   public CrdtTable(HeapRoom heap) {
     this.watches = new Watches(this::watchedBy, heap::isFull, heap.clients());
-    heap.measureReplicasBy(bytes::sum);
   }
 
-  /** Counts a change in the weight of a replica in memory. */
-  public void resized(long weight) {
-    bytes.add(weight);
+  /** Returns the estimated heap of the written replicas in memory. */
+  public long heapBytes() {
+    return bytes.sum();
+  }
+
+  /** Counts the change of a written replica in memory. */
+  public void changed(Published before, Published after) {
+    bytes.add(HeapEstimate.of(after) - HeapEstimate.of(before));
   }
 
   /** @param sign 1 if the replica enters memory, and -1 if it leaves */
   private void countBytes(CrdtHandle replica, int sign) {
-    bytes.add(sign * (HeapEstimate.REPLICA_BYTES + replica.published().weight()));
+    bytes.add(
+        sign * (HeapEstimate.of(replica.published()) + replica.key().name().length()));
   }
 
   /** Returns the replica if it is in memory. It may be one that was only read. */
