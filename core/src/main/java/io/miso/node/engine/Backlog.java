@@ -101,9 +101,10 @@ final class Backlog {
     return names.isEmpty();
   }
 
-  boolean isLoading(String name) {
+  /** Returns true if a peer's state for the name has to wait for a load, or must pin the name to repair it. */
+  boolean isLoadingOrDamaged(String name) {
     Name entry = names.isEmpty() ? null : names.get(name);
-    return entry != null && entry.loading;
+    return entry != null && (entry.loading || entry.damaged != null);
   }
 
   /** Returns true if a fetch of the name has just completed. */
@@ -134,7 +135,7 @@ final class Backlog {
   boolean admit(String name, Request request, boolean writes) {
     Name entry = names.get(name);
     if (entry == null || !entry.isBlocked()) {
-      if (needsLoad(name)) {
+      if (!isLoaded(name) && needsWorker(object, name)) {
         if (!shard.throttle.holdsLoad(object, name)) {
           entry = load(name, shard.workers.loader());
         } else if (entry == null || !entry.overdue) {
@@ -252,7 +253,7 @@ final class Backlog {
     };
     for (String name : all) {
       Name entry = entry(name);
-      if (entry.loading || needsLoad(name)) {
+      if (entry.loading || (!entry.loaded && isOffHeap(object, name))) {
         load(name, shard.workers.bulkLoader()).afterLoad.add(next);
       } else {
         next.run();
@@ -319,26 +320,33 @@ final class Backlog {
     return !object.isFetched(name) && mode(name, request) == RestoreMode.READS;
   }
 
-  private boolean needsLoad(String name) {
+  private boolean isLoaded(String name) {
     Name entry = names.get(name);
-    return (entry == null || !entry.loaded) && isOffHeap(object, name);
+    return entry != null && entry.loaded;
   }
 
-  /** Returns true if using the name takes a disk read, or a long decoding or sorting. */
+  /** Like {@link #isOffHeap}, for a local request, which may also need the order of the state. */
+  static boolean needsWorker(ObjectCore object, String name) {
+    CrdtHandle replica = object.replicas.any(name);
+    return replica == null ? isOffHeap(object, name) : isSlowToUse(replica.published());
+  }
+
+  /** Returns true if using the name takes a disk read or a long decoding. */
   static boolean isOffHeap(ObjectCore object, String name) {
     CrdtHandle replica = object.replicas.any(name);
     return replica == null
         ? !name.equals(WHOLE_OBJECT) && object.scope().table().needsDisk(object.replicas, name)
-        : isSlowToUse(replica.published());
+        : isSlowToUnpack(replica.published());
   }
 
-  /** Returns true if a worker has to decode or sort the state before it is used. Later states inherit the sorting. */
+  /** Returns true if a worker has to decode or sort the state before a local request uses it. Later states inherit the sorting. */
   static boolean isSlowToUse(Published state) {
-    if (state.weight() <= MAX_DECODED_ON_LOOP) {
-      return false;
-    }
-    return state.isPacked()
-        || (state.weight() > MAX_SORTED_ON_LOOP && SortedIndexes.isMissing(state.shown()));
+    return isSlowToUnpack(state)
+        || (state.weight() > MAX_SORTED_ON_LOOP && SortedIndexes.isMissing(state.state()));
+  }
+
+  private static boolean isSlowToUnpack(Published state) {
+    return state.isPacked() && state.weight() > MAX_DECODED_ON_LOOP;
   }
 
   private Name load(String name, Mailbox<Runnable> worker) {
@@ -351,7 +359,7 @@ final class Backlog {
           worker,
           () -> {
             if (packed != null) {
-              var unused = SortedIndexes.build(packed.published().shown());
+              var unused = SortedIndexes.build(packed.published().state());
               return new Loaded(0, StoredName.NONE);
             }
             StoredReplicas stored = shard.scope.durability().stored();

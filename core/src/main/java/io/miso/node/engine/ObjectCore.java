@@ -349,7 +349,7 @@ final class ObjectCore {
 
   private boolean areLoaded(List<String> names) {
     for (String name : names) {
-      if ((backlog != null && backlog.isLoading(name)) || Backlog.isOffHeap(this, name)) {
+      if ((backlog != null && backlog.isLoadingOrDamaged(name)) || Backlog.isOffHeap(this, name)) {
         return false;
       }
     }

@@ -93,7 +93,7 @@ final class TransactionWaits {
     }
     Admission admission = new Admission(name, writes, isBlind);
     pending++;
-    if (Backlog.isOffHeap(object, name)) {
+    if (Backlog.needsWorker(object, name)) {
       pin(object, name);
       queuedLoads.add(() -> admission.load(object));
       startLoads();

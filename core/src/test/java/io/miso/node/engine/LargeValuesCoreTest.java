@@ -48,18 +48,27 @@ final class LargeValuesCoreTest {
   }
 
   @Test
-  void largeSortedSet_isSortedBeforeItsNextUse_andStaysSorted() {
+  void largeSortedSet_isSortedForItsFirstLocalUse_andStaysSorted() {
     TestEngine node = new TestEngine("");
-    node.join(BOARD, scores(20_000));
-    assertThat(Backlog.isSlowToUse(node.replica(BOARD).published())).isTrue();
+    node.join(BOARD, scores(10_000));
+    node.join(BOARD, late(1));
+    assertThat(board(node).isSorted()).as("only peers have used it").isFalse();
 
-    node.join(
-        BOARD,
-        ScoredSet.empty().put(new ReplicaId(8, 8, 1), 1, Value.of("late"), 1).delta());
+    node.apply(BOARD, new Update.Expire(100_000, true));
+    node.join(BOARD, late(2));
 
-    CellBased state = (CellBased) node.replica(BOARD).published().state();
-    assertThat(state.size()).isEqualTo(20_001);
-    assertThat(state.isSorted()).isTrue();
+    assertThat(board(node).size()).isEqualTo(10_002);
+    assertThat(board(node).isSorted()).isTrue();
+  }
+
+  private static CellBased board(TestEngine node) {
+    return (CellBased) node.replica(BOARD).published().state();
+  }
+
+  private static ScoredSet late(int writer) {
+    return ScoredSet.empty()
+        .put(new ReplicaId(8, 8, writer), 1, Value.of("late-" + writer), 1)
+        .delta();
   }
 
   private static ScoredSet scores(int count) {

@@ -14,7 +14,7 @@ final class MemoryBudget {
 
   private final HeapRoom room;
   private final long configuredBytes;
-  private long collections = -1;
+  private long live = -1;
 
   /** @param configuredBytes 0 to derive the budget from the heap limit */
   MemoryBudget(HeapRoom room, long configuredBytes) {
@@ -24,9 +24,10 @@ final class MemoryBudget {
 
   /** Takes a measurement, and tells the {@link HeapRoom} the result. */
   void update(HeapUse use, long limitBytes) {
-    if (use.collections() != collections) {
-      collections = use.collections();
-      room.setOtherBytes((collections == 0 ? use.used() : use.live()) - room.replicaBytes());
+    // G1 also counts its young collections, which do not measure the live data.
+    if (use.live() != live) {
+      live = use.live();
+      room.setOtherBytes((live == 0 ? use.used() : live) - room.replicaBytes());
     }
     long bytes = Math.min(use.used(), room.liveBytes());
     long budget =

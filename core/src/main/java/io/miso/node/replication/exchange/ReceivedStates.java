@@ -21,7 +21,7 @@ public record ReceivedStates(List<EncodedStates> encoded, List<List<Incoming>> p
   /** Many times the size of a range that a node compresses. */
   private static final long MAX_RANGE_BYTES = 4 << 20;
 
-  private static final long MAX_STATES = 65_536;
+  private static final long MAX_COMPRESSED_STATES = 65_536;
 
   /**
    * Decodes the result of {@link Frames#states}.
@@ -34,15 +34,15 @@ public record ReceivedStates(List<EncodedStates> encoded, List<List<Incoming>> p
     List<List<Incoming>> parts = new ArrayList<>(encoded.size());
     long bytesLeft = maxBytes;
     long inflatedLeft = MAX_COMPRESSED_BYTES;
-    long states = 0;
+    long compressedStates = 0;
     for (EncodedStates each : encoded) {
-      states += Math.max(1, Integer.toUnsignedLong(each.getCount()));
-      if (states > MAX_STATES) {
-        throw new MalformedStateException("a frame has more than " + MAX_STATES + " states");
+      boolean isCompressed = each.getInflatedBytes() != 0;
+      compressedStates += isCompressed ? Math.max(1, Integer.toUnsignedLong(each.getCount())) : 0;
+      if (compressedStates > MAX_COMPRESSED_STATES) {
+        throw new MalformedStateException(
+            "a frame has more than " + MAX_COMPRESSED_STATES + " compressed states");
       }
-      long limit = each.getInflatedBytes() == 0
-          ? Integer.MAX_VALUE
-          : Math.min(inflatedLeft, MAX_RANGE_BYTES);
+      long limit = isCompressed ? Math.min(inflatedLeft, MAX_RANGE_BYTES) : Integer.MAX_VALUE;
       parts.add(LogCodec.decode(each, Math.min(bytesLeft, limit)));
       bytesLeft -= LogCodec.plainBytes(each);
       inflatedLeft -= each.getInflatedBytes();

@@ -23,9 +23,9 @@ public record FetchReply(
 
   private static final long MAX_BYTES = 1 << 20;
 
-  /** Returns the total weight of the states in one frame. */
+  /** Returns the total weight of the states in one frame. Encoded text may be three times as large. */
   public static long room(long maxFrameBytes) {
-    return Math.min(maxFrameBytes / 2, MAX_BYTES);
+    return Math.min(maxFrameBytes / 4, MAX_BYTES);
   }
 
   public static FetchReply of(List<Copies.Copy> replicas, long maxWeight) {

@@ -13,9 +13,6 @@ import java.util.function.Consumer;
  * transaction that exceeds a batch takes several entries, and such a delta is split into {@link Parts}.
  */
 public final class LogWriter {
-  /** With the rest of its batch, a transaction of this many records stays within the limit of a receiver. */
-  private static final int MAX_TRANSACTION_RECORDS = 50_000;
-
   private final String function;
   private final long batchBytes;
   private final List<LogEntry> entries = new ArrayList<>();
@@ -83,11 +80,10 @@ public final class LogWriter {
     for (int i = 0; i < records.size(); i++) {
       weight += records.get(i).weight();
     }
-    boolean fits = weight <= maxWeight && records.size() <= MAX_TRANSACTION_RECORDS;
-    if (fits) {
+    if (weight <= maxWeight) {
       add(records, weight);
     }
-    return fits;
+    return weight <= maxWeight;
   }
 
   private void add(List<LogRecord> records, long weight) {

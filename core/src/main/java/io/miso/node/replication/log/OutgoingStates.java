@@ -19,7 +19,7 @@ public final class OutgoingStates {
 
   private final Map<String, OfFunction> functions = new LinkedHashMap<>(2);
 
-  /** @param isFull false for a delta */
+  /** Adds a state, or a delta if it is not full. */
   public OutgoingStates add(CrdtKey key, Encodable state, boolean isFull) {
     OfFunction states =
         functions.computeIfAbsent(key.object().function(), same -> new OfFunction());

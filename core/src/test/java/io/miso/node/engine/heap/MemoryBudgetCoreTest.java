@@ -39,6 +39,13 @@ final class MemoryBudgetCoreTest {
   }
 
   @Test
+  void collectionThatMeasuresNoLiveData_keepsTheEstimate() {
+    assertThat(isTight(40, 70, 0, 1)).isFalse();
+    assertThat(isTight(61, 150, 0, 2)).isTrue();
+    assertThat(room.liveBytes()).isEqualTo(81);
+  }
+
+  @Test
   void fullHeap_isTight() {
     room.see(new HeapUse(20, 20, 200, 0), true);
     assertThat(isTight(0, 20, 20, 0)).isTrue();

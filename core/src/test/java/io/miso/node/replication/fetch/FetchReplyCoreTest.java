@@ -52,7 +52,7 @@ final class FetchReplyCoreTest {
     copies.put(A, counted(1), true);
     copies.put(B, counted(1), true);
 
-    FetchReply reply = reply("", 2 * LogRecord.weight(A, counted(1).weight()));
+    FetchReply reply = reply("", 4 * LogRecord.weight(A, counted(1).weight()));
 
     assertThat(names(reply)).containsExactly("a");
     assertThat(reply.left()).containsExactly(B);
@@ -61,7 +61,8 @@ final class FetchReplyCoreTest {
   @Test
   void reply_fitsThePeersFrames_howeverLongTheNames() {
     for (int i = 0; i < 1000; i++) {
-      copies.put(new CrdtKey(OBJECT, i + "x".repeat(200), CrdtType.PNCOUNTER), counted(1), true);
+      copies.put(
+          new CrdtKey(OBJECT, i + "\u8a9e".repeat(200), CrdtType.PNCOUNTER), counted(1), true);
     }
 
     FetchReply reply = reply("", 64 * 1024);

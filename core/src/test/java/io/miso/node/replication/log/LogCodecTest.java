@@ -92,7 +92,7 @@ final class LogCodecTest {
     Batch many =
         Batch.newBuilder().addEncoded(range.toBuilder().setCount(70_000)).build();
     assertThatThrownBy(() -> ReceivedStates.decode(many.getEncodedList(), 1 << 20))
-        .hasMessageContaining("more than 65536 states");
+        .hasMessageContaining("more than 65536 compressed states");
     assertThatThrownBy(
             () -> LogCodec.decode(range.toBuilder().setInflatedBytes(100).build(), 1 << 20))
         .hasMessageContaining("inflated size");

@@ -1,5 +1,6 @@
 package io.miso.node.replication.peer;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.CounterEntry;
@@ -98,7 +99,8 @@ final class ShippingCoreTest {
     Batch batch = shipping.next(0).orElseThrow().getBatch();
 
     assertThat(batch.getEncodedList()).extracting(EncodedStates::getCount).containsExactly(5, 1);
-    assertThat(batch.toByteString().toStringUtf8()).doesNotContain(OBJECT.objectId());
+    assertThat(batch.getEncoded(0).getRecords().toString(ISO_8859_1))
+        .doesNotContain(OBJECT.objectId());
     assertThat(Batches.plain(batch).getUpdatesList().stream().map(Batches::key)).isEqualTo(keys);
   }
 
