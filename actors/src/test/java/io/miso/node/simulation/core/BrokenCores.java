@@ -34,6 +34,7 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.RestoreMode;
 import io.miso.node.replication.exchange.Batches;
 import io.miso.node.replication.exchange.Frames;
+import io.miso.node.replication.log.OutgoingStates;
 import io.miso.node.replication.stream.StreamHandler;
 import io.miso.node.replication.stream.StreamLink;
 import io.miso.node.settings.NodeSettings;
@@ -391,10 +392,11 @@ final class BrokenCores {
           FetchAnswer.newBuilder().setFirst(frame.getFetchRequest().getFirst());
       for (CrdtAddress asked : Frames.spelledOut(frame.getFetchRequest().getAddressesList())) {
         for (CrdtHandle replica : life.table().here(Frames.object(asked), asked.getName())) {
-          answer.addUpdates(Batches.update(replica.key(), replica.published().state(), true));
+          answer.addAllStates(
+              new OutgoingStates().add(replica.key(), replica.published(), true).encode());
         }
       }
-      if (answer.getUpdatesCount() > 0) {
+      if (answer.getStatesCount() > 0) {
         link.send(PeerFrame.newBuilder().setFetchAnswer(answer).build());
       }
     }

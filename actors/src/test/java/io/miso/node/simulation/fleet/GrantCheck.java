@@ -8,14 +8,11 @@ import io.miso.grpc.replication.v1.DigestList;
 import io.miso.grpc.replication.v1.EncodedStates;
 import io.miso.grpc.replication.v1.Goodbye;
 import io.miso.grpc.replication.v1.PeerFrame;
-import io.miso.node.codec.MalformedStateException;
 import io.miso.node.engine.replica.Published;
-import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.exchange.Frames;
-import io.miso.node.replication.exchange.ReceivedBatch;
 import io.miso.node.replication.log.LogCodec;
 import io.miso.node.site.Grant;
 import java.util.HashMap;
@@ -70,7 +67,7 @@ final class GrantCheck implements Fleet.Observer {
         check.accept(Frames.object(address));
       }
     } else if (value instanceof EncodedStates encoded) {
-      decode(encoded).forEach(state -> check.accept(state.key().object()));
+      LogCodec.decodeOwn(encoded).forEach(state -> check.accept(state.key().object()));
     } else if (value instanceof ChannelMessage message) {
       check.accept(Fleet.object(message.getChannel().toStringUtf8()));
     } else if (value instanceof DigestList digests) {
@@ -79,14 +76,6 @@ final class GrantCheck implements Fleet.Observer {
       values.forEach(each -> visit(each, check));
     } else if (value instanceof Message message && !(value instanceof CrdtState)) {
       message.getAllFields().values().forEach(each -> visit(each, check));
-    }
-  }
-
-  private static List<Incoming> decode(EncodedStates encoded) {
-    try {
-      return LogCodec.decode(encoded, ReceivedBatch.MAX_ENCODED_BYTES);
-    } catch (MalformedStateException e) {
-      throw new AssertionError("a log entry does not survive its encoding", e);
     }
   }
 }
