@@ -1,5 +1,6 @@
 package io.miso.node.socket;
 
+import io.miso.node.identity.NodeClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.SelectableChannel;
@@ -49,7 +50,7 @@ public final class SocketLoop extends AbstractExecutorService {
   private static final int TASKS_PER_POLL = 32;
 
   /** They are also polled once tasks have run for this long. */
-  private static final long MAX_NANOS_PER_POLL = 1_000_000;
+  private static final long MAX_MICROS_PER_POLL = 1_000;
 
   private static final int SCRATCH_BYTES = 64 * 1024;
 
@@ -57,6 +58,7 @@ public final class SocketLoop extends AbstractExecutorService {
   private final AtomicBoolean isSleeping = new AtomicBoolean();
   private final CountDownLatch terminated = new CountDownLatch(1);
   private final Consumer<SelectionKey> dispatch;
+  private final NodeClock clock = NodeClock.system();
   private final Gate gate;
   private final Thread thread;
   private volatile @Nullable Selector selector;
@@ -139,15 +141,16 @@ public final class SocketLoop extends AbstractExecutorService {
   }
 
   private void runTasks() {
-    long startNanos = System.nanoTime();
-    for (int left = TASKS_PER_POLL;
-        left > 0 && System.nanoTime() - startNanos < MAX_NANOS_PER_POLL;
-        left--) {
+    long endMicros = clock.steadyMicros() + MAX_MICROS_PER_POLL;
+    for (int left = TASKS_PER_POLL; left > 0; left--) {
       Runnable task = tasks.poll();
       if (task == null) {
         return;
       }
       runAnnounced(task);
+      if (clock.steadyMicros() >= endMicros) {
+        return;
+      }
     }
   }
 

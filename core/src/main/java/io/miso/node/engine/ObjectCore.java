@@ -9,6 +9,7 @@ import io.miso.node.engine.replica.Operation;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.Durability;
+import io.miso.node.engine.table.HeapEstimate;
 import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.engine.table.LocalChange;
 import io.miso.node.engine.table.ObjectReplicas;
@@ -396,7 +397,7 @@ final class ObjectCore {
       saved.loaded().accept(replica);
       replica.packIfSmall();
       loaded.add(replica);
-      scope().heap().loaded(replica.published());
+      scope().heap().loaded(HeapEstimate.of(replica.published()));
       shard().evictor.entered();
     }
     scope().table().loaded(replicas, loaded, stored.digests());
@@ -701,7 +702,7 @@ final class ObjectCore {
     Published last = replica.published();
     crdts -= last.isLive() ? 1 : 0;
     shard().databases.conflicts.dropped(replica);
-    scope().heap().unloaded(last);
+    scope().heap().unloaded(HeapEstimate.of(last));
     boolean mayBeStored = scope().durability().keeps();
     if (mayBeStored) {
       replicas.hide(crdt);
@@ -739,7 +740,7 @@ final class ObjectCore {
     shard().unseen.evicted(replica);
     scope().versions().dropped(replica.published().version());
     replica.on(Event.EVICT);
-    scope().heap().unloaded(replica.published());
+    scope().heap().unloaded(HeapEstimate.of(replica.published()));
     return true;
   }
 

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miso.crdt.PNCounter;
 import io.miso.node.TestNodes;
 import io.miso.node.engine.heap.HeapUse;
-import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.Intake;
 import io.miso.node.engine.tombstone.Holders;
 import io.miso.node.operation.CrdtKey;
@@ -86,8 +85,7 @@ final class LoadLimitsCoreTest {
         .forEach(number -> node.apply(numbered(number), new Update.Expire(100_000, true)));
     node.evict(LAST);
     setFull(true);
-    IntStream.range(0, 1_000_000)
-        .forEach(each -> node.time.heap.loaded(Published.empty(LAST.type(), true)));
+    node.time.heap.loaded(1 << 30);
 
     node.time.passes(15_000);
     assertThat(node.objects.table().countHere("f")).isZero();

@@ -1,7 +1,7 @@
 package io.miso.redis.admin;
 
 import io.miso.crdt.Crdt;
-import io.miso.node.engine.heap.HeapEstimate;
+import io.miso.node.engine.table.HeapEstimate;
 import io.miso.redis.command.Call;
 import io.miso.redis.command.Flag;
 import io.miso.redis.command.KeySpec;

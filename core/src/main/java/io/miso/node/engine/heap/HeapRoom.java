@@ -1,6 +1,5 @@
 package io.miso.node.engine.heap;
 
-import io.miso.node.engine.replica.Published;
 import io.miso.node.settings.ClientMemory;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -35,7 +34,7 @@ public final class HeapRoom {
   private volatile boolean ample;
   private volatile boolean emptying;
   private final LongAdder left = new LongAdder();
-  private volatile LongSupplier replicaBytes = () -> 0;
+  private volatile LongSupplier replicas = () -> 0;
 
   private volatile long spareReplicas = Long.MAX_VALUE;
   private volatile Seen seen = new Seen(new HeapUse(0, 0, 0, 0), false);
@@ -69,20 +68,20 @@ public final class HeapRoom {
   }
 
   /** Counts a replica that was read from disk into memory. */
-  public void loaded(Published state) {
+  public void loaded(long replicaBytes) {
     if (full) {
-      loadedBytes.addAndGet(HeapEstimate.of(state));
+      loadedBytes.addAndGet(replicaBytes);
     }
   }
 
   /** Sets the source of {@link #replicaBytes}. It replaces that of the node's previous id. */
   public void measureReplicasBy(LongSupplier source) {
-    replicaBytes = source;
+    replicas = source;
   }
 
   /** Returns the estimated heap of the replicas in memory. */
   public long replicaBytes() {
-    return replicaBytes.getAsLong();
+    return replicas.getAsLong();
   }
 
   /** Returns the estimated heap that is in use, without garbage. */
@@ -96,9 +95,9 @@ public final class HeapRoom {
   }
 
   /** Counts a replica that was evicted or dropped. */
-  public void unloaded(Published state) {
+  public void unloaded(long replicaBytes) {
     if (full) {
-      loadedBytes.updateAndGet(bytes -> Math.max(0, bytes - HeapEstimate.of(state)));
+      loadedBytes.updateAndGet(bytes -> Math.max(0, bytes - replicaBytes));
     }
   }
 

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
-import io.miso.node.engine.heap.HeapEstimate;
 import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.StoredReplicas.Digest;

@@ -1,4 +1,4 @@
-package io.miso.node.engine.heap;
+package io.miso.node.engine.table;
 
 import io.miso.crdt.Crdt;
 import io.miso.node.engine.replica.Published;
