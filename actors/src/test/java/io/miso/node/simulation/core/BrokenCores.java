@@ -34,6 +34,7 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.RestoreMode;
 import io.miso.node.replication.exchange.Batches;
 import io.miso.node.replication.exchange.Frames;
+import io.miso.node.replication.legacy.LegacyFrames;
 import io.miso.node.replication.log.OutgoingStates;
 import io.miso.node.replication.stream.StreamHandler;
 import io.miso.node.replication.stream.StreamLink;
@@ -210,7 +211,7 @@ final class BrokenCores {
           if (!frame.hasRightsAnswer()) {
             return sound.onFrame(frame);
           }
-          PeerFrame.Builder doubled = frame.toBuilder();
+          PeerFrame.Builder doubled = LegacyFrames.toMessages(frame).toBuilder();
           doubled
               .getRightsAnswerBuilder()
               .getUpdatesBuilderList()

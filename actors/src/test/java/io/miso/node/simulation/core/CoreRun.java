@@ -209,7 +209,8 @@ final class CoreRun {
     long dueMs = Math.max(
         settings.collectAfter().toMillis(),
         ROUNDS_TO_FORGET * settings.repairInterval().toMillis());
-    long end = world.time().nowMs() + dueMs;
+    // A node whose clock is behind the writer's keeps expired data longer by the difference.
+    long end = world.time().nowMs() + dueMs + quiet.clockSpreadMs();
     while (world.time().nowMs() < end) {
       if (calls) {
         workload.keepCalling();

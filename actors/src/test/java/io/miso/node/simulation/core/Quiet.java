@@ -7,6 +7,7 @@ import io.miso.node.operation.CrdtKey;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -67,6 +68,12 @@ final class Quiet {
       }
     }
     return Optional.empty();
+  }
+
+  /** Returns the largest difference between the clocks of two nodes. */
+  long clockSpreadMs() {
+    LongSummaryStatistics times = lives().stream().mapToLong(NodeLife::timeMs).summaryStatistics();
+    return times.getMax() - times.getMin();
   }
 
   /** Fails where something does not hold now. */
