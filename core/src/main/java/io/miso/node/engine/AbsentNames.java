@@ -36,6 +36,6 @@ final class AbsentNames {
 
   private void forget(Replica replica) {
     replicas.remove(replica);
-    replica.object.reconsider(replica);
+    replica.object().reconsider(replica);
   }
 }

@@ -72,17 +72,17 @@ final class Balancer {
       return;
     }
     Group group = groups.computeIfAbsent(
-        replica.object.function.name, name -> new Group(replica.object.function.use));
+        replica.object().function.name, name -> new Group(replica.object().function.use));
     checkSoon(group.counters.computeIfAbsent(replica, same -> new Entry(replica, group)));
     schedule();
   }
 
   void remove(Replica replica) {
-    Group group = groups.get(replica.object.function.name);
+    Group group = groups.get(replica.object().function.name);
     if (group != null && group.counters.remove(replica) != null) {
       pending.remove(replica);
       if (group.counters.isEmpty()) {
-        groups.remove(replica.object.function.name);
+        groups.remove(replica.object().function.name);
       }
     }
   }

@@ -51,7 +51,7 @@ final class CrdtCore implements RightsFetch.Effects, SpreadEffects {
 
   CrdtCore(Replica replica) {
     this.replica = replica;
-    this.shard = replica.object.shard();
+    this.shard = replica.object().shard();
     this.rights = Rights.of(
         replica.updater(), shard.clock, shard.scope.settings().restore().timeout(), this, this);
   }
@@ -61,12 +61,15 @@ final class CrdtCore implements RightsFetch.Effects, SpreadEffects {
     if (replica.key().type() != CrdtType.BOUNDED_COUNTER) {
       return null;
     }
-    return replica.actor == null && replica.hasContent() ? new CrdtCore(replica) : replica.actor;
+    return replica.actor() == null && replica.hasContent()
+        ? new CrdtCore(replica)
+        : replica.actor();
   }
 
   /** Returns the nodes to which the next updates of a bounded counter can move rights. */
   static Recipients recipients(Replica replica) {
-    return requireNonNull((replica.actor == null ? new CrdtCore(replica) : replica.actor).rights)
+    return requireNonNull(
+            (replica.actor() == null ? new CrdtCore(replica) : replica.actor()).rights)
         .recipients();
   }
 
@@ -93,9 +96,9 @@ final class CrdtCore implements RightsFetch.Effects, SpreadEffects {
   /** Returns the actor, and activates the replica if necessary. */
   Actor activate() {
     if (actor == null) {
-      actor = replica.object.activate().startChild(this);
+      actor = replica.object().activate().startChild(this);
       replica.on(Event.ACTIVATE);
-      replica.actor = this;
+      replica.setActor(this);
       replica.published().unpack();
       replica.usage = Usage.plus(replica.usage, 0, shard.clock.steadyMillis());
     }
@@ -110,13 +113,14 @@ final class CrdtCore implements RightsFetch.Effects, SpreadEffects {
       return false;
     }
     requireNonNull(actor).stop();
-    replica.actor = null;
+    replica.setActor(null);
     replica.on(Event.PASSIVATE);
     replica.packIfSmall();
+    shard.compactor.add(replica);
     if (!replica.hasContent()) {
       replica.on(Event.EMPTY);
     }
-    replica.object.reconsider(replica);
+    replica.object().reconsider(replica);
     return true;
   }
 
@@ -134,7 +138,7 @@ final class CrdtCore implements RightsFetch.Effects, SpreadEffects {
     if (own.keepsAll(operation)) {
       operation.refuse(new Refused(Reason.RIGHTS, "", "this node is waiting for rights itself"));
     } else if (!own.holds(operation)) {
-      own.perform(operation, ready -> replica.object.perform(replica, ready));
+      own.perform(operation, ready -> replica.object().perform(replica, ready));
       if (operation instanceof GiveRights gift && !gift.isBalancing()) {
         shard.balancer.postpone(replica);
       }
@@ -175,9 +179,9 @@ final class CrdtCore implements RightsFetch.Effects, SpreadEffects {
   @Override
   public void resume() {
     for (int left = waiting.size(); left > 0; left--) {
-      replica.object.applyNow(replica, waiting.remove());
+      replica.object().applyNow(replica, waiting.remove());
     }
-    replica.object.settle(replica);
+    replica.object().settle(replica);
   }
 
   /** Returns true if dropping the replica would lose rights; they are then offered to the peers. */
@@ -241,7 +245,7 @@ final class CrdtCore implements RightsFetch.Effects, SpreadEffects {
   }
 
   private void runIfActive(Runnable action) {
-    if (replica.actor == this) {
+    if (replica.actor() == this) {
       action.run();
     }
   }

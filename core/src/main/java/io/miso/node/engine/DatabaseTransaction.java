@@ -237,8 +237,8 @@ public final class DatabaseTransaction {
     boolean found = false;
     for (CrdtHandle each : changes.object.replicas.ofName(name)) {
       Crdt<?> visible = changes.visible(each);
-      if (types.test(each.key().type()) && (visible.isLive() || visible.isEmptyWithDeadline())) {
-        Changes replica = changes.of(name, each.key().type());
+      if (types.test(each.type()) && (visible.isLive() || visible.isEmptyWithDeadline())) {
+        Changes replica = changes.of(name, each.type());
         require(replica.make(DELETE));
         changes.count(visible.isLive(), replica);
         found |= visible.isLive();

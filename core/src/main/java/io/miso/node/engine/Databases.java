@@ -82,7 +82,7 @@ public final class Databases {
 
   void published(Replica replica, Published before, Published after) {
     conflicts.update(replica);
-    if (listener == null || isCommitting || !replica.object.key().isDatabase()) {
+    if (listener == null || isCommitting || !replica.object().key().isDatabase()) {
       return;
     }
     boolean lostContent = before.isLive() && !after.isLive();

@@ -522,7 +522,7 @@ public final class Engine {
     if (handle == null || !handle.hasContent()) {
       ifInMemory(key, replica -> {
         Optional.ofNullable(replica.sessions()).ifPresent(own -> own.confirmed(session, number));
-        replica.object.settle(replica);
+        replica.object().settle(replica);
       });
     }
   }

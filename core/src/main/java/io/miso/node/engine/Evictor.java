@@ -60,33 +60,33 @@ final class Evictor {
     List<Replica> replicas = batch;
     batch = new ArrayList<>();
     awaited += replicas.size();
-    List<Published> states = replicas.stream().map(Replica::published).toList();
+    long[] versions =
+        replicas.stream().mapToLong(each -> each.published().version()).toArray();
     scope
         .durability()
         .stored()
-        .checkpoint(replicas, () -> shard.tell(() -> checkpointed(replicas, states)));
+        .checkpoint(replicas, () -> shard.tell(() -> checkpointed(replicas, versions)));
   }
 
-  @SuppressWarnings("ReferenceEquality") // the replica and its state must be the same instances
-  private void checkpointed(List<Replica> replicas, List<Published> states) {
+  private void checkpointed(List<Replica> replicas, long[] versions) {
     awaited -= replicas.size();
     for (int i = 0; i < replicas.size(); i++) {
       Replica replica = replicas.get(i);
-      if (replica.published() == states.get(i)
+      if (replica.published().version() == versions[i]
           && (replica.state() == LifeCycle.PASSIVATED || replica.state() == LifeCycle.TOMBSTONE)
-          && replica.pending == null
-          && !replica.object.isPinned(replica.key().name())) {
+          && replica.pending() == null
+          && !replica.object().isPinned(replica)) {
         if (!evict(replica)) {
           pack(replica);
         }
-        replica.object.release();
+        replica.object().release();
       }
     }
     shard.sweeper.resume();
   }
 
   private boolean evict(Replica replica) {
-    if (!replica.object.evict(replica)) {
+    if (!replica.object().evict(replica)) {
       return false;
     }
     scope.heap().left();

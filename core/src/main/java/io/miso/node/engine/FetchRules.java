@@ -45,7 +45,7 @@ final class FetchRules {
     Published latest = replica.published();
     return replica.namesakes().isEmpty()
         && latest.isLive()
-        && replica.key().type() == CrdtType.COUNTING_REGISTER
+        && replica.type() == CrdtType.COUNTING_REGISTER
         && !Backlog.isSlowToUse(latest)
         && ((CountingRegister) changes.decoded(replica).state()).isAssigned();
   }

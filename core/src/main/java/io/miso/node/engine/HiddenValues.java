@@ -105,8 +105,8 @@ final class HiddenValues {
   /** A value with a write after the deadline is a new use of the name, and is left out. */
   private static List<CrdtHandle> hiddenUntil(Replica owner, long deadlineMs) {
     return owner.namesakes().stream()
-        .filter(each -> each.key().type().number() > owner.key().type().number())
-        .filter(each -> each.hasContent() && DataTypes.of(each.key().type()).canExpire())
+        .filter(each -> each.type().number() > owner.type().number())
+        .filter(each -> each.hasContent() && DataTypes.of(each.type()).canExpire())
         .filter(each -> isWrittenBefore(each.published().shown(), deadlineMs))
         .toList();
   }
@@ -116,6 +116,6 @@ final class HiddenValues {
   }
 
   private static long nowMs(Replica replica) {
-    return replica.object.shard().clock.millis();
+    return replica.object().shard().clock.millis();
   }
 }

@@ -10,12 +10,11 @@ final class LastDecoded {
   private @Nullable Published decoded;
 
   /** Like {@link Published#decoded}. */
-  @SuppressWarnings("ReferenceEquality") // the same version
   Published of(Published version) {
     if (!version.isSmall()) {
       return version;
     }
-    if (version != record || decoded == null) {
+    if (!version.isSameAs(record) || decoded == null) {
       record = version;
       decoded = version.decoded();
     }

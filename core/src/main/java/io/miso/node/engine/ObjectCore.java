@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Invariant: the replicas of one name are all in memory, or all evicted.
  */
-final class ObjectCore {
+final class ObjectCore implements CrdtHandle.Owner {
   private static final Logger LOG = LoggerFactory.getLogger(ObjectCore.class);
 
   final Shard.Function function;
@@ -71,8 +71,19 @@ final class ObjectCore {
     this.replicas = scope().table().open(key);
   }
 
-  ObjectKey key() {
+  @Override
+  public ObjectKey key() {
     return replicas.key();
+  }
+
+  @Override
+  public Durability durability() {
+    return scope().durability();
+  }
+
+  @Override
+  public void expanded(CrdtHandle replica) {
+    shard().compactor.add((Replica) replica);
   }
 
   Shard shard() {
@@ -116,6 +127,11 @@ final class ObjectCore {
     return backlog != null && backlog.has(name);
   }
 
+  /** Like {@link #isPinned(String)}, but decodes the name only if any is pinned. */
+  boolean isPinned(Replica replica) {
+    return backlog != null && !backlog.isEmpty() && backlog.has(replica.key().name());
+  }
+
   void apply(Request.OnCrdt request) {
     CrdtKey crdt = request.key();
     Replica replica = (Replica) replicas.get(crdt.name(), crdt.type(), request.hash());
@@ -135,7 +151,7 @@ final class ObjectCore {
   /** The quick check for the common case; {@link Backlog#admit} decides all others. */
   boolean isReady(Replica replica, boolean writes, boolean isBlind) {
     return (replica.isFetched() || (isBlind && acceptsBlindWrites()))
-        && !isPinned(replica.key().name())
+        && !isPinned(replica)
         && !Backlog.isSlowToUse(replica.published())
         && !(writes && shard().throttle.mayHold());
   }
@@ -397,6 +413,7 @@ final class ObjectCore {
       saved.loaded().accept(replica);
       replica.packIfSmall();
       loaded.add(replica);
+      expanded(replica);
       scope().heap().loaded(HeapEstimate.of(replica.published()));
       shard().evictor.entered();
     }
@@ -556,8 +573,8 @@ final class ObjectCore {
 
   /** Returns the innermost debouncer that has an actor: the CRDT's, the object's or the shard's. */
   Debouncer debouncerFor(Replica replica, Duration interval) {
-    if (replica.actor != null) {
-      return replica.actor.debouncer(interval);
+    if (replica.actor() != null) {
+      return replica.actor().debouncer(interval);
     }
     Debouncer own = actor == null ? null : actor.debouncer(interval);
     return own != null ? own : shard().debouncer(interval);
@@ -638,6 +655,7 @@ final class ObjectCore {
   void contentChanged(Replica replica, Published before) {
     countContent((replica.hasContent() ? 1 : 0) - (before.isLive() ? 1 : 0));
     if (before.version() == 0) {
+      expanded(replica);
       shard().absent.remove(replica);
       shard().evictor.entered();
       shard().unseen.refresh();
@@ -685,7 +703,7 @@ final class ObjectCore {
   /** Removes an absent replica, unless a request or a session still needs it. */
   void forget(Replica replica) {
     shard().absent.remove(replica);
-    if (!isPinned(replica.key().name()) && !replica.hasUnconfirmedResults()) {
+    if (!isPinned(replica) && !replica.hasUnconfirmedResults()) {
       shard().sessions.forget(replica);
       replicas.remove(replica);
     }
@@ -694,7 +712,7 @@ final class ObjectCore {
   /** Removes a replica without an actor from memory and disk, unless it has unsent changes or results that must stay on disk. */
   void drop(Replica replica) {
     boolean hasResults = replica.hasUnconfirmedResults();
-    if (replica.pending != null || (hasResults && scope().durability().isStrict())) {
+    if (replica.pending() != null || (hasResults && scope().durability().isStrict())) {
       return;
     }
     replica.on(Event.DROP);
@@ -733,7 +751,7 @@ final class ObjectCore {
     if (isPinned(Backlog.WHOLE_OBJECT) || !scope().table().evict(replicas, replica, era)) {
       return false;
     }
-    assert replica.isSaved() && replica.pending == null
+    assert replica.isSaved() && replica.pending() == null
         : replica.key() + " is evicted with unsaved or unsent changes";
     shard().expiries.remove(replica);
     shard().sessions.forget(replica);

@@ -183,7 +183,7 @@ final class ObjectTransaction implements Transaction {
     }
     Runnable next = Engine.countdown(attempts.size(), action);
     for (Attempts each : attempts.values()) {
-      CrdtCore counter = each.replica().actor;
+      CrdtCore counter = each.replica().actor();
       if (counter == null) {
         next.run();
       } else {

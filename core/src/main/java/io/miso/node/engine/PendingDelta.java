@@ -25,7 +25,7 @@ final class PendingDelta {
 
   PendingDelta(Replica replica, long sinceMs) {
     this.replica = replica;
-    this.group = replica.object.function.unsent.add(replica.object.shard().lastMark);
+    this.group = replica.object().function.unsent.add(replica.object().shard().lastMark);
     this.sinceMs = sinceMs;
   }
 

@@ -37,20 +37,15 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
 
   private static final LifeCycle[] STATES = LifeCycle.values();
 
-  final ObjectCore object;
+  /** What only a changing or active replica has. As fields, these would make each replica 8 bytes larger. */
+  private record Work(
+      @Nullable PendingDelta pending, @Nullable CrdtCore actor) {}
 
   /** An ordinal, which makes each replica 8 bytes smaller than a reference would. */
   private byte state;
 
   /** The low bits of the era to which the fetch status refers. All 32 would make each replica 8 bytes larger. */
   private volatile short era;
-
-  /** The local changes that have not been handed to replication. */
-  @Nullable
-  PendingDelta pending;
-
-  @Nullable
-  CrdtCore actor;
 
   /** See {@link Usage}. */
   int usage;
@@ -61,10 +56,36 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
   @SuppressWarnings("EnumOrdinal") // never stored or sent
   Replica(ObjectCore object, CrdtKey key, Published initial, LifeCycle state) {
     // Shares the object's key, because a request brings strings of its own.
-    super(new CrdtKey(object.key(), key.name(), key.type()), object.scope().durability(), initial);
-    this.object = object;
+    super(object, new CrdtKey(object.key(), key.name(), key.type()), initial);
     this.state = (byte) state.ordinal();
     this.era = (short) object.function.era;
+  }
+
+  ObjectCore object() {
+    return (ObjectCore) owner();
+  }
+
+  /** Returns the local changes that have not been handed to replication. */
+  @Nullable
+  PendingDelta pending() {
+    return attachment() instanceof Work work ? work.pending() : null;
+  }
+
+  @Nullable
+  CrdtCore actor() {
+    return attachment() instanceof Work work ? work.actor() : null;
+  }
+
+  void setPending(@Nullable PendingDelta pending) {
+    setWork(pending, actor());
+  }
+
+  void setActor(@Nullable CrdtCore actor) {
+    setWork(pending(), actor);
+  }
+
+  private void setWork(@Nullable PendingDelta pending, @Nullable CrdtCore actor) {
+    attach(pending == null && actor == null ? null : new Work(pending, actor));
   }
 
   LifeCycle state() {
@@ -77,18 +98,18 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
   }
 
   boolean isConsistent() {
-    return (actor != null) == (state() == LifeCycle.ACTIVE)
+    return (actor() != null) == (state() == LifeCycle.ACTIVE)
         && switch (state()) {
-          case ABSENT -> published().version() == 0 && pending == null;
+          case ABSENT -> published().version() == 0 && pending() == null;
           case PASSIVATED -> hasContent();
           case ACTIVE -> published().version() > 0;
           case TOMBSTONE -> isTombstone();
-          case EVICTED -> pending == null && expiryIndex < 0;
+          case EVICTED -> pending() == null && expiryIndex < 0;
         };
   }
 
   ReplicaUpdater updater() {
-    return new ReplicaUpdater(this, object.shard().updates);
+    return new ReplicaUpdater(this, object().shard().updates);
   }
 
   @Override
@@ -98,23 +119,26 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
       HiddenValues.beforeEmptied(this, next);
     }
     boolean isChange = next.version() != before.version() || (before.isLive() && !next.isLive());
-    if (isChange && !object.scope().durability().keeps()) {
-      setNumber(object.scope().table().numbers().open(), next);
+    if (isChange && !object().scope().durability().keeps()) {
+      setNumber(object().scope().table().numbers().open(), next);
     }
     super.publish(next, delta);
     if (next.version() == 0) {
       return;
     }
-    Shard shard = object.shard();
+    Shard shard = object().shard();
     if (before.version() > 0) {
       shard.scope.table().changed(before, next);
+      if (next.isSmall() && !before.isSmall()) {
+        shard.compactor.add(this);
+      }
     }
     if (!shard.largeJoins.isEmpty() && next.version() != before.version()) {
       shard.largeJoins.forEach(join -> join.published(this, delta));
     }
     if (before.version() == 0 || before.isLive() != next.isLive()) {
       on(next.isLive() ? Event.FILL : Event.EMPTY);
-      object.contentChanged(this, before);
+      object().contentChanged(this, before);
       if (next.isLive()) {
         // Readers on other threads must not take an expired namesake for the name's owner.
         HiddenValues.expireOwnerIfDue(this);
@@ -127,7 +151,7 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
     if (shard.scope.heap().isFull() && (!next.isLive() || next.weight() < before.weight())) {
       shard.scope.heap().left();
     }
-    if (key().type() == CrdtType.BOUNDED_COUNTER && next.version() != before.version()) {
+    if (type() == CrdtType.BOUNDED_COUNTER && next.version() != before.version()) {
       shard.balancer.changed(this);
     }
     shard.databases.published(this, before, next);
@@ -135,17 +159,17 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
     packIfSmall();
   }
 
-  /** Turns a small state into a record, unless the replica is busy. */
+  /** Encodes a small state, unless the replica is busy. The journal and the record copy those bytes. */
   void packIfSmall() {
     Published latest = published();
-    if (latest.isSmall() && actor == null) {
+    if (latest.isSmall() && actor() == null) {
       latest.pack();
     }
   }
 
   @Override
   public void setNumber(long next, Published state) {
-    object.replicas.function().lastNumbers.noteChange(next, state.isTombstone());
+    object().replicas.function().lastNumbers.noteChange(next, state.isTombstone());
     super.setNumber(next, state);
   }
 
@@ -160,7 +184,7 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
     }
     List<String> types = namesakes().stream()
         .filter(CrdtHandle::hasContent)
-        .map(each -> each.key().type().label())
+        .map(each -> each.type().label())
         .toList();
     if (types.size() > 1) {
       LOG.warn(
@@ -175,14 +199,14 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
 
   @Override
   public boolean isOfCurrentEra() {
-    return era == (short) object.function.era;
+    return era == (short) object().function.era;
   }
 
   /** Withdraws a fetch of an earlier era, so that peers see the next one only once its states are on disk. */
   void enterCurrentEra() {
     if (!isOfCurrentEra()) {
       setFetched(false);
-      era = (short) object.function.era;
+      era = (short) object().function.era;
     }
   }
 
@@ -202,7 +226,7 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
   @Override
   public void replicate(Crdt<?> delta, Versions versions) {
     if (isReplicated()) {
-      requireNonNull(pending).add(delta, versions);
+      requireNonNull(pending()).add(delta, versions);
     } else {
       var unused = withholdIfOnlyHere();
     }
@@ -210,10 +234,10 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
 
   /** Returns true if peers need the next delta. The replica then waits for a debouncer. */
   private boolean isReplicated() {
-    if (pending == null && object.needsDeltas(this)) {
+    if (pending() == null && object().needsDeltas(this)) {
       UnsentChanges.add(this);
     }
-    return pending != null;
+    return pending() != null;
   }
 
   /** Peers need not learn of the deletion of a CRDT that they never had. Returns true in that case. Thread-safe. */
@@ -232,14 +256,14 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
 
   @Override
   public SessionRecords recordsFor(SessionId session) {
-    return object.shard().sessions.recordsFor(this, session);
+    return object().shard().sessions.recordsFor(this, session);
   }
 
   @Override
   public @Nullable Refused refuseType() {
     for (CrdtHandle each : namesakes()) {
-      if (each.published().asOf(object.shard().clock.millis()).isLive()) {
-        return refuseUnlessOwner(each.key().type());
+      if (each.published().asOf(object().shard().clock.millis()).isLive()) {
+        return refuseUnlessOwner(each.type());
       }
     }
     return null;
@@ -261,32 +285,32 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
   @Nullable
   Replica viewed() {
     for (CrdtHandle each : namesakes()) {
-      Published latest = each.published().asOf(object.shard().clock.millis());
+      Published latest = each.published().asOf(object().shard().clock.millis());
       if (latest.isLive()) {
-        return each.key().type().isCellBased() && isViewOf(latest.shown()) ? (Replica) each : null;
+        return each.type().isCellBased() && isViewOf(latest.shown()) ? (Replica) each : null;
       }
     }
     return null;
   }
 
   boolean isViewOf(Crdt<?> owner) {
-    return owner.type() != key().type() && Views.as(key().type(), owner) != null;
+    return owner.type() != type() && Views.as(type(), owner) != null;
   }
 
   @Override
   public boolean storesResults() {
-    return object.scope().durability().isStrict();
+    return object().scope().durability().isStrict();
   }
 
   @Nullable
   Refused refuseUnlessOwner(CrdtType owner) {
-    return owner == key().type()
+    return owner == type()
         ? null
         : new Refused(
             Reason.WRONG_TYPE,
             NameFields.CRDT,
             "'" + key().name() + "' is of type " + owner.label() + ", not "
-                + key().type().label() + viewHint(owner));
+                + type().label() + viewHint(owner));
   }
 
   private static String viewHint(CrdtType owner) {
@@ -305,6 +329,6 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
 
   @Override
   public @Nullable Refused refuseCreation(@Nullable Update update) {
-    return hasContent() ? null : object.refuseCreation(key(), update, 0);
+    return hasContent() ? null : object().refuseCreation(key(), update, 0);
   }
 }

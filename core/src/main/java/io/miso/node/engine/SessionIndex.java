@@ -3,6 +3,8 @@ package io.miso.node.engine;
 import static java.util.Objects.requireNonNull;
 
 import io.miso.node.engine.replica.SessionRecords;
+import io.miso.node.engine.table.CrdtTable;
+import io.miso.node.engine.table.HeapEstimate;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.SessionId;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** The replicas of a shard that have records of each session, so that ending a session costs only what the session used. */
 final class SessionIndex {
@@ -21,6 +24,12 @@ final class SessionIndex {
 
   /** Recently ended sessions, whose last operations may still be waiting. */
   private final Set<SessionId> ended = new LinkedHashSet<>();
+
+  private final CrdtTable table;
+
+  SessionIndex(CrdtTable table) {
+    this.table = table;
+  }
 
   SessionRecords recordsFor(Replica replica, SessionId session) {
     SessionRecords records = replica.sessions();
@@ -32,7 +41,7 @@ final class SessionIndex {
     }
     if (records == null) {
       records = new SessionRecords();
-      replica.setSessions(records);
+      setRecords(replica, records);
     }
     index(session, replica);
     return records;
@@ -47,7 +56,7 @@ final class SessionIndex {
   void move(Replica dropped, Replica successor) {
     SessionRecords records = requireNonNull(dropped.sessions());
     forget(dropped);
-    successor.setSessions(records);
+    setRecords(successor, records);
     records.sessions().forEach(session -> index(session, successor));
   }
 
@@ -57,7 +66,7 @@ final class SessionIndex {
     if (records == null) {
       return;
     }
-    replica.setSessions(null);
+    setRecords(replica, null);
     records.sessions().forEach(session -> unindex(session, replica));
   }
 
@@ -74,7 +83,7 @@ final class SessionIndex {
     }
     for (Replica replica : List.copyOf(replicas.getOrDefault(session, Set.of()))) {
       // The records must outlast the session's queued operations, which may be retries.
-      Shard.route(replica.object, new Removal(replica.key(), session)::run);
+      Shard.route(replica.object(), new Removal(replica.key(), session)::run);
     }
   }
 
@@ -99,7 +108,7 @@ final class SessionIndex {
       records.remove(session);
       unindex(session, replica);
       if (records.isEmpty()) {
-        replica.setSessions(null);
+        setRecords(replica, null);
       }
       object.settle(replica);
     }
@@ -113,6 +122,15 @@ final class SessionIndex {
   /** Ends all sessions that fail the test. */
   void retain(Predicate<SessionId> isKnown) {
     replicas.keySet().stream().filter(isKnown.negate()).toList().forEach(this::end);
+  }
+
+  private void setRecords(Replica replica, @Nullable SessionRecords records) {
+    int change = (records == null ? 0 : 1) - (replica.sessions() == null ? 0 : 1);
+    table.addHeapBytes(change * HeapEstimate.SESSION_BYTES);
+    replica.setSessions(records);
+    if (records == null) {
+      replica.object().expanded(replica);
+    }
   }
 
   private void index(SessionId session, Replica replica) {

@@ -79,12 +79,13 @@ final class Shard {
   final Sweeper sweeper;
   final Evictor evictor;
   final UnseenReplicas unseen;
+  final Compactor compactor = new Compactor(this);
   final Balancer balancer = new Balancer(this);
   final DroppedReplicas dropped = new DroppedReplicas(this);
   final AbsentNames absent = new AbsentNames();
   final LastDecoded lastDecoded = new LastDecoded();
   final Databases databases = new Databases(this);
-  final SessionIndex sessions = new SessionIndex();
+  final SessionIndex sessions;
   final Set<ObjectActor> active = new LinkedHashSet<>();
   final Set<Backlog> waiting = new LinkedHashSet<>();
   final List<LargeJoin> largeJoins = new ArrayList<>();
@@ -119,6 +120,7 @@ final class Shard {
     this.expiries = new ExpiryQueue(clock);
     this.schedule = new SendSchedule(scope, clock);
     this.throttle = new Throttle(this);
+    this.sessions = new SessionIndex(scope.table());
     this.evictor = new Evictor(this);
     this.unseen = new UnseenReplicas(scope.births(), scope.replication());
     this.sweeper = new Sweeper(this);
@@ -347,7 +349,7 @@ final class Shard {
         due.updater().expire();
       }
       expiries.schedule(due);
-      due.object.settle(due);
+      due.object().settle(due);
     }
     actor.tell(this::expire);
   }

@@ -46,8 +46,8 @@ final class Shipment {
 
   private void take(PendingDelta delta, boolean isQueuing) {
     Replica replica = delta.replica;
-    replica.pending = null;
-    replica.object.function.unsent.remove(delta.group);
+    replica.setPending(null);
+    replica.object().function.unsent.remove(delta.group);
     Published after = replica.published();
     if (after.isTombstone()) {
       tombstones.add(replica);
@@ -66,7 +66,7 @@ final class Shipment {
     shard.scope.durability().whenSaved(() -> {
       shard.schedule.committedAfter(shard.scope.clock().steadyMillis() - takenMs);
       publish(shard.scope.replication());
-      shard.tellEach(tombstones, each -> each.object.reconsider(each));
+      shard.tellEach(tombstones, each -> each.object().reconsider(each));
     });
   }
 
@@ -83,7 +83,7 @@ final class Shipment {
         continue;
       }
       boolean isSameObject =
-          previous != null && previous.replica.object.equals(delta.replica.object);
+          previous != null && previous.replica.object().equals(delta.replica.object());
       boolean joinsPrevious = isSameObject && delta.isOfTransaction;
       ofObject = isSameObject ? ofObject + 1 : 0;
       boolean mayEndGroup = !isSameObject || (!joinsPrevious && ofObject >= MAX_GROUP);

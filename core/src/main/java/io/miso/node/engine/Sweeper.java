@@ -210,14 +210,14 @@ final class Sweeper {
     switch (replica.state()) {
       case PASSIVATED -> visitPassivated(replica);
       case TOMBSTONE -> visitTombstone(replica);
-      case ABSENT -> replica.object.settle(replica);
+      case ABSENT -> replica.object().settle(replica);
       case ACTIVE, EVICTED -> {}
     }
   }
 
   private void visitTombstone(Replica replica) {
     if (scope.tombstones().mayGo(replica, holders)) {
-      replica.object.drop(replica);
+      replica.object().drop(replica);
     } else if (shouldEvict(replica)) {
       visitsLeft -= SHRINK_COST;
       shard.evictor.shrink(replica);
@@ -230,10 +230,10 @@ final class Sweeper {
 
   private boolean shouldEvict(Replica tombstone) {
     return (scope.heap().isTight() || scope.tombstones().isOverdue(tombstone.tombstoneNumber()))
-        && tombstone.pending == null
+        && tombstone.pending() == null
         && tombstone.namesakes().isEmpty()
         && tombstone.mayLeave()
-        && !tombstone.object.isPinned(tombstone.key().name());
+        && !tombstone.object().isPinned(tombstone);
   }
 
   private long idleAfterMs() {
@@ -247,19 +247,20 @@ final class Sweeper {
   }
 
   private void visitPassivated(Replica replica) {
-    if (replica.pending != null || replica.object.isPinned(replica.key().name())) {
+    if (replica.pending() != null || replica.object().isPinned(replica)) {
       return;
     }
     boolean tight = scope.heap().isTight();
     long idleMs = tight ? 0 : idleAfterMs();
-    boolean unchanged = shard.clock.steadyMillis() >= replica.quietAtMs() + idleMs;
-    if (unchanged && !replica.hasUnconfirmedResults()) {
+    long quietMs = shard.clock.steadyMillis() - replica.quietAtMs();
+    boolean unchanged = quietMs >= idleMs;
+    if (quietMs >= Math.min(idleMs, shortestIdleAfterMs()) && !replica.hasUnconfirmedResults()) {
       shard.sessions.forget(replica);
     }
+
     if (isOffered(holders)) {
       // Bounded counters are never evicted, and may have to stay for their rights.
-      offered.merge(
-          functionName, replica.key().type() == CrdtType.BOUNDED_COUNTER ? 0 : 1, Integer::sum);
+      offered.merge(functionName, replica.type() == CrdtType.BOUNDED_COUNTER ? 0 : 1, Integer::sum);
 
     } else if ((unchanged
             && replica.published().endsUse()
@@ -282,17 +283,17 @@ final class Sweeper {
       if (mayHandOver(replica, now)
           && handover.isWithPeer(replica.number(), now.wanting(), nowMs)) {
         scope.replication().losesData(function);
-        replica.object.drop(replica);
-        replica.object.release();
+        replica.object().drop(replica);
+        replica.object().release();
       }
     }
   }
 
   private static boolean mayHandOver(Replica replica, Holders now) {
     if (replica.state() != LifeCycle.PASSIVATED
-        || replica.pending != null
+        || replica.pending() != null
         || !replica.isSaved()
-        || replica.object.isPinned(replica.key().name())) {
+        || replica.object().isPinned(replica)) {
       return false;
     }
     CrdtCore counter = CrdtCore.withRights(replica);

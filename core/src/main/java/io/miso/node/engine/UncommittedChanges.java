@@ -172,7 +172,7 @@ final class UncommittedChanges {
 
   Part part(String name, CrdtType type) {
     CrdtHandle any = any(name);
-    Replica replica = any != null && any.key().type() == type
+    Replica replica = any != null && any.type() == type
         ? (Replica) any
         : object.obtain(
             new CrdtKey(object.key(), name, type),

@@ -43,13 +43,14 @@ final class UnsentChanges implements Debouncer.Waiter {
 
   /** Gives a replica its {@link Replica#pending}. The caller must add a change to that. */
   static void add(Replica replica) {
-    assert replica.pending == null : "the unsent changes of " + replica.key() + " are overwritten";
-    ObjectCore object = replica.object;
+    assert replica.pending() == null
+        : "the unsent changes of " + replica.key() + " are overwritten";
+    ObjectCore object = replica.object();
     if (object.unsent == null) {
       object.unsent = new UnsentChanges(object);
     }
-    replica.pending = new PendingDelta(replica, object.shard().clock.steadyMillis());
-    object.unsent.schedule(replica.pending);
+    replica.setPending(new PendingDelta(replica, object.shard().clock.steadyMillis()));
+    object.unsent.schedule(replica.pending());
   }
 
   private void schedule(PendingDelta delta) {
@@ -89,7 +90,7 @@ final class UnsentChanges implements Debouncer.Waiter {
   private void release(Replica replica) {
     HeldBack held = heldBack.isEmpty() ? null : heldBack.remove(replica);
     if (held != null) {
-      deltas.add(requireNonNull(replica.pending));
+      deltas.add(requireNonNull(replica.pending()));
       if (timer == null || held.timer().dueMs() < timer.dueMs()) {
         waitFor(held.timer());
       }
@@ -107,9 +108,9 @@ final class UnsentChanges implements Debouncer.Waiter {
   }
 
   private static void addToTransaction(Replica replica) {
-    if (replica.pending != null) {
-      replica.pending.isOfTransaction = true;
-      requireNonNull(replica.object.unsent).release(replica);
+    if (replica.pending() != null) {
+      replica.pending().isOfTransaction = true;
+      requireNonNull(replica.object().unsent).release(replica);
     }
   }
 
@@ -117,8 +118,8 @@ final class UnsentChanges implements Debouncer.Waiter {
   static void send(Shard shard, List<Replica> replicas) {
     Shipment shipment = new Shipment(shard);
     for (Replica replica : replicas) {
-      if (replica.pending != null) {
-        UnsentChanges unsent = requireNonNull(replica.object.unsent);
+      if (replica.pending() != null) {
+        UnsentChanges unsent = requireNonNull(replica.object().unsent);
         unsent.release(replica);
         unsent.shipIn(shipment);
       }

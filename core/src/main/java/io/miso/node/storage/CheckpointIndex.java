@@ -229,7 +229,7 @@ final class CheckpointIndex implements StoredReplicas {
   public boolean release(CrdtHandle replica) {
     boolean released = !life.hasEnded() && isCurrent(replica);
     if (released) {
-      replica.checkpointState().release();
+      replica.pinCheckpointState().release();
     }
     return released;
   }

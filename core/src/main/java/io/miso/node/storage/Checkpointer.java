@@ -104,7 +104,7 @@ final class Checkpointer {
 
   private void stage(CrdtHandle replica, CheckpointBatch batch, PendingWrite write)
       throws IOException {
-    CheckpointState state = replica.checkpointState();
+    CheckpointState state = replica.pinCheckpointState();
     Published durable = replica.durable();
     List<Checkpoint> summaries = life.index.summaries(replica);
     if (summaries != null) {
@@ -127,6 +127,7 @@ final class Checkpointer {
           written.entry().dueMs(),
           life.index.repairEpoch(),
           plainDigest);
+      replica.unpinCheckpointState();
     });
   }
 

@@ -41,17 +41,17 @@ final class DirtyReplicas {
   }
 
   void add(CrdtHandle replica) {
-    replica.checkpointState().setDirtyIndex(replicas.size());
+    replica.setDirtyIndex(replicas.size());
     replicas.add(replica);
     peak = Math.max(peak, replicas.size());
   }
 
   void remove(CrdtHandle replica) {
-    int index = replica.checkpointState().dirtyIndex();
+    int index = replica.dirtyIndex();
     CrdtHandle last = replicas.remove(replicas.size() - 1);
     if (index < replicas.size()) {
       replicas.set(index, last);
-      last.checkpointState().setDirtyIndex(index);
+      last.setDirtyIndex(index);
     }
     if (peak > MIN_TRIMMED && replicas.size() < peak / 4) {
       replicas.trimToSize();
@@ -101,13 +101,13 @@ final class DirtyReplicas {
     CrdtHandle[] before = replicas.subList(cursor, groupedUntil).toArray(new CrdtHandle[0]);
     long[] order = new long[count];
     for (int i = 0; i < count; i++) {
-      order[i] = (long) before[i].key().object().objectId().hashCode() << Integer.SIZE | i;
+      order[i] = (long) before[i].objectKey().objectId().hashCode() << Integer.SIZE | i;
     }
     Arrays.sort(order);
     for (int i = 0; i < count; i++) {
       CrdtHandle replica = before[(int) order[i]];
       replicas.set(cursor + i, replica);
-      replica.checkpointState().setDirtyIndex(cursor + i);
+      replica.setDirtyIndex(cursor + i);
     }
   }
 }

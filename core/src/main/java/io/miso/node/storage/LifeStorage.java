@@ -327,7 +327,7 @@ final class LifeStorage implements Durability {
     }
     CheckpointBatch removals = new CheckpointBatch(checkpoints, write.batch);
     for (CrdtHandle replica : taken.dropped) {
-      CheckpointState state = replica.checkpointState();
+      CheckpointState state = replica.pinCheckpointState();
       state.release();
       if (state.exists() || state.isDirty()) {
         entry.addRemoval(number, replica.key());

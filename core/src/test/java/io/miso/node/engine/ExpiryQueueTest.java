@@ -26,7 +26,7 @@ final class ExpiryQueueTest {
   ExpiryQueueTest() {
     TestEngine node = new TestEngine("");
     node.increment(counter("a"));
-    object = ((Replica) node.replica(counter("a"))).object;
+    object = ((Replica) node.replica(counter("a"))).object();
   }
 
   @Test

@@ -38,7 +38,7 @@ final class LargeValuesCoreTest {
 
     node.join(BOARD, scores(10));
     node.increment(small);
-    assertThat(table.heapBytes() - large).isBetween(350L, 500L);
+    assertThat(table.heapBytes() - large).isBetween(100L, 200L);
 
     node.apply(small, new Update.Delete());
     node.commit();

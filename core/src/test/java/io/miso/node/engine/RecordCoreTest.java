@@ -11,6 +11,8 @@ import io.miso.crdt.ORSet;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.Value;
 import io.miso.node.engine.replica.Published;
+import io.miso.node.engine.table.CheckpointState;
+import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.watch.Watch;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Update;
@@ -18,7 +20,7 @@ import io.miso.node.operation.WatchedNames;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/** A small passivated CRDT is held as its encoding. */
+/** A small passivated CRDT is one record. */
 final class RecordCoreTest {
   private static final CrdtKey COUNTER = counter("counter");
   private static final CrdtKey SET = new CrdtKey(OBJECT, "set", CrdtType.OR_SET);
@@ -31,13 +33,16 @@ final class RecordCoreTest {
     node.apply(COUNTER, new Update.Expire(5_000, true));
 
     assertThat(node.value(COUNTER)).isEqualTo(6);
-    assertThat(published(node, COUNTER).isPacked()).isTrue();
+    node.time.passes(1_000);
+    assertThat(node.replica(COUNTER).isRecord()).isTrue();
+    assertThat(node.value(COUNTER)).isEqualTo(6);
+    assertThat(node.replica(COUNTER).isRecord()).as("after a read").isTrue();
 
-    node.time.passes(7_000);
+    node.time.passes(6_000);
 
-    assertThat(published(node, COUNTER))
-        .matches(Published::isTombstone)
-        .matches(Published::isPacked);
+    assertThat(node.replica(COUNTER))
+        .matches(CrdtHandle::isTombstone)
+        .matches(CrdtHandle::isRecord);
     assertThat(((PNCounter) published(node, COUNTER).state()).value()).isEqualTo(6);
   }
 
@@ -53,7 +58,7 @@ final class RecordCoreTest {
     node.time.passes(10_000);
 
     assertThat(node.engine.lifeCycle(COUNTER)).isEqualTo(LifeCycle.PASSIVATED);
-    assertThat(published(node, COUNTER).isPacked()).isTrue();
+    assertThat(node.replica(COUNTER).isRecord()).isTrue();
     assertThat(node.value(COUNTER)).isEqualTo(5);
   }
 
@@ -63,17 +68,19 @@ final class RecordCoreTest {
     Value large = Value.of("x".repeat((int) Published.MAX_RECORD_WEIGHT));
     node.join(SET, ORSet.empty().add(PEER, Value.of("small")).state());
     node.apply(SET, new Update.SetAdd(large));
+    node.time.passes(1_000);
     assertThat(published(node, SET).isPacked()).isFalse();
 
     node.apply(SET, new Update.SetRemove(large));
+    node.time.passes(1_000);
 
-    assertThat(published(node, SET).isPacked()).isTrue();
+    assertThat(node.replica(SET).isRecord()).isTrue();
     assertThat(((ORSet) published(node, SET).state()).elements())
         .containsExactly(Value.of("small"));
   }
 
   @Test
-  void watchedRecord_staysARecord_andIsReportedOncePerChange() {
+  void watchedState_staysPacked_andIsReportedOncePerChange() {
     TestEngine node = new TestEngine("");
     node.increment(COUNTER);
     try (Watch watch = node.engine.watch(OBJECT, new WatchedNames.Everything(), () -> {})) {
@@ -103,7 +110,49 @@ final class RecordCoreTest {
     node.evict(COUNTER);
 
     assertThat(node.value(COUNTER)).isEqualTo(1);
-    assertThat(published(node, COUNTER).isPacked()).isTrue();
+    node.time.passes(1_000);
+    assertThat(node.replica(COUNTER).isRecord()).isTrue();
+  }
+
+  @Test
+  void changedReplica_becomesARecordOnlyAfterItsCommit_andKeepsItsPlaceInTheJournal()
+      throws IOException {
+    TestEngine node = TestEngine.withDisk("");
+    node.increment(COUNTER);
+    CrdtHandle replica = node.replica(COUNTER);
+    node.time.passes(1_000);
+    assertThat(replica.isRecord()).isFalse();
+
+    node.commit();
+    long number = replica.number();
+    node.time.passes(1_000);
+
+    assertThat(replica.isRecord()).isTrue();
+    assertThat(replica.number()).isPositive().isEqualTo(number);
+    assertThat(replica.checkpointState())
+        .matches(CheckpointState::isDirty)
+        .returns(number, CheckpointState::neededEntry);
+
+    node.increment(COUNTER);
+    assertThat(replica.isSaved()).isFalse();
+    assertThat(((PNCounter) replica.durable().state()).value()).isEqualTo(1);
+  }
+
+  @Test
+  void replicaThatIsBeingCheckpointed_becomesARecordAfterwards() throws IOException {
+    TestEngine node = TestEngine.withDisk("");
+    node.increment(COUNTER);
+    node.commit();
+    node.time.passes(1_000);
+    CrdtHandle replica = node.replica(COUNTER);
+
+    CheckpointState state = replica.pinCheckpointState();
+    node.time.passes(1_000);
+    assertThat(replica.checkpointState()).isSameAs(state);
+
+    replica.unpinCheckpointState();
+    node.time.passes(1_000);
+    assertThat(replica.isRecord()).isTrue();
   }
 
   private static Published published(TestEngine node, CrdtKey key) {

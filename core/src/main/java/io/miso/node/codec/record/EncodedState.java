@@ -61,27 +61,10 @@ public final class EncodedState {
     }
   }
 
-  /** Decodes the result of {@link StateEncoder#encode}, which has not left this process. */
-  public static Crdt<?> decodeOwn(byte[] record) {
-    CodedInputStream in = CodedInputStream.newInstance(record);
-    try {
-      return ofOwn(in, record).decode(in);
-    } catch (IOException e) {
-      throw new AssertionError("cannot decode a state that this node encoded", e);
-    }
-  }
-
-  /** Reads the header of a result of {@link StateEncoder#encode}. */
-  static EncodedState ofOwn(byte[] record) {
-    try {
-      return ofOwn(CodedInputStream.newInstance(record), record);
-    } catch (IOException e) {
-      throw new AssertionError("cannot read a header that this node encoded", e);
-    }
-  }
-
-  private static EncodedState ofOwn(CodedInputStream in, byte[] record) throws IOException {
-    return new EncodedState(in, CrdtType.ofNumber(in.readRawByte()), new RecordSequence(), record);
+  /** Reads the header of a {@link PackedState}, at whose start the stream is. */
+  static EncodedState ofPacked(CodedInputStream in, byte[] packed) throws IOException {
+    CrdtType type = CrdtType.ofNumber(in.readRawByte());
+    return new EncodedState(in, type, new RecordSequence(NodeIndexes.OF_PROCESS), packed);
   }
 
   WriteTimes times() {
@@ -105,7 +88,7 @@ public final class EncodedState {
     return decode(body);
   }
 
-  private Crdt<?> decode(CodedInputStream body) throws IOException {
+  Crdt<?> decode(CodedInputStream body) throws IOException {
     try {
       return StateEncoder.isCompact(type)
           ? new StateDecoder(body, bytes, replicas, baseMs).read(type, times)

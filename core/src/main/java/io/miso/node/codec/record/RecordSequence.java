@@ -18,6 +18,17 @@ public final class RecordSequence {
   private @Nullable ReplicaId lastReplica;
   private int lastNodeIndex;
   private long lastTimeMs;
+  private final @Nullable NodeIndexes indexes;
+
+  /** Creates a sequence for the disk or a peer. */
+  public RecordSequence() {
+    this(null);
+  }
+
+  /** @param indexes stand for the ids of nodes; null to write the ids */
+  RecordSequence(@Nullable NodeIndexes indexes) {
+    this.indexes = indexes;
+  }
 
   /** Forgets what was written. */
   void restart() {
@@ -50,8 +61,13 @@ public final class RecordSequence {
     int known = writtenNodes.ids().size();
     lastNodeIndex = writtenNodes.indexOf(node);
     out.putVarint(lastNodeIndex + 1L);
-    if (lastNodeIndex == known) {
+    if (lastNodeIndex < known) {
+      return;
+    }
+    if (indexes == null) {
       out.putFixed(node.high()).putFixed(node.low());
+    } else {
+      indexes.write(out, node);
     }
   }
 
@@ -59,7 +75,10 @@ public final class RecordSequence {
     int reference = in.readRawVarint32();
     if (reference != SAME_REPLICA) {
       if (reference == readNodes.size() + 1) {
-        readNodes.add(new NodeId(in.readRawLittleEndian64(), in.readRawLittleEndian64()));
+        readNodes.add(
+            indexes == null
+                ? new NodeId(in.readRawLittleEndian64(), in.readRawLittleEndian64())
+                : indexes.read(in));
       }
       long birth = in.readRawVarint64();
       if (reference < 0 || reference > readNodes.size() || birth < 1) {

@@ -46,7 +46,7 @@ public final class StateEncoder {
   private static final int MAX_REUSED_WEIGHT = 4_096;
 
   private static final ThreadLocal<StateEncoder> REUSED =
-      ThreadLocal.withInitial(() -> new StateEncoder(new RecordSequence()));
+      ThreadLocal.withInitial(StateEncoder::forPacking);
 
   private final RecordSequence sequence;
   private final RecordBuffer header = new RecordBuffer(0);
@@ -59,10 +59,13 @@ public final class StateEncoder {
     this.sequence = sequence;
   }
 
-  /** Encodes a state outside any sequence, with its type. */
-  public static byte[] encode(Crdt<?> state) {
-    StateEncoder encoder =
-        state.weight() <= MAX_REUSED_WEIGHT ? REUSED.get() : new StateEncoder(new RecordSequence());
+  private static StateEncoder forPacking() {
+    return new StateEncoder(new RecordSequence(NodeIndexes.OF_PROCESS));
+  }
+
+  /** Returns the bytes of a {@link PackedState}. */
+  static byte[] encode(Crdt<?> state) {
+    StateEncoder encoder = state.weight() <= MAX_REUSED_WEIGHT ? REUSED.get() : forPacking();
     encoder.sequence.restart();
     encoder.encodeBody(encoder.header.clear().putByte(state.type().number()), state);
     return encoder.header.toArrayWith(encoder.body);
@@ -78,12 +81,12 @@ public final class StateEncoder {
     out.putRaw(body);
   }
 
-  /** Writes the result of {@link #encode} as {@link #write} would write its state. Only the header depends on the sequence. */
-  public void copy(RecordBuffer out, byte[] record) {
-    EncodedState state = EncodedState.ofOwn(record);
+  /** Writes a packed state as {@link #write} would write it. Only the header depends on the sequence. */
+  public void copy(RecordBuffer out, PackedState packed) {
+    EncodedState state = packed.header();
     // Without a write time of its own, a state's deadlines refer to the last time in the sequence.
     if (state.times().isEmpty()) {
-      write(out, EncodedState.decodeOwn(record));
+      write(out, packed.decode());
     } else {
       writeHeader(out, state.times(), state.replicas());
       state.writeBodyTo(out);

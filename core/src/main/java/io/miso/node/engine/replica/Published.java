@@ -1,13 +1,18 @@
 package io.miso.node.engine.replica;
 
+import com.google.protobuf.CodedInputStream;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
 import io.miso.crdt.ReplicaId;
 import io.miso.node.codec.record.Encodable;
-import io.miso.node.codec.record.EncodedState;
+import io.miso.node.codec.record.NodeIndexes;
+import io.miso.node.codec.record.PackedState;
 import io.miso.node.codec.record.RecordBuffer;
 import io.miso.node.codec.record.StateEncoder;
+import io.miso.node.engine.debounce.Versions;
+import io.miso.node.identity.NodeId;
+import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One version of a replica's state, with its metadata. Immutable to its readers, and thread-safe.
  *
- * <p>The state can be {@link #pack packed} into its encoding. A packed {@link #isSmall() small} state is a <i>record</i>: each reader decodes it, and it stays packed.
+ * <p>The state can be {@link #pack packed} into its encoding. Each reader decodes a packed {@link #isSmall() small} state, and it stays packed.
  * A larger one is packed only while it is idle, and stays decoded after the next read.
  */
 public final class Published implements Encodable {
@@ -27,6 +32,18 @@ public final class Published implements Encodable {
   private static final long UNCOMPARED = Long.MIN_VALUE;
 
   private static final VarHandle STATE = stateHandle();
+
+  // The flags in a record.
+  private static final int RESTORED = 1;
+  private static final int LIVE = 2;
+  private static final int EXPIRES = 4;
+  private static final int EMPTY_WITH_DEADLINE = 8;
+  private static final int LOCAL_CHANGES = 16;
+  private static final int JOINED = 32;
+  private static final int HAS_WRITER = 64;
+
+  /** The only bit of a record that changes; see {@link #used}. */
+  private static final int USED = 128;
 
   private final boolean restored;
   private final boolean live;
@@ -54,6 +71,11 @@ public final class Published implements Encodable {
 
   /** True if the state was read since {@link #endsUse}. A lost update only evicts the state too early. */
   private boolean used;
+
+  /** The record of which this is a view; null if there is none. Its flag then replaces {@link #used}. */
+  private byte @Nullable [] record;
+
+  private int flagsIndex;
 
   /**
    * Creates a version.
@@ -90,8 +112,8 @@ public final class Published implements Encodable {
     this.live = visible.isLive();
     this.isEmptyWithDeadline = !live && expires && visible.isEmptyWithDeadline();
     this.weight = (int) Math.min(Integer.MAX_VALUE, state.weight());
-    this.entryCount = state.entryCount();
     this.isSmall = isSmall(state);
+    this.entryCount = isSmall ? 0 : state.entryCount();
     this.hasLocalChanges = hasLocalChanges;
     this.asOfMs = asOfMs;
     this.nextMs = expires ? ExpiryTimer.nextMs(state, asOfMs) : Deadlines.NEVER;
@@ -122,6 +144,74 @@ public final class Published implements Encodable {
     this.quietAtMs = other.quietAtMs;
   }
 
+  private Published(byte[] record, int start) throws IOException {
+    CodedInputStream in = CodedInputStream.newInstance(record, start, record.length - start);
+    int flags = in.readRawByte();
+    this.record = record;
+    this.flagsIndex = start;
+    this.restored = (flags & RESTORED) != 0;
+    this.live = (flags & LIVE) != 0;
+    this.expires = (flags & EXPIRES) != 0;
+    this.isEmptyWithDeadline = (flags & EMPTY_WITH_DEADLINE) != 0;
+    this.hasLocalChanges = (flags & LOCAL_CHANGES) != 0;
+    this.isSmall = true;
+    this.weight = in.readRawVarint32();
+    this.entryCount = 0;
+    this.version = Versions.first(in.readRawVarint64()) + in.readRawVarint64();
+    this.joinedVersion = (flags & JOINED) == 0 ? 0 : version - in.readRawVarint64();
+    this.quietAtMs = in.readRawVarint64();
+    this.asOfMs = expires ? in.readRawVarint64() : UNCOMPARED;
+    this.nextMs = expires ? asOfMs + in.readRawVarint64() : Deadlines.NEVER;
+    NodeId writer = (flags & HAS_WRITER) == 0 ? null : NodeIndexes.OF_PROCESS.read(in);
+    this.replica =
+        writer == null ? null : new ReplicaId(writer.high(), writer.low(), in.readRawVarint64());
+    this.state = new PackedState(record, start + in.getTotalBytesRead());
+  }
+
+  /** Returns a view of the version that {@link #appendTo} has written at an index of a record. */
+  public static Published ofRecord(byte[] record, int start) {
+    try {
+      return new Published(record, start);
+    } catch (IOException e) {
+      throw new AssertionError("cannot read a record that this node encoded", e);
+    }
+  }
+
+  /** Ends a record with this version of a {@linkplain #isSmall() small} state. */
+  public void appendTo(RecordBuffer out) {
+    assert isSmall : "a large state is not a record";
+    out.putByte((restored ? RESTORED : 0)
+        | (live ? LIVE : 0)
+        | (expires ? EXPIRES : 0)
+        | (isEmptyWithDeadline ? EMPTY_WITH_DEADLINE : 0)
+        | (hasLocalChanges ? LOCAL_CHANGES : 0)
+        | (joinedVersion == 0 ? 0 : JOINED)
+        | (replica == null ? 0 : HAS_WRITER)
+        | (isUsed() ? USED : 0));
+    long range = Versions.rangeOf(version);
+    out.putVarint(weight).putVarint(range).putVarint(version - Versions.first(range));
+    if (joinedVersion != 0) {
+      out.putVarint(version - joinedVersion);
+    }
+    out.putVarint(quietAtMs);
+    if (expires) {
+      out.putVarint(asOfMs).putVarint(nextMs - asOfMs);
+    }
+    if (replica != null) {
+      NodeIndexes.OF_PROCESS.write(out, new NodeId(replica.nodeHigh(), replica.nodeLow()));
+      out.putVarint(replica.birth());
+    }
+    Object now = stateOrEncoding();
+    (now instanceof PackedState packed ? packed : PackedState.of((Crdt<?>) now)).appendTo(out);
+  }
+
+  /** Returns true if this is the other instance, or a view of the same record. */
+  @SuppressWarnings(
+      "ReferenceEquality") // an equal version in another instance only costs a decoding
+  public boolean isSameAs(@Nullable Published other) {
+    return this == other || (record != null && other != null && record == other.record);
+  }
+
   private static VarHandle stateHandle() {
     try {
       return MethodHandles.lookup().findVarHandle(Published.class, "state", Object.class);
@@ -130,7 +220,7 @@ public final class Published implements Encodable {
     }
   }
 
-  /** Returns true if a state is a record once it is packed. */
+  /** Returns true if a state is kept packed, and can be part of a record. */
   public static boolean isSmall(Crdt<?> state) {
     return state.weight() <= MAX_RECORD_WEIGHT && StateEncoder.isCompact(state.type());
   }
@@ -175,10 +265,10 @@ public final class Published implements Encodable {
         nextQuietAtMs);
   }
 
-  /** Returns this version with the record of an equal state, if that is one. */
+  /** Returns this version with the encoding of an equal state, if that is small and packed. */
   Published packedLike(Published equal) {
-    if (equal.isSmall && equal.stateOrEncoding() instanceof byte[] record) {
-      Published packed = new Published(this, record, restored);
+    if (equal.isSmall && equal.stateOrEncoding() instanceof PackedState encoding) {
+      Published packed = new Published(this, encoding, restored);
       packed.shown = null;
       return packed;
     }
@@ -201,7 +291,7 @@ public final class Published implements Encodable {
     return new Published(this, stateOrEncoding(), fetched);
   }
 
-  /** Returns the same version for a caller that reads it several times. A record is decoded once, into a copy. */
+  /** Returns the same version for a caller that reads it several times. A small packed state is decoded once, into a copy. */
   public Published decoded() {
     return isSmall && isPacked() ? new Published(this, state(), restored) : this;
   }
@@ -231,8 +321,8 @@ public final class Published implements Encodable {
 
   /** Returns the state that is stored and replicated, including expired data. */
   public Crdt<?> state() {
-    if (!used) {
-      used = true;
+    if (!isUsed()) {
+      setUsed(true);
     }
     if (!isSmall) {
       unpack();
@@ -243,7 +333,7 @@ public final class Published implements Encodable {
   /** Like {@link #state}, for background work. It neither counts as a use, nor unpacks a large state. */
   public Crdt<?> transientState() {
     Object now = stateOrEncoding();
-    return now instanceof byte[] packed ? EncodedState.decodeOwn(packed) : (Crdt<?>) now;
+    return now instanceof PackedState packed ? packed.decode() : (Crdt<?>) now;
   }
 
   /** Returns the state without the data that had expired at the time of {@link #asOf}. */
@@ -270,7 +360,7 @@ public final class Published implements Encodable {
   @Override
   public void writeTo(RecordBuffer out, StateEncoder encoder) {
     Object now = stateOrEncoding();
-    if (now instanceof byte[] packed) {
+    if (now instanceof PackedState packed) {
       encoder.copy(out, packed);
     } else {
       encoder.write(out, (Crdt<?>) now);
@@ -288,32 +378,44 @@ public final class Published implements Encodable {
 
   /** Returns true if reading the state has to decode it. */
   public boolean isPacked() {
-    return stateOrEncoding() instanceof byte[];
+    return stateOrEncoding() instanceof PackedState;
   }
 
   /** Replaces the state by its encoding. */
   public void pack() {
     if (stateOrEncoding() instanceof Crdt<?> unpacked) {
-      STATE.setRelease(this, StateEncoder.encode(unpacked));
+      STATE.setRelease(this, PackedState.of(unpacked));
       shown = null;
     }
   }
 
   /** Keeps the state decoded until the next {@link #pack}. All threads get the same instance. */
   public void unpack() {
-    if (stateOrEncoding() instanceof byte[] packed) {
-      STATE.compareAndSet(this, packed, EncodedState.decodeOwn(packed));
+    if (stateOrEncoding() instanceof PackedState packed) {
+      STATE.compareAndSet(this, packed, packed.decode());
     }
   }
 
   /** Returns true if the state was not used since the previous call. */
   public boolean endsUse() {
-    boolean was = used;
-    used = false;
+    boolean was = isUsed();
+    setUsed(false);
     return !was;
   }
 
-  /** Returns the {@link Crdt#entryCount} of the state. */
+  private boolean isUsed() {
+    return record == null ? used : (record[flagsIndex] & USED) != 0;
+  }
+
+  private void setUsed(boolean isUsed) {
+    if (record == null) {
+      used = isUsed;
+    } else {
+      record[flagsIndex] = (byte) ((record[flagsIndex] & ~USED) | (isUsed ? USED : 0));
+    }
+  }
+
+  /** Returns the {@link Crdt#entryCount} of a large state, and 0 for a small one. */
   public int entryCount() {
     return entryCount;
   }

@@ -1,8 +1,12 @@
 package io.miso.node.engine.table;
 
+import com.google.protobuf.CodedInputStream;
 import io.miso.crdt.Crdt;
+import io.miso.crdt.Deadlines;
 import io.miso.crdt.DeltaSeries;
+import io.miso.node.codec.record.RecordBuffer;
 import io.miso.node.engine.replica.Published;
+import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,14 +14,19 @@ import org.jspecify.annotations.Nullable;
  * lookup per change would cost more than the change. Only the thread that commits uses it, apart
  * from {@link #loaded}, {@link #isCurrent} and {@link #release}.
  */
-public abstract class CheckpointState {
+public sealed class CheckpointState permits Unsaved {
+  // The flags in a record.
+  private static final int DIRTY = 1;
+  private static final int REPLACED = 2;
+  private static final int EXISTS = 4;
+  private static final int INDEXED = 8;
+  private static final int PLAIN = 16;
+  private static final int DUE = 32;
+  private static final int REPAIRED = 64;
   /** The oldest journal entry that recovery needs; 0 if the checkpoint includes all of them. */
   private long neededEntry;
 
   private long lastEntry;
-
-  /** The position in storage's list of the replicas that need journal entries. */
-  private int dirtyIndex;
 
   /** The deltas since the checkpoint. */
   private @Nullable DeltaSeries deltas;
@@ -41,6 +50,46 @@ public abstract class CheckpointState {
   private int repairEpoch;
 
   CheckpointState() {}
+
+  /** Writes this state as part of a record, relative to the replica's number and version. The next checkpoint then has the whole state. */
+  final void writeTo(RecordBuffer out, long number, long version) {
+    out.putByte((isDirty() ? DIRTY : 0)
+        | (replaced || deltas != null ? REPLACED : 0)
+        | (exists ? EXISTS : 0)
+        | (indexedVersion == version ? INDEXED : 0)
+        | (plainDigest == 0 ? 0 : PLAIN)
+        | (indexedDueMs == Deadlines.NEVER || !exists ? 0 : DUE)
+        | (repairEpoch == 0 ? 0 : REPAIRED));
+    if (isDirty()) {
+      out.putSigned(number - neededEntry).putSigned(number - lastEntry);
+    }
+    if (plainDigest != 0) {
+      out.putFixed(plainDigest);
+    }
+    if (indexedDueMs != Deadlines.NEVER && exists) {
+      out.putVarint(indexedDueMs);
+    }
+    if (repairEpoch != 0) {
+      out.putVarint(repairEpoch);
+    }
+  }
+
+  /** Reads the result of {@link #writeTo} into a new instance. */
+  final void read(CodedInputStream in, long number, long version) throws IOException {
+    int flags = in.readRawByte();
+    if ((flags & DIRTY) != 0) {
+      neededEntry = number - in.readSInt64();
+      lastEntry = number - in.readSInt64();
+    } else {
+      lastEntry = number;
+    }
+    replaced = (flags & REPLACED) != 0;
+    exists = (flags & EXISTS) != 0;
+    indexedVersion = (flags & INDEXED) == 0 ? 0 : version;
+    plainDigest = (flags & PLAIN) == 0 ? 0 : in.readRawLittleEndian64();
+    indexedDueMs = (flags & DUE) == 0 ? Deadlines.NEVER : in.readRawVarint64();
+    repairEpoch = (flags & REPAIRED) == 0 ? 0 : in.readRawVarint32();
+  }
 
   /**
    * Notes that the replica was read from its checkpoint. Call this before the replica changes.
@@ -151,13 +200,5 @@ public abstract class CheckpointState {
   /** Returns the changes since the checkpoint, or null if they are not known as a delta. */
   public final @Nullable Crdt<?> delta(Crdt<?> empty) {
     return replaced ? null : deltas == null ? empty : deltas.join();
-  }
-
-  public final int dirtyIndex() {
-    return dirtyIndex;
-  }
-
-  public final void setDirtyIndex(int index) {
-    dirtyIndex = index;
   }
 }

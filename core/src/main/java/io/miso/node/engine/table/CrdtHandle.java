@@ -3,69 +3,139 @@ package io.miso.node.engine.table;
 import static java.util.Objects.requireNonNull;
 
 import io.miso.crdt.Crdt;
+import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
+import io.miso.node.codec.record.RecordBuffer;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.SessionRecords;
+import io.miso.node.engine.table.ExpandedReplica.Extras;
 import io.miso.node.engine.tombstone.TombstoneRule;
 import io.miso.node.engine.types.SortedIndexes;
 import io.miso.node.engine.watch.Marks;
 import io.miso.node.engine.watch.Watchable;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replica as other threads see it: its latest state, and the latest state on disk. States are
- * immutable, so every reader has a consistent snapshot. Only the replica's event loop publishes.
+ * A replica as other threads see it: its latest state, and the latest state on disk. States are immutable, so every reader has a consistent snapshot. Only the
+ * replica's event loop publishes.
  *
- * <p>A node may hold millions of these, so the fields that few replicas need are in {@link Extras}.
+ * <p>A node may hold millions of these. A small replica that is not changing is therefore one {@link ReplicaRecord}, which readers decode, and the handle only gives it
+ * an identity. Any thread expands the record before it changes a field. Only the event loop compacts it again, and not while storage has work on it.
  */
 public class CrdtHandle implements Watchable, TombstoneRule.Copy {
 
-  private static final class Extras {
-    /** The replicas of all types under the name, by type number; empty if there is only one. */
-    private volatile List<CrdtHandle> namesakes = List.of();
+  /** The object of a replica. Thread-safe. */
+  public interface Owner {
+    ObjectKey key();
 
-    private volatile @Nullable SessionRecords sessions;
-    private volatile @Nullable Marks marks;
-    private volatile boolean hadNamesakes;
-    private volatile boolean withheld;
+    Durability durability();
+
+    /** Reports that a record was expanded, and should be {@linkplain CrdtHandle#compact compacted} again soon. */
+    default void expanded(CrdtHandle replica) {}
   }
 
-  /** Shared by the replicas without extras, and never changed. */
-  private static final Extras NO_EXTRAS = new Extras();
+  private record Detached(ObjectKey key, Durability durability) implements Owner {}
 
-  private final CrdtKey key;
+  private final Owner owner;
   private final int hash;
 
-  /** Null if the node has no storage. */
-  private final @Nullable Unsaved unsaved;
-
-  private volatile Published published;
-
-  /** Null if the node has no storage. */
-  private volatile @Nullable Published durable;
+  /** A {@link ReplicaRecord} or an {@link ExpandedReplica}. It changes under this handle's monitor. */
+  private volatile Object form;
 
   private volatile boolean shared;
-
-  private volatile long number;
-
-  private volatile Extras extras = NO_EXTRAS;
+  private int dirtyIndex;
 
   /** @param saved the state on disk, or {@link Published#empty} */
   public CrdtHandle(CrdtKey key, Durability durability, Published saved) {
-    this.key = key;
+    this(new Detached(key.object(), durability), key, saved);
+  }
+
+  protected CrdtHandle(Owner owner, CrdtKey key, Published saved) {
+    this.owner = owner;
     this.hash = NameTable.hash(key.object(), key.name());
-    this.unsaved = durability.keeps() ? new Unsaved(durability, saved) : null;
-    this.published = saved;
-    this.durable = durability.keeps() ? saved : null;
+    this.form =
+        new ExpandedReplica(key, owner.durability().keeps() ? new Unsaved(saved) : null, saved);
+  }
+
+  public final ObjectKey objectKey() {
+    return owner.key();
+  }
+
+  protected final Owner owner() {
+    return owner;
   }
 
   @Override
   public final CrdtKey key() {
-    return key;
+    Object now = form;
+    return now instanceof ExpandedReplica expanded
+        ? expanded.key
+        : ReplicaRecord.key((byte[]) now, owner.key());
+  }
+
+  /** Returns the type of the {@link #key} without decoding the name. */
+  public final CrdtType type() {
+    Object now = form;
+    return now instanceof ExpandedReplica expanded
+        ? expanded.key.type()
+        : ReplicaRecord.type((byte[]) now);
+  }
+
+  final boolean hasName(String name) {
+    Object now = form;
+    return now instanceof ExpandedReplica expanded
+        ? expanded.key.name().equals(name)
+        : ReplicaRecord.hasName((byte[]) now, name);
+  }
+
+  public final boolean isRecord() {
+    return form instanceof byte[];
+  }
+
+  /**
+   * Turns the replica into a record if it fits into one. Only its event loop calls this.
+   *
+   * @param buffer is overwritten
+   * @return false if storage has work on the replica, so that a later call may succeed
+   */
+  public final synchronized boolean compact(RecordBuffer buffer) {
+    if (form instanceof ExpandedReplica expanded
+        && expanded.attachment == null
+        && expanded.fitsRecord()) {
+      if (expanded.isWithStorage()) {
+        return false;
+      }
+      assert isSaved() : expanded.key + " has changes that no commit will save";
+      form = ReplicaRecord.of(expanded, buffer);
+    }
+    return true;
+  }
+
+  /** A thread other than the event loop must hold the monitor while it uses the result, unless storage has work on the replica. */
+  private ExpandedReplica expanded() {
+    return form instanceof ExpandedReplica expanded ? expanded : expand();
+  }
+
+  private synchronized ExpandedReplica expand() {
+    if (form instanceof byte[] record) {
+      form = ReplicaRecord.expand(record, owner.key(), durability().keeps());
+      owner.expanded(this);
+    }
+    return (ExpandedReplica) form;
+  }
+
+  /** Returns what the event loop has attached. A replica with an attachment stays expanded. */
+  protected final @Nullable Object attachment() {
+    return form instanceof ExpandedReplica expanded ? expanded.attachment : null;
+  }
+
+  protected final void attach(@Nullable Object attachment) {
+    expanded().attachment = attachment;
   }
 
   /** Depends only on the object and the name, so that a simulation visits a set of replicas in the same order in every run. */
@@ -79,30 +149,38 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
     return this == other;
   }
 
-  /** Returns the latest state, which a crash may undo. */
+  /** Returns the latest state, which a crash may undo. Each call on a record returns a new instance. */
   public final Published published() {
-    return published;
+    Object now = form;
+    return now instanceof ExpandedReplica expanded
+        ? expanded.published
+        : ReplicaRecord.published((byte[]) now);
   }
 
   /** Returns the latest state on disk, the only one that peers may see. */
   public final Published durable() {
-    Published saved = durable;
-    return saved == null ? published : saved;
+    Object now = form;
+    return now instanceof ExpandedReplica expanded
+        ? expanded.durable()
+        : ReplicaRecord.published((byte[]) now);
   }
 
   /** Returns the number of the commit with the last change or the expiry of the {@link #durable} state. */
   public final long number() {
-    return number;
+    Object now = form;
+    return now instanceof ExpandedReplica expanded
+        ? expanded.number
+        : ReplicaRecord.number((byte[]) now);
   }
 
   /** Sets the number of a state, before that becomes the {@link #durable} one. */
   public void setNumber(long next, Published state) {
-    number = next;
+    expanded().number = next;
   }
 
   /** Returns the latest version that lists and watches may show. */
   final Published visibleVersion() {
-    return durability().isStrict() && durability().refusal().isEmpty() ? durable() : published;
+    return durability().isStrict() && durability().refusal().isEmpty() ? durable() : published();
   }
 
   @Override
@@ -111,17 +189,17 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
   }
 
   public final boolean hasContent() {
-    return published.isLive();
+    return published().isLive();
   }
 
   public final boolean isTombstone() {
-    return published.isTombstone();
+    return published().isTombstone();
   }
 
   /** Returns true if the replica had its initial fetch since its function last started to run here. */
   public final boolean isFetched() {
     // The era first: a replica enters a new era only after its state was marked as not fetched.
-    return isOfCurrentEra() && published.restored();
+    return isOfCurrentEra() && published().restored();
   }
 
   /** Returns false if {@link Published#restored} refers to an earlier {@link CrdtTable#era}, and is void. */
@@ -132,7 +210,7 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
   /** Returns the state if a read needs neither the event loop, nor peers, nor a commit. */
   public final Optional<Crdt<?>> readable(NodeClock clock) {
     boolean isCurrent = isOfCurrentEra();
-    Published latest = published;
+    Published latest = published();
     boolean safe = !durability().isStrict() || latest.version() == durable().version();
     return isCurrent && latest.restored() && safe && ownsName()
         ? Optional.<Crdt<?>>of(latest.expires() ? latest.at(clock.millis()) : latest.state())
@@ -146,24 +224,23 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
    * @param delta the change; null if the content is unchanged, or if the new state is not a join of the old one
    */
   public void publish(Published latest, @Nullable Crdt<?> delta) {
-    if (isWatched() && SortedIndexes.appliesTo(key().type())) {
+    if (isWatched() && SortedIndexes.appliesTo(type())) {
       SortedIndexes.build(latest.shown());
     }
-    Published previous = published;
+    ExpandedReplica replica = expanded();
+    Unsaved unsaved = replica.unsaved;
+    Published previous = replica.published;
     long before = previous.version();
-    assert latest.version() >= before : key + " returns to an earlier version";
-    published = latest;
+    assert latest.version() >= before : replica.key + " returns to an earlier version";
+    replica.published = latest;
     if (unsaved == null) {
       notifyWatches();
       return;
     }
-    if (delta == null
-        && latest.version() == before
-        && latest.isLive() == previous.isLive()
-        && unsaved.isUnchanged()) {
+    if (delta == null && unsaved.isSettled() && hasSameContent(latest, replica.durable())) {
       // There is nothing to write. A replica that was only read can thus be evicted even if commits
       // fail.
-      durable = latest;
+      replica.durable = latest;
       notifyWatches();
       return;
     }
@@ -176,6 +253,10 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
     }
   }
 
+  private static boolean hasSameContent(Published one, Published other) {
+    return one.version() == other.version() && one.isLive() == other.isLive();
+  }
+
   /** A delta that replaces most of a queued state takes that state's place in the commit. */
   private long addedBytes(Published before, Published after, long deltaWeight) {
     return isQueued() && 2 * deltaWeight >= after.weight()
@@ -184,22 +265,47 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
   }
 
   final Unsaved unsaved() {
-    return requireNonNull(unsaved);
+    return requireNonNull(expanded().unsaved);
   }
 
   /** Returns true if the next commit will include this replica. */
   public final boolean isQueued() {
-    return unsaved != null && unsaved.isQueued();
+    return form instanceof ExpandedReplica expanded
+        && expanded.unsaved != null
+        && expanded.unsaved.isQueued();
   }
 
+  /** Returns a copy if the replica is a record. The caller may change the result only while the replica's commit is running, or after {@link #pinCheckpointState}. */
   public final CheckpointState checkpointState() {
+    Object now = form;
+    return now instanceof byte[] record
+        ? ReplicaRecord.unsaved(record, ReplicaRecord.published(record))
+        : requireNonNull(((ExpandedReplica) now).unsaved);
+  }
+
+  /** Returns the state for a caller that changes it. The replica stays expanded until {@link #unpinCheckpointState}. */
+  public final synchronized CheckpointState pinCheckpointState() {
+    expanded().isPinned = true;
     return unsaved();
   }
 
+  public final void unpinCheckpointState() {
+    expanded().isPinned = false;
+  }
+
+  /** Returns the position in storage's list of the replicas that need journal entries. Only the thread that commits uses it. */
+  public final int dirtyIndex() {
+    return dirtyIndex;
+  }
+
+  public final void setDirtyIndex(int index) {
+    dirtyIndex = index;
+  }
+
   public final void saved(Published latest) {
-    assert latest.version() >= durable().version() : "a commit undoes a saved change of " + key;
-    unsaved().savedVersion = latest.version();
-    durable = latest;
+    assert latest.version() >= durable().version() : "a commit undoes a saved change of " + key();
+    expanded().durable = latest;
+    unsaved().saved(latest);
     if (durability().isStrict()) {
       notifyWatches();
     }
@@ -207,25 +313,32 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
 
   /** Returns true if peers can see the latest state and its fetch status. */
   public final boolean isSaved() {
-    Published latest = published;
-    Published saved = durable();
+    if (!(form instanceof ExpandedReplica expanded)) {
+      return true;
+    }
+    Published latest = expanded.published;
+    Published saved = expanded.durable();
     return latest.version() == saved.version() && latest.restored() == saved.restored();
+  }
+
+  @SuppressWarnings("ReferenceEquality") // a commit makes the published instance the durable one
+  private boolean isDurable() {
+    return !(form instanceof ExpandedReplica expanded) || expanded.published == expanded.durable();
   }
 
   /** Returns true if the disk has everything, and neither a session nor a watch needs the replica in memory. */
   public final boolean mayLeave() {
-    Published latest = published;
-    return latest == durable
+    return isDurable()
         && !isWatched()
         && !hasUnconfirmedResults()
-        && StoredReplicas.isEvictable(key.type(), latest);
+        && StoredReplicas.isEvictable(type(), published());
   }
 
   /** Returns true if the state may be replaced by its encoding. Watches compare large states by identity, so theirs may not. */
   public final boolean mayPack() {
-    Published latest = published;
+    Published latest = published();
     return !latest.isPacked()
-        && latest == durable()
+        && isDurable()
         && !isWatched()
         && latest.weight() <= StoredReplicas.MAX_BYTES;
   }
@@ -233,16 +346,16 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
   /** Returns the replicas of all types under this name by type number, or nothing if this is the only one. */
   @Override
   public final List<CrdtHandle> namesakes() {
-    return extras.namesakes;
+    return extras().namesakes;
   }
 
   public final boolean hasEverHadNamesakes() {
-    return extras.hadNamesakes;
+    return extras().hadNamesakes;
   }
 
   final void setNamesakes(List<CrdtHandle> all) {
-    extras().hadNamesakes = true;
-    extras().namesakes = all.size() > 1 ? all : List.of();
+    ownExtras().hadNamesakes = true;
+    ownExtras().namesakes = all.size() > 1 ? all : List.of();
   }
 
   /**
@@ -250,9 +363,9 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
    * created concurrently; the lower type number then owns the name on every node.
    */
   public final boolean ownsName() {
-    for (CrdtHandle each : extras.namesakes) {
+    for (CrdtHandle each : extras().namesakes) {
       if (each.hasContent()) {
-        return each.key.type() == key.type();
+        return each.type() == type();
       }
     }
     return true;
@@ -260,15 +373,15 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
 
   /** Returns null if no session has records here. */
   public final @Nullable SessionRecords sessions() {
-    return extras.sessions;
+    return extras().sessions;
   }
 
   public final void setSessions(@Nullable SessionRecords records) {
-    extras().sessions = records;
+    ownExtras().sessions = records;
   }
 
   public final boolean hasUnconfirmedResults() {
-    SessionRecords records = extras.sessions;
+    SessionRecords records = extras().sessions;
     return records != null && records.areAwaited();
   }
 
@@ -284,7 +397,7 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
 
   /** Returns true if a peer may have part of this replica. */
   public final boolean isShared() {
-    return shared || published.joinedVersion() > 0;
+    return shared || published().joinedVersion() > 0;
   }
 
   @Override
@@ -294,43 +407,43 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
   }
 
   /** Notes that the tombstone was not sent, because no peer has the CRDT. */
-  public final void withhold() {
-    extras().withheld = true;
+  public final synchronized void withhold() {
+    ownExtras().withheld = true;
   }
 
   /** Returns true, once, after {@link #withhold}. */
   public final boolean endsWithholding() {
-    if (!extras.withheld) {
+    if (!extras().withheld) {
       return false;
     }
-    extras.withheld = false;
+    ownExtras().withheld = false;
     return true;
   }
 
   @Override
   public final boolean isLeft() {
-    Published latest = published;
+    Published latest = published();
     return latest.isTombstone()
         && !latest.isEmptyWithDeadline()
         && durable().version() == latest.version();
   }
 
   public final long quietAtMs() {
-    return published.quietAtMs();
+    return published().quietAtMs();
   }
 
   @Override
   public final long tombstoneNumber() {
-    return durable().isTombstone() ? number : Long.MAX_VALUE;
+    return durable().isTombstone() ? number() : Long.MAX_VALUE;
   }
 
   @Override
   public final boolean isOver(long nowMs) {
-    Published latest = published;
+    Published latest = published();
     // Without an id or deadlines, an empty state is the result of a purge.
     boolean mayBeEmpty = latest.expires()
         ? latest.mayNeedPurge(nowMs)
-        : latest.replica() == null && latest.weight() <= key.type().empty().weight();
+        : latest.replica() == null && latest.weight() <= type().empty().weight();
     return latest.isTombstone()
         && mayBeEmpty
         && latest.state().cleared(nowMs - Deadlines.RETENTION_MS).isEmpty();
@@ -338,34 +451,41 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
 
   @Override
   public final synchronized Marks marks() {
-    Marks marks = extras.marks;
+    Marks marks = extras().marks;
     if (marks == null) {
       marks = new Marks();
-      extras().marks = marks;
+      ownExtras().marks = marks;
     }
     return marks;
   }
 
-  private Durability durability() {
-    return unsaved == null ? Durability.NONE : unsaved.durability;
+  final Durability durability() {
+    return owner.durability();
   }
 
   private boolean isWatched() {
-    Marks marks = extras.marks;
+    Marks marks = extras().marks;
     return marks != null && !marks.isEmpty();
   }
 
   private void notifyWatches() {
-    Marks marks = extras.marks;
+    Marks marks = extras().marks;
     if (marks != null) {
       marks.set();
     }
   }
 
-  private synchronized Extras extras() {
-    if (extras == NO_EXTRAS) {
-      extras = new Extras();
+  private Extras extras() {
+    return form instanceof ExpandedReplica expanded ? expanded.extras : ExpandedReplica.NO_EXTRAS;
+  }
+
+  /** A thread other than the event loop must hold the monitor while it changes the result. */
+  @SuppressWarnings("ReferenceEquality") // the shared instance
+  private synchronized Extras ownExtras() {
+    ExpandedReplica replica = expanded();
+    if (replica.extras == ExpandedReplica.NO_EXTRAS) {
+      replica.extras = new Extras();
     }
-    return extras;
+    return replica.extras;
   }
 }

@@ -68,6 +68,11 @@ public final class CrdtTable {
     bytes.add(HeapEstimate.of(after) - HeapEstimate.of(before));
   }
 
+  /** Counts memory that a replica needs beside its state. */
+  public void addHeapBytes(long change) {
+    bytes.add(change);
+  }
+
   /** @param sign 1 if the replica enters memory, and -1 if it leaves */
   private void countBytes(CrdtHandle replica, int sign) {
     bytes.add(

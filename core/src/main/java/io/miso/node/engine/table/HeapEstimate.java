@@ -6,8 +6,14 @@ import io.miso.node.engine.replica.Published;
 /** Estimates the heap of a passivated replica in memory, without the characters of its name. */
 public final class HeapEstimate {
 
-  /** The handle, key and metadata of a replica, and its place in the table. */
-  private static final long REPLICA_BYTES = 350;
+  /** What a replica with the results of SDK sessions takes in addition, because it cannot be a record. */
+  public static final long SESSION_BYTES = 750;
+
+  /** The handle of a record, its metadata, and its place in the table. */
+  private static final long RECORD_BYTES = 64;
+
+  /** The same for a large replica, whose fields are objects. */
+  private static final long EXPANDED_BYTES = 400;
 
   /** The objects of one entry in a decoded state, and its places in the indexes. */
   private static final long ENTRY_BYTES = 220;
@@ -15,15 +21,15 @@ public final class HeapEstimate {
   private HeapEstimate() {}
 
   public static long of(Crdt<?> state) {
-    return of(state.weight(), Published.isSmall(state) ? 0 : state.entryCount());
+    return of(state.weight(), Published.isSmall(state), state.entryCount());
   }
 
   /** Like {@link #of(Crdt)}, but decodes nothing. A large state that is packed counts as decoded, because the next read decodes it. */
   public static long of(Published state) {
-    return of(state.weight(), state.isSmall() ? 0 : state.entryCount());
+    return of(state.weight(), state.isSmall(), state.entryCount());
   }
 
-  private static long of(long weight, int decodedEntries) {
-    return REPLICA_BYTES + weight + ENTRY_BYTES * decodedEntries;
+  private static long of(long weight, boolean isSmall, int entries) {
+    return weight + (isSmall ? RECORD_BYTES : EXPANDED_BYTES + ENTRY_BYTES * entries);
   }
 }

@@ -74,7 +74,7 @@ final class NameTable {
       }
       if (entry instanceof CrdtHandle replica
           && replica.hashCode() == hash
-          && replica.key().name().equals(name)) {
+          && replica.hasName(name)) {
         return replica;
       }
     }

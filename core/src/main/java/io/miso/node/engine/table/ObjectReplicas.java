@@ -107,11 +107,11 @@ public final class ObjectReplicas {
   /** Like {@link #get(String, CrdtType)}, for a caller that has the {@link #hash}. */
   public @Nullable CrdtHandle get(String name, CrdtType type, int hash) {
     CrdtHandle first = byName.get(name, hash);
-    if (first == null || first.key().type() == type) {
+    if (first == null || first.type() == type) {
       return first;
     }
     for (CrdtHandle each : first.namesakes()) {
-      if (each.key().type() == type) {
+      if (each.type() == type) {
         return each;
       }
     }
@@ -174,7 +174,7 @@ public final class ObjectReplicas {
   /** Makes the replicas of one name each other's namesakes. */
   static void link(List<CrdtHandle> replicas) {
     List<CrdtHandle> sorted = replicas.stream()
-        .sorted(Comparator.comparingInt(replica -> replica.key().type().number()))
+        .sorted(Comparator.comparingInt(replica -> replica.type().number()))
         .toList();
     sorted.forEach(replica -> replica.setNamesakes(sorted));
   }

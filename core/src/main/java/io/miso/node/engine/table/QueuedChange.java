@@ -75,6 +75,9 @@ public final class QueuedChange {
   private volatile @Nullable Collected collected;
   private @Nullable Commit commit;
 
+  /** Only the thread that commits uses this. */
+  boolean isTaken;
+
   QueuedChange(CrdtHandle replica, @Nullable Crdt<?> delta, long from, Published latest) {
     this.replica = replica;
     this.latest = latest;
@@ -116,7 +119,8 @@ public final class QueuedChange {
     Unsaved unsaved = replica.unsaved();
     Collected changes = collected;
     Published last = latest;
-    unsaved.taken(this, last);
+    isTaken = true;
+    unsaved.taken(last);
     boolean isNewVersion = last.version() != unsaved.savedVersion;
     if (isNewVersion
         && changes != null

@@ -30,7 +30,7 @@ public final class Unsaved extends CheckpointState {
   private static final AtomicReferenceFieldUpdater<Unsaved, QueuedChange> QUEUED =
       AtomicReferenceFieldUpdater.newUpdater(Unsaved.class, QueuedChange.class, "queued");
 
-  /** The replica's part of the latest commit that has not taken it yet. */
+  /** The replica's part of its latest commit, until that is on disk. */
   private volatile @Nullable QueuedChange queued;
 
   private volatile boolean collects;
@@ -38,13 +38,7 @@ public final class Unsaved extends CheckpointState {
   /** The version of the durable state, which would be a cache miss away. Only the thread that commits uses it. */
   long savedVersion;
 
-  /** True once storage has been notified of a change. Only the replica's event loop uses it. */
-  private boolean changed;
-
-  final Durability durability;
-
-  Unsaved(Durability durability, Published saved) {
-    this.durability = durability;
+  Unsaved(Published saved) {
     this.savedVersion = saved.version();
     this.collects = saved.weight() > MAX_SMALL_WEIGHT;
   }
@@ -56,7 +50,6 @@ public final class Unsaved extends CheckpointState {
    * @param from the previous version
    */
   void add(CrdtHandle replica, @Nullable Crdt<?> delta, long from, Published latest) {
-    changed = true;
     Crdt<?> collected = collects ? delta : null;
     QueuedChange current = queued;
     if (current != null && current.isOpen()) {
@@ -68,7 +61,7 @@ public final class Unsaved extends CheckpointState {
     }
     QueuedChange next = new QueuedChange(replica, collected, from, latest);
     queued = next;
-    durability.changed(next);
+    replica.durability().changed(next);
   }
 
   boolean isQueued() {
@@ -76,17 +69,25 @@ public final class Unsaved extends CheckpointState {
     return current != null && current.isOpen();
   }
 
-  /** Returns true if no commit has ever had to look at this replica. */
-  boolean isUnchanged() {
-    return !changed;
+  /** Returns true if every commit with a change of the replica is on disk. */
+  boolean isSettled() {
+    return queued == null;
   }
 
-  /** Releases a part that its commit has taken, and adapts to the size of the state. */
-  void taken(QueuedChange part, Published latest) {
-    QUEUED.compareAndSet(this, part, null);
+  /** Adapts to the size of the state that a commit has taken. */
+  void taken(Published latest) {
     boolean isLarge = latest.weight() > MAX_SMALL_WEIGHT;
     if (collects != isLarge) {
       collects = isLarge;
+    }
+  }
+
+  /** Releases the part whose commit is on disk. The replica may become a record from then on. */
+  void saved(Published latest) {
+    savedVersion = latest.version();
+    QueuedChange part = queued;
+    if (part != null && part.isTaken) {
+      QUEUED.compareAndSet(this, part, null);
     }
   }
 }

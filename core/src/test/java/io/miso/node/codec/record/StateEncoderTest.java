@@ -64,7 +64,7 @@ final class StateEncoderTest {
       StateEncoder copier = new StateEncoder(new RecordSequence());
       for (Crdt<?> state : samples(type, new Random(seed))) {
         writer.write(written, state);
-        copier.copy(copied, StateEncoder.encode(state));
+        copier.copy(copied, PackedState.of(state));
       }
 
       assertThat(copied.toArray()).as("seed %d", seed).isEqualTo(written.toArray());
@@ -79,15 +79,14 @@ final class StateEncoderTest {
     for (int seed = 0; seed < SEEDS; seed++) {
       Random random = new Random(seed);
       for (Crdt<?> state : samples(type, random)) {
-        byte[] bytes = StateEncoder.encode(state);
-        bytes[1 + random.nextInt(bytes.length - 1)] =
-            (byte) random.nextInt(random.nextBoolean() ? 4 : 256);
+        RecordBuffer out = new RecordBuffer(0);
+        new StateEncoder(new RecordSequence()).write(out, state);
+        byte[] bytes = out.toArray();
+        bytes[random.nextInt(bytes.length)] = (byte) random.nextInt(random.nextBoolean() ? 4 : 256);
         Crdt<?> decoded;
         try {
           decoded = new EncodedState(
-                  CodedInputStream.newInstance(bytes, 1, bytes.length - 1),
-                  type,
-                  new RecordSequence())
+                  CodedInputStream.newInstance(bytes), type, new RecordSequence())
               .decode();
         } catch (IOException expected) {
           rejected++;
@@ -110,7 +109,7 @@ final class StateEncoderTest {
       set = set.add(new ReplicaId(node, -node, node), Value.of("of " + node)).state();
     }
 
-    assertThat(EncodedState.decodeOwn(StateEncoder.encode(set))).isEqualTo(set);
+    assertThat(PackedState.of(set).decode()).isEqualTo(set);
   }
 
   /** These bytes are stored on disk and sent to peers. */
