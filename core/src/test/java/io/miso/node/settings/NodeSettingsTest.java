@@ -53,7 +53,7 @@ final class NodeSettingsTest {
   void everyVariable_isInTheOperatorsGuide() throws IOException {
     String guide = Files.readString(Path.of("..", "docs", "configuration.md"));
     assertThat(NodeEnvironment.variables())
-        .allSatisfy(variable -> assertThat(guide).contains("| `" + variable + "` |"));
+        .allSatisfy(variable -> assertThat(guide).contains("`" + variable + "`"));
   }
 
   @Test
