@@ -31,7 +31,7 @@ import java.util.function.UnaryOperator;
  *
  * <p><b>Deletion wins</b> over concurrent updates: it starts a new epoch ({@link #era()}), and
  * earlier epochs are ignored. In the other types, concurrent updates survive a deletion. Here a
- * decrement could then outlive its rights and make the value negative (docs/adr/0010). A deletion
+ * decrement could then outlive its rights and make the value negative (docs/adr/0025). A deletion
  * affects only the generations that it has seen: a counter that is created again without knowledge
  * of the previous one keeps its updates (docs/adr/0025).
  */
@@ -43,7 +43,7 @@ public final class BoundedCounter extends CausalCrdt<BoundedCounter, Escrow> {
   /**
    * Owns the row that counts how often continuous spreading was switched; odd means on. No node has
    * this id. The row has spent all that it added, so earlier releases store and replicate it like
-   * any other row, and it changes neither the value nor any rights (docs/adr/0045).
+   * any other row, and it changes neither the value nor any rights (docs/adr/0025).
    */
   private static final ReplicaId SPREADING = new ReplicaId(0, 0, 2);
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Issues a node's replica ids. A replica that starts empty takes a fresh id at its first write, so
  * no two events ever share an id and a sequence number (docs/adr/0001-identity-and-births.md). A
  * dropped replica that comes back with all its own writes reuses its id
- * (docs/adr/0030-replica-ids-are-not-folded.md). Thread-safe.
+ * (same decision record). Thread-safe.
  */
 public class Births {
   /** About 8 MB. The oldest entries are discarded, and those replicas take a fresh id. */

@@ -80,7 +80,7 @@ final class Checks {
     flatChanges.clear();
   }
 
-  /** A node on an old copy of its disk may give an id to one CRDT that it gave to another since (docs/adr/0030). */
+  /** A node on an old copy of its disk may give an id to one CRDT that it gave to another since (docs/adr/0001). */
   void countsBirthsAgain(Identity identity) {
     writers.values().removeIf(writer -> writer.identity() == identity);
   }

@@ -114,7 +114,7 @@ final class CoreRun {
     }
   }
 
-  /** The backup is from the time of the faults. The node is started from it where it reaches the others, as docs/operations.md demands, and is called at once. */
+  /** The backup is from the time of the faults. The node is started from it where it reaches the others, and is called at once. */
   private void operateAndStartFromBackup() {
     Place place = world.places().get(random.nextInt(world.places().size()));
     List<MemoryDisk> backup = new ArrayList<>();

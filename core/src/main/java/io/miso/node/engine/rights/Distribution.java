@@ -17,7 +17,7 @@ import java.util.TreeSet;
 
 /**
  * A pure state machine for the messages around a caller's spread or transfer
- * (docs/adr/0045-spreading-rights.md). The update itself is a local write. Its phases are:
+ * (docs/adr/0025-beginnings-and-rights.md). The update itself is a local write. Its phases are:
  *
  * <ol>
  *   <li>Invite: the peers receive the state, and report their replica ids.

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** A bounded counter's view of the nodes of other sites (docs/adr/0048-rights-and-pubsub-across-sites.md). Thread-safe. */
+/** A bounded counter's view of the nodes of other sites (docs/adr/0025-beginnings-and-rights.md). Thread-safe. */
 public interface OtherSites {
 
   /** For a cluster without sites. */

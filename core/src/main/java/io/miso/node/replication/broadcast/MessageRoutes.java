@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which neighbours get a message from this node. While the connections are stable, each node gets it by exactly one route, because a second route could
- * overtake the first (docs/adr/0048-rights-and-pubsub-across-sites.md). Thread-safe.
+ * overtake the first (docs/adr/0042-pubsub.md). Thread-safe.
  */
 final class MessageRoutes {
   private final FunctionDirectory directory;

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the next node on the way to one that gives or receives rights. A route never returns to a site, and has at most two steps within each
- * (docs/adr/0048-rights-and-pubsub-across-sites.md). Thread-safe.
+ * (docs/adr/0025-beginnings-and-rights.md). Thread-safe.
  */
 final class RightsRoutes implements OtherSites {
   private final FunctionDirectory directory;
