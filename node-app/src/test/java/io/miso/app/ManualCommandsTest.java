@@ -4,8 +4,13 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.app.redisimport.RedisNode;
+import io.miso.node.MisoNode;
 import io.miso.node.settings.NodeEnvironment;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Runs the {@code bash} blocks of the tutorial, and then those of the recipes on the tutorial's
+ * Runs the {@code bash} blocks of the tutorial, and then those of the README and the other pages on the tutorial's
  * nodes. Nodes and commands run in this process, and free ports stand in for the documented ones. A
  * comment after a command is its expected output, with commas between the lines.
  */
@@ -32,6 +37,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 final class ManualCommandsTest {
   private static final Path MANUAL = Path.of("..", "docs");
   private static final String DEFAULT_ADDRESS = "127.0.0.1:5001";
+  private static final String DEFAULT_HTTP_ADDRESS = "localhost:5001";
 
   /** A block of commands, or the tutorial's only step that is not a command. */
   private static final Pattern STEP =
@@ -48,6 +54,7 @@ final class ManualCommandsTest {
   /** A running node, with the address and the Redis port that the manual gives it. */
   private record Node(String address, String redisPort, RedisNode running) {}
 
+  private final HttpClient http = HttpClient.newHttpClient();
   private final List<Node> nodes = new ArrayList<>();
 
   @AfterEach
@@ -58,13 +65,15 @@ final class ManualCommandsTest {
   }
 
   @Test
-  void commandsOfTheTutorialAndTheRecipes_printWhatTheirCommentsSay(@TempDir Path data)
-      throws IOException {
-    assertThat(runPage(MANUAL.resolve("getting-started.md"), data)).isGreaterThan(10);
-    int commands = 0;
-    try (Stream<Path> guides = Files.list(MANUAL.resolve("guides"))) {
-      for (Path guide : guides.sorted().toList()) {
-        commands += runPage(guide, data);
+  void commandsOfTheManual_printWhatTheirCommentsSay(@TempDir Path data) throws IOException {
+    Path tutorial = MANUAL.resolve("getting-started.md");
+    assertThat(runPage(tutorial, data)).isGreaterThan(10);
+    int commands = runPage(MANUAL.resolveSibling("README.md"), data);
+    try (Stream<Path> files = Files.walk(MANUAL)) {
+      for (Path page : files.sorted().toList()) {
+        if (page.toString().endsWith(".md") && !page.equals(tutorial)) {
+          commands += runPage(page, data);
+        }
       }
     }
     assertThat(commands).isGreaterThan(10);
@@ -98,6 +107,9 @@ final class ManualCommandsTest {
   private String run(List<String> words, String input, Path data) {
     if (words.get(0).equals("redis-cli")) {
       return redisCli(words, input);
+    }
+    if (words.get(0).equals("curl")) {
+      return curl(words);
     }
     int program = words.indexOf("./miso");
     assertThat(program).as("position of ./miso in %s", words).isNotNegative();
@@ -149,13 +161,39 @@ final class ManualCommandsTest {
     if (option >= 0) {
       others.subList(option, option + 2).clear();
     }
-    Node node = nodes.stream()
-        .filter(each -> each.address().equals(address))
-        .findFirst()
-        .orElseThrow();
-    CommandResult result = CommandResult.of(node.running().node(), others.toArray(String[]::new));
+    CommandResult result = CommandResult.of(nodeAt(address), others.toArray(String[]::new));
     assertThat(result.status()).as("%s: %s", arguments, result.output()).isZero();
     return result.output().lines().collect(joining(", "));
+  }
+
+  private MisoNode nodeAt(String address) {
+    return nodes.stream()
+        .filter(each -> each.address().equals(address))
+        .findFirst()
+        .orElseThrow()
+        .running()
+        .node();
+  }
+
+  /** Sends the request of a curl command, which may have the options {@code -X} and {@code -d}. */
+  private String curl(List<String> words) {
+    String url = words.stream()
+        .filter(word -> word.startsWith(DEFAULT_HTTP_ADDRESS))
+        .findFirst()
+        .orElseThrow();
+    String body = words.contains("-d") ? words.get(words.indexOf("-d") + 1) : "";
+    String defaultMethod = body.isEmpty() ? "GET" : "POST";
+    String method = words.contains("-X") ? words.get(words.indexOf("-X") + 1) : defaultMethod;
+    URI uri = URI.create("http://" + LocalNodes.address(nodeAt(DEFAULT_ADDRESS))
+        + url.substring(DEFAULT_HTTP_ADDRESS.length()));
+    HttpRequest request = HttpRequest.newBuilder(uri)
+        .version(HttpClient.Version.HTTP_1_1)
+        .method(method, HttpRequest.BodyPublishers.ofString(body))
+        .build();
+    return http.sendAsync(request, HttpResponse.BodyHandlers.ofString())
+        .join()
+        .body()
+        .strip();
   }
 
   /** Sends the command in the arguments, or those in the input, on a new connection. */
