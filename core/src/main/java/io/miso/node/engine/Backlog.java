@@ -2,16 +2,18 @@ package io.miso.node.engine;
 
 import static java.util.Objects.requireNonNull;
 
+import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.table.HeapEstimate;
 import io.miso.node.engine.table.Replication;
+import io.miso.node.engine.table.SavedCrdt;
 import io.miso.node.engine.table.StoredName;
 import io.miso.node.engine.table.StoredReplicas;
 import io.miso.node.engine.types.SortedIndexes;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.RestoreMode;
-import io.miso.node.runtime.Mailbox;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,6 +21,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -137,7 +140,7 @@ final class Backlog {
     if (entry == null || !entry.isBlocked()) {
       if (!isLoaded(name) && needsWorker(object, name)) {
         if (!shard.throttle.holdsLoad(object, name)) {
-          entry = load(name, shard.workers.loader());
+          entry = load(name, null);
         } else if (entry == null || !entry.overdue) {
           entry = throttle(name);
         } else {
@@ -241,25 +244,19 @@ final class Backlog {
     }
   }
 
-  /** Runs an action once the replicas of all the names are in memory. */
-  void whenLoaded(Collection<String> all, Runnable action) {
-    all.forEach(name -> entry(name).pins++);
-    int[] left = {all.size() + 1};
-    Runnable next = () -> {
-      if (--left[0] == 0) {
-        action.run();
-        all.forEach(this::unpin);
-      }
-    };
-    for (String name : all) {
-      Name entry = entry(name);
-      if (entry.loading || (!entry.loaded && isOffHeap(object, name))) {
-        load(name, shard.workers.bulkLoader()).afterLoad.add(next);
-      } else {
-        next.run();
-      }
+  /** Loads a pinned name for a group, unless there is no room. The action runs afterwards in either case. */
+  void tryLoad(String name, LoadGroup group, Runnable action) {
+    if (isInMemory(name)) {
+      action.run();
+    } else {
+      load(name, group).afterLoad.add(action);
     }
-    next.run();
+  }
+
+  /** Returns true if a pinned name can be used without a worker. */
+  boolean isInMemory(String name) {
+    Name entry = entry(name);
+    return !entry.loading && (entry.loaded || !isOffHeap(object, name));
   }
 
   /** Returns null unless the name was just found to be damaged. */
@@ -349,38 +346,59 @@ final class Backlog {
     return state.isPacked() && state.weight() > MAX_DECODED_ON_LOOP;
   }
 
-  private Name load(String name, Mailbox<Runnable> worker) {
+  /** @param group null for a single request, which must not wait behind bulk loads */
+  private Name load(String name, @Nullable LoadGroup group) {
     Name entry = entry(name);
     if (!entry.loading) {
       entry.loading = true;
       CrdtHandle packed = object.replicas.any(name);
       boolean needsCount = !object.replicas.knowsEvicted();
       shard.offload(
-          worker,
-          () -> {
-            if (packed != null) {
-              var unused = SortedIndexes.build(packed.published().state());
-              return new Loaded(0, StoredName.NONE);
-            }
-            StoredReplicas stored = shard.scope.durability().stored();
-            boolean isNew = needsCount && !stored.mayContain(object.key(), name);
-            return new Loaded(
-                needsCount ? stored.count(object.key()) : 0,
-                isNew ? StoredName.NONE : shard.scope.table().read(object.key(), name));
-          },
+          group == null ? shard.workers.loader() : shard.workers.bulkLoader(),
+          () -> packed == null ? read(name, needsCount, group) : unpack(packed),
           loaded -> {
-            object.countEvicted(loaded.evicted());
-            if (loaded.name().damage() == null) {
-              object.install(loaded.name());
-            } else {
-              entry.damaged = loaded.name();
-            }
             entry.loading = false;
-            entry.loaded = true;
+            loaded.ifPresent(some -> install(name, entry, some));
             resume(name, entry);
           });
     }
     return entry;
+  }
+
+  /** Runs on a worker. */
+  private static Optional<Loaded> unpack(CrdtHandle replica) {
+    var unused = SortedIndexes.build(replica.published().state());
+    return Optional.of(new Loaded(0, StoredName.NONE));
+  }
+
+  /** Runs on a worker. Returns nothing if the loads that were queued earlier have taken the room. */
+  private Optional<Loaded> read(String name, boolean needsCount, @Nullable LoadGroup group) {
+    HeapRoom heap = shard.scope.heap();
+    if (!(group == null ? heap.admitsLoads() : group.admitsLoad())) {
+      return Optional.empty();
+    }
+    StoredReplicas stored = shard.scope.durability().stored();
+    boolean isNew = needsCount && !stored.mayContain(object.key(), name);
+    StoredName found = isNew ? StoredName.NONE : shard.scope.table().read(object.key(), name);
+    for (SavedCrdt replica : found.replicas()) {
+      long bytes = HeapEstimate.of(replica.state());
+      heap.loaded(bytes);
+      if (group != null) {
+        group.count(bytes);
+      }
+    }
+    return Optional.of(new Loaded(needsCount ? stored.count(object.key()) : 0, found));
+  }
+
+  private void install(String name, Name entry, Loaded loaded) {
+    object.countEvicted(loaded.evicted());
+    if (loaded.name().damage() == null) {
+      object.install(loaded.name());
+    } else {
+      entry.damaged = loaded.name();
+    }
+    // A large state that came from disk still has to be sorted for local use.
+    entry.loaded = loaded.name().replicas().isEmpty() || !needsWorker(object, name);
   }
 
   private Name fetch(String name, RestoreMode mode) {

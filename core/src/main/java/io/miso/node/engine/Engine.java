@@ -1,9 +1,8 @@
 package io.miso.node.engine;
 
-import static java.util.Objects.requireNonNull;
-
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.ReplicaId;
+import io.miso.node.engine.LoadGroup.Purpose;
 import io.miso.node.engine.replica.Operation;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.SessionRecords;
@@ -44,7 +43,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -67,9 +65,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Engine {
   private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
-
-  /** A watch may always load this many evicted CRDTs. */
-  private static final long MIN_WATCHED = 10_000;
 
   /** A list may always have this many evicted CRDTs. */
   static final long MIN_LISTED = 100_000;
@@ -227,7 +222,7 @@ public final class Engine {
   public CompletableFuture<Boolean> deleteDamaged(ObjectKey key, String name) {
     CompletableFuture<Boolean> reply = new CompletableFuture<>();
     shard(key).enqueue(key, Request.of(reply, object -> {
-      object.backlog().whenLoaded(List.of(name), () -> {
+      LoadGroup.Action delete = (loaded, rest) -> {
         boolean deleted = object.replaceDamaged(name, () -> {});
         scope.durability().whenSafe(isSafe -> {
           if (isSafe || !deleted) {
@@ -236,7 +231,8 @@ public final class Engine {
             reply.completeExceptionally(new UnsavedException(Operation.UNSAVED.message()));
           }
         });
-      });
+      };
+      new LoadGroup(object, List.of(name), Purpose.REQUEST, delete).start();
       object.release();
     }));
     return reply;
@@ -374,54 +370,13 @@ public final class Engine {
     CompletableFuture<Void> loaded = new CompletableFuture<>();
     watch.beginAfter(loaded);
     ensureRestored(object, names.oneName(), mode)
-        .thenRun(() -> loadWatched(object, names, loaded))
+        .thenRun(() -> shard(object)
+            .enqueue(object, Request.of(loaded, core -> new WatchLoad(core, loaded).start(names))))
         .exceptionally(failure -> {
           loaded.completeExceptionally(failure);
           return null;
         });
     return watch;
-  }
-
-  /** Completes the future on the event loop, at a time when none of the watched replicas is evicted. */
-  private void loadWatched(ObjectKey object, WatchedNames names, CompletableFuture<Void> loaded) {
-    Shard shard = shard(object);
-    shard.enqueue(object, Request.of(loaded, core -> {
-      // The pin of the whole object stops evictions from it.
-      Runnable unpin = core.backlog().pin(Backlog.WHOLE_OBJECT);
-      Consumer<List<String>> load = evicted -> core.whenLoaded(evicted, () -> {
-        evicted.stream()
-            .map(core.backlog()::damaged)
-            .filter(Objects::nonNull)
-            .findFirst()
-            .ifPresentOrElse(
-                damaged -> loaded.completeExceptionally(requireNonNull(damaged.damage())),
-                () -> loaded.complete(null));
-        unpin.run();
-      });
-      if (names instanceof WatchedNames.One one) {
-        load.accept(List.of(one.name()));
-      } else if (core.replicas.evicted() == 0) {
-        load.accept(List.of());
-      } else {
-        String prefix = names instanceof WatchedNames.Prefix some ? some.prefix() : "";
-        long max =
-            Math.min(Integer.MAX_VALUE, Math.max(MIN_WATCHED, scope.heap().spareReplicas()));
-        shard.offload(
-            workers.scanner(),
-            () -> table.scans().evictedNames(object, prefix, max + 1),
-            evicted -> {
-              if (evicted.size() <= max) {
-                load.accept(evicted);
-              } else {
-                loaded.completeExceptionally(
-                    new LimitException(
-                        "cannot watch more than " + max
-                            + " evicted CRDTs, because they would not fit into this node's heap; use a longer prefix"));
-                unpin.run();
-              }
-            });
-      }
-    }));
   }
 
   /** Joins states that this node does not acknowledge. */

@@ -47,7 +47,8 @@ final class EvictedExpiries {
     isPageOpen = true;
     Runnable next =
         Engine.countdown(names.size(), () -> scanner.execute(() -> pageEnded(page.size() == PAGE)));
-    names.forEach((key, some) -> onObject.accept(key, object -> object.whenLoaded(some, next)));
+    names.forEach(
+        (key, some) -> onObject.accept(key, object -> object.loadAll(some, loaded -> {}, next)));
   }
 
   /** A loaded replica may stay in memory as a tombstone, and leaves the index only with a commit. */

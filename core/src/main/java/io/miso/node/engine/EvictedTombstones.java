@@ -74,11 +74,7 @@ final class EvictedTombstones {
     isPageOpen = true;
     Runnable next = Engine.countdown(due.size() + 1, () -> scanner.execute(this::pageEnded));
     due.forEach((key, names) -> onObject.accept(
-        key,
-        object -> object.whenLoaded(names, () -> {
-          drop(object, names);
-          next.run();
-        })));
+        key, object -> object.loadAll(names, loaded -> drop(object, loaded), next)));
     next.run();
   }
 

@@ -3,6 +3,7 @@ package io.miso.node.engine;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.node.engine.LifeCycle.Event;
+import io.miso.node.engine.LoadGroup.Purpose;
 import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.debounce.Versions;
 import io.miso.node.engine.replica.Operation;
@@ -27,9 +28,11 @@ import io.miso.node.settings.Limit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -235,17 +238,36 @@ final class ObjectCore implements CrdtHandle.Owner {
     replica.updater().resend();
   }
 
-  /** Joins states of a peer. Neither a transaction nor a commit has only some of them. The callbacks are those of {@link Engine#join}. */
+  /**
+   * Joins states of a peer. Neither a transaction nor a commit has only some of them, unless their evicted replicas do not fit into memory together. The callbacks
+   * are those of {@link Engine#join}.
+   */
   void join(List<Incoming> states, JoinReport report, Runnable joined) {
     List<String> names = new ArrayList<>(states.size());
     for (Incoming state : states) {
       names.add(state.key().name());
     }
-    Consumer<List<LargeJoin>> inOneCommit = prepared -> {
+    whenLoaded(names, Purpose.REQUEST, (loaded, rest) -> {
+      if (rest.isEmpty()) {
+        joinLoaded(states, report, joined);
+      } else {
+        Runnable next = Engine.countdown(2, joined);
+        joinLoaded(withNames(states, loaded), report, next);
+        join(withNames(states, rest), report, next);
+      }
+    });
+  }
+
+  private static List<Incoming> withNames(List<Incoming> states, List<String> names) {
+    Set<String> wanted = new HashSet<>(names);
+    return states.stream().filter(state -> wanted.contains(state.key().name())).toList();
+  }
+
+  private void joinLoaded(List<Incoming> states, JoinReport report, Runnable joined) {
+    LargeJoin.prepare(this, states, prepared -> {
       scope().durability().atOnce(() -> joinAll(states, prepared, report));
       joined.run();
-    };
-    whenLoaded(names, () -> LargeJoin.prepare(this, states, inOneCommit));
+    });
   }
 
   private void joinAll(List<Incoming> states, List<LargeJoin> prepared, JoinReport report) {
@@ -354,14 +376,26 @@ final class ObjectCore implements CrdtHandle.Owner {
                 .isEmpty());
   }
 
-  /** Runs an action once the replicas of the names are in memory. */
-  void whenLoaded(List<String> names, Runnable action) {
+  /** Runs an action once the replicas of the names are in memory, or as many of them as fit. */
+  void whenLoaded(List<String> names, Purpose purpose, LoadGroup.Action action) {
     if (areLoaded(names)) {
-      action.run();
+      action.run(names, List.of());
     } else {
-      backlog().whenLoaded(names, action);
+      new LoadGroup(this, names, purpose, action).start();
     }
     release();
+  }
+
+  /** Loads names in the background, and passes them to an action in groups that fit into memory. */
+  void loadAll(List<String> names, Consumer<List<String>> action, Runnable done) {
+    whenLoaded(names, Purpose.BACKGROUND, (loaded, rest) -> {
+      action.accept(loaded);
+      if (rest.isEmpty()) {
+        done.run();
+      } else {
+        loadAll(rest, action, done);
+      }
+    });
   }
 
   private boolean areLoaded(List<String> names) {
@@ -414,7 +448,7 @@ final class ObjectCore implements CrdtHandle.Owner {
       replica.packIfSmall();
       loaded.add(replica);
       expanded(replica);
-      scope().heap().loaded(HeapEstimate.of(replica.published()));
+
       shard().evictor.entered();
     }
     scope().table().loaded(replicas, loaded, stored.digests());

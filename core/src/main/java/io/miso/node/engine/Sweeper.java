@@ -1,6 +1,7 @@
 package io.miso.node.engine;
 
 import io.miso.crdt.CrdtType;
+import io.miso.node.engine.LoadGroup.Purpose;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.tombstone.Handover;
 import io.miso.node.engine.tombstone.Holders;
@@ -27,6 +28,9 @@ final class Sweeper {
 
   /** Per pass and function, this many evicted replicas are loaded to be handed over. */
   private static final int MAX_HANDED_OVER = 1_000;
+
+  /** A state with more entries is slow to load, so memory pressure evicts it only if it is idle. */
+  private static final int MAX_QUICKLY_LOADED = 50_000;
 
   private final Shard shard;
   private final EngineScope scope;
@@ -145,7 +149,8 @@ final class Sweeper {
     shard.offload(
         shard.workers.scanner(),
         () -> scope.table().scans().someEvicted(function, shard::owns, MAX_HANDED_OVER),
-        some -> some.forEach((key, evicted) -> shard.open(key).whenLoaded(evicted, () -> {})));
+        some -> some.forEach((key, evicted) ->
+            shard.open(key).whenLoaded(evicted, Purpose.BACKGROUND, (loaded, rest) -> {})));
   }
 
   private void slice() {
@@ -250,7 +255,8 @@ final class Sweeper {
     if (replica.pending() != null || replica.object().isPinned(replica)) {
       return;
     }
-    boolean tight = scope.heap().isTight();
+    boolean tight =
+        scope.heap().isTight() && replica.published().entryCount() <= MAX_QUICKLY_LOADED;
     long idleMs = tight ? 0 : idleAfterMs();
     long quietMs = shard.clock.steadyMillis() - replica.quietAtMs();
     boolean unchanged = quietMs >= idleMs;

@@ -1,11 +1,15 @@
 package io.miso.node.engine;
 
+import io.miso.node.engine.LoadGroup.Purpose;
 import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.Durability;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /** Delays writes while memory is short and relief is near: a commit of the unsaved replicas, evictions, or the expiry of evicted replicas. */
 final class Throttle {
@@ -19,7 +23,8 @@ final class Throttle {
 
   private static final Duration POLL = Duration.ofMillis(20);
 
-  private record Waiting(ObjectCore object, String name, long sinceMs) {}
+  /** @param maxWaitMs returns 0 once the reason for the wait has gone */
+  private record Waiting(LongSupplier maxWaitMs, Runnable release, long sinceMs) {}
 
   private final Shard shard;
   private final HeapRoom heap;
@@ -73,19 +78,34 @@ final class Throttle {
   }
 
   void add(ObjectCore object, String name) {
+    add(() -> maxWaitMs(object, name), () -> object.backlog().release(name));
+  }
+
+  /** @param action receives true if the wait has ended although the heap still admits no loads */
+  void whenLoadsAreAdmitted(Purpose purpose, Consumer<Boolean> action) {
+    long sinceMs = shard.clock.steadyMillis();
+    BooleanSupplier isOverdue = () -> purpose == Purpose.REQUEST
+        && shard.clock.steadyMillis() - sinceMs >= WAIT_FOR_HEAP_MS
+        && !heap.isEmptying();
+    add(
+        () -> heap.admitsLoads() || isOverdue.getAsBoolean() ? 0 : Long.MAX_VALUE,
+        () -> action.accept(isOverdue.getAsBoolean()));
+  }
+
+  private void add(LongSupplier maxWaitMs, Runnable release) {
     if (waiting.isEmpty()) {
       shard.actor.tellAfter(this, POLL, this::poll);
     }
-    waiting.add(new Waiting(object, name, shard.clock.steadyMillis()));
+    waiting.add(new Waiting(maxWaitMs, release, shard.clock.steadyMillis()));
   }
 
   private void poll() {
     for (int left = waiting.size(); left > 0; left--) {
       Waiting first = waiting.remove();
-      if (shard.clock.steadyMillis() - first.sinceMs() < maxWaitMs(first.object(), first.name())) {
+      if (shard.clock.steadyMillis() - first.sinceMs() < first.maxWaitMs().getAsLong()) {
         waiting.add(first);
       } else {
-        first.object().backlog().release(first.name());
+        first.release().run();
       }
     }
     if (!waiting.isEmpty()) {

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -107,6 +108,17 @@ final class CheckpointIndex implements StoredReplicas {
       }
     }
     return loaded;
+  }
+
+  @Override
+  public Optional<CrdtKey> liveKey(ObjectKey object, String name, long timeMs) {
+    List<Checkpoint> ofName = storage.read(() -> checkpoints.ofName(new Keys.Name(object, name)));
+    return ofName.stream()
+        .filter(only -> ofName.size() == 1
+            && only.status() == Checkpoint.Status.INDEXED
+            && only.entry().dueMs() > timeMs)
+        .map(Checkpoint::key)
+        .findAny();
   }
 
   /** Reads the replicas that have to be in memory from the start. */

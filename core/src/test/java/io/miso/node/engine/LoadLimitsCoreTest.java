@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Evicted replicas cannot fill the heap by coming back. */
 final class LoadLimitsCoreTest {
-  private static final int COUNTERS = 7_000;
+  private static final int COUNTERS = 30_000;
   private static final CrdtKey LAST = numbered(COUNTERS - 1);
 
   private final TestEngine node = TestEngine.withDisk("");

@@ -5,9 +5,6 @@ import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.WriteTimes;
-import io.miso.grpc.replication.v1.CrdtState;
-import io.miso.node.codec.MalformedStateException;
-import io.miso.node.codec.StateCodec;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -90,10 +87,8 @@ public final class EncodedState {
 
   Crdt<?> decode(CodedInputStream body) throws IOException {
     try {
-      return StateEncoder.isCompact(type)
-          ? new StateDecoder(body, bytes, replicas, baseMs).read(type, times)
-          : StateCodec.decode(CrdtState.parseFrom(body));
-    } catch (IllegalArgumentException | MalformedStateException e) {
+      return new StateDecoder(body, bytes, replicas, baseMs).read(type, times);
+    } catch (IllegalArgumentException e) {
       throw new IOException("cannot decode a state: " + e.getMessage(), e);
     }
   }

@@ -20,6 +20,7 @@ import io.miso.crdt.MVRegister;
 import io.miso.crdt.Mark;
 import io.miso.crdt.MaxRegister;
 import io.miso.crdt.MinRegister;
+import io.miso.crdt.ORMap;
 import io.miso.crdt.ORSet;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.RWSet;
@@ -31,6 +32,7 @@ import io.miso.node.codec.parts.CausalCodec;
 import io.miso.node.codec.parts.ReplicaTable;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +54,9 @@ final class StateDecoder {
   private final long baseMs;
   private long lastStamp;
 
+  /** The number of maps that are being read. */
+  private int depth;
+
   /** @param source the array that the stream reads from its start */
   StateDecoder(CodedInputStream in, byte[] source, List<ReplicaId> replicas, long baseMs) {
     this.in = in;
@@ -67,7 +72,7 @@ final class StateDecoder {
     return content.withMetadata(deadlines, times);
   }
 
-  private static void require(boolean condition, String otherwise) {
+  static void require(boolean condition, String otherwise) {
     if (!condition) {
       throw new IllegalArgumentException(otherwise);
     }
@@ -77,17 +82,33 @@ final class StateDecoder {
     return (flagged & 1) != 0;
   }
 
-  private ReplicaId replica(long index) {
+  ReplicaId replica(long index) {
     require(index >= 0 && index < replicas.size(), "a replica index is out of range");
     return replicas.get((int) index);
   }
 
-  private Crdt<?> readContent(CrdtType type) throws IOException {
-    if (type == CrdtType.PNCOUNTER || type == CrdtType.GCOUNTER) {
-      return readCounter(type);
+  Crdt<?> readNested(CrdtType type) throws IOException {
+    Crdt<?> content = readContent(type);
+    long count = in.readRawVarint64();
+    Map<ReplicaId, Long> times = new HashMap<>();
+    for (long left = count >>> 1; left > 0; left--) {
+      ReplicaId replica = replica(in.readRawVarint64());
+      long timeMs = baseMs + in.readSInt64();
+      require(timeMs > 0 && times.put(replica, timeMs) == null, "a write time is invalid");
     }
-    CausalContext context = readContext();
+    return content.withMetadata(
+        hasFlag(count) ? readDeadlines(type) : content.deadlines(), WriteTimes.of(times));
+  }
+
+  private Crdt<?> readContent(CrdtType type) throws IOException {
+    return readStore(type, StateEncoder.hasContext(type) ? readContext() : CausalContext.empty());
+  }
+
+  Crdt<?> readStore(CrdtType type, CausalContext context) throws IOException {
     return switch (type) {
+      case PNCOUNTER, GCOUNTER -> readCounter(type);
+      case BOUNDED_COUNTER -> EscrowContent.read(in, this);
+      case OR_MAP -> readMap(context);
       case LWW_REGISTER -> LWWRegister.of(readLive(this::readStamped), context);
       case MV_REGISTER -> MVRegister.of(readLive(this::readValue), context);
       case MAX_REGISTER -> MaxRegister.of(readLive(this::readValue), context);
@@ -100,6 +121,13 @@ final class StateDecoder {
       case DW_FLAG -> DWFlag.of(readLive(this::readValue), context);
       default -> ((CellBased) type.empty()).rebuilt(readLive(this::readCell), context);
     };
+  }
+
+  private ORMap readMap(CausalContext context) throws IOException {
+    require(++depth <= ORMap.MAX_DEPTH, "maps are nested too deeply");
+    ORMap map = MapContent.read(in, this, context);
+    depth--;
+    return map;
   }
 
   private Crdt<?> readCounter(CrdtType type) throws IOException {
@@ -160,7 +188,7 @@ final class StateDecoder {
     return live;
   }
 
-  private Value readValue(int tag) throws IOException {
+  Value readValue(int tag) throws IOException {
     return Values.read(in, source, tag & Values.FORM_MASK);
   }
 

@@ -19,7 +19,6 @@ import io.miso.crdt.ReplicaId;
 import io.miso.crdt.Stamped;
 import io.miso.crdt.Value;
 import io.miso.crdt.WriteTimes;
-import io.miso.node.codec.StateCodec;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -29,16 +28,19 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * state:     count+others, (replica, write time)*, [count, replica*], length, content, [deadlines]
+ * nested:    content, count+deadlines, (index, write time)*, [deadlines]
+ * content:   [context], store; a counter has no context
  * counter:   entries+subtractions, entry*, [count, entry*]
  * entry:     index+removed, total, [removed]
- * causal:    count, (gap+new replica, [index], further dots)*, (step+new replica, [index], write)*, 0
+ * context:   count, (gap+new replica, [index], further dots)*
+ * live dots: (step+new replica, [index], write)*, 0
  * write:     tag, [key], value, [stamp minus the previous one], [index, sequence of a reset's target]
  * deadlines: count+observed, lifetime*, [content]
  * lifetime:  index, assignments, deadline, keep until, start, deletions; the times as differences
- *            index, 0, count, member index*, causal, keep until, start, deletions
+ *            index, 0, count, member index*, content, keep until, start, deletions
  * </pre>
  *
- * <p>The content of an {@link ORMap} or a {@link BoundedCounter} is a {@code CrdtState}, which includes the deadlines and write times.
+ * <p>The store of a map is described in {@link MapContent}, and that of a bounded counter in {@link EscrowContent}.
  */
 public final class StateEncoder {
 
@@ -55,6 +57,9 @@ public final class StateEncoder {
   private @Nullable Dot lastDot;
   private long lastStamp;
 
+  /** The times in the body are differences from this one. */
+  private long baseMs;
+
   public StateEncoder(RecordSequence sequence) {
     this.sequence = sequence;
   }
@@ -69,11 +74,6 @@ public final class StateEncoder {
     encoder.sequence.restart();
     encoder.encodeBody(encoder.header.clear().putByte(state.type().number()), state);
     return encoder.header.toArrayWith(encoder.body);
-  }
-
-  /** Returns false if the content of a type is a protobuf message. */
-  public static boolean isCompact(CrdtType type) {
-    return type != CrdtType.OR_MAP && type != CrdtType.BOUNDED_COUNTER;
   }
 
   public void write(RecordBuffer out, Crdt<?> state) {
@@ -96,21 +96,17 @@ public final class StateEncoder {
   /** Fills the body, and writes everything that precedes it. */
   private void encodeBody(RecordBuffer out, Crdt<?> state) {
     body.clear();
-    if (!isCompact(state.type())) {
-      out.putByte(0);
-      body.putMessage(StateCodec.encode(state));
-      return;
-    }
+
     replicas.clear();
     WriteTimes times = state.writeTimes();
-    long baseMs = sequence.lastTimeMs();
+    baseMs = sequence.lastTimeMs();
     for (int i = 0; i < times.size(); i++) {
       var unused = replicas.indexOf(times.replica(i));
       baseMs = times.timeMs(i);
     }
     writeContent(state);
     if (!state.deadlines().isEmpty()) {
-      writeDeadlines(state.deadlines(), baseMs);
+      writeDeadlines(state.deadlines());
     }
     writeHeader(out, times, replicas.ids());
     out.putVarint(body.size());
@@ -136,17 +132,50 @@ public final class StateEncoder {
   }
 
   private void writeContent(Crdt<?> state) {
+    if (hasContext(state.type())) {
+      writeContext(state.context());
+    }
+    writeStore(state);
+  }
+
+  static boolean hasContext(CrdtType type) {
+    return type != CrdtType.PNCOUNTER
+        && type != CrdtType.GCOUNTER
+        && type != CrdtType.BOUNDED_COUNTER;
+  }
+
+  void writeStore(Crdt<?> state) {
     if (state instanceof PNCounter counter) {
       writeCounter(counter.additions(), counter.subtractions());
     } else if (state instanceof GCounter counter) {
       writeCounter(counter.entries(), List.of());
+    } else if (state instanceof BoundedCounter counter) {
+      EscrowContent.write(counter, this, body);
+    } else if (state instanceof ORMap map) {
+      MapContent.write(map, this, body);
     } else {
-      writeContext(state.context());
       lastDot = null;
       lastStamp = 0;
       ((Dotted<?>) state).forEachLive(this::writeLive);
       body.putByte(0);
     }
+  }
+
+  /** Writes a state within another one, whose header names its replicas. */
+  void writeNested(Crdt<?> state) {
+    writeContent(state);
+    WriteTimes times = state.writeTimes();
+    body.putVarint(flagged(times.size(), !state.deadlines().isEmpty()));
+    for (int i = 0; i < times.size(); i++) {
+      body.putVarint(indexOf(times.replica(i))).putSigned(times.timeMs(i) - baseMs);
+    }
+    if (!state.deadlines().isEmpty()) {
+      writeDeadlines(state.deadlines());
+    }
+  }
+
+  int indexOf(ReplicaId replica) {
+    return replicas.indexOf(replica);
   }
 
   private void writeCounter(List<CounterEntry> additions, List<CounterEntry> subtractions) {
@@ -211,7 +240,7 @@ public final class StateEncoder {
   }
 
   /** @param above the bits of the tag above the form */
-  private void writeValue(Value value, int above) {
+  void writeValue(Value value, int above) {
     int form = Values.formOf(value);
     Values.write(body.putByte(above << Values.FORM_BITS | form), form, value);
   }
@@ -232,16 +261,16 @@ public final class StateEncoder {
     lastStamp = stamp;
   }
 
-  private void writeDeadlines(Deadlines deadlines, long baseMs) {
+  private void writeDeadlines(Deadlines deadlines) {
     List<Lifetime> lifetimes = deadlines.lifetimes();
     body.putVarint(flagged(lifetimes.size(), deadlines.observed().isPresent()));
     for (int i = 0; i < lifetimes.size(); i++) {
-      writeLifetime(lifetimes.get(i), baseMs);
+      writeLifetime(lifetimes.get(i));
     }
     deadlines.observed().ifPresent(this::writeContent);
   }
 
-  private void writeLifetime(Lifetime lifetime, long baseMs) {
+  private void writeLifetime(Lifetime lifetime) {
     long assignments = lifetime.assignmentsIfOnlyOf(lifetime.id());
     body.putVarint(replicas.indexOf(lifetime.id())).putVarint(assignments);
     if (assignments > 0) {

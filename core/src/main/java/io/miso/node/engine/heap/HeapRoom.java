@@ -14,7 +14,7 @@ public final class HeapRoom {
   /** The last measurement. */
   public record Seen(HeapUse use, boolean isFull) {}
 
-  /** On a full heap, loads may take this fraction of it, and at least the minimum. */
+  /** Without free memory, loads may still take this fraction of the heap, and at least the minimum. */
   private static final int SHARE_OF_LOADS = 20;
 
   private static final long MIN_LOADED_BYTES = 2 << 20;
@@ -25,8 +25,11 @@ public final class HeapRoom {
   private static final long MIN_COMMIT_BYTES = 1 << 20;
   private static final int SHARE_OF_PINS = 8;
 
-  /** The heap that loads have taken since it became full, less what evictions and drops have freed. */
+  /** The heap that loads have taken since their allowance was renewed, less what evictions and drops have freed. */
   private final AtomicLong loadedBytes = new AtomicLong();
+
+  /** The free memory for loads when their allowance was last renewed; 0 if there is none. */
+  private volatile long freeForLoads = Long.MAX_VALUE;
 
   private volatile boolean full;
   private volatile boolean tight;
@@ -59,19 +62,34 @@ public final class HeapRoom {
   }
 
   /**
-   * Returns false if evicted replicas must stay on disk. A full heap still admits loads, so that reads and
-   * removals continue. But a loaded replica may be unable to leave again, for example as a tombstone.
+   * Returns false if evicted replicas must stay on disk for now, because loads would outrun eviction. A full heap still admits some, so that reads and removals
+   * continue. But a loaded replica may be unable to leave again, for example as a tombstone.
    */
   public boolean admitsLoads() {
-    return !full
-        || loadedBytes.get() < Math.max(MIN_LOADED_BYTES, seen.use().most() / SHARE_OF_LOADS);
+    return hasFreeMemoryForLoads() || loadedBytes.get() < minAllowance();
   }
 
-  /** Counts a replica that was read from disk into memory. */
-  public void loaded(long replicaBytes) {
-    if (full) {
-      loadedBytes.addAndGet(replicaBytes);
+  private long minAllowance() {
+    return Math.max(MIN_LOADED_BYTES, seen.use().most() / SHARE_OF_LOADS);
+  }
+
+  /** Returns true if further loads depend on no eviction. */
+  public boolean hasFreeMemoryForLoads() {
+    return !full && loadedBytes.get() < freeForLoads;
+  }
+
+  /** Renews the allowance of loads if enough memory is free for them. Otherwise only evictions renew it. */
+  public void allowLoads(long freeBytes) {
+    boolean isEnough = !full && freeBytes > minAllowance();
+    freeForLoads = isEnough ? freeBytes : 0;
+    if (isEnough) {
+      loadedBytes.set(0);
     }
+  }
+
+  /** Counts a replica that was read from disk to enter memory. */
+  public void loaded(long replicaBytes) {
+    loadedBytes.addAndGet(replicaBytes);
   }
 
   /** Sets the source of {@link #replicaBytes}. It replaces that of the node's previous id. */
@@ -96,7 +114,7 @@ public final class HeapRoom {
 
   /** Counts a replica that was evicted or dropped. */
   public void unloaded(long replicaBytes) {
-    if (full) {
+    if (loadedBytes.get() > 0) {
       loadedBytes.updateAndGet(bytes -> Math.max(0, bytes - replicaBytes));
     }
   }
@@ -172,9 +190,9 @@ public final class HeapRoom {
   /** Records a measurement of the heap. */
   public void see(HeapUse use, boolean isFull) {
     seen = new Seen(use, isFull);
-    full = isFull;
-    if (!isFull) {
+    if (isFull != full) {
       loadedBytes.set(0);
     }
+    full = isFull;
   }
 }

@@ -34,6 +34,9 @@ final class MemoryBudget {
         configuredBytes > 0 ? configuredBytes : limitBytes - Math.min(limitBytes / 2, SPARE_BYTES);
     room.tighten(
         room.isFull() || bytes > (room.isTight() ? budget - budget / HYSTERESIS_PARTS : budget));
+    // Loads may use half of the memory between the budget and the limit.
+    room.allowLoads(
+        use.most() == 0 ? Long.MAX_VALUE : (Math.min(budget, limitBytes) + limitBytes) / 2 - bytes);
     room.setAmple(
         configuredBytes == 0 && limitBytes - bytes > Math.max(limitBytes / 2, 2 * SPARE_BYTES));
   }

@@ -4,6 +4,7 @@ import com.google.protobuf.CodedInputStream;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
+import io.miso.crdt.ORMap;
 import io.miso.crdt.ReplicaId;
 import io.miso.node.codec.record.Encodable;
 import io.miso.node.codec.record.NodeIndexes;
@@ -222,7 +223,15 @@ public final class Published implements Encodable {
 
   /** Returns true if a state is kept packed, and can be part of a record. */
   public static boolean isSmall(Crdt<?> state) {
-    return state.weight() <= MAX_RECORD_WEIGHT && StateEncoder.isCompact(state.type());
+    return state.weight() <= MAX_RECORD_WEIGHT && !hasExpiringFields(state);
+  }
+
+  /** Such a map keeps a schedule of its fields, which decoding would have to rebuild. */
+  private static boolean hasExpiringFields(Crdt<?> state) {
+    return state instanceof ORMap map
+        && map.expires()
+        && (!map.expiringFields().isEmpty()
+            || map.deadlines().observed().filter(Crdt::expires).isPresent());
   }
 
   /** Returns the state of an absent replica. */
@@ -277,7 +286,7 @@ public final class Published implements Encodable {
 
   /** Returns false if no purge can be due at the time. It decodes nothing. */
   public boolean mayNeedPurge(long timeMs) {
-    // The purge of a map's fields also depends on the peers. A map is never small.
+    // The purge of a map's fields also depends on the peers. Such a map is never small.
     return expires && !(isSmall && isCurrent(timeMs));
   }
 

@@ -4,6 +4,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -78,4 +79,9 @@ final class NoStoredReplicas implements StoredReplicas {
 
   @Override
   public void discard(CrdtKey key) {}
+
+  @Override
+  public Optional<CrdtKey> liveKey(ObjectKey object, String name, long timeMs) {
+    return Optional.empty();
+  }
 }

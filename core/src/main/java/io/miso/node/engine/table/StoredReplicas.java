@@ -7,6 +7,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -49,8 +50,11 @@ public interface StoredReplicas {
   /** Digests are summed per range of key hashes. The hashes of a range share this many leading bits. */
   int RANGE_BITS = 12;
 
-  /** A larger state takes so long to read or unpack that its caller would notice. */
+  /** A state up to this weight is evicted on any heap. A larger one takes so long to unpack that its caller would notice. */
   long MAX_BYTES = 1 << 20;
+
+  /** A heavier state is evicted if its {@link HeapEstimate} is within this. Loading it then takes less than a second, and leaves room for other work. */
+  long MAX_HEAP_BYTES = Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16);
 
   /** For a node without storage. */
   StoredReplicas NONE = new NoStoredReplicas();
@@ -97,11 +101,11 @@ public interface StoredReplicas {
   /** An object and the number of its indexed replicas with content; 0 if it has only tombstones. */
   record StoredObject(String objectId, int replicas) {}
 
-  /** Returns false for bounded counters, whose rights peers may ask for, for large states, and for empty ones whose deadline is still to come. */
+  /** Returns false for bounded counters, whose rights peers may ask for, for huge states, and for empty ones whose deadline is still to come. */
   static boolean isEvictable(CrdtType type, Published state) {
     return (state.isLive() || (state.isTombstone() && !state.isEmptyWithDeadline()))
         && type != CrdtType.BOUNDED_COUNTER
-        && state.weight() <= MAX_BYTES;
+        && (state.weight() <= MAX_BYTES || HeapEstimate.of(state) <= MAX_HEAP_BYTES);
   }
 
   static int rangeOf(long keyHash) {
@@ -138,6 +142,9 @@ public interface StoredReplicas {
    * @throws DamagedReplicaException if one of them is damaged
    */
   List<SavedCrdt> read(ObjectKey object, String name);
+
+  /** Returns the key of a name's only checkpoint, if that is indexed and certain to have content at a time. Reads the disk, but decodes no state. */
+  Optional<CrdtKey> liveKey(ObjectKey object, String name, long timeMs);
 
   /**
    * Returns the first names of an object's checkpoints, each once, in the order of their UTF-8

@@ -108,15 +108,30 @@ public final class TableScans {
   /** Returns the key under which a name is listed, if there is one, followed by those of the values that it hides. A damaged name hides none. */
   List<CrdtKey> listedAndHidden(ObjectKey object, String name, long nowMs) {
     try {
-      return table.ofName(object, name).stream()
-          .sorted(Comparator.comparingInt(replica -> replica.key().type().number()))
-          .dropWhile(replica -> !CrdtTable.isListed(replica, nowMs))
-          .filter(replica -> CrdtTable.hasValue(replica, nowMs))
-          .map(CrdtHandle::key)
-          .toList();
+      Optional<CrdtKey> evicted = liveOnDisk(object, name, nowMs);
+      return evicted.isPresent()
+          ? List.of(evicted.get())
+          : table.ofName(object, name).stream()
+              .sorted(Comparator.comparingInt(replica -> replica.key().type().number()))
+              .dropWhile(replica -> !CrdtTable.isListed(replica, nowMs))
+              .filter(replica -> CrdtTable.hasValue(replica, nowMs))
+              .map(CrdtHandle::key)
+              .toList();
     } catch (DamagedReplicaException damage) {
       return table.read(object, name).keys().stream().limit(1).toList();
     }
+  }
+
+  /** Spares a list the decoding of evicted states, which may be large. */
+  private Optional<CrdtKey> liveOnDisk(ObjectKey object, String name, long nowMs) {
+    if (!table.here(object, name).isEmpty() || !table.mayHaveStored(object)) {
+      return Optional.empty();
+    }
+    // Before the read, because a replica stops being hidden as soon as its checkpoint is removed.
+    ObjectReplicas replicas = table.replicasOf(object);
+    return replicas != null && replicas.hidesAny()
+        ? Optional.empty()
+        : table.stored().liveKey(object, name, nowMs);
   }
 
   /**

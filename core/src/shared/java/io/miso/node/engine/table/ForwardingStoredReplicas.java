@@ -7,6 +7,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -92,5 +93,10 @@ public class ForwardingStoredReplicas implements StoredReplicas {
   @Override
   public List<Numbered> tombstones(String function, @Nullable CrdtKey after, int limit) {
     return target.tombstones(function, after, limit);
+  }
+
+  @Override
+  public Optional<CrdtKey> liveKey(ObjectKey object, String name, long timeMs) {
+    return target.liveKey(object, name, timeMs);
   }
 }

@@ -1,0 +1,87 @@
+package io.miso.node.engine;
+
+import io.miso.node.engine.heap.HeapRoom;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Loads several names of one object for an action that needs them in memory together. The size of an evicted replica is unknown until it is read, so the group
+ * ends early once it holds too much of the heap, and waits while the heap admits no loads.
+ */
+final class LoadGroup {
+
+  /** What waits for the names. */
+  enum Purpose {
+    /** A caller or a peer. It stops waiting for memory if none is being freed. */
+    REQUEST,
+
+    /** Maintenance, which waits as long as it takes. */
+    BACKGROUND
+  }
+
+  interface Action {
+    /**
+     * @param loaded stay in memory during this call
+     * @param rest were not loaded, because the others are too large
+     */
+    void run(List<String> loaded, List<String> rest);
+  }
+
+  private final Backlog backlog;
+  private final Shard shard;
+  private final HeapRoom heap;
+  private final List<String> names;
+  private final Purpose purpose;
+  private final Action action;
+
+  /** Only the worker writes this. */
+  private volatile long bytes;
+
+  private volatile boolean isOverdue;
+
+  LoadGroup(ObjectCore object, List<String> names, Purpose purpose, Action action) {
+    this.backlog = object.backlog();
+    this.shard = object.shard();
+    this.heap = shard.scope.heap();
+    this.names = names;
+    this.purpose = purpose;
+    this.action = action;
+  }
+
+  void start() {
+    List<Runnable> unpins = names.stream().map(backlog::pin).toList();
+    attempt(unpins);
+  }
+
+  private void attempt(List<Runnable> unpins) {
+    Runnable next = Engine.countdown(names.size() + 1, () -> attempted(unpins));
+    names.forEach(name -> backlog.tryLoad(name, this, next));
+    next.run();
+  }
+
+  private void attempted(List<Runnable> unpins) {
+    Map<Boolean, List<String>> byPresence =
+        names.stream().collect(Collectors.partitioningBy(backlog::isInMemory));
+    List<String> rest = byPresence.getOrDefault(false, List.of());
+    if (rest.isEmpty() || !heap.hasRoomToPin(bytes)) {
+      action.run(byPresence.getOrDefault(true, List.of()), rest);
+      unpins.forEach(Runnable::run);
+    } else {
+      shard.throttle.whenLoadsAreAdmitted(purpose, overdue -> {
+        isOverdue = overdue;
+        attempt(unpins);
+      });
+    }
+  }
+
+  /** Returns true if the worker may read another name. */
+  boolean admitsLoad() {
+    return heap.hasRoomToPin(bytes) && (isOverdue || heap.admitsLoads());
+  }
+
+  @SuppressWarnings("NonAtomicVolatileUpdate") // there is one writer
+  void count(long loadedBytes) {
+    bytes += loadedBytes;
+  }
+}
