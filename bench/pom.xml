@@ -41,11 +41,6 @@
       <artifactId>jmh-core</artifactId>
     </dependency>
     <dependency>
-      <!-- Measures what a state takes in memory, object by object. -->
-      <groupId>org.openjdk.jol</groupId>
-      <artifactId>jol-core</artifactId>
-    </dependency>
-    <dependency>
       <!-- Baselines: persistent maps that stand where the kernel has its own (docs/adr/0009-dot-stores-and-digests.md). -->
       <groupId>org.pcollections</groupId>
       <artifactId>pcollections</artifactId>

@@ -1,0 +1,159 @@
+package io.miso.bench.memory;
+
+import io.miso.bench.comparison.Arguments;
+import io.miso.bench.comparison.RedisServer;
+import io.miso.bench.comparison.Series;
+import io.miso.bench.comparison.Wait;
+import io.miso.bench.report.Report;
+import io.miso.bench.report.Table;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.params.ScanParams;
+import redis.clients.jedis.resps.ScanResult;
+
+/** What many keys cost: their memory beside Valkey's, and how long commands over all of them delay another client. */
+public final class KeysBenchmark {
+  /** The writes before the first measurement, so that classes and buffers of fixed size are not counted. */
+  private static final int WARM_UP_KEYS = 20_000;
+
+  /** Lets the daemons send their changes, and release them from their queues. */
+  private static final long SETTLE_SECONDS = 5;
+
+  private static final int LARGER = 10;
+
+  private record Waits(double scanMs, double flushMs) {}
+
+  private final Report report;
+  private final int keys;
+  private final String program = Objects.requireNonNull(System.getenv("BENCH_BASELINE"));
+  private final String versus = program.startsWith("valkey") ? "MISO / Valkey" : "MISO / Redis";
+
+  private KeysBenchmark(Report report, String... args) {
+    this.report = report;
+    this.keys =
+        report.setting("keys", new Arguments(Set.of("--keys"), args).number("--keys", 2, 200_000));
+  }
+
+  public static void main(String[] args) {
+    Report.of(report -> {
+      KeysBenchmark benchmark = new KeysBenchmark(report, args);
+      benchmark.compareMemory();
+      benchmark.compareWaits();
+    });
+  }
+
+  private void compareMemory() throws Exception {
+    report.setting("baseline", RedisServer.version(program));
+    Table table = report.table(versus, "bytes");
+    try (RedisServer server = RedisServer.start(program, List.of());
+        Jedis baseline = new Jedis("127.0.0.1", server.port());
+        RedisDaemon measured = RedisDaemon.start("");
+        RedisDaemon peer = RedisDaemon.start("127.0.0.1:" + measured.process().port());
+        Jedis first = measured.connect();
+        Jedis second = peer.connect()) {
+      List<Jedis> writers = List.of(first, second);
+      write(KeyShape.STRING, writers, keys, keys + WARM_UP_KEYS);
+      for (KeyShape shape : KeyShape.values()) {
+        report.progress(shape.label);
+        long before = measured.heapBytes();
+        long baselineBefore = usedMemory(baseline);
+        write(shape, writers, 0, keys);
+        shape.write(baseline, 0, keys);
+        double bytes = (double) (measured.heapBytes() - before) / keys;
+        double baselineBytes = (double) (usedMemory(baseline) - baselineBefore) / keys;
+        table.row(shape.label, Table.text(bytes) + " / " + Table.text(baselineBytes));
+        report.atMost(
+            "memory per " + shape.label + ": " + versus,
+            Series.of(bytes / baselineBytes),
+            shape.target);
+      }
+      Report.require("keys", first.dbSize(), baseline.dbSize() + WARM_UP_KEYS);
+      Report.require("members", first.scard("set") + first.zcard("sorted"), 2L * keys);
+    }
+  }
+
+  /** Each daemon writes half of the keys. */
+  private static void write(KeyShape shape, List<Jedis> writers, int from, int to)
+      throws Exception {
+    shape.write(writers.get(0), from, (from + to) / 2);
+    shape.write(writers.get(1), (from + to) / 2, to);
+    for (Jedis writer : writers) {
+      Wait.until(
+          "the peer has all writes",
+          Duration.ofMillis(50),
+          () -> writer.waitReplicas(1, 10_000) == 1);
+    }
+    // A sorted set builds its order at the first range query.
+    writers.get(0).zrange("sorted", 0, 0);
+    TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
+  }
+
+  private static long usedMemory(Jedis server) {
+    String field = "used_memory:";
+    return server
+        .info("memory")
+        .lines()
+        .filter(line -> line.startsWith(field))
+        .mapToLong(line -> Long.parseLong(line.substring(field.length())))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private void compareWaits() throws IOException {
+    try (RedisDaemon daemon = RedisDaemon.start("");
+        Jedis client = daemon.connect();
+        Jedis other = daemon.connect()) {
+      other.select(1);
+      var unusedWarmUp = waits(client, other, keys);
+      Waits few = waits(client, other, keys);
+      Waits many = waits(client, other, LARGER * keys);
+      Table table = report.table("keys", "longest wait during `SCAN`, ms", "during `FLUSHALL`, ms");
+      table.row(keys, few.scanMs(), few.flushMs());
+      table.row(LARGER * keys, many.scanMs(), many.flushMs());
+      String sizes = Table.text(LARGER * keys) + " keys / " + Table.text(keys);
+      report.atMost(
+          "longest wait during `SCAN`: " + sizes, Series.of(many.scanMs() / few.scanMs()), 2);
+      report.atMost(
+          "longest wait during `FLUSHALL`: " + sizes, Series.of(many.flushMs() / few.flushMs()), 2);
+    }
+  }
+
+  private Waits waits(Jedis client, Jedis other, int count) {
+    report.progress("waits with " + Table.text(count) + " keys");
+    KeyShape.STRING.write(client, 0, count);
+    double scanMs = longestWaitMs(other, () -> Report.require("scanned keys", scan(client), count));
+    double flushMs = longestWaitMs(other, client::flushAll);
+    Report.require("keys after FLUSHALL", client.dbSize(), 0);
+    return new Waits(scanMs, flushMs);
+  }
+
+  private static long scan(Jedis client) {
+    long found = 0;
+    String cursor = ScanParams.SCAN_POINTER_START;
+    do {
+      ScanResult<String> page = client.scan(cursor, new ScanParams().count(1_000));
+      found += page.getResult().size();
+      cursor = page.getCursor();
+    } while (!cursor.equals(ScanParams.SCAN_POINTER_START));
+    return found;
+  }
+
+  /** Reads a key again and again while the work runs. */
+  private static double longestWaitMs(Jedis other, Runnable work) {
+    CompletableFuture<Void> running = CompletableFuture.runAsync(work);
+    double longestMs = 0;
+    do {
+      long start = System.nanoTime();
+      other.get("probe");
+      longestMs = Math.max(longestMs, Wait.millisSince(start));
+    } while (!running.isDone());
+    running.join();
+    return longestMs;
+  }
+}
