@@ -60,12 +60,10 @@ final class Compactor {
     }
   }
 
-  /** Returns false if the replica's changes are still to be saved or sent. See {@link CrdtHandle#compact}. */
+  /** Returns false if the replica's changes are still to be saved. See {@link CrdtHandle#compact}. */
   private boolean tryCompact(Replica replica) {
     boolean isPassive =
         replica.state() == LifeCycle.PASSIVATED || replica.state() == LifeCycle.TOMBSTONE;
-    return !isPassive
-        || replica.isRecord()
-        || (replica.pending() == null && replica.compact(buffer));
+    return !isPassive || replica.isRecord() || replica.compact(buffer);
   }
 }

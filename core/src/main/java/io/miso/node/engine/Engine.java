@@ -385,7 +385,7 @@ public final class Engine {
   }
 
   /**
-   * Joins the states of one frame. A transaction sees all or none of those for its object.
+   * Joins the states of one frame. A transaction sees all or none of those for its object, unless their evicted replicas do not fit into memory together.
    *
    * @param report is complete before {@code joined} runs
    */

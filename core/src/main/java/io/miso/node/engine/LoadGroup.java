@@ -13,17 +13,19 @@ final class LoadGroup {
 
   /** What waits for the names. */
   enum Purpose {
-    /** A caller or a peer. It stops waiting for memory if none is being freed. */
+    /** A caller or a peer, which would rather have all names together. It stops waiting for that if no memory is being freed. */
     REQUEST,
 
-    /** Maintenance, which waits as long as it takes. */
+    /** Maintenance, which never keeps a loaded name from being evicted while it waits. */
     BACKGROUND
   }
 
   interface Action {
     /**
+     * Uses the names.
+     *
      * @param loaded stay in memory during this call
-     * @param rest were not loaded, because the others are too large
+     * @param rest did not fit into memory beside those
      */
     void run(List<String> loaded, List<String> rest);
   }
@@ -63,9 +65,11 @@ final class LoadGroup {
   private void attempted(List<Runnable> unpins) {
     Map<Boolean, List<String>> byPresence =
         names.stream().collect(Collectors.partitioningBy(backlog::isInMemory));
+    List<String> loaded = byPresence.getOrDefault(true, List.of());
     List<String> rest = byPresence.getOrDefault(false, List.of());
-    if (rest.isEmpty() || !heap.hasRoomToPin(bytes)) {
-      action.run(byPresence.getOrDefault(true, List.of()), rest);
+    boolean takesPart = purpose == Purpose.BACKGROUND || isOverdue || !heap.hasRoomToPin(bytes);
+    if (rest.isEmpty() || (takesPart && !loaded.isEmpty())) {
+      action.run(loaded, rest);
       unpins.forEach(Runnable::run);
     } else {
       shard.throttle.whenLoadsAreAdmitted(purpose, overdue -> {
@@ -77,7 +81,7 @@ final class LoadGroup {
 
   /** Returns true if the worker may read another name. */
   boolean admitsLoad() {
-    return heap.hasRoomToPin(bytes) && (isOverdue || heap.admitsLoads());
+    return heap.hasRoomToPin(bytes) && (isOverdue ? heap.admitsOverdueLoads() : heap.admitsLoads());
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // there is one writer

@@ -29,7 +29,7 @@ final class Sweeper {
   /** Per pass and function, this many evicted replicas are loaded to be handed over. */
   private static final int MAX_HANDED_OVER = 1_000;
 
-  /** A state with more entries is slow to load, so memory pressure evicts it only if it is idle. */
+  /** A state with more entries is slow to load, so memory pressure evicts it only if it is idle, or other loads are waiting. */
   private static final int MAX_QUICKLY_LOADED = 50_000;
 
   private final Shard shard;
@@ -105,7 +105,9 @@ final class Sweeper {
       } else {
         askPeers(function, now.wanting(), nowMs);
       }
-      if (isOffered(now) && offered.getOrDefault(function, 0) < MAX_HANDED_OVER) {
+      if (isOffered(now)
+          && offered.getOrDefault(function, 0) < MAX_HANDED_OVER
+          && scope.heap().admitsLoads()) {
         loadSome(function);
       }
     }
@@ -255,8 +257,9 @@ final class Sweeper {
     if (replica.pending() != null || replica.object().isPinned(replica)) {
       return;
     }
-    boolean tight =
-        scope.heap().isTight() && replica.published().entryCount() <= MAX_QUICKLY_LOADED;
+    boolean tight = scope.heap().isTight()
+        && (replica.published().entryCount() <= MAX_QUICKLY_LOADED
+            || !scope.heap().admitsLoads());
     long idleMs = tight ? 0 : idleAfterMs();
     long quietMs = shard.clock.steadyMillis() - replica.quietAtMs();
     boolean unchanged = quietMs >= idleMs;

@@ -49,8 +49,9 @@ final class UnsentChanges implements Debouncer.Waiter {
     if (object.unsent == null) {
       object.unsent = new UnsentChanges(object);
     }
-    replica.setPending(new PendingDelta(replica, object.shard().clock.steadyMillis()));
-    object.unsent.schedule(replica.pending());
+    PendingDelta delta = new PendingDelta(replica, object.shard().clock.steadyMillis());
+    replica.setPending(delta);
+    object.unsent.schedule(delta);
   }
 
   private void schedule(PendingDelta delta) {

@@ -110,6 +110,28 @@ final class LargeLoadsCoreTest {
     }
   }
 
+  @Test
+  void expiryWithoutFreeMemory_releasesWhatItHasLoaded_andContinuesAfterEvictions()
+      throws IOException {
+    KEYS.forEach(key -> node.apply(key, new Update.Expire(100_000, true)));
+    evictAll();
+    node.time.heap.see(new HeapUse(0, 0, 100 * VALUE_BYTES, 0), true);
+
+    evictUntil(() -> KEYS.stream().noneMatch(node.objects.table()::hasContent));
+  }
+
+  @Test
+  void joinsThatWaitInVain_shareOneFurtherAllowance() throws IOException {
+    evictAll();
+    node.time.heap.allowLoads(0);
+    GSet delta = GSet.empty().add(PEER, Value.of("theirs")).delta();
+
+    KEYS.forEach(key -> node.join(key, delta));
+    node.time.passes(20_000);
+
+    assertThat(reads).isBetween(5, 10);
+  }
+
   private void evictAll() throws IOException {
     node.evict(KEYS.get(0));
     assertThat(node.objects.table().heapBytes()).isZero();

@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.CrdtType;
+import io.miso.crdt.ORMap;
 import io.miso.crdt.ORSet;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.Value;
@@ -93,7 +94,12 @@ final class RecordCoreTest {
       assertThat(watch.take()).isNotNull();
       assertThat(watch.take()).isNull();
       assertThat(published(node, COUNTER).isPacked()).isTrue();
+      node.time.passes(1_000);
+      assertThat(node.replica(COUNTER).isRecord()).isFalse();
     }
+
+    node.time.passes(1_000);
+    assertThat(node.replica(COUNTER).isRecord()).as("after the watch").isTrue();
   }
 
   @Test
@@ -153,6 +159,25 @@ final class RecordCoreTest {
     replica.unpinCheckpointState();
     node.time.passes(1_000);
     assertThat(replica.isRecord()).isTrue();
+  }
+
+  @Test
+  void smallMap_andBoundedCounter_areRecords() {
+    TestEngine node = new TestEngine("");
+    CrdtKey map = new CrdtKey(OBJECT, "map", CrdtType.OR_MAP);
+    CrdtKey stock = new CrdtKey(OBJECT, "stock", CrdtType.BOUNDED_COUNTER);
+    node.join(
+        map,
+        ORMap.empty()
+            .update(Value.of("milk"), PNCounter.empty(), count -> count.add(PEER, 2))
+            .state());
+    node.apply(map, new Update.Expire(60_000, true));
+    node.apply(stock, new Update.CounterAdd(5));
+
+    node.time.passes(10_000);
+
+    assertThat(node.replica(map).isRecord()).isTrue();
+    assertThat(node.replica(stock).isRecord()).isTrue();
   }
 
   private static Published published(TestEngine node, CrdtKey key) {

@@ -41,16 +41,22 @@ final class EscrowContent {
 
   static BoundedCounter read(CodedInputStream in, StateDecoder decoder) throws IOException {
     List<BoundedCounter> generations = new ArrayList<>(1);
-    BoundedCounter all = BoundedCounter.empty();
     for (long left = in.readRawVarint64(); left > 0; left--) {
-      BoundedCounter generation = BoundedCounter.of(in.readRawVarint64(), readRows(in, decoder));
-      all = generations.isEmpty() ? generation : all.join(generation);
-      generations.add(generation);
+      generations.add(BoundedCounter.of(in.readRawVarint64(), readRows(in, decoder)));
     }
+    BoundedCounter all = generations.isEmpty() ? BoundedCounter.empty() : join(generations);
     require(
         generations.size() < 2 || all.beginnings().equals(generations),
         "the generations of a bounded counter are not in order");
     return all;
+  }
+
+  /** Joins halves, because a join takes time in proportion to both sides. */
+  private static BoundedCounter join(List<BoundedCounter> some) {
+    int half = some.size() / 2;
+    return half == 0
+        ? some.get(0)
+        : join(some.subList(0, half)).join(join(some.subList(half, some.size())));
   }
 
   private static NavigableMap<ReplicaId, EscrowRow> readRows(

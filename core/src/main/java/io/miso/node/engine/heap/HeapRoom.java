@@ -69,6 +69,11 @@ public final class HeapRoom {
     return hasFreeMemoryForLoads() || loadedBytes.get() < minAllowance();
   }
 
+  /** Like {@link #admitsLoads}, with a second allowance for the work that has waited for evictions in vain. */
+  public boolean admitsOverdueLoads() {
+    return hasFreeMemoryForLoads() || loadedBytes.get() < 2 * minAllowance();
+  }
+
   private long minAllowance() {
     return Math.max(MIN_LOADED_BYTES, seen.use().most() / SHARE_OF_LOADS);
   }

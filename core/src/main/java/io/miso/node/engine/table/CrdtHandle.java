@@ -35,7 +35,7 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
 
     Durability durability();
 
-    /** Reports that a record was expanded, and should be {@linkplain CrdtHandle#compact compacted} again soon. */
+    /** Reports that a replica is expanded, and may be ready to be {@linkplain CrdtHandle#compact compacted} soon. */
     default void expanded(CrdtHandle replica) {}
   }
 
@@ -417,6 +417,7 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
       return false;
     }
     ownExtras().withheld = false;
+    owner.expanded(this);
     return true;
   }
 
@@ -457,6 +458,11 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
       ownExtras().marks = marks;
     }
     return marks;
+  }
+
+  @Override
+  public final void unwatched() {
+    owner.expanded(this);
   }
 
   final Durability durability() {

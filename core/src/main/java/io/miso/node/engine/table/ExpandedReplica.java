@@ -21,7 +21,11 @@ final class ExpandedReplica {
     volatile boolean withheld;
 
     boolean areUnused() {
-      return sessions == null && marks == null && !hadNamesakes && !withheld;
+      Marks watches = marks;
+      return sessions == null
+          && (watches == null || watches.isEmpty())
+          && !hadNamesakes
+          && !withheld;
     }
   }
 

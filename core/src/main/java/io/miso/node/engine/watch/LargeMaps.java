@@ -6,6 +6,7 @@ import io.miso.crdt.CrdtType;
 import io.miso.crdt.Field;
 import io.miso.crdt.ORMap;
 import io.miso.crdt.Value;
+import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.types.Views;
 import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Question;
@@ -48,11 +49,18 @@ public final class LargeMaps {
 
   /** Like {@link #difference(ORMap, ORMap)}, also for two states of a type that has the view of a map. */
   public static NavigableSet<Field> difference(Crdt<?> before, Crdt<?> after) {
-    if (after instanceof ORMap map) {
-      return difference((ORMap) before, map);
-    }
     NavigableSet<Field> fields = new TreeSet<>();
-    ((CellBased) after).forEachChangedKey((CellBased) before, key -> fields.add(register(key)));
+    if (after instanceof ORMap map) {
+      map.forEachChanged((ORMap) before, fields::add);
+    } else {
+      ((CellBased) after).forEachChangedKey((CellBased) before, key -> fields.add(register(key)));
+    }
+    if (Published.isSmall(after)) {
+      // A state that was decoded anew shares nothing with the earlier one.
+      fields.removeIf(field -> shows(before, field)
+          && shows(after, field)
+          && read(before, field).equals(read(after, field)));
+    }
     return fields;
   }
 

@@ -122,7 +122,7 @@ public final class Mark implements Watch.Entry {
     if (taken != null) {
       taken = null;
       followed = null;
-      Mark successor = source.marks().of(watch, source);
+      Mark successor = Marks.attach(watch, source);
       successor.taken = new WeakReference<>(null);
       successor.takenDigest = 0;
       successor.followed = null;

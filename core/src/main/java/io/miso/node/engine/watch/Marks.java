@@ -20,8 +20,19 @@ public final class Marks {
     return marks.isEmpty();
   }
 
-  /** Returns the mark of a watch, creating it if necessary. */
-  synchronized Mark of(Watch watch, Watchable copy) {
+  /** Returns the mark of a watch on a replica, creating it if necessary. */
+  static Mark attach(Watch watch, Watchable copy) {
+    while (true) {
+      Marks marks = copy.marks();
+      Mark mark = marks.of(watch, copy);
+      // The replica may have discarded its marks while they were empty.
+      if (marks.equals(copy.marks())) {
+        return mark;
+      }
+    }
+  }
+
+  private synchronized Mark of(Watch watch, Watchable copy) {
     for (Mark known : marks) {
       if (known.watch() == watch) {
         return known;

@@ -14,6 +14,9 @@ public interface Watchable {
   /** Returns the replicas of all types under this name, by type number; empty if there is only this one. */
   List<? extends Watchable> namesakes();
 
-  /** Returns the marks to set after each new state becomes visible. */
+  /** Returns the marks to set after each new state becomes visible. Empty marks may be replaced by another instance. */
   Marks marks();
+
+  /** Reports that a watch has removed its mark. */
+  void unwatched();
 }

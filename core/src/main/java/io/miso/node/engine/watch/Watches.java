@@ -123,7 +123,10 @@ public final class Watches {
   private <K> void end(ConcurrentHashMap<K, Set<Watch>> watches, K key, Watch watch) {
     watches.computeIfPresent(key, (same, known) -> {
       if (known.remove(watch)) {
-        copies.apply(watch).forEach(copy -> copy.marks().remove(watch));
+        for (Watchable copy : copies.apply(watch)) {
+          copy.marks().remove(watch);
+          copy.unwatched();
+        }
       }
       return known.isEmpty() ? null : known;
     });
@@ -201,7 +204,7 @@ public final class Watches {
    * is not reported initially.
    */
   private static void markedBy(Watch watch, Watchable copy) {
-    Mark mark = copy.marks().of(watch, copy);
+    Mark mark = Marks.attach(watch, copy);
     if (copy.visible().isLive()) {
       mark.set();
     }
