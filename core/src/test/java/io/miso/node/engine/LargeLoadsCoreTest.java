@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.GSet;
+import io.miso.crdt.ReplicaId;
 import io.miso.crdt.Value;
 import io.miso.node.engine.heap.HeapUse;
 import io.miso.node.engine.table.CrdtHandle;
@@ -30,9 +31,13 @@ import org.junit.jupiter.api.Test;
 final class LargeLoadsCoreTest {
   private static final int VALUE_BYTES = 500_000;
   private static final long HEAP_BYTES = 24L * VALUE_BYTES;
-  private static final List<CrdtKey> KEYS = IntStream.range(0, 40)
+  private static final List<CrdtKey> KEYS = IntStream.range(0, 24)
       .mapToObj(number -> new CrdtKey(OBJECT, "set-" + number, CrdtType.GSET))
       .toList();
+
+  private static final GSet LARGE = GSet.empty()
+      .add(new ReplicaId(8, 8, 1), Value.of("x".repeat(VALUE_BYTES)))
+      .state();
 
   private int reads;
 
@@ -48,7 +53,7 @@ final class LargeLoadsCoreTest {
       });
 
   LargeLoadsCoreTest() throws IOException {
-    KEYS.forEach(key -> node.apply(key, new Update.SetAdd(Value.of("x".repeat(VALUE_BYTES)))));
+    KEYS.forEach(key -> node.join(key, LARGE));
   }
 
   @Test
@@ -76,7 +81,7 @@ final class LargeLoadsCoreTest {
     evictAll();
 
     node.time.passes(12_000);
-    assertThat(reads).isBetween(1, KEYS.size() / 4);
+    assertThat(reads).isBetween(1, 10);
 
     evictUntil(() -> KEYS.stream().noneMatch(node.objects.table()::hasContent));
   }
@@ -106,7 +111,7 @@ final class LargeLoadsCoreTest {
       node.time.passes(20_000);
 
       assertThat(watch.failure()).rootCause().isInstanceOf(LimitException.class);
-      assertThat(reads).isLessThan(24);
+      assertThat(reads).isLessThan(KEYS.size() * 2 / 3);
     }
   }
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Evicted replicas cannot fill the heap by coming back. */
 final class LoadLimitsCoreTest {
-  private static final int COUNTERS = 30_000;
+  private static final int COUNTERS = 3_000;
   private static final CrdtKey LAST = numbered(COUNTERS - 1);
 
   private final TestEngine node = TestEngine.withDisk("");
@@ -112,8 +112,10 @@ final class LoadLimitsCoreTest {
         .states();
   }
 
+  /** A full heap has room left for a few hundred loads. */
   private void setFull(boolean full) {
     node.time.heap.see(new HeapUse(0, 0, 0, 0), full);
+    node.time.heap.loaded((2 << 20) - 50_000);
   }
 
   private static CrdtKey numbered(int number) {

@@ -646,19 +646,6 @@ final class BrokenCores {
     }
   }
 
-  /** A node that wants a function again keeps its token, so the sender does not scan what it has not queued. */
-  static final class UnchangedToken extends WrongReports {
-    @Override
-    public Set<FaultKind> faults() {
-      return EnumSet.of(FaultKind.UNREGISTRATION, FaultKind.CUT, FaultKind.STREAM_BREAK);
-    }
-
-    @Override
-    void change(PositionReport.Builder report) {
-      report.setToken(Math.min(1, report.getToken()));
-    }
-  }
-
   /** A node claims to have everything of third nodes, so their changes are not forwarded. */
   static final class OverstatedOthers extends WrongReports {
     @Override

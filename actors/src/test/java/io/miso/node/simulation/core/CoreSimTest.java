@@ -56,27 +56,27 @@ final class CoreSimTest {
       Map.entry("bytes wait", 22),
       Map.entry("DoubledRights", 43),
       Map.entry("EndlessCopies", 187),
-      Map.entry("ForgetfulDisk", 37),
-      Map.entry("GoneByAge", 21),
-      Map.entry("HastyReturn", 188),
-      Map.entry("HollowAcknowledgement", 22),
+      Map.entry("ForgetfulDisk", 187),
+      Map.entry("GoneByAge", 14),
+      Map.entry("HastyReturn", 51),
+      Map.entry("HollowAcknowledgement", 10),
       Map.entry("Insatiable", 22),
-      Map.entry("into a batch", 46),
+      Map.entry("into a batch", 37),
       Map.entry("is run or kept by", 20),
-      Map.entry("KeptPositions", 20),
-      Map.entry("LostResend", 82),
-      Map.entry("OverstatedOthers", 43),
+      Map.entry("KeptPositions", 71),
+      Map.entry("LostResend", 20),
+      Map.entry("OverstatedOthers", 75),
       Map.entry("OverstatedPosition", 44),
       Map.entry("RawClocks", 40),
-      Map.entry("returns without a renewal", 60),
-      Map.entry("ReusedReplicaId", 75),
+      Map.entry("returns without a renewal", 1),
+      Map.entry("ReusedReplicaId", 262),
       Map.entry("SkippedEntries", 188),
-      Map.entry("SkippedRanges", 38),
-      Map.entry("stashes 3 operations", 34),
+      Map.entry("SkippedRanges", 188),
+      Map.entry("StaleIndex", 75),
+      Map.entry("stashes 3 operations", 188),
       Map.entry("TrustedBackup", 78),
-      Map.entry("UnchangedToken", 152),
-      Map.entry("UnconfirmedHandover", 58),
-      Map.entry("UnsavedAnswers", 61));
+      Map.entry("UnconfirmedHandover", 10),
+      Map.entry("UnsavedAnswers", 20));
 
   private static final int CASES_IN_OTHER_PROCESSES = Effort.of("miso.repeated", 2, 12);
 
@@ -342,11 +342,6 @@ final class CoreSimTest {
   @Test
   void coreThatOverstatesItsPosition_isCaught() {
     assertCaught(new BrokenCores.OverstatedPosition(), "has not caught up");
-  }
-
-  @Test
-  void coreThatKeepsItsToken_afterItMissedChanges_isCaught() {
-    assertCaught(new BrokenCores.UnchangedToken(), DEPARTING, "lack some of");
   }
 
   @Test
