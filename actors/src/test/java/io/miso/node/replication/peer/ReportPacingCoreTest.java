@@ -5,6 +5,8 @@ import static io.miso.node.replication.peer.TestPeer.frameOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.grpc.replication.v1.PositionReport;
+import io.miso.node.TestNodes;
+import io.miso.node.function.KnownRows;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -81,6 +83,19 @@ final class ReportPacingCoreTest {
 
     assertThat(node.lastReport().getToken()).isNotIn(0L, old);
     assertThat(node.lastReport().getWantsReply()).isTrue();
+  }
+
+  /** The peer has not queued the changes in between, so it has to scan. */
+  @Test
+  void functionThatIsWantedAgain_getsANewToken() {
+    connectAndSettle();
+    long old = node.lastReport().getToken();
+
+    node.peer.ownRow(KnownRows.row(TestNodes.id(1), 2, "f", false), node.nowMs);
+    node.peer.ownRow(KnownRows.row(TestNodes.id(1), 3, "f", true), node.nowMs);
+    node.passSeconds(1);
+
+    assertThat(node.lastReport().getToken()).isGreaterThan(old);
   }
 
   @Test
