@@ -60,6 +60,10 @@ class Node:
         self._process.kill()
         self._process.wait()
 
+    def stop(self) -> None:
+        self._process.terminate()
+        self._process.wait()
+
     def freeze(self) -> None:
         """Stops the process, so that its connections stay open and silent."""
         self._process.send_signal(signal.SIGSTOP)
@@ -67,9 +71,14 @@ class Node:
     def lose_disk(self) -> None:
         shutil.rmtree(self.home / ".local/state/miso")
 
+    def run(self, *arguments: str) -> subprocess.CompletedProcess[bytes]:
+        """Runs a `miso` command on the node's machine."""
+        command = [*self._command, *arguments]
+        return subprocess.run(command, env=self._environment, check=False, capture_output=True)
+
     def _status(self) -> Any:
-        command = [*self._command, "status", "--json"]
-        output = subprocess.run(command, env=self._environment, check=True, capture_output=True)
+        output = self.run("status", "--json")
+        output.check_returncode()
         return json.loads(output.stdout)
 
     def parent(self) -> Any:

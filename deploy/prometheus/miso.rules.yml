@@ -68,6 +68,22 @@ groups:
           summary: "{{ $labels.instance }} has damaged data that no peer has replaced"
           description: "`miso status` names the CRDTs. Check the disk."
 
+      - alert: MisoPrimaryUnavailable
+        expr: miso_primary_unavailable == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Function {{ $labels.function }} is unavailable on {{ $labels.instance }}"
+          description: "`miso primary` shows why {{ $labels.primary }} does not serve it."
+
+      - alert: MisoPrimaryNeeded
+        expr: miso_primary_needed == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Two nodes use {{ $labels.key }} of function {{ $labels.function }} as a {{ $labels.pattern }}"
+          description: "That is not safe without a primary. Run `{{ $labels.remedy }}`."
+
       - alert: MisoCertificateEnds
         expr: miso_certificate_left_seconds < 30 * 86400
         for: 1m

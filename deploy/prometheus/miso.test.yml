@@ -94,6 +94,10 @@ tests:
         values: "0x2 1x30"
       - series: 'miso_storage_damaged{instance="a:8558"}'
         values: "2x30"
+      - series: 'miso_primary_unavailable{instance="a:8558", function="jobs", primary="b"}'
+        values: "1x30"
+      - series: 'miso_primary_needed{instance="a:8558", function="shop", key="mail", pattern="queue", remedy="miso primary shop a"}'
+        values: "1x30"
       - series: 'miso_certificate_left_seconds{instance="a:8558"}'
         values: "864000x30"
       - series: 'miso_refusals_total{instance="a:8558", limit="miso.limits.value-bytes"}'
@@ -135,6 +139,20 @@ tests:
             exp_annotations:
               summary: "a:8558 has damaged data that no peer has replaced"
               description: "`miso status` names the CRDTs. Check the disk."
+      - eval_time: 5m
+        alertname: MisoPrimaryUnavailable
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: "a:8558", function: jobs, primary: b}
+            exp_annotations:
+              summary: "Function jobs is unavailable on a:8558"
+              description: "`miso primary` shows why b does not serve it."
+      - eval_time: 5m
+        alertname: MisoPrimaryNeeded
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: "a:8558", function: shop, key: mail, pattern: queue, remedy: miso primary shop a}
+            exp_annotations:
+              summary: "Two nodes use mail of function shop as a queue"
+              description: "That is not safe without a primary. Run `miso primary shop a`."
       - eval_time: 5m
         alertname: MisoCertificateEnds
         exp_alerts:

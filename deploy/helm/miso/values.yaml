@@ -68,6 +68,9 @@ redis:
   # A Secret with tls.crt and tls.key (PKCS #8) for the name of the Service. With it, the port accepts only TLS. Restart the nodes after a renewal.
   tlsSecret: ""
 
+# The first primary of each function that has locks or queues, such as {jobs: edge-1} (docs/primary.md). A node has the name of its machine.
+primaries: {}
+
 # The site that these nodes form. Sites are connected by uplinks; see examples/site.yaml.
 site:
   # Empty selects the default site, which cannot have uplinks.

@@ -2,6 +2,9 @@ redis:
   enabled: true
   function: shop
   tlsSecret: redis-tls
+primaries:
+  jobs: edge-1
+  locks: edge-2
 security:
   existingSecret: miso-files
 networkPolicy:

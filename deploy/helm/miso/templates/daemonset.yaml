@@ -142,6 +142,17 @@ spec:
             - name: MISO_REDIS_TLS_KEY
               value: "/etc/miso/redis/tls.key"
             {{- end }}
+            {{- with .Values.primaries }}
+            {{- if hasKey $.Values.env "MISO_PRIMARY" }}
+            {{- fail "env.MISO_PRIMARY: the chart sets this variable from primaries; remove it from env" }}
+            {{- end }}
+            {{- $pairs := list }}
+            {{- range $function, $node := . }}
+            {{- $pairs = append $pairs (printf "%s=%s" $function $node) }}
+            {{- end }}
+            - name: MISO_PRIMARY
+              value: {{ join "," $pairs | quote }}
+            {{- end }}
             # All listed discovery methods run at the same time; config means MISO_SEEDS.
             - name: MISO_OVERLAY_DISCOVERY_NODE_TYPE
               value: {{ if $hostNetwork }}"akka-dns,mdns,config"{{ else }}"akka-dns,config"{{ end }}

@@ -1,6 +1,8 @@
 package io.miso.node;
 
 import io.miso.crdt.Crdt;
+import io.miso.grpc.node.v1.PrimaryStatus;
+import io.miso.grpc.node.v1.SetPrimaryRequest;
 import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.grpc.node.v1.VerifyResponse;
 import io.miso.node.operation.BatchOutcome;
@@ -239,6 +241,11 @@ final class EmbeddedOperations implements NodeOperations {
   @Override
   public void instanceGone(String function, String pod) {
     node.instanceGone(function, pod);
+  }
+
+  @Override
+  public CompletionStage<PrimaryStatus> setPrimary(SetPrimaryRequest request) {
+    return node.setPrimary(request);
   }
 
   @Override

@@ -14,13 +14,15 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The steps in which a leaving node hands its changes and rights to its peers. */
+/** The steps in which a leaving node hands its primaries, changes and rights to its peers. */
 final class Farewell {
   /** Uses the logger of the node, which operators know. */
   private static final Logger log = LoggerFactory.getLogger("io.miso.node.MisoNode");
 
   /** A peer needs two commits to accept rights. */
   private static final Duration RIGHTS_TIMEOUT = Duration.ofSeconds(1);
+
+  private static final Duration PRIMARIES_TIMEOUT = Duration.ofSeconds(8);
 
   private final Lives lives;
   private final LocalOperations operations;
@@ -55,6 +57,19 @@ final class Farewell {
           life.peers().tell(peers -> peers.drain(covers, () -> drained.complete(null)));
           return drained;
         });
+  }
+
+  /** Moves this node's primaries to peers. The stage never fails. */
+  CompletionStage<Done> primariesMoved() {
+    if (lives.over().toCompletableFuture().isDone()
+        || lives.node().primaries().status().isEmpty()) {
+      return CompletableFuture.completedStage(Done.getInstance());
+    }
+    CompletableFuture<Void> moved = new CompletableFuture<>();
+    lives
+        .peers()
+        .tell(peers -> peers.primary().leave(PRIMARIES_TIMEOUT, () -> moved.complete(null)));
+    return within("moving primaries", PRIMARIES_TIMEOUT.plusSeconds(1), moved);
   }
 
   /** Notifies the peers that this node is leaving. */

@@ -1,6 +1,8 @@
 package io.miso.node;
 
 import io.miso.crdt.Crdt;
+import io.miso.grpc.node.v1.PrimaryStatus;
+import io.miso.grpc.node.v1.SetPrimaryRequest;
 import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.grpc.node.v1.VerifyResponse;
 import io.miso.node.actor.Life;
@@ -547,6 +549,16 @@ public final class LocalOperations implements NodeOperations {
     if (!switches.leaving) {
       lives.functions().tell(functions -> functions.instanceGone(function, pod));
     }
+  }
+
+  @Override
+  public CompletionStage<PrimaryStatus> setPrimary(SetPrimaryRequest request) {
+    if (switches.leaving) {
+      return left();
+    }
+    CompletableFuture<PrimaryStatus> reply = new CompletableFuture<>();
+    lives.peers().tell(peers -> peers.primary().change(request, reply));
+    return reply;
   }
 
   @Override

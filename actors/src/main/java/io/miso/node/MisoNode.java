@@ -16,6 +16,7 @@ import io.miso.node.inspection.Inspection;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.SyncResult;
+import io.miso.node.primary.Primaries;
 import io.miso.node.replication.broadcast.Broadcasts;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
 import io.miso.node.security.Guard;
@@ -267,6 +268,11 @@ public final class MisoNode implements AutoCloseable {
     lives.node().uses().pin(function);
   }
 
+  /** Returns where each function is served. It is internal, and serves the Redis port. The instance changes with {@link #databases}. */
+  public Primaries primaries() {
+    return lives.node().primaries();
+  }
+
   /** Returns the exchange of pub/sub messages with peers. */
   public Broadcasts broadcasts() {
     return lives.node().replication().table().broadcasts();
@@ -403,8 +409,8 @@ public final class MisoNode implements AutoCloseable {
   }
 
   /**
-   * Shuts the node down cleanly: it rejects further operations, sends pending changes to reachable
-   * peers, notifies them and stops. Blocks for at most about twenty seconds. If the thread is
+   * Shuts the node down cleanly: it moves its primaries, rejects further operations, sends pending changes to reachable
+   * peers, notifies them and stops. Blocks for at most about thirty seconds. If the thread is
    * interrupted, the shutdown continues in the background. This method is idempotent.
    */
   @Override
@@ -432,13 +438,14 @@ public final class MisoNode implements AutoCloseable {
 
   /**
    * Hands the data directory over to a waiting node. This node completes the operations in flight,
-   * commits everything to disk and stops serving. Blocks for at most a second or two. Until
+   * commits everything to disk and stops serving. Blocks for a second or two, after it has moved its primaries to peers. Until
    * {@link #close}, this node forwards connections to the successor and stands by; see
    * {@link #isDirectoryFree}.
    */
   public void handOverTo(Address successor) {
     if (leaving.compareAndSet(false, true)) {
       left.complete(Done.getInstance());
+      farewell.primariesMoved().toCompletableFuture().join();
       CompletionStage<?> detached = attached.shutDown();
       handOver
           .begin(successor, listening::unbind)
@@ -479,34 +486,37 @@ public final class MisoNode implements AutoCloseable {
    * Leaves the cluster. Sessions get their outstanding responses before anything is refused. Their
    * clients then wait for the next node at this address, and no call fails if it starts soon. This
    * takes at most four seconds, usually far less, plus five if the node was removed from the
-   * cluster. Each phase of a coordinated shutdown allows five.
+   * cluster, and eight if a successor for a primary is behind. Each phase of a coordinated shutdown allows five.
    */
   private CompletionStage<Done> leave() {
     if (leaving.compareAndSet(false, true)) {
-      boolean isUsed = services.sessions() > 0;
-      services.leave();
-      CompletionStage<?> detached = attached.shutDown();
-      Farewell.within(
-              "finishing client requests",
-              MOVE_TIMEOUT,
-              listening
-                  .unbind()
-                  .thenCompose(unbound -> services.moveOut())
-                  .thenCompose(moved -> isUsed
-                      ? Farewell.after(LAST_ANSWERS)
-                      : CompletableFuture.completedStage(Done.getInstance())))
-          .thenCompose(moved -> detached)
-          .thenCompose(moved -> {
-            operations.leave();
-            return Farewell.within(
-                "replicating pending changes", DRAIN_TIMEOUT, farewell.drained());
-          })
-          .thenCompose(done ->
-              Farewell.within("exporting state that no peer has", EXPORT_TIMEOUT, lives.leave()))
-          .thenCompose(done -> Farewell.within("notifying peers", LEAVE_TIMEOUT, farewell.said()))
-          .thenRun(() -> left.complete(Done.getInstance()));
+      var unused = farewell.primariesMoved().thenRun(this::stopServing);
     }
     return left;
+  }
+
+  private void stopServing() {
+    boolean isUsed = services.sessions() > 0;
+    services.leave();
+    CompletionStage<?> detached = attached.shutDown();
+    Farewell.within(
+            "finishing client requests",
+            MOVE_TIMEOUT,
+            listening
+                .unbind()
+                .thenCompose(unbound -> services.moveOut())
+                .thenCompose(moved -> isUsed
+                    ? Farewell.after(LAST_ANSWERS)
+                    : CompletableFuture.completedStage(Done.getInstance())))
+        .thenCompose(moved -> detached)
+        .thenCompose(moved -> {
+          operations.leave();
+          return Farewell.within("replicating pending changes", DRAIN_TIMEOUT, farewell.drained());
+        })
+        .thenCompose(done ->
+            Farewell.within("exporting state that no peer has", EXPORT_TIMEOUT, lives.leave()))
+        .thenCompose(done -> Farewell.within("notifying peers", LEAVE_TIMEOUT, farewell.said()))
+        .thenRun(() -> left.complete(Done.getInstance()));
   }
 
   private CompletionStage<Done> stop() {

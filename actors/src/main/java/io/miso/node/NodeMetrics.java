@@ -70,7 +70,7 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
 
   private final MisoNode node;
   private final Map<String, OfPeer> peers = new HashMap<>();
-  private final DamageMeters damaged = new DamageMeters();
+  private final NamingMeters faults = new NamingMeters();
   private final SiteMeters sites = new SiteMeters();
   private final List<Meter> fixed = new ArrayList<>();
   private final Operations operations = new Operations();
@@ -129,7 +129,7 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
         peers.values().forEach(peer -> peer.meters.forEach(from::remove));
         operations.meters().forEach(from::remove);
         exchange.meters.forEach(from::remove);
-        damaged.show(List.of(), from);
+        faults.show(StatusResponse.getDefaultInstance(), from);
         sites.remove(from);
         fixed.clear();
         peers.clear();
@@ -261,7 +261,7 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
     }
     latest = seen;
     operations.look();
-    damaged.show(seen.status().getStorage().getDamagedList(), into);
+    faults.show(seen.status(), into);
     if (seen.status().hasSite()) {
       sites.show(seen.status().getSite(), into);
     }

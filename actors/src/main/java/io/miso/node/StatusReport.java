@@ -67,6 +67,7 @@ public final class StatusReport {
           .setCluster(node.settings().clusterName())
           .setUptimeMs(uptimeMs)
           .addAllFunctions(functions(node))
+          .addAllPrimaries(node.primaries().status())
           .addAllPeers(withAbsentHolders(node, statuses, uptimeMs))
           .setOperations(operations)
           .addAllLimits(limits(node))

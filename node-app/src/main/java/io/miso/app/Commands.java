@@ -11,6 +11,7 @@ import io.miso.app.object.PopCommand;
 import io.miso.app.object.ReadCommand;
 import io.miso.app.object.RightsCommand;
 import io.miso.app.object.SyncCommand;
+import io.miso.app.status.PrimaryCommand;
 import io.miso.app.status.StatusCommand;
 import io.miso.app.status.TopCommand;
 import io.miso.app.status.VerifyCommand;
@@ -72,6 +73,7 @@ final class Commands implements Runnable {
       "transfer",
       "sync",
       "verify",
+      "primary",
       "export",
       "import",
       "backup",
@@ -144,6 +146,7 @@ final class Commands implements Runnable {
       case "transfer" -> new RightsCommand.Transfer();
       case "sync" -> new SyncCommand();
       case "verify" -> new VerifyCommand();
+      case "primary" -> new PrimaryCommand();
       case "export" -> new ExportCommand();
       case "import" -> new ImportCommand();
       case "backup" -> new BackupCommand();

@@ -151,7 +151,8 @@ public final class RedisPort {
       status.setRedis(RedisStatus.newBuilder()
           .setAddress(bound.toString())
           .setFunction(settings.function())
-          .setTls(settings.tls().isPresent()));
+          .setTls(settings.tls().isPresent())
+          .addAllUnsafeUses(server.unsafeUses()));
     }
 
     @Override

@@ -26,7 +26,8 @@ final class ArchitectureTest {
   @ArchTest
   static final ArchRule commandsKnowNeitherTheServerNorItsSockets = noClasses()
       .that()
-      .resideOutsideOfPackages("io.miso.redis", "io.miso.redis.server", "io.miso.redis.net")
+      .resideOutsideOfPackages(
+          "io.miso.redis", "io.miso.redis.server", "io.miso.redis.net", "io.miso.redis.relay")
       .should()
       .dependOnClassesThat()
       .resideInAnyPackage(

@@ -13,6 +13,7 @@ import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
 import io.miso.node.membership.PeerFinder;
 import io.miso.node.operation.NodeOperations;
+import io.miso.node.primary.Primaries;
 import io.miso.node.replication.broadcast.Broadcasts;
 import io.miso.node.replication.stream.PeerTransport;
 import io.miso.node.settings.LimitCounts;
@@ -128,6 +129,10 @@ public final class SimulatedActors {
 
   public Broadcasts broadcasts() {
     return current().replication().table().broadcasts();
+  }
+
+  public Primaries primaries() {
+    return current().primaries();
   }
 
   public Optional<String> storageFailure() {

@@ -3,6 +3,7 @@ package io.miso.node.actor;
 import io.miso.grpc.replication.v1.FunctionEntry;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.FunctionTable;
+import io.miso.grpc.replication.v1.PrimaryAssignment;
 import io.miso.node.engine.EngineScope;
 import io.miso.node.engine.ReadOnlyObjects;
 import io.miso.node.engine.debounce.ReplicationIntervals;
@@ -18,6 +19,7 @@ import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
 import io.miso.node.membership.FirstRound;
 import io.miso.node.membership.PeerFinder;
+import io.miso.node.primary.Primaries;
 import io.miso.node.replication.broadcast.Broadcasts;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
 import io.miso.node.replication.peer.PeerReplication;
@@ -86,7 +88,11 @@ public record NodeAssembly(
     FunctionDirectory directory = directory(kept, kept.known(), storage);
     HeapRoom heap = new HeapRoom(limits.clientMemory());
     CrdtTable crdts = new CrdtTable(heap);
-    PeerTable peers = peers(kept, storage, new Broadcasts());
+    PeerTable peers = peers(
+        kept,
+        storage,
+        new Broadcasts(),
+        primaries(settings, storage, storage.map(Storage::primaries).orElse(List.of())));
     return new NodeAssembly(
         kept,
         storage,
@@ -116,6 +122,7 @@ public record NodeAssembly(
    * @param row the functions that run here
    */
   NodeAssembly startedOver(FunctionRow row) {
+    Primaries primaries = primaries(settings, storage, primaries().close());
     NodeId fresh = new NodeId(random.nextLong(), random.nextLong());
     StoredNode next =
         storage.map(disk -> disk.startOver(fresh)).orElseGet(() -> StoredNode.inMemory(fresh));
@@ -142,7 +149,7 @@ public record NodeAssembly(
         intervals,
         new PeerReplication(
             unknown,
-            peers(next, storage, replication.table().broadcasts()),
+            peers(next, storage, replication.table().broadcasts(), primaries),
             settings.replication()),
         new StreamedRows(),
         new FirstRound(),
@@ -163,12 +170,17 @@ public record NodeAssembly(
         limits,
         heap,
         new ReadOnlyObjects(transport::ownPermit),
+        primaries(),
         observer);
   }
 
   /** See {@link Positions#isOutdated}. */
   boolean isOutdated() {
     return replication.table().positions().isOutdated();
+  }
+
+  public Primaries primaries() {
+    return replication.table().primaries();
   }
 
   public NodeId id() {
@@ -206,10 +218,19 @@ public record NodeAssembly(
     return row.build();
   }
 
+  private static Primaries primaries(
+      NodeSettings settings, Optional<Storage> storage, List<PrimaryAssignment> known) {
+    return new Primaries(
+        settings.nodeName(),
+        settings.functions().primaries(),
+        known,
+        assignments -> storage.ifPresent(disk -> disk.storePrimaries(assignments)));
+  }
+
   private static PeerTable peers(
-      StoredNode kept, Optional<Storage> storage, Broadcasts broadcasts) {
+      StoredNode kept, Optional<Storage> storage, Broadcasts broadcasts, Primaries primaries) {
     PeerTable peers =
-        new PeerTable(broadcasts, new Positions(kept.durability(), kept.incarnation()));
+        new PeerTable(broadcasts, new Positions(kept.durability(), kept.incarnation()), primaries);
     storage.ifPresent(disk -> disk.met(() -> peers.some(kept.peers())));
     return peers;
   }

@@ -14,6 +14,7 @@ import io.miso.node.engine.table.Replication;
 import io.miso.node.function.FunctionUses;
 import io.miso.node.identity.Births;
 import io.miso.node.identity.NodeClock;
+import io.miso.node.primary.Primaries;
 import io.miso.node.runtime.EventLoop;
 import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings;
@@ -51,6 +52,7 @@ public final class TestObjects {
         limits,
         new HeapRoom(),
         ReadOnlyObjects.NONE,
+        Primaries.none(),
         EngineScope.Observer.NOBODY);
     CompletableFuture<Engine> started = new CompletableFuture<>();
     this.guardian = kit.spawn(Behaviors.setup(context -> {

@@ -10,12 +10,8 @@ import io.miso.bench.report.Turns;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.stream.IntStream;
-import redis.clients.jedis.Jedis;
 
 /** Runs {@code redis-benchmark -r 100000 -c 50} against a daemon with default settings, and against Redis with {@code appendfsync everysec}. */
 public final class RedisPortBenchmark {
@@ -23,9 +19,7 @@ public final class RedisPortBenchmark {
   private static final String MISO = "MISO";
   private static final String REDIS = "Redis";
   private static final List<String> COMMANDS = List.of("SET", "GET", "INCR", "HSET", "ZADD");
-  private static final int KEYS = 100_000;
 
-  /** The number of requests is a multiple of the pipeline's length, so that the servers receive exactly that many. */
   private record Load(String label, int pipeline, int requests, double target) {}
 
   private static final List<Load> LOADS =
@@ -84,39 +78,18 @@ public final class RedisPortBenchmark {
     report.headline(turns.medians(MISO, REDIS, Double::doubleValue) + " ops/s");
   }
 
-  /** {@code redis-benchmark} fails if it receives an error reply. */
   private double requestsPerSecond(int port, String command, Load load)
       throws IOException, InterruptedException {
-    String options = String.format(
-        Locale.ROOT,
-        "redis-benchmark -h 127.0.0.1 -p %d -r %d -c 50 -P %d -n %d -t %s --csv",
-        port,
-        KEYS,
-        load.pipeline(),
-        load.requests(),
-        command);
-    String output = MeasuredProcess.output(List.of(options.split(" ", -1)));
     if (command.equals("INCR")) {
       incrementsByPort.merge(port, (long) load.requests(), Long::sum);
     }
-    return output
-        .lines()
-        .filter(line -> line.startsWith('"' + command + '"'))
-        .map(line -> Double.parseDouble(line.split("\"", -1)[3]))
-        .findFirst()
-        .orElseThrow(() -> new IOException("redis-benchmark printed no result: " + output));
+    return RedisBenchmarkTool.requestsPerSecond(port, command, load.pipeline(), load.requests());
   }
 
   private void checkCounters(int port) {
-    String[] keys = IntStream.range(0, KEYS)
-        .mapToObj(key -> String.format(Locale.ROOT, "counter:%012d", key))
-        .toArray(String[]::new);
-    try (Jedis client = new Jedis("127.0.0.1", port, 60_000)) {
-      long sum = client.mget(keys).stream()
-          .filter(Objects::nonNull)
-          .mapToLong(Long::parseLong)
-          .sum();
-      Report.require("the sum of the counters", sum, incrementsByPort.getOrDefault(port, 0L));
-    }
+    Report.require(
+        "the sum of the counters",
+        RedisBenchmarkTool.sumOfCounters(port),
+        incrementsByPort.getOrDefault(port, 0L));
   }
 }

@@ -102,6 +102,7 @@ public final class Engine {
 
   private final EngineScope scope;
   private final CrdtTable table;
+  private final FunctionUses uses;
   private final Workers workers;
   private final Mailbox<Runnable> auditor;
   private final Shard[] shards;
@@ -115,11 +116,12 @@ public final class Engine {
   public Engine(EngineScope scope, FunctionUses uses, Host host) {
     this.scope = scope;
     this.table = scope.table();
+    this.uses = uses;
     table.attach(scope.durability());
     this.workers = new Workers(
         host.startWorker("loader", runner -> Runnable::run),
         host.startWorker("bulk-loader", runner -> Runnable::run),
-        host.startWorker("scanner", runner -> startHousekeeping(runner, uses)));
+        host.startWorker("scanner", runner -> startHousekeeping(runner)));
     this.auditor = host.startWorker("auditor", runner -> Runnable::run);
     this.shards = new Shard[host.loops()];
     Arrays.setAll(shards, index -> new Shard(index, scope, uses, host, workers));
@@ -154,7 +156,7 @@ public final class Engine {
     installs.forEach(Runnable::run);
   }
 
-  private Core<Runnable> startHousekeeping(Runner<Runnable> runner, FunctionUses uses) {
+  private Core<Runnable> startHousekeeping(Runner<Runnable> runner) {
     EvictedExpiries expiries =
         new EvictedExpiries(scope, runner::tell, this::onObject, this::isEvictionBehind);
     runner.tellEvery("expire", EXPIRY_INTERVAL, expiries::tick);
@@ -241,6 +243,11 @@ public final class Engine {
   /** Returns true if replicas enter memory faster than they are evicted, so that peers' states should wait. */
   public boolean isEvictionBehind() {
     return Arrays.stream(shards).anyMatch(shard -> shard.evictor.isBehind());
+  }
+
+  /** Renews a function's lease, regardless of the limit of functions. */
+  public void renew(String function) {
+    uses.joined(function).touch();
   }
 
   public boolean isHeapFull() {

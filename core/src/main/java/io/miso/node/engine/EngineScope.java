@@ -21,6 +21,7 @@ import io.miso.node.operation.KeyHash;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
+import io.miso.node.primary.Primaries;
 import io.miso.node.settings.Limit;
 import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings;
@@ -43,6 +44,7 @@ public record EngineScope(
     LimitCounts limits,
     HeapRoom heap,
     ReadOnlyObjects readOnly,
+    Primaries primaries,
     Observer observer) {
 
   public static EngineScope of(
@@ -56,6 +58,7 @@ public record EngineScope(
       LimitCounts limits,
       HeapRoom heap,
       ReadOnlyObjects readOnly,
+      Primaries primaries,
       Observer observer) {
     HybridClock stamps =
         new HybridClock(clock, settings.limits().clockSkew(), durability.lastStamp(), durability);
@@ -75,6 +78,7 @@ public record EngineScope(
         limits,
         heap,
         readOnly,
+        primaries,
         observer);
   }
 
@@ -83,6 +87,12 @@ public record EngineScope(
         births, versions::next, rules, intervals, loopClock, new ReplicaUpdater.Environment() {
           @Override
           public Optional<Refused> writeRefusal(ObjectKey object) {
+            Optional<Refused> refused = primaries.route(object.function()).refusal();
+            return refused.isPresent() ? refused : giftRefusal(object);
+          }
+
+          @Override
+          public Optional<Refused> giftRefusal(ObjectKey object) {
             Optional<Refused> refused = readOnly.refusal(object);
             return refused.isPresent() ? refused : durability.refusal();
           }

@@ -5,6 +5,7 @@ import io.miso.crdt.CrdtType;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.operation.RestoreMode;
+import io.miso.node.primary.Route;
 
 /** Decides which peers a request needs for its initial fetch (docs/adr/0035-initial-fetch.md). */
 final class FetchRules {
@@ -24,7 +25,9 @@ final class FetchRules {
             && one.key().type() == CrdtType.BOUNDED_COUNTER)) {
       return RestoreMode.ALWAYS;
     }
-    if (isReplicated(object, name)) {
+    boolean isPrimary =
+        object.scope().primaries().route(object.key().function()).kind() == Route.Kind.SERVING;
+    if (isPrimary || isReplicated(object, name)) {
       return RestoreMode.NEVER;
     }
     return mode == RestoreMode.READS && !request.isBlind() ? RestoreMode.NEAR : mode;

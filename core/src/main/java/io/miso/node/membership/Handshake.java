@@ -78,6 +78,7 @@ public final class Handshake {
     return PeerFrame.newBuilder()
         .setHello(CAPABILITIES.toBuilder()
             .setHasPositions(true)
+            .setHasRedisPort(settings.redis().port().isPresent())
             .setProtocolVersion(PROTOCOL_VERSION)
             .setCluster(settings.clusterName())
             .setNodeId(self.toBytes())
@@ -238,6 +239,7 @@ public final class Handshake {
             hello.getMaxFrameBytes(),
             hello.getDurable(),
             hello.getHasPositions(),
+            hello.getHasRedisPort(),
             null),
         hello.getStream(),
         hello.getProcess());

@@ -1,6 +1,8 @@
 package io.miso.node.operation;
 
 import io.miso.crdt.Crdt;
+import io.miso.grpc.node.v1.PrimaryStatus;
+import io.miso.grpc.node.v1.SetPrimaryRequest;
 import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.grpc.node.v1.VerifyResponse;
 import java.time.Duration;
@@ -325,5 +327,14 @@ public interface NodeOperations {
   default CompletionStage<VerifyResponse> verify(String function, Duration timeout) {
     return CompletableFuture.failedStage(
         new UnsupportedOperationException("this implementation cannot compare nodes"));
+  }
+
+  /**
+   * Sets, moves or removes the primary of a function (docs/primary.md). Fails with an {@link UnavailableException} that says why the change is not possible,
+   * or that it is unconfirmed.
+   */
+  default CompletionStage<PrimaryStatus> setPrimary(SetPrimaryRequest request) {
+    return CompletableFuture.failedStage(
+        new UnsupportedOperationException("this implementation has no primaries"));
   }
 }

@@ -203,6 +203,11 @@ public final class Guard {
     }
   }
 
+  /** Returns whether the caller may perform node-wide operations. Unlike {@link #refusalOfOperator}, it reports nothing. */
+  public boolean mayOperate(Caller caller) {
+    return !refuses || caller.isOperator();
+  }
+
   /** Returns why the caller may not perform node-wide operations, or empty if it may. */
   public Optional<String> refusalOfOperator(Caller caller) {
     return Optional.ofNullable(refusal(caller, Right.OPERATE, ""));

@@ -1,6 +1,8 @@
 package io.miso.node.security;
 
 import io.miso.crdt.Crdt;
+import io.miso.grpc.node.v1.PrimaryStatus;
+import io.miso.grpc.node.v1.SetPrimaryRequest;
 import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.grpc.node.v1.VerifyResponse;
 import io.miso.node.operation.BatchOutcome;
@@ -315,6 +317,11 @@ final class GuardedOperations implements NodeOperations {
   public void instanceGone(String function, String pod) {
     require(Right.WRITE, function);
     node.instanceGone(function, pod);
+  }
+
+  @Override
+  public CompletionStage<PrimaryStatus> setPrimary(SetPrimaryRequest request) {
+    return allowed(Right.OPERATE, "", () -> node.setPrimary(request));
   }
 
   @Override

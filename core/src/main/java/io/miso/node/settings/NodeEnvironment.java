@@ -54,6 +54,7 @@ public record NodeEnvironment(Config overrides, List<String> unknown) {
       Map.entry("MISO_REDIS_FUNCTION", new Key("miso.redis.function", Kind.TEXT)),
       Map.entry("MISO_REDIS_TLS_CERT", new Key("miso.redis.tls.certificate", Kind.TEXT)),
       Map.entry("MISO_REDIS_TLS_KEY", new Key("miso.redis.tls.key", Kind.TEXT)),
+      Map.entry("MISO_PRIMARY", new Key("miso.functions.primaries", Kind.LIST)),
       Map.entry("MISO_MANAGEMENT_PORT", new Key("miso.management-port", Kind.INTEGER)),
       Map.entry("MISO_CONSOLE", new Key("miso.console.access", Kind.TEXT)),
       Map.entry("MISO_CONSOLE_NAMES", new Key("miso.console.names", Kind.LIST)),

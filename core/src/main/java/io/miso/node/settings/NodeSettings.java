@@ -586,6 +586,7 @@ public record NodeSettings(
    *
    * @param idleAfter time without reads or writes after which a CRDT is evicted to disk
    * @param idleAfterWithFreeHeap replaces {@code idleAfter} while most of a large heap is free
+   * @param primaries the name of the first primary of each function that has one
    */
   public record Functions(
       Duration lease,
@@ -595,10 +596,33 @@ public record NodeSettings(
       Duration awayAfter,
       Duration dropAfter,
       Duration idleAfter,
-      Duration idleAfterWithFreeHeap) {
+      Duration idleAfterWithFreeHeap,
+      Map<String, String> primaries) {
 
     static final Duration AUTO_IDLE_AFTER = Duration.ofSeconds(30);
     static final Duration AUTO_IDLE_AFTER_WITH_FREE_HEAP = Duration.ofMinutes(10);
+
+    /** Without primaries. */
+    public Functions(
+        Duration lease,
+        Duration checkInterval,
+        Duration handoverTimeout,
+        int minCopies,
+        Duration awayAfter,
+        Duration dropAfter,
+        Duration idleAfter,
+        Duration idleAfterWithFreeHeap) {
+      this(
+          lease,
+          checkInterval,
+          handoverTimeout,
+          minCopies,
+          awayAfter,
+          dropAfter,
+          idleAfter,
+          idleAfterWithFreeHeap,
+          Map.of());
+    }
 
     /** With an eviction time that does not depend on the heap. */
     public Functions(

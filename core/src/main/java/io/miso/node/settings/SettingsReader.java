@@ -28,6 +28,7 @@ final class SettingsReader extends SectionReader {
   private static final Set<String> LOG_LEVELS = Set.of("ERROR", "WARN", "INFO", "DEBUG", "TRACE");
 
   private static final String MEMORY = "memory";
+  private static final String PRIMARIES = "functions.primaries";
   private static final String IDLE_TIME = "connections.idle-time";
 
   private final Config root;
@@ -213,7 +214,27 @@ final class SettingsReader extends SectionReader {
         positive("functions.away-after"),
         positive("functions.drop-after"),
         isAuto ? Functions.AUTO_IDLE_AFTER : positive(evictAfter),
-        isAuto ? Functions.AUTO_IDLE_AFTER_WITH_FREE_HEAP : positive(evictAfter));
+        isAuto ? Functions.AUTO_IDLE_AFTER_WITH_FREE_HEAP : positive(evictAfter),
+        primaries());
+  }
+
+  private Map<String, String> primaries() {
+    Map<String, String> primaries = new TreeMap<>();
+    for (String pair : miso.getStringList(PRIMARIES)) {
+      int sign = pair.lastIndexOf('=');
+      String function = pair.substring(0, Math.max(0, sign)).strip();
+      String node = pair.substring(sign + 1).strip();
+      if (function.isEmpty() || node.isEmpty()) {
+        throw new InvalidSettingsException(
+            named(PRIMARIES) + " must list pairs such as jobs=node-a, not '" + pair + "'");
+      }
+      if (!primaries.getOrDefault(function, node).equals(node)) {
+        throw new InvalidSettingsException(
+            named(PRIMARIES) + " names two primaries for function '" + function + "'");
+      }
+      primaries.put(function, node);
+    }
+    return Map.copyOf(primaries);
   }
 
   private Sessions sessions() {

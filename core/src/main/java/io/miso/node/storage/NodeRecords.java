@@ -2,6 +2,7 @@ package io.miso.node.storage;
 
 import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.replication.v1.KnownNodes;
+import io.miso.grpc.replication.v1.PrimaryAssignment;
 import io.miso.grpc.storage.v1.AbsentNode;
 import io.miso.grpc.storage.v1.EarlierLife;
 import io.miso.grpc.storage.v1.NodeRecord;
@@ -27,6 +28,7 @@ final class NodeRecords {
   private volatile Supplier<FunctionTable> functions;
   private volatile Supplier<Map<NodeId, Integer>> absentHours;
   private volatile Supplier<KnownNodes> peers;
+  private volatile List<PrimaryAssignment> primaries;
   private volatile boolean incomplete;
 
   // The records change rarely, so the thread that commits builds them only then.
@@ -46,6 +48,7 @@ final class NodeRecords {
     this.functions = stored::functions;
     this.absentHours = () -> absentHours(stored.node());
     this.peers = stored.node()::getPeers;
+    this.primaries = stored.node().getPrimariesList();
   }
 
   static Map<NodeId, Integer> absentHours(NodeRecord node) {
@@ -67,6 +70,14 @@ final class NodeRecords {
 
   KnownNodes peers() {
     return peers.get();
+  }
+
+  List<PrimaryAssignment> primaries() {
+    return primaries;
+  }
+
+  void setPrimaries(List<PrimaryAssignment> assignments) {
+    primaries = assignments;
   }
 
   void changed() {
@@ -117,6 +128,7 @@ final class NodeRecords {
         .setIncarnation(incarnation)
         .setLife(lives.get(lives.size() - 1).number)
         .setPositions(lives.get(lives.size() - 1).positions())
+        .addAllPrimaries(primaries)
         .setPeers(peers.get());
     for (LifeStorage earlier : lives.subList(0, lives.size() - 1)) {
       record.addEarlier(EarlierLife.newBuilder()

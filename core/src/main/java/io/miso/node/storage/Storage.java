@@ -3,6 +3,7 @@ package io.miso.node.storage;
 import io.miso.crdt.Crdt;
 import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.replication.v1.KnownNodes;
+import io.miso.grpc.replication.v1.PrimaryAssignment;
 import io.miso.grpc.storage.v1.EarlierLife;
 import io.miso.grpc.storage.v1.NodeRecord;
 import io.miso.grpc.storage.v1.StoredPositions;
@@ -351,6 +352,17 @@ public final class Storage implements AutoCloseable {
   /** Sets the source of the peers' addresses. They are written with the next change of the membership. */
   public void met(Supplier<KnownNodes> others) {
     records.setPeers(others);
+  }
+
+  /** Returns the stored primaries of functions. */
+  public List<PrimaryAssignment> primaries() {
+    return records.primaries();
+  }
+
+  /** Has the next commit write the primaries of functions. */
+  public void storePrimaries(List<PrimaryAssignment> assignments) {
+    records.setPrimaries(assignments);
+    knowsMore();
   }
 
   /** Reports a change in the membership table or the known peers. */

@@ -20,6 +20,7 @@ import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.UnsavedException;
 import io.miso.node.operation.Update;
+import io.miso.node.primary.Primaries;
 import io.miso.node.runtime.Core;
 import io.miso.node.runtime.EventLoop;
 import io.miso.node.runtime.Mailbox;
@@ -114,6 +115,7 @@ public final class SimulatedObjects {
         limits,
         room,
         ReadOnlyObjects.NONE,
+        Primaries.none(),
         observer);
     this.runner = SimulatedRunner.start(later, own -> Runnable::run);
     this.objects = new Engine(scope, uses, new Host());

@@ -72,6 +72,7 @@ final class NodeSettingsTest {
         Map.entry("MISO_CONSOLE", "network"),
         Map.entry("MISO_CONSOLE_NAMES", "Edge-7.example, edge-7.lan"),
         Map.entry("MISO_SEEDS", "a:1, [::1]:2,"),
+        Map.entry("MISO_PRIMARY", "jobs=a, locks = b"),
         Map.entry("MISO_CLUSTER_NAME", "test"),
         Map.entry("MISO_DATA_DIR", "/tmp/d"),
         Map.entry("MISO_EXPORT_DIR", "/tmp/e"),
@@ -89,6 +90,7 @@ final class NodeSettingsTest {
         .allSatisfy(entry -> assertThat(known).contains(entry.getKey()));
     NodeSettings settings = NodeSettings.from(environment.overrides().withFallback(REFERENCE));
     assertThat(settings.nodeName()).isEqualTo("edge-7");
+    assertThat(settings.functions().primaries()).isEqualTo(Map.of("jobs", "a", "locks", "b"));
     assertThat(settings.advertisedHost()).isEqualTo("10.1.2.3");
     assertThat(settings.replication().interval()).isEqualTo(Duration.ofMillis(50));
     assertThat(settings.discovery().methods())
@@ -143,6 +145,10 @@ final class NodeSettingsTest {
     "MISO_MIDDLEWARE_REPLICATION_DELAY_MS, 3600001",
     "MISO_MIDDLEWARE_REPLICATION_DELAY_MS, 1.5",
     "MISO_MIDDLEWARE_REPLICATION_DELAY_MS, 99999999999999999999",
+    "MISO_PRIMARY, jobs",
+    "MISO_PRIMARY, jobs=",
+    "MISO_PRIMARY, =a",
+    "MISO_PRIMARY, 'jobs=a,jobs=b'",
     "MISO_SEEDS, host",
     "MISO_SEEDS, host:0",
     "MISO_SEEDS, host:65536",

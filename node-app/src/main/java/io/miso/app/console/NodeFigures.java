@@ -1,5 +1,6 @@
 package io.miso.app.console;
 
+import io.miso.app.status.PrimaryLines;
 import io.miso.app.status.StatusPage;
 import io.miso.app.terminal.JsonLine;
 import io.miso.grpc.node.v1.FunctionStatus;
@@ -50,6 +51,14 @@ record NodeFigures(StatusResponse status, History history) {
     members.put("heapBytes", ProcessHeap.usedBytes());
     members.put("mostHeapBytes", ProcessHeap.maxBytes());
     members.put("full", status.getHeap().getFull());
+    members.put(
+        "primaries",
+        status.getPrimariesList().stream().map(PrimaryLines::members).toList());
+    members.put(
+        "unsafeUses",
+        status.getRedis().getUnsafeUsesList().stream()
+            .map(PrimaryLines::members)
+            .toList());
     members.put("peersInAll", peers.size());
     members.put("cutOff", peers.stream().filter(NodeFigures::isCutOff).count());
     members.put("stopped", peers.stream().filter(PeerStatus::getStopped).count());

@@ -75,7 +75,8 @@ record RedisCheck(NodeSettings settings, boolean isRunning, Duration limit) {
   /** Sends no token, because the port may belong to another program. */
   private Finding ofOccupant(String subject, Address address) {
     try (RedisConnection occupant = RedisConnection.open(address, limit)) {
-      if (!(occupant.call(Request.of("PING")) instanceof Reply.Failure failure)) {
+      if (!(occupant.call(Request.of("PING")) instanceof Reply.Failure failure)
+          || failure.text().startsWith("LOADING")) {
         if ("miso".equals(occupant.info().get("server_name"))) {
           return CHECK.ok("a MISO node answers PING on " + subject);
         }

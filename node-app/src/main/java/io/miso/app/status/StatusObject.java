@@ -27,6 +27,9 @@ record StatusObject(StatusResponse status) {
     all.put("redis", status.hasRedis() ? redis(status.getRedis()) : null);
     all.put("heapFull", status.getHeap().getFull());
     all.put("functions", functions());
+    all.put(
+        "primaries",
+        status.getPrimariesList().stream().map(PrimaryLines::members).toList());
     all.put("peers", status.getPeersList().stream().map(StatusObject::peer).toList());
     if (status.hasSite()) {
       all.put("site", new SiteObject(status.getSite()).all());
@@ -40,6 +43,9 @@ record StatusObject(StatusResponse status) {
     members.put("address", redis.getAddress());
     members.put("function", redis.getFunction());
     members.put("tls", redis.getTls());
+    members.put(
+        "unsafeUses",
+        redis.getUnsafeUsesList().stream().map(PrimaryLines::members).toList());
     return members;
   }
 

@@ -60,6 +60,15 @@ public record StatusPage(StatusResponse status) {
     }
     lines.add("");
     section(lines, "functions", functions());
+    if (status.getPrimariesCount() > 0) {
+      section(lines, "primaries", PrimaryLines.table(status.getPrimariesList()));
+    }
+    if (status.getRedis().getUnsafeUsesCount() > 0) {
+      section(
+          lines,
+          "unsafe without a primary",
+          PrimaryLines.unsafeTable(status.getRedis().getUnsafeUsesList()));
+    }
     section(lines, "peers", peers());
     if (status.hasSite()) {
       lines.addAll(sites.section());

@@ -33,6 +33,11 @@ function catchUp(node, transfer) {
     'Scan of function ', text(transfer.function), `: ${count(transfer.done)} of about ${several(transfer.total, 'value')} (${percent} %).`);
 }
 
+const unavailable = (primary) => notice('bad', ['Function ', text(primary.function), ' is unavailable'], 'Its commands fail, because ', text(primary.fault), '.');
+
+const unsafe = (use) => notice('bad', ['Function ', text(use.function), ' needs a primary'],
+  'Clients of this node and of ', text(use.peer), ' use the key ', text(use.key), ` as a ${use.pattern}. Run: `, text(use.remedy));
+
 // What this node knows: its own changes, and whether it hears the others.
 function overall(data) {
   const reached = data.peers.filter((node) => node.state === 'reachable');
@@ -72,6 +77,8 @@ export function verdict(data, startedAt) {
   if (data.full) {
     notices.push(notice('bad', ['The heap is full'], 'Writes that need more memory are rejected. Reads, removals and updates of existing counters continue.'));
   }
+  notices.push(...data.primaries.filter((each) => each.fault).slice(0, MOST).map(unavailable));
+  notices.push(...data.unsafeUses.slice(0, MOST).map(unsafe));
   const away = data.peers.filter((node) => node.state === 'unreachable' || node.state === 'suspected');
   notices.push(...away.slice(0, MOST).map((node) => cutOff(node, now, data.uptimeMs)));
   if (data.cutOff > MOST) {

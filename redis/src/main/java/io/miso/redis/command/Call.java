@@ -67,6 +67,9 @@ public interface Call {
   /** Returns true inside {@code MULTI} or a script, where a command can neither block nor be deferred. */
   boolean isNested();
 
+  /** Returns true if a script has called this command. */
+  boolean isInScript();
+
   /**
    * Blocks the client. The handler must return the result, and must not have written if it {@link #isUnblocking}. The command runs again after each change to one of the keys,
    * until it no longer blocks; its deadline stays that of the first run. If the call {@link #isNested}, this returns {@code onTimeout}.

@@ -1,5 +1,6 @@
 package io.miso.redis.context;
 
+import io.miso.grpc.replication.v1.FunctionState;
 import io.miso.redis.resp.RedisException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -16,7 +17,7 @@ import java.util.function.UnaryOperator;
  * The parameters of {@code CONFIG GET} and {@code CONFIG SET}. Each part of the server defines its own, and each function has its own values. Only the
  * event loop may use this.
  */
-public final class RuntimeConfig {
+public final class RuntimeConfig implements MovableState {
 
   private record Definition(String initial, UnaryOperator<String> parser) {}
 
@@ -74,6 +75,21 @@ public final class RuntimeConfig {
       changed.remove(function);
     }
     observers.getOrDefault(name, List.of()).forEach(observer -> observer.accept(function, value));
+  }
+
+  @Override
+  public void export(FunctionState.Builder state) {
+    state.putAllParameters(changed.getOrDefault(state.getFunction(), Map.of()));
+  }
+
+  @Override
+  public void restore(FunctionState state) {
+    definitions.forEach((name, definition) -> {
+      String value = state.getParametersOrDefault(name, definition.initial);
+      if (!value.equals(get(state.getFunction(), name))) {
+        set(state.getFunction(), name, value);
+      }
+    });
   }
 
   private Definition definition(String name) {

@@ -1,5 +1,6 @@
 package io.miso.redis.context;
 
+import io.miso.grpc.replication.v1.FunctionState;
 import io.miso.node.MisoNode;
 import io.miso.node.engine.DatabaseListener;
 import io.miso.node.settings.NodeSettings;
@@ -36,6 +37,7 @@ public final class ServerContext {
   private final List<Runnable> stopActions = new ArrayList<>();
   private final List<Runnable> rejoinActions = new ArrayList<>();
   private final List<DatabaseListener> databaseListeners = new ArrayList<>();
+  private final List<MovableState> movableStates = new ArrayList<>(List.of(config));
   private @Nullable KeyspaceListener keyspaceListener;
   private @Nullable CommandListener commandListener;
   private Consumer<Client> poller = except -> {};
@@ -105,6 +107,26 @@ public final class ServerContext {
 
   public List<DatabaseListener> databaseListeners() {
     return databaseListeners;
+  }
+
+  public void addMovableState(MovableState state) {
+    movableStates.add(state);
+  }
+
+  public List<MovableState> movableStates() {
+    return movableStates;
+  }
+
+  /** Returns what this port has of a function outside its databases. */
+  public FunctionState export(String function) {
+    FunctionState.Builder state = FunctionState.newBuilder().setFunction(function);
+    movableStates.forEach(each -> each.export(state));
+    return state.build();
+  }
+
+  /** Adopts the result of {@link #export} on another node. */
+  public void restore(FunctionState state) {
+    movableStates.forEach(each -> each.restore(state));
   }
 
   public void setKeyspaceListener(@Nullable KeyspaceListener listener) {

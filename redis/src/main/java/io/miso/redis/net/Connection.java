@@ -1,23 +1,21 @@
 package io.miso.redis.net;
 
-import io.miso.node.socket.SocketLoop;
 import io.miso.redis.resp.ByteQueue;
 import io.miso.redis.resp.ProtocolException;
 import io.miso.redis.resp.Reply;
 import io.miso.redis.resp.ReplyWriter;
 import io.miso.redis.resp.RequestParser;
-import io.miso.surroundings.Address;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.SelectionKey;
-import java.nio.channels.SocketChannel;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One client's socket with its buffers. All methods run on the event loop. */
-public final class Connection implements SocketLoop.Handler {
+/** One client's connection with its buffers. All methods run on the event loop. */
+public final class Connection {
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
   /** Other connections get their turn after this many requests. */
@@ -43,11 +41,12 @@ public final class Connection implements SocketLoop.Handler {
   private record DiskWait(int bytes, CompletableFuture<Boolean> result) {}
 
   private final Connections owner;
-  private final SocketChannel channel;
-  private final Transport transport;
-  private final SelectionKey key;
+  private final Endpoint endpoint;
   private final ByteQueue input = new ByteQueue();
   private final ByteQueue output = new ByteQueue();
+  /** Requests that were parsed and not executed. They precede the input. */
+  private final Deque<byte[][]> unread = new ArrayDeque<>(0);
+
   private final ReplyWriter writer;
   private final RequestHandler handler;
   private final RequestParser parser;
@@ -59,11 +58,18 @@ public final class Connection implements SocketLoop.Handler {
   private int heldBytes;
 
   private long accountedBytes;
+  private long unreadBytes;
+  private long parsedRequests;
   private long receivedBytes;
   private long sentBytes;
   private @Nullable DiskWait diskWait;
+
+  /** The reply to a malformed request. It follows the replies to all earlier ones. */
+  private @Nullable Reply protocolError;
+
   private int stalledSeconds;
   private boolean hasDiscardedInput;
+  private boolean hasLostReplies;
   private boolean isScheduled;
   private boolean isServing;
 
@@ -74,28 +80,26 @@ public final class Connection implements SocketLoop.Handler {
   private boolean isClosing;
   private boolean isClosed;
 
-  Connection(Connections owner, SocketChannel channel, Transport transport) throws IOException {
+  Connection(Connections owner, Endpoint endpoint) throws IOException {
     this.owner = owner;
-    this.channel = channel;
-    this.transport = transport;
+    this.endpoint = endpoint;
     this.maxBytes = owner.maxClientBytes();
     this.writer = new ReplyWriter(output, maxBytes);
-    this.key = owner.loop().register(channel, SelectionKey.OP_READ, this);
+    endpoint.attach(this);
     this.handler = owner.newHandler(this);
     this.parser = new RequestParser(handler, maxBytes);
   }
 
+  public RequestHandler handler() {
+    return handler;
+  }
+
   public String remoteAddress() {
-    return new Address(
-            channel.socket().getInetAddress().getHostAddress(), channel.socket().getPort())
-        .toString();
+    return endpoint.remoteAddress();
   }
 
   public String localAddress() {
-    return new Address(
-            channel.socket().getLocalAddress().getHostAddress(),
-            channel.socket().getLocalPort())
-        .toString();
+    return endpoint.localAddress();
   }
 
   /** Returns true if the connection sends no further replies. */
@@ -146,6 +150,49 @@ public final class Connection implements SocketLoop.Handler {
     return fits;
   }
 
+  /** Queues replies that another node has encoded. They wait only for the replies before them. */
+  public void forward(ByteBuffer replies) {
+    if (!isClosing) {
+      heldBytes += heldBytes > 0 ? replies.remaining() : 0;
+      output.add(replies);
+      resume();
+      account();
+    }
+  }
+
+  /** Returns true unless much output waits for the client. */
+  public boolean hasRoomForReplies() {
+    return output.size() < maxQueuedBytes();
+  }
+
+  /** Returns false if replies were dropped, because the disk has failed. */
+  public boolean hasAllReplies() {
+    return !hasLostReplies;
+  }
+
+  /** Returns the number of requests that were read from the endpoint. */
+  public long parsedRequests() {
+    return parsedRequests;
+  }
+
+  /** Makes a request the next one that the handler gets. */
+  public void unread(byte[][] request) {
+    unread.addFirst(request);
+    unreadBytes += RequestParser.heapBytes(request);
+    hasBacklog = true;
+  }
+
+  /** Removes and returns the next request that was passed to {@link #unread}, or null. */
+  public byte @Nullable [][] pollUnread() {
+    byte[][] request = unread.poll();
+    unreadBytes -= request == null ? 0 : RequestParser.heapBytes(request);
+    return request;
+  }
+
+  public boolean hasUnread() {
+    return !unread.isEmpty();
+  }
+
   /** Schedules a turn, which handles waiting requests and sends the output. */
   public void resume() {
     if (!isScheduled) {
@@ -159,6 +206,9 @@ public final class Connection implements SocketLoop.Handler {
 
   /** Ignores further requests, and closes the connection once the queued replies are sent. */
   public void closeAfterReplies() {
+    if (protocolError != null) {
+      send(protocolError, 2);
+    }
     isClosing = true;
     resume();
   }
@@ -189,7 +239,7 @@ public final class Connection implements SocketLoop.Handler {
       return;
     }
     stalledSeconds = 0;
-    if (!isClosing && send(PIPELINE_TOO_LONG, 2)) {
+    if (!isClosing && !handler.isRelayed() && send(PIPELINE_TOO_LONG, 2)) {
       owner.refusedPipeline();
       hasDiscardedInput = true;
       closeAfterReplies();
@@ -201,18 +251,18 @@ public final class Connection implements SocketLoop.Handler {
   private boolean isWaitingForReader() {
     return isClosing
         ? hasDiscardedInput && heldBytes == 0
-        : handler.isReady()
+        : (handler.isReady() || handler.isRelayed())
             && Math.min(input.size(), output.size()) >= maxQueuedBytes()
             && hasSendableOutput();
   }
 
   private boolean hasSendableOutput() {
-    return output.size() > heldBytes || transport.hasUnsentBytes();
+    return output.size() > heldBytes || endpoint.hasUnsentBytes();
   }
 
-  @Override
-  public void ready(SelectionKey selected) {
-    serve(wantsInput() && selected.isReadable());
+  /** Takes a turn, because the endpoint has input or has room for output. */
+  public void ready(boolean isReadable) {
+    serve(wantsInput() && isReadable);
   }
 
   /** Handles the requests that have arrived, and sends the output. */
@@ -227,6 +277,7 @@ public final class Connection implements SocketLoop.Handler {
       handleInput(reads ? read() : owner.noInput());
       if (!isClosed) {
         flush();
+        endTurn();
         planNextTurn();
       }
     } catch (IOException e) {
@@ -241,6 +292,15 @@ public final class Connection implements SocketLoop.Handler {
     enforceMemoryLimit();
   }
 
+  private void endTurn() {
+    if (!isClosing) {
+      handler.turnEnded(isInputOver || protocolError != null, hasBacklog);
+    }
+    if (protocolError != null && !handler.isRelayed() && unread.isEmpty() && handler.isReady()) {
+      closeAfterReplies();
+    }
+  }
+
   private void updateLimit() {
     maxBytes = owner.maxClientBytes();
     writer.setMaxBytes(maxBytes);
@@ -249,7 +309,7 @@ public final class Connection implements SocketLoop.Handler {
 
   private ByteBuffer read() throws IOException {
     ByteBuffer received = owner.readBuffer().clear();
-    isInputOver = !transport.read(received);
+    isInputOver = !endpoint.read(received);
     receivedBytes += received.position();
     owner.statistics().inputBytes.add(received.position());
     return received.flip();
@@ -277,30 +337,36 @@ public final class Connection implements SocketLoop.Handler {
       // Verifying a token takes as long as many commands.
       int turn = handler.isAuthenticated() ? REQUESTS_PER_TURN : 1;
       for (int left = turn; left > 0 && acceptsRequests(); left--) {
-        byte[][] request = parser.next(bytes);
+        byte[][] request = unread.isEmpty() ? parse(bytes) : pollUnread();
         if (request == null) {
           hasBacklog = false;
           return;
         }
         handler.handle(request);
       }
-      hasBacklog = bytes.hasRemaining();
+      hasBacklog = bytes.hasRemaining() || !unread.isEmpty();
     } catch (ProtocolException e) {
       owner.statistics().countError(String.valueOf(e.getMessage()));
-      send(e.reply(), 2);
-      isClosing = true;
+      protocolError = e.reply();
     }
+  }
+
+  private byte @Nullable [][] parse(ByteBuffer bytes) throws ProtocolException {
+    byte[][] request = protocolError == null ? parser.next(bytes) : null;
+    parsedRequests += request == null ? 0 : 1;
+    return request;
   }
 
   /** Many clients write a whole pipeline before they read, so requests pause only when a lot of output has accumulated. */
   private boolean acceptsRequests() {
-    return !isClosing && handler.isReady() && output.size() < maxQueuedBytes();
+    return !isClosing && handler.isReady() && hasRoomForReplies();
   }
 
   /** A blocked client is still read, so that its disconnection is noticed. So is a closing one, which may read only after it has sent everything. */
   private boolean wantsInput() {
     return !isClosed
         && !isInputOver
+        && (isClosing || protocolError == null)
         && (isClosing || !hasBacklog || (!acceptsRequests() && input.size() < maxQueuedBytes()));
   }
 
@@ -317,7 +383,7 @@ public final class Connection implements SocketLoop.Handler {
     while (hasMore) {
       int count = Math.min(output.size() - heldBytes, WRITE_BYTES);
       ByteBuffer bytes = output.head(count);
-      transport.write(bytes);
+      endpoint.write(bytes);
       int sent = count - bytes.remaining();
       output.removeFirst(sent);
       sentBytes += sent;
@@ -339,32 +405,28 @@ public final class Connection implements SocketLoop.Handler {
     } else {
       output.truncate(output.size() - heldBytes);
       heldBytes = 0;
+      hasLostReplies = true;
       writer.write(NOT_DURABLE, 2);
       isClosing = true;
     }
   }
 
   private void planNextTurn() throws IOException {
-    if (isInputOver && (handler.isBlocked() || (handler.isReady() && !hasBacklog))) {
+    if (isInputOver
+        && !handler.isRelayed()
+        && (handler.isBlocked() || (handler.isReady() && !hasBacklog))) {
       isClosing = true;
     }
-    if (isClosing && output.isEmpty() && !transport.hasUnsentBytes()) {
-      if (!channel.socket().isOutputShutdown()) {
-        transport.shutdown();
-      }
+    if (isClosing && output.isEmpty() && !endpoint.hasUnsentBytes()) {
+      endpoint.shutdown();
       if (isInputOver || !hasDiscardedInput) {
         abort();
         return;
       }
       // Closing a socket with unread input resets it, and the client would lose the last replies.
-      channel.shutdownOutput();
+      endpoint.shutdownOutput();
     }
-    boolean reads = wantsInput();
-    boolean writes = hasSendableOutput();
-    int interests = (reads ? SelectionKey.OP_READ : 0) | (writes ? SelectionKey.OP_WRITE : 0);
-    if (key.interestOps() != interests) {
-      key.interestOps(interests);
-    }
+    endpoint.watch(wantsInput(), hasSendableOutput());
     if (hasBacklog && acceptsRequests()) {
       resume();
     }
@@ -381,8 +443,9 @@ public final class Connection implements SocketLoop.Handler {
         ? 0
         : BASE_BYTES
             + parser.bufferedBytes()
+            + unreadBytes
             + handler.bufferedBytes()
-            + transport.bufferedBytes()
+            + endpoint.bufferedBytes()
             + input.capacity()
             + output.capacity();
     if (bytes != accountedBytes) {
@@ -407,7 +470,6 @@ public final class Connection implements SocketLoop.Handler {
   }
 
   /** Closes the connection at once. */
-  @Override
   public void abort() {
     if (close()) {
       handler.closed();
@@ -421,7 +483,8 @@ public final class Connection implements SocketLoop.Handler {
     }
     isClosed = true;
     isClosing = true;
-    Connections.close(channel);
+    endpoint.close();
+    unread.clear();
     input.discard();
     output.discard();
     parser.reset();

@@ -42,8 +42,8 @@ public final class Connections implements SocketLoop.Handler {
   private static final long MAX_BYTES_ON_FULL_HEAP = Runtime.getRuntime().maxMemory() / 16;
 
   private static final int ACCEPTS_PER_TURN = 64;
-  private static final byte[] TOO_MANY =
-      "-ERR max number of clients reached\r\n".getBytes(StandardCharsets.US_ASCII);
+  /** The reply to a client beyond the limit. */
+  public static final String TOO_MANY = "-ERR max number of clients reached\r\n";
 
   private final ServerContext context;
   private final SocketLoop loop;
@@ -137,10 +137,10 @@ public final class Connections implements SocketLoop.Handler {
   private void admit(SocketChannel channel) {
     try {
       channel.configureBlocking(false);
-      if (open.size() >= settings.maxClients() || context.node().isShortOfDescriptors()) {
+      if (isFull() || context.node().isShortOfDescriptors()) {
         statistics().rejectedConnections.add(1);
         if (tls == null) {
-          channel.write(ByteBuffer.wrap(TOO_MANY));
+          channel.write(StandardCharsets.US_ASCII.encode(TOO_MANY));
         }
         close(channel);
         return;
@@ -149,15 +149,30 @@ public final class Connections implements SocketLoop.Handler {
       KeepAlive.enable(channel);
       Transport transport =
           tls == null ? new Transport.Plain(channel) : new TlsTransport(channel, tls, tlsScratch);
-      Connection connection = new Connection(this, channel, transport);
-      open.add(connection);
-      statistics().acceptedConnections.add(1);
-      statistics().connectedClients.add(1);
-      connection.enforceMemoryLimit();
+      add(new SocketEndpoint(loop, channel, transport)).enforceMemoryLimit();
     } catch (IOException e) {
       LOG.debug("a new Redis connection failed: {}", e.toString());
       close(channel);
     }
+  }
+
+  /** Returns true if the port has its maximum number of clients. */
+  public boolean isFull() {
+    return open.size() >= settings.maxClients();
+  }
+
+  /** Returns false once the port is shutting down. */
+  public boolean isListening() {
+    return server.isOpen();
+  }
+
+  /** Starts to serve a client. */
+  public Connection add(Endpoint endpoint) throws IOException {
+    Connection connection = new Connection(this, endpoint);
+    open.add(connection);
+    statistics().acceptedConnections.add(1);
+    statistics().connectedClients.add(1);
+    return connection;
   }
 
   /** Stops listening, and closes each connection after the replies to the requests that have arrived. The stage completes when all are closed. */

@@ -11,7 +11,18 @@ public interface RequestHandler extends RequestParser.Limits {
   /** Returns true if the reply may take indefinitely long, so that a closing connection should not wait for it. */
   boolean isBlocked();
 
+  /** Returns true if another node executes the requests. The handler then closes the connection after the last reply. */
+  boolean isRelayed();
+
   void handle(byte[][] request);
+
+  /**
+   * Runs after the requests of each turn.
+   *
+   * @param isInputOver true if the client sends nothing more
+   * @param hasBacklog true if some of its requests are yet to be handled
+   */
+  void turnEnded(boolean isInputOver, boolean hasBacklog);
 
   /** Returns the heap usage of all state that the client can grow, such as queued commands and subscriptions. */
   long bufferedBytes();

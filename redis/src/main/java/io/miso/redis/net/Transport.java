@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 
-/** The bytes of a non-blocking socket, with or without TLS. */
-interface Transport {
+/** The bytes of a connection. No method blocks. */
+public interface Transport {
 
   /** Reads into a buffer of {@link Connections#READ_BYTES}. Returns false at the end of the stream. */
   boolean read(ByteBuffer target) throws IOException;

@@ -62,6 +62,7 @@ public final class PubSubCommands {
     commands.addPublishing(group);
     commands.addIntrospection(group);
     commands.addFigures();
+    context.addMovableState(commands.subscriptions);
     KeyspaceEvents.register(context, commands.subscriptions);
     context.onStart(() -> context.node().broadcasts().listen(commands::received));
     context.onStop(() -> context.node().broadcasts().listen(null));
@@ -150,8 +151,8 @@ public final class PubSubCommands {
         "pubsub|numpat",
         2,
         KeySpec.NONE,
-        call ->
-            Reply.of(audience().names(call.client().function(), Family.PATTERNS).size()),
+        call -> Reply.of(
+            audience(call).names(call.client().function(), Family.PATTERNS).size()),
         "Returns the number of distinct patterns that have subscribers.",
         COUNTS,
         Flag.PUBSUB);
@@ -182,8 +183,11 @@ public final class PubSubCommands {
         "stats", "pubsub_lost_messages", function -> context.node().broadcasts().lostMessages());
   }
 
-  private Audience audience() {
-    return new Audience(subscriptions, context.node().broadcasts().peers());
+  /** A primary has all subscribers of its function. */
+  private Audience audience(Call call) {
+    boolean hasPrimary = context.node().primaries().hasPrimary(call.client().function());
+    return new Audience(
+        subscriptions, hasPrimary ? List.of() : context.node().broadcasts().peers());
   }
 
   private Reply publish(Call call, Family family) {
@@ -198,7 +202,7 @@ public final class PubSubCommands {
       }
       unsent.bytes = bytes;
     }
-    Audience audience = audience();
+    Audience audience = audience(call);
     long remote = audience.remoteReceivers(message.channel());
     call.afterCommit(() -> {
       subscriptions.deliver(message);
@@ -220,7 +224,7 @@ public final class PubSubCommands {
           + call.text(1) + "'. Try PUBSUB HELP.");
     }
     Glob pattern = call.size() == 3 ? Glob.of(call.arg(2)) : null;
-    return new Reply.Array(audience().names(call.client().function(), family).stream()
+    return new Reply.Array(audience(call).names(call.client().function(), family).stream()
         .map(ByteString::toByteArray)
         .filter(name -> pattern == null || pattern.matches(name))
         .map(Reply::bulk)
@@ -228,7 +232,7 @@ public final class PubSubCommands {
   }
 
   private Reply counts(Call call, Family family) {
-    Audience audience = audience();
+    Audience audience = audience(call);
     List<Reply> counts = new ArrayList<>();
     for (int i = 2; i < call.size(); i++) {
       counts.add(Reply.bulk(call.arg(i)));

@@ -1,11 +1,15 @@
 package io.miso.redis.pubsub;
 
 import com.google.protobuf.ByteString;
+import io.miso.grpc.replication.v1.ClientState;
+import io.miso.node.replication.broadcast.Broadcasts;
 import io.miso.node.replication.broadcast.Message;
 import io.miso.node.replication.broadcast.Topic;
 import io.miso.redis.command.Client;
+import io.miso.redis.context.MovableState;
 import io.miso.redis.context.ServerContext;
 import io.miso.redis.keyspace.Glob;
+import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -19,7 +23,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 
 /** The subscriptions of this node's clients. It announces every change to the peers. */
-final class Subscriptions {
+final class Subscriptions implements MovableState {
   /** The limit for the sum of {@link #matchingCost} over a function's patterns, which every message is matched against. */
   static final long MAX_MATCHING_COST = 1 << 20;
 
@@ -159,6 +163,30 @@ final class Subscriptions {
       }
     }
     changed(client, topic, subscribers.size());
+  }
+
+  @Override
+  public void export(Client client, ClientState.Builder state) {
+    of(client, Family.CHANNELS).forEach(topic -> state.addChannels(topic.name()));
+    of(client, Family.PATTERNS).forEach(topic -> state.addPatterns(topic.name()));
+    of(client, Family.SHARD_CHANNELS).forEach(topic -> state.addShardChannels(topic.name()));
+  }
+
+  @Override
+  public void restore(Client client, ClientState state) {
+    addAll(client, Family.CHANNELS, state.getChannelsList());
+    addAll(client, Family.PATTERNS, state.getPatternsList());
+    addAll(client, Family.SHARD_CHANNELS, state.getShardChannelsList());
+  }
+
+  private void addAll(Client client, Family family, List<ByteString> names) {
+    for (ByteString name : new LinkedHashSet<>(names)) {
+      Topic topic = new Topic(client.function(), family.kind, name);
+      if (weight + topic.weight() > Broadcasts.MAX_TOPIC_BYTES) {
+        throw new RedisException("ERR too many subscriptions on this node");
+      }
+      add(client, topic);
+    }
   }
 
   private void removeAll(Client client) {

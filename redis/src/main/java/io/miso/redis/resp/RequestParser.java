@@ -55,6 +55,15 @@ public final class RequestParser {
     maxRequestBytes = bytes;
   }
 
+  /** Returns the estimated heap usage of a request's arguments. */
+  public static long heapBytes(byte[][] request) {
+    long sum = 0;
+    for (byte[] arg : request) {
+      sum += arg.length + ARGUMENT_OVERHEAD;
+    }
+    return sum;
+  }
+
   /** Returns the heap usage of the incomplete request. */
   public long bufferedBytes() {
     return completeBytes + bulk.length;

@@ -5,6 +5,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The compiled scripts of one function. Scripts from {@code SCRIPT LOAD} are evicted only for lack of memory, and after all others. */
@@ -73,6 +74,13 @@ final class ScriptCache {
 
   private void release(@Nullable Entry entry) {
     bytes -= entry == null ? 0 : entry.script().bytes() + ENTRY_BYTES;
+  }
+
+  /** Returns all scripts, those that are evicted first at the start. */
+  List<Script> all() {
+    return Stream.concat(evaluated.values().stream(), loaded.values().stream())
+        .map(Entry::script)
+        .toList();
   }
 
   int size() {

@@ -31,6 +31,7 @@ public final class ScriptCommands {
   public static void register(ServerContext context) {
     Tenants tenants = new Tenants(ScriptLimits.standard(() -> context.node().clientMemory()));
     context.info().add("memory", "number_of_cached_scripts", tenants::cachedScripts);
+    context.addMovableState(tenants);
     CommandTable.Group group = context.table().group("scripting");
     Command.Handler eval = tenants.handler((call, tenant) -> run(context, call, tenant, false));
     Command.Handler evalSha = tenants.handler((call, tenant) -> run(context, call, tenant, true));
@@ -128,7 +129,7 @@ public final class ScriptCommands {
   }
 
   /** Caches a script at once, and not after the commit: a later command of the transaction may need it, and a repeated run changes nothing. */
-  private static Script load(byte[] source, Tenant tenant, boolean isExplicit) {
+  static Script load(byte[] source, Tenant tenant, boolean isExplicit) {
     String sha = Script.sha1(source);
     Script script = tenant.scripts.get(sha);
     if (script == null) {

@@ -1,19 +1,27 @@
 package io.miso.redis.scripting;
 
+import com.google.protobuf.ByteString;
+import io.miso.grpc.replication.v1.FunctionState;
 import io.miso.node.settings.ClientMemory;
 import io.miso.redis.command.Call;
 import io.miso.redis.command.Command;
 import io.miso.redis.command.DiscardedException;
+import io.miso.redis.context.MovableState;
 import io.miso.redis.lua.LimitExceededException;
+import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
+import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The state of all functions that use scripts. If it exceeds its limit, the least recently used function loses its compiled code. */
-final class Tenants {
+final class Tenants implements MovableState {
+  private static final Logger LOG = LoggerFactory.getLogger(Tenants.class);
 
   private final ScriptLimits limits;
   private final Map<String, Tenant> byFunction = new LinkedHashMap<>(16, 0.75f, true);
@@ -50,6 +58,37 @@ final class Tenants {
       Iterator<Tenant> oldest = byFunction.values().iterator();
       memory.add(-oldest.next().accountedBytes);
       oldest.remove();
+    }
+  }
+
+  @Override
+  public void export(FunctionState.Builder state) {
+    Tenant tenant = byFunction.get(state.getFunction());
+    if (tenant != null) {
+      tenant
+          .scripts
+          .all()
+          .forEach(script ->
+              state.addScripts(ByteString.copyFrom(script.source(), StandardCharsets.ISO_8859_1)));
+    }
+  }
+
+  /** Clients keep their connections during a move, so they expect their scripts on the next primary. */
+  @Override
+  public void restore(FunctionState state) {
+    if (state.getScriptsCount() == 0) {
+      return;
+    }
+    Tenant tenant = byFunction.computeIfAbsent(state.getFunction(), absent -> new Tenant(limits));
+    try {
+      state
+          .getScriptsList()
+          .forEach(source -> ScriptCommands.load(source.toByteArray(), tenant, true));
+    } catch (LimitExceededException | RedisException e) {
+      LOG.warn(
+          "cannot cache all scripts of function '{}': {}", state.getFunction(), e.getMessage());
+    } finally {
+      account(tenant);
     }
   }
 

@@ -48,10 +48,6 @@ final class CommandQueue {
 
   /** Returns the estimated heap usage of a request. */
   static long bytesOf(byte[][] args) {
-    long sum = COMMAND_OVERHEAD;
-    for (byte[] arg : args) {
-      sum += arg.length + RequestParser.ARGUMENT_OVERHEAD;
-    }
-    return sum;
+    return COMMAND_OVERHEAD + RequestParser.heapBytes(args);
   }
 }

@@ -66,8 +66,17 @@ final class Dispatcher {
   void dispatch(Session session, byte[][] args) {
     session.details.activeAt = server.seconds();
     CommandIndex.Entry entry = index.find(args);
+    if (entry == null && isHttp(args)) {
+      rejections.warn(
+          "it sent an HTTP request, which may be a cross-protocol attack through a browser");
+      session.connection.abort();
+      return;
+    }
+    if (server.routing.diverts(session, entry == null ? null : entry.command(), args)) {
+      return;
+    }
     if (entry == null) {
-      rejectUnknown(session, args);
+      reject(session, null, index.unknown(args));
       return;
     }
     Command command = entry.command();
@@ -131,6 +140,7 @@ final class Dispatcher {
           + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context";
     }
     String denial = checkPermission(session, command);
+    denial = denial == null ? server.routing.refusal(session, command) : denial;
     return denial == null ? checkBusy(session, command) : denial;
   }
 
@@ -149,23 +159,20 @@ final class Dispatcher {
   }
 
   /** A web page can make a browser send commands in the body of an HTTP request, so such a request ends the connection before its body. */
-  private void rejectUnknown(Session session, byte[][] args) {
+  private static boolean isHttp(byte[][] args) {
     String name =
         args[0].length > "host:".length() ? "" : new String(args[0], StandardCharsets.ISO_8859_1);
-    if (name.equalsIgnoreCase("post") || name.equalsIgnoreCase("host:")) {
-      rejections.warn(
-          "it sent an HTTP request, which may be a cross-protocol attack through a browser");
-      session.connection.abort();
-    } else {
-      reject(session, null, index.unknown(args));
-    }
+    return name.equalsIgnoreCase("post") || name.equalsIgnoreCase("host:");
   }
 
   private void reject(Session session, CommandIndex.@Nullable Entry entry, String error) {
     String text = error;
     if (entry != null) {
       entry.counters().rejected().add(1);
-      if (entry.command().name().equals("exec")) {
+      if (entry.command().name().equals("watch") && error.startsWith("LOADING")) {
+        // A pipelined transaction would otherwise run unguarded once the primary is back.
+        server.watches.markDirty(session);
+      } else if (entry.command().name().equals("exec")) {
         session.endTransaction();
         text = "EXECABORT Transaction discarded because of: " + error.replaceFirst("^ERR ", "");
       }
@@ -173,6 +180,7 @@ final class Dispatcher {
     if (session.queue != null) {
       session.queue.abort();
     }
+    session.blockedMs = 0;
     server.statistics.countError(text);
     session.reply(new Reply.Failure(text));
   }

@@ -38,6 +38,7 @@ final class Execution {
   /** The reply of a timeout that came while the command waited for data. */
   private @Nullable Reply interruption;
 
+  private long blockedAtMs;
   private boolean isDeferred;
   private boolean hasWaited;
   private boolean isOver;
@@ -79,6 +80,11 @@ final class Execution {
     DatabaseTransaction current =
         transaction == null ? server.databases().transaction() : transaction;
     transaction = null;
+    if (!server.routing.mayRun(session, command())) {
+      current.close();
+      withdraw();
+      return;
+    }
     CommandListener listener = server.context.commandListener();
     long start = listener == null ? 0 : server.clock.steadyMicros();
     Run run = new Run(server, session, current, block != null);
@@ -91,7 +97,11 @@ final class Execution {
       current.retryWhenReady(() -> retry(current));
       return;
     } catch (TransactionRefusedException e) {
-      finish(Refusals.reply(e.refused(), server.context.node().isFull()));
+      if (server.routing.mayRun(session, command())) {
+        finish(Refusals.reply(e.refused(), server.context.node().isFull()));
+      } else {
+        withdraw();
+      }
       return;
     } catch (DiscardedException e) {
       finish(e.reply());
@@ -171,18 +181,32 @@ final class Execution {
     }
   }
 
+  /** Makes a command that has had no effect the client's next request again, because another node may have to run it. */
+  void withdraw() {
+    if (interruption != null) {
+      finish(interruption);
+    } else if (!isDeferred && !isOver) {
+      session.blockedMs += block == null ? 0 : server.clock.steadyMillis() - blockedAtMs;
+      cancel();
+      session.connection.unread(args);
+      session.connection.resume();
+    }
+  }
+
   private void block(Run.Block request) {
     suspend();
     if (interruption != null) {
       finish(interruption);
     } else if (block == null && !isOver) {
       block = request;
+      blockedAtMs = server.clock.steadyMillis();
       args = request.retryArgs();
       server.statistics.blockedClients.add(1);
       server.blocking.add(this, request.keys());
       session.retain(request.heapBytes());
       if (request.timeoutMs() > 0) {
-        timer = server.context.schedule(request.timeoutMs(), () -> unblock(null));
+        timer =
+            server.context.schedule(request.timeoutMs() - session.blockedMs, () -> unblock(null));
       }
     }
   }
@@ -242,6 +266,7 @@ final class Execution {
     }
     cancel();
     server.statistics.commands.add(1);
+    session.blockedMs = 0;
     session.details.commands++;
     entry.counters().calls().add(1);
     if (reply instanceof Reply.Failure failure) {

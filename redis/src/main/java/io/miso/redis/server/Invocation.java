@@ -34,6 +34,7 @@ final class Invocation implements Call {
   private final byte[][] args;
   private final int protocol;
   private final boolean isNested;
+  private boolean isInScript;
   private int selected;
 
   Invocation(
@@ -84,7 +85,9 @@ final class Invocation implements Call {
       prepare(keys.positions(args));
     }
     try {
-      return command.handler().run(this);
+      Reply reply = command.handler().run(this);
+      run.server.unsafeUses.executed(this, reply);
+      return reply;
     } catch (RedisException e) {
       return e.reply();
     }
@@ -117,6 +120,7 @@ final class Invocation implements Call {
   Reply executeNested(CommandIndex.Entry entry, byte[][] nestedArgs, int nestedProtocol) {
     Invocation nested =
         new Invocation(run, entry.command(), nestedArgs, nestedProtocol, selected, true);
+    nested.isInScript = isInScript;
     Reply reply = nested.execute();
     selected = nested.selected;
     run.expect(command);
@@ -202,6 +206,11 @@ final class Invocation implements Call {
   }
 
   @Override
+  public boolean isInScript() {
+    return isInScript;
+  }
+
+  @Override
   public Reply block(List<Key> keys, long timeoutMs, Reply onTimeout, byte[][] retryArgs) {
     if (isNested) {
       return onTimeout;
@@ -233,6 +242,7 @@ final class Invocation implements Call {
   @Override
   public Invoker invoker(boolean readOnly) {
     Invocation script = new Invocation(run, command, args, protocol, selected, true);
+    script.isInScript = true;
     return (nestedArgs, nestedProtocol) -> {
       CommandIndex.Entry entry =
           nestedArgs.length == 0 ? null : run.server.dispatcher.index().find(nestedArgs);

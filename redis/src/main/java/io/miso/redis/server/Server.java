@@ -1,18 +1,26 @@
 package io.miso.redis.server;
 
+import io.miso.grpc.node.v1.UnsafeUse;
+import io.miso.grpc.replication.v1.UnsafeSample;
 import io.miso.node.MisoNode;
 import io.miso.node.engine.DatabaseListener;
 import io.miso.node.engine.Databases;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.primary.PeerLink;
+import io.miso.node.primary.Primaries;
 import io.miso.node.settings.Names;
 import io.miso.node.socket.SocketLoop;
+import io.miso.redis.command.Client;
 import io.miso.redis.context.ServerContext;
 import io.miso.redis.context.Statistics;
 import io.miso.redis.keyspace.Key;
 import io.miso.redis.net.Connection;
 import io.miso.redis.net.Connections;
+import io.miso.redis.relay.Guest;
+import io.miso.redis.relay.Tunnels;
+import io.miso.redis.unsafe.UnsafeUses;
 import java.io.IOException;
 import java.nio.channels.ServerSocketChannel;
 import java.util.HashMap;
@@ -39,11 +47,16 @@ public final class Server {
   final WatchedKeys watches;
   final Blocking blocking;
   final Dispatcher dispatcher;
+  final Routing routing = new Routing(this);
+  final Tunnels tunnels;
+  final UnsafeUses unsafeUses;
   private final MisoNode node;
   private final Map<Long, Session> sessions = new LinkedHashMap<>();
   private final Map<String, Long> maxBulkBytes = new HashMap<>();
   private final Connections connections;
+  private final PrimaryPort primaryPort = new PrimaryPort(this);
   private Databases databases;
+  private Primaries primaries;
   private long lastId;
   private long seconds;
   private boolean isStopped;
@@ -61,6 +74,9 @@ public final class Server {
     this.blocking = new Blocking(statistics);
     this.dispatcher = new Dispatcher(this);
     this.databases = node.databases();
+    this.primaries = node.primaries();
+    this.unsafeUses = new UnsafeUses(node.settings().nodeName());
+    this.tunnels = new Tunnels(context, new PeerEvents());
     context
         .config()
         .observe(
@@ -69,9 +85,43 @@ public final class Server {
     node.pin(node.settings().redis().function());
     context.start(node, loop, socket.socket().getLocalPort());
     this.connections = new Connections(context, loop, socket, tls, this::open);
-    context.setPoller(except -> connections.poll(((Session) except).connection));
+    context.setPoller(this::poll);
     databases.listen(this::changedElsewhere);
+    primaries.listen(primaryPort);
     tick();
+  }
+
+  private final class PeerEvents implements Tunnels.Host {
+    @Override
+    public void admit(Guest guest) {
+      routing.admit(guest, connections);
+    }
+
+    @Override
+    public void sampled(PeerLink peer, UnsafeSample sample) {
+      unsafeUses.sampled(peer, sample);
+    }
+  }
+
+  /** Serves the other clients while a script occupies the event loop. */
+  private void poll(Client busy) {
+    tunnels.receive(primaries.links());
+    connections.poll(((Session) busy).connection);
+    tunnels.flush();
+  }
+
+  /** Returns the latest findings about functions that need a primary. Any thread may call this. */
+  public List<UnsafeUse> unsafeUses() {
+    return unsafeUses.findings();
+  }
+
+  /** Returns the primaries that belong to the latest result of {@link #databases}. */
+  Primaries primaries() {
+    return primaries;
+  }
+
+  List<Session> sessions() {
+    return List.copyOf(sessions.values());
   }
 
   public ServerContext context() {
@@ -108,6 +158,7 @@ public final class Server {
     return sessions.values().stream()
         .filter(each -> each.isAuthenticated()
             && !each.connection.isClosing()
+            && !each.isRelayed()
             && each.function().equals(viewer.function()))
         .toList();
   }
@@ -130,6 +181,7 @@ public final class Server {
     followRejoin();
     connections.tick();
     renewLeases();
+    unsafeUses.tick(primaries, seconds);
     if (logins.hasTokens()) {
       sessions.values().stream()
           .filter(this::lacksValidToken)
@@ -170,6 +222,8 @@ public final class Server {
       databases.listen(null);
       databases = current;
       current.listen(this::changedElsewhere);
+      primaries = node.primaries();
+      primaries.listen(primaryPort);
       watches.allChanged();
       List<Execution> waiting = sessions.values().stream()
           .map(each -> each.running)

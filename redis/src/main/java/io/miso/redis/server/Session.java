@@ -3,6 +3,8 @@ package io.miso.redis.server;
 import io.miso.redis.command.Client;
 import io.miso.redis.net.Connection;
 import io.miso.redis.net.RequestHandler;
+import io.miso.redis.relay.Guest;
+import io.miso.redis.relay.Relay;
 import io.miso.redis.resp.Reply;
 import io.miso.redis.resp.ReplySizes;
 import java.util.ArrayList;
@@ -47,6 +49,20 @@ final class Session implements Client, RequestHandler {
   /** The commands since {@code MULTI}; null outside a transaction. */
   @Nullable
   CommandQueue queue;
+
+  /** The tunnel to the primary, while that has this session's state. */
+  @Nullable
+  Relay relay;
+
+  /** The tunnel from the client's own node, if that is another one. */
+  @Nullable
+  Guest guest;
+
+  /** True while the next request waits for its function's primary. */
+  boolean isHeld;
+
+  /** The time for which the next request was blocked before it followed its primary. */
+  long blockedMs;
 
   Session(long id, Server server, Connection connection) {
     this.id = id;
@@ -226,7 +242,8 @@ final class Session implements Client, RequestHandler {
     details.reset();
   }
 
-  private void release() {
+  /** Ends the transaction and the subscriptions. */
+  void release() {
     endTransaction();
     List<Runnable> actions = List.copyOf(resetActions);
     resetActions.clear();
@@ -247,7 +264,22 @@ final class Session implements Client, RequestHandler {
 
   @Override
   public boolean isReady() {
-    return running == null;
+    return running == null && !isHeld && (relay == null || relay.isReady());
+  }
+
+  @Override
+  public boolean isRelayed() {
+    return relay != null;
+  }
+
+  @Override
+  public void turnEnded(boolean isInputOver, boolean hasBacklog) {
+    if (relay == null && !isInputOver) {
+      server.routing.follow(this);
+    }
+    if (relay != null) {
+      relay.turnEnded(isInputOver, hasBacklog);
+    }
   }
 
   @Override
@@ -266,13 +298,17 @@ final class Session implements Client, RequestHandler {
         + details.labelBytes()
         + function().length()
         + (queue == null ? 0 : queue.bytes())
-        + (running == null ? 0 : running.bytes());
+        + (running == null ? 0 : running.bytes())
+        + (relay == null ? 0 : relay.bufferedBytes());
   }
 
   @Override
   public void closed() {
     if (running != null) {
       running.cancel();
+    }
+    if (relay != null) {
+      relay.close();
     }
     release();
     assert retainedBytes == 0 : "a closed client still retains " + retainedBytes + " bytes";

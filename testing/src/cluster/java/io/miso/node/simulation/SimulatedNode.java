@@ -12,6 +12,7 @@ import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
 import io.miso.node.membership.PeerFinder;
 import io.miso.node.operation.NodeOperations;
+import io.miso.node.primary.Route;
 import io.miso.node.replication.broadcast.Broadcasts;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.NodeSettings.Seed;
@@ -149,6 +150,11 @@ public final class SimulatedNode implements LocalNode {
   /** Returns the node's pub/sub messages and subscriber counts. */
   public Broadcasts broadcasts() {
     return actors.broadcasts();
+  }
+
+  /** Returns where this node has a function's commands executed. */
+  public Route route(String function) {
+    return actors.primaries().route(function);
   }
 
   /** Returns why the node's storage makes it not ready; empty if it does not. */

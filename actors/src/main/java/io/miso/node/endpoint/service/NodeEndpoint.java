@@ -11,6 +11,8 @@ import io.miso.grpc.node.v1.ListRequest;
 import io.miso.grpc.node.v1.ListResponse;
 import io.miso.grpc.node.v1.NodeService;
 import io.miso.grpc.node.v1.ObjectEntry;
+import io.miso.grpc.node.v1.PrimaryStatus;
+import io.miso.grpc.node.v1.SetPrimaryRequest;
 import io.miso.grpc.node.v1.SetReplicationIntervalRequest;
 import io.miso.grpc.node.v1.SetReplicationIntervalResponse;
 import io.miso.grpc.node.v1.StatusRequest;
@@ -182,15 +184,26 @@ record NodeEndpoint(
   }
 
   @Override
+  public CompletionStage<PrimaryStatus> setPrimary(SetPrimaryRequest request) {
+    requireTimeout(request.getTimeoutMs());
+    var unused = requests.checked("function", request.getFunction());
+    return operations.setPrimary(request);
+  }
+
+  @Override
   public CompletionStage<VerifyResponse> verify(VerifyRequest request) {
-    long maxMs = SyncResult.LONGEST_WAIT.toMillis();
-    if (request.getTimeoutMs() < 1 || request.getTimeoutMs() > maxMs) {
-      throw Statuses.invalid("timeout_ms", "must be from 1 to " + maxMs);
-    }
+    requireTimeout(request.getTimeoutMs());
     String function = request.getFunction();
     return operations.verify(
         function.isEmpty() ? "" : requests.checked("function", function),
         Duration.ofMillis(request.getTimeoutMs()));
+  }
+
+  private static void requireTimeout(int timeoutMs) {
+    long maxMs = SyncResult.LONGEST_WAIT.toMillis();
+    if (timeoutMs < 1 || timeoutMs > maxMs) {
+      throw Statuses.invalid("timeout_ms", "must be from 1 to " + maxMs);
+    }
   }
 
   private static @Nullable Duration interval(SetReplicationIntervalRequest request) {

@@ -621,6 +621,7 @@ final class PeerPositionsCoreTest {
         usual.maxFrameBytes(),
         true,
         hasPositions,
+        false,
         null);
   }
 

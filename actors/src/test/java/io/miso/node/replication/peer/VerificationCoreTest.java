@@ -180,7 +180,15 @@ final class VerificationCoreTest {
     TestPeer node = new TestPeer(
         "",
         new PeerIdentity(
-            usual.id(), 1, usual.name(), usual.address(), usual.maxFrameBytes(), true, false, null),
+            usual.id(),
+            1,
+            usual.name(),
+            usual.address(),
+            usual.maxFrameBytes(),
+            true,
+            false,
+            false,
+            null),
         Durability.NONE);
     node.attach();
     node.row(1, true);

@@ -22,6 +22,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Update;
+import io.miso.node.primary.Primaries;
 import io.miso.node.replication.broadcast.Broadcasts;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
 import io.miso.node.replication.peer.PeerCore;
@@ -104,7 +105,8 @@ final class NodeLife {
     this.uses = new FunctionUses(clock, settings.limits().functions());
     this.leases = new Leases(this, clock, world.settings().functions().lease(), world.report());
     CrdtTable copies = new CrdtTable();
-    PeerTable table = new PeerTable(new Broadcasts(), new Positions(durability, incarnation));
+    PeerTable table =
+        new PeerTable(new Broadcasts(), new Positions(durability, incarnation), Primaries.none());
     PeerReplication replication = new PeerReplication(directory, table, settings.replication());
     this.firstRound = new FirstRoundGate(this, replication);
     Replication ofObjects = world.variant().replication(firstRound);

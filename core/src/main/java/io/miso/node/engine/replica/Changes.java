@@ -150,7 +150,9 @@ public final class Changes {
     if (!UpdateRules.accepts(state(), update)) {
       return UpdateRules.notOf(type, update);
     }
-    Optional<Refused> unwritable = scope.environment().writeRefusal(key.object());
+    Optional<Refused> unwritable = update instanceof Update.RightsGift
+        ? scope.environment().giftRefusal(key.object())
+        : scope.environment().writeRefusal(key.object());
     if (unwritable.isPresent()) {
       return unwritable.get();
     }

@@ -84,6 +84,11 @@ public final class ReplicaUpdater {
     /** Returns the reason why no write to an object is accepted now. */
     Optional<Refused> writeRefusal(ObjectKey object);
 
+    /** Like {@link #writeRefusal}, for rights that a peer asks for. A function's primary needs those of the other nodes. */
+    default Optional<Refused> giftRefusal(ObjectKey object) {
+      return writeRefusal(object);
+    }
+
     /** Returns true if all nodes that hold the object have been reachable for a while. */
     boolean peersInSync(ObjectKey object);
   }
@@ -125,7 +130,7 @@ public final class ReplicaUpdater {
     return target.published().state();
   }
 
-  /** Returns true if the node's certificate forbids writes to this replica, so that it could not use or return rights. */
+  /** Returns true if the node's certificate or the function's primary forbids writes to this replica, so that it could not use or return rights. */
   public boolean isReadOnly() {
     Optional<Refused> refused = scope.environment().writeRefusal(key().object());
     return refused.isPresent() && refused.get().reason() == Outcome.Reason.NOT_ALLOWED;

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,7 @@ public final class Broadcasts {
   /** Identifies this process in its messages. Never 0. */
   private final long origin = NodeId.random().low() | 1;
 
+  private volatile Predicate<String> hasPrimary = function -> false;
   private long published;
   private volatile @Nullable Listener listener;
 
@@ -46,6 +48,11 @@ public final class Broadcasts {
   /** Routes messages by a node's membership table and connections from now on. */
   public void routeBy(FunctionDirectory directory) {
     routes = new MessageRoutes(directory);
+  }
+
+  /** Sets the test for functions that have a primary. All subscribers of such a function in this site are connected to the primary. */
+  public void setPrimaries(Predicate<String> test) {
+    hasPrimary = test;
   }
 
   /** Replaces the listener. Without one, the messages of peers are ignored. */
@@ -109,7 +116,10 @@ public final class Broadcasts {
     List<Message> messages = new ArrayList<>(envelopes.size());
     for (Envelope each : envelopes) {
       if (each.origin() != origin && origins.isNew(each)) {
-        messages.add(each.message());
+        // After a move, a late message of the previous primary would reach its subscribers twice.
+        if (!each.fromSite().isEmpty() || !hasPrimary.test(each.channel().function())) {
+          messages.add(each.message());
+        }
         send(each, from);
       }
     }

@@ -554,6 +554,20 @@ public final class Peer {
     }
   }
 
+  /**
+   * Sends the peer, without the usual delays, everything that this node's disk has of a function.
+   *
+   * @param over receives true once the peer has it; false in the cases of {@link #sync}
+   */
+  void deliver(String function, Consumer<Boolean> over, long nowMs) {
+    if (!reachable(nowMs) || !feeds.isPeerKnown() || isUnwanted(function) || feeds.isFull()) {
+      over.accept(false);
+    } else {
+      feeds.deliverNow(function, over, nowMs);
+      ship(nowMs);
+    }
+  }
+
   /** See {@link Verification#start}. */
   void verify(String function, long deadlineMs, Consumer<PeerComparison> over) {
     verification.start(function, deadlineMs, over);
@@ -708,6 +722,8 @@ public final class Peer {
           REDIRECT,
           BROADCAST,
           BROADCAST_HANDLED,
+          PRIMARY,
+          REDIS,
           RIGHTS_REQUEST,
           RIGHTS_ANSWER,
           RIGHTS_INVITATION,
@@ -719,7 +735,8 @@ public final class Peer {
           PASSIVE_REQUEST,
           PASSIVE,
           FRAME_NOT_SET -> {
-        // These are for membership, rights or pub/sub, deprecated, or from a later version.
+        // These are for membership, rights, primaries or pub/sub, deprecated, or from a later
+        // version.
         return;
       }
     }

@@ -26,6 +26,7 @@ import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.SyncResult.NodeInfo;
+import io.miso.node.primary.PrimaryHost;
 import io.miso.node.replication.audit.DigestTable;
 import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.exchange.Covered;
@@ -173,6 +174,22 @@ public final class PeerCore implements Core<PeerCore.Command> {
       Consumer<Boolean> over = had -> reply.accept(new SyncAnswer(info, had, false));
       core.peer.syncTombstones(function, over, core.now());
       core.stopOnCancel(over, cancelled);
+    }
+  }
+
+  /** See {@link PrimaryHost#deliver}. The function's changes must have been flushed. */
+  record Deliver(String function, Consumer<PrimaryHost.Delivery> reply) implements Command {
+    @Override
+    public void on(PeerCore core) {
+      core.peer.deliver(
+          function,
+          isComplete -> reply.accept(
+              isComplete
+                  ? PrimaryHost.Delivery.COMPLETE
+                  : core.peer.isFull()
+                      ? PrimaryHost.Delivery.IMPOSSIBLE
+                      : PrimaryHost.Delivery.FAILED),
+          core.now());
     }
   }
 
@@ -361,6 +378,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
     }
     if (uplink == null) {
       routes.update(now());
+      table.primaries().setSuspected(peer.identity(), peer.hasStream() && !peer.reachable(now()));
     } else {
       topology.setUplink(uplink.state(peer, peer.connectedForMs(now()) >= IN_SYNC_AFTER_MS, now()));
     }
@@ -631,6 +649,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
       case FUNCTION_ROW -> {
         listeners.rowReceived().accept(peer.identity());
         if (uplink == null) {
+          table.primaries().heard(peer.identity());
           fanout.forward(peer.identity().id(), rows(frame));
           tombstones.advance();
         }
@@ -639,6 +658,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
         if (uplink == null) {
           scope.rows().alive(peer.identity().id());
           routes.heard(frame.getHeartbeat());
+          table.primaries().heartbeat(peer.identity());
         }
       }
       case ROUTES -> routes.heard(frame.getRoutes());

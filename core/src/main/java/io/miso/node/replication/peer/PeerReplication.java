@@ -25,6 +25,7 @@ import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.RestoreMode;
+import io.miso.node.primary.Primaries;
 import io.miso.node.replication.broadcast.Broadcasts;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.exchange.RightsExchange;
@@ -71,6 +72,7 @@ public final class PeerReplication implements Replication {
     this.table = table;
 
     table.broadcasts().routeBy(directory);
+    table.broadcasts().setPrimaries(table.primaries()::hasPrimary);
   }
 
   /**
@@ -325,6 +327,7 @@ public final class PeerReplication implements Replication {
     private final Map<NodeId, ToLongFunction<String>> tombstones = new ConcurrentHashMap<>();
     private final Broadcasts broadcasts;
     private final Positions positions;
+    private final Primaries primaries;
     final ReplicationLog log;
 
     final OpenStreams streams = new OpenStreams();
@@ -339,14 +342,19 @@ public final class PeerReplication implements Replication {
 
     /** Creates the table of a node without storage. */
     public PeerTable() {
-      this(new Broadcasts(), new Positions(Durability.NONE, 1));
+      this(new Broadcasts(), new Positions(Durability.NONE, 1), Primaries.none());
     }
 
     /** @param broadcasts those of the node's previous id, if it had one */
-    public PeerTable(Broadcasts broadcasts, Positions positions) {
+    public PeerTable(Broadcasts broadcasts, Positions positions, Primaries primaries) {
+      this.primaries = primaries;
       this.broadcasts = broadcasts;
       this.positions = positions;
       this.log = new ReplicationLog(positions);
+    }
+
+    public Primaries primaries() {
+      return primaries;
     }
 
     public Positions positions() {

@@ -14,6 +14,7 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.SyncResult;
 import io.miso.node.operation.SyncScope;
 import io.miso.node.operation.UnavailableException;
+import io.miso.node.primary.PrimaryCore;
 import io.miso.node.replication.exchange.Covered;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.fetch.Fetches;
@@ -57,6 +58,7 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
   private final PeerTable table;
   private final Listeners listeners;
   private final Runner<Consumer<PeersCore>> runner;
+  private final PrimaryCore primary;
   private int syncs;
   private int relayedSyncs;
   private CompletableFuture<VerifyResponse> verified =
@@ -72,7 +74,9 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
     this.listeners = listeners;
     this.runner = runner;
 
+    this.primary = new PrimaryCore(new PeersPrimaryHost(scope, table, runner), table.primaries());
     table.owner = runner;
+    primary.start();
   }
 
   public static Function<Runner<Consumer<PeersCore>>, Core<Consumer<PeersCore>>> of(
@@ -107,8 +111,13 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
     @Nullable Mailbox<PeerCore.Command> known = table.get(identity.id());
     Mailbox<PeerCore.Command> peer = known == null ? start(identity) : known;
     table.put(identity, peer);
+    StreamLink.Receiver receiver = PeerCore.receiver(peer);
+    if (identity.uplink() == null && identity.hasPositions()) {
+      receiver =
+          new PrimaryReceiver(primary.attach(identity, link), table.primaries(), runner, receiver);
+    }
     peer.tell(new PeerCore.Attached(identity, link));
-    link.handTo(PeerCore.receiver(peer));
+    link.handTo(receiver);
     attached.run();
   }
 
@@ -132,6 +141,11 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
       }
     });
     return peer;
+  }
+
+  /** Returns the logic of primaries, which runs in this actor. */
+  public PrimaryCore primary() {
+    return primary;
   }
 
   /** Removes a peer permanently. */

@@ -418,6 +418,12 @@ public final class Feeds {
     whenCovered(function, Purpose.DELIVERY, over, now);
   }
 
+  /** Like {@link #whenDelivered}, but no interval or delay applies. */
+  public void deliverNow(String function, Consumer<Boolean> over, long now) {
+    ifFed(function, feed -> feed.hurry(false, now));
+    whenDelivered(function, over, now);
+  }
+
   /** Returns a test for the result of {@link #whenCovered}. It replaces the function's previous test, which then stays false. */
   public BooleanSupplier catchUp(String function, long now) {
     boolean[] isCovered = {false};

@@ -1,0 +1,88 @@
+package io.miso.node.primary;
+
+import io.miso.node.replication.stream.PeerIdentity;
+import io.miso.node.settings.NodeSettings;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Moves the primaries of a node that is about to stop. It tries one peer after the other. */
+final class Departure {
+  private static final Logger LOG = LoggerFactory.getLogger(Primaries.class);
+
+  private record Attempt(String function, PeerLink peer) {}
+
+  private final PrimaryHost host;
+  private final Primaries primaries;
+  private final long deadlineMs;
+  private final Runnable done;
+  private final Set<Attempt> attempts = new HashSet<>();
+  private boolean isOver;
+
+  Departure(PrimaryHost host, Primaries primaries, long deadlineMs, Runnable done) {
+    this.host = host;
+    this.primaries = primaries;
+    this.deadlineMs = deadlineMs;
+    this.done = done;
+  }
+
+  boolean isOver() {
+    return isOver;
+  }
+
+  void advance(Collection<FunctionPrimary> roles) {
+    if (isOver) {
+      return;
+    }
+    boolean hasTime = host.nowMs() < deadlineMs;
+    if (hasTime) {
+      roles.stream().filter(role -> serves(role) && !role.isChanging()).forEach(this::move);
+    }
+    if (!hasTime || roles.stream().noneMatch(role -> role.isChanging() || role.isArriving())) {
+      isOver = true;
+      roles.stream()
+          .filter(Departure::serves)
+          .forEach(role -> LOG.warn(
+              "no peer has taken over function '{}', so it is unavailable until this node returns",
+              role.assignment().function()));
+      done.run();
+    }
+  }
+
+  private static boolean serves(FunctionPrimary role) {
+    return role.state() == FunctionPrimary.State.SERVING;
+  }
+
+  private void move(FunctionPrimary role) {
+    String function = role.assignment().function();
+    nextSuccessor(function).ifPresent(peer -> {
+      attempts.add(new Attempt(function, peer));
+      role.moveTo(peer, deadlineMs, failure -> {
+        if (!failure.isEmpty()) {
+          LOG.warn("cannot move the primary of function '{}': {}", function, failure);
+        }
+      });
+    });
+  }
+
+  /** Prefers a peer that has the data. */
+  private Optional<PeerLink> nextSuccessor(String function) {
+    Collection<?> interested = host.view().interestedPeers(function);
+    return primaries.links().stream()
+        .filter(peer -> peer.isReachable() && !attempts.contains(new Attempt(function, peer)))
+        .filter(peer -> canReplaceThisNode(peer.identity()))
+        .min(Comparator.comparing(
+                (PeerLink peer) -> !interested.contains(peer.identity().id()))
+            .thenComparing(peer -> peer.identity().name()));
+  }
+
+  private boolean canReplaceThisNode(PeerIdentity peer) {
+    NodeSettings own = host.settings();
+    return (peer.durable() || own.storage().mode() == NodeSettings.Storage.Mode.NONE)
+        && (peer.hasRedisPort() || own.redis().port().isEmpty());
+  }
+}

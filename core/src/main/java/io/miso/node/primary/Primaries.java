@@ -1,0 +1,238 @@
+package io.miso.node.primary;
+
+import io.miso.grpc.node.v1.PrimaryStatus;
+import io.miso.grpc.replication.v1.PrimaryAssignment;
+import io.miso.grpc.replication.v1.RedisFrame;
+import io.miso.node.identity.NodeId;
+import io.miso.node.replication.stream.PeerIdentity;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The assignments that a node knows under one id, the routes that follow from them, and its streams to peers. Thread-safe. */
+public final class Primaries {
+
+  /** The Redis port. Any thread calls the methods, and they must not block. */
+  public interface Port {
+    /** A route or a link has changed. */
+    void changed();
+
+    /** A link has frames. */
+    void received();
+
+    /** Runs an action once the function's subscribers are connected to its present primary, or after a second. */
+    void whenClientsMoved(String function, Runnable action);
+
+    /** Sends a successor the function's scripts and parameters. The action runs once that has succeeded or failed. */
+    void transfer(String function, PeerLink successor, Runnable action);
+  }
+
+  private static final Port NO_PORT = new Port() {
+    @Override
+    public void changed() {}
+
+    @Override
+    public void received() {}
+
+    @Override
+    public void whenClientsMoved(String function, Runnable action) {
+      action.run();
+    }
+
+    @Override
+    public void transfer(String function, PeerLink successor, Runnable action) {
+      action.run();
+    }
+  };
+
+  private final String nodeName;
+  private final Consumer<List<PrimaryAssignment>> store;
+  private final Map<String, Assignment> assignments = new TreeMap<>();
+
+  /** Sorted, so that a simulation is repeatable. */
+  private final Map<NodeId, PeerLink> links = new ConcurrentSkipListMap<>();
+
+  /** Has only the functions with a primary. It is replaced, and never changed. */
+  private volatile Map<String, Route> routes = Map.of();
+
+  private volatile Port port = NO_PORT;
+  private volatile Runnable wake = () -> {};
+  private boolean isClosed;
+
+  /**
+   * Creates the table of a starting node. No function with a primary is served until a {@link PrimaryCore} allows it.
+   *
+   * @param configured the first primaries by function
+   * @param store has the next commit write the assignments
+   */
+  public Primaries(
+      String nodeName,
+      Map<String, String> configured,
+      List<PrimaryAssignment> stored,
+      Consumer<List<PrimaryAssignment>> store) {
+    this.nodeName = nodeName;
+    this.store = store;
+    configured.forEach(
+        (function, name) -> assignments.put(function, Assignment.initial(function, name)));
+    stored.forEach(each -> assignments.put(each.getFunction(), Assignment.decode(each)));
+    suspendAll(Route.Kind.WAITING, "this node is starting");
+  }
+
+  /** Returns the table of a node that has no primaries and stores none. */
+  public static Primaries none() {
+    return new Primaries("", Map.of(), List.of(), assignments -> {});
+  }
+
+  /** Stops serving, because the node takes a new id. Returns the assignments for its next table. */
+  public synchronized List<PrimaryAssignment> close() {
+    isClosed = true;
+    suspendAll(Route.Kind.UNAVAILABLE, "this node is rejoining the cluster");
+    port.changed();
+    return encode();
+  }
+
+  private void suspendAll(Route.Kind kind, String fault) {
+    Map<String, Route> suspended = new HashMap<>();
+    for (Assignment each : assignments.values()) {
+      if (each.hasPrimary()) {
+        suspended.put(
+            each.function(), new Route(kind, each, each.name().equals(nodeName), null, fault));
+      }
+    }
+    routes = suspended;
+  }
+
+  public Route route(String function) {
+    return routes.getOrDefault(function, Route.ANY_NODE);
+  }
+
+  public boolean hasPrimary(String function) {
+    return routes.containsKey(function);
+  }
+
+  public List<PrimaryStatus> status() {
+    return routes.values().stream()
+        .map(Route::status)
+        .sorted(Comparator.comparing(PrimaryStatus::getFunction))
+        .toList();
+  }
+
+  /** Attaches the Redis port. */
+  public void listen(Port next) {
+    port = next;
+    next.changed();
+    next.received();
+  }
+
+  /** Returns a view of the open streams. */
+  public Collection<PeerLink> links() {
+    return links.values();
+  }
+
+  Port port() {
+    return port;
+  }
+
+  @Nullable
+  PeerLink link(@Nullable NodeId node) {
+    return node == null ? null : links.get(node);
+  }
+
+  /** Returns the links to the peers with a name. */
+  List<PeerLink> linksNamed(String name) {
+    return links.values().stream()
+        .filter(link -> link.identity().name().equals(name))
+        .toList();
+  }
+
+  synchronized List<Assignment> assignments() {
+    return List.copyOf(assignments.values());
+  }
+
+  synchronized void store(Assignment assignment) {
+    if (!isClosed) {
+      assignments.put(assignment.function(), assignment);
+      store.accept(encode());
+    }
+  }
+
+  private List<PrimaryAssignment> encode() {
+    return assignments.values().stream()
+        .filter(each -> each.epoch() > 0)
+        .map(Assignment::encode)
+        .toList();
+  }
+
+  synchronized void publish(String function, Route route) {
+    if (isClosed || route.equals(route(function))) {
+      return;
+    }
+    Map<String, Route> next = new HashMap<>(routes);
+    next.compute(function, (same, before) -> route.kind() == Route.Kind.ANY_NODE ? null : route);
+    routes = next;
+    port.changed();
+  }
+
+  /** Sets the action that tells the core of a changed link. */
+  void wakeWith(Runnable action) {
+    wake = action;
+  }
+
+  void opened(PeerLink link) {
+    PeerLink replaced = links.put(link.identity().id(), link);
+    if (replaced != null) {
+      closed(replaced);
+    }
+  }
+
+  /** Reports the end of a stream. */
+  public void closed(PeerLink link) {
+    link.isClosed = true;
+    links.remove(link.identity().id(), link);
+    linkChanged();
+  }
+
+  /** Reports the verdict of the failure detector. */
+  public void setSuspected(PeerIdentity peer, boolean isSuspected) {
+    PeerLink link = links.get(peer.id());
+    if (link != null && link.isSuspected != isSuspected) {
+      link.isSuspected = isSuspected;
+      linkChanged();
+    }
+  }
+
+  /** Reports that a peer's membership record has been merged. */
+  public void heard(PeerIdentity peer) {
+    PeerLink link = links.get(peer.id());
+    if (link != null && !link.isHeard) {
+      link.isHeard = true;
+      linkChanged();
+    }
+  }
+
+  /** Reports a peer's heartbeat. */
+  public void heartbeat(PeerIdentity peer) {
+    PeerLink link = links.get(peer.id());
+    if (link != null && link.isHeard && !link.hasListedNodes) {
+      link.hasListedNodes = true;
+      linkChanged();
+    }
+  }
+
+  /** Queues a frame for the Redis port. */
+  public void received(PeerLink link, RedisFrame frame) {
+    link.add(frame);
+    port.received();
+  }
+
+  private void linkChanged() {
+    wake.run();
+    port.changed();
+  }
+}

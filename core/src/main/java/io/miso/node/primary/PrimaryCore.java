@@ -1,0 +1,191 @@
+package io.miso.node.primary;
+
+import io.miso.grpc.node.v1.PrimaryStatus;
+import io.miso.grpc.node.v1.SetPrimaryRequest;
+import io.miso.grpc.replication.v1.FunctionRow;
+import io.miso.grpc.replication.v1.PrimaryMessage;
+import io.miso.node.identity.NodeId;
+import io.miso.node.replication.stream.PeerIdentity;
+import io.miso.node.replication.stream.StreamLink;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Drives the {@link FunctionPrimary} of each function. One actor calls all methods. Without primaries, it sends nothing and has no timer. */
+public final class PrimaryCore {
+
+  /** The limit includes the functions whose primary was removed, because their epochs must stay. */
+  public static final int MAX_FUNCTIONS = 1_000;
+
+  /** The two sides of a partition can each reach the limit. */
+  private static final int MAX_ADOPTED = 4 * MAX_FUNCTIONS;
+
+  private static final Duration BUSY_INTERVAL = Duration.ofMillis(20);
+  private static final Duration IDLE_INTERVAL = Duration.ofMillis(500);
+
+  final PrimaryHost host;
+  final Primaries primaries;
+  private final Map<String, FunctionPrimary> roles = new TreeMap<>();
+  private final ChangeRequests changes = new ChangeRequests(this);
+
+  /** The names of the peers that have connected and are not removed. */
+  private final Map<NodeId, String> names = new HashMap<>();
+
+  private @Nullable Departure departure;
+  private long lastRequest;
+  private boolean hasMetNamesake;
+  private boolean isAdvanceDue;
+
+  public PrimaryCore(PrimaryHost host, Primaries primaries) {
+    this.host = host;
+    this.primaries = primaries;
+  }
+
+  /** Takes up the assignments that the node has from its disk and its settings. */
+  public void start() {
+    primaries.assignments().forEach(this::add);
+    advance();
+  }
+
+  /** Registers a stream, and sends the assignments. They must precede this node's membership record. */
+  public PeerLink attach(PeerIdentity peer, StreamLink stream) {
+    PeerLink link = new PeerLink(peer, stream);
+    names.keySet().removeIf(node -> host.view().row(node) == null);
+    names.put(peer.id(), peer.name());
+    hasMetNamesake |= peer.name().equals(host.settings().nodeName());
+    primaries.opened(link);
+    roles.values().stream()
+        .filter(role -> role.assignment().epoch() > 0)
+        .forEach(role -> link.send(role.message(PrimaryMessage.Kind.ANNOUNCE)));
+    advance();
+    return link;
+  }
+
+  public void received(PrimaryMessage message, PeerLink from) {
+    Assignment theirs = Assignment.decode(message.getAssignment());
+    FunctionPrimary role = theirs.epoch() > 0 && roles.size() < MAX_ADOPTED
+        ? obtain(theirs.function())
+        : roles.get(theirs.function());
+    if (role != null) {
+      role.heard(theirs, from);
+      if (theirs.epoch() > 0 && role.assignment().equals(theirs)) {
+        role.handle(message, from);
+      }
+    }
+    if (message.getKind() == PrimaryMessage.Kind.CHANGE) {
+      changes.forwarded(message, from);
+    } else if (message.getKind() == PrimaryMessage.Kind.CHANGE_ANSWER) {
+      changes.finish(message.getRequest(), message.getFailure());
+    }
+    advanceSoon();
+  }
+
+  /** See {@link io.miso.node.operation.NodeOperations#setPrimary}. */
+  public void change(SetPrimaryRequest request, CompletableFuture<PrimaryStatus> reply) {
+    changes.submit(request, reply);
+    advance();
+  }
+
+  /** Moves this node's primaries to peers, and accepts no others. The action runs when that is done or the time is up. */
+  public void leave(Duration timeout, Runnable done) {
+    departure = new Departure(host, primaries, host.nowMs() + timeout.toMillis(), done);
+    advance();
+  }
+
+  /** A peer that connects sends a message for each function. */
+  private void advanceSoon() {
+    if (!isAdvanceDue) {
+      isAdvanceDue = true;
+      host.execute(this::advance);
+    }
+  }
+
+  void advance() {
+    isAdvanceDue = false;
+    boolean isBusy = false;
+    for (FunctionPrimary role : roles.values()) {
+      role.advance();
+      Route route = primaries.route(role.assignment().function());
+      isBusy |= role.isChanging() || role.isArriving() || route.kind() == Route.Kind.WAITING;
+      // A node with a Redis port keeps the data, so that it can take over.
+      if (role.assignment().hasPrimary()
+          && (route.isHere() || host.settings().redis().port().isPresent())) {
+        host.replicate(role.assignment().function());
+      }
+    }
+    changes.advance();
+    isBusy |= !changes.isEmpty();
+    if (departure != null) {
+      departure.advance(roles.values());
+      isBusy |= !departure.isOver();
+    }
+    if (!roles.isEmpty() || !changes.isEmpty()) {
+      host.schedule(isBusy ? BUSY_INTERVAL : IDLE_INTERVAL, this::advance);
+    }
+  }
+
+  Assignment assignment(String function) {
+    FunctionPrimary role = roles.get(function);
+    return role == null ? Assignment.initial(function, "") : role.assignment();
+  }
+
+  boolean hasRoomFor(String function) {
+    return roles.size() < MAX_FUNCTIONS || roles.containsKey(function);
+  }
+
+  FunctionPrimary obtain(String function) {
+    FunctionPrimary role = roles.get(function);
+    return role == null ? add(Assignment.initial(function, "")) : role;
+  }
+
+  private FunctionPrimary add(Assignment assignment) {
+    if (roles.isEmpty()) {
+      primaries.wakeWith(() -> host.execute(this::advanceSoon));
+    }
+    FunctionPrimary role = new FunctionPrimary(this, assignment);
+    roles.put(assignment.function(), role);
+    return role;
+  }
+
+  long nextRequest() {
+    return ++lastRequest;
+  }
+
+  /** Returns why this node cannot become a primary, as a predicate of a sentence. */
+  Optional<String> unfitness() {
+    if (departure != null) {
+      return Optional.of("is shutting down");
+    }
+    return hasMetNamesake
+        ? Optional.of("has met a node with the same name; give each its own MISO_NODE_NAME")
+        : host.writeFault();
+  }
+
+  boolean hasHeardAPeer() {
+    return primaries.links().stream().anyMatch(link -> link.isHeard);
+  }
+
+  /** Returns the names of the site's other nodes, except the primary, that have no reachable link which passes a test. */
+  List<String> nodesWithout(Predicate<PeerLink> test, Assignment assignment) {
+    return host.view().rows().keySet().stream()
+        .filter(node -> !node.equals(host.view().self()) && !node.equals(assignment.node()))
+        .filter(node -> {
+          PeerLink link = primaries.link(node);
+          return link == null || !link.isReachable() || !test.test(link);
+        })
+        .map(this::describe)
+        .toList();
+  }
+
+  private String describe(NodeId node) {
+    FunctionRow row = host.view().row(node);
+    String name = names.getOrDefault(node, row == null ? "" : row.getName());
+    return name.isEmpty() ? node.hex() : "'" + name + "'";
+  }
+}

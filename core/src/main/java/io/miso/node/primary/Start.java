@@ -1,0 +1,123 @@
+package io.miso.node.primary;
+
+import io.miso.grpc.replication.v1.PrimaryMessage;
+import io.miso.node.identity.NodeId;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** The wait of a primary before it serves: every reachable peer confirms that it knows the assignment, and has nothing left to deliver. */
+final class Start {
+
+  /** How this node became the primary. */
+  enum Cause {
+    /** The previous primary has delivered everything, and has stopped serving. */
+    HANDOVER,
+    /** An operator has forced it. */
+    FORCE,
+    /** It has not yet: it has the name of a primary that has lost its disk, and collects the data before it claims the function. */
+    RECOVERY,
+    /** A restart or a claim. Another node may have been forced meanwhile. */
+    OTHER
+  }
+
+  /** A peer does not answer if its delivery fails, so the request is repeated. */
+  private static final long REPEAT_MS = 100;
+
+  /** After a handover, only pub/sub messages depend on the peers. */
+  private static final long MAX_HANDOVER_MS = 1_000;
+
+  private final PrimaryHost host;
+  private final Primaries primaries;
+  private final Assignment assignment;
+  private final Cause cause;
+  private final long sinceMs;
+  private final Map<NodeId, Long> askedAtMs = new HashMap<>();
+  private final Set<NodeId> prepared = new HashSet<>();
+  private final Runnable progressed;
+  private boolean hasAsked;
+  private boolean haveClientsMoved;
+
+  /** @param progressed runs if {@link #obstacle} may have changed */
+  Start(
+      PrimaryHost host,
+      Primaries primaries,
+      Assignment assignment,
+      Cause cause,
+      Runnable progressed) {
+    this.host = host;
+    this.primaries = primaries;
+    this.assignment = assignment;
+    this.cause = cause;
+    this.sinceMs = host.nowMs();
+    this.progressed = progressed;
+  }
+
+  /** Sends the requests that are due. The route must have the assignment. */
+  void ask() {
+    if (!hasAsked) {
+      hasAsked = true;
+      primaries
+          .port()
+          .whenClientsMoved(
+              assignment.function(),
+              () -> host.execute(() -> {
+                haveClientsMoved = true;
+                progressed.run();
+              }));
+    }
+    PrimaryMessage.Kind kind =
+        cause == Cause.HANDOVER ? PrimaryMessage.Kind.PREPARE_CLIENTS : PrimaryMessage.Kind.PREPARE;
+    long nowMs = host.nowMs();
+    for (PeerLink link : awaited()) {
+      Long lastMs = askedAtMs.get(link.identity().id());
+      if (lastMs == null || nowMs - lastMs >= REPEAT_MS) {
+        askedAtMs.put(link.identity().id(), nowMs);
+        link.send(PrimaryMessage.newBuilder().setKind(kind).setAssignment(assignment.encode()));
+      }
+    }
+  }
+
+  void prepared(PeerLink link, boolean hasDelivered) {
+    if (hasDelivered || cause != Cause.RECOVERY) {
+      prepared.add(link.identity().id());
+    }
+  }
+
+  boolean isPrepared(PeerLink link) {
+    return prepared.contains(link.identity().id());
+  }
+
+  /** Returns what the primary waits for; nothing if it may serve. */
+  Optional<String> obstacle() {
+    if (cause == Cause.HANDOVER && host.nowMs() - sinceMs >= MAX_HANDOVER_MS) {
+      return Optional.empty();
+    }
+    List<PeerLink> awaited = awaited();
+    if (!awaited.isEmpty()) {
+      return Optional.of("is catching up with '" + awaited.get(0).identity().name() + "'");
+    }
+    if (!haveClientsMoved || !host.hasDiscoveredPeers()) {
+      return Optional.of("is starting");
+    }
+    return isIsolated() ? Optional.of(FunctionPrimary.NO_PEER_HEARD) : Optional.empty();
+  }
+
+  /** Returns true if only a peer that is not connected, or an operator, can end the wait. */
+  boolean isIsolated() {
+    return cause == Cause.OTHER
+        && prepared.isEmpty()
+        && awaited().isEmpty()
+        && host.view().rows().size() > 1
+        && host.hasDiscoveredPeers();
+  }
+
+  private List<PeerLink> awaited() {
+    return primaries.links().stream()
+        .filter(link -> link.isReachable() && !prepared.contains(link.identity().id()))
+        .toList();
+  }
+}

@@ -1,0 +1,116 @@
+package io.miso.app.status;
+
+import io.miso.app.connection.NodeConnection;
+import io.miso.app.connection.NodeOption;
+import io.miso.app.terminal.Output;
+import io.miso.app.terminal.UserFailure.Misuse;
+import io.miso.grpc.node.v1.PrimaryStatus;
+import io.miso.grpc.node.v1.SetPrimaryRequest;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code miso primary}: shows, sets, moves and removes the primaries of functions. */
+@Command(
+    name = "primary",
+    description = {
+      "Show the primaries of functions, or set, move or remove one.",
+      "A primary executes all Redis commands of its function, so locks and queues are safe."
+    })
+public final class PrimaryCommand implements Callable<Integer> {
+  private static final int MAX_SECONDS = 600;
+
+  /** The node gets this much longer to report a timeout. */
+  private static final int MARGIN_SECONDS = 30;
+
+  @Mixin
+  private NodeOption node = new NodeOption();
+
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "FUNCTION",
+      description = "Default: show all functions.")
+  private String function = "";
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "NAME",
+      description = "The name of the node that becomes the primary.")
+  private String primary = "";
+
+  @Option(names = "--remove", description = "Let every node accept the function's writes again.")
+  private boolean removes;
+
+  @Option(
+      names = "--force",
+      description =
+          "Proceed without unreachable nodes. This can lose writes; make sure that the present primary is down.")
+  private boolean forces;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      description = "How long the new primary may take to catch up, at most " + MAX_SECONDS
+          + ". Default: ${DEFAULT-VALUE}.")
+  private int timeoutSeconds = 60;
+
+  @Mixin
+  private Output output = new Output();
+
+  @Override
+  public Integer call() {
+    boolean changes = removes || !primary.isEmpty();
+    if (timeoutSeconds < 1 || timeoutSeconds > MAX_SECONDS) {
+      throw new Misuse("--timeout must be from 1 to " + MAX_SECONDS + ", not " + timeoutSeconds);
+    }
+    if (removes && (function.isEmpty() || !primary.isEmpty())) {
+      throw new Misuse("--remove needs a FUNCTION, and no NAME");
+    }
+    if (forces && !changes) {
+      throw new Misuse("--force needs a FUNCTION, and a NAME or --remove");
+    }
+    if (changes) {
+      PrimaryStatus changed = change();
+      output.print(
+          () -> List.of(PrimaryLines.sentence(changed)),
+          () -> List.of(PrimaryLines.members(changed)));
+    } else {
+      show();
+    }
+    return 0;
+  }
+
+  private void show() {
+    List<PrimaryStatus> primaries =
+        NodeConnection.status(node.address()).getPrimariesList().stream()
+            .filter(each -> function.isEmpty() || each.getFunction().equals(function))
+            .toList();
+    String none = function.isEmpty()
+        ? "no function has a primary"
+        : PrimaryLines.sentence(PrimaryStatus.newBuilder().setFunction(function).build());
+    output.print(
+        () ->
+            primaries.isEmpty() ? List.of(none) : PrimaryLines.table(primaries).lines(""),
+        () -> primaries.stream().map(PrimaryLines::members).toList());
+  }
+
+  private PrimaryStatus change() {
+    SetPrimaryRequest request = SetPrimaryRequest.newBuilder()
+        .setFunction(function)
+        .setNode(primary)
+        .setForce(forces)
+        .setTimeoutMs(timeoutSeconds * 1000)
+        .build();
+    try (NodeConnection connection = new NodeConnection(node.address())) {
+      return connection.ask(
+          stub -> stub.withDeadlineAfter(timeoutSeconds + MARGIN_SECONDS, TimeUnit.SECONDS)
+              .setPrimary(request));
+    }
+  }
+}

@@ -1,0 +1,64 @@
+package io.miso.app.status;
+
+import io.miso.app.terminal.Printable;
+import io.miso.app.terminal.Table;
+import io.miso.grpc.node.v1.PrimaryStatus;
+import io.miso.grpc.node.v1.UnsafeUse;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Lays out the primaries of functions, and the uses of keys that need one. */
+public final class PrimaryLines {
+  private PrimaryLines() {}
+
+  static Table table(List<PrimaryStatus> primaries) {
+    Table table = new Table("FUNCTION", "PRIMARY", ">EPOCH", "STATE");
+    primaries.forEach(
+        each -> table.row(each.getFunction(), each.getNode(), each.getEpoch(), state(each)));
+    return table;
+  }
+
+  private static String state(PrimaryStatus primary) {
+    if (!primary.getFault().isEmpty()) {
+      return "UNAVAILABLE: " + primary.getFault();
+    }
+    return primary.getServesHere() ? "served here" : "relayed";
+  }
+
+  static String sentence(PrimaryStatus primary) {
+    return Printable.of("function '" + primary.getFunction() + "' has "
+        + (primary.getNode().isEmpty()
+            ? "no primary"
+            : "the primary '" + primary.getNode() + "', epoch " + primary.getEpoch()));
+  }
+
+  static Table unsafeTable(List<UnsafeUse> uses) {
+    Table table = new Table("FUNCTION", "KEY", "USED AS", "ALSO ON", "REMEDY");
+    uses.forEach(use -> table.row(
+        use.getFunction(), use.getKey(), use.getPattern(), use.getPeer(), use.getRemedy()));
+    return table;
+  }
+
+  /** Returns a primary as the members of a JSON object. */
+  public static Map<String, Object> members(PrimaryStatus primary) {
+    Map<String, Object> members = new LinkedHashMap<>();
+    members.put("function", primary.getFunction());
+    members.put("primary", primary.getNode());
+    members.put("epoch", primary.getEpoch());
+    members.put("servesHere", primary.getServesHere());
+    members.put("fault", primary.getFault());
+    return members;
+  }
+
+  /** Returns an unsafe use as the members of a JSON object. */
+  public static Map<String, Object> members(UnsafeUse use) {
+    Map<String, Object> members = new LinkedHashMap<>();
+    members.put("function", use.getFunction());
+    members.put("key", use.getKey());
+    members.put("pattern", use.getPattern());
+    members.put("peer", use.getPeer());
+    members.put("remedy", use.getRemedy());
+    return members;
+  }
+}

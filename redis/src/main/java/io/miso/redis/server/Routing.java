@@ -1,0 +1,223 @@
+package io.miso.redis.server;
+
+import static java.util.Objects.requireNonNull;
+
+import io.miso.grpc.replication.v1.ClientState;
+import io.miso.node.primary.Route;
+import io.miso.redis.command.Command;
+import io.miso.redis.command.Flag;
+import io.miso.redis.net.Connections;
+import io.miso.redis.relay.Guest;
+import io.miso.redis.relay.Requests;
+import io.miso.redis.resp.RedisException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps each session on the node that serves its function. A session moves between two commands: from its own node to the primary, and back. Logins happen
+ * only on the client's own node.
+ */
+final class Routing {
+
+  /** A primary that has not yet learnt of its role returns a session. The next attempt waits this long. */
+  private static final long RETRY_MS = 20;
+
+  private static final Set<String> LOGINS = Set.of("auth", "hello");
+
+  private final Server server;
+
+  Routing(Server server) {
+    this.server = server;
+  }
+
+  private Route route(Session session) {
+    return server.primaries().route(session.function());
+  }
+
+  /**
+   * Returns true if a request is for another node, or has to wait for one.
+   *
+   * @param command null if it is unknown
+   */
+  boolean diverts(Session session, @Nullable Command command, byte[][] args) {
+    boolean isLogin = command != null && command.has(Flag.NO_AUTH);
+    if (session.relay != null) {
+      if (isLogin) {
+        session.connection.unread(args);
+        session.relay.recall();
+      } else {
+        session.relay.send(args);
+      }
+      return true;
+    }
+    if (isLogin && session.guest != null) {
+      giveBack(session);
+      return true;
+    }
+    Route route = route(session);
+    if (isLogin || !session.isAuthenticated() || staysHere(session, route)) {
+      return false;
+    }
+    session.connection.unread(args);
+    move(session, route);
+    return true;
+  }
+
+  private static boolean staysHere(Session session, Route route) {
+    return switch (route.kind()) {
+      case ANY_NODE -> session.guest == null;
+      case SERVING -> true;
+      case REMOTE, WAITING -> false;
+      case UNAVAILABLE -> session.guest == null || route.isHere();
+    };
+  }
+
+  private void move(Session session, Route route) {
+    if (route.kind() == Route.Kind.WAITING) {
+      session.isHeld = true;
+    } else if (session.guest != null) {
+      giveBack(session);
+    } else {
+      ClientState state = SessionStates.take(server, session).build();
+      session.relay = server.tunnels.open(
+          requireNonNull(route.link()),
+          session.connection,
+          state,
+          (last, wasRecalled) -> returned(session, last, wasRecalled ? null : route));
+    }
+  }
+
+  /** Moves a session that has no request: a guest of a former primary, or a subscriber. */
+  void follow(Session session) {
+    if ((session.guest == null && !session.details.isSubscriber())
+        || !session.isReady()
+        || session.connection.hasUnread()) {
+      return;
+    }
+    Route route = route(session);
+    if (route.kind() != Route.Kind.WAITING && !staysHere(session, route)) {
+      move(session, route);
+    }
+  }
+
+  private void giveBack(Session session) {
+    ClientState.Builder state = SessionStates.take(server, session);
+    while (session.connection.hasUnread()) {
+      state.addUnexecuted(Requests.encode(requireNonNull(session.connection.pollUnread())));
+    }
+    requireNonNull(session.guest).giveBack(state.build());
+  }
+
+  /** @param refused the route to a primary that has returned the session of its own accord */
+  private void returned(Session session, ClientState state, @Nullable Route refused) {
+    session.relay = null;
+    restore(session, state);
+    if (route(session).equals(refused)) {
+      session.isHeld = true;
+      var unused = server.context.schedule(RETRY_MS, () -> release(session));
+    }
+    session.connection.resume();
+  }
+
+  private void restore(Session session, ClientState state) {
+    try {
+      SessionStates.restore(server, session, state);
+    } catch (RedisException limit) {
+      session.connection.send(limit.reply(), session.protocol());
+      session.connection.closeAfterReplies();
+    }
+  }
+
+  private static void release(Session session) {
+    session.isHeld = false;
+    session.connection.resume();
+  }
+
+  /** Serves a client of another node. */
+  void admit(Guest guest, Connections connections) {
+    if (!connections.isListening()) {
+      guest.turnAway();
+    } else if (connections.isFull()) {
+      server.statistics.rejectedConnections.add(1);
+      guest.refuse(Connections.TOO_MANY);
+    } else {
+      ClientState state = guest.takeState();
+      Session session = open(guest, connections);
+      session.guest = guest;
+      session.logIn(Login.ofGuest(state));
+      restore(session, state);
+      session.connection.resume();
+    }
+  }
+
+  private static Session open(Guest guest, Connections connections) {
+    try {
+      return (Session) connections.add(guest).handler();
+    } catch (IOException e) {
+      throw new UncheckedIOException("a tunnel has no socket that could fail", e);
+    }
+  }
+
+  /** Has a session follow the present route of its function. */
+  void routeChanged(Session session) {
+    Route route = route(session);
+    if (session.relay != null || route.kind() == Route.Kind.WAITING) {
+      return;
+    }
+    if (session.running != null && !mayRun(session, session.running.command())) {
+      session.running.withdraw();
+    }
+    if (session.isHeld || session.guest != null || session.details.isSubscriber()) {
+      release(session);
+    }
+  }
+
+  /** Returns false while a session's subscriptions may be on their way to the present primary. */
+  boolean hasMoved(Session session) {
+    Route route = route(session);
+    if (session.relay != null) {
+      return route.link() != null && session.relay.isOpenedAt(route.link());
+    }
+    return route.kind() != Route.Kind.REMOTE || !session.details.isSubscriber();
+  }
+
+  /** Returns true if this node may execute a command now. */
+  boolean mayRun(Session session, Command command) {
+    Route route = route(session);
+    return (route.isLocal() && staysHere(session, route))
+        || command.has(Flag.NO_AUTH)
+        || (route.kind() == Route.Kind.UNAVAILABLE && needsNoPrimary(command));
+  }
+
+  /** Libraries send these when they connect. A refused {@code MULTI} would let the commands after it run one by one. */
+  private static boolean needsNoPrimary(Command command) {
+    return switch (command.name()) {
+      case "info", "multi", "discard", "unwatch" -> true;
+      case "ping" -> false;
+      default -> command.group().equals("connection") || command.name().startsWith("command");
+    };
+  }
+
+  /** Returns the error for a command that the function's primary rules out, or null. Clients retry after {@code LOADING}. */
+  @Nullable
+  String refusal(Session session, Command command) {
+    Route route = route(session);
+    if (session.queue != null
+        && route.kind() != Route.Kind.ANY_NODE
+        && LOGINS.contains(command.name())) {
+      // The transaction may run on another node.
+      return "ERR Command not allowed inside a transaction";
+    }
+    if (route.kind() != Route.Kind.UNAVAILABLE
+        || command.has(Flag.NO_AUTH)
+        || needsNoPrimary(command)) {
+      return null;
+    }
+    return "LOADING "
+        + new String(
+            route.explanation().getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+  }
+}
