@@ -5,6 +5,7 @@ import akka.actor.Cancellable;
 import akka.actor.ClassicActorSystemProvider;
 import akka.actor.typed.ActorSystem;
 import akka.http.javadsl.settings.ServerSettings;
+import io.miso.grpc.replication.v1.FunctionState;
 import io.miso.node.actor.Lives;
 import io.miso.node.actor.NodeAssembly;
 import io.miso.node.actor.NodeSystem;
@@ -271,6 +272,16 @@ public final class MisoNode implements AutoCloseable {
   /** Returns where each function is served. It is internal, and serves the Redis port. The instance changes with {@link #databases}. */
   public Primaries primaries() {
     return lives.node().primaries();
+  }
+
+  /** Returns the stored values of {@code CONFIG SET}. It is internal, and serves the Redis port. */
+  public List<FunctionState> redisParameters() {
+    return lives.node().storage().map(Storage::redisParameters).orElse(List.of());
+  }
+
+  /** Replaces a function's entry in {@link #redisParameters}, if the node has storage. */
+  public void storeRedisParameters(FunctionState parameters) {
+    lives.node().storage().ifPresent(disk -> disk.storeRedisParameters(parameters));
   }
 
   /** Returns the exchange of pub/sub messages with peers. */

@@ -1,5 +1,6 @@
 package io.miso.node.storage;
 
+import io.miso.grpc.replication.v1.FunctionState;
 import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.replication.v1.KnownNodes;
 import io.miso.grpc.replication.v1.PrimaryAssignment;
@@ -12,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +27,7 @@ final class NodeRecords {
   /** Counts the changes to the suppliers' results and to the sessions. */
   private final AtomicInteger revision = new AtomicInteger();
 
+  private final Map<String, FunctionState> redisParameters = new ConcurrentSkipListMap<>();
   private volatile Supplier<FunctionTable> functions;
   private volatile Supplier<Map<NodeId, Integer>> absentHours;
   private volatile Supplier<KnownNodes> peers;
@@ -49,6 +52,7 @@ final class NodeRecords {
     this.absentHours = () -> absentHours(stored.node());
     this.peers = stored.node()::getPeers;
     this.primaries = stored.node().getPrimariesList();
+    stored.node().getRedisParametersList().forEach(this::setRedisParameters);
   }
 
   static Map<NodeId, Integer> absentHours(NodeRecord node) {
@@ -78,6 +82,17 @@ final class NodeRecords {
 
   void setPrimaries(List<PrimaryAssignment> assignments) {
     primaries = assignments;
+  }
+
+  List<FunctionState> redisParameters() {
+    return List.copyOf(redisParameters.values());
+  }
+
+  /** Returns true if the function had other parameters. */
+  boolean setRedisParameters(FunctionState state) {
+    return state.getParametersCount() == 0
+        ? redisParameters.remove(state.getFunction()) != null
+        : !state.equals(redisParameters.put(state.getFunction(), state));
   }
 
   void changed() {
@@ -129,6 +144,7 @@ final class NodeRecords {
         .setLife(lives.get(lives.size() - 1).number)
         .setPositions(lives.get(lives.size() - 1).positions())
         .addAllPrimaries(primaries)
+        .addAllRedisParameters(redisParameters.values())
         .setPeers(peers.get());
     for (LifeStorage earlier : lives.subList(0, lives.size() - 1)) {
       record.addEarlier(EarlierLife.newBuilder()

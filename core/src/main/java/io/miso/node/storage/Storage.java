@@ -1,6 +1,7 @@
 package io.miso.node.storage;
 
 import io.miso.crdt.Crdt;
+import io.miso.grpc.replication.v1.FunctionState;
 import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.replication.v1.KnownNodes;
 import io.miso.grpc.replication.v1.PrimaryAssignment;
@@ -363,6 +364,18 @@ public final class Storage implements AutoCloseable {
   public void storePrimaries(List<PrimaryAssignment> assignments) {
     records.setPrimaries(assignments);
     knowsMore();
+  }
+
+  /** Returns the stored parameters of the Redis port, by function. */
+  public List<FunctionState> redisParameters() {
+    return records.redisParameters();
+  }
+
+  /** Has the next commit write a function's parameters. */
+  public void storeRedisParameters(FunctionState parameters) {
+    if (records.setRedisParameters(parameters)) {
+      knowsMore();
+    }
   }
 
   /** Reports a change in the membership table or the known peers. */

@@ -11,13 +11,15 @@ public final class AdminCommands {
   public static void register(ServerContext context) {
     ServerGroup server = new ServerGroup(context.table());
     SlowLog slowLog = new SlowLog(context.config());
-    CommandTimes times = new CommandTimes(context, slowLog);
+    context.setCommandListener(slowLog);
     Parameters.define(context);
-    new InfoCommand(context, times).register(server);
-    new ConfigCommands(context, times).register(server);
+    context.onStart(() -> StoredParameters.attach(context));
+    new InfoCommand(context).register(server);
+    new ConfigCommands(context).register(server);
     new CommandCommands(context.table()).register();
     slowLog.register(server);
     ToolCommands.register(server);
+    LatencyCommands.register(context, server);
     NodeCommands.register(context, server);
     HelpCommands.addMissing(context.table());
   }

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** {@code CONFIG}. Each function has its own values, on this node and until it restarts. */
+/** {@code CONFIG}. Each function has its own values, which the node stores. */
 final class ConfigCommands {
   private static final int MAX_PATTERNS = 256;
 
@@ -25,12 +25,10 @@ final class ConfigCommands {
 
   private final ServerContext context;
   private final RuntimeConfig config;
-  private final CommandTimes times;
 
-  ConfigCommands(ServerContext context, CommandTimes times) {
+  ConfigCommands(ServerContext context) {
     this.context = context;
     this.config = context.config();
-    this.times = times;
   }
 
   void register(ServerGroup server) {
@@ -44,7 +42,7 @@ final class ConfigCommands {
         "config|set",
         -4,
         this::set,
-        "Sets parameters for the client's function, until the node restarts.",
+        "Sets parameters for the client's function. They survive a restart.",
         Flag.NOSCRIPT);
     server.add(
         "config|resetstat",
@@ -56,9 +54,10 @@ final class ConfigCommands {
     server.add(
         "config|rewrite",
         2,
-        call -> new Reply.Failure("ERR The server is running without a config file"),
-        "Fails, because the node has no Redis configuration file.",
-        Flag.NOSCRIPT);
+        call -> NodeCommands.save(call, context.node().databases()),
+        "Waits until the parameters are on the node's disk. Fails if the node has no storage.",
+        Flag.NOSCRIPT,
+        Flag.NO_MULTI);
   }
 
   private Reply get(Call call) {
@@ -118,10 +117,7 @@ final class ConfigCommands {
   }
 
   private Reply resetStatistics(Call call) {
-    call.afterCommit(() -> {
-      context.statistics().reset();
-      times.reset();
-    });
+    call.afterCommit(context.statistics()::reset);
     return Reply.OK;
   }
 

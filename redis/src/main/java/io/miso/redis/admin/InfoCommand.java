@@ -20,20 +20,19 @@ import java.util.stream.IntStream;
 /** {@code INFO} and {@code LASTSAVE}. */
 final class InfoCommand {
   private static final Set<Section> DEFAULT =
-      EnumSet.complementOf(EnumSet.of(Section.COMMANDSTATS));
+      EnumSet.complementOf(EnumSet.of(Section.COMMANDSTATS, Section.LATENCYSTATS));
   private static final Set<Section> FROM_DATABASES = EnumSet.of(Section.KEYSPACE, Section.MISO);
 
   private final ServerContext context;
-  private final CommandTimes times;
+
   private long startedMs;
   private long startedSteadyMs;
 
   /** The node's latest status. A command inside {@code MULTI} or a script cannot wait for a new one. */
   private volatile StatusResponse status = StatusResponse.getDefaultInstance();
 
-  InfoCommand(ServerContext context, CommandTimes times) {
+  InfoCommand(ServerContext context) {
     this.context = context;
-    this.times = times;
   }
 
   void register(ServerGroup server) {
@@ -62,18 +61,10 @@ final class InfoCommand {
             .mapToObj(index -> call.db(index).figures())
             .toList()
         : List.of();
-    if (sections.contains(Section.COMMANDSTATS)) {
-      call.afterCommit(times::start);
-    }
+
     Duration uptime = Duration.ofMillis(NodeClock.system().steadyMillis() - startedSteadyMs);
     InfoText text = new InfoReport(
-            context,
-            times,
-            call.client(),
-            databases,
-            startedMs,
-            uptime,
-            call.db().nowMs())
+            context, call.client(), databases, startedMs, uptime, call.db().nowMs())
         .write(sections);
     if (!sections.contains(Section.MISO)) {
       return text.reply();

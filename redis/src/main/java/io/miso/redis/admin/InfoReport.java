@@ -8,9 +8,11 @@ import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.node.engine.DatabaseFigures;
 import io.miso.redis.command.Client;
 import io.miso.redis.command.Command;
+import io.miso.redis.context.Durations;
 import io.miso.redis.context.ServerContext;
 import io.miso.redis.context.Statistics;
 import io.miso.redis.resp.Reply;
+import io.miso.surroundings.ProcessUsage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -23,7 +25,7 @@ import java.util.Set;
  */
 record InfoReport(
     ServerContext context,
-    CommandTimes times,
+
     Client client,
     List<DatabaseFigures> databases,
     long startedMs,
@@ -42,6 +44,7 @@ record InfoReport(
     MODULES("Modules"),
     COMMANDSTATS("Commandstats"),
     ERRORSTATS("Errorstats"),
+    LATENCYSTATS("Latencystats"),
     CLUSTER("Cluster"),
     KEYSPACE("Keyspace"),
     MISO("MISO");
@@ -78,6 +81,7 @@ record InfoReport(
           statistics()
               .errorsByCode()
               .forEach((code, count) -> text.add("errorstat_" + label(code), "count=" + count));
+        case LATENCYSTATS -> context.table().all().forEach(command -> latencyStats(text, command));
         case CLUSTER -> text.add("cluster_enabled", false);
         case MISO -> miso(text);
         case KEYSPACE -> keyspace(text);
@@ -121,7 +125,10 @@ record InfoReport(
   private void memory(InfoText text) {
     Runtime jvm = Runtime.getRuntime();
     long withGarbage = jvm.totalMemory() - jvm.freeMemory();
-    text.addSize("used_memory", Math.min(withGarbage, context.node().liveHeapBytes()))
+    long used = Math.min(withGarbage, context.node().liveHeapBytes());
+    text.addSize("used_memory", used);
+    ProcessUsage.read().ifPresent(usage -> text.addSize("used_memory_rss", usage.residentBytes()));
+    text.addSize("used_memory_peak", Math.max(used, statistics().peakHeapBytes.get()))
         .add("used_memory_dataset", context.node().dataHeapBytes())
         .add("allocator_allocated", withGarbage)
         .addSize("maxmemory", 0)
@@ -156,12 +163,18 @@ record InfoReport(
         .add("total_error_replies", counters.errors.get());
   }
 
-  /** The JVM does not report user and system time separately. */
   private static void cpu(InfoText text) {
+    ProcessUsage.read()
+        .ifPresent(usage -> text.add("used_cpu_sys", seconds(usage.systemTime()))
+            .add("used_cpu_user", seconds(usage.userTime())));
     ProcessHandle.current()
         .info()
         .totalCpuDuration()
-        .ifPresent(time -> text.add("used_cpu_total", decimal(time.toMillis() / 1000.0)));
+        .ifPresent(time -> text.add("used_cpu_total", seconds(time)));
+  }
+
+  private static String seconds(Duration time) {
+    return decimal(time.toMillis() / 1000.0);
   }
 
   private void commandStats(InfoText text, Command command) {
@@ -169,9 +182,20 @@ record InfoReport(
     if (counters.calls().get() + counters.rejected().get() > 0) {
       text.add(
           "cmdstat_" + command.name(),
-          "calls=" + counters.calls().get() + ",usec=" + counters.micros().get() + ",usec_per_call="
-              + decimal(times.meanMicros(command.name())) + ",rejected_calls="
+          "calls=" + counters.calls().get() + ",usec=" + counters.durations().total()
+              + ",usec_per_call="
+              + decimal(counters.durations().mean()) + ",rejected_calls="
               + counters.rejected().get() + ",failed_calls=" + counters.failed().get());
+    }
+  }
+
+  private void latencyStats(InfoText text, Command command) {
+    Durations durations = statistics().of(command.name()).durations();
+    if (durations.count() > 0) {
+      text.add(
+          "latency_percentiles_usec_" + command.name(),
+          "p50=" + durations.percentile(50) + ",p99=" + durations.percentile(99) + ",p99.9="
+              + durations.percentile(99.9));
     }
   }
 

@@ -34,7 +34,7 @@ final class NodeCommands {
         Flag.NO_MULTI);
   }
 
-  private static Reply save(Call call, Databases databases) {
+  static Reply save(Call call, Databases databases) {
     if (!databases.hasStorage()) {
       throw new RedisException(
           "ERR the node has no storage (settings miso.storage.directory and miso.storage.mode)");

@@ -1,9 +1,9 @@
 package io.miso.redis.admin;
 
-import static io.miso.redis.admin.ValueSyntax.integer;
-import static io.miso.redis.admin.ValueSyntax.oneOf;
-import static io.miso.redis.admin.ValueSyntax.size;
-import static io.miso.redis.admin.ValueSyntax.yesOrNo;
+import static io.miso.redis.context.ValueSyntax.integer;
+import static io.miso.redis.context.ValueSyntax.oneOf;
+import static io.miso.redis.context.ValueSyntax.size;
+import static io.miso.redis.context.ValueSyntax.yesOrNo;
 
 import io.miso.node.operation.ObjectKey;
 import io.miso.redis.context.RuntimeConfig;
@@ -68,6 +68,7 @@ final class Parameters {
     for (String name : List.of(
         "activerehashing",
         "dynamic-hz",
+        "latency-tracking",
         "lazyfree-lazy-eviction",
         "lazyfree-lazy-expire",
         "lazyfree-lazy-server-del",
@@ -108,7 +109,7 @@ final class Parameters {
         "a MISO node accepts writes without its peers; use WAIT");
     fixed("timeout", "0", count, "MISO does not close idle connections");
     fixed("latency-monitor-threshold", "0", count, latency);
-    fixed("latency-tracking", "no", yesOrNo(), latency);
+
     immutable("cluster-enabled", "no");
     immutable("databases", Integer.toString(ObjectKey.DATABASES));
   }

@@ -1,10 +1,13 @@
 package io.miso.redis.admin;
 
+import io.miso.node.identity.NodeClock;
 import io.miso.redis.command.Call;
 import io.miso.redis.command.Client;
 import io.miso.redis.command.Command;
 import io.miso.redis.command.Flag;
+import io.miso.redis.context.CommandListener;
 import io.miso.redis.context.RuntimeConfig;
+import io.miso.redis.context.ValueSyntax;
 import io.miso.redis.resp.Reply;
 import io.miso.redis.resp.ReplySizes;
 import java.nio.charset.StandardCharsets;
@@ -16,11 +19,11 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
-/** {@code SLOWLOG}. Each function has its own log, which exists while its threshold is not negative. */
-final class SlowLog {
-  static final String THRESHOLD = "slowlog-log-slower-than";
+/** {@code SLOWLOG}. Each function has its own log. */
+final class SlowLog implements CommandListener {
+  private static final String THRESHOLD = "slowlog-log-slower-than";
+  private static final long DEFAULT_THRESHOLD_MICROS = 10_000;
 
   private static final String LENGTH = "slowlog-max-len";
   private static final int MAX_LENGTH = 1024;
@@ -31,15 +34,10 @@ final class SlowLog {
   /** The limit for all logs together. Beyond it, the largest log loses its oldest entries. */
   static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 64;
 
-  /** The arguments of these commands can contain a password. */
-  private static final Set<String> SECRET = Set.of("auth", "hello", "config|set");
-
   private final class Log {
     /** The newest entry is the first. */
     private final Deque<Reply> entries = new ArrayDeque<>();
 
-    private long thresholdMicros;
-    private long nextId;
     private long bytes;
 
     private void add(Reply entry) {
@@ -60,7 +58,13 @@ final class SlowLog {
   }
 
   private final RuntimeConfig config;
+  /** The logs that have entries, by function. */
   private final Map<String, Log> logs = new HashMap<>();
+
+  /** The thresholds that differ from the default, by function. */
+  private final Map<String, Long> thresholds = new HashMap<>();
+
+  private long nextId;
   private long totalBytes;
 
   SlowLog(RuntimeConfig config) {
@@ -68,7 +72,10 @@ final class SlowLog {
   }
 
   void register(ServerGroup server) {
-    config.define(THRESHOLD, "-1", ValueSyntax.integer(-1, Long.MAX_VALUE));
+    config.define(
+        THRESHOLD,
+        Long.toString(DEFAULT_THRESHOLD_MICROS),
+        ValueSyntax.integer(-1, Long.MAX_VALUE));
     config.define(LENGTH, "128", ValueSyntax.integer(0, MAX_LENGTH));
     config.observe(THRESHOLD, (function, value) -> setThreshold(function, Long.parseLong(value)));
     server.add(
@@ -86,43 +93,48 @@ final class SlowLog {
     server.add("slowlog|reset", 2, this::reset, "Empties the slow log.", Flag.NOSCRIPT);
   }
 
-  boolean wants(Client client, long micros) {
-    Log log = logs.get(client.function());
-    return log != null && micros >= log.thresholdMicros;
+  @Override
+  public void executed(Client client, Command command, byte[][] args, long micros) {
+    Long changed = thresholds.get(client.function());
+    long threshold = changed == null ? DEFAULT_THRESHOLD_MICROS : changed;
+    if (threshold >= 0 && micros >= threshold) {
+      add(client, command, args, micros);
+    }
   }
 
-  void add(Client client, Command command, byte[][] args, long micros, long nowMs) {
-    Log log = logs.get(client.function());
-    if (log == null) {
-      return;
-    }
-    log.add(Reply.array(
-        Reply.of(log.nextId++),
-        Reply.of(nowMs / 1000),
-        Reply.of(micros),
-        excerpt(args, SECRET.contains(command.name())),
-        Reply.text(client.address()),
-        Reply.text(cut(client.name().getBytes(StandardCharsets.ISO_8859_1)))));
-    log.trim(Integer.parseInt(config.get(client.function(), LENGTH)));
+  private void add(Client client, Command command, byte[][] args, long micros) {
+    String function = client.function();
+    logs.computeIfAbsent(function, absent -> new Log())
+        .add(Reply.array(
+            Reply.of(nextId++),
+            Reply.of(NodeClock.system().millis() / 1000),
+            Reply.of(micros),
+            excerpt(command, args),
+            Reply.text(client.address()),
+            Reply.text(cut(client.name().getBytes(StandardCharsets.ISO_8859_1)))));
+    trim(function, Integer.parseInt(config.get(function, LENGTH)));
     while (totalBytes > MAX_BYTES) {
-      Log largest = Collections.max(logs.values(), Comparator.comparingLong(each -> each.bytes));
-      largest.trim(largest.entries.size() - 1);
+      Map.Entry<String, Log> largest =
+          Collections.max(logs.entrySet(), Comparator.comparingLong(each -> each.getValue().bytes));
+      trim(largest.getKey(), largest.getValue().entries.size() - 1);
     }
   }
 
-  private void clear(String function) {
-    Log log = logs.get(function);
-    if (log != null) {
-      log.trim(0);
-    }
+  private void trim(String function, int length) {
+    logs.computeIfPresent(function, (same, log) -> {
+      log.trim(length);
+      return log.entries.isEmpty() ? null : log;
+    });
   }
 
   private void setThreshold(String function, long micros) {
-    if (micros < 0) {
-      clear(function);
-      logs.remove(function);
+    if (micros == DEFAULT_THRESHOLD_MICROS) {
+      thresholds.remove(function);
     } else {
-      logs.computeIfAbsent(function, absent -> new Log()).thresholdMicros = micros;
+      thresholds.put(function, micros);
+    }
+    if (micros < 0) {
+      trim(function, 0);
     }
   }
 
@@ -145,15 +157,15 @@ final class SlowLog {
 
   private Reply reset(Call call) {
     String function = call.client().function();
-    call.afterCommit(() -> clear(function));
+    call.afterCommit(() -> trim(function, 0));
     return Reply.OK;
   }
 
-  private static Reply excerpt(byte[][] args, boolean isSecret) {
+  private static Reply excerpt(Command command, byte[][] args) {
     int shown = args.length > MAX_ARGUMENTS ? MAX_ARGUMENTS - 1 : args.length;
     List<Reply> excerpt = new ArrayList<>();
     for (int i = 0; i < shown; i++) {
-      excerpt.add(Reply.text(isSecret && i > 0 ? "(redacted)" : cut(args[i])));
+      excerpt.add(Reply.text(command.isSecret(i) ? "(redacted)" : cut(args[i])));
     }
     if (shown < args.length) {
       excerpt.add(Reply.text("... (" + (args.length - shown) + " more arguments)"));

@@ -8,7 +8,6 @@ import io.miso.redis.command.KeySpec;
 import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 
 /** The short questions of clients and monitoring tools. Features that MISO lacks get the replies of a Valkey server that has them disabled. */
 final class ToolCommands {
@@ -60,26 +59,6 @@ final class ToolCommands {
         -2,
         call -> CLUSTER_DISABLED,
         "Fails, because MISO does not use the Redis Cluster protocol.",
-        Flag.NOSCRIPT);
-    server.add(
-        "latency|latest",
-        2,
-        call -> Reply.EMPTY_ARRAY,
-        "Returns no events, because MISO has no latency monitor.",
-        Flag.NOSCRIPT);
-    server.add(
-        "latency|history", 3, call -> Reply.EMPTY_ARRAY, "Returns no samples.", Flag.NOSCRIPT);
-    server.add(
-        "latency|histogram",
-        -2,
-        call -> new Reply.Entries(List.of()),
-        "Returns no histograms.",
-        Flag.NOSCRIPT);
-    server.add(
-        "latency|reset",
-        -2,
-        call -> Reply.ZERO,
-        "Returns 0, because there are no events to reset.",
         Flag.NOSCRIPT);
     server
         .table()

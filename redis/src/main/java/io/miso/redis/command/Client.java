@@ -29,6 +29,8 @@ public interface Client {
   /** Records the numbers of subscriptions. A RESP2 client with any is restricted to the commands of subscribed mode. */
   void setSubscriptions(int channels, int patterns, int shardChannels);
 
+  boolean isSubscriber();
+
   /** Counts memory that the server keeps for this client between commands, or releases it if negative. {@link Call#reserve} checks the limit. */
   void retain(long bytes);
 

@@ -31,6 +31,15 @@ public record Command(
     Reply run(Call call);
   }
 
+  /** Returns true if an argument can contain a password, so that no log may show it. */
+  public boolean isSecret(int position) {
+    return switch (name) {
+      case "auth", "hello" -> position > 0;
+      case "config|set" -> position > 1;
+      default -> false;
+    };
+  }
+
   public boolean has(Flag flag) {
     return flags.contains(flag);
   }

@@ -39,7 +39,7 @@ public final class ServerContext {
   private final List<DatabaseListener> databaseListeners = new ArrayList<>();
   private final List<MovableState> movableStates = new ArrayList<>(List.of(config));
   private @Nullable KeyspaceListener keyspaceListener;
-  private @Nullable CommandListener commandListener;
+  private CommandListener commandListener = (client, command, args, micros) -> {};
   private Consumer<Client> poller = except -> {};
   private @Nullable BusyScript busyScript;
   private volatile @Nullable Running running;
@@ -137,11 +137,11 @@ public final class ServerContext {
     return keyspaceListener;
   }
 
-  public void setCommandListener(@Nullable CommandListener listener) {
+  public void setCommandListener(CommandListener listener) {
     commandListener = listener;
   }
 
-  public @Nullable CommandListener commandListener() {
+  public CommandListener commandListener() {
     return commandListener;
   }
 

@@ -26,6 +26,10 @@ public final class Statistics {
       value.setOpaque(value.getPlain() + amount);
     }
 
+    public void raiseTo(long minimum) {
+      value.setOpaque(Math.max(value.getPlain(), minimum));
+    }
+
     private void reset() {
       value.setOpaque(0);
     }
@@ -36,9 +40,9 @@ public final class Statistics {
    *
    * @param rejected calls that were refused before they ran; not part of {@code calls}
    * @param failed calls that ran and returned an error
-   * @param micros the total duration, measured only while there is a {@link CommandListener}
+   * @param durations of the calls outside {@code EXEC} and scripts
    */
-  public record OfCommand(Count calls, Count rejected, Count failed, Count micros) {}
+  public record OfCommand(Count calls, Count rejected, Count failed, Durations durations) {}
 
   public final Count connectedClients = new Count();
   public final Count blockedClients = new Count();
@@ -51,6 +55,9 @@ public final class Statistics {
 
   /** The heap usage of all clients' input and output. */
   public final Count bufferedBytes = new Count();
+
+  /** The highest live heap size at the end of any second. */
+  public final Count peakHeapBytes = new Count();
 
   public final Count acceptedConnections = new Count();
   public final Count rejectedConnections = new Count();
@@ -82,7 +89,7 @@ public final class Statistics {
   /** Returns the counters of a command, by its name in the table. */
   public OfCommand of(String command) {
     return byCommand.computeIfAbsent(
-        command, name -> new OfCommand(new Count(), new Count(), new Count(), new Count()));
+        command, name -> new OfCommand(new Count(), new Count(), new Count(), new Durations()));
   }
 
   /** Returns the numbers of error replies by code, such as {@code WRONGTYPE}, sorted. */
@@ -118,8 +125,9 @@ public final class Statistics {
             outputBytes)
         .forEach(Count::reset);
     byCommand.values().stream()
-        .flatMap(each -> Stream.of(each.calls, each.rejected, each.failed, each.micros))
+        .flatMap(each -> Stream.of(each.calls, each.rejected, each.failed))
         .forEach(Count::reset);
+    byCommand.values().forEach(each -> each.durations.reset());
     byErrorCode.clear();
   }
 }

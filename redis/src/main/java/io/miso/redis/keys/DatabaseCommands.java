@@ -97,6 +97,7 @@ final class DatabaseCommands {
             || filled.stream().anyMatch(db -> db.figures().evicted() > 0))) {
       // The steps are not atomic, so a refusal has to come before the first.
       filled.forEach(Database::requireWritable);
+      call.db().reportFlush();
       List<ObjectKey> objects = filled.stream().map(Database::object).toList();
       return call.defer(() -> deleteInSteps(objects));
     }
@@ -105,6 +106,7 @@ final class DatabaseCommands {
           + " keys within MULTI or a script, send the command on its own");
     }
     filled.forEach(db -> loadedKeys(db).forEach(db::delete));
+    call.db().reportFlush();
     return Reply.OK;
   }
 

@@ -29,6 +29,9 @@ public final class Database {
 
     /** Reports that a key was looked up. A command can look up the same key several times. */
     default void read(ObjectKey database, Key key, boolean exists) {}
+
+    /** Reports that a command deletes all keys of a database, within the transaction or after it. */
+    default void flushed() {}
   }
 
   /** The expiry time of a key without a TTL. */
@@ -230,6 +233,11 @@ public final class Database {
     if (expiryTime(key) != timeMs) {
       expireAt(key, timeMs);
     }
+  }
+
+  /** Tells the observer that the command is a flush. */
+  public void reportFlush() {
+    observer.flushed();
   }
 
   /** Returns the number of keys in constant time. */

@@ -29,6 +29,7 @@ public final class AllCommands {
     // Connections and transactions
     ConnectionCommands.register(table);
     ClientCommands.register(table);
+    TrackingCommands.register(table);
     TransactionCommands.register(table);
 
     // Keys, strings, bitmaps, hashes and sets
@@ -54,6 +55,7 @@ public final class AllCommands {
     WaitCommand.register(context);
 
     // Introspection and configuration
+    Monitors.register(table);
     AdminCommands.register(context);
 
     return context;

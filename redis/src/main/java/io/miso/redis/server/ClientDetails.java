@@ -20,6 +20,7 @@ final class ClientDetails {
   int patterns;
   int shardChannels;
   long commands;
+  boolean isMonitor;
   boolean isNoEvict;
   boolean isNoTouch;
   boolean isReadOnly;

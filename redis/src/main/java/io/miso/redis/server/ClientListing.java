@@ -46,7 +46,7 @@ final class ClientListing {
         + " tot-mem=" + connection.bufferedBytes()
         + " events=r cmd=" + details.lastCommand
         + " user=" + user(server, session)
-        + " redir=-1 resp=" + session.protocol()
+        + " redir=" + session.trackingRedirect() + " resp=" + session.protocol()
         + " lib-name=" + details.libraryName
         + " lib-ver=" + details.libraryVersion
         + " tot-net-in=" + connection.receivedBytes()
@@ -57,9 +57,11 @@ final class ClientListing {
 
   private static String flags(Server server, Session session) {
     ClientDetails details = session.details;
-    String flags = (details.isSubscriber() ? "P" : "")
+    String flags = (details.isMonitor ? "O" : "")
+        + (details.isSubscriber() ? "P" : "")
         + (session.queue == null ? "" : "x")
         + (session.isBlocked() ? "b" : "")
+        + (session.tracker == null ? "" : session.tracker.listedFlags())
         + (server.watches.isDirty(session) ? "d" : "")
         + (details.isReadOnly ? "r" : "")
         + (details.isNoEvict ? "e" : "")

@@ -5,7 +5,6 @@ import io.miso.node.engine.NotReadyException;
 import io.miso.node.engine.TransactionRefusedException;
 import io.miso.redis.command.Command;
 import io.miso.redis.command.DiscardedException;
-import io.miso.redis.context.CommandListener;
 import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
 import java.util.Optional;
@@ -37,6 +36,9 @@ final class Execution {
 
   /** The reply of a timeout that came while the command waited for data. */
   private @Nullable Reply interruption;
+
+  /** The time of all runs so far. */
+  private long micros;
 
   private long blockedAtMs;
   private boolean isDeferred;
@@ -85,12 +87,11 @@ final class Execution {
       withdraw();
       return;
     }
-    CommandListener listener = server.context.commandListener();
-    long start = listener == null ? 0 : server.clock.steadyMicros();
+
     Run run = new Run(server, session, current, block != null);
     Reply reply;
     try {
-      reply = commit(run);
+      reply = timedCommit(run);
     } catch (NotReadyException e) {
       transaction = current;
       suspend();
@@ -115,11 +116,7 @@ final class Execution {
         current.close();
       }
     }
-    if (listener != null) {
-      long micros = server.clock.steadyMicros() - start;
-      entry.counters().micros().add(micros);
-      listener.executed(session, command(), args, micros);
-    }
+
     conclude(run, reply);
   }
 
@@ -132,6 +129,15 @@ final class Execution {
         server.blocking.serveReadyKeys();
       }
     });
+  }
+
+  private Reply timedCommit(Run run) {
+    long start = server.clock.steadyMicros();
+    try {
+      return commit(run);
+    } finally {
+      micros += server.clock.steadyMicros() - start;
+    }
   }
 
   private Reply commit(Run run) {
@@ -269,6 +275,8 @@ final class Execution {
     session.blockedMs = 0;
     session.details.commands++;
     entry.counters().calls().add(1);
+    entry.counters().durations().add(micros);
+    server.context.commandListener().executed(session, command(), args, micros);
     if (reply instanceof Reply.Failure failure) {
       entry.counters().failed().add(1);
       if (command().name().equals("watch")) {

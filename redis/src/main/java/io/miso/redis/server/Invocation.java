@@ -68,6 +68,16 @@ final class Invocation implements Call {
     selected = index;
   }
 
+  /** Applies {@code CLIENT CACHING} to the rest of the transaction. */
+  void setCaching() {
+    run.isCaching = true;
+  }
+
+  /** Shows this command to the monitors. {@code EXEC} calls this itself, because it appears after its commands. */
+  void monitor() {
+    run.monitor(this);
+  }
+
   /** Runs the handler. The engine's exceptions pass through. */
   Reply execute() {
     long maxArguments = args.length <= FEW_ARGUMENTS
@@ -83,6 +93,9 @@ final class Invocation implements Call {
     KeySpec keys = command.keys();
     if (args.length > 2 && (keys.first() != keys.last() || keys.movable() != null)) {
       prepare(keys.positions(args));
+    }
+    if (!command.name().equals("exec")) {
+      monitor();
     }
     try {
       Reply reply = command.handler().run(this);

@@ -90,9 +90,9 @@ final class Routing {
     }
   }
 
-  /** Moves a session that has no request: a guest of a former primary, or a subscriber. */
+  /** Moves a session that has no request: a guest of a former primary, or a listener. */
   void follow(Session session) {
-    if ((session.guest == null && !session.details.isSubscriber())
+    if ((session.guest == null && !session.isListener())
         || !session.isReady()
         || session.connection.hasUnread()) {
       return;
@@ -170,7 +170,7 @@ final class Routing {
     if (session.running != null && !mayRun(session, session.running.command())) {
       session.running.withdraw();
     }
-    if (session.isHeld || session.guest != null || session.details.isSubscriber()) {
+    if (session.isHeld || session.guest != null || session.isListener()) {
       release(session);
     }
   }
@@ -181,7 +181,7 @@ final class Routing {
     if (session.relay != null) {
       return route.link() != null && session.relay.isOpenedAt(route.link());
     }
-    return route.kind() != Route.Kind.REMOTE || !session.details.isSubscriber();
+    return route.kind() != Route.Kind.REMOTE || !session.isListener();
   }
 
   /** Returns true if this node may execute a command now. */

@@ -54,14 +54,20 @@ final class Run implements Database.Observer {
   @Nullable
   Supplier<CompletionStage<Reply>> deferred;
 
+  /** True after {@code CLIENT CACHING} inside the transaction. */
+  boolean isCaching;
+
   private @Nullable Database lastDatabase;
   private @Nullable List<Runnable> actions;
   private @Nullable List<Event> events;
   private @Nullable Set<DatabaseKey> changedKeys;
   private @Nullable IdentityHashMap<Statistics.OfCommand, Tally> nestedCalls;
   private @Nullable IdentityHashMap<Class<?>, Object> attachments;
+  private @Nullable Set<Key> trackedKeys;
+  private @Nullable MonitorLines monitorLines;
   private @Nullable Key lastRead;
   private boolean countsReads;
+  private boolean isFlush;
   private long effectBytes;
   private long retainedBytes;
   private int hits;
@@ -96,6 +102,7 @@ final class Run implements Database.Observer {
   public void read(ObjectKey database, Key key, boolean exists) {
     if (countsReads && !key.equals(lastRead)) {
       lastRead = key;
+      track(key);
       if (exists) {
         hits++;
       } else {
@@ -103,6 +110,33 @@ final class Run implements Database.Observer {
         raise(database, EventClass.KEY_MISS, "keymiss", key);
       }
     }
+  }
+
+  private void track(Key key) {
+    if (session.tracker != null && session.tracker.tracksReads(isCaching)) {
+      trackedKeys = trackedKeys == null ? new LinkedHashSet<>() : trackedKeys;
+      if (trackedKeys.add(key)) {
+        reserve(EVENT_BYTES + key.name().length());
+      }
+    }
+  }
+
+  /** Adds a command to the output of {@code MONITOR}. A blocked command appears only at its first run. */
+  void monitor(Invocation call) {
+    if (!server.monitors.of(session).isEmpty()
+        && !isUnblocking
+        && !call.command().has(Flag.ADMIN)) {
+      if (monitorLines == null) {
+        monitorLines = new MonitorLines(server.context.settings().clientBufferBytes());
+      }
+      String origin = call.isInScript() ? "lua" : session.address();
+      monitorLines.add(server.clock.millis(), call.selected(), origin, call.command(), call.args());
+    }
+  }
+
+  @Override
+  public void flushed() {
+    isFlush = true;
   }
 
   @Override
@@ -186,12 +220,31 @@ final class Run implements Database.Observer {
     if (changedKeys != null) {
       changedKeys.forEach(server::changed);
     }
+    if (!server.tracking.isEmpty()) {
+      updateTracking();
+    }
+    if (monitorLines != null) {
+      monitorLines.sendTo(server.monitors.of(session));
+    }
     KeyspaceListener listener = server.context.keyspaceListener();
     if (events != null && listener != null) {
       events.forEach(event -> listener.event(event.database, event.type, event.name, event.key));
     }
     for (int i = 0; actions != null && i < actions.size(); i++) {
       actions.get(i).run();
+    }
+  }
+
+  /** Reads come first, so that a transaction that reads a key and then changes it invalidates the value that it has read. */
+  private void updateTracking() {
+    if (trackedKeys != null && session.tracker != null) {
+      server.tracking.read(session.tracker, trackedKeys);
+    }
+    if (isFlush) {
+      server.tracking.invalidateAll(session.function());
+    } else if (changedKeys != null) {
+      server.tracking.changed(
+          session.function(), changedKeys.stream().map(DatabaseKey::key).toList(), session);
     }
   }
 

@@ -20,6 +20,7 @@ import io.miso.redis.net.Connection;
 import io.miso.redis.net.Connections;
 import io.miso.redis.relay.Guest;
 import io.miso.redis.relay.Tunnels;
+import io.miso.redis.tracking.Tracking;
 import io.miso.redis.unsafe.UnsafeUses;
 import java.io.IOException;
 import java.nio.channels.ServerSocketChannel;
@@ -46,6 +47,8 @@ public final class Server {
   final Logins logins;
   final WatchedKeys watches;
   final Blocking blocking;
+  final Tracking tracking;
+  final Monitors monitors = new Monitors();
   final Dispatcher dispatcher;
   final Routing routing = new Routing(this);
   final Tunnels tunnels;
@@ -72,6 +75,7 @@ public final class Server {
     this.logins = new Logins(node.guard(), names, node.settings());
     this.watches = new WatchedKeys(statistics);
     this.blocking = new Blocking(statistics);
+    this.tracking = new Tracking(context, this::servedSession);
     this.dispatcher = new Dispatcher(this);
     this.databases = node.databases();
     this.primaries = node.primaries();
@@ -156,11 +160,17 @@ public final class Server {
   /** Returns the clients that a client may see: those of its function. */
   List<Session> sessionsVisibleTo(Session viewer) {
     return sessions.values().stream()
-        .filter(each -> each.isAuthenticated()
-            && !each.connection.isClosing()
-            && !each.isRelayed()
-            && each.function().equals(viewer.function()))
+        .filter(each -> isServed(each) && each.function().equals(viewer.function()))
         .toList();
+  }
+
+  private @Nullable Session servedSession(long id) {
+    Session session = sessions.get(id);
+    return session != null && isServed(session) ? session : null;
+  }
+
+  private static boolean isServed(Session session) {
+    return session.isAuthenticated() && !session.connection.isClosing() && !session.isRelayed();
   }
 
   /** Returns the approximate uptime, which costs no reading of the clock. */
@@ -180,6 +190,7 @@ public final class Server {
     seconds++;
     followRejoin();
     connections.tick();
+    statistics.peakHeapBytes.raiseTo(node.liveHeapBytes());
     renewLeases();
     unsafeUses.tick(primaries, seconds);
     if (logins.hasTokens()) {
@@ -225,6 +236,7 @@ public final class Server {
       primaries = node.primaries();
       primaries.listen(primaryPort);
       watches.allChanged();
+      tracking.invalidateAll();
       List<Execution> waiting = sessions.values().stream()
           .map(each -> each.running)
           .filter(Objects::nonNull)
@@ -238,9 +250,9 @@ public final class Server {
     }
   }
 
-  /** Returns true if any client watches a key or is blocked on one. */
+  /** Returns true if any client watches or tracks a key, or is blocked on one. */
   boolean observesKeys() {
-    return !watches.isEmpty() || !blocking.isEmpty();
+    return !watches.isEmpty() || !blocking.isEmpty() || !tracking.isEmpty();
   }
 
   /** Reports a committed change of a command. The command's caller serves the blocked clients. */
@@ -257,6 +269,7 @@ public final class Server {
     if (observesKeys()) {
       DatabaseKey key = new DatabaseKey(crdt.object(), new Key(crdt.name()));
       watches.changed(key);
+      tracking.changed(crdt.object().function(), List.of(key.key()), null);
       if (blocking.signal(key)) {
         context.execute(blocking::serveReadyKeys);
       }

@@ -7,6 +7,7 @@ import io.miso.redis.relay.Guest;
 import io.miso.redis.relay.Relay;
 import io.miso.redis.resp.Reply;
 import io.miso.redis.resp.ReplySizes;
+import io.miso.redis.tracking.Tracker;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,10 @@ final class Session implements Client, RequestHandler {
   /** The commands since {@code MULTI}; null outside a transaction. */
   @Nullable
   CommandQueue queue;
+
+  /** Null unless {@code CLIENT TRACKING} is on. */
+  @Nullable
+  Tracker tracker;
 
   /** The tunnel to the primary, while that has this session's state. */
   @Nullable
@@ -159,6 +164,9 @@ final class Session implements Client, RequestHandler {
     } else if (replyMode == ReplyMode.SKIP) {
       replyMode = ReplyMode.ON;
     }
+    if (tracker != null && queue == null) {
+      tracker.replied();
+    }
     sendPostponedPushes();
     if (closesAfterReply) {
       connection.closeAfterReplies();
@@ -188,6 +196,28 @@ final class Session implements Client, RequestHandler {
     details.channels = channels;
     details.patterns = patterns;
     details.shardChannels = shardChannels;
+  }
+
+  @Override
+  public boolean isSubscriber() {
+    return details.isSubscriber();
+  }
+
+  /** Returns true if the client expects messages while it sends nothing. */
+  boolean isListener() {
+    return details.isSubscriber() || details.isMonitor || tracker != null;
+  }
+
+  /** Returns the id of the client that gets this one's invalidations, 0 for itself, or -1 without tracking. */
+  long trackingRedirect() {
+    return tracker == null ? -1 : tracker.redirect();
+  }
+
+  void stopTracking() {
+    if (tracker != null) {
+      server.tracking.stop(tracker);
+      tracker = null;
+    }
   }
 
   boolean isInSubscribedMode() {
@@ -242,9 +272,10 @@ final class Session implements Client, RequestHandler {
     details.reset();
   }
 
-  /** Ends the transaction and the subscriptions. */
+  /** Ends the transaction, tracking, monitoring and the subscriptions. */
   void release() {
     endTransaction();
+    stopTracking();
     List<Runnable> actions = List.copyOf(resetActions);
     resetActions.clear();
     actions.forEach(Runnable::run);

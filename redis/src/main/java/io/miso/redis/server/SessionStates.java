@@ -5,6 +5,7 @@ import io.miso.grpc.replication.v1.ClientState;
 import io.miso.grpc.replication.v1.QueuedCommands;
 import io.miso.node.operation.ObjectKey;
 import io.miso.redis.relay.Requests;
+import io.miso.redis.tracking.Tracking;
 
 /** Moves the state of a session that is between two commands to another node. */
 final class SessionStates {
@@ -33,7 +34,11 @@ final class SessionStates {
         .setWrittenDatabases(session.writtenDatabases())
         .setIsWatching(
             server.watches.isDirty(session) || !server.watches.keysOf(session).isEmpty())
+        .setIsMonitor(details.isMonitor)
         .setBlockedMs(session.blockedMs);
+    if (session.tracker != null) {
+      state.setTracking(Tracking.export(session.tracker));
+    }
     if (session.queue != null) {
       QueuedCommands.Builder queued =
           state.getTransactionBuilder().setIsAborted(session.queue.isAborted());
@@ -48,7 +53,7 @@ final class SessionStates {
    * Gives a state to a session that has the right login, and no transaction or subscription.
    *
    * @throws IllegalArgumentException if the state is malformed
-   * @throws io.miso.redis.resp.RedisException if it exceeds a limit of this node
+   * @throws io.miso.redis.resp.RedisException if it exceeds a limit of this node, or cannot move
    */
   static void restore(Server server, Session session, ClientState state) {
     if (state.getDatabase() < 0 || state.getDatabase() >= ObjectKey.DATABASES) {
@@ -72,6 +77,12 @@ final class SessionStates {
     }
     if (state.hasTransaction()) {
       session.queue = queue(server, state.getTransaction());
+    }
+    if (state.getIsMonitor()) {
+      server.monitors.add(session);
+    }
+    if (state.hasTracking()) {
+      session.tracker = server.tracking.restore(session, state.getTracking());
     }
     server.context.movableStates().forEach(each -> each.restore(session, state));
   }

@@ -81,6 +81,14 @@ final class TransactionCommands {
   /** {@link Execution} ends the transaction, whatever the outcome. */
   private static Reply exec(Call call) {
     Invocation exec = Invocation.of(call);
+    try {
+      return executeQueue(exec);
+    } finally {
+      exec.monitor();
+    }
+  }
+
+  private static Reply executeQueue(Invocation exec) {
     CommandQueue queue = exec.session().queue;
     if (queue == null) {
       throw new RedisException("ERR EXEC without MULTI");
@@ -91,7 +99,7 @@ final class TransactionCommands {
     WatchedKeys watches = exec.server().watches;
     for (DatabaseKey watched : watches.keysOf(exec.session())) {
       // Reading a key that has just expired reports the expiry.
-      call.db(watched.database().databaseIndex()).find(watched.key());
+      exec.db(watched.database().databaseIndex()).find(watched.key());
     }
     if (watches.isDirty(exec.session())) {
       return Reply.NULL_ARRAY;

@@ -98,8 +98,7 @@ final class ConfigCommandsTest {
 
   @Test
   void slowLog_hasOnlyTheFunctionsCommands_shortenedAndWithoutPasswords() {
-    client.call("PING");
-    assertThat(client.call("SLOWLOG LEN")).isEqualTo("0");
+
     client.call("CONFIG SET slowlog-log-slower-than 0 slowlog-max-len 2");
     client.call("ECHO", "x".repeat(130));
     client.call("HELLO 9 AUTH user secret");
@@ -112,6 +111,13 @@ final class ConfigCommandsTest {
     }
     client.call("SLOWLOG RESET");
     assertThat(client.call("SLOWLOG GET")).doesNotContain("HELLO");
+  }
+
+  @Test
+  void slowLog_isOnByDefault() {
+    client.call("EVAL", "local start = os.clock() while os.clock() - start < 0.02 do end", "0");
+
+    assertThat(client.call("SLOWLOG GET")).contains("os.clock()");
   }
 
   @Test

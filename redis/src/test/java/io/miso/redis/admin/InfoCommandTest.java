@@ -10,6 +10,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 final class InfoCommandTest {
   private final String function = TestNode.newFunction();
@@ -42,6 +44,21 @@ final class InfoCommandTest {
     assertThat(client.call("INFO all"))
         .containsPattern(
             "\ncmdstat_info:calls=\\d+,usec=\\d+,usec_per_call=[\\d.]+,rejected_calls=0,failed_calls=0\r");
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void exportersFields_areReported() {
+    client.call("ECHO a");
+
+    assertThat(client.call("INFO all"))
+        .containsPattern("\nused_cpu_user:\\d+\\.\\d\\d\r")
+        .containsPattern("\nused_cpu_sys:\\d+\\.\\d\\d\r")
+        .containsPattern("\nused_memory_rss:\\d{8,}\r")
+        .containsPattern("\nused_memory_peak:\\d+\r")
+        .containsPattern("\nlatency_percentiles_usec_echo:p50=\\d+,p99=\\d+,p99.9=\\d+\r");
+    assertThat(client.call("LATENCY HISTOGRAM ECHO nothing"))
+        .matches("\\[echo, \\[calls, \\d+, histogram_usec, \\[[\\d, ]+]]]");
   }
 
   @Test

@@ -85,6 +85,32 @@ class PrimaryTest {
   }
 
   @Test
+  void trackingAndMonitoring_followThePrimary() {
+    onA.call("MONITOR");
+    Stream.of("HELLO 3", "CLIENT TRACKING ON", "GET k").forEach(onB::call);
+    moveTo("c");
+
+    String dropCache = "[invalidate, nil]";
+    assertThat(onB.next()).isEqualTo(dropCache);
+    onB.send("GET k");
+    assertThat(Stream.generate(onB::next).dropWhile(dropCache::equals).findFirst())
+        .hasValue("nil");
+    onC.call("SET k moved");
+    assertThat(onB.next()).isEqualTo("[invalidate, [k]]");
+    assertThat(Stream.generate(onA::next).filter(line -> line.contains("SET")).findFirst())
+        .hasValueSatisfying(line -> assertThat(line).endsWith("\"moved\""));
+  }
+
+  @Test
+  void trackingWithRedirect_endsTheConnectionAtAMove() {
+    assertThat(onB.call("CLIENT TRACKING ON REDIRECT " + onC.call("CLIENT ID"))).isEqualTo("OK");
+    moveTo("c");
+
+    assertThat(onB.next()).contains("ends CLIENT TRACKING with REDIRECT");
+    assertThat(onB.isClosedByServer()).isTrue();
+  }
+
+  @Test
   void pipelines_loseAndRepeatNothingDuringMoves() {
     int batch = 200;
     CompletableFuture<Void> moves =

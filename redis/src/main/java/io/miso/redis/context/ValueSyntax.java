@@ -1,4 +1,4 @@
-package io.miso.redis.admin;
+package io.miso.redis.context;
 
 import io.miso.redis.resp.Numbers;
 import io.miso.redis.resp.RedisException;
@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Parsers for the values of configuration parameters. Each returns the form that {@code CONFIG GET} shows. */
-final class ValueSyntax {
+public final class ValueSyntax {
 
   private static final Pattern SIZE = Pattern.compile("([0-9]{1,18})([kmg]?b?)");
 
@@ -35,11 +35,11 @@ final class ValueSyntax {
 
   private ValueSyntax() {}
 
-  static UnaryOperator<String> yesOrNo() {
+  public static UnaryOperator<String> yesOrNo() {
     return choice(List.of("yes", "no"), "argument must be 'yes' or 'no'");
   }
 
-  static UnaryOperator<String> oneOf(String... words) {
+  public static UnaryOperator<String> oneOf(String... words) {
     return choice(
         List.of(words), "argument(s) must be one of the following: " + String.join(", ", words));
   }
@@ -54,7 +54,7 @@ final class ValueSyntax {
     };
   }
 
-  static UnaryOperator<String> integer(long min, long max) {
+  public static UnaryOperator<String> integer(long min, long max) {
     return value -> {
       long number = Numbers.parseLong(value.getBytes(StandardCharsets.ISO_8859_1))
           .orElseThrow(() -> new RedisException("argument couldn't be parsed into an integer"));
@@ -66,7 +66,7 @@ final class ValueSyntax {
   }
 
   /** Accepts a number of bytes with an optional unit, such as {@code 4kb}. */
-  static UnaryOperator<String> size() {
+  public static UnaryOperator<String> size() {
     return value -> {
       Matcher size = SIZE.matcher(value.toLowerCase(Locale.ROOT));
       if (size.matches()) {
