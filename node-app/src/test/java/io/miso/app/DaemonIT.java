@@ -86,6 +86,7 @@ final class DaemonIT {
   }
 
   @Test
+  @Tag("long")
   void takenPorts_areOneLineEachThatNamesTheVariable() throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       for (String variable : new String[] {"MISO_GRPC_PORT", "MISO_MANAGEMENT_PORT"}) {
@@ -150,6 +151,7 @@ final class DaemonIT {
 
   /** Nobody is there, so the first look waits for answers until its window ends. */
   @Test
+  @Tag("long")
   void nodeThatLooksForPeers_isAliveAndNotReady() throws Exception {
     // A socket that is bound but not listening reserves the port for the daemon.
     try (Socket reserved = new Socket()) {

@@ -69,6 +69,7 @@ final class DemoIT {
   }
 
   @Test
+  @Tag("long")
   void killedDemo_leavesNoProcessesAndNoFiles() {
     try (MisoProcess demo = demo("--nodes", "2", "--embedded")) {
       // A child that never starts its JVM cannot remove its log.
