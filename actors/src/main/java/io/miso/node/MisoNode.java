@@ -274,6 +274,11 @@ public final class MisoNode implements AutoCloseable {
     return lives.node().primaries();
   }
 
+  /** Returns true if a function runs on this node or has data here. It is internal, and serves the Redis port. */
+  public boolean hasFunction(String function) {
+    return lives.node().uses().isKnown(function) || lives.table().has(function);
+  }
+
   /** Returns the stored values of {@code CONFIG SET}. It is internal, and serves the Redis port. */
   public List<FunctionState> redisParameters() {
     return lives.node().storage().map(Storage::redisParameters).orElse(List.of());

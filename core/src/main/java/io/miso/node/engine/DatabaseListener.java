@@ -8,7 +8,7 @@ public interface DatabaseListener {
 
   /** The origin of a change. */
   enum Cause {
-    /** A function's operation on this node. */
+    /** A function's operation on this node, or the expiry of a part of the value. */
     LOCAL,
     PEER,
     EXPIRY

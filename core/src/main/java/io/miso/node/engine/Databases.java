@@ -96,6 +96,8 @@ public final class Databases {
       listener.changed(replica.key(), before, after, Cause.EXPIRY);
     } else if (after.version() != before.version() && (before.isLive() || after.isLive())) {
       listener.changed(replica.key(), before, after, Cause.LOCAL);
+    } else if (after.isLive() && before.nextMs() <= nowMs && after.nextMs() > nowMs) {
+      listener.changed(replica.key(), before, after, Cause.LOCAL);
     }
   }
 }

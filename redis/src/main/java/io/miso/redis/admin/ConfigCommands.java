@@ -97,9 +97,13 @@ final class ConfigCommands {
     String function = call.client().function();
     int maxFunctions = context.node().settings().limits().functions();
     if (config.functions().size() >= maxFunctions && !config.functions().contains(function)) {
-      throw failure(
-          call.text(2),
-          maxFunctions + " functions have changed parameters already (miso.limits.functions)");
+      String unused = config.functions().stream()
+          .filter(other -> !context.node().hasFunction(other))
+          .findAny()
+          .orElseThrow(() -> failure(
+              call.text(2),
+              maxFunctions + " functions have changed parameters already (miso.limits.functions)"));
+      call.afterCommit(() -> config.reset(unused));
     }
     call.afterCommit(() -> values.forEach((name, value) -> config.set(function, name, value)));
     return Reply.OK;

@@ -77,6 +77,11 @@ public final class RuntimeConfig implements MovableState {
     observers.getOrDefault(name, List.of()).forEach(observer -> observer.accept(function, value));
   }
 
+  /** Gives all parameters of a function their initial values. */
+  public void reset(String function) {
+    restore(FunctionState.newBuilder().setFunction(function).build());
+  }
+
   @Override
   public void export(FunctionState.Builder state) {
     state.putAllParameters(changed.getOrDefault(state.getFunction(), Map.of()));

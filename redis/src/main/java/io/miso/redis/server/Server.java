@@ -164,7 +164,9 @@ public final class Server {
         .toList();
   }
 
-  private @Nullable Session servedSession(long id) {
+  /** Returns a client whose commands this node executes, or null. */
+  @Nullable
+  Session servedSession(long id) {
     Session session = sessions.get(id);
     return session != null && isServed(session) ? session : null;
   }

@@ -55,6 +55,9 @@ final class Session implements Client, RequestHandler {
   @Nullable
   Tracker tracker;
 
+  /** True if a client has redirected its invalidations to this one. */
+  boolean isRedirectTarget;
+
   /** The tunnel to the primary, while that has this session's state. */
   @Nullable
   Relay relay;
@@ -205,7 +208,7 @@ final class Session implements Client, RequestHandler {
 
   /** Returns true if the client expects messages while it sends nothing. */
   boolean isListener() {
-    return details.isSubscriber() || details.isMonitor || tracker != null;
+    return details.isSubscriber() || details.isMonitor || tracker != null || isRedirectTarget;
   }
 
   /** Returns the id of the client that gets this one's invalidations, 0 for itself, or -1 without tracking. */
@@ -276,6 +279,7 @@ final class Session implements Client, RequestHandler {
   void release() {
     endTransaction();
     stopTracking();
+    isRedirectTarget = false;
     List<Runnable> actions = List.copyOf(resetActions);
     resetActions.clear();
     actions.forEach(Runnable::run);

@@ -5,6 +5,7 @@ import io.miso.grpc.replication.v1.ClientState;
 import io.miso.grpc.replication.v1.QueuedCommands;
 import io.miso.node.operation.ObjectKey;
 import io.miso.redis.relay.Requests;
+import io.miso.redis.resp.RedisException;
 import io.miso.redis.tracking.Tracking;
 
 /** Moves the state of a session that is between two commands to another node. */
@@ -35,6 +36,7 @@ final class SessionStates {
         .setIsWatching(
             server.watches.isDirty(session) || !server.watches.keysOf(session).isEmpty())
         .setIsMonitor(details.isMonitor)
+        .setHasRedirect(session.isRedirectTarget || session.trackingRedirect() > 0)
         .setBlockedMs(session.blockedMs);
     if (session.tracker != null) {
       state.setTracking(Tracking.export(session.tracker));
@@ -53,7 +55,7 @@ final class SessionStates {
    * Gives a state to a session that has the right login, and no transaction or subscription.
    *
    * @throws IllegalArgumentException if the state is malformed
-   * @throws io.miso.redis.resp.RedisException if it exceeds a limit of this node, or cannot move
+   * @throws RedisException if it exceeds a limit of this node, or cannot move
    */
   static void restore(Server server, Session session, ClientState state) {
     if (state.getDatabase() < 0 || state.getDatabase() >= ObjectKey.DATABASES) {
@@ -77,6 +79,10 @@ final class SessionStates {
     }
     if (state.hasTransaction()) {
       session.queue = queue(server, state.getTransaction());
+    }
+    if (state.getHasRedirect()) {
+      throw new RedisException(
+          "ERR the connection has moved to another node, which ends CLIENT TRACKING with REDIRECT");
     }
     if (state.getIsMonitor()) {
       server.monitors.add(session);

@@ -63,12 +63,32 @@ final class TrackingCommands {
     switch (call.option(2)) {
       case "on" -> {
         tracking.check(call, session.tracker, options);
+        if (options.redirect() != 0) {
+          Session target = target(Invocation.of(call), options.redirect());
+          call.afterCommit(() -> target.isRedirectTarget = true);
+        }
         call.afterCommit(() -> session.tracker = tracking.start(session, session.tracker, options));
       }
       case "off" -> call.afterCommit(session::stopTracking);
       default -> throw RedisException.syntax();
     }
     return Reply.OK;
+  }
+
+  /** Invalidations can fill a connection's buffer, so a token that only reads can redirect only to its own connections. */
+  private static Session target(Invocation call, long id) {
+    Login login = call.session().login();
+    Session target = call.server().servedSession(id);
+    if (target == null || !target.function().equals(login.function())) {
+      throw new RedisException("ERR The client ID you want redirect to does not exist");
+    }
+    if (!login.mayWrite()
+        && (target.login().mayWrite()
+            || !target.login().caller().name().equals(login.caller().name()))) {
+      throw new RedisException(
+          "NOPERM a token that only reads cannot redirect to a client with another token");
+    }
+    return target;
   }
 
   private static Reply caching(Call call) {

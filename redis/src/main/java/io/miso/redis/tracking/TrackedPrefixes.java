@@ -50,7 +50,7 @@ final class TrackedPrefixes {
         .forEach(each -> each.invalidate(new Reply.Array(matching))));
   }
 
-  /** Returns the tracked prefixes of a text, longest first. Each lookup shortens the text, so the cost does not depend on the other prefixes. */
+  /** Returns the tracked prefixes of a text, longest first. Each lookup shortens the text, so there is at most one per character. */
   List<String> prefixesOf(String text) {
     List<String> found = new ArrayList<>(1);
     String candidate = trackers.floorKey(text);

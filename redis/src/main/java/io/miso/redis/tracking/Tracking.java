@@ -73,10 +73,6 @@ public final class Tracking {
 
   /** Throws unless the caller may turn tracking on with these options. */
   public void check(Call call, @Nullable Tracker current, TrackingOptions options) {
-    Client target = options.redirect() == 0 ? call.client() : clients.apply(options.redirect());
-    if (target == null || !target.function().equals(call.client().function())) {
-      throw new RedisException("ERR The client ID you want redirect to does not exist");
-    }
     if (current != null && (current.mode == Mode.BCAST) != (options.mode() == Mode.BCAST)) {
       throw switchError("BCAST mode on/off");
     }
@@ -85,9 +81,6 @@ public final class Tracking {
         && current.mode != Mode.DEFAULT
         && options.mode() != Mode.DEFAULT) {
       throw switchError("OPTIN/OPTOUT mode");
-    }
-    if (options.prefixes().stream().anyMatch(each -> each.length() > call.db().maxKeyBytes())) {
-      throw new RedisException("ERR a prefix is longer than a key can be (miso.limits.name-bytes)");
     }
     options.checkPrefixes(current == null ? Set.of() : current.prefixes);
     call.reserve(options.prefixes().stream().mapToLong(Tracking::bytes).sum());
@@ -172,7 +165,6 @@ public final class Tracking {
     ClientTracking.Builder state = ClientTracking.newBuilder()
         .setMode(tracker.mode)
         .setNoLoop(tracker.isNoLoop)
-        .setIsRedirected(tracker.redirect != 0)
         .setIsCaching(tracker.cachingReplies > 0);
     tracker.prefixes.forEach(
         prefix -> state.addPrefixes(ByteString.copyFrom(prefix, StandardCharsets.ISO_8859_1)));
@@ -181,10 +173,6 @@ public final class Tracking {
 
   /** Continues the tracking of a client that has moved here, and makes it drop its cache. */
   public Tracker restore(Client client, ClientTracking state) {
-    if (state.getIsRedirected()) {
-      throw new RedisException(
-          "ERR the connection has moved to another node, which ends CLIENT TRACKING with REDIRECT");
-    }
     List<String> prefixes = state.getPrefixesList().stream()
         .map(prefix -> prefix.toString(StandardCharsets.ISO_8859_1))
         .toList();

@@ -18,6 +18,9 @@ public record TrackingOptions(Mode mode, long redirect, boolean isNoLoop, List<S
   /** The maximum number of prefixes of a client. */
   static final int MAX_PREFIXES = 1024;
 
+  /** The cost of matching a key can grow with the square of this length. */
+  static final int MAX_PREFIX_BYTES = 256;
+
   /** Parses the arguments after {@code ON} or {@code OFF}. */
   public static TrackingOptions parse(Call call) {
     Mode mode = Mode.DEFAULT;
@@ -77,6 +80,9 @@ public record TrackingOptions(Mode mode, long redirect, boolean isNoLoop, List<S
     }
     for (int i = 0; i < prefixes.size(); i++) {
       String prefix = prefixes.get(i);
+      if (prefix.length() > MAX_PREFIX_BYTES) {
+        throw new RedisException("ERR a prefix can have at most " + MAX_PREFIX_BYTES + " bytes");
+      }
       if (!existing.contains(prefix)) {
         existing.forEach(other -> checkOverlap(prefix, "an existing", other));
       }

@@ -2,10 +2,12 @@ package io.miso.redis.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miso.grpc.replication.v1.FunctionState;
 import io.miso.redis.TestClient;
 import io.miso.redis.TestNode;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +36,24 @@ final class StoredParametersTest {
       assertThat(client.call("CONFIG GET hz proto-*"))
           .isEqualTo("[hz, 10, proto-max-bulk-len, 2097152]");
       assertThat(other.call("CONFIG GET notify-*")).isEqualTo("[notify-keyspace-events, ]");
+    }
+  }
+
+  @Test
+  void functionThatHasLeft_losesItsParametersAtTheLimit(@TempDir Path directory) {
+    Map<String, Object> settings = new HashMap<>(TestNode.storage(directory, "async"));
+    settings.put("miso.limits.functions", 2);
+    for (String function : List.of("former", "current")) {
+      try (TestNode node = TestNode.start(settings);
+          TestClient lasting = node.connect();
+          TestClient client = node.connect(function)) {
+        lasting.call("CONFIG SET hz 11");
+
+        assertThat(client.call("CONFIG SET hz 12")).isEqualTo("OK");
+        assertThat(node.node().redisParameters())
+            .extracting(FunctionState::getFunction)
+            .containsExactly(function, "redis");
+      }
     }
   }
 

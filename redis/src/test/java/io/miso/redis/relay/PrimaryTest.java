@@ -102,12 +102,14 @@ class PrimaryTest {
   }
 
   @Test
-  void trackingWithRedirect_endsTheConnectionAtAMove() {
+  void trackingWithRedirect_endsBothConnectionsAtAMove() {
     assertThat(onB.call("CLIENT TRACKING ON REDIRECT " + onC.call("CLIENT ID"))).isEqualTo("OK");
     moveTo("c");
 
-    assertThat(onB.next()).contains("ends CLIENT TRACKING with REDIRECT");
-    assertThat(onB.isClosedByServer()).isTrue();
+    for (TestClient client : List.of(onB, onC)) {
+      assertThat(client.next()).contains("ends CLIENT TRACKING with REDIRECT");
+      assertThat(client.isClosedByServer()).isTrue();
+    }
   }
 
   @Test

@@ -100,6 +100,19 @@ final class LoginsTest {
   }
 
   @Test
+  void tokenThatOnlyReads_cannotRedirectInvalidationsToAWriter() throws IOException {
+    redis.call("AUTH", "shop", token("report", "shop"));
+    try (TestClient other = connect()) {
+      String command = "CLIENT TRACKING ON BCAST REDIRECT ";
+      other.call("AUTH", "shop", token("shop"));
+      assertThat(redis.call(command + other.call("CLIENT ID"))).startsWith("NOPERM");
+
+      other.call("AUTH", "shop", token("report", "shop"));
+      assertThat(redis.call(command + other.call("CLIENT ID"))).isEqualTo("OK");
+    }
+  }
+
+  @Test
   void tokenWithoutAUser_isForTheDefaultFunction_untilReset() throws IOException {
     assertThat(redis.call("AUTH", token("shop"))).startsWith("WRONGPASS");
     assertThat(redis.call("AUTH", token("redis"))).isEqualTo("OK");

@@ -2,6 +2,12 @@ package io.miso.redis.tracking;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miso.crdt.CrdtType;
+import io.miso.crdt.Field;
+import io.miso.crdt.Value;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.Update;
 import io.miso.redis.TestClient;
 import io.miso.redis.TestClients;
 import io.miso.redis.TestNode;
@@ -73,6 +79,28 @@ class TrackingTest {
       run(here, "CLIENT TRACKING ON BCAST NOLOOP PREFIX late", "SET late 1 PX 50");
       assertThat(here.next()).isEqualTo("[invalidate, [late]]");
     }
+  }
+
+  @Test
+  void expiryOfAFieldThatAnSdkWrote_invalidates() {
+    run(reader, "CLIENT TRACKING ON BCAST");
+    Update assign = new Update.RegisterAssign(Value.of("v"));
+    updateField("lasting", assign);
+    updateField("brief", new Update.Lasting(assign, new Update.Expire(200, true)));
+
+    assertThat(Stream.generate(reader::next).limit(3)).containsOnly("[invalidate, [m]]");
+    assertThat(writer.call("HKEYS m")).isEqualTo("[lasting]");
+  }
+
+  private void updateField(String name, Update update) {
+    CrdtKey key = new CrdtKey(ObjectKey.database(clients.function(), 0), "m", CrdtType.OR_MAP);
+    Field field = new Field(Value.of(name), CrdtType.LWW_REGISTER);
+    TestNode.shared()
+        .node()
+        .operations()
+        .update(key, new Update.MapUpdate(field, update))
+        .toCompletableFuture()
+        .join();
   }
 
   @Test
@@ -203,5 +231,8 @@ class TrackingTest {
     assertThat(reader.call(
             "CLIENT TRACKING ON BCAST" + " PREFIX a".repeat(TrackingOptions.MAX_PREFIXES + 1)))
         .contains("at most 1024 prefixes");
+    assertThat(reader.call(
+            "CLIENT TRACKING ON BCAST PREFIX " + "a".repeat(TrackingOptions.MAX_PREFIX_BYTES + 1)))
+        .contains("at most 256 bytes");
   }
 }
