@@ -1,5 +1,6 @@
 package io.miso.redis.keys;
 
+import io.miso.crdt.AppendLog;
 import io.miso.crdt.CountingMap;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.ElementList;
@@ -17,15 +18,19 @@ import io.miso.redis.keyspace.RedisType;
 import io.miso.redis.keyspace.Values;
 import io.miso.redis.keyspace.WorkingMemory;
 import io.miso.redis.rdb.RdbValue;
+import io.miso.redis.rdb.StreamValue;
 import io.miso.redis.resp.Numbers;
 import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
 import io.miso.redis.sets.SetValue;
+import io.miso.redis.stream.StreamDumps;
 import io.miso.redis.strings.Strings;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -45,13 +50,13 @@ final class Dumps {
         2,
         KeySpec.FIRST,
         Dumps::dump,
-        "Serializes a value other than a stream, in a form that Redis can restore.");
+        "Serializes a value in a form that Redis can restore.");
     group.write(
         "restore",
         -4,
         KeySpec.FIRST,
         Dumps::restore,
-        "Creates a key from a value that MISO, Redis 7 or Valkey 8 has serialized.",
+        "Creates a key from a value that MISO, Redis or Valkey has serialized.",
         "Deletes and assigns the key, like COPY.",
         Flag.DENYOOM);
   }
@@ -63,24 +68,38 @@ final class Dumps {
     if (state == null) {
       return Reply.NULL;
     }
-    RedisType type = RedisType.of(state.type());
-    Stream<Value> values = switch (type) {
-      case STRING -> Stream.ofNullable(Strings.valueOrNull(state));
-      case LIST -> ((ElementList) state).elements().stream();
-      case SET -> SetValue.of(db, key).members().stream();
-      case HASH ->
-        Snapshot.completeHash(db, key, state).entries().stream()
-            .flatMap(entry -> Stream.of(entry.key(), entry.value()));
-      case ZSET ->
-        ((ScoredSet) state)
-            .members().stream()
-                .flatMap(each -> Stream.of(each.member(), Value.of(Numbers.format(each.score()))));
-      case STREAM -> throw new RedisException("ERR DUMP does not support streams, use XRANGE");
-    };
-    List<Value> items = values.toList();
     WorkingMemory memory = call.workingMemory();
-    items.forEach(item -> memory.reserve(DUMP_COPIES, item.weight()));
-    return Reply.bulk(new RdbValue(type, items.stream().map(Values::bytes).toList()).encode());
+    return Reply.bulk(
+        read(db, key, state, bytes -> memory.reserve(DUMP_COPIES, bytes)).encode());
+  }
+
+  /** @param reserve receives the size of each string before it is copied */
+  private static RdbValue read(Database db, Key key, Crdt<?> state, LongConsumer reserve) {
+    RedisType type = RedisType.of(state.type());
+    return switch (type) {
+      case STRING -> value(type, Stream.ofNullable(Strings.valueOrNull(state)), reserve);
+      case LIST -> value(type, ((ElementList) state).elements().stream(), reserve);
+      case SET -> value(type, SetValue.of(db, key).members().stream(), reserve);
+      case HASH -> value(type, fields(db, key, state), reserve);
+      case ZSET -> value(type, scoredMembers((ScoredSet) state), reserve);
+      case STREAM -> new RdbValue(StreamDumps.read((AppendLog) state, reserve));
+    };
+  }
+
+  private static Stream<Value> fields(Database db, Key key, Crdt<?> state) {
+    return Snapshot.completeHash(db, key, state).entries().stream()
+        .flatMap(entry -> Stream.of(entry.key(), entry.value()));
+  }
+
+  private static Stream<Value> scoredMembers(ScoredSet set) {
+    return set.members().stream()
+        .flatMap(each -> Stream.of(each.member(), Value.of(Numbers.format(each.score()))));
+  }
+
+  private static RdbValue value(RedisType type, Stream<Value> values, LongConsumer reserve) {
+    List<Value> items = values.toList();
+    items.forEach(item -> reserve.accept(item.weight()));
+    return new RdbValue(type, items.stream().map(Values::bytes).toList());
   }
 
   private static Reply restore(Call call) {
@@ -95,11 +114,15 @@ final class Dumps {
       throw new RedisException("ERR Invalid TTL value, must be >= 0");
     }
     RdbValue value = RdbValue.decode(call.arg(3));
+    StreamValue stream = value.stream();
+    if (stream != null) {
+      StreamDumps.requireWithinLimits(stream);
+    }
+    int size = stream == null ? value.items().size() : stream.entries().size();
     long expiryMs =
         ttl == 0 ? Database.NEVER : ExpiryTimes.of(call, ttl, true, options.contains("absttl"));
     if (expiryMs > db.nowMs()) {
-      new Snapshot(value.items().size(), expiryMs, (to, at) -> write(to, at, value))
-          .writeTo(db, key);
+      new Snapshot(size, expiryMs, (to, at) -> write(to, at, value)).writeTo(db, key);
       call.notify(EventClass.GENERIC, "restore", key);
     } else if (db.delete(key)) {
       call.notify(EventClass.GENERIC, "del", key);
@@ -145,7 +168,7 @@ final class Dumps {
                 items,
                 (member, score) ->
                     new ScoredSet.Scored(member, Numbers.parseDouble(Values.bytes(score)))));
-      case STREAM -> throw new IllegalArgumentException("a stream is not an RdbValue");
+      case STREAM -> StreamDumps.write(db, key, Objects.requireNonNull(value.stream()));
     }
   }
 

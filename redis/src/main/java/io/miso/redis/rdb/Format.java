@@ -1,25 +1,37 @@
 package io.miso.redis.rdb;
 
-import io.miso.redis.resp.RedisException;
-
-/** The constants of the RDB format. */
+/** The constants of the RDB format, other than the {@link Encoding}s of values. */
 final class Format {
 
-  // The first byte of a value.
-  static final int STRING = 0;
-  static final int LIST = 1;
-  static final int SET = 2;
-  static final int HASH = 4;
-  static final int SORTED_SET = 5;
-  static final int INTEGER_SET = 11;
-  static final int HASH_LISTPACK = 16;
-  static final int SORTED_SET_LISTPACK = 17;
-  static final int QUICKLIST = 18;
-  static final int SET_LISTPACK = 20;
+  // A file starts with one of these words and its version in decimal digits.
+  static final String REDIS_MAGIC = "REDIS";
+  static final String VALKEY_MAGIC = "VALKEY";
+  static final int HEADER_BYTES = 9;
+
+  // The versions that Redis 5, Redis 7.0 and Valkey 9.0 write.
+  static final int REDIS_5 = 9;
+  static final int REDIS_7 = 10;
+  static final int VALKEY_9 = 80;
+
+  // The first byte of a file's record, unless the record is a key.
+  static final int REDIS_KEY_METADATA = 243;
+  static final int VALKEY_SLOT_IMPORT = 243;
+  static final int SLOT_SIZES = 244;
+  static final int LIBRARY = 245;
+  static final int MODULE_DATA = 247;
+  static final int IDLE_TIME = 248;
+  static final int FREQUENCY = 249;
+  static final int PROPERTY = 250;
+  static final int DATABASE_SIZES = 251;
+  static final int EXPIRY_MS = 252;
+  static final int EXPIRY_SECONDS = 253;
+  static final int DATABASE = 254;
+  static final int END = 255;
 
   // The first byte of a length or string. A byte below the first of these is the length itself.
   static final int LENGTH_14_BITS = 0x40;
   static final int LENGTH_32_BITS = 0x80;
+  static final int LENGTH_64_BITS = 0x81;
   static final int INTEGER_8_BITS = 0xC0;
   static final int INTEGER_16_BITS = 0xC1;
   static final int INTEGER_32_BITS = 0xC2;
@@ -29,9 +41,9 @@ final class Format {
   static final int PLAIN_NODE = 1;
   static final int PACKED_NODE = 2;
 
-  private Format() {}
+  // The flags of a stream's entry.
+  static final int DELETED_ENTRY = 1;
+  static final int SAME_FIELDS = 2;
 
-  static RedisException bad() {
-    return new RedisException("ERR Bad data format");
-  }
+  private Format() {}
 }

@@ -10,9 +10,16 @@ final class Lzf {
   private static final int EXTENDED_LENGTH = 7;
   private static final int MIN_REFERENCE = 2;
 
+  /** The longest reference takes 3 bytes, and stands for 264. */
+  private static final int MAX_EXPANSION = 88;
+
   private Lzf() {}
 
-  static byte[] expand(Input in, int length) {
+  static byte[] expand(byte[] block, int length) {
+    if (length > (long) block.length * MAX_EXPANSION) {
+      throw damaged();
+    }
+    Input in = new Input(block);
     byte[] out = new byte[length];
     int position = 0;
     while (in.hasMore()) {
@@ -23,15 +30,19 @@ final class Lzf {
           : MIN_REFERENCE + high + (high == EXTENDED_LENGTH ? in.next() : 0);
       int distance = high == 0 ? 0 : (((control & LOW_MASK) << Byte.SIZE) | in.next()) + 1;
       if (count > length - position || distance > position) {
-        throw Format.bad();
+        throw damaged();
       }
       for (int end = position + count; position < end; position++) {
         out[position] = distance == 0 ? (byte) in.next() : out[position - distance];
       }
     }
     if (position != length) {
-      throw Format.bad();
+      throw damaged();
     }
     return out;
+  }
+
+  private static RdbException damaged() {
+    return RdbException.damaged("a compressed string is invalid");
   }
 }

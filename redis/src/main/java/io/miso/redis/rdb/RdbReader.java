@@ -1,130 +1,177 @@
 package io.miso.redis.rdb;
 
-import io.miso.redis.keyspace.RedisType;
 import io.miso.redis.resp.Numbers;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
-/** Decodes a value in the encodings that Redis 7 and Valkey 8 write. */
+/** Decodes one value. It holds one string or one compact sequence at a time. */
 final class RdbReader {
 
-  private final Input in;
-  private final List<byte[]> items = new ArrayList<>();
-  private long itemBytes;
-  private long expandedBytes;
+  private static final String FIELD_TTLS = "MISO has no TTLs for the fields of a hash";
+  private static final long REDIS_NO_TTL = 0;
+  private static final long VALKEY_NO_TTL = -1;
 
-  private RdbReader(Input in) {
+  private final Input in;
+  private final LongPredicate fits;
+  private final ValueVisitor visitor;
+
+  /** @param fits decides whether a string of some length may be read into memory */
+  RdbReader(Input in, LongPredicate fits, ValueVisitor visitor) {
     this.in = in;
+    this.fits = fits;
+    this.visitor = visitor;
   }
 
-  static RdbValue read(Input in) {
-    RdbReader reader = new RdbReader(in);
-    RedisType type = reader.readItems(in.next());
-    List<byte[]> items = reader.items;
-    boolean hasPairs = type == RedisType.HASH || type == RedisType.ZSET;
-    if (items.isEmpty() || (hasPairs && items.size() % 2 == 1)) {
-      throw Format.bad();
-    }
-    for (int i = 1; type == RedisType.ZSET && i < items.size(); i += 2) {
-      if (Double.isNaN(Numbers.parseDouble(items.get(i)))) {
-        throw Format.bad();
+  void read(Encoding encoding) {
+    switch (encoding) {
+      case STRING -> element(string());
+      case LIST, SET -> in.repeat(() -> element(string()));
+      case HASH -> in.repeat(() -> field(string(), string()));
+      case SORTED_SET -> in.repeat(() -> member(string(), score()));
+      case INTEGER_SET -> readIntegerSet();
+      case SET_LISTPACK -> unpack(Listpack::new, this::element);
+      case LIST_ZIPLISTS -> in.repeat(() -> unpack(Ziplist::new, this::element));
+      case LIST_LISTPACKS -> in.repeat(this::readListNode);
+      case HASH_ZIPLIST -> unpack(Ziplist::new, this::field);
+      case HASH_LISTPACK -> unpack(Listpack::new, this::field);
+      case SORTED_SET_ZIPLIST -> unpack(Ziplist::new, this::member);
+      case SORTED_SET_LISTPACK -> unpack(Listpack::new, this::member);
+      case VALKEY_HASH_WITH_TTLS -> in.repeat(this::readValkeyField);
+      case HASH_WITH_TTLS -> readHashWithTtls();
+      case HASH_LISTPACK_WITH_TTLS -> readListpackWithTtls();
+      case STREAM,
+          STREAM_WITH_COUNTERS,
+          STREAM_WITH_ACTIVE_TIMES,
+          STREAM_WITH_PRODUCERS,
+          STREAM_WITH_RELEASED_ENTRIES ->
+        new StreamReader(in, encoding, this::stringIfFits, visitor).read();
+      case MODULE -> noSuchType(ForeignValues.skipModuleValue(in));
+      case ARRAY -> {
+        ForeignValues.skipArray(in);
+        noSuchType("array");
       }
     }
-    return new RdbValue(type, items);
+    visitor.end();
   }
 
-  private RedisType readItems(int code) {
-    switch (code) {
-      case Format.STRING -> add(string());
-      case Format.LIST, Format.SET -> repeat(() -> add(string()));
-      case Format.HASH -> repeat(() -> addPair(string(), string()));
-      case Format.SORTED_SET -> repeat(() -> addPair(string(), score()));
-      case Format.INTEGER_SET -> readIntegerSet(new Input(string()));
-      case Format.QUICKLIST -> repeat(this::readListNode);
-      case Format.HASH_LISTPACK, Format.SORTED_SET_LISTPACK, Format.SET_LISTPACK ->
-        Listpack.read(new Input(string()), this::add);
-      default -> throw Format.bad();
+  private void noSuchType(String name) {
+    visitor.unsupported("MISO has no type '" + name + "'");
+  }
+
+  private void readIntegerSet() {
+    byte[] bytes = stringIfFits();
+    if (bytes == null) {
+      return;
     }
-    return switch (code) {
-      case Format.STRING -> RedisType.STRING;
-      case Format.LIST, Format.QUICKLIST -> RedisType.LIST;
-      case Format.HASH, Format.HASH_LISTPACK -> RedisType.HASH;
-      case Format.SORTED_SET, Format.SORTED_SET_LISTPACK -> RedisType.ZSET;
-      default -> RedisType.SET;
-    };
-  }
-
-  /** Reads a count, and repeats a step that consumes input. */
-  private void repeat(Runnable step) {
-    for (long left = length(in.next()); left > 0; left--) {
-      step.run();
-    }
-  }
-
-  private void readIntegerSet(Input set) {
+    Input set = new Input(bytes);
     long width = set.signed(Integer.BYTES);
     if (width != Short.BYTES && width != Integer.BYTES && width != Long.BYTES) {
-      throw Format.bad();
+      throw RdbException.damaged("a set of integers has an unknown width");
     }
     for (long left = set.signed(Integer.BYTES); left > 0; left--) {
-      add(Numbers.bytes(set.signed((int) width)));
+      element(Numbers.bytes(set.signed((int) width)));
     }
   }
 
   private void readListNode() {
     switch (in.next()) {
-      case Format.PLAIN_NODE -> add(string());
-      case Format.PACKED_NODE -> Listpack.read(new Input(string()), this::add);
-      default -> throw Format.bad();
+      case Format.PLAIN_NODE -> element(string());
+      case Format.PACKED_NODE -> unpack(Listpack::new, this::element);
+      default -> throw RdbException.damaged("a list has an unknown kind of node");
     }
   }
 
-  private void addPair(byte[] name, byte[] value) {
-    add(name);
-    add(value);
+  private void readValkeyField() {
+    field(string(), string());
+    requirePermanent(in.signed(Long.BYTES) == VALKEY_NO_TTL);
   }
 
-  private void add(byte[] item) {
-    itemBytes += item.length;
-    RdbValue.requireWithinLimits(items.size() + 1L, itemBytes);
-    items.add(item);
+  /** Both encodings of Redis start with the earliest expiry time. */
+  private void readHashWithTtls() {
+    in.skip(Long.BYTES);
+    in.repeat(() -> {
+      requirePermanent(in.number() == REDIS_NO_TTL);
+      field(string(), string());
+    });
+  }
+
+  private void readListpackWithTtls() {
+    in.skip(Long.BYTES);
+    unpack(Listpack::new, packed -> {
+      field(packed);
+      requirePermanent(packed.nextNumber() == REDIS_NO_TTL);
+    });
+  }
+
+  private void requirePermanent(boolean isPermanent) {
+    if (!isPermanent) {
+      visitor.unsupported(FIELD_TTLS);
+    }
+  }
+
+  /** Reads a compact sequence, and repeats a step until that has consumed it. */
+  private void unpack(Function<byte[], PackedStrings> format, Consumer<PackedStrings> step) {
+    byte[] bytes = stringIfFits();
+    if (bytes != null) {
+      PackedStrings packed = format.apply(bytes);
+      while (packed.hasNext()) {
+        step.accept(packed);
+      }
+    }
+  }
+
+  private void element(PackedStrings packed) {
+    element(packed.next());
+  }
+
+  private void element(byte[] string) {
+    visitor.element(List.of(string));
+  }
+
+  private void field(PackedStrings packed) {
+    field(packed.next(), packed.next());
+  }
+
+  private void field(byte[] name, byte[] value) {
+    visitor.element(List.of(name, value));
+  }
+
+  private void member(PackedStrings packed) {
+    member(packed.next(), packed.next());
+  }
+
+  private void member(byte[] name, byte[] score) {
+    requireScore(Numbers.parseDouble(score));
+    visitor.element(List.of(name, score));
   }
 
   private byte[] score() {
-    return Numbers.format(Double.longBitsToDouble(in.signed(Double.BYTES)))
-        .getBytes(StandardCharsets.ISO_8859_1);
+    double score = Double.longBitsToDouble(in.signed(Double.BYTES));
+    requireScore(score);
+    return Numbers.format(score).getBytes(StandardCharsets.ISO_8859_1);
   }
 
+  private static void requireScore(double score) {
+    if (Double.isNaN(score)) {
+      throw RdbException.damaged("a score is not a number");
+    }
+  }
+
+  /** Returns an empty string in place of one that is too long. The visitor then knows that the parts are meaningless. */
   private byte[] string() {
-    int first = in.next();
-    return switch (first) {
-      case Format.INTEGER_8_BITS -> Numbers.bytes(in.signed(Byte.BYTES));
-      case Format.INTEGER_16_BITS -> Numbers.bytes(in.signed(Short.BYTES));
-      case Format.INTEGER_32_BITS -> Numbers.bytes(in.signed(Integer.BYTES));
-      case Format.COMPRESSED -> compressedString();
-      default -> in.next(length(first));
-    };
+    byte[] string = stringIfFits();
+    return string == null ? new byte[0] : string;
   }
 
-  private byte[] compressedString() {
-    long compressed = length(in.next());
-    long expanded = length(in.next());
-    expandedBytes += expanded;
-    RdbValue.requireWithinLimits(0, expandedBytes);
-    return Lzf.expand(new Input(in.next(compressed)), (int) expanded);
-  }
-
-  private long length(int first) {
-    if (first < Format.LENGTH_14_BITS) {
-      return first;
+  private byte @Nullable [] stringIfFits() {
+    byte[] string = RdbStrings.read(in, fits);
+    if (string == null) {
+      visitor.unsupported("it has a string of more than " + RdbValue.MAX_BYTES + " bytes");
     }
-    if (first < Format.LENGTH_32_BITS) {
-      return ((long) (first - Format.LENGTH_14_BITS) << Byte.SIZE) | in.next();
-    }
-    if (first > Format.LENGTH_32_BITS) {
-      throw Format.bad();
-    }
-    return Integer.toUnsignedLong(Integer.reverseBytes((int) in.signed(Integer.BYTES)));
+    return string;
   }
 }

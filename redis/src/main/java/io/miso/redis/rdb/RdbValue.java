@@ -2,45 +2,86 @@ package io.miso.redis.rdb;
 
 import io.miso.redis.keyspace.RedisType;
 import io.miso.redis.resp.RedisException;
+import java.io.ByteArrayOutputStream;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A value other than a stream.
+ * A whole value, as in the payload of {@code DUMP}.
  *
  * @param items a string, the elements of a list or set, or alternating names and values of a hash or sorted set; scores are decimal text
+ * @param stream null unless the value is a stream, which has no items
  */
-public record RdbValue(RedisType type, List<byte[]> items) {
+public record RdbValue(
+    RedisType type, List<byte[]> items, @Nullable StreamValue stream) {
 
-  /** The maximum total size of the items. */
+  /** The maximum total size of the strings of a value that is held whole, and of one string in a file. */
   public static final int MAX_BYTES = 64 * 1024 * 1024;
 
-  /** The maximum number of items. */
+  /** The maximum number of those strings. A stream's groups, consumers and pending entries also count. */
   public static final int MAX_ITEMS = 2_000_000;
+
+  public RdbValue {
+    if ((type == RedisType.STREAM) == (stream == null)) {
+      throw new IllegalArgumentException("a stream, and no other type, needs a StreamValue");
+    }
+  }
+
+  /** Creates a value other than a stream. */
+  public RdbValue(RedisType type, List<byte[]> items) {
+    this(type, items, null);
+  }
+
+  /** Creates a stream. */
+  public RdbValue(StreamValue stream) {
+    this(RedisType.STREAM, List.of(), stream);
+  }
 
   /**
    * Decodes a payload.
    *
-   * @throws RedisException if it is damaged, exceeds a limit, or has an unsupported encoding
+   * @throws RedisException if it is damaged, exceeds a limit, or has data that MISO cannot store
    */
   public static RdbValue decode(byte[] payload) {
-    return RdbReader.read(Envelope.open(payload));
+    Envelope envelope = Envelope.open(payload);
+    Input body = envelope.body();
+    ValueCollector collector = new ValueCollector();
+    try {
+      Encoding encoding = Encoding.of(body.next(), envelope.version());
+      new RdbReader(body, collector::admitsString, collector).read(encoding);
+      return collector.value(encoding);
+    } catch (RdbException e) {
+      // Clients compare this text with that of Redis.
+      throw new RedisException("ERR Bad data format");
+    }
   }
 
   /**
-   * Returns the payload, in the plain encodings that Redis 5 and later can read.
+   * Returns the payload. Redis 5 and later can read it, but a stream needs Redis 7.
    *
    * @throws RedisException if the value exceeds a limit
    */
   public byte[] encode() {
-    requireWithinLimits(
-        items.size(), items.stream().mapToLong(item -> item.length).sum());
-    return Envelope.seal(RdbWriter.write(this));
+    visit(new ValueLimits());
+    RdbWriter writer = RdbWriter.of(type, Spool::inMemory);
+    visit(writer);
+    ByteArrayOutputStream body = new ByteArrayOutputStream();
+    body.write(writer.encoding.code);
+    writer.writeTo(new Output(body));
+    return Envelope.seal(body.toByteArray(), stream == null ? Format.REDIS_5 : Format.REDIS_7);
   }
 
-  static void requireWithinLimits(long items, long bytes) {
-    if (items > MAX_ITEMS || bytes > MAX_BYTES) {
-      throw new RedisException("ERR a serialized value can have at most " + MAX_ITEMS
-          + " strings and " + MAX_BYTES + " bytes");
+  /** Gives the parts of this value to a visitor. */
+  public void visit(ValueVisitor visitor) {
+    int width = type == RedisType.HASH || type == RedisType.ZSET ? 2 : 1;
+    for (int i = 0; i < items.size(); i += width) {
+      visitor.element(items.subList(i, i + width));
     }
+    if (stream != null) {
+      stream.entries().forEach(visitor::entry);
+      visitor.counters(stream.counters());
+      stream.groups().forEach(visitor::group);
+    }
+    visitor.end();
   }
 }

@@ -2,59 +2,71 @@ package io.miso.redis.rdb;
 
 import io.miso.redis.keyspace.RedisType;
 import io.miso.redis.resp.Numbers;
-import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.List;
+import java.util.function.Supplier;
 
-/** Encodes a value without compression. */
-final class RdbWriter {
+/**
+ * Encodes one value from its parts, without compression, in encodings that Redis 7.0 reads. If a spool fails, methods throw an {@code
+ * UncheckedIOException}.
+ */
+public abstract sealed class RdbWriter implements ValueVisitor
+    permits RdbWriter.Elements, StreamWriter {
 
-  private RdbWriter() {}
+  final Encoding encoding;
 
-  static byte[] write(RdbValue value) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    List<byte[]> items = value.items();
-    RedisType type = value.type();
-    out.write(code(type));
-    if (type != RedisType.STRING) {
-      length(
-          out, type == RedisType.HASH || type == RedisType.ZSET ? items.size() / 2 : items.size());
-    }
-    for (int i = 0; i < items.size(); i++) {
-      if (type == RedisType.ZSET && i % 2 == 1) {
-        out.writeBytes(ByteBuffer.allocate(Double.BYTES)
-            .order(ByteOrder.LITTLE_ENDIAN)
-            .putDouble(Numbers.parseDouble(items.get(i)))
-            .array());
-      } else {
-        length(out, items.get(i).length);
-        out.writeBytes(items.get(i));
-      }
-    }
-    return out.toByteArray();
+  RdbWriter(Encoding encoding) {
+    this.encoding = encoding;
   }
 
-  private static int code(RedisType type) {
+  /**
+   * Starts a value. The caller must not repeat a member or field, and must give a stream its counters.
+   *
+   * @param spools is called at most twice
+   */
+  public static RdbWriter of(RedisType type, Supplier<Spool> spools) {
     return switch (type) {
-      case STRING -> Format.STRING;
-      case LIST -> Format.LIST;
-      case SET -> Format.SET;
-      case HASH -> Format.HASH;
-      case ZSET -> Format.SORTED_SET;
-      case STREAM -> throw new IllegalArgumentException("a stream is not an RdbValue");
+      case STRING -> new Elements(Encoding.STRING, spools.get());
+      case LIST -> new Elements(Encoding.LIST, spools.get());
+      case SET -> new Elements(Encoding.SET, spools.get());
+      case HASH -> new Elements(Encoding.HASH, spools.get());
+      case ZSET -> new Elements(Encoding.SORTED_SET, spools.get());
+      case STREAM -> new StreamWriter(spools.get(), spools.get());
     };
   }
 
-  private static void length(ByteArrayOutputStream out, int length) {
-    if (length < Format.LENGTH_14_BITS) {
-      out.write(length);
-    } else if (length < Format.LENGTH_14_BITS << Byte.SIZE) {
-      out.write(Format.LENGTH_14_BITS | (length >> Byte.SIZE));
-      out.write(length);
-    } else {
-      out.write(Format.LENGTH_32_BITS);
-      out.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(length).array());
+  /** Writes the complete value without the code of its encoding. */
+  abstract void writeTo(Output out);
+
+  /** A value other than a stream. */
+  static final class Elements extends RdbWriter {
+    private final Spool spool;
+    private final Output elements;
+    private long count;
+
+    private Elements(Encoding encoding, Spool spool) {
+      super(encoding);
+      this.spool = spool;
+      this.elements = new Output(spool.stream());
+    }
+
+    @Override
+    public void element(List<byte[]> strings) {
+      if (encoding == Encoding.SORTED_SET) {
+        elements.string(strings.get(0));
+        elements.littleEndian(
+            Double.doubleToLongBits(Numbers.parseDouble(strings.get(1))), Double.BYTES);
+      } else {
+        strings.forEach(elements::string);
+      }
+      count++;
+    }
+
+    @Override
+    void writeTo(Output out) {
+      if (encoding != Encoding.STRING) {
+        out.number(count);
+      }
+      out.put(spool);
     }
   }
 }

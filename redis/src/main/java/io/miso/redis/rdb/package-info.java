@@ -1,4 +1,4 @@
-/** The serialized values of {@code DUMP} and {@code RESTORE}, in the RDB format of Redis. */
+/** The RDB format of Redis and Valkey: whole files, and the payloads of {@code DUMP} and {@code FUNCTION DUMP}. */
 @NullMarked
 package io.miso.redis.rdb;
 

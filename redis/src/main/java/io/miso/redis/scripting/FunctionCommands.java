@@ -9,6 +9,7 @@ import io.miso.redis.context.BusyScript;
 import io.miso.redis.context.ServerContext;
 import io.miso.redis.keyspace.Glob;
 import io.miso.redis.lua.Lua;
+import io.miso.redis.rdb.LibraryDump;
 import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
 import io.miso.redis.resp.ReplyMap;

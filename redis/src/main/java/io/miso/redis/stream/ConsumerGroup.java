@@ -109,14 +109,23 @@ final class ConsumerGroup {
     requireValidName("consumer", consumer);
     LogGroup group = state();
     if (group.consumer(consumer) == null && group.consumers().size() >= MAX_CONSUMERS) {
-      throw new RedisException("ERR too many consumers: the limit is " + MAX_CONSUMERS
-          + " per group; remove some with XGROUP DELCONSUMER");
+      throw tooManyConsumers();
     }
   }
 
   /** Returns the number of entries that can still become pending. */
   int pendingCapacity() {
     return Math.max(0, MAX_PENDING - state().pending().size());
+  }
+
+  static RedisException tooManyGroups() {
+    return new RedisException("ERR too many consumer groups: the limit is " + MAX_GROUPS
+        + " per stream; remove some with XGROUP DESTROY");
+  }
+
+  static RedisException tooManyConsumers() {
+    return new RedisException("ERR too many consumers: the limit is " + MAX_CONSUMERS
+        + " per group; remove some with XGROUP DELCONSUMER");
   }
 
   static RedisException tooManyPending() {

@@ -72,8 +72,7 @@ final class GroupCommands {
       throw new RedisException("BUSYGROUP Consumer Group name already exists");
     }
     if (log.groups().size() >= ConsumerGroup.MAX_GROUPS) {
-      throw new RedisException("ERR too many consumer groups: the limit is "
-          + ConsumerGroup.MAX_GROUPS + " per stream; remove some with XGROUP DESTROY");
+      throw ConsumerGroup.tooManyGroups();
     }
     group.create(after, options.entriesRead());
     call.notify(EventClass.STREAM, "xgroup-create", call.key(2));

@@ -16,6 +16,9 @@ import java.util.function.IntFunction;
 
 /** Builds the replies and errors that several stream commands share. */
 final class StreamReplies {
+  /** The name of the one field of an entry whose payload is not an array. */
+  static final String SOLE_FIELD = "value";
+
   private StreamReplies() {}
 
   static Reply id(LogId id) {
@@ -26,7 +29,7 @@ final class StreamReplies {
   static Reply entry(AppendLog.Entry entry) {
     Reply fields = entry.payload() instanceof ArrayValue array
         ? each(array.elements(), Values::reply)
-        : Reply.array(Reply.text("value"), Values.reply(entry.payload()));
+        : Reply.array(Reply.text(SOLE_FIELD), Values.reply(entry.payload()));
     return Reply.array(id(entry.id()), fields);
   }
 

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.miso.redis.Seeds;
 import io.miso.redis.TestClient;
 import io.miso.redis.keyspace.RedisType;
 import io.miso.redis.resp.RedisException;
+import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -46,7 +48,7 @@ class RdbValueTest {
 
   @Test
   void hugeExpandedLength_isRefusedBeforeAllocating() {
-    byte[] payload = Envelope.seal(HexFormat.of().parseHex("00c301807fffffff00"));
+    byte[] payload = Envelope.seal(HexFormat.of().parseHex("00c301807fffffff00"), Format.REDIS_7);
     assertThatThrownBy(() -> RdbValue.decode(payload)).hasMessageContaining("at most");
   }
 
@@ -58,7 +60,8 @@ class RdbValueTest {
       byte[] payload = HexFormat.of().parseHex(dumps.get(seed % dumps.size()));
       byte[] body = Arrays.copyOf(payload, payload.length - 10 - random.nextInt(3));
       body[random.nextInt(body.length)] = (byte) random.nextInt();
-      Throwable failure = catchThrowable(() -> RdbValue.decode(Envelope.seal(body)));
+      Throwable failure =
+          catchThrowable(() -> RdbValue.decode(Envelope.seal(body, Format.REDIS_7)));
       assertThat(failure == null || failure instanceof RedisException)
           .as("seed %d: %s", seed, failure)
           .isTrue();
@@ -75,6 +78,55 @@ class RdbValueTest {
       client.call("RESTORE", "copy", "4000000000000", dump, "ABSTTL", "REPLACE");
       assertThat(client.call("ZRANGE copy 0 -1 WITHSCORES")).isEqualTo("[b, -inf, a, 1.5]");
       assertThat(client.call("EXPIRETIME copy")).isEqualTo("4000000000");
+    }
+  }
+
+  @Test
+  void valueOfAnyType_survivesARoundTrip() {
+    Seeds.forAll(200, random -> {
+      RdbValue value = RandomValues.value(random);
+      assertThat(Transcript.of(RdbValue.decode(value.encode()))).isEqualTo(Transcript.of(value));
+    });
+  }
+
+  @Test
+  void streamOfRedis8_isRestored_withItsReleasedEntry() {
+    String dump = "1b0110000000000000000100000000000000011d1d0000000a0001010001010181610200010201"
+        + "000100018162020401ff01010101010000010101670101010100000000000000010000000000000001"
+        + "00000000000000000101016361379acba201000061379acba20100000001000000000000000100000000"
+        + "00000001406440640000000e009b5399d71c02c026";
+    assertThat(Transcript.of(RdbValue.decode(HexFormat.of().parseHex(dump))).toString())
+        .contains(
+            "1-1 [a, b]", "name=c", "Pending[id=1-1, consumer=, deliveredMs=0, deliveries=1]");
+  }
+
+  @Test
+  void listpack_isReadWithAndWithoutTheLeadingZeroOfRedis7() {
+    for (String length : List.of("00ffff", "7fff")) {
+      ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+      bytes.writeBytes(HexFormat.of().parseHex("000000000000" + "f0fa3f0000"));
+      bytes.writeBytes(new byte[16_378]);
+      bytes.writeBytes(HexFormat.of().parseHex(length + "0701" + "ff"));
+      Listpack listpack = new Listpack(bytes.toByteArray());
+      assertThat(listpack.next()).hasSize(16_378);
+      assertThat(listpack.nextNumber()).isEqualTo(7);
+    }
+  }
+
+  @Test
+  void restore_keepsTheGroupsOfAStream_andDumpRefusesARepeatedId() {
+    try (TestClient client = TestClient.isolated()) {
+      client.call("XADD x 1-1 a 1");
+      client.call("XADD x 2-1 b 2");
+      client.call("XGROUP CREATE x g 0");
+      client.call("XREADGROUP GROUP g c COUNT 1 STREAMS x >");
+      client.call("XDEL x 1-1");
+      assertThat(client.call("RESTORE", "copy", "0", client.call("DUMP x"))).isEqualTo("OK");
+      assertThat(client.call("XINFO STREAM copy FULL"))
+          .isEqualTo(client.call("XINFO STREAM x FULL"));
+
+      client.call("XADD x IMPORT 2-1 c 3");
+      assertThat(client.call("DUMP x")).contains("a second entry has the id 2-1");
     }
   }
 

@@ -1,11 +1,9 @@
-package io.miso.redis.scripting;
+package io.miso.redis.rdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.redis.Seeds;
 import io.miso.redis.resp.RedisException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -26,15 +24,13 @@ final class LibraryDumpTest {
   @Test
   void damagedPayloadWithValidChecksum_isReadOrRefused() {
     Seeds.forAll(random -> {
-      byte[] payload = new byte[12 + random.nextInt(30)];
-      for (int i = 0; i < payload.length; i++) {
-        payload[i] = (byte) random.nextInt(random.nextBoolean() ? 8 : 256);
+      byte[] body = new byte[2 + random.nextInt(30)];
+      for (int i = 0; i < body.length; i++) {
+        body[i] = (byte) random.nextInt(random.nextBoolean() ? 8 : 256);
       }
-      payload[0] = (byte) 0xf5;
-      payload[1] = random.nextBoolean() ? (byte) 0xc3 : payload[1];
-      ByteBuffer.wrap(payload)
-          .order(ByteOrder.LITTLE_ENDIAN)
-          .putLong(payload.length - Long.BYTES, LibraryDump.checksum(payload));
+      body[0] = (byte) Format.LIBRARY;
+      body[1] = random.nextBoolean() ? (byte) Format.COMPRESSED : body[1];
+      byte[] payload = Envelope.seal(body, Format.REDIS_7);
       try {
         List<String> sources = LibraryDump.read(payload);
         assertThat(LibraryDump.read(LibraryDump.write(sources))).isEqualTo(sources);

@@ -1,0 +1,54 @@
+package io.miso.redis.rdb;
+
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import java.util.zip.CheckedOutputStream;
+
+/** Encodes an RDB file that Redis 7.0 and later and Valkey load. If the target fails, methods throw an {@code UncheckedIOException}. */
+public final class RdbFileWriter {
+
+  private final Crc64 crc = new Crc64();
+  private final Output out;
+  private int selected = -1;
+
+  /** Writes the header. The target should be buffered. */
+  public RdbFileWriter(OutputStream target) {
+    out = new Output(new CheckedOutputStream(target, crc));
+    String header = String.format(Locale.ROOT, "%s%04d", Format.REDIS_MAGIC, Format.REDIS_7);
+    out.put(header.getBytes(StandardCharsets.US_ASCII));
+  }
+
+  /** Writes the source of a Lua library. */
+  public void library(byte[] source) {
+    out.put(Format.LIBRARY);
+    out.string(source);
+  }
+
+  /**
+   * Writes a key. Redis refuses a file that has a key twice.
+   *
+   * @param expiryMs Unix time in milliseconds, or {@link FileVisitor#NO_EXPIRY}
+   * @param value has received all its parts
+   */
+  public void key(int database, byte[] name, long expiryMs, RdbWriter value) {
+    if (database != selected) {
+      out.put(Format.DATABASE);
+      out.number(database);
+      selected = database;
+    }
+    if (expiryMs != FileVisitor.NO_EXPIRY) {
+      out.put(Format.EXPIRY_MS);
+      out.littleEndian(expiryMs, Long.BYTES);
+    }
+    out.put(value.encoding.code);
+    out.string(name);
+    value.writeTo(out);
+  }
+
+  /** Writes the end of the file. It neither flushes nor closes the target. */
+  public void finish() {
+    out.put(Format.END);
+    out.littleEndian(crc.getValue(), Long.BYTES);
+  }
+}

@@ -1,0 +1,28 @@
+package io.miso.redis.rdb;
+
+import java.util.List;
+
+/** Receives the parts of one value. A stream has its entries first, then its counters, then its groups. */
+public interface ValueVisitor {
+
+  /** Ignores all parts. */
+  ValueVisitor NONE = new ValueVisitor() {};
+
+  /** Takes a string, an element of a list or set, a field and its value, or a member and its score as decimal text. */
+  default void element(List<byte[]> strings) {}
+
+  default void entry(StreamValue.Entry entry) {}
+
+  default void counters(StreamValue.Counters counters) {}
+
+  default void group(StreamValue.Group group) {}
+
+  /** Takes the reason why MISO cannot store the value. The parts before and after this call are then meaningless. */
+  default void unsupported(String reason) {}
+
+  /** Takes the reason why the parts lack a detail of the value. */
+  default void inexact(String reason) {}
+
+  /** Notes that no further part follows. */
+  default void end() {}
+}
