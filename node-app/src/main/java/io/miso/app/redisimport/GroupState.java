@@ -99,11 +99,16 @@ final class GroupState {
   /** Repeating entries is better than skipping some. */
   private List<Request> resumingAt(
       StreamId position, String obstacle, Consumer<String> deviations) {
-    deviations.accept("its group '" + new String(group, StandardCharsets.UTF_8)
+    deviations.accept(repetition(group, position.toString(), last.toString(), obstacle));
+    return List.of(Request.of("XGROUP", "CREATE", key.name, group, position.toString()));
+  }
+
+  /** Returns the message for a group whose copy resumes before its last delivered id. */
+  static String repetition(byte[] group, String position, String last, String obstacle) {
+    return "its group '" + new String(group, StandardCharsets.UTF_8)
         + "' may get the entries after " + position + " and up to " + last
         + " again, because it has unread entries among them that " + obstacle
-        + ". Let the group read those, and run the command again");
-    return List.of(Request.of("XGROUP", "CREATE", key.name, group, position.toString()));
+        + ". Let the group read those, and run the command again";
   }
 
   /** Release 0.3 shows only that there is such an entry. Its lag also counts trimmed entries, but then none is left up to the last delivered id. */

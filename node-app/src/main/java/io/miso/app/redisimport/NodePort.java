@@ -55,19 +55,36 @@ public record NodePort(@Nullable RedisUrl chosen, List<Path> authorities) {
     return new NodePort(url, authorities);
   }
 
+  /** Connects to a database, like {@link #open(NodeConnection, String, boolean)}. */
+  NodeClient open(NodeConnection node, ObjectKey database, boolean mustBeNode) throws IOException {
+    NodeClient client = open(node, database.function(), mustBeNode);
+    RedisConnection connection = client.connection();
+    try {
+      if (connection.call(Request.of("SELECT", database.databaseIndex()))
+          instanceof Reply.Failure failure) {
+        throw new UserFailure(connection.url() + " refuses SELECT: " + failure.text());
+      }
+      return client;
+    } catch (RuntimeException e) {
+      connection.close();
+      throw e;
+    }
+  }
+
   /**
-   * Connects to a database.
+   * Connects to database 0 of a function.
    *
+   * @param function empty for the default function of the port
    * @param mustBeNode false to accept any MISO node that the user has chosen, which needs no operator token
    * @throws UserFailure if the port is off or unreachable, refuses the login, or is not that of the node
    */
-  NodeClient open(NodeConnection node, ObjectKey database, boolean mustBeNode) throws IOException {
+  NodeClient open(NodeConnection node, String function, boolean mustBeNode) throws IOException {
     StatusResponse status = chosen == null || mustBeNode
         ? node.ask(stub -> stub.status(StatusRequest.getDefaultInstance()))
         : StatusResponse.getDefaultInstance();
     RedisUrl url = chosen == null ? reported(node.address(), status) : chosen;
     RedisConnection connection = RedisConnection.open(
-        url.withDefaults(database.function(), Proof.token(url.address(), System.getenv())),
+        url.withDefaults(function, Proof.token(url.address(), System.getenv())),
         TlsFiles.trusting(authorities),
         ADVICE);
     try {
@@ -77,10 +94,6 @@ public record NodePort(@Nullable RedisUrl chosen, List<Path> authorities) {
           || !info.getOrDefault("run_id", "").startsWith(status.getNode().getNodeId())) {
         throw new UserFailure(
             url + " is not the Redis port of the node at " + node.address() + ". " + ADVICE);
-      }
-      if (connection.call(Request.of("SELECT", database.databaseIndex()))
-          instanceof Reply.Failure failure) {
-        throw new UserFailure(url + " refuses SELECT: " + failure.text());
       }
       return new NodeClient(connection, info);
     } catch (RuntimeException e) {

@@ -54,15 +54,14 @@ public final class RedisImport {
   private final RedisConnection node;
   private final Map<String, String> nodeInfo;
   private final ProgressLine progress;
-  private long imported;
-  private long failed;
-  private long problems;
+  private final ImportTarget target;
 
   /** The connection must be logged in. */
   RedisImport(RedisConnection node, ProgressLine progress) {
     this.node = node;
     this.nodeInfo = node.info();
     this.progress = progress;
+    this.target = new ImportTarget(new NodeClient(node, nodeInfo), progress);
     if (!NodeClient.isNode(nodeInfo)) {
       throw new UserFailure(node.url() + " is not a MISO node, so nothing was written to it."
           + " Name the node's Redis port with --to");
@@ -70,13 +69,20 @@ public final class RedisImport {
   }
 
   Result result() {
-    return new Result(imported, failed, problems);
+    return target.result();
+  }
+
+  /** Returns the user's message for a lost connection or a failed read. */
+  static UserFailure interrupted(Exception cause) {
+    return new UserFailure(
+        "the import was interrupted: " + cause.getMessage()
+            + ". Run it again; nothing will be duplicated",
+        cause);
   }
 
   /** Reports a reason why the node may lack data. */
   void problem(String reason) {
-    problems++;
-    progress.note(reason);
+    target.problem(reason);
   }
 
   /** Copies the data of the server that a topology was read from. */
@@ -148,31 +154,26 @@ public final class RedisImport {
 
   private void copyDatabase(RedisConnection source, Map<String, String> info, int database) {
     long keys = select(source, database);
-    int target = node.url().database().orElse(database);
-    if (target >= ObjectKey.DATABASES) {
-      failed += keys;
-      problem("database " + database + " was not imported: MISO has databases 0 to "
-          + (ObjectKey.DATABASES - 1) + ". Name it in --from, and another one in --to");
+    int chosen = node.url().database().orElse(database);
+    if (chosen >= ObjectKey.DATABASES) {
+      target.countRefused(keys);
+      target.refuseDatabase(database, "Name it in --from, and another one in --to");
       return;
     }
-    Replies.text(node.call(Request.of("SELECT", target)));
+    KeyWriter writer = target.select(chosen, database);
     if (NodeClient.isNode(info)) {
-      requireSeparateData(source, database == target && isPeerWithSameFunction(info));
+      requireSeparateData(source, database == chosen && isPeerWithSameFunction(info));
     }
     if (EXPIRING_KEYS.matcher(info.getOrDefault("db" + database, "")).find()) {
       compareClocks(source);
     }
-    KeyWriter writer = new KeyWriter(new NodeClient(node, nodeInfo), (key, reason) -> {
-      failed++;
-      progress.note("key " + key + " of database " + database + " was not imported: " + reason);
-    });
     String label = "importing the keys of database " + database + ":";
-    BiConsumer<SourceKey, String> deviations = (key, reason) ->
-        problem("key " + key + " of database " + database + " was not imported exactly: " + reason);
+    BiConsumer<SourceKey, String> deviations =
+        (key, reason) -> target.deviation(key, database, reason);
     new DatabaseCopy(source, info, writer, deviations, ELEMENTS_PER_PAGE)
         .run(scanned -> progress.count(label, scanned, Math.max(keys, scanned)));
     progress.end();
-    imported += writer.written();
+    target.countImported(writer.written());
   }
 
   /** Expiry times are absolute, so a node whose clock is ahead discards keys as they arrive. */
@@ -201,11 +202,7 @@ public final class RedisImport {
     }
     for (Reply library : Replies.array(libraries)) {
       byte[] code = Replies.bytes(Replies.fields(library).getOrDefault("library_code", Reply.NULL));
-      if (node.call(Request.of("FUNCTION", "LOAD", "REPLACE", code))
-          instanceof Reply.Failure failure) {
-        problem("the Lua library '" + Replies.field(library, "library_name")
-            + "' was not imported: " + failure.text());
-      }
+      target.loadLibrary(Replies.field(library, "library_name"), code);
     }
   }
 }

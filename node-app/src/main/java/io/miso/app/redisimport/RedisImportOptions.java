@@ -45,7 +45,7 @@ public final class RedisImportOptions {
       names = "--function",
       paramLabel = "NAME",
       description =
-          "With --from: the function that receives the data. Default: the node's MISO_REDIS_FUNCTION.")
+          "With --from or an RDB file: the function that receives the data. Default: the node's MISO_REDIS_FUNCTION.")
   private String function = "";
 
   @Option(
@@ -79,14 +79,19 @@ public final class RedisImportOptions {
    * @throws Misuse if it was not, but an option that requires it was
    */
   public boolean isChosen() {
-    if (from == null
-        && !(to == null && function.isEmpty() && certificate == null && sentinelMaster == null)) {
-      throw new Misuse("--to, --function, --cert and --sentinel-master require --from");
+    if (from == null && !(to == null && certificate == null && sentinelMaster == null)) {
+      throw new Misuse(
+          "--to, --cert and --sentinel-master require --from; with a file, name the node with --node or --redis");
     }
     if (key != null && certificate == null) {
       throw new Misuse("--key requires --cert");
     }
     return from != null;
+  }
+
+  /** Returns the value of {@code --function}; empty if it was not given. */
+  public String function() {
+    return function;
   }
 
   /** Returns the files of {@code --cacert}. */
@@ -123,10 +128,7 @@ public final class RedisImportOptions {
     } catch (UnexpectedReplyException e) {
       throw new UserFailure("cannot import from " + sourceUrl + ": " + e.reason(), e);
     } catch (IOException | UncheckedIOException e) {
-      throw new UserFailure(
-          "the import was interrupted: " + e.getMessage()
-              + ". Run it again; nothing will be duplicated",
-          e);
+      throw RedisImport.interrupted(e);
     } finally {
       progress.end();
     }

@@ -26,7 +26,7 @@ public final class RedisValueReader implements Closeable {
   public static final int MAX_NAMES = DatabaseCopy.KEYS_PER_PAGE;
 
   /** A value that fits into one page is a snapshot. */
-  private static final int ELEMENTS_PER_PAGE = 10_000;
+  static final int ELEMENTS_PER_PAGE = 10_000;
 
   private final NodeClient port;
   private final ObjectKey database;

@@ -36,9 +36,7 @@ record StreamState(
   private List<Request> counters(Map<String, Reply> info) {
     List<Request> writes = new ArrayList<>();
     if (!key.isStarted) {
-      // No other command creates a stream without entries and without a last id.
-      writes.add(Request.of("XGROUP", "CREATE", key.name, "import", "0", "MKSTREAM"));
-      writes.add(Request.of("XGROUP", "DESTROY", key.name, "import"));
+      writes.addAll(emptyStream(key));
     }
     Request setId = Request.of("XSETID", key.name, bytes(info, "last-generated-id"));
     if (info.get("entries-added") instanceof Reply.Int added) {
@@ -46,6 +44,13 @@ record StreamState(
     }
     writes.add(setId);
     return writes;
+  }
+
+  /** Returns the only commands that create a stream without entries and without a last id. */
+  static List<Request> emptyStream(SourceKey key) {
+    return List.of(
+        Request.of("XGROUP", "CREATE", key.name, "import", "0-0", "MKSTREAM"),
+        Request.of("XGROUP", "DESTROY", key.name, "import"));
   }
 
   private static byte[] bytes(Map<String, Reply> info, String field) {

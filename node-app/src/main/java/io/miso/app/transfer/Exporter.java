@@ -93,10 +93,7 @@ final class Exporter {
    * @return whether the function has any CRDT
    */
   boolean export(String function) throws IOException {
-    inventory
-        .doubt(function)
-        .ifPresent(doubt -> progress.note(
-            "function '" + function + "' does not run on " + address + ", and " + doubt));
+    inventory.warning(function, address).ifPresent(progress::note);
     try (Miso miso = open(address, function)) {
       Stopwatch.await(ARRIVAL_LIMIT, () -> node.objects(function).findAny().isPresent());
       long all = node.objects(function).mapToLong(ObjectEntry::getCrdts).sum();

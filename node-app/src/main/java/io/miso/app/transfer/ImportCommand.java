@@ -1,10 +1,12 @@
 package io.miso.app.transfer;
 
+import io.miso.app.connection.NodeConnection;
 import io.miso.app.connection.NodeOption;
 import io.miso.app.export.ExportReader;
 import io.miso.app.export.ImportCheck;
 import io.miso.app.export.ImportSource;
 import io.miso.app.redisimport.NodePort;
+import io.miso.app.redisimport.RdbImport;
 import io.miso.app.redisimport.RedisImport;
 import io.miso.app.redisimport.RedisImportOptions;
 import io.miso.app.terminal.Printable;
@@ -27,12 +29,13 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code miso import}: writes an export file, or the databases of a Redis server, to a node. */
+/** {@code miso import}: writes an export file, an RDB file, or the databases of a Redis server, to a node. */
 @Command(
     name = "import",
     description = {
       "Import a file written by 'export', or by a node into MISO_EXPORT_DIR. Restores expiry times and skips expired data.",
       "The whole file is validated first. An import is idempotent: if it is interrupted, run it again on the same node.",
+      "The file can also be an RDB file of Redis or Valkey, such as dump.rdb. Its keys replace those with the same name.",
       "With --from, copy a Redis or Valkey server's keys and TTLs through the node's Redis port instead. Keys with the same name are replaced."
     })
 public final class ImportCommand implements Callable<Integer> {
@@ -94,7 +97,10 @@ public final class ImportCommand implements Callable<Integer> {
       throw new Misuse(
           "--from cannot be used with a FILE, --dry-run, --exact, --max-line-size, --node or --redis; name the node with --to");
     }
-    RedisImport.Result result = redis.run(System.getenv(), ProgressLine.ofProcess());
+    return report(redis.run(System.getenv(), ProgressLine.ofProcess()));
+  }
+
+  private static int report(RedisImport.Result result) {
     System.out.println(result.line());
     return result.isComplete() ? 0 : 1;
   }
@@ -108,11 +114,28 @@ public final class ImportCommand implements Callable<Integer> {
     NodePort port = NodePort.of(redisPort, redis.authorities());
     Path chosen = file == null || file.toString().equals("-") ? null : file;
     try (ImportSource source = ImportSource.of(chosen, System.in)) {
-      return read(source, address, port);
+      return RdbImport.recognizes(source)
+          ? importRdb(source, address, port)
+          : read(source, address, port);
+    }
+  }
+
+  private int importRdb(ImportSource source, Address address, NodePort port) {
+    if (isDryRun || isExact) {
+      throw new Misuse("--dry-run and --exact cannot be used with an RDB file");
+    }
+    try (NodeConnection connection = new NodeConnection(address)) {
+      return report(
+          new RdbImport(source, ProgressLine.ofProcess()).run(port, connection, redis.function()));
+    } catch (UncheckedIOException e) {
+      throw interrupted(address, e);
     }
   }
 
   private int read(ImportSource source, Address address, NodePort port) {
+    if (!redis.function().isEmpty()) {
+      throw new Misuse("--function requires --from or an RDB file; an export names its functions");
+    }
     ProgressLine progress = ProgressLine.ofProcess();
     try {
       long all;

@@ -5,6 +5,7 @@ import io.miso.grpc.node.v1.FunctionStatus;
 import io.miso.grpc.node.v1.StatusRequest;
 import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.node.site.SiteOverview;
+import io.miso.surroundings.Address;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +31,12 @@ record NodeInventory(Map<String, FunctionStatus> functions, boolean hasPeers) {
         .filter(function -> function.getCrdts() > 0)
         .map(FunctionStatus::getFunction)
         .toList();
+  }
+
+  /** Returns the user's message for a {@link #doubt}. */
+  Optional<String> warning(String function, Address node) {
+    return doubt(function)
+        .map(doubt -> "function '" + function + "' does not run on " + node + ", and " + doubt);
   }
 
   /**

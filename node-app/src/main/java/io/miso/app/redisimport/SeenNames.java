@@ -1,0 +1,30 @@
+package io.miso.app.redisimport;
+
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HashSet;
+import java.util.Set;
+
+/** The members or fields of one key. Each takes about 80 bytes, whatever its length. */
+final class SeenNames {
+
+  private record Digest(long high, long low) {}
+
+  private final Set<Digest> digests = new HashSet<>();
+  private final MessageDigest hash;
+
+  SeenNames() {
+    try {
+      hash = MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java runtime has SHA-256", e);
+    }
+  }
+
+  /** Adds a name. Returns false if it was added before. */
+  boolean add(byte[] name) {
+    ByteBuffer digest = ByteBuffer.wrap(hash.digest(name));
+    return digests.add(new Digest(digest.getLong(), digest.getLong()));
+  }
+}

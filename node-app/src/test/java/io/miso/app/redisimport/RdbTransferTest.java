@@ -1,0 +1,203 @@
+package io.miso.app.redisimport;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.miso.app.connection.NodeConnection;
+import io.miso.app.export.ImportSource;
+import io.miso.app.redisclient.Request;
+import io.miso.app.terminal.ProgressLine;
+import io.miso.app.terminal.UserFailure;
+import io.miso.redis.keyspace.RedisType;
+import io.miso.redis.rdb.FileVisitor;
+import io.miso.redis.rdb.RdbFileReader;
+import io.miso.redis.rdb.RdbFileWriter;
+import io.miso.redis.rdb.RdbWriter;
+import io.miso.redis.rdb.Spool;
+import io.miso.redis.rdb.ValueVisitor;
+import io.miso.surroundings.Address;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+
+/** Moves data between the functions of one node through RDB files. Each test has its own functions. */
+@Timeout(120)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class RdbTransferTest {
+  private final ByteArrayOutputStream notes = new ByteArrayOutputStream();
+  private final ProgressLine progress =
+      new ProgressLine(new PrintStream(notes, true, UTF_8), false);
+  private RedisNode node;
+  private NodeConnection connection;
+
+  @BeforeAll
+  void start() {
+    node = new RedisNode(Map.of());
+    connection = new NodeConnection(new Address("127.0.0.1", node.node().port()));
+  }
+
+  @AfterAll
+  void stop() throws IOException {
+    connection.close();
+    node.close();
+  }
+
+  private byte[] export(String function, boolean isComplete) throws IOException {
+    notes.reset();
+    ByteArrayOutputStream file = new ByteArrayOutputStream();
+    try (RdbExport export = new RdbExport(NodePort.REPORTED, connection, function, progress)) {
+      assertThat(export.writeTo(file).isComplete()).as("%s", notes).isEqualTo(isComplete);
+    }
+    return file.toByteArray();
+  }
+
+  private RedisImport.Result load(byte[] file, String function) {
+    notes.reset();
+    try (ImportSource source = ImportSource.of(null, new ByteArrayInputStream(file))) {
+      assertThat(RdbImport.recognizes(source)).isTrue();
+      return new RdbImport(source, progress).run(NodePort.REPORTED, connection, function);
+    }
+  }
+
+  private static Object call(RedisNode.Client client, String command) {
+    Object reply = client.call((Object[]) command.split(" ", -1));
+    assertThat(reply.toString()).as(command).doesNotStartWith("-");
+    return reply;
+  }
+
+  private static void run(RedisNode.Client client, String... commands) {
+    Stream.of(commands).forEach(command -> call(client, command));
+  }
+
+  private static void addString(RdbFileWriter file, int database, String key, long expiryMs) {
+    RdbWriter value = RdbWriter.of(RedisType.STRING, Spool::inMemory);
+    value.element(List.of(new byte[] {'v'}));
+    file.key(database, key.getBytes(UTF_8), expiryMs, value);
+  }
+
+  @Test
+  void everyType_survivesARoundTrip_andASecondImportDuplicatesNothing() throws IOException {
+    RedisNode.Client from = node.client("from");
+    from.call(
+        "FUNCTION", "LOAD", "#!lua name=a\nredis.register_function('f', function() return 7 end)");
+    from.call(Stream.concat(
+            Stream.of("RPUSH", "l"), IntStream.range(0, 3000).mapToObj("%0100d"::formatted))
+        .toArray());
+    run(
+        from,
+        "SET s v PXAT 4000000000000",
+        "HSET h f v",
+        "SADD set m",
+        "ZADD z -inf a 1.5 b",
+        "PFADD p a b");
+    run(from, "XADD x 1-1 a 1", "XADD x 2-1 b 2", "XADD x 3-1 a 3", "XGROUP CREATE x g 0");
+    run(
+        from,
+        "XREADGROUP GROUP g c COUNT 2 STREAMS x >",
+        "XDEL x 1-1",
+        "XGROUP CREATE empty g $ MKSTREAM");
+    run(from, "SELECT 15", "SET last v", "SELECT 0");
+    byte[] file = export("from", true);
+
+    load(file, "to");
+    assertThat(load(file, "to")).isEqualTo(new RedisImport.Result(9, 0, 0));
+
+    RedisNode.Client to = node.client("to");
+    Stream.of(
+            "GET s",
+            "PEXPIRETIME s",
+            "HGETALL h",
+            "SMEMBERS set",
+            "ZRANGE z 0 -1 WITHSCORES",
+            "PFCOUNT p",
+            "LRANGE l 0 -1",
+            "XINFO STREAM x",
+            "XINFO GROUPS x",
+            "XPENDING x g",
+            "XINFO GROUPS empty",
+            "FCALL f 0",
+            "SELECT 15",
+            "GET last")
+        .forEach(query -> assertThat(call(to, query)).as(query).isEqualTo(call(from, query)));
+  }
+
+  @Test
+  void truncatedFile_changesNothing() {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    RdbFileWriter file = new RdbFileWriter(bytes);
+    IntStream.range(0, 500).forEach(i -> addString(file, 0, "k" + i, FileVisitor.NO_EXPIRY));
+    file.finish();
+
+    assertThatThrownBy(() -> load(Arrays.copyOf(bytes.toByteArray(), bytes.size() - 1), "cut"))
+        .isInstanceOf(UserFailure.class)
+        .hasMessageContainingAll("truncated", "Nothing was changed");
+    assertThat(node.client("cut").call("DBSIZE")).isEqualTo(0L);
+  }
+
+  @Test
+  void expiredKeyAndHighDatabase_areNamed_andTheRestIsImported() {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    RdbFileWriter file = new RdbFileWriter(bytes);
+    addString(file, 0, "expired", 1);
+    addString(file, 16, "high", FileVisitor.NO_EXPIRY);
+    addString(file, 1, "kept", FileVisitor.NO_EXPIRY);
+    file.finish();
+
+    assertThat(load(bytes.toByteArray(), "partly")).isEqualTo(new RedisImport.Result(1, 1, 1));
+    assertThat(notes.toString(UTF_8)).contains("database 16 was not imported", "1 expired key");
+  }
+
+  @Test
+  void streamThatRedisCannotHold_isNamed_andNoUnreadEntryIsSkipped() throws IOException {
+    RedisNode.Client from = node.client("odd");
+    run(from, "XADD x 1-1 a 1", "XADD x IMPORT 1-1 a 2", "XADD x 2-1 a 3", "XADD x 3-1 a 4");
+    run(
+        from,
+        "XADD x 4-1 a " + "v".repeat(16_378),
+        "XGROUP CREATE x g 3-1",
+        "XGROUP SETUNREAD x g 2-1 0 2-1 0");
+
+    byte[] file = export("odd", false);
+
+    assertThat(notes.toString(UTF_8)).contains("the id 1-1", "exactly 16378 bytes", "group 'g'");
+    load(file, "even");
+    assertThat(call(node.client("even"), "XREADGROUP GROUP g c STREAMS x >"))
+        .hasToString("[[x, [[2-1, [a, 3]], [3-1, [a, 4]]]]]");
+  }
+
+  @Test
+  void memberThatAScanRepeats_isWrittenOnce() throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    RdbFileWriter file = new RdbFileWriter(bytes);
+    SourceKey key = new SourceKey(new byte[] {'k'}, SourceKey.NO_EXPIRY, false);
+    try (RdbSink sink = new RdbSink(file, 0, Long.MAX_VALUE, progress::note)) {
+      sink.write(key, List.of(Request.of("SADD", "k", "a", "b")));
+      sink.write(key, List.of(Request.of("SADD", "k", "b", "c")));
+      sink.end(key);
+    }
+    file.finish();
+
+    List<String> members = new ArrayList<>();
+    new RdbFileReader(new ByteArrayInputStream(bytes.toByteArray()))
+        .read((name, type, expiryMs) -> new ValueVisitor() {
+          @Override
+          public void element(List<byte[]> strings) {
+            members.add(new String(strings.get(0), UTF_8));
+          }
+        });
+    assertThat(members).containsExactly("a", "b", "c");
+  }
+}
