@@ -207,11 +207,13 @@ final class DatabaseCopy {
     try {
       Paging.Page page = planned.paging().page(key.name, cursor, count, reply);
       if (page.bytes() > writer.maxPageBytes()) {
-        if (count == 1 || planned.paging() == Paging.STRING) {
+        if (count > 1 && planned.paging() != Paging.STRING) {
+          return cursor;
+        }
+        if (!writer.acceptsOversizedPages()) {
           throw new UnexpectedReplyException(
               "it has a value that is larger than the node accepts (miso.limits.value-bytes)");
         }
-        return cursor;
       }
       if (planned.paging() == Paging.HASH && hasExpiringFields && !page.writes().isEmpty()) {
         requirePermanentFields(key, Replies.array(Replies.array(reply).get(1)));

@@ -9,6 +9,11 @@ interface KeySink {
   /** Returns the size limit for a page of the source. */
   long maxPageBytes();
 
+  /** Returns true if a page may exceed {@link #maxPageBytes}, provided that the source cannot make it smaller. */
+  default boolean acceptsOversizedPages() {
+    return false;
+  }
+
   /** Announces the keys whose pages follow. */
   default void begin(List<SourceKey> keys) {}
 

@@ -58,10 +58,22 @@ public final class RdbExport implements Closeable {
       for (int database = 0; database < ObjectKey.DATABASES; database++) {
         keys += writeDatabase(file, database);
       }
+      reportHiddenValues();
+      if (!isComplete) {
+        file.markIncomplete();
+      }
       file.finish();
       return new Result(keys, libraries, isComplete);
     } catch (UnexpectedReplyException e) {
       throw new UserFailure("cannot export '" + function() + "': " + e.reason(), e);
+    }
+  }
+
+  private void reportHiddenValues() {
+    String conflicts = node.info().getOrDefault("miso_type_conflicts", "0");
+    if (!conflicts.equals("0")) {
+      problem("values that a type conflict hides were not exported; keys with a conflict: "
+          + conflicts);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.miso.app.redisimport;
 
+import io.miso.app.process.Stopwatch;
 import io.miso.app.redisclient.Request;
 import io.miso.redis.rdb.FileVisitor;
 import io.miso.redis.rdb.RdbFileWriter;
@@ -38,6 +39,12 @@ final class RdbSink implements KeySink, Closeable {
     return maxPageBytes;
   }
 
+  /** A node returns a collection with few elements in one page, whatever their size. */
+  @Override
+  public boolean acceptsOversizedPages() {
+    return true;
+  }
+
   /** Throws an {@code UnexpectedReplyException} if the value was replaced meanwhile. {@link DatabaseCopy} then fails the key. */
   @Override
   public void write(SourceKey key, List<Request> page) {
@@ -57,8 +64,11 @@ final class RdbSink implements KeySink, Closeable {
 
   @Override
   public void fail(SourceKey key, String reason) {
-    if (!key.hasFailed) {
-      key.hasFailed = true;
+    boolean hasExpired =
+        key.expiryMs != SourceKey.NO_EXPIRY && key.expiryMs <= Stopwatch.now().toEpochMilli();
+    boolean isNews = !key.hasFailed && !hasExpired;
+    key.hasFailed = true;
+    if (isNews) {
       problems.accept("key " + key + " of database " + database + " was not exported: " + reason);
     }
   }

@@ -135,6 +135,14 @@ final class RdbTransferTest {
   }
 
   @Test
+  void hashWithFewLargeFields_isExported() throws IOException {
+    RedisNode.Client from = node.client("wide");
+    IntStream.range(0, 20).forEach(i -> from.call("HSET", "h", "f" + i, "v".repeat(1 << 20)));
+
+    assertThat(export("wide", true)).hasSizeGreaterThan(20 << 20);
+  }
+
+  @Test
   void truncatedFile_changesNothing() {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     RdbFileWriter file = new RdbFileWriter(bytes);
@@ -174,6 +182,7 @@ final class RdbTransferTest {
 
     assertThat(notes.toString(UTF_8)).contains("the id 1-1", "exactly 16378 bytes", "group 'g'");
     load(file, "even");
+    assertThat(notes.toString(UTF_8)).contains("an incomplete export");
     assertThat(call(node.client("even"), "XREADGROUP GROUP g c STREAMS x >"))
         .hasToString("[[x, [[2-1, [a, 3]], [3-1, [a, 4]]]]]");
   }

@@ -113,7 +113,8 @@ final class Dumps {
     if (ttl < 0) {
       throw new RedisException("ERR Invalid TTL value, must be >= 0");
     }
-    RdbValue value = RdbValue.decode(call.arg(3));
+    WorkingMemory memory = call.workingMemory();
+    RdbValue value = RdbValue.decode(call.arg(3), bytes -> memory.reserve(1, bytes));
     StreamValue stream = value.stream();
     if (stream != null) {
       StreamDumps.requireWithinLimits(stream);

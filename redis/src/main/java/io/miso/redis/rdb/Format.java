@@ -22,6 +22,10 @@ final class Format {
   static final int IDLE_TIME = 248;
   static final int FREQUENCY = 249;
   static final int PROPERTY = 250;
+
+  /** The name of the property that marks an export which lacks data. Servers ignore unknown properties. */
+  static final String INCOMPLETE = "miso-incomplete";
+
   static final int DATABASE_SIZES = 251;
   static final int EXPIRY_MS = 252;
   static final int EXPIRY_SECONDS = 253;

@@ -11,6 +11,9 @@ final class GroupReader {
 
   private static final String NO_OWNER = "";
 
+  /** Far above the node's own limit, which has a more exact error. */
+  private static final int MAX_NAME_BYTES = 64 * 1024;
+
   private final Input in;
   private final Encoding encoding;
   private final ValueVisitor visitor;
@@ -37,7 +40,7 @@ final class GroupReader {
     }
     if (isTooLarge) {
       visitor.unsupported("it has a group with more than " + RdbValue.MAX_ITEMS
-          + " pending entries and consumers, or " + RdbValue.MAX_BYTES + " bytes of names");
+          + " pending entries and consumers, or with names that are too long");
     } else {
       visitor.group(new StreamValue.Group(
           name,
@@ -88,7 +91,8 @@ final class GroupReader {
   }
 
   private String name() {
-    byte[] name = RdbStrings.read(in, length -> length <= RdbValue.MAX_BYTES - nameBytes);
+    byte[] name = RdbStrings.read(
+        in, length -> length <= Math.min(MAX_NAME_BYTES, RdbValue.MAX_BYTES - nameBytes));
     if (name == null) {
       isTooLarge = true;
       return "";

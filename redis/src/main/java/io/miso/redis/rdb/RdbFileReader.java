@@ -86,15 +86,20 @@ public final class RdbFileReader {
       case Format.LIBRARY -> visitor.library(RdbStrings.require(in, RdbValue.MAX_BYTES));
       case Format.MODULE_DATA ->
         visitor.skipped("the data of the module type '" + ForeignValues.skipModuleValue(in) + "'");
-      case Format.PROPERTY -> {
-        RdbStrings.skip(in);
-        RdbStrings.skip(in);
-      }
+      case Format.PROPERTY -> readProperty(visitor);
       case Format.FREQUENCY -> in.skip(1);
       case Format.IDLE_TIME -> in.skipNumbers(1);
       case Format.DATABASE_SIZES -> in.skipNumbers(2);
       case Format.SLOT_SIZES -> in.skipNumbers(3);
       default -> readDialectRecord(code, visitor);
+    }
+  }
+
+  private void readProperty(FileVisitor visitor) {
+    byte[] name = RdbStrings.read(in, length -> length == Format.INCOMPLETE.length());
+    RdbStrings.skip(in);
+    if (name != null && text(name).equals(Format.INCOMPLETE)) {
+      visitor.skipped("the file is an incomplete export, so the data that it lacks");
     }
   }
 

@@ -46,6 +46,13 @@ public final class RdbFileWriter {
     value.writeTo(out);
   }
 
+  /** Records that the file lacks some of the source's data. */
+  public void markIncomplete() {
+    out.put(Format.PROPERTY);
+    out.string(Format.INCOMPLETE.getBytes(StandardCharsets.US_ASCII));
+    out.string(new byte[] {'1'});
+  }
+
   /** Writes the end of the file. It neither flushes nor closes the target. */
   public void finish() {
     out.put(Format.END);

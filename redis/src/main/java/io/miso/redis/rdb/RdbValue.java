@@ -4,6 +4,7 @@ import io.miso.redis.keyspace.RedisType;
 import io.miso.redis.resp.RedisException;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,9 +44,14 @@ public record RdbValue(
    * @throws RedisException if it is damaged, exceeds a limit, or has data that MISO cannot store
    */
   public static RdbValue decode(byte[] payload) {
+    return decode(payload, bytes -> {});
+  }
+
+  /** Like {@link #decode(byte[])}. Passes the length of each string to a consumer before it is decoded. */
+  public static RdbValue decode(byte[] payload, LongConsumer reserve) {
     Envelope envelope = Envelope.open(payload);
     Input body = envelope.body();
-    ValueCollector collector = new ValueCollector();
+    ValueCollector collector = new ValueCollector(reserve);
     try {
       Encoding encoding = Encoding.of(body.next(), envelope.version());
       new RdbReader(body, collector::admitsString, collector).read(encoding);

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Builds an {@link RdbValue} from its parts. Throws a {@link RedisException} if the value exceeds a limit, or would lose data. */
@@ -16,8 +17,13 @@ final class ValueCollector implements ValueVisitor {
   private final List<StreamValue.Entry> entries = new ArrayList<>();
   private final List<StreamValue.Group> groups = new ArrayList<>();
   private final Set<String> groupNames = new HashSet<>();
+  private final LongConsumer reserve;
   private StreamValue.@Nullable Counters counters;
   private long decodedBytes;
+
+  ValueCollector(LongConsumer reserve) {
+    this.reserve = reserve;
+  }
 
   /** Counts a string before it is decoded, so that a short payload cannot expand without a limit. The limit leaves as much again for encodings. */
   boolean admitsString(long length) {
@@ -25,6 +31,7 @@ final class ValueCollector implements ValueVisitor {
       throw ValueLimits.exceeded();
     }
     decodedBytes += length;
+    reserve.accept(length);
     return true;
   }
 

@@ -10,6 +10,7 @@ import io.miso.redis.TestClient;
 import io.miso.redis.keyspace.RedisType;
 import io.miso.redis.resp.RedisException;
 import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -41,7 +42,9 @@ class RdbValueTest {
   @Test
   void changedByte_failsTheChecksum() {
     byte[] payload = new RdbValue(RedisType.STRING, List.of(new byte[20_000])).encode();
-    assertThat(RdbValue.decode(payload).items().get(0)).hasSize(20_000);
+    List<Long> reserved = new ArrayList<>();
+    assertThat(RdbValue.decode(payload, reserved::add).items().get(0)).hasSize(20_000);
+    assertThat(reserved).containsExactly(20_000L);
     payload[100] = 1;
     assertThatThrownBy(() -> RdbValue.decode(payload)).hasMessageContaining("checksum");
   }
