@@ -1,7 +1,7 @@
 package io.miso.redis.unsafe;
 
 /**
- * Tells locks from other keys that are created conditionally. A lock is acquired and then deleted. A cache or a counter is read or incremented before or in
+ * Tells locks from other keys that are created conditionally. A lock is acquired, and then deleted or acquired again. A cache or a counter is read or incremented before or in
  * between, and a session is not deleted by two nodes that have both created it. A key whose slot is taken by another key is forgotten.
  */
 final class LockSlots {
@@ -23,8 +23,8 @@ final class LockSlots {
     }
   }
 
-  /** Returns true if the deletion of a key releases a lock. */
-  boolean deleted(long hash) {
+  /** Returns true if a key was acquired, and never used as data. */
+  boolean isLock(long hash) {
     return hashes[slot(hash)] == hash && isAcquired[slot(hash)];
   }
 

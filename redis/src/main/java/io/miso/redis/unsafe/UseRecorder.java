@@ -26,6 +26,9 @@ final class UseRecorder {
   /** A lock's value is a token. */
   private static final int MAX_TOKEN_BYTES = 128;
 
+  /** A key with a longer TTL that is never deleted is more likely a cache entry than a lock. */
+  private static final long MAX_LEASE_MS = 60_000;
+
   private static final long FNV_PRIME = 0x100000001B3L;
   private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
   private static final Map<String, Role> ROLES = roles();
@@ -118,7 +121,7 @@ final class UseRecorder {
       }
       case INCREMENT -> locks.used(hash(call, 1));
       case DELETE -> {
-        if (locks.deleted(hash(call, 1))) {
+        if (locks.isLock(hash(call, 1))) {
           add(call, 1, Pattern.LOCK);
         }
       }
@@ -141,8 +144,23 @@ final class UseRecorder {
 
   private void acquire(Call call) {
     if (call.arg(2).length <= MAX_TOKEN_BYTES) {
-      locks.acquired(hash(call, 1));
+      long hash = hash(call, 1);
+      // A lock that is left to expire shows when it is acquired again.
+      if (locks.isLock(hash) && hasShortTtl(call)) {
+        add(call, 1, Pattern.LOCK);
+      }
+      locks.acquired(hash);
     }
+  }
+
+  private static boolean hasShortTtl(Call call) {
+    for (int i = 3; i < call.size() - 1; i++) {
+      String option = call.option(i);
+      if (option.equals("px") || option.equals("ex")) {
+        return call.integer(i + 1) <= (option.equals("px") ? MAX_LEASE_MS : MAX_LEASE_MS / 1000);
+      }
+    }
+    return false;
   }
 
   private void addFirstKey(Call call, Pattern pattern) {
@@ -155,7 +173,7 @@ final class UseRecorder {
   private void add(Call call, int position, Pattern pattern) {
     sample.add(
         new KeySample.Group(call.client().function(), pattern),
-        mix(hash(call, position) + pattern.ordinal()),
+        mix(hash(call, position) + pattern.label.hashCode()),
         call.arg(position));
   }
 

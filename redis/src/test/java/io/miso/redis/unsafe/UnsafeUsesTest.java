@@ -23,11 +23,15 @@ class UnsafeUsesTest {
           List.of("SET s:NODE v NX EX 60", "GET s:NODE", "DEL s:NODE", "SET s v EX 60", "DEL s"),
       "cache", List.of("GET k", "SET k v NX", "DEL k"),
       "limiter", List.of("SET k 0 NX EX 60", "INCRBY k 1", "DEL k"),
+      "windows",
+          List.of("SET k 0 NX PX 20", "INCRBY k 1", "PEXPIRE k 0", "SET k 0 NX PX 20", "DEL k"),
+      "markers", List.of("SET k v NX EX 61", "PEXPIRE k 0", "SET k v NX EX 61", "PEXPIRE k 0"),
       "carts", List.of("HINCRBY k tea 1", "DEL k"),
       "own-queues", List.of("RPUSH q:NODE job", "LPOP q:NODE", "RPUSH shared job"));
 
   private static final Map<String, List<String>> UNSAFE = Map.of(
       "locks", List.of("SET k token nx PX 60000", RELEASE),
+      "leases", List.of("SET k v NX PX 1000", "PEXPIRE k 0", "SET k v NX PX 1000", "PEXPIRE k 0"),
       "redisson",
           List.of(
               "EVAL \"redis.call('hincrby', 'k', 'NODE', 1)\" 0",
@@ -52,6 +56,7 @@ class UnsafeUsesTest {
         assertThat(findings(node))
             .isEqualTo(Map.of(
                 "locks", "lock k: miso primary locks a",
+                "leases", "lock k: miso primary leases a",
                 "redisson", "lock k: miso primary redisson a",
                 "jobs", "queue k: miso primary jobs a",
                 "it's", "compare-and-set k\\xff\\x0a: miso primary 'it'\\''s' a",
