@@ -1,6 +1,7 @@
 // What a user of the console sees and clicks, from a cluster that agrees to one with a node cut off, and back.
-//   look.mjs BROWSER CONSOLE FUNCTIONS PROCESS SCREENSHOTS FILLING...
+//   look.mjs BROWSER CONSOLE FUNCTIONS REDIS PEER PROCESS SCREENSHOTS FILLING...
 //     FUNCTIONS    host and port of the same node's HTTP API
+//     REDIS, PEER  host and port of the Redis ports of that node and of "edge-2"
 //     PROCESS      of the node "edge-3", which is halted for a while
 //     SCREENSHOTS  a folder, or nothing
 //     FILLING      the command that runs Filling.java
@@ -10,14 +11,18 @@ import { once } from 'node:events';
 import { createServer, get } from 'node:http';
 import { createInterface } from 'node:readline';
 import { chromium } from 'playwright-core';
+import { redisClient } from './redis.mjs';
 
-const [browserPath, address, functionsAddress, halted, pictures, ...filling] = process.argv.slice(2);
+const [browserPath, address, functionsAddress, redisAddress, peerRedisAddress, halted, pictures, ...filling] = process.argv.slice(2);
 const CUT_SEEN_MS = 15_000;
 const PATIENCE_MS = 40_000;
 
 const functions = spawn(filling[0], filling.slice(1), { stdio: ['pipe', 'pipe', 'inherit'] });
 const told = createInterface({ input: functions.stdout })[Symbol.asyncIterator]();
 assert.equal((await told.next()).value, 'filled');
+
+const redis = await redisClient(redisAddress);
+const peerRedis = await redisClient(peerRedisAddress);
 
 const browser = await chromium.launch({ executablePath: browserPath, args: ['--disable-quic', '--disable-sync', '--no-first-run'] });
 const page = await browser.newPage({ viewport: { width: 1280, height: 900 } });
@@ -121,6 +126,40 @@ try {
     await page.getByRole('link', { name: 'Functions' }).click();
   });
 
+  await step('Redis keys have their types, TTLs and sizes, and a pattern finds them', async () => {
+    await redis.call('CLIENT', 'SETNAME', '<img/src=x>');
+    await redis.call('SET', 'user:1', 'Ada', 'EX', '3000');
+    await redis.call('HSET', 'user:2', 'name', 'Bo');
+    await redis.call('SADD', 'superuser:1', 'Cy');
+    await redis.call('RPUSH', '<img src=x>', 'long '.repeat(2000));
+    await page.locator('#clients tbody tr').filter({ hasText: '<img/src=x>' }).getByRole('link').click();
+    await sees(row('user:1'), /string\d+ min \d+ s\d+ B"Ada"/);
+    await sees(row('user:2'), /hashnone\d+ B/);
+    await sees(page.locator('#largest tbody tr').first(), /<img src=x>list[\d.]+ kB/);
+    await sees(page.locator('#largest'), 'Of all keys in this database (4)');
+    await page.getByRole('searchbox').fill('user:*');
+    await sees(page.locator('#range'), '2 keys');
+    for (let times = 0; times < 2; times++) {
+      await page.getByRole('button', { name: 'user:1', exact: true }).first().click();
+      await sees(page.locator('dialog'), /user:1 string\s*"Ada"/);
+      await page.getByRole('button', { name: 'Close' }).click();
+    }
+  });
+
+  await step('commands per second and slow commands are shown', async () => {
+    await redis.call('CONFIG', 'SET', 'slowlog-log-slower-than', '0');
+    await redis.call('GET', '<img src=x>2');
+    await redis.call('CONFIG', 'SET', 'slowlog-log-slower-than', '10000');
+    await sees(page.locator('#slow'), 'GET "<img src=x>2"');
+    for (let i = 0; i < 200; i++) await redis.call('GET', 'user:1');
+    await sees(page.locator('#redis-facts'), /Commands per second[1-9]/);
+    await page.locator('#redis-plots canvas').waitFor();
+    assert.equal(await page.locator('main img, main script').count(), 0);
+    await page.getByRole('searchbox').fill('');
+    await picture('redis');
+    await page.getByRole('link', { name: 'Functions' }).click();
+  });
+
   await step('a foreign page reads nothing, and cannot call the HTTP API', async () => {
     const foreign = createServer((request, answer) => answer.setHeader('Content-Type', 'text/html').end('<!doctype html>')).listen(0, '127.0.0.1');
     await once(foreign, 'listening');
@@ -155,6 +194,14 @@ try {
     await picture('back');
   });
 
+  await step('a lock on two nodes is reported with its function, its key and the remedy', async () => {
+    for (const client of [redis, peerRedis, redis, peerRedis]) {
+      while (await client.call('SET', 'lock', 'v', 'NX', 'PX', '1000') !== 'OK') await page.waitForTimeout(100);
+    }
+    await sees(verdict, /Function (\S+) needs a primary.*edge-2 use the key lock as a lock\. Run: miso primary \1 edge-1/);
+    await picture('unsafe');
+  });
+
   assert.deepEqual([...asked], [new URL(address).origin], 'nobody else is asked');
   assert.deepEqual(faults, []);
 
@@ -168,6 +215,8 @@ try {
   console.error(await page.locator('body').innerText().catch(() => ''), faults);
   throw error;
 } finally {
+  redis.close();
+  peerRedis.close();
   functions.stdin.end();
   await browser.close();
 }

@@ -11,6 +11,7 @@ import io.miso.node.settings.InvalidSettingsException;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.NodeSettings.Security.OpenTo;
 import io.miso.node.socket.SocketLoop;
+import io.miso.redis.context.Activity;
 import io.miso.redis.context.ServerContext;
 import io.miso.redis.server.Server;
 import io.miso.surroundings.Address;
@@ -128,6 +129,16 @@ public final class RedisPort {
   /** Returns the running server's statistics, settings and table. */
   public ServerContext context() {
     return server.context();
+  }
+
+  /**
+   * Reads the oldest clients of all functions, and the newest slow commands of one. The result waits while a script runs, and never comes after the node has stopped,
+   * so the caller must set a timeout on it.
+   */
+  public CompletableFuture<Activity> activity(
+      int maxClients, String function, int maxSlowCommands) {
+    return CompletableFuture.supplyAsync(
+        () -> server.activity(maxClients, function, maxSlowCommands), context()::execute);
   }
 
   /** Returns the number of pub/sub messages that a connected peer may have missed. */

@@ -1,6 +1,7 @@
 package io.miso.node.state;
 
 import io.miso.crdt.Crdt;
+import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.identity.NodeClock;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -82,6 +84,25 @@ public final class Inventory {
   /** Returns all CRDTs of an object, sorted by name. Their keys must fit into memory. */
   public List<CrdtKey> crdts(ObjectKey object) {
     return table.get().scans().keys(object, this::hasContent, Long.MAX_VALUE);
+  }
+
+  /**
+   * Visits the CRDTs in memory under a random sample of an object's names. It decodes no state, so it may include a CRDT that has just expired.
+   *
+   * @return true if the sample is the whole object
+   */
+  public boolean sample(ObjectKey object, int maxNames, BiConsumer<CrdtKey, Published> visitor) {
+    return table.get().scans().sample(object, maxNames, handle -> {
+      Published state = handle.published();
+      if (state.isLive()) {
+        visitor.accept(handle.key(), state);
+      }
+    });
+  }
+
+  /** Returns the time at which this view shows the data, as Unix time in milliseconds. */
+  public long nowMs() {
+    return clock.millis();
   }
 
   private boolean hasContent(CrdtHandle handle) {

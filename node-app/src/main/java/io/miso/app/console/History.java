@@ -10,6 +10,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 
 /**
  * A node's history over the last half hour: samples every few seconds, and the peers' outages.
@@ -33,9 +34,10 @@ final class History {
       long operations,
       long oldestMs,
       long crdts,
-      long heapBytes) {
+      long heapBytes,
+      long redisCommands) {
 
-    static Sample of(StatusResponse status) {
+    static Sample of(StatusResponse status, long redisCommands) {
       List<PeerStatus> peers = SiteOverview.connections(status);
       return new Sample(
           status.getUptimeMs(),
@@ -44,7 +46,8 @@ final class History {
           status.getOperations(),
           peers.stream().mapToLong(PeerStatus::getOldestUnacknowledgedMs).max().orElse(0),
           status.getFunctionsList().stream().mapToLong(FunctionStatus::getCrdts).sum(),
-          ProcessHeap.usedBytes());
+          ProcessHeap.usedBytes(),
+          redisCommands);
     }
   }
 
@@ -56,6 +59,12 @@ final class History {
   private final Deque<Sample> samples = new ArrayDeque<>();
   private final Deque<Absence> absences = new ArrayDeque<>();
   private final Map<String, Away> away = new HashMap<>();
+  private final LongSupplier redisCommands;
+
+  /** @param redisCommands counts the commands since the node started */
+  History(LongSupplier redisCommands) {
+    this.redisCommands = redisCommands;
+  }
 
   static boolean isAway(PeerStatus peer) {
     return peer.getReachability() == Reachability.UNREACHABLE
@@ -86,7 +95,7 @@ final class History {
     Sample last = samples.peekLast();
     // The timer and the page's requests are not synchronized.
     if (last == null || now - last.atMs() >= STEP_MS - STEP_MS / 10) {
-      samples.addLast(Sample.of(status));
+      samples.addLast(Sample.of(status, redisCommands.getAsLong()));
     }
     if (samples.size() > MOST_SAMPLES) {
       samples.removeFirst();

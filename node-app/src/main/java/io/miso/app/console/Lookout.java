@@ -19,14 +19,15 @@ final class Lookout {
   private static final Duration UNWATCHED = Duration.ofMinutes(30);
 
   private final MisoNode node;
-  private final History history = new History();
+  private final History history;
   private @Nullable CompletionStage<StatusResponse> latest;
   private Stopwatch sinceStatus = Stopwatch.start();
   private Stopwatch sinceLook = Stopwatch.start();
   private @Nullable Cancellable timer;
 
-  Lookout(MisoNode node) {
+  Lookout(MisoNode node, History history) {
     this.node = node;
+    this.history = history;
   }
 
   History history() {

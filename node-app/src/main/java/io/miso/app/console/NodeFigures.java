@@ -51,6 +51,7 @@ record NodeFigures(StatusResponse status, History history) {
     members.put("heapBytes", ProcessHeap.usedBytes());
     members.put("mostHeapBytes", ProcessHeap.maxBytes());
     members.put("full", status.getHeap().getFull());
+    members.put("hasRedis", status.hasRedis());
     members.put(
         "primaries",
         status.getPrimariesList().stream().map(PrimaryLines::members).toList());
@@ -144,6 +145,7 @@ record NodeFigures(StatusResponse status, History history) {
         sample.operations(),
         sample.oldestMs(),
         sample.crdts(),
-        sample.heapBytes());
+        sample.heapBytes(),
+        sample.redisCommands());
   }
 }

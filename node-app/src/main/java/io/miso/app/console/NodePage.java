@@ -6,6 +6,7 @@ import akka.http.javadsl.model.StatusCodes;
 import akka.http.javadsl.model.headers.Location;
 import io.miso.node.MisoNode;
 import io.miso.node.settings.NodeSettings;
+import io.miso.redis.RedisPort;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -21,6 +22,7 @@ public final class NodePage {
 
   private final NodeSettings settings;
   private @Nullable MisoNode node;
+  private @Nullable RedisPort redis;
   private @Nullable Parts parts;
 
   /** The handlers, created at the first request. */
@@ -33,6 +35,12 @@ public final class NodePage {
   /** Sets the node once it has started. */
   public synchronized void shows(MisoNode started) {
     node = started;
+    parts = null;
+  }
+
+  /** Adds the node's Redis port. */
+  public synchronized void include(RedisPort port) {
+    redis = port;
     parts = null;
   }
 
@@ -54,7 +62,10 @@ public final class NodePage {
   private synchronized Parts parts() {
     if (parts == null) {
       Optional<MisoNode> shown = Optional.ofNullable(node);
-      parts = new Parts(new Callers(settings), shown, shown.map(PageData::new));
+      parts = new Parts(
+          new Callers(settings),
+          shown,
+          shown.map(each -> new PageData(each, Optional.ofNullable(redis))));
     }
     return parts;
   }

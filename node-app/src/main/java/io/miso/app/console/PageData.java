@@ -13,15 +13,18 @@ import io.miso.node.inspection.Inspection.ShownObject;
 import io.miso.node.inspection.Page;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
+import io.miso.redis.RedisPort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Serves the console's data requests. They do not count as use of a function. */
@@ -83,12 +86,21 @@ final class PageData {
 
   private final Inspection inspection;
   private final Lookout lookout;
+  private final RedisKeys keys;
+  private final Optional<RedisFigures> redis;
+  private final Remembered<ObjectKey, Map<String, Object>> largest =
+      new Remembered<>(LISTS_ARE_KEPT);
   private final Remembered<Listing, Page<ShownObject>> objects = new Remembered<>(LISTS_ARE_KEPT);
   private final Remembered<Listing, Page<ShownCrdt>> crdts = new Remembered<>(LISTS_ARE_KEPT);
 
-  PageData(MisoNode node) {
+  PageData(MisoNode node, Optional<RedisPort> port) {
     this.inspection = node.inspection();
-    this.lookout = new Lookout(node);
+    this.lookout = new Lookout(
+        node,
+        new History(() ->
+            port.map(each -> each.context().statistics().commandsSinceStart()).orElse(0L)));
+    this.keys = new RedisKeys(inspection);
+    this.redis = port.map(RedisFigures::new);
   }
 
   /**
@@ -105,6 +117,9 @@ final class PageData {
         case "objects" -> objects(listing(question, ""));
         case "crdts" -> crdts(listing(question, question.needed("object")));
         case "value" -> value(question);
+        case "largest" ->
+          largest(new ObjectKey(question.needed("function"), question.needed("object")));
+        case "redis" -> redis(question.text("function"));
         default ->
           CompletableFuture.completedFuture(
               Answers.text(StatusCodes.NOT_FOUND, "unknown data endpoint"));
@@ -158,18 +173,39 @@ final class PageData {
           row.put("id", object.id());
           row.put("isDefault", object.isDefault());
           row.put("crdts", object.crdts());
+          row.put("isDatabase", new ObjectKey(listing.function(), object.id()).isDatabase());
         }));
   }
 
   private CompletionStage<HttpResponse> crdts(Listing listing) {
     ObjectKey object = new ObjectKey(listing.function(), listing.object());
-    return answered(() -> rows(
-        crdts.get(listing, () -> inspection.crdts(object, listing.search(), listing.from(), ROWS)),
-        (crdt, row) -> {
-          row.put("name", crdt.key().name());
-          row.put("type", crdt.type());
-          row.putAll(excerpt(crdt.key(), SHORT));
-        }));
+    Optional<Predicate<String>> pattern =
+        object.isDatabase() ? RedisKeys.pattern(listing.search()) : Optional.empty();
+    Supplier<Page<ShownCrdt>> find = () -> pattern
+        .map(matches -> inspection.crdts(object, matches, listing.from(), ROWS))
+        .orElseGet(() -> inspection.crdts(object, listing.search(), listing.from(), ROWS));
+    return answered(() -> rows(crdts.get(listing, find), (crdt, row) -> {
+      row.put("name", crdt.key().name());
+      row.put("type", crdt.type());
+      row.putAll(excerpt(crdt.key(), SHORT));
+      if (object.isDatabase()) {
+        row.putAll(keys.members(crdt.key()));
+      }
+    }));
+  }
+
+  private CompletionStage<HttpResponse> largest(ObjectKey database) {
+    if (!database.isDatabase()) {
+      throw new IllegalArgumentException("object must be a database, such as db0");
+    }
+    return answered(() -> largest.get(database, () -> keys.largest(database)));
+  }
+
+  private CompletionStage<HttpResponse> redis(String function) {
+    return redis
+        .map(figures -> figures.members(function).thenApply(Answers::json))
+        .orElseGet(() -> CompletableFuture.completedFuture(
+            Answers.text(StatusCodes.NOT_FOUND, "the Redis port is off")));
   }
 
   private CompletionStage<HttpResponse> value(Question question) {

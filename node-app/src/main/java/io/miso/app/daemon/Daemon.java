@@ -79,6 +79,7 @@ public final class Daemon {
         .follow(node::livenessFailure, node::readinessFailure, node::isFull);
     redis.ifPresent(metrics::include);
     metrics.areOf(node);
+    redis.ifPresent(page::include);
     page.shows(node);
     node.firstRound().thenRun(() -> {
       String grpc = new Address(node.host(), node.port()).toString();

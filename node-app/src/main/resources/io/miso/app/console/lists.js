@@ -1,14 +1,15 @@
 // Functions, the objects of one, and the values of one of these. The address of the page says which, so that it can be kept and sent.
 import { count, element, several, text } from './text.js';
 import { cell, fill } from './table.js';
+import { isDatabase, keyName, showLargest, sizeCell, ttlCell, typeCell } from './keys.js';
 
 const find = (id) => document.getElementById(id);
 
 export const place = () => Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
 const address = (parts) => '#' + new URLSearchParams(parts);
 
-function link(parts, shown) {
-  const made = element('a', '', shown);
+export function link(parts, ...shown) {
+  const made = element('a', '', ...shown);
   made.href = address(parts);
   return made;
 }
@@ -30,7 +31,10 @@ function functionCells(row) {
 }
 
 const objectCells = (at) => (row) => [
-  cell([row.id], () => link({ function: at.function, object: row.id, ...(row.isDefault && { default: 1 }) }, objectName(row.id, row.isDefault))),
+  cell([row.id], () => [
+    link({ function: at.function, object: row.id, ...(row.isDefault && { default: 1 }) }, objectName(row.id, row.isDefault)),
+    element('small', '', row.isDatabase ? 'Redis database' : ''),
+  ]),
   cell([row.crdts], () => count(row.crdts), 'number'),
 ];
 
@@ -41,24 +45,30 @@ function shownValue(row) {
   return [text(row.text, 'value'), ...(row.isCut ? [element('span', 'quiet', `\u2026 ${elements || 'more'}`)] : [])];
 }
 
-const valueCells = (at) => (row) => [
-  cell([row.name], () => {
-    const open = element('button', 'open', text(row.name));
-    open.type = 'button';
-    open.addEventListener('click', () => openValue({ function: at.function, object: at.object, name: row.name, type: row.type }));
-    return open;
-  }),
-  cell([row.type], () => row.type, 'quiet'),
-  cell([row.text, row.isCut, row.elements], () => shownValue(row)),
-];
+const valueName = (row) => row.redisType ? keyName(row) : text(row.name);
+
+const nameCell = (at) => (row) => cell([at.function, at.object, row.name], () => {
+  const open = element('button', 'open', valueName(row));
+  open.type = 'button';
+  open.addEventListener('click', () => openValue(at, row));
+  return open;
+});
+
+const valueCell = (row) => cell([row.text, row.isCut, row.elements], () => shownValue(row));
+const valueCells = (at) => (row) => [nameCell(at)(row), cell([row.type], () => row.type, 'quiet'), valueCell(row)];
+const keyCells = (at) => (row) => [nameCell(at)(row), typeCell(row), ttlCell(row), sizeCell(row), valueCell(row)];
 
 const KINDS = {
   functions: { heads: ['Function', 'This node', 'Also on', '>Values'], what: 'function', key: (row) => row.name, cells: () => functionCells },
   objects: { heads: ['Object', '>Values'], what: 'object', key: (row) => row.id, cells: objectCells },
   crdts: { heads: ['Name', 'Type', 'Value'], what: 'value', key: (row) => `${row.type} ${row.name}`, cells: valueCells },
+  keys: {
+    heads: ['Key', 'Type', '>TTL', '>Size', 'Value'], what: 'key', key: (row) => `${row.type} ${row.name}`, cells: keyCells,
+    subject: 'crdts', hint: 'Search by text or pattern, such as user:*',
+  },
 };
 
-const kind = (at) => at.function === undefined ? 'functions' : at.object === undefined ? 'objects' : 'crdts';
+const kind = (at) => at.function === undefined ? 'functions' : at.object === undefined ? 'objects' : isDatabase(at.object) ? 'keys' : 'crdts';
 
 function showPath(at) {
   const parts = [at.function === undefined ? 'Functions' : link({}, 'Functions')];
@@ -75,10 +85,13 @@ let shown = '';
 export async function showList(ask) {
   const asked = location.hash;
   const at = place();
-  const { heads, what, key, cells } = KINDS[kind(at)];
+  const { heads, what, key, cells, subject = kind(at), hint = `Search ${what}s by name` } = KINDS[kind(at)];
   const from = Number(at.from ?? 0);
   const { function: name = '', object = '', search = '' } = at;
-  const answer = await ask(kind(at), { function: name, object, search, from });
+  const [answer, largest] = await Promise.all([
+    ask(subject, { function: name, object, search, from }),
+    kind(at) === 'keys' ? ask('largest', { function: name, object }) : null,
+  ]);
   if (asked !== location.hash) return;
   if (kind(at) === 'objects' && answer.found === 1 && !search && !at.all) {
     const [only] = answer.rows;
@@ -95,7 +108,10 @@ export async function showList(ask) {
     body.replaceChildren();
     const input = find('search').elements.search;
     if (document.activeElement !== input) input.value = search;
+    input.placeholder = hint;
+    input.ariaLabel = hint;
   }
+  showLargest(find('largest'), largest, nameCell(at));
   fill(body, answer.rows.map((row) => ({ key: key(row), cells: cells(at)(row) })), heads.map((head) => head.replace('>', '')));
   const end = from + answer.rows.length;
   find('range').textContent = answer.found === 0
@@ -123,11 +139,12 @@ export function search(text) {
 
 let opened = null;
 
-function openValue(value) {
-  opened = value;
+function openValue(at, row) {
+  opened = { function: at.function, object: at.object, name: row.name, type: row.type };
   const dialog = find('value');
-  dialog.querySelector('h2').replaceChildren(text(value.name), ' ', element('span', 'quiet', value.type));
+  dialog.querySelector('h2').replaceChildren(valueName(row), ' ', element('span', 'quiet', row.redisType ?? row.type));
   dialog.querySelector('pre').replaceChildren();
+  delete dialog.querySelector('pre').dataset.given;
   dialog.querySelector('.note').textContent = '';
   dialog.showModal();
   dispatchEvent(new Event('look'));

@@ -4,6 +4,7 @@ import { cell, fill } from './table.js';
 import { silence, verdict } from './verdict.js';
 import { showSites } from './sites.js';
 import { showPlots } from './plots.js';
+import { showRedis } from './redis.js';
 import { search, showList, showValue } from './lists.js';
 
 const EVERY_MS = 2000;
@@ -100,7 +101,10 @@ async function showNode() {
   })), ['Limit', 'Refused']);
   find('refused').hidden = data.refused.length === 0;
   find('nothing-refused').hidden = data.refused.length > 0;
-  showPlots(find('plots'), samples, startedAt);
+  if (!data.hasRedis) ['slow', 'clients'].forEach((id) => { find(id).hidden = true; });
+  find('redis').hidden = !data.hasRedis;
+  showPlots(samples, startedAt);
+  if (data.hasRedis) await showRedis(ask, samples);
 }
 
 let timer = 0;

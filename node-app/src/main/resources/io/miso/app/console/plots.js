@@ -9,13 +9,14 @@ const PLOTS = [
   { title: 'Oldest unacknowledged change', show: duration, least: 1000, lines: [['', '--first', 'value', 4]] },
   { title: 'Values on this node', show: count, lines: [['', '--first', 'value', 5]] },
   { title: 'Heap in use', show: bytes, lines: [['', '--first', 'value', 6]] },
+  { title: 'Commands per second', place: 'redis-plots', show: (v) => count(Math.round(v)), least: 10, lines: [['', '--first', 'rate', 7]] },
 ];
 
 const dark = matchMedia('(prefers-color-scheme: dark)');
 let drawn = [];
 
 // By how much a total grew a second; a peer that was forgotten takes its part with it.
-function rate(samples, column) {
+export function rate(samples, column) {
   return samples.map((sample, i) => i === 0
     ? null
     : Math.max(0, (sample[column] - samples[i - 1][column]) / (sample[0] - samples[i - 1][0]) * 1000));
@@ -66,10 +67,14 @@ function draw(place, plot) {
   return { plot, chart, box };
 }
 
-export function showPlots(place, samples, startedAt) {
-  if (drawn.length === 0) {
-    place.replaceChildren();
-    drawn = PLOTS.map((plot) => draw(place, plot));
+const placeOf = (plot) => document.getElementById(plot.place ?? 'plots');
+
+export function showPlots(samples, startedAt) {
+  const visible = PLOTS.filter((plot) => !placeOf(plot).closest('[hidden]'));
+  if (drawn.length !== visible.length) {
+    drawn.forEach(({ chart }) => chart.destroy());
+    PLOTS.forEach((plot) => placeOf(plot).replaceChildren());
+    drawn = visible.map((plot) => draw(placeOf(plot), plot));
   }
   drawn.forEach(({ plot, chart }) => chart.setData(series(samples, startedAt, plot)));
 }

@@ -36,7 +36,7 @@ function catchUp(node, transfer) {
 const unavailable = (primary) => notice('bad', ['Function ', text(primary.function), ' is unavailable'], 'Its commands fail, because ', text(primary.fault), '.');
 
 const unsafe = (use) => notice('bad', ['Function ', text(use.function), ' needs a primary'],
-  'Clients of this node and of ', text(use.peer), ' use the key ', text(use.key), ` as a ${use.pattern}. Run: `, text(use.remedy));
+  'Clients of this node and of ', text(use.peer), ' use the key ', text(use.key, 'value'), ` as a ${use.pattern}. Run: `, text(use.remedy, 'value'));
 
 // What this node knows: its own changes, and whether it hears the others.
 function overall(data) {

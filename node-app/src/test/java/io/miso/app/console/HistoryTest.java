@@ -11,7 +11,7 @@ import io.miso.grpc.node.v1.StatusResponse;
 import org.junit.jupiter.api.Test;
 
 final class HistoryTest {
-  private final History history = new History();
+  private final History history = new History(() -> 0);
 
   @Test
   void peerThatWasAway_isTold_onceItIsBack_withItsLastSign() {

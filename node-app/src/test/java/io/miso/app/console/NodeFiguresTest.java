@@ -19,7 +19,7 @@ final class NodeFiguresTest {
             .addPositions(PeerPosition.newBuilder().setCommitsBehind(3).setHoldsTombstones(true)))
         .build();
 
-    assertThat(new NodeFigures(status, new History()).members(0))
+    assertThat(new NodeFigures(status, new History(() -> 0)).members(0))
         .extractingByKey("peers", LIST)
         .singleElement(MAP)
         .containsEntry("commitsBehind", 7L)

@@ -11,6 +11,7 @@ import com.typesafe.config.ConfigFactory;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Value;
 import io.miso.node.MisoNode;
+import io.miso.node.inspection.Largest;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Update;
@@ -69,8 +70,10 @@ final class NodePageTest {
       strings = {
         "",
         "/page.js",
+        "/keys.js",
         "/lists.js",
         "/plots.js",
+        "/redis.js",
         "/sites.js",
         "/table.js",
         "/text.js",
@@ -160,6 +163,24 @@ final class NodePageTest {
   }
 
   @Test
+  void redisPortThatIsOff_isReported() throws Exception {
+    assertThat(json("/console/data/node").get("hasRedis").booleanValue()).isFalse();
+    assertThat(text(get("/console/data/redis"))).contains("the Redis port is off");
+  }
+
+  @Test
+  void largest_ofASample_isNotComplete() {
+    ObjectKey many = ObjectKey.defaultOf("many");
+
+    Largest sample = node.inspection().largest(many, 119, 3);
+
+    assertThat(sample.isComplete()).isFalse();
+    assertThat(sample.examined()).isEqualTo(119);
+    assertThat(sample.crdts()).hasSize(3);
+    assertThat(node.inspection().largest(many, 120, 3).isComplete()).isTrue();
+  }
+
+  @Test
   void lookingOn_isNoUseOfAFunction() throws Exception {
     json("/console/data/objects?function=unknown");
     json("/console/data/crdts?function=unknown&object=o");
@@ -173,6 +194,7 @@ final class NodePageTest {
     "objects, function",
     "crdts?function=f, object",
     "value?function=f&object=o&name=n&type=Nothing, type",
+    "largest?function=f&object=o, object",
     "functions?from=-1, from",
     "functions?from=x, from",
     "node?after=99999999999999999999, after",

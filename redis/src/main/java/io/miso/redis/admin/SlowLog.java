@@ -5,6 +5,7 @@ import io.miso.redis.command.Call;
 import io.miso.redis.command.Client;
 import io.miso.redis.command.Command;
 import io.miso.redis.command.Flag;
+import io.miso.redis.context.Activity.SlowCommand;
 import io.miso.redis.context.CommandListener;
 import io.miso.redis.context.RuntimeConfig;
 import io.miso.redis.context.ValueSyntax;
@@ -118,6 +119,29 @@ final class SlowLog implements CommandListener {
           Collections.max(logs.entrySet(), Comparator.comparingLong(each -> each.getValue().bytes));
       trim(largest.getKey(), largest.getValue().entries.size() - 1);
     }
+  }
+
+  @Override
+  public List<SlowCommand> slowCommands(String function, int most) {
+    Log log = logs.get(function);
+    return log == null
+        ? List.of()
+        : log.entries.stream().limit(most).map(SlowLog::parse).toList();
+  }
+
+  private static SlowCommand parse(Reply entry) {
+    List<? extends Reply> fields = ((Reply.Array) entry).elements();
+    return new SlowCommand(
+        ((Reply.Int) fields.get(0)).value(),
+        ((Reply.Int) fields.get(1)).value(),
+        ((Reply.Int) fields.get(2)).value(),
+        ((Reply.Array) fields.get(3)).elements().stream().map(SlowLog::text).toList(),
+        text(fields.get(4)),
+        text(fields.get(5)));
+  }
+
+  private static String text(Reply field) {
+    return new String(((Reply.Bulk) field).bytes(), StandardCharsets.ISO_8859_1);
   }
 
   private void trim(String function, int length) {

@@ -1,5 +1,7 @@
 package io.miso.redis.server;
 
+import io.miso.redis.context.Activity.ClientSummary;
+import io.miso.redis.context.Activity.State;
 import io.miso.redis.net.Connection;
 import io.miso.redis.resp.Reply;
 import java.util.List;
@@ -21,6 +23,35 @@ final class ClientListing {
     return session.function().equals(server.context.settings().function())
         ? Logins.DEFAULT_USER
         : session.function().replaceAll("[^!-~]", "?");
+  }
+
+  static ClientSummary summary(Server server, Session session) {
+    ClientDetails details = session.details;
+    return new ClientSummary(
+        session.id(),
+        session.address(),
+        details.name,
+        (details.libraryName + " " + details.libraryVersion).strip(),
+        session.isAuthenticated() ? session.function() : "",
+        session.selected,
+        state(session),
+        server.seconds() - details.connectedAt,
+        server.seconds() - details.activeAt,
+        details.commands,
+        details.lastCommand);
+  }
+
+  private static State state(Session session) {
+    if (session.isRelayed()) {
+      return State.RELAYED;
+    }
+    if (session.isBlocked()) {
+      return State.BLOCKED;
+    }
+    if (session.details.isMonitor) {
+      return State.MONITORING;
+    }
+    return session.details.isSubscriber() ? State.SUBSCRIBED : State.NORMAL;
   }
 
   private static String line(Server server, Session session) {

@@ -13,6 +13,7 @@ import io.miso.node.primary.Primaries;
 import io.miso.node.settings.Names;
 import io.miso.node.socket.SocketLoop;
 import io.miso.redis.command.Client;
+import io.miso.redis.context.Activity;
 import io.miso.redis.context.ServerContext;
 import io.miso.redis.context.Statistics;
 import io.miso.redis.keyspace.Key;
@@ -126,6 +127,17 @@ public final class Server {
 
   List<Session> sessions() {
     return List.copyOf(sessions.values());
+  }
+
+  /** Returns the oldest clients, and the newest slow commands of a function. */
+  public Activity activity(int maxClients, String function, int maxSlowCommands) {
+    return new Activity(
+        sessions.size(),
+        sessions.values().stream()
+            .limit(maxClients)
+            .map(each -> ClientListing.summary(this, each))
+            .toList(),
+        context.commandListener().slowCommands(function, maxSlowCommands));
   }
 
   public ServerContext context() {

@@ -19,6 +19,7 @@ import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -67,6 +68,28 @@ public final class TableScans {
     List<String> inMemory = new ArrayList<>();
     table.forEachHere(object, replica -> inMemory.add(replica.key().name()));
     return inMemory;
+  }
+
+  /**
+   * Visits the replicas in memory of at most {@code maxNames} names. They are in the order of their hashes, so they are a random sample.
+   *
+   * @return true if the object has no other replicas, in memory or evicted
+   */
+  public boolean sample(ObjectKey object, int maxNames, Consumer<CrdtHandle> visitor) {
+    ObjectReplicas replicas = table.replicasOf(object);
+    Iterator<CrdtHandle> names =
+        replicas == null ? Collections.emptyIterator() : replicas.onePerName();
+    for (int visited = 0; visited < maxNames && names.hasNext(); visited++) {
+      CrdtHandle first = names.next();
+      if (first.namesakes().isEmpty()) {
+        visitor.accept(first);
+      } else {
+        table.here(object, first.key().name()).forEach(visitor);
+      }
+    }
+    return !names.hasNext()
+        && (table.evictedTypes(object.function()).isEmpty()
+            || (replicas != null && replicas.knowsEvicted() && replicas.evicted() == 0));
   }
 
   /** Returns the first names that have a checkpoint, from a given one on. Some may be in memory, or dropped. */
