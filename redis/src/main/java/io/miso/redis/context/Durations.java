@@ -32,7 +32,7 @@ public final class Durations {
     return (double) total / Math.max(1, count());
   }
 
-  /** @param percent between 0 and 100 */
+  /** Returns the duration that this percentage of the calls did not exceed. */
   public long percentile(double percent) {
     return histogram == null ? 0 : histogram.getValueAtPercentile(percent);
   }

@@ -60,7 +60,11 @@ public final class Requests {
     bytes.put((byte) '\r').put((byte) '\n');
   }
 
-  /** @throws IllegalArgumentException if the bytes are not a request */
+  /**
+   * Reverses {@link #encode}.
+   *
+   * @throws IllegalArgumentException if the bytes are not a request
+   */
   public static byte[][] decode(ByteString bytes) {
     try {
       byte[][] request =

@@ -47,7 +47,7 @@ public final class Tracking {
   private final Map<String, OfFunction> functions = new HashMap<>();
   private long heapBytes;
 
-  /** @param clients finds a client that this node serves, by its id */
+  /** Takes a function that finds a client of this node by its id. */
   public Tracking(ServerContext context, LongFunction<@Nullable Client> clients) {
     this.context = context;
     this.clients = clients;
