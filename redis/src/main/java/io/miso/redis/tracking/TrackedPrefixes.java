@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +42,8 @@ final class TrackedPrefixes {
     Map<String, List<Reply>> matches = new TreeMap<>();
     for (Key key : keys) {
       byte[] bytes = key.bytes();
-      for (String prefix : prefixesOf(new String(bytes, StandardCharsets.ISO_8859_1))) {
+      for (String prefix :
+          prefixesOf(new String(bytes, StandardCharsets.ISO_8859_1), trackers.navigableKeySet())) {
         matches.computeIfAbsent(prefix, absent -> new ArrayList<>()).add(Reply.bulk(bytes));
       }
     }
@@ -51,16 +53,16 @@ final class TrackedPrefixes {
   }
 
   /** Returns the tracked prefixes of a text, longest first. Each lookup shortens the text, so there is at most one per character. */
-  List<String> prefixesOf(String text) {
+  static List<String> prefixesOf(String text, NavigableSet<String> tracked) {
     List<String> found = new ArrayList<>(1);
-    String candidate = trackers.floorKey(text);
+    String candidate = tracked.floor(text);
     while (candidate != null) {
       int shared = sharedLength(candidate, text);
       if (shared == candidate.length()) {
         found.add(candidate);
         shared--;
       }
-      candidate = shared < 0 ? null : trackers.floorKey(text.substring(0, shared));
+      candidate = shared < 0 ? null : tracked.floor(text.substring(0, shared));
     }
     return found;
   }

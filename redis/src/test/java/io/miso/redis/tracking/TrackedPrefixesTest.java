@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miso.redis.Seeds;
 import java.util.List;
 import java.util.Random;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -16,11 +17,10 @@ class TrackedPrefixesTest {
     Seeds.forAll(random -> {
       List<String> all =
           Stream.generate(() -> word(random)).limit(12).distinct().toList();
-      TrackedPrefixes prefixes = new TrackedPrefixes();
-      all.forEach(prefix -> prefixes.add(prefix, null));
+
       String key = word(random);
 
-      assertThat(prefixes.prefixesOf(key))
+      assertThat(TrackedPrefixes.prefixesOf(key, new TreeSet<>(all)))
           .containsExactlyInAnyOrderElementsOf(
               all.stream().filter(key::startsWith).toList());
     });
