@@ -100,7 +100,16 @@ final class StatusPageTest {
         .contains("redis      127.0.0.1:6379 with TLS, default function cache");
     assertThat(new StatusObject(on).all())
         .containsEntry(
-            "redis", Map.of("address", "127.0.0.1:6379", "function", "cache", "tls", true));
+            "redis",
+            Map.of(
+                "address",
+                "127.0.0.1:6379",
+                "function",
+                "cache",
+                "tls",
+                true,
+                "unsafeUses",
+                List.of()));
   }
 
   @Test
