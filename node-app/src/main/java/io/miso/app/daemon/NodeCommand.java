@@ -26,6 +26,7 @@ import picocli.CommandLine.Option;
       "  MISO_REDIS_FUNCTION       function of Redis clients that name no user (redis)",
       "  MISO_REDIS_TLS_CERT       PEM certificate chain of the Redis port (no TLS)",
       "  MISO_REDIS_TLS_KEY        PEM private key of that certificate",
+      "  MISO_PRIMARY              first primaries, as function=node, comma-separated (none)",
       "  MISO_NODE_IP              address advertised to peers (the listening address)",
       "  MISO_MANAGEMENT_PORT      port of the console, metrics and health checks; 0",
       "                            picks a free one (8558)",
