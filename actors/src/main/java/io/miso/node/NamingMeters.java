@@ -13,13 +13,17 @@ import java.util.Set;
 /** One gauge with the value 1 for each fault that the status names. The status lists only so many, which bounds the number of series. Not thread-safe. */
 final class NamingMeters {
 
-  private record Series(String name, String description, Tags tags) {}
+  record Series(String name, String description, Tags tags) {}
 
   private final Map<Series, Meter> meters = new HashMap<>();
 
   /** Registers the gauges of a status, and removes all others. */
   void show(StatusResponse status, MeterRegistry registry) {
-    Set<Series> present = seriesOf(status);
+    show(seriesOf(status), registry);
+  }
+
+  /** Registers these gauges, and removes all others. */
+  void show(Set<Series> present, MeterRegistry registry) {
     meters.forEach((series, meter) -> {
       if (!present.contains(series)) {
         registry.remove(meter);

@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.SiteStatus;
+import io.miso.node.NamingMeters.Series;
 import io.miso.node.site.SiteOverview;
 import io.miso.node.site.SiteOverview.State;
 import java.util.ArrayList;
@@ -25,10 +26,8 @@ import java.util.stream.Collectors;
 final class SiteMeters {
   static final int MAX_NAMED_SITES = 100;
 
-  private record Named(State state, Tags tags) {}
-
   private final List<Meter> totals = new ArrayList<>();
-  private final Map<Named, Meter> named = new HashMap<>();
+  private final NamingMeters named = new NamingMeters();
   private final Traffic sent = new Traffic(PeerStatus::getFrameBytesSent);
   private final Traffic received = new Traffic(PeerStatus::getFrameBytesReceived);
   private volatile SiteOverview overview = SiteOverview.of(SiteStatus.getDefaultInstance());
@@ -70,9 +69,8 @@ final class SiteMeters {
 
   void remove(MeterRegistry registry) {
     totals.forEach(registry::remove);
-    named.values().forEach(registry::remove);
+    named.show(Set.of(), registry);
     totals.clear();
-    named.clear();
   }
 
   private void registerTotals(boolean dials, MeterRegistry registry) {
@@ -100,28 +98,16 @@ final class SiteMeters {
 
   private void showNamed(MeterRegistry registry) {
     SiteOverview current = overview;
-    Set<Named> wanted = current.sites().stream()
+    Set<Series> wanted = current.sites().stream()
         .filter(SiteOverview.Entry::needsAttention)
         .limit(MAX_NAMED_SITES)
-        .map(entry ->
-            new Named(entry.state(), Tags.of("site", entry.path(), "seen_from", current.name())))
+        .map(entry -> new Series(
+            "miso.site." + entry.state().label(),
+            entry.state() == State.OFFLINE
+                ? "1 while the site is offline; absent otherwise"
+                : "1 while the site is online but behind; absent otherwise",
+            Tags.of("site", entry.path(), "seen_from", current.name())))
         .collect(Collectors.toSet());
-    named.forEach((site, meter) -> {
-      if (!wanted.contains(site)) {
-        registry.remove(meter);
-      }
-    });
-    named.keySet().retainAll(wanted);
-    for (Named site : wanted) {
-      named.computeIfAbsent(
-          site,
-          same -> Gauge.builder("miso.site." + site.state().label(), () -> 1)
-              .description(
-                  site.state() == State.OFFLINE
-                      ? "1 while the site is offline; absent otherwise"
-                      : "1 while the site is online but behind; absent otherwise")
-              .tags(site.tags())
-              .register(registry));
-    }
+    named.show(wanted, registry);
   }
 }
