@@ -29,7 +29,7 @@ public record Activity(
       long commands,
       String lastCommand) {}
 
-  /** What a client is doing. */
+  /** The state of a client's connection. */
   public enum State {
     NORMAL,
     RELAYED,

@@ -9,7 +9,7 @@ import java.util.Map;
 /** Recognizes the {@link Pattern} of a command, and samples its key. */
 final class UseRecorder {
 
-  /** What a command says about its keys. */
+  /** The way in which a command uses its keys. */
   private enum Role {
     POP,
     WATCH,
