@@ -161,7 +161,7 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
   @Override
   public final S at(long timeMs) {
     S current = asOf(timeMs);
-    return deadlines().isEmpty() ? current : current.expiration().visibleAt(timeMs);
+    return deadlines().isEmpty() ? current : current.expiration().visibleAt(timeMs).asOf(timeMs);
   }
 
   @Override
@@ -209,7 +209,7 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
 
   @Override
   public final long nextMs(long timeMs) {
-    return Math.min(deadlines().firstAfter(timeMs), store().nextMs());
+    return Math.min(deadlines().firstAfter(timeMs), store().nextMsAfter(timeMs));
   }
 
   @Override

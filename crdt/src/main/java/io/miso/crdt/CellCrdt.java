@@ -18,8 +18,13 @@ abstract sealed class CellCrdt<S extends CellCrdt<S>> extends CausalCrdt<S, Cell
     super(store, context, deadlines, times);
   }
 
-  /** Returns true if this type's mutators can write the cell. Queries may rely on that, because decoding checks it. */
+  /** Returns true if this type's mutators can write a cell other than an expiry. Queries may rely on that, because decoding checks it. */
   abstract boolean accepts(Cell cell);
+
+  /** Returns true if single keys of this type can have an expiry time. */
+  boolean hasExpiringKeys() {
+    return false;
+  }
 
   final CellEdit<S> edit(ReplicaId replica) {
     return new CellEdit<>(self(), replica);
@@ -36,22 +41,22 @@ abstract sealed class CellCrdt<S extends CellCrdt<S>> extends CausalCrdt<S, Cell
     return overwrite(hash, slot, Live.of(context().next(replica), cell));
   }
 
-  /** Like {@link CellEdit#increment}, as the only change of a mutation. */
-  final Mutation<S> incrementKey(ReplicaId replica, Value key, Value amount) {
+  /** Like {@link CellEdit#increment}, as the only change of a mutation. See {@link Cell#writtenMs} for the time. */
+  final Mutation<S> incrementKey(ReplicaId replica, long nowMs, Value key, Value amount) {
     long hash = store().hashOf(key);
     Slot slot = store().slot(hash, key);
     if (!isOverwritable(slot, Cell.Kind.CONTRIBUTION, replica)) {
-      return edit(replica).increment(key, amount).finish();
+      return edit(replica).contribute(key, nowMs, CellEdit.adding(amount)).finish();
     }
     Dot dot = context().next(replica);
-    Cell cell = CellEdit.contribution(slot, key, dot, CellEdit.adding(amount));
+    Cell cell = CellEdit.contribution(slot, key, dot, nowMs, CellEdit.adding(amount));
     return overwrite(hash, slot, Live.of(dot, cell));
   }
 
   /** Returns true if a new cell simply takes the place of the key's cell, with no resets to write or collect. Most writes do. */
   private boolean isOverwritable(@Nullable Slot slot, Cell.Kind kind, ReplicaId replica) {
-    if (store().hasResets() || slot == null) {
-      return !store().hasResets();
+    if (!store().hasOnlyContent() || slot == null) {
+      return store().hasOnlyContent();
     }
     return slot.several() == null
         && (slot.first().write().kind() == Cell.Kind.ASSIGNMENT
@@ -151,7 +156,7 @@ abstract sealed class CellCrdt<S extends CellCrdt<S>> extends CausalCrdt<S, Cell
   public final S rebuilt(Map<Dot, Cell> liveDots, CausalContext context) {
     List<Live<Cell>> cells = new ArrayList<>(liveDots.size());
     liveDots.forEach((dot, cell) -> {
-      if (!accepts(cell)) {
+      if (!(cell.kind() == Cell.Kind.EXPIRY ? hasExpiringKeys() && SlotExpiry.isValid(cell) : accepts(cell))) {
         throw new IllegalArgumentException(
             "a " + type().label() + " cannot contain the " + cell.kind() + " at " + dot);
       }

@@ -1,5 +1,7 @@
 package io.miso.crdt;
 
+import java.util.function.Predicate;
+import java.util.Objects;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -10,6 +12,15 @@ final class CellEdit<S extends CellCrdt<S>> {
 
   /** Each mutation examines this many resets of its replica's runs. That is more than the peers write per run. */
   private static final int COLLECTED_RESETS = 8;
+
+  /** While a peer is offline, nothing is purged. Beyond this many expired keys, new expiry times therefore remove the oldest. */
+  static final int MAX_EXPIRED_KEYS = 10_000;
+
+  /** An expired key stays at least this long, because a peer's clock may be behind, or its renewal on the way. */
+  static final long MIN_RETENTION_MS = 60_000;
+
+  /** More than one, so that a surplus shrinks. */
+  private static final int COLLECTED_KEYS = 2;
 
   private final S before;
   private final ReplicaId replica;
@@ -57,22 +68,65 @@ final class CellEdit<S extends CellCrdt<S>> {
    * @param total computes the run's new total from the previous one, which is null for a new run
    */
   CellEdit<S> contribute(Value key, Function<@Nullable Value, Value> total) {
+    return contribute(key, WriteTimes.UNKNOWN, total);
+  }
+
+  /** Like {@link #contribute(Value, Function)}, and records the time. A key that does not exist starts without an expiry time. */
+  CellEdit<S> contribute(Value key, long nowMs, Function<@Nullable Value, Value> total) {
     Slot slot = before.store().slot(key);
+    if (slot != null && slot.hasExpiryCells() && (slot.isExpired() || !slot.isVisible())) {
+      slot = removeExpiry(slot);
+    }
     Live<Cell> own = slot == null ? null : slot.contributionOf(replica);
     if (own != null) {
       removed.add(own);
     }
-    add(contribution(slot, key, nextDot(), total));
+    add(contribution(slot, key, nextDot(), nowMs, total));
     return this;
+  }
+
+  /** Replaces the expiry time of a key, if the key is visible. */
+  CellEdit<S> expire(Value key, long nowMs, long timeMs) {
+    Slot slot = before.store().slot(key);
+    if (slot != null && slot.isVisible()) {
+      add(SlotExpiry.cell(Objects.requireNonNull(removeExpiry(slot)), timeMs));
+      collectExpired(key, nowMs - MIN_RETENTION_MS);
+    }
+    return this;
+  }
+
+  /** Removes the expiry cells of a key, and its expired content. Returns the slot of the other cells. */
+  private @Nullable Slot removeExpiry(Slot slot) {
+    Predicate<Cell> isRemoved = slot.isExpired()
+        ? SlotExpiry.of(slot)::covers
+        : cell -> cell.kind() == Cell.Kind.EXPIRY;
+    for (Live<Cell> cell : slot.cells()) {
+      if (isRemoved.test(cell.write())) {
+        removed.add(cell);
+        resetIfForeign(slot, cell);
+      }
+    }
+    return slot.without(isRemoved);
+  }
+
+  private void collectExpired(Value changedKey, long cutoffMs) {
+    SlotSchedule schedule = before.store().schedule();
+    if (schedule.queue().countUntil(cutoffMs) > MAX_EXPIRED_KEYS) {
+      for (Value key : schedule.dueBy(cutoffMs, COLLECTED_KEYS)) {
+        if (!key.equals(changedKey)) {
+          removeExpiry(Objects.requireNonNull(before.store().slot(key)).expired(true));
+        }
+      }
+    }
   }
 
   /** Returns the cell that continues or starts the run of a dot's replica. */
   static Cell contribution(
-      @Nullable Slot slot, Value key, Dot dot, Function<@Nullable Value, Value> total) {
+      @Nullable Slot slot, Value key, Dot dot, long nowMs, Function<@Nullable Value, Value> total) {
     Live<Cell> own = slot == null ? null : slot.contributionOf(dot.replica());
     long run = own == null ? dot.sequence() : own.write().stamp();
     Value next = total.apply(own == null ? null : own.write().value());
-    return new Cell(Cell.Kind.CONTRIBUTION, stored(slot, key), run, next, null);
+    return new Cell(Cell.Kind.CONTRIBUTION, stored(slot, key), run, next, null, nowMs);
   }
 
   /**
@@ -117,7 +171,7 @@ final class CellEdit<S extends CellCrdt<S>> {
 
   /** Only its own replica knows that a run has ended. Until then, the run's latest reset must stay. */
   private boolean staysAfterRemoval(Slot slot, Live<Cell> cell) {
-    Dot target = cell.write().target();
+    Dot target = cell.write().cancelled();
     return target != null && !target.replica().equals(replica) && !slot.isSuperseded(cell.write());
   }
 

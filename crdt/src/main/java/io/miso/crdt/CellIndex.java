@@ -13,12 +13,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param slots the cells by key
  * @param resets the resets by the replica of their target
+ * @param schedule the keys by their expiry times
  * @param sorted the visible keys in the order of their type; null until a query needs it
  * @param keyOrder caches the canonical order of the keys; null if they are few
  */
 record CellIndex(
     Trie<Slot> slots,
     Trie<Reset> resets,
+    SlotSchedule schedule,
     @Nullable Sorted<?> sorted,
     @Nullable Ordering<Slot, Value> keyOrder) {
 
@@ -85,7 +87,7 @@ record CellIndex(
     }
   }
 
-  private static final CellIndex EMPTY = new CellIndex(Trie.empty(), Trie.empty(), null, null);
+  private static final CellIndex EMPTY = new CellIndex(Trie.empty(), Trie.empty(), SlotSchedule.NONE, null, null);
 
   /** The low bits of a reset's key distinguish the resets of one replica's runs. */
   private static final long WITHIN_REPLICA = (1L << 40) - 1;
@@ -134,11 +136,12 @@ record CellIndex(
     Slot first = slots.get(hash);
     Slot before = Collisions.find(first, name);
     List<Live<Cell>> cells = cellsAfter(before, removed, added);
-    Slot after = cells.isEmpty() ? null : Slot.of(hash, name, cells);
+    Slot after = cells.isEmpty() ? null : schedule.marked(Slot.of(hash, name, cells));
     Slot head = after == null ? Collisions.minus(first, name) : Collisions.plus(first, after);
     return new CellIndex(
         head == null ? slots.minus(hash) : slots.plus(head),
         resetsAfter(removed, added),
+        schedule.with(name, before, after),
         sorted == null ? null : sorted.with(before, after),
         Ordering.after(keyOrder, slots.count()));
   }
@@ -157,6 +160,23 @@ record CellIndex(
           -Collections.binarySearch(cells, added, Comparator.comparing(Live::dot)) - 1, added);
     }
     return List.copyOf(cells);
+  }
+
+  /** Returns the index whose slots are marked as expired for another time, or this instance if no mark changes. */
+  CellIndex at(long timeMs) {
+    List<Value> changed = schedule.changedAt(timeMs);
+    if (changed.isEmpty()) {
+      return this;
+    }
+    assert sorted == null : "the keys of a sorted type do not expire";
+    SlotSchedule then = new SlotSchedule(timeMs, schedule.queue());
+    Trie<Slot> marked = slots;
+    for (Value name : changed) {
+      Slot first = marked.get(name.hash());
+      Slot slot = Objects.requireNonNull(Collisions.find(first, name));
+      marked = marked.plus(Collisions.plus(first, then.marked(slot)));
+    }
+    return new CellIndex(marked, resets, then, null, keyOrder);
   }
 
   private Trie<Reset> resetsAfter(@Nullable Live<Cell> removed, @Nullable Live<Cell> added) {
@@ -199,7 +219,7 @@ record CellIndex(
   <T> CellIndex sortedBy(Order<T> order) {
     return sorted != null && sorted.order().equals(order)
         ? this
-        : new CellIndex(slots, resets, Sorted.of(order, slots), keyOrder);
+        : new CellIndex(slots, resets, schedule, Sorted.of(order, slots), keyOrder);
   }
 
   /** The index must be {@link #sortedBy} the order. */

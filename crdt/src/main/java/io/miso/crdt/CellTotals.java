@@ -9,6 +9,7 @@ final class CellTotals implements Consumer<Live<Cell>> {
   long weight;
   int assignments;
   int resets;
+  int expiries;
 
   /** True if the cells came in dot order. */
   boolean isSorted = true;
@@ -28,6 +29,7 @@ final class CellTotals implements Consumer<Live<Cell>> {
     weight += Cells.weight(cell);
     assignments += cell.write().kind() == Cell.Kind.ASSIGNMENT ? 1 : 0;
     resets += cell.write().kind() == Cell.Kind.RESET ? 1 : 0;
+    expiries += cell.write().kind() == Cell.Kind.EXPIRY ? 1 : 0;
     isSorted &= last == null || last.compareTo(cell.dot()) <= 0;
     last = cell.dot();
   }

@@ -1,5 +1,6 @@
 package io.miso.crdt;
 
+import java.util.Objects;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 sealed class Cells extends Store<Cells> permits ListedCells {
 
-  static final Cells EMPTY = new Cells(Dots.empty(), 0, 0, 0, null);
+  static final Cells EMPTY = new Cells(Dots.empty(), 0, 0, 0, 0, null);
 
   private static final long DOT_WEIGHT = 6;
   private static final int MAX_UNINDEXED = 8;
@@ -27,16 +28,18 @@ sealed class Cells extends Store<Cells> permits ListedCells {
   private final long weight;
   private final int assignments;
   private final int resets;
+  private final int expiries;
 
   /** Threads that race build equal indexes, whose fields are final. */
   private @Nullable CellIndex index;
 
   Cells(
-      Dots<Live<Cell>> dots, long weight, int assignments, int resets, @Nullable CellIndex index) {
+      Dots<Live<Cell>> dots, long weight, int assignments, int resets, int expiries, @Nullable CellIndex index) {
     this.dots = dots;
     this.weight = weight;
     this.assignments = assignments;
     this.resets = resets;
+    this.expiries = expiries;
     this.index = index;
   }
 
@@ -47,6 +50,7 @@ sealed class Cells extends Store<Cells> permits ListedCells {
         weight(only),
         kind == Cell.Kind.ASSIGNMENT ? 1 : 0,
         kind == Cell.Kind.RESET ? 1 : 0,
+        kind == Cell.Kind.EXPIRY ? 1 : 0,
         null);
   }
 
@@ -61,12 +65,12 @@ sealed class Cells extends Store<Cells> permits ListedCells {
     cells.sort(BY_DOT);
     CellTotals totals = CellTotals.of(cells);
     return new Cells(
-        Dots.ofAscending(cells), totals.weight, totals.assignments, totals.resets, null);
+        Dots.ofAscending(cells), totals.weight, totals.assignments, totals.resets, totals.expiries, null);
   }
 
   /** Returns a store with the totals of this one, given a trie with the same cells. */
   final Cells inTries(Dots<Live<Cell>> same) {
-    return new Cells(same, weight, assignments, resets, null);
+    return new Cells(same, weight, assignments, resets, expiries, null);
   }
 
   /** Like {@link #of}, but a dot may occur several times. Its greatest cell wins, as in a join. */
@@ -119,11 +123,12 @@ sealed class Cells extends Store<Cells> permits ListedCells {
         weight - less.weight + more.weight,
         assignments - less.assignments + more.assignments,
         resets - less.resets + more.resets,
+        expiries - less.expiries + more.expiries,
         newIndex);
   }
 
   /**
-   * Makes a cell the only one of its key. The store must have no resets, and the cell must not be one.
+   * Makes a cell the only one of its key. The store must {@linkplain #hasOnlyContent have only content}, and the cell must be content.
    *
    * @param hash the hash of the key
    * @param removed the key's only cell; null if it has none
@@ -137,6 +142,7 @@ sealed class Cells extends Store<Cells> permits ListedCells {
         (removed == null ? dots : dots.minus(removed.dot())).plus(added),
         weight - weight(removed) + weight(added),
         assignments - countAssignment(removed) + countAssignment(added),
+        0,
         0,
         known == null
             ? null
@@ -203,9 +209,9 @@ sealed class Cells extends Store<Cells> permits ListedCells {
     return cells.isEmpty() ? null : Slot.of(0, key, cells);
   }
 
-  /** Returns true if a scan is about as fast as an index, which would double the memory of a register or a small map. */
+  /** Returns true if a scan is about as fast as an index, which would double the memory of a register or a small map. Only an index knows which keys have expired. */
   private boolean isSmall() {
-    return size() <= MAX_UNINDEXED;
+    return size() <= MAX_UNINDEXED && expiries == 0;
   }
 
   /** Returns the value of a key, or null if the key is not visible. */
@@ -213,7 +219,7 @@ sealed class Cells extends Store<Cells> permits ListedCells {
   Value get(Value key) {
     Live<Cell> only = size() == 1 ? dots.only() : null;
     if (only != null) {
-      return resets == 0 && only.write().key().equals(key) ? only.write().value() : null;
+      return hasOnlyContent() && only.write().key().equals(key) ? only.write().value() : null;
     }
     Slot slot = slot(key);
     return slot == null || !slot.isVisible() ? null : slot.value();
@@ -222,14 +228,14 @@ sealed class Cells extends Store<Cells> permits ListedCells {
   /** Returns the number of visible keys. */
   int keyCount() {
     if (size() <= 1) {
-      return size() - resets;
+      return size() - resets - expiries;
     }
     if (!isSmall() || index != null) {
       return index().slots().count();
     }
     Set<Value> keys = new HashSet<>();
     for (Live<Cell> cell : dots()) {
-      if (cell.write().kind() != Cell.Kind.RESET) {
+      if (cell.write().kind().isContent()) {
         keys.add(cell.write().key());
       }
     }
@@ -283,9 +289,14 @@ sealed class Cells extends Store<Cells> permits ListedCells {
     return resets > 0;
   }
 
+  /** Returns true if there is neither a reset nor an expiry. */
+  boolean hasOnlyContent() {
+    return resets == 0 && expiries == 0;
+  }
+
   /** Returns true if there is a contribution or a reset. */
   boolean hasRuns() {
-    return assignments < size();
+    return assignments + expiries < size();
   }
 
   boolean hasAssignments() {
@@ -295,6 +306,50 @@ sealed class Cells extends Store<Cells> permits ListedCells {
   /** Returns some resets of a replica's runs. Different seeds select different ones. */
   List<Live<Cell>> resetsOf(ReplicaId replica, long seed, int max) {
     return resets == 0 ? List.of() : index().resetsOf(replica, seed, max);
+  }
+
+  /** Returns the keys by their expiry times. */
+  SlotSchedule schedule() {
+    return expiries == 0 ? SlotSchedule.NONE : index().schedule();
+  }
+
+  @Override
+  boolean hasExpiringFields() {
+    return expiries > 0;
+  }
+
+  @Override
+  @SuppressWarnings("ReferenceEquality") // the same index: no key has changed
+  Cells at(long timeMs) {
+    CellIndex then = expiries == 0 ? null : index().at(timeMs);
+    return then == null || then == index()
+        ? this
+        : new Cells(dots(), weight, assignments, resets, expiries, then);
+  }
+
+  @Override
+  long nextMsAfter(long timeMs) {
+    return expiries == 0 ? Deadlines.NEVER : schedule().queue().firstAfter(timeMs);
+  }
+
+  /** A purge removes the cells, which no renewal can undo. */
+  @Override
+  long syncedPurgeDueMs() {
+    return Purge.afterRetention(schedule().queue().first());
+  }
+
+  @Override
+  Cells purged(Purge.Scope scope) {
+    if (expiries == 0 || !scope.inSync()) {
+      return this;
+    }
+    List<Live<Cell>> expired = new ArrayList<>();
+    for (Value key : schedule().dueBy(scope.cutoffMs(), Integer.MAX_VALUE)) {
+      Slot slot = Objects.requireNonNull(slot(key));
+      SlotExpiry expiry = SlotExpiry.of(slot);
+      slot.cells().stream().filter(cell -> expiry.covers(cell.write())).forEach(expired::add);
+    }
+    return expired.isEmpty() ? this : with(expired, List.of());
   }
 
   @Override
@@ -329,12 +384,12 @@ sealed class Cells extends Store<Cells> permits ListedCells {
     return Collections.disjoint(replicas, dots().replicas()) ? this : within(rest);
   }
 
-  /** A reset is not content, so its writer does not keep the CRDT from expiring. */
+  /** A reset or an expiry is not content, so its writer does not keep the CRDT from expiring. */
   @Override
   boolean hasContentOf(ReplicaId replica) {
     Iterator<Live<Cell>> cells = dots().within(new DotRange(replica, 1, Long.MAX_VALUE));
     while (cells.hasNext()) {
-      if (cells.next().write().kind() != Cell.Kind.RESET) {
+      if (cells.next().write().kind().isContent()) {
         return true;
       }
     }
@@ -358,7 +413,8 @@ sealed class Cells extends Store<Cells> permits ListedCells {
 
   @Override
   boolean isLive() {
-    return size() > resets;
+    CellIndex known = expiries == 0 ? null : merged().index;
+    return known == null ? size() > resets + expiries : known.slots().count() > 0;
   }
 
   @Override

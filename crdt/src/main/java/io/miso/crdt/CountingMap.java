@@ -1,5 +1,6 @@
 package io.miso.crdt;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -7,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A map in which each value behaves as a {@link CountingRegister}. A write wins over a concurrent removal of its key. Access to one key takes
  * O(log n) time. This is the type of a Redis hash.
+ *
+ * <p>A key can have its own expiry time. Queries and mutators see the keys as of the time of {@link #at}.
  */
 public final class CountingMap extends CellCrdt<CountingMap> {
 
@@ -62,9 +65,70 @@ public final class CountingMap extends CellCrdt<CountingMap> {
     return assignKey(replica, key, clock, value);
   }
 
-  /** See {@link CountingRegister#increment}. */
+  /** Like {@link #put}, but the key keeps its expiry time. */
+  public Mutation<CountingMap> putKeepingExpiry(
+      ReplicaId replica, long clock, long nowMs, Value key, Value value) {
+    long expiryMs = expiryMs(key);
+    Mutation<CountingMap> put = put(replica, clock, key, value);
+    if (expiryMs == Deadlines.NEVER) {
+      return put;
+    }
+    Mutation<CountingMap> expire = put.state().expire(replica, nowMs, key, expiryMs);
+    return new Mutation<>(expire.state(), put.delta().join(expire.delta()));
+  }
+
+  /** Like {@link #increment(ReplicaId, long, Value, Value)} at an unknown time, which is before any expiry time. */
   public Mutation<CountingMap> increment(ReplicaId replica, Value key, Value amount) {
-    return incrementKey(replica, key, amount);
+    return increment(replica, WriteTimes.UNKNOWN, key, amount);
+  }
+
+  /** See {@link CountingRegister#increment}. The key keeps its expiry time. The increment outlives one that is not after {@code nowMs}. */
+  public Mutation<CountingMap> increment(ReplicaId replica, long nowMs, Value key, Value amount) {
+    return incrementKey(replica, nowMs, key, amount);
+  }
+
+  /** Returns the expiry time of a key, or {@link Deadlines#NEVER} if it has none or is absent. */
+  public long expiryMs(Value key) {
+    Slot slot = store().hasExpiringFields() ? store().slot(key) : null;
+    return slot == null || slot.isExpired() || !slot.isVisible()
+        ? Deadlines.NEVER
+        : SlotExpiry.of(slot).timeMs();
+  }
+
+  /** Returns true if a key is absent because it has expired, and has not been purged. */
+  public boolean hasExpired(Value key) {
+    Slot slot = store().slot(key);
+    return slot != null && !slot.isVisible() && slot.expired(false).isVisible();
+  }
+
+  /**
+   * Replaces the expiry time of a key, unless the key is absent. Of concurrent times, the latest wins. A concurrent assignment that wins does not get
+   * this time, and a concurrently removed key stays removed.
+   *
+   * @param timeMs Unix time in milliseconds, at least 0; {@link Deadlines#NEVER} removes the expiry time
+   */
+  public Mutation<CountingMap> expire(ReplicaId replica, long nowMs, Value key, long timeMs) {
+    return edit(replica).expire(key, nowMs, timeMs).finish();
+  }
+
+  /** Returns true if a key has or had an expiry time. */
+  public boolean hasKeyExpiries() {
+    return store().hasExpiringFields();
+  }
+
+  /** Returns this state as a replica has it that has never received the expiry times of its keys. */
+  public CountingMap withoutKeyExpiries() {
+    if (!hasKeyExpiries()) {
+      return this;
+    }
+    List<Dot> expiries = new ArrayList<>();
+    forEachLive((dot, cell) -> {
+      if (cell.kind() == Cell.Kind.EXPIRY) {
+        expiries.add(dot);
+      }
+    });
+    CausalContext rest = context().minus(CausalContext.of(expiries));
+    return withContent(store().within(rest), rest);
   }
 
   /** Removes the writes to a key that this state has seen. */
@@ -75,6 +139,11 @@ public final class CountingMap extends CellCrdt<CountingMap> {
   @Override
   boolean accepts(Cell cell) {
     return CellEdit.isAssignmentOrAmount(cell);
+  }
+
+  @Override
+  boolean hasExpiringKeys() {
+    return true;
   }
 
   @Override

@@ -76,7 +76,7 @@ public final class CountingRegister extends CellCrdt<CountingRegister> {
    * @throws IllegalArgumentException if the amount is not a {@linkplain Amounts number}
    */
   public Mutation<CountingRegister> increment(ReplicaId replica, Value amount) {
-    return incrementKey(replica, KEY, amount);
+    return incrementKey(replica, WriteTimes.UNKNOWN, KEY, amount);
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.miso.crdt;
 
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -8,6 +10,11 @@ final class FieldQueue {
 
   /** The fields that are due at one time, by hash. */
   private record Slot(long key, Trie<Name> fields) implements Trie.Entry {
+    @Override
+    public int count() {
+      return fields.count();
+    }
+
     @Override
     public long sum() {
       return 0;
@@ -18,6 +25,11 @@ final class FieldQueue {
     @Override
     public Name at(long place, Trie<Name> beside) {
       return new Name(place, name, beside);
+    }
+
+    @Override
+    public int count() {
+      return 1 + others.count();
     }
 
     @Override
@@ -76,17 +88,37 @@ final class FieldQueue {
     return all.isEmpty() ? Deadlines.NEVER : all.iterator().next().key();
   }
 
+  /** Returns the earliest time after the given one, or {@link Deadlines#NEVER}. */
+  long firstAfter(long timeMs) {
+    Iterator<Slot> later = slots(timeMs, Deadlines.NEVER);
+    return later.hasNext() ? later.next().key() : Deadlines.NEVER;
+  }
+
+  /** Returns the number of fields that are due by the given time. */
+  int countUntil(long timeMs) {
+    return timeMs < 0 ? 0 : all.count(0, timeMs);
+  }
+
   /** Returns the fields that are due by the given time. */
   List<Field> until(long timeMs) {
-    if (timeMs < first()) {
-      return List.of();
-    }
+    return timeMs < first() ? List.of() : between(Long.MIN_VALUE, timeMs, Integer.MAX_VALUE);
+  }
+
+  /** Returns about the first {@code max} fields that are due after one time, and by another. */
+  List<Field> between(long afterMs, long untilMs, int max) {
     List<Field> fields = new ArrayList<>();
-    all.iterator(0, timeMs).forEachRemaining(slot -> {
-      for (Name first : slot.fields()) {
-        Collisions.forEach(first, each -> fields.add(each.name()));
+    for (Iterator<Slot> due = slots(afterMs, untilMs); due.hasNext() && fields.size() < max; ) {
+      Iterator<Name> names = due.next().fields().iterator();
+      while (names.hasNext() && fields.size() < max) {
+        Collisions.forEach(names.next(), each -> fields.add(each.name()));
       }
-    });
+    }
     return fields;
+  }
+
+  private Iterator<Slot> slots(long afterMs, long untilMs) {
+    return untilMs <= afterMs || untilMs < 0
+        ? Collections.emptyIterator()
+        : all.iterator(key(afterMs + 1), untilMs);
   }
 }

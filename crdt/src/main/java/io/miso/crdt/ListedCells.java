@@ -15,7 +15,7 @@ final class ListedCells extends Cells {
   private volatile Object content;
 
   private ListedCells(List<Live<Cell>> cells, CellTotals totals) {
-    super(Dots.empty(), totals.weight, totals.assignments, totals.resets, null);
+    super(Dots.empty(), totals.weight, totals.assignments, totals.resets, totals.expiries, null);
     this.size = cells.size();
     this.content = cells;
   }

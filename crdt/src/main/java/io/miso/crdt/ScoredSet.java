@@ -120,7 +120,7 @@ public final class ScoredSet extends CellCrdt<ScoredSet> {
       return put(replica, clock, member, sum);
     }
     Value exact = Amounts.of(new BigDecimal(sum).subtract(Amounts.exact(before)));
-    return incrementKey(replica, member, exact);
+    return incrementKey(replica, WriteTimes.UNKNOWN, member, exact);
   }
 
   /** Removes the writes to a member that this state has seen. */

@@ -1,5 +1,7 @@
 package io.miso.crdt;
 
+import java.util.function.Predicate;
+import java.util.Objects;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -10,19 +12,20 @@ import org.jspecify.annotations.Nullable;
  * @param key the hash of the name
  * @param first the cell with the lowest dot
  * @param several all cells in dot order; null if there is one, which spares most keys an object
+ * @param isExpired true if readers do not see the cells that the {@link SlotExpiry} covers
  */
 record Slot(
-    long key, Value name, Live<Cell> first, @Nullable List<Live<Cell>> several, Trie<Slot> others)
+    long key, Value name, Live<Cell> first, @Nullable List<Live<Cell>> several, boolean isExpired, Trie<Slot> others)
     implements Collisions.Entry<Slot> {
 
   /** @param cells in dot order; not empty */
   static Slot of(long key, Value name, List<Live<Cell>> cells) {
-    return new Slot(key, name, cells.get(0), cells.size() == 1 ? null : cells, Trie.empty());
+    return new Slot(key, name, cells.get(0), cells.size() == 1 ? null : cells, false, Trie.empty());
   }
 
   /** Returns the slot of a key with one cell. */
   static Slot of(long key, Live<Cell> only) {
-    return new Slot(key, only.write().key(), only, null, Trie.empty());
+    return new Slot(key, only.write().key(), only, null, false, Trie.empty());
   }
 
   /** Returns the cells in dot order. */
@@ -39,7 +42,7 @@ record Slot(
 
   @Override
   public Slot at(long place, Trie<Slot> beside) {
-    return new Slot(place, name, first, several, beside);
+    return new Slot(place, name, first, several, isExpired, beside);
   }
 
   @Override
@@ -54,12 +57,48 @@ record Slot(
   }
 
   boolean isVisible() {
-    return first.write().kind() != Cell.Kind.RESET || (several != null && hasContent(several));
+    if (isExpired) {
+      Slot rest = unexpired();
+      return rest != null && rest.isVisible();
+    }
+    return first.write().kind().isContent() || (several != null && hasContent(several));
+  }
+
+  /** Returns the same cells with another mark. */
+  Slot expired(boolean expired) {
+    return expired == isExpired ? this : new Slot(key, name, first, several, expired, others);
+  }
+
+  /** Returns the slot of the cells that have not expired, or null if there are none. */
+  @Nullable Slot unexpired() {
+    if (!isExpired) {
+      return this;
+    }
+    SlotExpiry expiry = SlotExpiry.of(this);
+    return without(expiry::covers);
+  }
+
+  /** Returns the slot of the other cells, or null if there are none. */
+  @Nullable Slot without(Predicate<Cell> removed) {
+    List<Live<Cell>> rest = cells().stream().filter(cell -> !removed.test(cell.write())).toList();
+    return rest.isEmpty() ? null : of(key, name, rest);
+  }
+
+  boolean hasExpiryCells() {
+    if (several == null) {
+      return first.write().kind() == Cell.Kind.EXPIRY;
+    }
+    for (int i = 0; i < several.size(); i++) {
+      if (several.get(i).write().kind() == Cell.Kind.EXPIRY) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static boolean hasContent(List<Live<Cell>> cells) {
     for (int i = 0; i < cells.size(); i++) {
-      if (cells.get(i).write().kind() != Cell.Kind.RESET) {
+      if (cells.get(i).write().kind().isContent()) {
         return true;
       }
     }
@@ -69,15 +108,26 @@ record Slot(
   /** Returns the assignment with the highest timestamp. The higher replica id breaks ties. */
   @Nullable
   Cell assignment() {
+    Live<Cell> latest = latestAssignment();
+    return latest == null ? null : latest.write();
+  }
+
+  /** Returns the dot of {@link #assignment}. */
+  @Nullable
+  Dot assignmentDot() {
+    Live<Cell> latest = latestAssignment();
+    return latest == null ? null : latest.dot();
+  }
+
+  private @Nullable Live<Cell> latestAssignment() {
     if (several == null) {
-      return first.write().kind() == Cell.Kind.ASSIGNMENT ? first.write() : null;
+      return first.write().kind() == Cell.Kind.ASSIGNMENT ? first : null;
     }
-    List<Live<Cell>> cells = cells();
-    Cell latest = null;
-    for (int i = 0; i < cells.size(); i++) {
-      Cell cell = cells.get(i).write();
-      if (cell.kind() == Cell.Kind.ASSIGNMENT
-          && (latest == null || cell.stamp() >= latest.stamp())) {
+    Live<Cell> latest = null;
+    for (int i = 0; i < several.size(); i++) {
+      Live<Cell> cell = several.get(i);
+      if (cell.write().kind() == Cell.Kind.ASSIGNMENT
+          && (latest == null || cell.write().stamp() >= latest.write().stamp())) {
         latest = cell;
       }
     }
@@ -106,9 +156,9 @@ record Slot(
     Dot dot = contribution.dot();
     for (int i = 0; i < cells.size(); i++) {
       Live<Cell> other = cells.get(i);
-      Dot target = other.write().target();
+      Dot target = other.write().cancelled();
       Dot includes = target == null ? other.dot() : target;
-      if (other.write().kind() != Cell.Kind.ASSIGNMENT
+      if ((target != null || other.write().kind() == Cell.Kind.CONTRIBUTION)
           && other.write().stamp() == contribution.write().stamp()
           && includes.replica().equals(dot.replica())
           && includes.sequence() >= dot.sequence() + (target == null ? 1 : 0)) {
@@ -155,6 +205,9 @@ record Slot(
 
   /** Returns the winning assignment plus the shares. An assignment that is not a number hides the shares. The slot must be visible. */
   Value value() {
+    if (isExpired) {
+      return Objects.requireNonNull(unexpired()).value();
+    }
     if (several == null) {
       return first.write().value();
     }

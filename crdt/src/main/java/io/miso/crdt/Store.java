@@ -83,6 +83,11 @@ abstract sealed class Store<T extends Store<T>>
     return Deadlines.NEVER;
   }
 
+  /** Like {@link #nextMs}, for a store that can answer for any time. */
+  long nextMsAfter(long timeMs) {
+    return nextMs();
+  }
+
   /** Returns the earliest time at which {@link #purged} removes something, or {@link Deadlines#NEVER}. */
   long purgeDueMs() {
     return Deadlines.NEVER;

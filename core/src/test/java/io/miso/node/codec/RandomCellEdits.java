@@ -1,5 +1,6 @@
 package io.miso.node.codec;
 
+import io.miso.crdt.Deadlines;
 import io.miso.crdt.AppendLog;
 import io.miso.crdt.CellBased;
 import io.miso.crdt.CountingMap;
@@ -65,10 +66,11 @@ public final class RandomCellEdits {
   }
 
   private Mutation<CountingMap> of(CountingMap map) {
-    return switch (random.nextInt(4)) {
+    return switch (random.nextInt(5)) {
       case 0 -> map.put(replica, clock, key, value);
       case 1 -> map.remove(replica, key);
-      default -> map.increment(replica, key, amount());
+      case 2 -> map.expire(replica, clock, key, random.nextBoolean() ? Deadlines.NEVER : clock + 1);
+      default -> map.increment(replica, clock, key, amount());
     };
   }
 

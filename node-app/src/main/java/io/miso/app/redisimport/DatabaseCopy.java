@@ -1,5 +1,6 @@
 package io.miso.app.redisimport;
 
+import java.util.LinkedHashMap;
 import io.miso.app.process.Stopwatch;
 import io.miso.app.redisclient.RedisConnection;
 import io.miso.app.redisclient.Replies;
@@ -24,11 +25,11 @@ final class DatabaseCopy {
   /** A larger key is read on its own, because the source buffers the replies to a whole pipeline. */
   private static final long MAX_PIPELINED_BYTES = 256 << 10;
 
+  /** The same limit for a hash whose page is held until the TTLs of its fields have arrived. */
+  private static final long MAX_HELD_BYTES = 16 << 10;
+
   private static final long MISSING = -2;
 
-  /** How Redis 7.4 and Valkey 9 count the hashes that have fields with a TTL. */
-  private static final Pattern EXPIRING_FIELDS =
-      Pattern.compile("(?:subexpiry|keys_with_volatile_items)=([0-9]+)");
 
   /** @param bytes the source's estimate of the key's size, or 0 if it gives none */
   private record Planned(SourceKey key, Paging paging, long bytes) {}
@@ -38,8 +39,11 @@ final class DatabaseCopy {
   private final KeySink writer;
   private final BiConsumer<SourceKey, String> deviations;
   private final int elementsPerPage;
-  private final boolean hasExpiringFields;
+  private final HashDetails hashes;
   private final boolean knowsExpiryTimes;
+
+  /** The pages of hashes that wait for the TTLs of their fields. */
+  private final Map<SourceKey, Request> held = new LinkedHashMap<>();
 
   /**
    * @param server the fields of the source's {@code INFO}; none if it refuses that command
@@ -56,22 +60,10 @@ final class DatabaseCopy {
     this.elementsPerPage = elementsPerPage;
     this.source = source;
     this.writer = writer;
-    this.hasExpiringFields = mayHaveExpiringFields(source, server);
+    this.hashes = new HashDetails(source, server);
     this.knowsExpiryTimes = source.call(Request.of("PEXPIRETIME", "")) instanceof Reply.Int;
   }
 
-  private static boolean mayHaveExpiringFields(RedisConnection source, Map<String, String> server) {
-    List<String> counts = EXPIRING_FIELDS
-        .matcher(String.join(" ", server.values()))
-        .results()
-        .map(match -> match.group(1))
-        .toList();
-    if (!counts.isEmpty() || NodeClient.isNode(server)) {
-      return counts.stream().anyMatch(count -> !count.equals("0"));
-    }
-    return !(source.call(Request.of("HPTTL", "", "FIELDS", 1, "")) instanceof Reply.Failure failure)
-        || failure.text().startsWith("NOPERM");
-  }
 
   /**
    * Copies all keys.
@@ -110,6 +102,9 @@ final class DatabaseCopy {
     for (byte[] name : names) {
       plan(name, source.receive(), source.receive(), source.receive()).ifPresent(keys::add);
     }
+    hashes.reportHidden(
+        keys.stream().filter(each -> each.paging() == Paging.HASH).map(Planned::key).toList(),
+        deviations);
     writer.begin(keys.stream().map(Planned::key).toList());
     copyPipelined(keys.stream().filter(each -> !needsCalls(each)).toList());
     keys.stream().filter(this::needsCalls).forEach(each -> copyRest(each, Paging.START));
@@ -140,9 +135,12 @@ final class DatabaseCopy {
 
   /** Returns true if the key is large, or copying it takes other requests than those for its pages. */
   private boolean needsCalls(Planned planned) {
-    return planned.bytes() > MAX_PIPELINED_BYTES
-        || planned.paging() == Paging.STREAM
-        || (planned.paging() == Paging.HASH && hasExpiringFields);
+    return planned.bytes() > (needsTtls(planned) ? MAX_HELD_BYTES : MAX_PIPELINED_BYTES)
+        || planned.paging() == Paging.STREAM;
+  }
+
+  private boolean needsTtls(Planned planned) {
+    return planned.paging() == Paging.HASH && hashes.areNeeded();
   }
 
   private void copyPipelined(List<Planned> keys) {
@@ -151,12 +149,15 @@ final class DatabaseCopy {
     List<Runnable> unfinished = new ArrayList<>();
     for (Planned each : keys) {
       String next = write(each, Paging.START, elementsPerPage, source.receive());
-      if (next == null) {
+      if (next == null && needsTtls(each)) {
+        unfinished.add(() -> writer.end(each.key()));
+      } else if (next == null) {
         writer.end(each.key());
       } else {
         unfinished.add(() -> copyRest(each, next));
       }
     }
+    writeHeld();
     unfinished.forEach(Runnable::run);
   }
 
@@ -168,6 +169,7 @@ final class DatabaseCopy {
     while (cursor != null && !key.hasFailed) {
       String next = write(
           planned, cursor, count, source.call(planned.paging().read(key.name, cursor, count)));
+      writeHeld();
       if (cursor.equals(next)) {
         count = Math.max(1, count / 8);
       }
@@ -201,7 +203,7 @@ final class DatabaseCopy {
     return elementsPerPage;
   }
 
-  /** Writes one page. Returns the cursor of the next, the same cursor if the page is too large, or null if the key is complete or has failed. */
+  /** Writes or holds one page. Returns the cursor of the next, the same cursor if the page is too large, or null if the key is complete or has failed. */
   private @Nullable String write(Planned planned, String cursor, int count, Reply reply) {
     SourceKey key = planned.key();
     try {
@@ -215,10 +217,11 @@ final class DatabaseCopy {
               "it has a value that is larger than the node accepts (miso.limits.value-bytes)");
         }
       }
-      if (planned.paging() == Paging.HASH && hasExpiringFields && !page.writes().isEmpty()) {
-        requirePermanentFields(key, Replies.array(Replies.array(reply).get(1)));
+      if (needsTtls(planned) && !page.writes().isEmpty()) {
+        held.put(key, page.writes().get(0));
+      } else {
+        writer.write(key, page.writes());
       }
-      writer.write(key, page.writes());
       return page.next();
     } catch (UnexpectedReplyException e) {
       writer.fail(key, e.reason());
@@ -226,13 +229,17 @@ final class DatabaseCopy {
     }
   }
 
-  private void requirePermanentFields(SourceKey key, List<Reply> fieldsAndValues) {
-    Request request = Request.of("HPTTL", key.name, "FIELDS", fieldsAndValues.size() / 2);
-    for (int i = 0; i < fieldsAndValues.size(); i += 2) {
-      request.add((Object) Replies.bytes(fieldsAndValues.get(i)));
-    }
-    if (Replies.array(source.call(request)).stream().anyMatch(ttl -> Replies.number(ttl) >= 0)) {
-      throw new UnexpectedReplyException("MISO has no TTLs for the fields of a hash");
-    }
+
+  /** Reads the TTLs for the held pages, and writes them. No other reply may be outstanding. */
+  private void writeHeld() {
+    held.values().forEach(hashes::request);
+    held.forEach((key, page) -> {
+      try {
+        writer.write(key, hashes.receive(page));
+      } catch (UnexpectedReplyException e) {
+        writer.fail(key, e.reason());
+      }
+    });
+    held.clear();
   }
 }

@@ -1,5 +1,7 @@
 package io.miso.app.redisimport;
 
+import io.miso.redis.rdb.ValueVisitor;
+import io.miso.redis.rdb.Dialect;
 import io.miso.app.export.RedisValue;
 import io.miso.app.redisclient.Replies.UnexpectedReplyException;
 import io.miso.app.redisclient.Request;
@@ -18,21 +20,26 @@ final class EncodedValue implements Closeable {
   private final List<FileSpool> spools = new ArrayList<>();
   private final RdbWriter writer;
   private final StreamParts stream;
+  private final Dialect dialect;
+  private final Consumer<String> deviations;
+  private boolean hasFieldTtls;
 
   /** A scan can repeat a member or field, and Redis refuses a file that does. */
   private final SeenNames seen = new SeenNames();
 
   /** @param deviations receives the reason if the encoded value differs from the original */
-  EncodedValue(Request firstCommand, Consumer<String> deviations) {
+  EncodedValue(Request firstCommand, Dialect dialect, Consumer<String> deviations) {
     type = switch (firstCommand.name()) {
       case "SET" -> RedisType.STRING;
       case "RPUSH" -> RedisType.LIST;
       case "SADD" -> RedisType.SET;
-      case "HSET" -> RedisType.HASH;
+      case "HSET", "HSETEX" -> RedisType.HASH;
       case "ZADD" -> RedisType.ZSET;
       default -> RedisType.STREAM;
     };
-    writer = RdbWriter.of(type, this::newSpool);
+    this.dialect = dialect;
+    this.deviations = deviations;
+    writer = RdbWriter.of(type, dialect, this::newSpool);
     stream = new StreamParts(writer, deviations);
   }
 
@@ -49,16 +56,25 @@ final class EncodedValue implements Closeable {
     switch (type) {
       case STRING, LIST -> arguments.forEach(string -> writer.element(List.of(string)));
       case SET -> arguments.forEach(member -> addOnce(List.of(member)));
-      case HASH -> addPairs(arguments, 0);
-      case ZSET -> addPairs(arguments, 1);
+      case HASH -> HashWrites.visit(command.name(), arguments, new Fields());
+      case ZSET -> addMembers(arguments);
       case STREAM -> stream.add(command.name(), arguments);
     }
   }
 
-  /** @param nameIndex the position of the field or member within a pair */
-  private void addPairs(List<byte[]> arguments, int nameIndex) {
-    for (int i = 0; i < arguments.size(); i += 2) {
-      addOnce(List.of(arguments.get(i + nameIndex), arguments.get(i + 1 - nameIndex)));
+  private final class Fields implements ValueVisitor {
+    @Override
+    public void field(byte[] name, byte[] value, long expiryMs) {
+      if (seen.add(name)) {
+        hasFieldTtls |= expiryMs != PERMANENT;
+        writer.field(name, value, expiryMs);
+      }
+    }
+  }
+
+  private void addMembers(List<byte[]> scoresAndMembers) {
+    for (int i = 0; i < scoresAndMembers.size(); i += 2) {
+      addOnce(List.of(scoresAndMembers.get(i + 1), scoresAndMembers.get(i)));
     }
   }
 
@@ -70,6 +86,9 @@ final class EncodedValue implements Closeable {
 
   /** Returns the complete value, or nothing if the key was deleted meanwhile. */
   Optional<RdbWriter> finish() {
+    if (hasFieldTtls && dialect == Dialect.PORTABLE) {
+      deviations.accept("its fields lack their TTLs. To keep them, add --dialect redis (7.4 or newer) or --dialect valkey (9 or newer)");
+    }
     return type != RedisType.STREAM || stream.finish() ? Optional.of(writer) : Optional.empty();
   }
 

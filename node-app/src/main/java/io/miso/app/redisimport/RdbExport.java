@@ -1,5 +1,6 @@
 package io.miso.app.redisimport;
 
+import io.miso.redis.rdb.Dialect;
 import io.miso.app.connection.NodeConnection;
 import io.miso.app.redisclient.Replies;
 import io.miso.app.redisclient.Replies.UnexpectedReplyException;
@@ -50,8 +51,8 @@ public final class RdbExport implements Closeable {
    *
    * @throws UserFailure if the node refuses to list its keys or libraries
    */
-  public Result writeTo(OutputStream target) throws IOException {
-    RdbFileWriter file = new RdbFileWriter(target);
+  public Result writeTo(OutputStream target, Dialect dialect) throws IOException {
+    RdbFileWriter file = new RdbFileWriter(target, dialect);
     try {
       long libraries = writeLibraries(file);
       long keys = 0;

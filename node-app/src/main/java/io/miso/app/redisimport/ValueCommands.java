@@ -1,5 +1,6 @@
 package io.miso.app.redisimport;
 
+import io.miso.app.process.Stopwatch;
 import io.miso.app.redisclient.Request;
 import io.miso.redis.keyspace.RedisType;
 import io.miso.redis.rdb.StreamValue;
@@ -22,6 +23,7 @@ final class ValueCommands implements ValueVisitor {
   private final KeyBatch batch;
   private final Consumer<String> deviations;
   private final List<Request> page = new ArrayList<>();
+  private final HashWrites fields;
   private long weight;
   private boolean hasEntries;
 
@@ -33,6 +35,7 @@ final class ValueCommands implements ValueVisitor {
       SourceKey key, @Nullable RedisType type, KeyBatch batch, Consumer<String> deviations) {
     this.key = key;
     this.type = type;
+    this.fields = new HashWrites(key.name);
     this.batch = batch;
     this.deviations = deviations;
   }
@@ -52,10 +55,17 @@ final class ValueCommands implements ValueVisitor {
       case STRING -> "SET";
       case LIST -> "RPUSH";
       case SET -> "SADD";
-      case HASH -> "HSET";
       case ZSET -> "ZADD";
-      case STREAM -> throw new IllegalStateException("a stream has entries, not elements");
+      case HASH, STREAM -> throw new IllegalStateException("a " + type.label() + " has no elements");
     };
+  }
+
+  @Override
+  public void field(byte[] name, byte[] value, long expiryMs) {
+    if (expiryMs == PERMANENT || expiryMs > Stopwatch.now().toEpochMilli()) {
+      fields.add(name, value, expiryMs);
+      count(List.of(name, value));
+    }
   }
 
   @Override
@@ -117,6 +127,7 @@ final class ValueCommands implements ValueVisitor {
   }
 
   private void endPage() {
+    page.addAll(fields.take());
     batch.write(key, List.copyOf(page));
     page.clear();
     weight = 0;

@@ -1,5 +1,8 @@
 package io.miso.app.transfer;
 
+import java.util.Objects;
+import java.util.Map;
+import io.miso.redis.rdb.Dialect;
 import io.miso.app.connection.NodeConnection;
 import io.miso.app.connection.NodeOption;
 import io.miso.app.export.ExportTarget;
@@ -37,6 +40,7 @@ import picocli.CommandLine.Parameters;
 public final class ExportCommand implements Callable<Integer> {
   private static final String JSON_LINES = "jsonl";
   private static final String RDB = "rdb";
+  private static final Map<String, Dialect> DIALECTS = Map.of("redis", Dialect.REDIS, "valkey", Dialect.VALKEY);
 
   /** @param content what was written, such as "3 CRDTs" */
   private record Outcome(String content, boolean isEmpty, boolean isComplete) {}
@@ -56,6 +60,12 @@ public final class ExportCommand implements Callable<Integer> {
       paramLabel = "FORMAT",
       description = JSON_LINES + " or " + RDB + ". Default: ${DEFAULT-VALUE}.")
   private String format = JSON_LINES;
+
+  @Option(
+      names = "--dialect",
+      paramLabel = "SERVER",
+      description = "With --format rdb, also export the TTLs of hash fields, in a file that only this server loads: redis (7.4 or newer) or valkey (9 or newer).")
+  private @Nullable String dialect;
 
   @Option(names = "--redis", paramLabel = "URL", description = NodePort.DESCRIPTION)
   private @Nullable String redisPort;
@@ -119,6 +129,9 @@ public final class ExportCommand implements Callable<Integer> {
     if (!format.equals(JSON_LINES) && !format.equals(RDB)) {
       throw new Misuse("--format must be " + JSON_LINES + " or " + RDB + ", not '" + format + "'");
     }
+    if (dialect != null && !(format.equals(RDB) && DIALECTS.containsKey(dialect))) {
+      throw new Misuse("--dialect must be redis or valkey, and requires --format rdb");
+    }
     if (format.equals(RDB) && functions.size() > 1) {
       throw new Misuse("an RDB file holds one function; export each to its own file");
     }
@@ -154,7 +167,7 @@ public final class ExportCommand implements Callable<Integer> {
     String named = functions.isEmpty() ? "" : functions.get(0);
     try (RdbExport export = new RdbExport(port, connection, named, progress)) {
       inventory.warning(export.function(), connection.address()).ifPresent(progress::note);
-      RdbExport.Result result = export.writeTo(target.stream());
+      RdbExport.Result result = export.writeTo(target.stream(), dialect == null ? Dialect.PORTABLE : Objects.requireNonNull(DIALECTS.get(dialect)));
       boolean isEmpty = result.keys() + result.libraries() == 0;
       boolean isMissing = isEmpty && result.isComplete() && !named.isEmpty();
       if (isMissing) {

@@ -1,5 +1,6 @@
 package io.miso.app.redisimport;
 
+import io.miso.redis.rdb.Dialect;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -56,10 +57,14 @@ final class RdbTransferTest {
   }
 
   private byte[] export(String function, boolean isComplete) throws IOException {
+    return export(function, Dialect.PORTABLE, isComplete);
+  }
+
+  private byte[] export(String function, Dialect dialect, boolean isComplete) throws IOException {
     notes.reset();
     ByteArrayOutputStream file = new ByteArrayOutputStream();
     try (RdbExport export = new RdbExport(NodePort.REPORTED, connection, function, progress)) {
-      assertThat(export.writeTo(file).isComplete()).as("%s", notes).isEqualTo(isComplete);
+      assertThat(export.writeTo(file, dialect).isComplete()).as("%s", notes).isEqualTo(isComplete);
     }
     return file.toByteArray();
   }
@@ -83,7 +88,7 @@ final class RdbTransferTest {
   }
 
   private static void addString(RdbFileWriter file, int database, String key, long expiryMs) {
-    RdbWriter value = RdbWriter.of(RedisType.STRING, Spool::inMemory);
+    RdbWriter value = RdbWriter.of(RedisType.STRING, Dialect.PORTABLE, Spool::inMemory);
     value.element(List.of(new byte[] {'v'}));
     file.key(database, key.getBytes(UTF_8), expiryMs, value);
   }
@@ -143,9 +148,24 @@ final class RdbTransferTest {
   }
 
   @Test
+  void ttlsOfFields_surviveARoundTripInEitherDialect_andAreNamedOtherwise() throws IOException {
+    RedisNode.Client from = node.client("timed");
+    run(from, "HSET h a 1 b 2 c 3", "HPEXPIREAT h 4000000000000 FIELDS 1 b", "HSET plain a 1");
+
+    for (Dialect dialect : List.of(Dialect.REDIS, Dialect.VALKEY)) {
+      load(export("timed", dialect, true), "timed-copy");
+      RedisNode.Client to = node.client("timed-copy");
+      Stream.of("HGETALL h", "HPEXPIRETIME h FIELDS 3 a b c", "HGETALL plain")
+          .forEach(query -> assertThat(call(to, query)).as(query).isEqualTo(call(from, query)));
+    }
+    export("timed", false);
+    assertThat(notes.toString(UTF_8)).contains("'h'", "lack their TTLs").doesNotContain("plain");
+  }
+
+  @Test
   void truncatedFile_changesNothing() {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    RdbFileWriter file = new RdbFileWriter(bytes);
+    RdbFileWriter file = new RdbFileWriter(bytes, Dialect.PORTABLE);
     IntStream.range(0, 500).forEach(i -> addString(file, 0, "k" + i, FileVisitor.NO_EXPIRY));
     file.finish();
 
@@ -158,7 +178,7 @@ final class RdbTransferTest {
   @Test
   void expiredKeyAndHighDatabase_areNamed_andTheRestIsImported() {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    RdbFileWriter file = new RdbFileWriter(bytes);
+    RdbFileWriter file = new RdbFileWriter(bytes, Dialect.PORTABLE);
     addString(file, 0, "expired", 1);
     addString(file, 16, "high", FileVisitor.NO_EXPIRY);
     addString(file, 1, "kept", FileVisitor.NO_EXPIRY);
@@ -190,7 +210,7 @@ final class RdbTransferTest {
   @Test
   void memberThatAScanRepeats_isWrittenOnce() throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    RdbFileWriter file = new RdbFileWriter(bytes);
+    RdbFileWriter file = new RdbFileWriter(bytes, Dialect.PORTABLE);
     SourceKey key = new SourceKey(new byte[] {'k'}, SourceKey.NO_EXPIRY, false);
     try (RdbSink sink = new RdbSink(file, 0, Long.MAX_VALUE, progress::note)) {
       sink.write(key, List.of(Request.of("SADD", "k", "a", "b")));

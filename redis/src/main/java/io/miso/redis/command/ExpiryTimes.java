@@ -1,5 +1,6 @@
 package io.miso.redis.command;
 
+import io.miso.redis.resp.Reply;
 import io.miso.redis.keyspace.Database;
 import io.miso.redis.keyspace.Key;
 import io.miso.redis.resp.RedisException;
@@ -27,6 +28,16 @@ public final class ExpiryTimes {
 
   public static RedisException invalid(Call call) {
     return new RedisException("ERR invalid expire time in '" + call.command().name() + "' command");
+  }
+
+  /** Returns an expiry time in the unit that a command reports, or -1 for {@link Database#NEVER}. */
+  public static Reply reply(Call call, long timeMs, boolean isMilliseconds, boolean isAbsolute) {
+    if (timeMs == Database.NEVER) {
+      return Reply.of(-1);
+    }
+    long ms = isAbsolute ? timeMs : timeMs - call.db().nowMs();
+    return Reply.of(
+        isMilliseconds ? ms : Long.divideUnsigned(ms + MS_PER_SECOND / 2, MS_PER_SECOND));
   }
 
   /** Sets the expiry time of a key that exists, or deletes the key if the time has passed, and raises the event. */

@@ -29,8 +29,9 @@ import org.jspecify.annotations.Nullable;
 /** The commands for hashes. */
 public final class HashCommands {
 
-  private static final String ASSIGNS =
+  static final String ASSIGNS =
       "Each field merges on its own, like a string: the latest assignment wins, and survives a concurrent removal.";
+  static final String REMOVES = "Removes the writes that this node has seen. A concurrent write to the field survives.";
   private static final String ADDS = "Concurrent increments of a field add up.";
 
   private HashCommands() {}
@@ -39,13 +40,15 @@ public final class HashCommands {
     CommandTable.Group group = table.group("hash");
     registerReads(group);
     registerWrites(group);
+    FieldExpiry.register(group);
+    FieldAccess.register(group);
   }
 
   private static void registerReads(CommandTable.Group group) {
     group.read(
         "hget", 3, FIRST, call -> Values.reply(field(call)), "Returns the value of a field.", FAST);
     group.read(
-        "hmget", -3, FIRST, HashCommands::getMany, "Returns the values of several fields.", FAST);
+        "hmget", -3, FIRST, call -> values(call, hash(call), 2), "Returns the values of several fields.", FAST);
     group.read(
         "hexists",
         3,
@@ -110,7 +113,7 @@ public final class HashCommands {
         FIRST,
         HashCommands::delete,
         "Removes fields.",
-        "Removes the writes that this node has seen. A concurrent write to the field survives.",
+        REMOVES,
         FAST);
     group.write(
         "hincrby",
@@ -142,12 +145,12 @@ public final class HashCommands {
     return hash(call).get(call.arg(2));
   }
 
-  private static Reply getMany(Call call) {
-    HashValue hash = hash(call);
+  /** Returns the values of the fields from a position on. */
+  static Reply values(Call call, HashValue hash, int from) {
     // A field that is repeated shares its bytes, so the reply is no larger than the hash.
     Map<String, Reply> known = new HashMap<>();
-    List<Reply> values = new ArrayList<>(call.size() - 2);
-    for (int i = 2; i < call.size(); i++) {
+    List<Reply> values = new ArrayList<>(call.size() - from);
+    for (int i = from; i < call.size(); i++) {
       byte[] field = call.arg(i);
       values.add(known.computeIfAbsent(call.text(i), name -> Values.reply(hash.get(field))));
     }
@@ -232,10 +235,7 @@ public final class HashCommands {
       removed += hash.remove(call.arg(i)) ? 1 : 0;
     }
     if (removed > 0) {
-      call.notify(EventClass.HASH, "hdel", key);
-      if (!call.db().exists(key)) {
-        call.notify(EventClass.GENERIC, "del", key);
-      }
+      call.notifyRemoval(EventClass.HASH, "hdel", key);
     }
     return Reply.of(removed);
   }

@@ -42,15 +42,36 @@ public sealed interface HashValue permits RedisHash, MapHash {
 
   ScanPage<Entry> scan(ScanOptions options);
 
-  /** Assigns a field. Returns true if the field is new. */
+  /** Returns the number of keys that an SDK's map has in addition to the fields. */
+  int hiddenSize();
+
+  /** Returns the expiry time of a field, or {@link Database#NEVER} if it has no TTL or does not exist. */
+  long expiryMs(byte[] field);
+
+  /** Sets the expiry time of a field that exists. The time must not have passed; {@link Database#NEVER} removes the TTL. */
+  void expireAt(byte[] field, long timeMs);
+
+  /** Assigns a field, and removes its TTL. Returns true if the field is new. */
   boolean put(byte[] field, Value value);
+
+  /** Assigns a field, and sets its expiry time. A time that has passed removes the field. */
+  default void put(byte[] field, Value value, long expiryMs, long nowMs) {
+    if (expiryMs <= nowMs) {
+      remove(field);
+      return;
+    }
+    put(field, value);
+    if (expiryMs != Database.NEVER) {
+      expireAt(field, expiryMs);
+    }
+  }
 
   /** Removes a field. Returns true if it existed. */
   boolean remove(byte[] field);
 
-  /** Adds to a field that is absent or an integer. */
+  /** Adds to a field that is absent or an integer. The field keeps its TTL. */
   void add(byte[] field, long amount);
 
-  /** Makes a field that is absent or a number show the result of a sum. */
+  /** Makes a field that is absent or a number show the result of a sum. The field keeps its TTL. */
   void add(byte[] field, Increments.FloatSum sum);
 }

@@ -81,7 +81,32 @@ final class MapHash implements HashValue {
   }
 
   @Override
+  public int hiddenSize() {
+    return Math.max(0, map.size() - size());
+  }
+
+  @Override
+  public long expiryMs(byte[] field) {
+    List<Field> fields = fieldsOf(field);
+    return fields.isEmpty() ? Database.NEVER : map.endMs(fields.get(0));
+  }
+
+  @Override
+  public void expireAt(byte[] field, long timeMs) {
+    fieldsOf(field)
+        .forEach(each -> update(new Update.MapUpdate(each, new Update.Expire(timeMs, false))));
+  }
+
+  @Override
   public boolean put(byte[] field, Value value) {
+    boolean isNew = assign(field, value);
+    if (expiryMs(field) != Database.NEVER) {
+      expireAt(field, Database.NEVER);
+    }
+    return isNew;
+  }
+
+  private boolean assign(byte[] field, Value value) {
     List<Field> fields = fieldsOf(field);
     Field register =
         new Field(fields.isEmpty() ? Values.of(field) : fields.get(0).key(), CrdtType.LWW_REGISTER);
@@ -130,7 +155,7 @@ final class MapHash implements HashValue {
   private void assignSum(byte[] field, Value sum) {
     byte[] bytes = Values.bytes(sum);
     Value number = get(field) instanceof Value.Text ? null : Values.number(bytes);
-    put(field, number == null ? Values.of(bytes) : number);
+    assign(field, number == null ? Values.of(bytes) : number);
   }
 
   private void update(Update update) {

@@ -54,6 +54,22 @@ final class RedisHash implements HashValue {
   }
 
   @Override
+  public int hiddenSize() {
+    return 0;
+  }
+
+  @Override
+  public long expiryMs(byte[] field) {
+    return map.expiryMs(Values.of(field));
+  }
+
+  @Override
+  public void expireAt(byte[] field, long timeMs) {
+    Value name = Values.of(field);
+    map = db.editCurrent(key, map, (state, writer) -> state.expire(writer, db.nowMs(), name, timeMs));
+  }
+
+  @Override
   public boolean put(byte[] field, Value value) {
     int before = size();
     Value name = Values.of(field);
@@ -79,13 +95,13 @@ final class RedisHash implements HashValue {
   @Override
   public void add(byte[] field, Increments.FloatSum sum) {
     if (sum.amount() == null) {
-      put(field, sum.result());
+      put(field, sum.result(), expiryMs(field), db.nowMs());
     } else {
       increment(Values.of(field), sum.amount());
     }
   }
 
   private void increment(Value name, Value amount) {
-    map = db.editCurrent(key, map, (state, writer) -> state.increment(writer, name, amount));
+    map = db.editCurrent(key, map, (state, writer) -> state.increment(writer, db.nowMs(), name, amount));
   }
 }

@@ -1,5 +1,7 @@
 package io.miso.redis.keys;
 
+import io.miso.redis.rdb.ValueVisitor;
+import io.miso.redis.hashes.HashValue;
 import io.miso.crdt.AppendLog;
 import io.miso.crdt.CountingMap;
 import io.miso.crdt.Crdt;
@@ -80,15 +82,19 @@ final class Dumps {
       case STRING -> value(type, Stream.ofNullable(Strings.valueOrNull(state)), reserve);
       case LIST -> value(type, ((ElementList) state).elements().stream(), reserve);
       case SET -> value(type, SetValue.of(db, key).members().stream(), reserve);
-      case HASH -> value(type, fields(db, key, state), reserve);
+      case HASH -> hash(Snapshot.completeHash(db, key), reserve);
       case ZSET -> value(type, scoredMembers((ScoredSet) state), reserve);
       case STREAM -> new RdbValue(StreamDumps.read((AppendLog) state, reserve));
     };
   }
 
-  private static Stream<Value> fields(Database db, Key key, Crdt<?> state) {
-    return Snapshot.completeHash(db, key, state).entries().stream()
-        .flatMap(entry -> Stream.of(entry.key(), entry.value()));
+  private static RdbValue hash(HashValue hash, LongConsumer reserve) {
+    List<CountingMap.Entry> entries = hash.entries();
+    Stream<Value> fields = entries.stream().flatMap(entry -> Stream.of(entry.key(), entry.value()));
+    List<Long> expiriesMs = entries.stream()
+        .map(entry -> hash.expiryMs(Values.bytes(entry.key())))
+        .toList();
+    return value(RedisType.HASH, fields, reserve).withFieldExpiries(expiriesMs);
   }
 
   private static Stream<Value> scoredMembers(ScoredSet set) {
@@ -160,7 +166,7 @@ final class Dumps {
       case STRING -> Strings.create(db, key, items.get(0));
       case LIST -> Snapshot.writeList(db, key, items);
       case SET -> SetValue.create(db, key, items);
-      case HASH -> Snapshot.writeHash(db, key, pairs(items, CountingMap.Entry::new));
+      case HASH -> writeHash(db, key, value);
       case ZSET ->
         Snapshot.writeSortedSet(
             db,
@@ -171,6 +177,16 @@ final class Dumps {
                     new ScoredSet.Scored(member, Numbers.parseDouble(Values.bytes(score)))));
       case STREAM -> StreamDumps.write(db, key, Objects.requireNonNull(value.stream()));
     }
+  }
+
+  private static void writeHash(Database db, Key key, RdbValue value) {
+    HashValue hash = HashValue.of(db, key);
+    value.visit(new ValueVisitor() {
+      @Override
+      public void field(byte[] name, byte[] content, long expiryMs) {
+        hash.put(name, Values.of(content), expiryMs, db.nowMs());
+      }
+    });
   }
 
   private static <T> List<T> pairs(List<Value> items, BiFunction<Value, Value, T> pair) {

@@ -1,5 +1,6 @@
 package io.miso.redis.keys;
 
+import io.miso.crdt.ORMap;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.ElementList;
 import io.miso.crdt.ScoredSet;
@@ -42,6 +43,11 @@ final class ObjectCommands {
         "idletime",
         (call, state) -> Reply.ZERO,
         "Returns 0, because access times are not tracked.");
+    add(
+        group,
+        "hidden",
+        (call, state) -> Reply.of(state instanceof ORMap ? HashValue.of(call.db(), call.key(2)).hiddenSize() : 0),
+        "Returns the number of keys in an SDK's map that its hash does not show. This is an extension of MISO.");
     add(
         group,
         "freq",

@@ -42,8 +42,8 @@ record Snapshot(int size, long expiryMs, BiConsumer<Database, Key> content) {
     return switch (RedisType.of(state.type())) {
       case STRING -> new Snapshot(1, expiryMs, string(state));
       case HASH -> {
-        HashValue hash = completeHash(db, key, state);
-        yield new Snapshot(hash.size(), expiryMs, (to, at) -> writeHash(to, at, hash.entries()));
+        HashValue hash = completeHash(db, key);
+        yield new Snapshot(hash.size(), expiryMs, (to, at) -> copyHash(to, at, hash));
       }
       case SET -> {
         SetValue set = SetValue.of(db, key);
@@ -66,9 +66,9 @@ record Snapshot(int size, long expiryMs, BiConsumer<Database, Key> content) {
   }
 
   /** Returns the hash under a key, or throws if it is an SDK's map with more content. */
-  static HashValue completeHash(Database db, Key key, Crdt<?> state) {
+  static HashValue completeHash(Database db, Key key) {
     HashValue hash = HashValue.of(db, key);
-    if (state instanceof ORMap map && map.size() > hash.size()) {
+    if (hash.hiddenSize() > 0) {
       throw new RedisException("ERR cannot copy a map with fields that a hash does not show");
     }
     return hash;
@@ -90,9 +90,12 @@ record Snapshot(int size, long expiryMs, BiConsumer<Database, Key> content) {
     return (to, at) -> Strings.create(to, at, Values.normalized(value));
   }
 
-  static void writeHash(Database db, Key key, List<CountingMap.Entry> entries) {
+  private static void copyHash(Database db, Key key, HashValue source) {
     HashValue hash = HashValue.of(db, key);
-    entries.forEach(entry -> hash.put(Values.bytes(entry.key()), Values.normalized(entry.value())));
+    for (CountingMap.Entry entry : source.entries()) {
+      byte[] field = Values.bytes(entry.key());
+      hash.put(field, Values.normalized(entry.value()), source.expiryMs(field), db.nowMs());
+    }
   }
 
   static void writeList(Database db, Key key, List<Value> elements) {

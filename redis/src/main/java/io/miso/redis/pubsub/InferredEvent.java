@@ -1,5 +1,10 @@
 package io.miso.redis.pubsub;
 
+import java.util.Comparator;
+import java.util.TreeSet;
+import java.util.Set;
+import io.miso.crdt.Value;
+import io.miso.crdt.CountingMap;
 import io.miso.crdt.AppendLog;
 import io.miso.crdt.CellBased;
 import io.miso.crdt.Crdt;
@@ -13,8 +18,15 @@ import java.util.List;
 
 /** A keyspace event for a change that no local command made. Peers send states and not commands, so the event's name follows from the two states. */
 record InferredEvent(EventClass type, String name) {
+
+  private static final List<String> FIELD_EVENTS = List.of("hexpired", "hdel", "hset", "hexpire", "hpersist");
+
   static List<InferredEvent> between(
       Published before, Published after, DatabaseListener.Cause cause) {
+    if (!after.isLive() && before.isLive() && endsByFieldExpiry(before.shown(), after.shown())) {
+      return List.of(
+          new InferredEvent(EventClass.HASH, "hexpired"), new InferredEvent(EventClass.GENERIC, "del"));
+    }
     if (!after.isLive()) {
       // A peer's deadline may have passed when it arrives. Unlike a deletion, it only hides the
       // content.
@@ -35,6 +47,8 @@ record InferredEvent(EventClass type, String name) {
         now.withMetadata(earlier.deadlines(), earlier.writeTimes()).digest() != earlier.digest();
     if (isWritten && now instanceof AppendLog log) {
       events.addAll(ofStream(earlier instanceof AppendLog old ? old : AppendLog.empty(), log));
+    } else if (now instanceof CountingMap hash && (hash.hasKeyExpiries() || hasKeyExpiries(earlier))) {
+      events.addAll(ofFields(earlier instanceof CountingMap old ? old : CountingMap.empty(), hash));
     } else if (isWritten) {
       events.add(ofContent(earlier, now));
     }
@@ -63,6 +77,39 @@ record InferredEvent(EventClass type, String name) {
     return names.stream()
         .map(name -> new InferredEvent(EventClass.STREAM, name))
         .toList();
+  }
+
+  private static boolean hasKeyExpiries(Crdt<?> state) {
+    return state instanceof CountingMap hash && hash.hasKeyExpiries();
+  }
+
+  private static boolean endsByFieldExpiry(Crdt<?> before, Crdt<?> after) {
+    return before instanceof CountingMap old
+        && after instanceof CountingMap hash
+        && hash.hasKeyExpiries()
+        && old.size() > 0
+        && hash.hasExpired(old.entryAt(0).key());
+  }
+
+  /** Compares the fields, because a TTL changes the hash without a write, and a purge changes only its state. */
+  private static List<InferredEvent> ofFields(CountingMap before, CountingMap after) {
+    Set<String> names = new TreeSet<>(Comparator.comparing(FIELD_EVENTS::indexOf));
+    after.forEachChangedKey(before, field -> {
+      Value old = before.get(field);
+      Value value = after.get(field);
+      if (value == null && old != null) {
+        names.add(after.hasExpired(field) ? "hexpired" : "hdel");
+      } else if (value != null && !value.equals(old)) {
+        names.add("hset");
+      }
+      long expiryMs = after.expiryMs(field);
+      if (expiryMs != before.expiryMs(field) && expiryMs != Deadlines.NEVER) {
+        names.add("hexpire");
+      } else if (expiryMs != before.expiryMs(field) && value != null && value.equals(old)) {
+        names.add("hpersist");
+      }
+    });
+    return names.stream().map(name -> new InferredEvent(EventClass.HASH, name)).toList();
   }
 
   private static InferredEvent ofContent(Crdt<?> before, Crdt<?> after) {

@@ -8,10 +8,18 @@ final class Format {
   static final String VALKEY_MAGIC = "VALKEY";
   static final int HEADER_BYTES = 9;
 
-  // The versions that Redis 5, Redis 7.0 and Valkey 9.0 write.
+  // The versions that Redis 5, 7.0 and 7.4, and Valkey 9.0 write.
   static final int REDIS_5 = 9;
   static final int REDIS_7 = 10;
+  static final int REDIS_7_4 = 12;
   static final int VALKEY_9 = 80;
+
+  // What a hash with TTLs stores for a field that has none.
+  static final long REDIS_NO_TTL = 0;
+  static final long VALKEY_NO_TTL = -1;
+
+  /** The latest expiry time that Redis accepts for a field. */
+  static final long REDIS_MAX_FIELD_EXPIRY_MS = (1L << 46) - 1;
 
   // The first byte of a file's record, unless the record is a key.
   static final int REDIS_KEY_METADATA = 243;

@@ -5,18 +5,23 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.zip.CheckedOutputStream;
 
-/** Encodes an RDB file that Redis 7.0 and later and Valkey load. If the target fails, methods throw an {@code UncheckedIOException}. */
+/** Encodes an RDB file for the servers of a {@link Dialect}. If the target fails, methods throw an {@code UncheckedIOException}. */
 public final class RdbFileWriter {
 
   private final Crc64 crc = new Crc64();
   private final Output out;
+  private final Dialect dialect;
   private int selected = -1;
 
   /** Writes the header. The target should be buffered. */
-  public RdbFileWriter(OutputStream target) {
+  public RdbFileWriter(OutputStream target, Dialect dialect) {
+    this.dialect = dialect;
     out = new Output(new CheckedOutputStream(target, crc));
-    String header = String.format(Locale.ROOT, "%s%04d", Format.REDIS_MAGIC, Format.REDIS_7);
-    out.put(header.getBytes(StandardCharsets.US_ASCII));
+    out.put(dialect.header().getBytes(StandardCharsets.US_ASCII));
+  }
+
+  public Dialect dialect() {
+    return dialect;
   }
 
   /** Writes the source of a Lua library. */
@@ -41,7 +46,7 @@ public final class RdbFileWriter {
       out.put(Format.EXPIRY_MS);
       out.littleEndian(expiryMs, Long.BYTES);
     }
-    out.put(value.encoding.code);
+    out.put(value.encoding().code);
     out.string(name);
     value.writeTo(out);
   }

@@ -11,9 +11,6 @@ import org.jspecify.annotations.Nullable;
 /** Decodes one value. It holds one string or one compact sequence at a time. */
 final class RdbReader {
 
-  private static final String FIELD_TTLS = "MISO has no TTLs for the fields of a hash";
-  private static final long REDIS_NO_TTL = 0;
-  private static final long VALKEY_NO_TTL = -1;
 
   private final Input in;
   private final LongPredicate fits;
@@ -30,7 +27,7 @@ final class RdbReader {
     switch (encoding) {
       case STRING -> element(string());
       case LIST, SET -> in.repeat(() -> element(string()));
-      case HASH -> in.repeat(() -> field(string(), string()));
+      case HASH -> in.repeat(() -> visitor.field(string(), string(), ValueVisitor.PERMANENT));
       case SORTED_SET -> in.repeat(() -> member(string(), score()));
       case INTEGER_SET -> readIntegerSet();
       case SET_LISTPACK -> unpack(Listpack::new, this::element);
@@ -86,32 +83,37 @@ final class RdbReader {
   }
 
   private void readValkeyField() {
-    field(string(), string());
-    requirePermanent(in.signed(Long.BYTES) == VALKEY_NO_TTL);
+    visitor.field(string(), string(), expiryTime(in.signed(Long.BYTES), Format.VALKEY_NO_TTL, 0));
   }
 
-  /** Both encodings of Redis start with the earliest expiry time. */
+  /** Both encodings of Redis start with the earliest expiry time. Here, a field has its distance from that time, plus one. */
   private void readHashWithTtls() {
-    in.skip(Long.BYTES);
+    long earliestMs = in.signed(Long.BYTES);
     in.repeat(() -> {
-      requirePermanent(in.number() == REDIS_NO_TTL);
-      field(string(), string());
+      long expiryMs = expiryTime(in.number(), Format.REDIS_NO_TTL, earliestMs - 1);
+      visitor.field(string(), string(), expiryMs);
     });
   }
 
   private void readListpackWithTtls() {
     in.skip(Long.BYTES);
-    unpack(Listpack::new, packed -> {
-      field(packed);
-      requirePermanent(packed.nextNumber() == REDIS_NO_TTL);
-    });
+    unpack(
+        Listpack::new,
+        packed -> visitor.field(
+            packed.next(), packed.next(), expiryTime(packed.nextNumber(), Format.REDIS_NO_TTL, 0)));
   }
 
-  private void requirePermanent(boolean isPermanent) {
-    if (!isPermanent) {
-      visitor.unsupported(FIELD_TTLS);
+  /** @param none the stored number of a field without a TTL */
+  private static long expiryTime(long stored, long none, long baseMs) {
+    if (stored == none) {
+      return ValueVisitor.PERMANENT;
     }
+    if (stored < 0 || baseMs + stored < 0) {
+      throw RdbException.damaged("a field's expiry time is out of range");
+    }
+    return Math.min(baseMs + stored, ValueVisitor.PERMANENT - 1);
   }
+
 
   /** Reads a compact sequence, and repeats a step until that has consumed it. */
   private void unpack(Function<byte[], PackedStrings> format, Consumer<PackedStrings> step) {
@@ -133,12 +135,9 @@ final class RdbReader {
   }
 
   private void field(PackedStrings packed) {
-    field(packed.next(), packed.next());
+    visitor.field(packed.next(), packed.next(), ValueVisitor.PERMANENT);
   }
 
-  private void field(byte[] name, byte[] value) {
-    visitor.element(List.of(name, value));
-  }
 
   private void member(PackedStrings packed) {
     member(packed.next(), packed.next());

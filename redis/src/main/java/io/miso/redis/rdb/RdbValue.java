@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param items a string, the elements of a list or set, or alternating names and values of a hash or sorted set; scores are decimal text
  * @param stream null unless the value is a stream, which has no items
+ * @param fieldExpiriesMs the expiry time of each field of a hash; empty if all are {@link ValueVisitor#PERMANENT}
  */
 public record RdbValue(
-    RedisType type, List<byte[]> items, @Nullable StreamValue stream) {
+    RedisType type, List<byte[]> items, @Nullable StreamValue stream, List<Long> fieldExpiriesMs) {
 
   /** The maximum total size of the strings of a value that is held whole, and of one string in a file. */
   public static final int MAX_BYTES = 64 * 1024 * 1024;
@@ -26,16 +27,26 @@ public record RdbValue(
     if ((type == RedisType.STREAM) == (stream == null)) {
       throw new IllegalArgumentException("a stream, and no other type, needs a StreamValue");
     }
+    if (fieldExpiriesMs.stream().allMatch(timeMs -> timeMs == ValueVisitor.PERMANENT)) {
+      fieldExpiriesMs = List.of();
+    } else if (type != RedisType.HASH || 2 * fieldExpiriesMs.size() != items.size()) {
+      throw new IllegalArgumentException("only a hash has expiry times, one per field");
+    }
   }
 
   /** Creates a value other than a stream. */
   public RdbValue(RedisType type, List<byte[]> items) {
-    this(type, items, null);
+    this(type, items, null, List.of());
   }
 
   /** Creates a stream. */
   public RdbValue(StreamValue stream) {
-    this(RedisType.STREAM, List.of(), stream);
+    this(RedisType.STREAM, List.of(), stream, List.of());
+  }
+
+  /** Returns this hash with an expiry time for each field. */
+  public RdbValue withFieldExpiries(List<Long> timesMs) {
+    return new RdbValue(type, items, stream, timesMs);
   }
 
   /**
@@ -63,25 +74,32 @@ public record RdbValue(
   }
 
   /**
-   * Returns the payload. Redis 5 and later can read it, but a stream needs Redis 7.
+   * Returns the payload. Redis 5 and later can read it, but a stream needs Redis 7, and a hash with TTLs needs Valkey 9.
    *
    * @throws RedisException if the value exceeds a limit
    */
   public byte[] encode() {
     visit(new ValueLimits());
-    RdbWriter writer = RdbWriter.of(type, Spool::inMemory);
+    boolean hasTtls = !fieldExpiriesMs.isEmpty();
+    RdbWriter writer = RdbWriter.of(type, hasTtls ? Dialect.VALKEY : Dialect.PORTABLE, Spool::inMemory);
     visit(writer);
     ByteArrayOutputStream body = new ByteArrayOutputStream();
-    body.write(writer.encoding.code);
+    body.write(writer.encoding().code);
     writer.writeTo(new Output(body));
-    return Envelope.seal(body.toByteArray(), stream == null ? Format.REDIS_5 : Format.REDIS_7);
+    int portable = stream == null ? Format.REDIS_5 : Format.REDIS_7;
+    return Envelope.seal(body.toByteArray(), hasTtls ? Format.VALKEY_9 : portable);
   }
 
   /** Gives the parts of this value to a visitor. */
   public void visit(ValueVisitor visitor) {
     int width = type == RedisType.HASH || type == RedisType.ZSET ? 2 : 1;
     for (int i = 0; i < items.size(); i += width) {
-      visitor.element(items.subList(i, i + width));
+      if (type == RedisType.HASH) {
+        long expiryMs = fieldExpiriesMs.isEmpty() ? ValueVisitor.PERMANENT : fieldExpiriesMs.get(i / 2);
+        visitor.field(items.get(i), items.get(i + 1), expiryMs);
+      } else {
+        visitor.element(items.subList(i, i + width));
+      }
     }
     if (stream != null) {
       stream.entries().forEach(visitor::entry);

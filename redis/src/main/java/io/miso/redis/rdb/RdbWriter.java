@@ -6,45 +6,45 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Encodes one value from its parts, without compression, in encodings that Redis 7.0 reads. If a spool fails, methods throw an {@code
+ * Encodes one value from its parts, without compression, in encodings that the servers of a {@link Dialect} read. If a spool fails, methods throw an {@code
  * UncheckedIOException}.
  */
 public abstract sealed class RdbWriter implements ValueVisitor
-    permits RdbWriter.Elements, StreamWriter {
+    permits RdbWriter.Elements, HashWriter, StreamWriter {
 
-  final Encoding encoding;
-
-  RdbWriter(Encoding encoding) {
-    this.encoding = encoding;
-  }
+  RdbWriter() {}
 
   /**
    * Starts a value. The caller must not repeat a member or field, and must give a stream its counters.
    *
    * @param spools is called at most twice
    */
-  public static RdbWriter of(RedisType type, Supplier<Spool> spools) {
+  public static RdbWriter of(RedisType type, Dialect dialect, Supplier<Spool> spools) {
     return switch (type) {
       case STRING -> new Elements(Encoding.STRING, spools.get());
       case LIST -> new Elements(Encoding.LIST, spools.get());
       case SET -> new Elements(Encoding.SET, spools.get());
-      case HASH -> new Elements(Encoding.HASH, spools.get());
+      case HASH -> new HashWriter(dialect, spools.get(), spools.get());
       case ZSET -> new Elements(Encoding.SORTED_SET, spools.get());
       case STREAM -> new StreamWriter(spools.get(), spools.get());
     };
   }
 
+  /** Returns the encoding of the complete value. */
+  abstract Encoding encoding();
+
   /** Writes the complete value without the code of its encoding. */
   abstract void writeTo(Output out);
 
-  /** A value other than a stream. */
+  /** A value other than a hash or stream. */
   static final class Elements extends RdbWriter {
+    private final Encoding encoding;
     private final Spool spool;
     private final Output elements;
     private long count;
 
     private Elements(Encoding encoding, Spool spool) {
-      super(encoding);
+      this.encoding = encoding;
       this.spool = spool;
       this.elements = new Output(spool.stream());
     }
@@ -59,6 +59,11 @@ public abstract sealed class RdbWriter implements ValueVisitor
         strings.forEach(elements::string);
       }
       count++;
+    }
+
+    @Override
+    Encoding encoding() {
+      return encoding;
     }
 
     @Override

@@ -32,7 +32,6 @@ final class StreamWriter extends RdbWriter {
   private long size;
 
   StreamWriter(Spool nodes, Spool groups) {
-    super(Encoding.STREAM_WITH_COUNTERS);
     this.nodes = nodes;
     this.groups = groups;
   }
@@ -159,5 +158,10 @@ final class StreamWriter extends RdbWriter {
   private static void fixedId(Output out, EntryId id) {
     out.bigEndian(id.ms(), Long.BYTES);
     out.bigEndian(id.sequence(), Long.BYTES);
+  }
+
+  @Override
+  Encoding encoding() {
+    return Encoding.STREAM_WITH_COUNTERS;
   }
 }

@@ -14,6 +14,7 @@ final class ValueCollector implements ValueVisitor {
 
   private final ValueLimits limits = new ValueLimits();
   private final List<byte[]> items = new ArrayList<>();
+  private final List<Long> fieldExpiriesMs = new ArrayList<>();
   private final List<StreamValue.Entry> entries = new ArrayList<>();
   private final List<StreamValue.Group> groups = new ArrayList<>();
   private final Set<String> groupNames = new HashSet<>();
@@ -39,6 +40,12 @@ final class ValueCollector implements ValueVisitor {
   public void element(List<byte[]> strings) {
     limits.element(strings);
     items.addAll(strings);
+  }
+
+  @Override
+  public void field(byte[] name, byte[] value, long expiryMs) {
+    element(List.of(name, value));
+    fieldExpiriesMs.add(expiryMs);
   }
 
   @Override
@@ -78,6 +85,6 @@ final class ValueCollector implements ValueVisitor {
     if (items.isEmpty()) {
       throw RdbException.damaged("a collection is empty");
     }
-    return new RdbValue(Objects.requireNonNull(encoding.type), items);
+    return new RdbValue(Objects.requireNonNull(encoding.type), items, null, fieldExpiriesMs);
   }
 }

@@ -20,6 +20,11 @@ final class ValueLimits implements ValueVisitor {
   }
 
   @Override
+  public void field(byte[] name, byte[] value, long expiryMs) {
+    element(List.of(name, value));
+  }
+
+  @Override
   public void entry(StreamValue.Entry entry) {
     element(entry.fields());
   }

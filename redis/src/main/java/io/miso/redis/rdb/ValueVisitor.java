@@ -1,15 +1,26 @@
 package io.miso.redis.rdb;
 
+import io.miso.redis.keyspace.Database;
 import java.util.List;
 
 /** Receives the parts of one value. A stream has its entries first, then its counters, then its groups. */
 public interface ValueVisitor {
 
+  /** The expiry time of a field without a TTL. */
+  long PERMANENT = Database.NEVER;
+
   /** Ignores all parts. */
   ValueVisitor NONE = new ValueVisitor() {};
 
-  /** Takes a string, an element of a list or set, a field and its value, or a member and its score as decimal text. */
+  /** Takes a string, an element of a list or set, or a member and its score as decimal text. */
   default void element(List<byte[]> strings) {}
+
+  /**
+   * Takes a field of a hash.
+   *
+   * @param expiryMs Unix time in milliseconds, or {@link #PERMANENT}
+   */
+  default void field(byte[] name, byte[] value, long expiryMs) {}
 
   default void entry(StreamValue.Entry entry) {}
 

@@ -75,6 +75,18 @@ class ConcurrentWritesTest {
   }
 
   @Test
+  void ttlOfAField_losesAgainstALaterOne_anAssignment_andARemoval_andCoversIncrements() {
+    given("HSET h later 1 assigned 1 removed 1 counted 1");
+    concurrently("HEXPIREAT h 4000000001 FIELDS 1 later", "HEXPIREAT h 4000000000 FIELDS 1 later");
+    concurrently("HEXPIREAT h 4000000000 FIELDS 1 assigned", "HSET h assigned 2");
+    concurrently("HEXPIREAT h 4000000000 FIELDS 1 removed", "HDEL h removed");
+    concurrently("HEXPIREAT h 4000000000 FIELDS 1 counted", "HINCRBY h counted 1");
+    expect(
+        "HEXPIRETIME h FIELDS 4 later assigned removed counted => [4000000001, -1, -2, 4000000000]",
+        "HMGET h assigned counted => [2, 2]");
+  }
+
+  @Test
   void delete_leavesOnlyTheConcurrentUpdate_withTheTtlThatItsWriterSaw() {
     given("INCRBY n 10", "HSET h a 1 b 2", "EXPIREAT h 4000000000");
     concurrently("DEL n", "INCR n");

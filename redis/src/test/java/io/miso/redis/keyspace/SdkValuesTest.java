@@ -101,6 +101,23 @@ class SdkValuesTest {
   }
 
   @Test
+  void fieldsOfAMap_haveTtls_andItsNestedValuesAreCounted() {
+    Field counter = new Field(Value.of("n"), CrdtType.PNCOUNTER);
+    Field set = new Field(Value.of("s"), CrdtType.OR_SET);
+    write("m", CrdtType.OR_MAP, new Update.MapUpdate(counter, new Update.CounterAdd(5)));
+    write("m", CrdtType.OR_MAP, new Update.MapUpdate(set, new Update.SetAdd(Value.of(1))));
+    check("""
+        HEXPIREAT m 4000000000 FIELDS 2 n s => [1, -2]
+        HINCRBY m n 1 => 6
+        HSETEX m EXAT 4000000001 FIELDS 2 a 1 b 2 => 1
+        HSET m a 3 => 0
+        HEXPIRETIME m FIELDS 3 n a b => [4000000000, -1, 4000000001]
+        OBJECT HIDDEN m => 1
+        """);
+    assertThat(((ORMap) read("m")).endMs(counter)).isEqualTo(4_000_000_000_000L);
+  }
+
+  @Test
   void numbersInSets_matchTheirText() {
     write("or", CrdtType.OR_SET, new Update.SetAdd(Value.of(5)));
     write("or", CrdtType.OR_SET, new Update.SetAdd(Value.of(0.5)));

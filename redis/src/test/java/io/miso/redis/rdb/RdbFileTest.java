@@ -22,7 +22,8 @@ final class RdbFileTest {
   /** Writes a random file, and gives its content to a visitor. */
   private static byte[] randomFile(Random random, FileVisitor expected) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    RdbFileWriter file = new RdbFileWriter(bytes);
+    Dialect dialect = random.nextBoolean() ? Dialect.REDIS : Dialect.VALKEY;
+    RdbFileWriter file = new RdbFileWriter(bytes, dialect);
     byte[] library = RandomValues.string(random);
     file.library(library);
     expected.library(library);
@@ -30,7 +31,7 @@ final class RdbFileTest {
       RdbValue value = RandomValues.value(random);
       byte[] name = RandomValues.string(random);
       long expiryMs = random.nextBoolean() ? FileVisitor.NO_EXPIRY : random.nextLong(1L << 50);
-      RdbWriter writer = RdbWriter.of(value.type(), Spool::inMemory);
+      RdbWriter writer = RdbWriter.of(value.type(), dialect, Spool::inMemory);
       value.visit(writer);
       file.key(database, name, expiryMs, writer);
       expected.database(database);
@@ -94,14 +95,14 @@ final class RdbFileTest {
   }
 
   @Test
-  void hashWithTtls_isUnsupported_onlyIfAFieldHasOne() {
+  void hashWithTtls_isReadInTheEncodingOfItsServer() {
     String valkey = "160168" + "01" + "01660176";
     assertThat(read("VALKEY080", valkey + "ff".repeat(8) + END))
         .containsExactly("key h HASH -1", "[f, v]");
-    assertThat(read("VALKEY080", valkey + "01".repeat(8) + END))
-        .contains("unsupported: MISO has no TTLs for the fields of a hash");
-    assertThat(read("REDIS0012", "180168" + "01".repeat(8) + "01" + "01" + "01660176" + END))
-        .contains("unsupported: MISO has no TTLs for the fields of a hash");
+    assertThat(read("VALKEY080", valkey + "07" + "00".repeat(7) + END))
+        .contains("[f, v] until 7");
+    assertThat(read("REDIS0012", "180168" + "07" + "00".repeat(7) + "01" + "03" + "01660176" + END))
+        .contains("[f, v] until 9");
     assertThatThrownBy(() -> read("REDIS0012", valkey + "ff".repeat(8) + END))
         .hasMessageContaining("unknown type 22");
   }

@@ -53,6 +53,11 @@ final class Transcript implements FileVisitor, ValueVisitor {
   }
 
   @Override
+  public void field(byte[] name, byte[] value, long expiryMs) {
+    lines.add(text(List.of(name, value)) + (expiryMs == PERMANENT ? "" : " until " + expiryMs));
+  }
+
+  @Override
   public void entry(StreamValue.Entry entry) {
     lines.add(entry.id() + " " + text(entry.fields()));
   }

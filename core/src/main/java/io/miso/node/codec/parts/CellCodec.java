@@ -15,6 +15,7 @@ final class CellCodec {
         .setKind(cell.kind().number())
         .setKey(ValueCodec.encode(cell.key()))
         .setStamp(cell.stamp())
+.setWrittenMs(cell.writtenMs())
         .setValue(ValueCodec.encode(cell.value()));
     Dot target = cell.target();
     if (target != null) {
@@ -34,7 +35,8 @@ final class CellCodec {
         ValueCodec.decode(encoded.getKey()),
         encoded.getStamp(),
         ValueCodec.decode(encoded.getValue()),
-        target);
+        target,
+        encoded.getWrittenMs());
   }
 
   private static Cell.Kind kind(int number) {

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /** Decodes the body of one state of {@link StateEncoder}. It trusts no count, and throws {@link IllegalArgumentException} if the state breaks an invariant. */
 final class StateDecoder {
   private static final List<Cell.Kind> CELL_KINDS =
-      List.of(Cell.Kind.ASSIGNMENT, Cell.Kind.CONTRIBUTION, Cell.Kind.RESET);
+      List.of(Cell.Kind.ASSIGNMENT, Cell.Kind.CONTRIBUTION, Cell.Kind.RESET, Cell.Kind.EXPIRY);
 
   /** Reads the payload of a dot, after its tag. */
   private interface Payload<W> {
@@ -119,7 +119,7 @@ final class StateDecoder {
         RWSet.of(readLive(tag -> new Mark(readValue(tag), tag >> Values.FORM_BITS != 0)), context);
       case EW_FLAG -> EWFlag.of(readLive(this::readValue).keySet(), context);
       case DW_FLAG -> DWFlag.of(readLive(this::readValue), context);
-      default -> ((CellBased) type.empty()).rebuilt(readLive(this::readCell), context);
+      default -> ((CellBased) type.empty()).rebuilt(readLive(tag -> readCell(type, tag)), context);
     };
   }
 
@@ -202,17 +202,18 @@ final class StateDecoder {
     return new Stamped(readStamp(), value);
   }
 
-  private Cell readCell(int tag) throws IOException {
-    int number = tag >> (2 * Values.FORM_BITS);
-    require(number < CELL_KINDS.size(), "a cell is of an unknown kind");
-    Cell.Kind kind = CELL_KINDS.get(number);
+  private Cell readCell(CrdtType type, int tag) throws IOException {
+    Cell.Kind kind = CELL_KINDS.get(tag >> (2 * Values.FORM_BITS));
     Value key = readValue(tag);
     Value value = readValue(tag >> Values.FORM_BITS);
     long stamp = readStamp();
-    Dot target = kind == Cell.Kind.RESET
+    Dot target = kind == Cell.Kind.RESET || (kind == Cell.Kind.EXPIRY && in.readBool())
         ? new Dot(replica(in.readRawVarint64()), in.readRawVarint64())
         : null;
-    return new Cell(kind, key, stamp, value, target);
+    long writtenMs = kind == Cell.Kind.CONTRIBUTION && StateEncoder.hasTimedContributions(type)
+        ? baseMs + in.readSInt64()
+        : WriteTimes.UNKNOWN;
+    return new Cell(kind, key, stamp, value, target, writtenMs);
   }
 
   private Deadlines readDeadlines(CrdtType type) throws IOException {

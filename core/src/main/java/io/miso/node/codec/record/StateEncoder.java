@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * entry:     index+removed, total, [removed]
  * context:   count, (gap+new replica, [index], further dots)*
  * live dots: (step+new replica, [index], write)*, 0
- * write:     tag, [key], value, [stamp minus the previous one], [index, sequence of a reset's target]
+ * write:     tag, [key], value, [stamp minus the previous one], [target], [time of a contribution to a hash]
+ * target:    index, sequence; in an expiry, these follow a flag for their presence
  * deadlines: count+observed, lifetime*, [content]
  * lifetime:  index, assignments, deadline, keep until, start, deletions; the times as differences
  *            index, 0, count, member index*, content, keep until, start, deletions
@@ -56,6 +57,7 @@ public final class StateEncoder {
   private final IdTable<ReplicaId> replicas = new IdTable<>();
   private @Nullable Dot lastDot;
   private long lastStamp;
+  private boolean hasTimedContributions;
 
   /** The times in the body are differences from this one. */
   private long baseMs;
@@ -144,6 +146,10 @@ public final class StateEncoder {
         && type != CrdtType.BOUNDED_COUNTER;
   }
 
+  static boolean hasTimedContributions(CrdtType type) {
+    return type == CrdtType.COUNTING_MAP;
+  }
+
   void writeStore(Crdt<?> state) {
     if (state instanceof PNCounter counter) {
       writeCounter(counter.additions(), counter.subtractions());
@@ -156,6 +162,7 @@ public final class StateEncoder {
     } else {
       lastDot = null;
       lastStamp = 0;
+      hasTimedContributions = hasTimedContributions(state.type());
       ((Dotted<?>) state).forEachLive(this::writeLive);
       body.putByte(0);
     }
@@ -251,8 +258,14 @@ public final class StateEncoder {
     Values.write(body, form, cell.value());
     writeStamp(cell.stamp());
     Dot target = cell.target();
+    if (cell.kind() == Cell.Kind.EXPIRY) {
+      body.putByte(target == null ? 0 : 1);
+    }
     if (target != null) {
       body.putVarint(replicas.indexOf(target.replica())).putVarint(target.sequence());
+    }
+    if (hasTimedContributions && cell.kind() == Cell.Kind.CONTRIBUTION) {
+      body.putSigned(cell.writtenMs() - baseMs);
     }
   }
 

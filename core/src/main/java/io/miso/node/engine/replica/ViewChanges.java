@@ -66,7 +66,7 @@ record ViewChanges(CrdtType view, Changes owner, ReplicaUpdater.Scope scope) {
   private @Nullable Refused edit(Update update) {
     Refused refused;
     try {
-      refused = owner.edit(scope.rules().ofViews().edit(owner.visible(), update));
+      refused = owner.edit(scope.rules().ofViews(owner.nowMs()).edit(owner.visible(), update));
     } catch (UpdateRules.RefusedException e) {
       return e.refused();
     }

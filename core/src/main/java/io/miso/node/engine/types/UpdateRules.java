@@ -138,9 +138,9 @@ public final class UpdateRules {
     return mutation;
   }
 
-  /** Returns the rules for updates of {@link Views}. */
-  public ViewUpdates ofViews() {
-    return new ViewUpdates(scope);
+  /** Returns the rules for updates of {@link Views} at a time. */
+  public ViewUpdates ofViews(long nowMs) {
+    return new ViewUpdates(scope.withTime(TimedChange.Context.at(nowMs)));
   }
 
   /** Returns a new timestamp of the node's hybrid logical clock. */

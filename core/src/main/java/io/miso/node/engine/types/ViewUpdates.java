@@ -61,7 +61,7 @@ public final class ViewUpdates {
   private Edit<Crdt<?>> ofField(Crdt<?> state, Field field, Update update) throws RefusedException {
     Value key = field.key();
     if (UpdateRules.isEnd(update)) {
-      throw unsupported(state, "has no expiry times for single keys");
+      throw unsupported(state, state instanceof CountingMap ? "gets expiry times for single keys only through the Redis port" : "has no expiry times for single keys");
     }
     if (Views.field(state, field) == null) {
       throw new RefusedException(wrongField(state, field));
@@ -79,7 +79,7 @@ public final class ViewUpdates {
     }
     if (field.type() == CrdtType.PNCOUNTER && state instanceof CountingMap map) {
       Value amount = amount(map.get(key), update);
-      return (same, writer) -> map.increment(writer, key, amount);
+      return (same, writer) -> map.increment(writer, scope.time().nowMs(), key, amount);
     }
     throw unsupported(state, "cannot hold a " + field.type().label());
   }
@@ -87,7 +87,7 @@ public final class ViewUpdates {
   private Edit<Crdt<?>> assignment(Crdt<?> state, Value key, Value value) throws RefusedException {
     scope.limits().checkValue(value);
     if (state instanceof CountingMap map) {
-      return (same, writer) -> map.put(writer, scope.clock().next(), key, value);
+      return (same, writer) -> map.putKeepingExpiry(writer, scope.clock().next(), scope.time().nowMs(), key, value);
     }
     double score = score(value);
     if (Double.isNaN(score)) {

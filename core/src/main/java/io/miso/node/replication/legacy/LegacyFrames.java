@@ -1,5 +1,6 @@
 package io.miso.node.replication.legacy;
 
+import io.miso.crdt.CountingMap;
 import io.miso.crdt.Crdt;
 import io.miso.grpc.replication.v1.CrdtAddress;
 import io.miso.grpc.replication.v1.CrdtUpdate;
@@ -37,13 +38,18 @@ public final class LegacyFrames {
             : Frames.address(object, each.key().name());
         updates.add(CrdtUpdate.newBuilder()
             .setAddress(address)
-            .setState(StateCodec.encode(each.state()))
+            .setState(StateCodec.encode(readable(each.state())))
             .setFull(each.isFull())
             .build());
         before = object;
       }
     }
     return replace(frame.toBuilder().clearSources(), updates, List.of());
+  }
+
+  /** That release has no TTLs for the fields of a hash. After its upgrade, the peer gets them with its first scan. */
+  private static Crdt<?> readable(Crdt<?> state) {
+    return state instanceof CountingMap hash ? hash.withoutKeyExpiries() : state;
   }
 
   /**

@@ -1,5 +1,9 @@
 package io.miso.node.replication.legacy;
 
+import org.junit.jupiter.api.Test;
+import io.miso.node.codec.StateCodec;
+import io.miso.crdt.Value;
+import io.miso.crdt.CountingMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.CrdtType;
@@ -65,5 +69,20 @@ final class LegacyFramesTest {
         .extracting(each -> each.getAddress().getObjectId())
         .first()
         .isEqualTo(frame.hasBatch() ? "" : DEFAULT.objectId());
+  }
+
+  @Test
+  void hash_isSentWithoutTheTtlsOfItsFields() throws Exception {
+    ReplicaId writer = new ReplicaId(9, 9, 1);
+    CountingMap plain = CountingMap.empty().put(writer, 1, Value.of("f"), Value.of(1)).state();
+    CountingMap expiring = plain.expire(writer, 1, Value.of("f"), 100).state();
+    List<EncodedStates> states = new OutgoingStates()
+        .add(new CrdtKey(DEFAULT, "h", CrdtType.COUNTING_MAP), Encodable.of(expiring), true)
+        .encode();
+
+    PeerFrame old = LegacyFrames.toMessages(
+        PeerFrame.newBuilder().setBatch(Batch.newBuilder().addAllEncoded(states)).build());
+
+    assertThat(StateCodec.decode(LegacyFrames.updates(old).get(0).getState())).isEqualTo(plain);
   }
 }
