@@ -42,7 +42,7 @@ record Expiration(
     AtomicInteger selected = new AtomicInteger();
     return new ObjectChange(engine, end, null, operations)
         .applyTo(
-            scans.names(object),
+            object,
             name -> {
               long nowMs = life.node().clock().millis();
               List<CrdtKey> keys = scans.keys(object, name, handle -> mayExpire(handle, nowMs));

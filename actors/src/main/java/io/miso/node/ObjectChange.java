@@ -1,5 +1,7 @@
 package io.miso.node;
 
+import io.miso.node.operation.ObjectKey;
+import java.util.Optional;
 import io.miso.node.engine.Engine;
 import io.miso.node.engine.replica.Operation;
 import io.miso.node.engine.replica.Reply;
@@ -54,12 +56,17 @@ final class ObjectChange {
   }
 
   /**
-   * Like {@link #applyTo}, for the CRDTs under some names. Call it on the engine's scanner.
+   * Like {@link #applyTo}, for the CRDTs under all names of an object. Call it on the engine's scanner.
    *
    * @param select returns the CRDTs to change under a name; runs on the scanner
    */
   CompletionStage<Void> applyTo(
-      Iterator<String> names, Function<String, List<CrdtKey>> select, String inPart) {
+      ObjectKey object, Function<String, List<CrdtKey>> select, String inPart) {
+    Iterator<String> names = engine.table().scans().names(object);
+    Optional<Refused> readOnly = engine.readOnlyRefusal(object);
+    if (readOnly.isPresent() && names.hasNext()) {
+      return CompletableFuture.failedStage(new NotAllowedException(readOnly.get().message()));
+    }
     CompletableFuture<Void> all = new CompletableFuture<>();
     nextWindow(names, select, all);
     return all.thenRun(() -> check(inPart));

@@ -1,5 +1,6 @@
 package io.miso.node;
 
+import io.miso.grpc.replication.v1.KeyPrefix;
 import io.miso.grpc.node.v1.NeighbourSite;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.SiteStatus;
@@ -79,7 +80,13 @@ final class SiteReport {
         .addAllFunctions(record.getFunctionsList())
         .addAllReadable(record.getGrant().getReadableList())
         .addAllWritable(record.getGrant().getWritableList())
+        .addAllReadableKeys(texts(record.getGrant().getReadableKeysList()))
+        .addAllWritableKeys(texts(record.getGrant().getWritableKeysList()))
         .addAllLinks(linksBySite.getOrDefault(record.getKey(), List.of()));
+  }
+
+  private static List<String> texts(List<KeyPrefix> keys) {
+    return keys.stream().map(KeyPrefix::getPrefix).toList();
   }
 
   private long offlineMs(String key, NodeId absenceId) {

@@ -111,7 +111,7 @@ public final class CaCommand implements Callable<Integer> {
       name = "site",
       description = {
         "Create a security directory for the nodes of a site, with a certificate that is valid for 5 years.",
-        "The parent exchanges with the site only the objects whose ids start with one of its prefixes. '*' means all objects. Repeat an option for several values."
+        "The parent exchanges with the site only the objects and Redis keys that start with one of its prefixes. '*' means all. Repeat an option for several values."
       })
   static final class Site implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "DIR", description = "Directory of the CA.")
@@ -137,6 +137,12 @@ public final class CaCommand implements Callable<Integer> {
         description = "Objects that the site may read and change.")
     private List<String> writes = List.of();
 
+    @Option(names = "--read-keys", paramLabel = "PREFIX", split = ",", description = "Redis keys that the site may read, in every database.")
+    private List<String> readKeys = List.of();
+
+    @Option(names = "--write-keys", paramLabel = "PREFIX", split = ",", description = "Redis keys that the site may read and change, in every database.")
+    private List<String> writeKeys = List.of();
+
     @Option(
         names = "--function",
         paramLabel = "FUNCTION",
@@ -160,14 +166,16 @@ public final class CaCommand implements Callable<Integer> {
     @Override
     public Integer call() {
       return done(() -> {
-        if (reads.isEmpty() && writes.isEmpty()) {
-          throw new Misuse("give at least one --read or --write prefix; '*' means all objects");
+        Prefixes readable = Prefixes.checked(prefixes(reads)).union(Prefixes.ofKeys(prefixes(readKeys)));
+        Prefixes writable = Prefixes.checked(prefixes(writes)).union(Prefixes.ofKeys(prefixes(writeKeys)));
+        if (readable.list().isEmpty() && writable.list().isEmpty()) {
+          throw new Misuse("give at least one --read or --write prefix, or one of --read-keys and --write-keys; '*' means all");
         }
         Set<String> names = functions == null ? Set.of() : Set.copyOf(functions);
         if (functions != null && (names.isEmpty() || names.contains("") || names.contains("*"))) {
           throw new Misuse("--function needs a function's name; omit it for all functions");
         }
-        Grant grant = new Grant(names, prefixes(reads), prefixes(writes));
+        Grant grant = new Grant(names, readable, writable);
         Path made = Authority.of(directory)
             .site(node == null ? site : node, new SitePermit(site, parent, grant));
         System.out.println("copy " + made
@@ -176,14 +184,14 @@ public final class CaCommand implements Callable<Integer> {
       });
     }
 
-    private static Prefixes prefixes(List<String> given) {
+    private static List<String> prefixes(List<String> given) {
       for (String prefix : given) {
         if (prefix.isEmpty() || (prefix.endsWith("*") && !prefix.equals("*"))) {
           throw new Misuse("invalid prefix '" + prefix
-              + "': give the start of the object ids, such as 'shop-17/', or '*' for all objects");
+              + "': give the start of the object ids or keys, such as 'shop-17/', or '*' for all");
         }
       }
-      return given.contains("*") ? Prefixes.ALL : Prefixes.checked(given);
+      return given.contains("*") ? List.of("") : given;
     }
   }
 

@@ -147,11 +147,11 @@ public final class Lives implements Present {
   }
 
   @Override
-  public boolean hasOtherHolders(ObjectKey object) {
+  public boolean hasOtherHolders(CrdtKey key) {
     FunctionView view = node().directory().view();
     return view.hasParent()
-        || !view.holdingPeers(object.function()).isEmpty()
-        || !view.holdingSites(object).isEmpty();
+        || !view.holdingPeers(key.object().function()).isEmpty()
+        || !view.holdingSites(key).isEmpty();
   }
 
   @Override

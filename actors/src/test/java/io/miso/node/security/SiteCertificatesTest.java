@@ -1,5 +1,8 @@
 package io.miso.node.security;
 
+import java.time.Duration;
+import io.miso.node.operation.SyncScope;
+import io.miso.node.operation.SyncResult;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -37,6 +40,7 @@ final class SiteCertificatesTest {
   static final ActorTestKitExtension KIT = new ActorTestKitExtension();
 
   private static final String SHOP = "shop-17?function=f&read=catalog/&write=shop-17/";
+  private static final String BY_KEYS = "shop-17?read-keys=catalog:&write-keys=shop-17:";
   private static final String OTHER_SHOP = "shop-18?write=shop-18/";
   private static final CrdtKey OWN = counter("f", "shop-17/stock");
   private static final CrdtKey CATALOG = counter("f", "catalog/prices");
@@ -111,6 +115,57 @@ final class SiteCertificatesTest {
     assertThatThrownBy(
             () -> NodeCalls.result(shop.operations().deleteObject(key.object(), Deadline.NONE)))
         .hasCauseInstanceOf(NotAllowedException.class);
+  }
+
+  private static CrdtKey redisKey(String name) {
+    return new CrdtKey(ObjectKey.database("f", 0), name, CrdtType.PNCOUNTER);
+  }
+
+  @Test
+  void site_exchangesOnlyItsRedisKeys() throws Exception {
+    CrdtKey tea = redisKey("catalog:tea");
+    CrdtKey own = redisKey("shop-17:sales");
+    CrdtKey foreign = redisKey("shop-18:sales");
+    NodeCalls.add(hub, tea);
+    NodeCalls.add(hub, foreign);
+    FrameRelay relay = relay(BY_KEYS, UnaryOperator.identity());
+    try (MisoNode shop = child("shop-17", BY_KEYS, listen(hubFiles, relay))) {
+      awaitValue(shop, tea, 1);
+      NodeCalls.add(shop, redisKey("private"));
+      NodeCalls.add(shop, own);
+      awaitValue(hub, own, 1);
+      NodeCalls.add(hub, foreign);
+      NodeCalls.add(hub, tea);
+      SyncResult delivered = NodeCalls.result(
+          hub.operations().deliverAll(List.of(foreign, tea), SyncScope.ALL, 0, Duration.ofSeconds(30)));
+      SyncResult whole = NodeCalls.result(
+          shop.operations().sync(own.object(), SyncScope.PARENT, Duration.ofSeconds(30)));
+
+      assertThat(List.of(delivered, whole)).allMatch(each -> each.complete() && each.acknowledged().size() == 1);
+      assertThat(NodeCalls.value(shop, tea)).isEqualTo(2);
+      assertReadOnly(shop, tea);
+      assertThat(NodeCalls.value(shop, own)).isEqualTo(1);
+      assertThat(NodeCalls.value(shop, foreign)).isZero();
+      assertThat(bytes(relay.fromTarget)).contains("catalog:tea").doesNotContain("shop-18");
+      assertThat(bytes(relay.toTarget)).doesNotContain("private", "shop-18");
+    }
+  }
+
+  @Test
+  void siteThatIgnoresItsGrant_readsAndChangesNoOtherRedisKey() throws Exception {
+    CrdtKey tea = redisKey("catalog:tea");
+    NodeCalls.add(hub, tea);
+    NodeCalls.add(hub, redisKey("shop-18:private"));
+    FrameRelay relay = relay(BY_KEYS, SiteCertificatesTest::grantingEverything);
+    try (MisoNode shop = child("shop-17", "shop-17?write=*", listen(hubFiles, relay))) {
+      awaitValue(shop, tea, 1);
+      // A change to a whole object fetches all of it first.
+      NodeCalls.result(shop.operations().deleteObject(tea.object(), Deadline.NONE));
+      awaitGoodbye(relay.fromTarget);
+
+      assertThat(NodeCalls.value(hub, tea)).isEqualTo(1);
+      assertThat(bytes(relay.fromTarget)).doesNotContain("private");
+    }
   }
 
   @Test
@@ -216,6 +271,7 @@ final class SiteCertificatesTest {
         "site.name = " + name,
         "site.uplinks = [\"" + parent + "\"]",
         "site.prefixes = [shop-, catalog/]",
+        "site.keys = [shop-, catalog]",
         "site.functions = [f, payroll]",
         "site.uplink.compression = off");
   }

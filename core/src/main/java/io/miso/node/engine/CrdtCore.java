@@ -273,7 +273,7 @@ final class CrdtCore implements RightsFetch.Effects, SpreadEffects {
         shard.scope.replication().holders(object.function()).wanting();
     return !peers.isEmpty() || shard.scope.durability().keeps()
         ? peers
-        : otherSites().parent(object).stream().toList();
+        : otherSites().parent(replica.key()).stream().toList();
   }
 
   @Override

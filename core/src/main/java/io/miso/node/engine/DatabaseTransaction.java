@@ -125,7 +125,7 @@ public final class DatabaseTransaction {
     return shard.scope.replication().hasHolders(key.function());
   }
 
-  /** Throws if the node's certificate makes the object read-only. */
+  /** Throws if the node's certificate makes any part of the object read-only. */
   public void requireWritable(ObjectKey key) {
     require(shard.scope.readOnly().refusal(key).orElse(null));
   }

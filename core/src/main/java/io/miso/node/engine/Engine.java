@@ -1,5 +1,6 @@
 package io.miso.node.engine;
 
+import io.miso.node.operation.Outcome.Refused;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.ReplicaId;
 import io.miso.node.engine.LoadGroup.Purpose;
@@ -252,6 +253,11 @@ public final class Engine {
 
   public boolean isHeapFull() {
     return scope.heap().isFull();
+  }
+
+  /** Returns the refusal of a change to all of an object, if the node's certificate makes any part of it read-only. */
+  public Optional<Refused> readOnlyRefusal(ObjectKey object) {
+    return scope.readOnly().refusal(object);
   }
 
   /** Lists the CRDTs of an object that have content. Fails with a {@link LimitException} if the list would not fit into the heap. */

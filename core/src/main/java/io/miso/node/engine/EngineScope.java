@@ -86,20 +86,20 @@ public record EngineScope(
     return new ReplicaUpdater.Scope(
         births, versions::next, rules, intervals, loopClock, new ReplicaUpdater.Environment() {
           @Override
-          public Optional<Refused> writeRefusal(ObjectKey object) {
-            Optional<Refused> refused = primaries.route(object.function()).refusal();
-            return refused.isPresent() ? refused : giftRefusal(object);
+          public Optional<Refused> writeRefusal(CrdtKey key) {
+            Optional<Refused> refused = primaries.route(key.object().function()).refusal();
+            return refused.isPresent() ? refused : giftRefusal(key);
           }
 
           @Override
-          public Optional<Refused> giftRefusal(ObjectKey object) {
-            Optional<Refused> refused = readOnly.refusal(object);
+          public Optional<Refused> giftRefusal(CrdtKey key) {
+            Optional<Refused> refused = readOnly.refusal(key);
             return refused.isPresent() ? refused : durability.refusal();
           }
 
           @Override
-          public boolean peersInSync(ObjectKey object) {
-            return replication.holdersInSync(object);
+          public boolean peersInSync(CrdtKey key) {
+            return replication.holdersInSync(key);
           }
         });
   }

@@ -91,7 +91,7 @@ final class EvictedTombstones {
       if (scope.table().here(key) != null) {
         continue;
       }
-      if (scope.tombstones().mayGo(key.object(), each.number(), holders)) {
+      if (scope.tombstones().mayGo(key, each.number(), holders)) {
         due.computeIfAbsent(key.object(), object -> new ArrayList<>()).add(key.name());
       } else {
         scope.table().keepEvictedTombstone(function, each.number());

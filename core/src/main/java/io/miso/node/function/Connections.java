@@ -1,5 +1,7 @@
 package io.miso.node.function;
 
+import io.miso.node.site.Prefixes;
+import io.miso.node.operation.CrdtKey;
 import io.miso.grpc.replication.v1.Routes;
 import io.miso.grpc.replication.v1.SiteRoute;
 import io.miso.node.identity.NodeId;
@@ -78,9 +80,9 @@ public final class Connections {
     return uplinkFunctions.contains(function);
   }
 
-  /** Returns the uplinks that may carry objects with this id. See {@link PrefixIndex#matching}. */
-  public List<UplinkState> uplinksFor(String objectId) {
-    return byOutgoing.matching(objectId);
+  /** Returns the uplinks whose prefixes match a CRDT. See {@link PrefixIndex#matching}. */
+  public List<UplinkState> uplinksFor(CrdtKey key) {
+    return byOutgoing.matching(Prefixes.path(key.object(), key.name()));
   }
 
   /** Returns a working uplink of this node with a neighbouring site, or null. */

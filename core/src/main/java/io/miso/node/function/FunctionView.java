@@ -1,5 +1,6 @@
 package io.miso.node.function;
 
+import io.miso.node.operation.CrdtKey;
 import io.miso.grpc.replication.v1.FunctionEntry;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.FunctionTable;
@@ -205,9 +206,17 @@ public final class FunctionView {
     return sites.get(SiteNames.PARENT) != null;
   }
 
-  /** Returns the neighbouring sites that may have replicas of an object, online or not. A parent that was never reached is not among them. */
-  public List<NeighbourSite> holdingSites(ObjectKey object) {
-    return sites.isEmpty() ? List.of() : sites.holding(object);
+  /**
+   * Returns the neighbouring sites that may have replicas under a name, online or not. A parent that was never reached is not among them.
+   *
+   * @param name empty for any part of the object
+   */
+  public List<NeighbourSite> holdingSites(ObjectKey object, String name) {
+    return sites.isEmpty() ? List.of() : sites.holding(object, name);
+  }
+
+  public List<NeighbourSite> holdingSites(CrdtKey key) {
+    return holdingSites(key.object(), key.name());
   }
 
   /** Returns the marks of the nodes whose removal cannot be disputed by another side of a partition. */

@@ -1,5 +1,6 @@
 package io.miso.node.function;
 
+import io.miso.node.site.Prefixes;
 import com.dynatrace.hash4j.hashing.Hasher64;
 import com.dynatrace.hash4j.hashing.Hashing;
 import io.miso.grpc.replication.v1.SiteRecord;
@@ -96,8 +97,15 @@ public final class SiteTable {
     return built;
   }
 
-  /** Returns the sites that may have replicas of an object. */
-  List<NeighbourSite> holding(ObjectKey object) {
+  /** Returns the sites that may have replicas under a name, or of any part of the object if the name is empty. */
+  List<NeighbourSite> holding(ObjectKey object, String name) {
+    if (name.isEmpty() && object.isDatabase()) {
+      return all().stream()
+          .filter(site -> !site.record().getIsRemoved()
+              && site.replicates(object.function())
+              && site.grant().readable().matches(object, name))
+          .toList();
+    }
     PrefixIndex<NeighbourSite> built = index;
     if (built == null) {
       built = new PrefixIndex<>(
@@ -105,7 +113,7 @@ public final class SiteTable {
           site -> site.grant().readable());
       index = built;
     }
-    return built.matching(object.objectId()).stream()
+    return built.matching(Prefixes.path(object, name)).stream()
         .filter(site -> site.replicates(object.function()))
         .toList();
   }

@@ -139,14 +139,22 @@ final class ParentUplink implements StreamLink.Receiver {
   }
 
   private void warnOfRefusedPrefixes(Grant grant) {
-    List<String> refused = scope.node().settings().site().prefixes().list().stream()
-        .filter(
-            prefix -> grant.readable().intersection(Prefixes.of(prefix)).list().isEmpty())
+    Prefixes wanted = scope.node().settings().site().prefixes();
+    List<String> objects = wanted.objects().stream()
+        .filter(prefix -> grant.readable().intersection(Prefixes.of(prefix)).list().isEmpty())
         .toList();
-    if (!refused.isEmpty()) {
+    if (!objects.isEmpty()) {
       LOG.warn(
           "the site's certificate allows no object with the prefixes {}, so those stay in this site; check MISO_SITE_PREFIXES",
-          refused);
+          objects);
+    }
+    List<String> keys = wanted.keyTexts().stream()
+        .filter(prefix -> grant.readable().intersection(Prefixes.ofKeys(List.of(prefix))).list().isEmpty())
+        .toList();
+    if (!keys.isEmpty()) {
+      LOG.warn(
+          "the parent grants no Redis key with the prefixes {}, so those stay in this site; check MISO_SITE_KEYS, the site's certificate and the parent's release",
+          keys);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.miso.node.membership;
 
+import io.miso.grpc.replication.v1.SiteGrant;
 import io.miso.grpc.replication.v1.Hello;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.Uplink;
@@ -71,7 +72,8 @@ record UplinkHandshake(Handshake handshake, NodeSettings.Site site) {
             "the child's certificate does not name " + SiteNames.describe(site.name())
                 + " as its parent");
       });
-      Prefixes wanted = Prefixes.checked(hello.getUplink().getGrant().getReadableList());
+      SiteGrant asked = hello.getUplink().getGrant();
+      Prefixes wanted = Prefixes.checked(asked.getReadableList(), asked.getReadableKeysList());
       Grant grant =
           theirs.map(SitePermit::grant).orElse(Grant.ALL).within(asMeantBy(hello, wanted));
       return new SiteLink(false, name, grant, UplinkTerms.of(hello.getUplink()));

@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 
 /**
  * The name in a site's certificate, which contains its permit:
- * {@code miso-site://CLUSTER/SITE?parent=eu&function=orders&read=catalog/&write=shop-17/}.
+ * {@code miso-site://CLUSTER/SITE?parent=eu&function=orders&read=catalog/&write=shop-17/&write-keys=shop-17:}.
  *
  * <p>It is a single URI, so two sites never share a name. A node that does not know this scheme
  * therefore rejects the certificate. The parser rejects everything that it does not know, because
@@ -37,6 +37,8 @@ record SiteUri(String cluster, SitePermit permit) {
   private static final String FUNCTION = "function";
   private static final String READ = "read";
   private static final String WRITE = "write";
+  private static final String READ_KEYS = "read-keys";
+  private static final String WRITE_KEYS = "write-keys";
   private static final String ALL = "*";
   private static final Pattern PARTS =
       Pattern.compile(SCHEME + "//([a-z0-9._-]{1,200})/([^?]*)\\?(.*)");
@@ -63,19 +65,17 @@ record SiteUri(String cluster, SitePermit permit) {
           "the URI must have the form miso-site://CLUSTER/SITE?write=PREFIX");
     }
     Map<String, List<String>> values = parameters(parts.group(3));
-    List<String> reads = values.getOrDefault(READ, List.of());
-    List<String> writes = values.getOrDefault(WRITE, List.of());
-    if (reads.isEmpty() && writes.isEmpty()) {
-      throw new IllegalArgumentException("the site needs at least one prefix to read or write");
-    }
     Grant grant = new Grant(
         Set.copyOf(values.getOrDefault(FUNCTION, List.of()).stream()
             .map(SiteUri::decode)
             .toList()),
-        prefixes(reads),
-        prefixes(writes));
+        Prefixes.checked(prefixes(values, READ)).union(Prefixes.ofKeys(prefixes(values, READ_KEYS))),
+        Prefixes.checked(prefixes(values, WRITE)).union(Prefixes.ofKeys(prefixes(values, WRITE_KEYS))));
+    if (grant.readable().list().isEmpty()) {
+      throw new IllegalArgumentException("the site needs at least one prefix to read or write");
+    }
     // The handshake sends the read-only and the writable prefixes as one list.
-    var unused = Prefixes.checked(grant.readable().list());
+    var unused = Prefixes.checked(grant.readable().objects(), grant.readable().keys());
     String site = siteName(parts.group(2));
     return new SiteUri(
         parts.group(1),
@@ -86,9 +86,9 @@ record SiteUri(String cluster, SitePermit permit) {
     Map<String, List<String>> values = new HashMap<>();
     for (String parameter : query.isEmpty() ? new String[0] : query.split("&", -1)) {
       String[] pair = parameter.split("=", 2);
-      if (pair.length < 2 || !Set.of(PARENT, FUNCTION, READ, WRITE).contains(pair[0])) {
+      if (pair.length < 2 || !Set.of(PARENT, FUNCTION, READ, WRITE, READ_KEYS, WRITE_KEYS).contains(pair[0])) {
         throw new IllegalArgumentException(
-            "'" + parameter + "' must start with parent=, function=, read= or write=");
+            "'" + parameter + "' must start with parent=, function=, read=, write=, read-keys= or write-keys=");
       }
       values.computeIfAbsent(pair[0], key -> new ArrayList<>()).add(pair[1]);
     }
@@ -111,9 +111,10 @@ record SiteUri(String cluster, SitePermit permit) {
   }
 
   /** An empty value does not mean all objects, because an unset variable in a template gives one. */
-  private static Prefixes prefixes(List<String> values) {
-    return Prefixes.checked(
-        values.stream().map(value -> value.equals(ALL) ? "" : decode(value)).toList());
+  private static List<String> prefixes(Map<String, List<String>> values, String parameter) {
+    return values.getOrDefault(parameter, List.of()).stream()
+        .map(value -> value.equals(ALL) ? "" : decode(value))
+        .toList();
   }
 
   private static String decode(String value) {
@@ -142,10 +143,15 @@ record SiteUri(String cluster, SitePermit permit) {
       parameters.add(PARENT + "=" + siteName(permit.parent()));
     }
     new TreeSet<>(grant.functions()).forEach(name -> parameters.add(FUNCTION + "=" + encode(name)));
-    grant.readable().list().stream()
+    grant.readable().objects().stream()
         .filter(prefix -> !grant.writable().matches(prefix))
         .forEach(prefix -> parameters.add(READ + "=" + encodePrefix(prefix)));
-    grant.writable().list().forEach(prefix -> parameters.add(WRITE + "=" + encodePrefix(prefix)));
+    grant.writable().objects().forEach(prefix -> parameters.add(WRITE + "=" + encodePrefix(prefix)));
+    List<String> writableKeys = grant.writable().keyTexts();
+    grant.readable().keyTexts().stream()
+        .filter(prefix -> !writableKeys.contains(prefix))
+        .forEach(prefix -> parameters.add(READ_KEYS + "=" + encodePrefix(prefix)));
+    writableKeys.forEach(prefix -> parameters.add(WRITE_KEYS + "=" + encodePrefix(prefix)));
     String uri = SCHEME + "//" + cluster + "/" + siteName(permit.site()) + "?"
         + String.join("&", parameters);
     if (!parse(uri).equals(this)) {

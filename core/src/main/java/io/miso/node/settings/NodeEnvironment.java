@@ -62,6 +62,7 @@ public record NodeEnvironment(Config overrides, List<String> unknown) {
       Map.entry("MISO_SITE", new Key("miso.site.name", Kind.TEXT)),
       Map.entry("MISO_UPLINKS", new Key("miso.site.uplinks", Kind.LIST)),
       Map.entry("MISO_SITE_PREFIXES", new Key("miso.site.prefixes", Kind.LIST)),
+      Map.entry("MISO_SITE_KEYS", new Key("miso.site.keys", Kind.LIST)),
       Map.entry("MISO_SITE_FUNCTIONS", new Key("miso.site.functions", Kind.LIST)),
       Map.entry("MISO_UPLINK_INTERVAL", new Key("miso.site.uplink.interval", Kind.TEXT)),
       Map.entry("MISO_UPLINK_BANDWIDTH", new Key("miso.site.uplink.bandwidth", Kind.TEXT)),

@@ -821,7 +821,7 @@ public record NodeSettings(
    *
    * @param name empty for the default site
    * @param uplinks the addresses of nodes of the parent site; empty if this node dials none
-   * @param prefixes the object ids that the site exchanges with its parent
+   * @param prefixes the objects and Redis keys that the site exchanges with its parent
    * @param functions the functions that a node with uplinks replicates even before their first use
    * @param maxChildren the maximum number of child sites, and of uplinks from them to this node
    * @param idleRepairInterval the time between two audits on an uplink

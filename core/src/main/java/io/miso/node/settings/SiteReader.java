@@ -1,5 +1,6 @@
 package io.miso.node.settings;
 
+import java.util.function.Function;
 import com.typesafe.config.Config;
 import io.miso.node.settings.NodeSettings.Seed;
 import io.miso.node.settings.NodeSettings.Site;
@@ -15,6 +16,7 @@ final class SiteReader extends SectionReader {
   private static final String NAME = "site.name";
   private static final String UPLINKS = "site.uplinks";
   private static final String PREFIXES = "site.prefixes";
+  private static final String KEYS = "site.keys";
   private static final String BANDWIDTH = "site.uplink.bandwidth";
 
   SiteReader(Config miso) {
@@ -48,11 +50,20 @@ final class SiteReader extends SectionReader {
   }
 
   private Prefixes prefixes() {
-    List<String> prefixes = miso.getStringList(PREFIXES);
+    Prefixes listed = prefixes(PREFIXES, Prefixes::checked).union(prefixes(KEYS, Prefixes::ofKeys));
+    return listed.list().isEmpty() ? Prefixes.ALL : listed;
+  }
+
+  private Prefixes prefixes(String key, Function<List<String>, Prefixes> parser) {
+    List<String> prefixes = miso.getStringList(key);
+    if (key.equals(KEYS) && prefixes.stream().anyMatch(prefix -> prefix.endsWith("*"))) {
+      throw new InvalidSettingsException(
+          named(KEYS) + " takes prefixes, not patterns: write 'shop-17:' instead of 'shop-17:*'");
+    }
     try {
-      return prefixes.isEmpty() ? Prefixes.ALL : Prefixes.checked(prefixes);
+      return parser.apply(prefixes);
     } catch (IllegalArgumentException e) {
-      throw new InvalidSettingsException(named(PREFIXES) + ": " + e.getMessage(), e);
+      throw new InvalidSettingsException(named(key) + ": " + e.getMessage(), e);
     }
   }
 

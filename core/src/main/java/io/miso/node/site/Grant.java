@@ -1,5 +1,6 @@
 package io.miso.node.site;
 
+import io.miso.node.operation.CrdtKey;
 import io.miso.grpc.replication.v1.SiteGrant;
 import io.miso.node.operation.ObjectKey;
 import java.util.List;
@@ -7,7 +8,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The objects that a child site may receive from its parent, and those that it may change.
+ * The objects and Redis keys that a child site may receive from its parent, and those that it may change.
  *
  * @param functions empty for all functions
  * @param readable includes the writable ids
@@ -29,15 +30,17 @@ public record Grant(Set<String> functions, Prefixes readable, Prefixes writable)
   public static Grant of(SiteGrant encoded) {
     return new Grant(
         Set.copyOf(encoded.getFunctionsList()),
-        new Prefixes(encoded.getReadableList()),
-        new Prefixes(encoded.getWritableList()));
+        Prefixes.of(encoded.getReadableList(), encoded.getReadableKeysList()),
+        Prefixes.of(encoded.getWritableList(), encoded.getWritableKeysList()));
   }
 
   public SiteGrant encode() {
     return SiteGrant.newBuilder()
         .addAllFunctions(List.copyOf(new TreeSet<>(functions)))
-        .addAllReadable(readable.list())
-        .addAllWritable(writable.list())
+        .addAllReadable(readable.objects())
+        .addAllWritable(writable.objects())
+.addAllReadableKeys(readable.keys())
+.addAllWritableKeys(writable.keys())
         .build();
   }
 
@@ -50,11 +53,34 @@ public record Grant(Set<String> functions, Prefixes readable, Prefixes writable)
     return functions.isEmpty() || functions.contains(function);
   }
 
+  /** Returns true if the whole object is readable. */
   public boolean mayRead(ObjectKey object) {
     return covers(object.function()) && readable.matches(object.objectId());
   }
 
+  /** Returns true if a name is readable; see {@link Prefixes#matches(ObjectKey, String)}. */
+  public boolean mayRead(ObjectKey object, String name) {
+    return covers(object.function()) && readable.matches(object, name);
+  }
+
+  public boolean mayRead(CrdtKey key) {
+    return mayRead(key.object(), key.name());
+  }
+
+  /** Returns true if the whole object is writable. */
   public boolean mayWrite(ObjectKey object) {
     return covers(object.function()) && writable.matches(object.objectId());
+  }
+
+  public boolean mayWrite(CrdtKey key) {
+    return covers(key.object().function()) && writable.matches(key);
+  }
+
+  /** Returns true if an object, or some of its keys, are readable but not writable. */
+  public boolean hasReadOnlyPart(ObjectKey object) {
+    return mayRead(object)
+        ? !mayWrite(object)
+        : covers(object.function())
+            && !writable.keysIn(object).containsAll(readable.keysIn(object));
   }
 }

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** Finds the values whose prefixes match an object id, in a time that does not depend on the number of values. Immutable. */
+/** Finds the values whose prefixes match a {@linkplain Prefixes#path path}, in a time that does not depend on the number of values. Immutable. */
 public final class PrefixIndex<T> {
   /** For each prefix, the values of it and of all shorter prefixes that cover it. */
   private final Map<String, List<T>> matching = new HashMap<>();
@@ -31,14 +31,15 @@ public final class PrefixIndex<T> {
         .mapToInt(Integer::intValue)
         .toArray();
     // In sorted order, a prefix follows all those that it starts with.
+    Map<List<T>, List<T>> instances = new HashMap<>();
     own.forEach((prefix, ofPrefix) -> {
       List<T> all = new ArrayList<>(matching(prefix));
       all.addAll(ofPrefix);
-      matching.put(prefix, List.copyOf(all));
+      matching.put(prefix, instances.computeIfAbsent(all, List::copyOf));
     });
   }
 
-  /** Returns the matching values. Ids with the same longest matching prefix get the same list instance. */
+  /** Returns the matching values. Equal results are the same instance. */
   public List<T> matching(String id) {
     for (int length : lengths) {
       List<T> found = length <= id.length() ? matching.get(id.substring(0, length)) : null;

@@ -1,5 +1,10 @@
 package io.miso.node.site;
 
+import java.util.TreeMap;
+import java.util.Map;
+import io.miso.grpc.replication.v1.KeyPrefix;
+import io.miso.node.operation.KeyNames;
+import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -9,7 +14,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * A set of object ids, given by their prefixes; see {@link #covers}.
+ * A set of objects, and of keys in Redis databases, given by prefixes of their {@linkplain #path paths}; see {@link #covers}.
  *
  * @param list sorted, and without a prefix that another one covers
  */
@@ -18,6 +23,11 @@ public record Prefixes(List<String> list) {
   public static final int MAX_COUNT = 256;
 
   public static final int MAX_LENGTH = 256;
+
+  /** Follows a database's id in a path. It is not valid Unicode, so no id, certificate or frame has it, and no prefix of ids grants single keys. */
+  private static final char BEFORE_KEY = '\uD800';
+
+  private static final int ALL_DATABASES = (1 << ObjectKey.DATABASES) - 1;
 
   private static final String DB1 = "db1";
 
@@ -44,11 +54,40 @@ public record Prefixes(List<String> list) {
   }
 
   /**
-   * Validates prefixes from outside.
+   * Validates prefixes of object ids from outside.
    *
    * @throws IllegalArgumentException if there are too many, or one is too long
    */
   public static Prefixes checked(Collection<String> prefixes) {
+    requireWithinLimits(prefixes);
+    return new Prefixes(List.copyOf(prefixes));
+  }
+
+  /** Like {@link #checked}, for the keys that have one of the prefixes, in all databases. */
+  public static Prefixes ofKeys(Collection<String> prefixes) {
+    requireWithinLimits(prefixes);
+    return of(List.of(), prefixes.stream().map(prefix -> keyPrefix(prefix, ALL_DATABASES)).toList());
+  }
+
+  /** Like {@link #checked}, for the results of {@link #objects} and {@link #keys}. */
+  public static Prefixes checked(List<String> objects, List<KeyPrefix> keys) {
+    requireWithinLimits(objects);
+    requireWithinLimits(keys.stream().map(KeyPrefix::getPrefix).toList());
+    return of(objects, keys);
+  }
+
+  /** Reverses {@link #objects} and {@link #keys}. */
+  static Prefixes of(List<String> objects, List<KeyPrefix> keys) {
+    List<String> paths = new ArrayList<>(objects);
+    for (KeyPrefix key : keys) {
+      IntStream.range(0, ObjectKey.DATABASES)
+          .filter(index -> (key.getDatabases() >>> index & 1) != 0)
+          .forEach(index -> paths.add(beforeKeys(ObjectKey.database("", index)) + key.getPrefix()));
+    }
+    return new Prefixes(paths);
+  }
+
+  private static void requireWithinLimits(Collection<String> prefixes) {
     if (prefixes.size() > MAX_COUNT) {
       throw new IllegalArgumentException(
           "at most " + MAX_COUNT + " prefixes are allowed, not " + prefixes.size());
@@ -56,7 +95,64 @@ public record Prefixes(List<String> list) {
     if (prefixes.stream().anyMatch(prefix -> prefix.length() > MAX_LENGTH)) {
       throw new IllegalArgumentException("a prefix may have at most " + MAX_LENGTH + " characters");
     }
-    return new Prefixes(List.copyOf(prefixes));
+  }
+
+  private static KeyPrefix keyPrefix(String prefix, int databases) {
+    return KeyPrefix.newBuilder().setPrefix(prefix).setDatabases(databases).build();
+  }
+
+  private static String beforeKeys(ObjectKey database) {
+    return database.objectId() + BEFORE_KEY;
+  }
+
+  /** Returns the text to which prefixes apply: the object's id, and in a database also the key. */
+  public static String path(ObjectKey object, String name) {
+    return object.isDatabase() ? beforeKeys(object) + KeyNames.text(name) : object.objectId();
+  }
+
+  /** Returns the prefixes of object ids. */
+  public List<String> objects() {
+    return list.stream().filter(prefix -> prefix.indexOf(BEFORE_KEY) < 0).toList();
+  }
+
+  /** Returns the prefixes of keys, sorted, each with its databases. */
+  public List<KeyPrefix> keys() {
+    Map<String, Integer> databases = new TreeMap<>();
+    for (int index = 0; index < ObjectKey.DATABASES; index++) {
+      for (String prefix : keysIn(ObjectKey.database("", index))) {
+        databases.merge(prefix, 1 << index, (one, other) -> one | other);
+      }
+    }
+    return databases.entrySet().stream()
+        .map(each -> keyPrefix(each.getKey(), each.getValue()))
+        .toList();
+  }
+
+  /** Returns the prefixes of keys in any database, sorted. */
+  public List<String> keyTexts() {
+    return keys().stream().map(KeyPrefix::getPrefix).toList();
+  }
+
+  /** Returns the prefixes of an object's keys. There are none if the whole object matches. */
+  public List<String> keysIn(ObjectKey object) {
+    String start = beforeKeys(object);
+    int found = Collections.binarySearch(list, start);
+    return list.subList(found < 0 ? -found - 1 : found, list.size()).stream()
+        .takeWhile(prefix -> prefix.startsWith(start))
+        .map(prefix -> prefix.substring(start.length()))
+        .toList();
+  }
+
+
+  /** Returns true if a CRDT's name matches. The empty name stands for any part of the object. */
+  public boolean matches(ObjectKey object, String name) {
+    return matches(object.objectId())
+        || (object.isDatabase()
+            && (name.isEmpty() ? !keysIn(object).isEmpty() : matches(path(object, name))));
+  }
+
+  public boolean matches(CrdtKey key) {
+    return matches(key.object(), key.name());
   }
 
   /**
@@ -70,6 +166,7 @@ public record Prefixes(List<String> list) {
             && DB10_AND_UP.stream().anyMatch(id::startsWith));
   }
 
+  /** Returns true if a path, or the whole of an object, matches. */
   public boolean matches(String id) {
     return matches(list, id);
   }

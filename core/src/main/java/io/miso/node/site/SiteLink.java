@@ -1,5 +1,6 @@
 package io.miso.node.site;
 
+import io.miso.node.operation.CrdtKey;
 import com.dynatrace.hash4j.hashing.Hashing;
 import io.miso.node.operation.ObjectKey;
 
@@ -30,16 +31,27 @@ public record SiteLink(boolean isToParent, String site, Grant grant, UplinkTerms
     return hash == 0 ? 1 : hash;
   }
 
-  /** Returns the ids of the objects whose states this end may send. */
+  /** Returns the objects and keys whose states this end may send. */
   public Prefixes outgoing() {
     return isToParent ? grant.writable() : grant.readable();
   }
 
+  /** Returns true if this end may send the whole of an object. */
   public boolean maySend(ObjectKey object) {
     return isToParent ? grant.mayWrite(object) : grant.mayRead(object);
   }
 
+  /** Returns true if this end may send a name; see {@link Prefixes#matches(ObjectKey, String)}. */
+  public boolean maySend(ObjectKey object, String name) {
+    return grant.covers(object.function()) && outgoing().matches(object, name);
+  }
+
+  /** Returns true if the other end may send the whole of an object. */
   public boolean mayReceive(ObjectKey object) {
     return isToParent ? grant.mayRead(object) : grant.mayWrite(object);
+  }
+
+  public boolean mayReceive(CrdtKey key) {
+    return isToParent ? grant.mayRead(key) : grant.mayWrite(key);
   }
 }

@@ -37,7 +37,7 @@ class MalformedCellsTest {
   void cellThatNoTypeCanHave_isRefused() {
     Crdt<?> map = CountingMap.empty().put(A, 1, X, X).state();
 
-    refused(map, cell -> cell.setKind(3), "unknown kind");
+    refused(map, cell -> cell.setKind(4), "unknown kind");
     refused(map, cell -> cell.setStamp(-1), "stamp");
     refused(map, cell -> cell.setKind(RESET), "must have a target");
     refused(map, cell -> cell.setTargetSequence(1), "node id");

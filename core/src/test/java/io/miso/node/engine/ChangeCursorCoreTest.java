@@ -1,5 +1,6 @@
 package io.miso.node.engine;
 
+import io.miso.node.operation.KeyNames;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.CrdtType;
@@ -122,10 +123,27 @@ final class ChangeCursorCoreTest {
     node.time.passes(5_000);
 
     assertThat(drain(ChangeCursor.ofEvicted(
-            node.objects.table(), A.object(), ChangeNumbers.NONE, node.time.nowMs)))
+            node.objects.table(), A.object(), Prefixes.ALL, ChangeNumbers.NONE, node.time.nowMs)))
         .hasSameSizeAs(keys)
         .doesNotHaveDuplicates()
         .doesNotContain(A);
+  }
+
+  @Test
+  void keyPrefixes_selectKeysInMemoryAndOnDisk_andSkipTheOtherCheckpoints() throws IOException {
+    CrdtKey binary = key("db3", KeyNames.escaped(new byte[] {'b', ':', -1}));
+    List<CrdtKey> evicted = List.of(key("db0", "b:1"), key("db0", "d:1"), binary);
+    IntStream.range(0, 2_100).forEach(i -> node.increment(key("db0", "a:" + i)));
+    evicted.forEach(node::increment);
+    node.evict(binary);
+    write(key("db0", "b:2"));
+    write(key("db0", "c:2"));
+    write(key("other", "b:2"));
+    node.time.passes(5_000);
+    ChangeCursor cursor = cursor(Prefixes.ofKeys(List.of("b:", "d:")), ChangeNumbers.NONE, false);
+
+    assertThat(drain(cursor)).containsAll(evicted).contains(key("db0", "b:2")).hasSize(4);
+    assertThat(cursor.examined()).isEqualTo(5);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.miso.node.engine;
 
+import io.miso.node.site.Prefixes;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -211,7 +212,7 @@ final class EvictionCoreTest {
 
     assertThat(replication.held).endsWith("f");
     assertThat(objects.table().here(COUNTER)).isNull();
-    assertThat(ChangeCursor.of(objects.table(), COUNTER.object(), ChangeNumbers.NONE, 0)
+    assertThat(ChangeCursor.of(objects.table(), COUNTER.object(), Prefixes.ALL, ChangeNumbers.NONE, 0)
             .next(9, 1_000))
         .as("a scan finds it")
         .containsExactly(COUNTER);

@@ -1,5 +1,6 @@
 package io.miso.node.engine;
 
+import io.miso.node.site.Prefixes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.CrdtType;
@@ -52,7 +53,7 @@ final class WithoutPeersCoreTest {
   }
 
   private static List<CrdtKey> scan(SimulatedObjects objects) {
-    return ChangeCursor.of(objects.table(), COUNTER.object(), ChangeNumbers.NONE, 0)
+    return ChangeCursor.of(objects.table(), COUNTER.object(), Prefixes.ALL, ChangeNumbers.NONE, 0)
         .next(9, 1_000);
   }
 

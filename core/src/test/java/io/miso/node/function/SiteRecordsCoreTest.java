@@ -52,10 +52,10 @@ final class SiteRecordsCoreTest {
     rows.gone(OTHER, nowMs);
     pass(Duration.ofMinutes(290), () -> {});
 
-    assertThat(view.holdingSites(OBJECT)).hasSize(1);
+    assertThat(view.holdingSites(OBJECT, "")).hasSize(1);
     ExpectedLog.of(
         () -> pass(Duration.ofMinutes(20), () -> {}), "no node of this site has had an uplink");
-    assertThat(view.holdingSites(OBJECT)).isEmpty();
+    assertThat(view.holdingSites(OBJECT, "")).isEmpty();
   }
 
   @Test

@@ -42,6 +42,17 @@ class SiteUriTest {
   }
 
   @Test
+  void keys_haveTheirOwnParameters() {
+    String text = "miso-site://miso/shop?write=db1&read-keys=catalog%3A&write-keys=shop%3A";
+    Grant grant = SiteUri.parse(text.replace("%3A", ":")).permit().grant();
+
+    assertThat(grant.readable().keyTexts()).containsExactly("catalog:", "shop:");
+    assertThat(grant.writable().keyTexts()).containsExactly("shop:");
+    assertThat(grant.readable().objects()).containsExactly("db1");
+    assertThat(SiteUri.parse(text).text()).isEqualTo(text);
+  }
+
+  @Test
   void malformedUri_isRejected() {
     for (String end : List.of(
         "shop",

@@ -1,5 +1,6 @@
 package io.miso.node.settings;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,11 +21,18 @@ final class SiteReaderTest {
     assertThat(site.terms().bytesPerSecond()).isZero();
   }
 
+  @Test
+  void keysAlone_askForNoObject() {
+    assertThat(TestNodes.settings("site.keys = [\"shop:\"]").site().prefixes())
+        .isEqualTo(Prefixes.ofKeys(List.of("shop:")));
+  }
+
   @ParameterizedTest
   @CsvSource({
     "site.name = shop 17, MISO_SITE",
     "site.name = \"..\", MISO_SITE",
     "site.uplinks = [\"hub:5002\"], MISO_SITE",
+    "site.keys = [\"shop:*\"], MISO_SITE_KEYS",
     "site.uplink.bandwidth = 100 B, MISO_UPLINK_BANDWIDTH",
     "site.uplink.bandwidth = fast, bandwidth",
     "site.uplink.interval = 2 hours, MISO_UPLINK_INTERVAL",

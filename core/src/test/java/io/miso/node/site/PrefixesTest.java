@@ -1,5 +1,8 @@
 package io.miso.node.site;
 
+import java.util.Set;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.KeyNames;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -83,5 +86,40 @@ final class PrefixesTest {
         .isThrownBy(() -> Prefixes.checked(Collections.nCopies(Prefixes.MAX_COUNT + 1, "a")));
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Prefixes.checked(List.of("a".repeat(Prefixes.MAX_LENGTH + 1))));
+  }
+
+  @Test
+  void keyPrefix_matchesKeysInEveryDatabase_butNoWholeObject() {
+    Prefixes keys = Prefixes.ofKeys(List.of("café:", "db1"));
+    ObjectKey last = ObjectKey.database("f", 15);
+
+    assertThat(keys.matches(last, "café:1")).isTrue();
+    assertThat(keys.matches(last, "db10")).isTrue();
+    assertThat(keys.matches(last, KeyNames.ESCAPE + "caf\u00c3\u00a9:\u00ff")).isTrue();
+    assertThat(keys.matches(last, "")).isTrue();
+    assertThat(keys.matches(last, "café")).isFalse();
+    assertThat(keys.matches("db15")).isFalse();
+    assertThat(keys.matches(new ObjectKey("f", "café:1"), "café:1")).isFalse();
+    assertThat(keys.objects()).isEmpty();
+  }
+
+  @Test
+  void objectPrefix_grantsNoKeyOfAnotherObject() {
+    for (String prefix : List.of("shop:", "db0/shop:", "db0:", "db0?", "db0\0", "db0\uFFFD")) {
+      assertThat(Prefixes.of(prefix).matches(ObjectKey.database("f", 0), "")).as(prefix).isFalse();
+    }
+  }
+
+  @Test
+  void grantOfKeys_isNarrowedByDatabaseAndKey_andSurvivesEncoding() {
+    Grant certified = new Grant(
+        Set.of(), Prefixes.ofKeys(List.of("catalog:")), Prefixes.ofKeys(List.of("shop:")));
+    Grant grant = certified.within(Prefixes.of("db1").union(Prefixes.ofKeys(List.of("shop:a"))));
+
+    assertThat(Grant.of(grant.encode())).isEqualTo(grant);
+    assertThat(grant.readable().keysIn(ObjectKey.database("f", 1))).containsExactly("catalog:", "shop:");
+    assertThat(grant.readable().keysIn(ObjectKey.database("f", 10))).containsExactly("shop:a");
+    assertThat(grant.hasReadOnlyPart(ObjectKey.database("f", 1))).isTrue();
+    assertThat(grant.hasReadOnlyPart(ObjectKey.database("f", 10))).isFalse();
   }
 }

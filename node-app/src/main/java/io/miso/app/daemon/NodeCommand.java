@@ -38,6 +38,7 @@ import picocli.CommandLine.Option;
       "  MISO_UPLINKS              nodes of the parent site: host:port,host:port",
       "  MISO_SITE_PREFIXES        prefixes of the object ids that the site exchanges",
       "                            with its parent, separated by commas (all objects)",
+      "  MISO_SITE_KEYS            prefixes of the Redis keys that the site exchanges",
       "  MISO_SITE_FUNCTIONS       functions to replicate before their first use",
       "  MISO_UPLINK_INTERVAL      pause between batches on the uplink (100 ms)",
       "  MISO_UPLINK_BANDWIDTH     bytes per second, such as 32 KiB (unlimited)",

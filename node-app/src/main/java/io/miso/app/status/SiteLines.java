@@ -61,7 +61,7 @@ public final class SiteLines {
           figure(entry, entry.max(PeerStatus::getUnacknowledged)),
           oldest(entry),
           abridged(entry.site().getNodesList()),
-          prefixes(entry.site().getReadableList()));
+          prefixes(entry.site().getReadableList(), entry.site().getReadableKeysList()));
     }
     List<String> lines = new ArrayList<>();
     lines.add(overview.below().isEmpty() ? "other sites" : "other sites (" + summary() + ")");
@@ -129,8 +129,10 @@ public final class SiteLines {
     return ms == 0 ? "-" : StatusPage.time(ms);
   }
 
-  private static String prefixes(List<String> prefixes) {
-    return prefixes.contains("") ? "(all)" : abridged(prefixes);
+  private static String prefixes(List<String> objects, List<String> keys) {
+    List<String> all = new ArrayList<>(objects);
+    keys.forEach(prefix -> all.add("keys " + prefix + "*"));
+    return objects.contains("") ? "(all)" : abridged(all);
   }
 
   private static String abridged(List<String> names) {

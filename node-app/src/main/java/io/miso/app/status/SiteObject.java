@@ -36,6 +36,8 @@ record SiteObject(SiteStatus status) {
       members.put("functions", List.copyOf(site.getFunctionsList()));
       members.put("readable", List.copyOf(site.getReadableList()));
       members.put("writable", List.copyOf(site.getWritableList()));
+      members.put("readableKeys", List.copyOf(site.getReadableKeysList()));
+      members.put("writableKeys", List.copyOf(site.getWritableKeysList()));
       members.put("links", site.getLinksList().stream().map(StatusObject::peer).toList());
     }
     return members;

@@ -91,12 +91,12 @@ final class DatabaseCommands {
       throw RedisException.syntax();
     }
     List<Database> filled = databases.stream().filter(db -> db.size() > 0).toList();
+    // A large flush is not atomic, so a refusal has to come before its first step.
+    filled.forEach(Database::requireWritable);
     long size = filled.stream().mapToLong(Database::size).sum();
     if (!call.isNested()
         && (size > MAX_ATOMIC_FLUSH
             || filled.stream().anyMatch(db -> db.figures().evicted() > 0))) {
-      // The steps are not atomic, so a refusal has to come before the first.
-      filled.forEach(Database::requireWritable);
       call.db().reportFlush();
       List<ObjectKey> objects = filled.stream().map(Database::object).toList();
       return call.defer(() -> deleteInSteps(objects));

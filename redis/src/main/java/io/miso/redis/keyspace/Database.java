@@ -81,7 +81,7 @@ public final class Database {
     return transaction.hasPeers(object);
   }
 
-  /** Fails the command if the database is read-only in this site. */
+  /** Fails the command if any part of the database is read-only in this site. */
   public void requireWritable() {
     transaction.requireWritable(object);
   }

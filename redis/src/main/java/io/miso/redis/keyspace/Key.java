@@ -1,23 +1,21 @@
 package io.miso.redis.keyspace;
 
+import io.miso.node.operation.KeyNames;
 import io.miso.node.engine.types.ByteStrings;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/**
- * A Redis key, as the name of its CRDT. A UTF-8 key is its own name. The empty key, a key that is not UTF-8, and a key that starts with
- * {@link #ESCAPE} are named by that character and then one character per byte.
- */
+/** A Redis key, as the {@linkplain KeyNames name} of its CRDT. */
 public record Key(String name) implements Comparable<Key> {
 
-  /** A Unicode noncharacter, which ordinary text does not contain. */
-  public static final String ESCAPE = "\uFDD0";
+  /** See {@link KeyNames#ESCAPE}. */
+  public static final String ESCAPE = KeyNames.ESCAPE;
 
   public static Key of(byte[] bytes) {
     String text = ByteStrings.utf8(bytes);
     return new Key(
         text == null || text.isEmpty() || text.startsWith(ESCAPE)
-            ? ESCAPE + new String(bytes, StandardCharsets.ISO_8859_1)
+            ? KeyNames.escaped(bytes)
             : text);
   }
 
@@ -47,8 +45,6 @@ public record Key(String name) implements Comparable<Key> {
   }
 
   public byte[] bytes() {
-    return name.startsWith(ESCAPE)
-        ? name.substring(1).getBytes(StandardCharsets.ISO_8859_1)
-        : name.getBytes(StandardCharsets.UTF_8);
+    return KeyNames.bytes(name);
   }
 }

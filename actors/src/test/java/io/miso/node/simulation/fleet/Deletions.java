@@ -54,7 +54,7 @@ final class Deletions implements Activity {
   }
 
   CrdtKey create(Node node, ObjectKey object) {
-    CrdtKey key = new CrdtKey(object, "job-" + jobs.size(), CrdtType.OR_SET);
+    CrdtKey key = fleet.layout.key(object, "job-" + jobs.size(), CrdtType.OR_SET);
     jobs.put(key, new Job());
     undeleted.computeIfAbsent(object, same -> new ArrayList<>()).add(key);
     node.write(key, new Update.SetAdd(Value.of(true)), () -> {});
@@ -65,7 +65,7 @@ final class Deletions implements Activity {
     fleet.trace.note(() -> node.machine + " deletes " + key);
     node.call(all -> all.delete(key.object(), key.name()), hadContent -> {
       if (hadContent) {
-        requireNonNull(undeleted.get(key.object())).remove(key);
+        requireNonNull(undeleted.get(Layout.object(key))).remove(key);
         node.whenSaved(() -> {
           fleet.count("deletions");
           requireNonNull(jobs.get(key)).isDeleted = true;
@@ -110,10 +110,10 @@ final class Deletions implements Activity {
         job.dropped.remove(machine);
       }
       if (!keptDisk) {
-        job.isExempt |= placement.sources(key.object()).stream()
+        job.isExempt |= placement.sources(Layout.object(key)).stream()
                 .map(source -> disk.apply(source).get(key))
                 .noneMatch(state -> state != null && !state.isLive())
-            && placement.machines(key.object()).stream()
+            && placement.machines(Layout.object(key)).stream()
                 .map(holder -> disk.apply(holder).get(key))
                 .anyMatch(state -> state != null && state.isLive());
       }
@@ -134,7 +134,7 @@ final class Deletions implements Activity {
   }
 
   private Optional<String> remainder(CrdtKey key) {
-    return placement.machines(key.object()).stream()
+    return placement.machines(Layout.object(key)).stream()
         .filter(machine -> !machine.state(key).isEmpty())
         .findFirst()
         .map(machine -> machine + " still has the "

@@ -37,7 +37,7 @@ final class Expiry implements Activity {
   public void step(Node node, ObjectKey object) {
     List<CrdtKey> keys = byObject.computeIfAbsent(object, same -> new ArrayList<>());
     if (keys.isEmpty() || fleet.random.nextInt(3) == 0) {
-      keys.add(new CrdtKey(object, "session-" + sessions.size(), CrdtType.PNCOUNTER));
+      keys.add(fleet.layout.key(object, "session-" + sessions.size(), CrdtType.PNCOUNTER));
       write(node, keys.get(keys.size() - 1));
     } else if (fleet.random.nextBoolean()) {
       write(node, fleet.anyOf(keys));
@@ -80,7 +80,7 @@ final class Expiry implements Activity {
   @Override
   public Stream<String> unsettled() {
     return sessions.keySet().stream()
-        .flatMap(key -> placement.machines(key.object()).stream()
+        .flatMap(key -> placement.machines(Layout.object(key)).stream()
             .filter(machine ->
                 machine.state(key).at(machine.running().timeOfDayMs()).isLive())
             .map(machine -> key + " has not expired on " + machine));

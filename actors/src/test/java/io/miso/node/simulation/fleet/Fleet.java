@@ -25,6 +25,7 @@ final class Fleet {
   final VirtualTime time = new VirtualTime();
   final Random random;
   final Variant variant;
+  final Layout layout;
   final Trace trace;
   final Network network;
   final List<Site> sites;
@@ -53,6 +54,7 @@ final class Fleet {
   Fleet(Site cloud, String settings, Random random, Variant variant, boolean isTraced) {
     this.random = random;
     this.variant = variant;
+    this.layout = new Layout(variant.splitsByKeys());
     this.trace = new Trace(isTraced, time);
     this.network = new Network(this);
     this.sites = cloud.subtree();

@@ -22,10 +22,11 @@ final class FleetSimTest {
   private static final int LARGE_SITES = Integer.getInteger("miso.sites", 21);
   private static final int LARGE_NODES = LARGE_SITES * 10 / 3;
 
+  /** Every second fleet splits one database by keys. */
   @Test
   void underFaults_everyGuaranteeHolds() {
     Map<String, Long> counts =
-        run(CASES, (seed, isTraced) -> FleetRun.small(seed, MAX_SITES, Variant.SOUND, isTraced));
+        run(CASES, (seed, isTraced) -> FleetRun.small(seed, MAX_SITES, seed % 2 == 0 ? Variant.SOUND : Variant.BY_KEYS, isTraced));
 
     if (CASES >= CASES_THAT_MEET_EVERYTHING && Long.getLong("miso.seed") == null) {
       assertThat(counts.keySet())

@@ -34,8 +34,8 @@ final class GrantCheck implements Fleet.Observer {
 
   @Override
   public void published(Machine machine, CrdtKey key, Published state) {
-    byHash.put(KeyHash.of(key), key.object());
-    if (!placement.sites(key.object()).contains(machine.site)) {
+    byHash.put(KeyHash.of(key), Layout.object(key));
+    if (!placement.sites(Layout.object(key)).contains(machine.site)) {
       fleet.fail("{} has {}, which is outside its grant", machine, key);
     }
   }
@@ -63,11 +63,13 @@ final class GrantCheck implements Fleet.Observer {
   private void visit(Object value, Consumer<ObjectKey> check) {
     if (value instanceof CrdtAddress address) {
       // An address without a function repeats the previous object.
-      if (!address.getFunction().isEmpty()) {
+      if (fleet.layout.isKeys() && !address.getName().isEmpty()) {
+        check.accept(Layout.object(ObjectKey.database(Fleet.FUNCTION, 0), address.getName()));
+      } else if (!fleet.layout.isKeys() && !address.getFunction().isEmpty()) {
         check.accept(Frames.object(address));
       }
     } else if (value instanceof EncodedStates encoded) {
-      LogCodec.decodeOwn(encoded).forEach(state -> check.accept(state.key().object()));
+      LogCodec.decodeOwn(encoded).forEach(state -> check.accept(Layout.object(state.key())));
     } else if (value instanceof ChannelMessage message) {
       check.accept(Fleet.object(message.getChannel().toStringUtf8()));
     } else if (value instanceof DigestList digests) {

@@ -106,6 +106,7 @@ final class Machine {
         "node-name = " + this,
         "site.name = " + site.name,
         "site.prefixes = " + quoted(prefixes),
+        "site.keys = " + quoted(fleet.layout.isKeys() ? prefixes : List.of()),
         "site.uplinks = " + quoted(isGateway && parent != null ? parent.addresses() : List.of())));
   }
 

@@ -64,7 +64,7 @@ final class Network {
 
       @Override
       public Optional<SitePermit> ownPermit() {
-        return node.machine.site.permit();
+        return node.machine.site.permit(fleet.layout);
       }
 
       @Override

@@ -79,13 +79,13 @@ final class Placement {
    * Describes a replica that lacks something that a source has. A read-only site may have more than the sources, if they have lost a disk.
    */
   Optional<String> divergence(CrdtKey key) {
-    List<Machine> sources = sources(key.object());
+    List<Machine> sources = sources(Layout.object(key));
     Crdt<?> all = key.type().empty();
     for (Machine source : sources) {
       all = Crdt.join(all, source.state(key));
     }
     boolean mayHaveMore = sources.stream().anyMatch(Machine::hasLostDisk);
-    for (Machine machine : replicas(key.object())) {
+    for (Machine machine : replicas(Layout.object(key))) {
       Crdt<?> state = machine.state(key);
       if (!state.equals(mayHaveMore ? Crdt.join(state, all) : all)) {
         return Optional.of(

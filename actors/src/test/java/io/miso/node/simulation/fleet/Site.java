@@ -59,10 +59,10 @@ final class Site {
     return machines.stream().map(machine -> machine.address).toList();
   }
 
-  Optional<SitePermit> permit() {
+  Optional<SitePermit> permit(Layout layout) {
     return parent == null || limit == Limit.PREFIXES
         ? Optional.empty()
-        : Optional.of(new SitePermit(name, parent.parent == null ? "" : parent.name, grant));
+        : Optional.of(new SitePermit(name, parent.parent == null ? "" : parent.name, layout.grant(grant)));
   }
 
   /** Returns this site and all below it, parents first. */

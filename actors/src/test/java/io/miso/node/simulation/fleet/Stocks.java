@@ -49,7 +49,7 @@ final class Stocks implements Activity {
 
   @Override
   public void step(Node node, ObjectKey object) {
-    CrdtKey key = new CrdtKey(object, "stock", CrdtType.BOUNDED_COUNTER);
+    CrdtKey key = fleet.layout.key(object, "stock", CrdtType.BOUNDED_COUNTER);
     Stock stock = stocks.computeIfAbsent(key, same -> new Stock());
     if (stock.supplied == 0 || fleet.random.nextInt(5) == 0) {
       long amount = 1L + fleet.random.nextInt(12);
@@ -87,15 +87,15 @@ final class Stocks implements Activity {
   @Override
   public void checkAtRest() {
     List<CrdtKey> keys = new ArrayList<>(stocks.keySet());
-    keys.sort(Comparator.comparingInt(key -> -placement.sites(key.object()).size()));
+    keys.sort(Comparator.comparingInt(key -> -placement.sites(Layout.object(key)).size()));
     fleet.pass(PAUSE_MS);
     keys.stream().limit(MAX_SELL_OUTS).forEach(this::sellOut);
   }
 
   /** A call fails if it times out while it asks the last holder. Only such a call is repeated, and only if it has brought rights. */
   private void sellOut(CrdtKey key) {
-    Machine seller = fleet.anyOf(placement.writers(key.object()));
-    long left = rights(key, seller, placement.sources(key.object()));
+    Machine seller = fleet.anyOf(placement.writers(Layout.object(key)));
+    long left = rights(key, seller, placement.sources(Layout.object(key)));
     long timeoutMs = seller.settings().restore().timeout().toMillis();
     while (left > 0) {
       long before = rights(key, seller, List.of(seller));

@@ -166,7 +166,7 @@ final class StreamEnd implements PeerStream {
 
   @Override
   public Optional<SitePermit> permit() {
-    Optional<SitePermit> permit = remote.site.permit();
+    Optional<SitePermit> permit = remote.site.permit(fleet.layout);
     return remote.site.parent == local.site ? fleet.variant.childPermit(permit) : permit;
   }
 

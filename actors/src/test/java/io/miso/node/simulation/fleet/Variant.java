@@ -13,6 +13,13 @@ import java.util.Optional;
 interface Variant {
   Variant SOUND = new Variant() {};
 
+  Variant BY_KEYS = new Variant() {
+    @Override
+    public boolean splitsByKeys() {
+      return true;
+    }
+  };
+
   /** Returns the frames that arrive for one that was sent on an uplink. */
   default List<PeerFrame> onUplink(PeerFrame sent) {
     return List.of(sent);
@@ -21,6 +28,11 @@ interface Variant {
   /** Returns the limits that a parent finds in a child's certificate. */
   default Optional<SitePermit> childPermit(Optional<SitePermit> real) {
     return real;
+  }
+
+  /** Returns true to store each object as keys of one Redis database, and to grant those. */
+  default boolean splitsByKeys() {
+    return false;
   }
 
   default Replication replication(Replication sound) {

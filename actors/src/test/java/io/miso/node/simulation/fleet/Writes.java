@@ -41,8 +41,8 @@ final class Writes implements Activity {
     this.placement = placement;
   }
 
-  private static CrdtKey key(ObjectKey object) {
-    return new CrdtKey(object, "items", CrdtType.OR_SET);
+  private CrdtKey key(ObjectKey object) {
+    return fleet.layout.key(object, "items", CrdtType.OR_SET);
   }
 
   private static boolean has(Machine machine, CrdtKey key, Value element) {
@@ -78,7 +78,7 @@ final class Writes implements Activity {
     add(
         node,
         object,
-        element -> node.call(all -> all.sync(object, scope, SYNC_TIMEOUT), result -> {
+        element -> node.call(all -> fleet.layout.isKeys() ? all.deliver(key(object), scope, 0, SYNC_TIMEOUT) : all.sync(object, scope, SYNC_TIMEOUT), result -> {
           fleet.trace.note(
               () -> node.machine + " synced " + object + " with " + scope + ": " + result);
           fleet.count((result.complete() ? "complete" : "incomplete") + " syncs of " + scope);
@@ -91,7 +91,7 @@ final class Writes implements Activity {
       Machine origin, CrdtKey key, Value element, SyncScope scope, SyncResult result) {
     Set<String> acknowledged =
         result.acknowledged().stream().map(NodeInfo::nodeId).collect(Collectors.toSet());
-    List<Machine> covered = covered(origin, key.object(), scope);
+    List<Machine> covered = covered(origin, Layout.object(key), scope);
     // A node with a new disk takes some time to learn of the others, and they of it.
     boolean mustBeEverywhere = result.complete()
         && !origin.hasLostDisk()
@@ -123,9 +123,9 @@ final class Writes implements Activity {
   @Override
   public void crashed(Machine machine, boolean keptDisk) {
     saved.forEach((key, elements) -> {
-      if (!keptDisk && placement.sites(key.object()).contains(machine.site)) {
+      if (!keptDisk && placement.sites(Layout.object(key)).contains(machine.site)) {
         Set<Value> left = new HashSet<>();
-        for (Machine source : placement.sources(key.object())) {
+        for (Machine source : placement.sources(Layout.object(key))) {
           if (!left.containsAll(elements) && source.disk().states().get(key) instanceof ORSet set) {
             left.addAll(set.elements());
           }
@@ -142,7 +142,7 @@ final class Writes implements Activity {
   }
 
   private Optional<String> loss(CrdtKey key) {
-    Machine machine = placement.sources(key.object()).get(0);
+    Machine machine = placement.sources(Layout.object(key)).get(0);
     ORSet set = (ORSet) machine.state(key);
     return requireNonNull(saved.get(key)).stream()
         .filter(element -> !set.contains(element))

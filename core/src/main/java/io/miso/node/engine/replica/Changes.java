@@ -151,8 +151,8 @@ public final class Changes {
       return UpdateRules.notOf(type, update);
     }
     Optional<Refused> unwritable = update instanceof Update.RightsGift
-        ? scope.environment().giftRefusal(key.object())
-        : scope.environment().writeRefusal(key.object());
+        ? scope.environment().giftRefusal(key)
+        : scope.environment().writeRefusal(key);
     if (unwritable.isPresent()) {
       return unwritable.get();
     }
@@ -184,7 +184,7 @@ public final class Changes {
 
   /** Applies an edit of a state of this type. Returns the refusal, or null if it was applied. */
   public <S extends Crdt<?>> @Nullable Refused edit(Edit<S> edit) {
-    Refused refused = scope.environment().writeRefusal(key.object()).orElse(null);
+    Refused refused = scope.environment().writeRefusal(key).orElse(null);
     refused = refused == null ? admission.refuseType() : refused;
     if (refused == null && !visible().isLive()) {
       refused = admission.refuseCreation(null);

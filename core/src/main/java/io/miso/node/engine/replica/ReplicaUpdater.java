@@ -81,16 +81,16 @@ public final class ReplicaUpdater {
 
   /** What the replicas of a node need to know about the disk and the peers. */
   public interface Environment {
-    /** Returns the reason why no write to an object is accepted now. */
-    Optional<Refused> writeRefusal(ObjectKey object);
+    /** Returns the reason why no write to a CRDT is accepted now. */
+    Optional<Refused> writeRefusal(CrdtKey key);
 
     /** Like {@link #writeRefusal}, for rights that a peer asks for. A function's primary needs those of the other nodes. */
-    default Optional<Refused> giftRefusal(ObjectKey object) {
-      return writeRefusal(object);
+    default Optional<Refused> giftRefusal(CrdtKey key) {
+      return writeRefusal(key);
     }
 
-    /** Returns true if all nodes that hold the object have been reachable for a while. */
-    boolean peersInSync(ObjectKey object);
+    /** Returns true if all nodes that hold the CRDT have been reachable for a while. */
+    boolean peersInSync(CrdtKey key);
   }
 
   /**
@@ -132,7 +132,7 @@ public final class ReplicaUpdater {
 
   /** Returns true if the node's certificate or the function's primary forbids writes to this replica, so that it could not use or return rights. */
   public boolean isReadOnly() {
-    Optional<Refused> refused = scope.environment().writeRefusal(key().object());
+    Optional<Refused> refused = scope.environment().writeRefusal(key());
     return refused.isPresent() && refused.get().reason() == Outcome.Reason.NOT_ALLOWED;
   }
 
@@ -369,7 +369,7 @@ public final class ReplicaUpdater {
         ? ExpiryTimer.purged(
             state,
             scope.clock().millis(),
-            () -> scope.environment().peersInSync(key().object()))
+            () -> scope.environment().peersInSync(key()))
         : state;
   }
 

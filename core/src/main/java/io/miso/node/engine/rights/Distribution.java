@@ -119,7 +119,7 @@ final class Distribution {
   private void gather(Need need, Map<NodeId, ReplicaId> accepted) {
     Map<NodeId, ReplicaId> runners = new TreeMap<>(accepted);
     runners.keySet().retainAll(participants().runners());
-    for (OtherSites.Child child : effects.otherSites().children(replica.key().object())) {
+    for (OtherSites.Child child : effects.otherSites().children(replica.key())) {
       ReplicaId gateway = accepted.get(child.gateway());
       if (gateway != null && child.members().stream().noneMatch(runners::containsKey)) {
         runners.put(child.gateway(), gateway);
@@ -201,7 +201,7 @@ final class Distribution {
           .forEach(peers::add);
       effects
           .otherSites()
-          .children(replica.key().object())
+          .children(replica.key())
           .forEach(child -> peers.add(child.gateway()));
     }
     return new Need(peers, spreads);
@@ -210,6 +210,6 @@ final class Distribution {
   private Participants participants() {
     return effects
         .participants()
-        .with(effects.otherSites(), replica.key().object(), (BoundedCounter) replica.state());
+        .with(effects.otherSites(), replica.key(), (BoundedCounter) replica.state());
   }
 }

@@ -1,5 +1,6 @@
 package io.miso.node.engine.rights;
 
+import io.miso.node.operation.CrdtKey;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.ObjectKey;
 import java.util.List;
@@ -17,7 +18,7 @@ public interface OtherSites {
     /** In this site, reachable or not. */
     SAME_SITE,
     OTHER_SITE,
-    /** Unknown, offline, or behind an uplink that may not change the object. */
+    /** Unknown, offline, or behind an uplink that may not change the counter. */
     NO_ROUTE
   }
 
@@ -29,7 +30,7 @@ public interface OtherSites {
    */
   record Child(NodeId gateway, Set<NodeId> members) {}
 
-  default Distance distance(NodeId node, ObjectKey object) {
+  default Distance distance(NodeId node, CrdtKey counter) {
     return Distance.SAME_SITE;
   }
 
@@ -38,13 +39,13 @@ public interface OtherSites {
     return false;
   }
 
-  /** Returns the online child sites that replicate an object and may change it. */
-  default List<Child> children(ObjectKey object) {
+  /** Returns the online child sites that replicate a counter and may change it. */
+  default List<Child> children(CrdtKey counter) {
     return List.of();
   }
 
-  /** Returns the node at the other end of this node's uplink, if it is connected and this site may change the object. */
-  default Optional<NodeId> parent(ObjectKey object) {
+  /** Returns the node at the other end of this node's uplink, if it is connected and this site may change the counter. */
+  default Optional<NodeId> parent(CrdtKey counter) {
     return Optional.empty();
   }
 

@@ -1,5 +1,6 @@
 package io.miso.node.engine.rights;
 
+import io.miso.node.operation.CrdtKey;
 import io.miso.crdt.BoundedCounter;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.ObjectKey;
@@ -28,12 +29,12 @@ public record Participants(boolean runsHere, Set<NodeId> runners, Set<NodeId> ot
   }
 
   /** Adds the nodes of other sites that are in the counter, and are not known to be unreachable. */
-  Participants with(OtherSites sites, ObjectKey object, BoundedCounter counter) {
+  Participants with(OtherSites sites, CrdtKey key, BoundedCounter counter) {
     Set<NodeId> allRunners = new TreeSet<>(runners);
     Set<NodeId> allOthers = new TreeSet<>(others);
     for (NodeId node : nodesIn(counter)) {
-      if (sites.distance(node, object) == OtherSites.Distance.OTHER_SITE) {
-        (sites.isKeeper(node, object.function()) ? allOthers : allRunners).add(node);
+      if (sites.distance(node, key) == OtherSites.Distance.OTHER_SITE) {
+        (sites.isKeeper(node, key.object().function()) ? allOthers : allRunners).add(node);
       }
     }
     return new Participants(runsHere, allRunners, allOthers);

@@ -73,7 +73,7 @@ final class Refill {
     if (!counter.isSpreading() || !inSite.runsHere()) {
       return List.of();
     }
-    Participants participants = inSite.with(effects.otherSites(), replica.key().object(), counter);
+    Participants participants = inSite.with(effects.otherSites(), replica.key(), counter);
     List<Surplus> runners = rightsOf(participants.runners(), skipped);
     List<Surplus> sources = rightsOf(participants.others(), skipped);
     ReplicaId self = replica.replica();

@@ -297,7 +297,7 @@ public final class RightsFetch {
     OtherSites sites = effects.otherSites();
     latest
         .keySet()
-        .forEach(node -> distances.put(node, sites.distance(node, copy.key().object())));
+        .forEach(node -> distances.put(node, sites.distance(node, copy.key())));
     latest.keySet().removeIf(node -> distances.get(node) == Distance.NO_ROUTE);
     List<Source> sources = new ArrayList<>();
     for (BoundedCounter one : counter().beginnings()) {

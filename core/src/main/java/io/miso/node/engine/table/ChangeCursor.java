@@ -1,5 +1,8 @@
 package io.miso.node.engine.table;
 
+import java.nio.charset.StandardCharsets;
+import io.miso.node.operation.KeyNames;
+import java.util.stream.IntStream;
 import io.miso.node.engine.table.StoredReplicas.Numbered;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
@@ -54,6 +57,9 @@ public final class ChangeCursor {
   /** The object whose checkpoints are read next; null if there is none. */
   private @Nullable ObjectKey object;
 
+  /** The prefixes of the names that are still to be read from its checkpoints. */
+  private final Deque<String> storedRanges = new ArrayDeque<>();
+
   private String nextStoredName = "";
   private long examined;
 
@@ -66,27 +72,32 @@ public final class ChangeCursor {
     this.createdMs = nowMs;
   }
 
-  /** Returns a cursor over the objects whose ids have one of the prefixes. */
+  /** Returns a cursor over the objects and keys that have one of the prefixes. */
   public static ChangeCursor of(
       CrdtTable table, String function, Prefixes prefixes, Selection selection, long nowMs) {
     ChangeCursor cursor = new ChangeCursor(table, function, prefixes, selection, nowMs);
     if (cursor.isAnySelected()) {
-      prefixes.list().forEach(prefix -> cursor.sources.add(() -> cursor.objectsWith(prefix)));
+      prefixes.objects().forEach(prefix -> cursor.sources.add(() -> cursor.objectsWith(prefix)));
+      cursor.objectIds = IntStream.range(0, ObjectKey.DATABASES)
+          .mapToObj(index -> ObjectKey.database(function, index))
+          .filter(database -> !prefixes.keysIn(database).isEmpty())
+          .map(ObjectKey::objectId)
+          .iterator();
     }
     return cursor;
   }
 
-  /** Returns a cursor over one object. */
-  public static ChangeCursor of(CrdtTable table, ObjectKey object, long above, long nowMs) {
+  /** Returns a cursor over the part of one object that has one of the prefixes. */
+  public static ChangeCursor of(CrdtTable table, ObjectKey object, Prefixes prefixes, long above, long nowMs) {
     ChangeCursor cursor = new ChangeCursor(
-        table, object.function(), Prefixes.ALL, new Selection(above, false), nowMs);
+        table, object.function(), prefixes, new Selection(above, false), nowMs);
     cursor.objectIds = List.of(object.objectId()).iterator();
     return cursor;
   }
 
   /** Returns a cursor over the evicted replicas of one object, for a caller that has just read those in memory. */
-  public static ChangeCursor ofEvicted(CrdtTable table, ObjectKey object, long above, long nowMs) {
-    ChangeCursor cursor = of(table, object, above, nowMs);
+  public static ChangeCursor ofEvicted(CrdtTable table, ObjectKey object, Prefixes prefixes, long above, long nowMs) {
+    ChangeCursor cursor = of(table, object, prefixes, above, nowMs);
     cursor.readsMemory = false;
     return cursor;
   }
@@ -165,9 +176,16 @@ public final class ChangeCursor {
   }
 
   private void open(ObjectKey next) {
-    if (prefixes.matches(next.objectId())) {
+    if (prefixes.matches(next, "")) {
       object = next;
-      nextStoredName = "";
+      for (String prefix : prefixes.keysIn(next)) {
+        storedRanges.add(prefix);
+        storedRanges.add(KeyNames.escaped(prefix.getBytes(StandardCharsets.UTF_8)));
+      }
+      if (storedRanges.isEmpty()) {
+        storedRanges.add("");
+      }
+      nextStoredName = storedRanges.element();
       ObjectReplicas replicas = readsMemory ? table.replicasOf(next) : null;
       names = replicas == null ? Collections.emptyIterator() : replicas.onePerName();
     }
@@ -177,17 +195,21 @@ public final class ChangeCursor {
     examined++;
     if (replica.number() > selection.above()
         && !(selection.onlyTombstones() && replica.durable().isLive())
-        && !replica.isOnlyHere()) {
+        && !replica.isOnlyHere()
+        && prefixes.matches(replica.key())) {
       found.add(replica.key());
     }
   }
 
   /** Reads a page, and returns its size. */
   private int readCheckpoints(ObjectKey current) {
-    List<Numbered> page =
+    List<Numbered> read =
         isAnyEvicted() ? table.stored().numbers(current, nextStoredName, DISK_PAGE) : List.of();
+    List<Numbered> page = read.stream()
+        .takeWhile(each -> each.key().name().startsWith(storedRanges.element()))
+        .toList();
     for (Numbered each : page) {
-      if (!wasInMemory(each.key())) {
+      if (!wasInMemory(each.key()) && prefixes.matches(each.key())) {
         examined++;
         CrdtHandle loaded = table.here(each.key());
         if (loaded != null) {
@@ -198,12 +220,14 @@ public final class ChangeCursor {
         }
       }
     }
-    if (page.size() < DISK_PAGE) {
-      object = null;
-    } else {
+    if (page.size() >= DISK_PAGE) {
       nextStoredName = MergedCursor.after(page.get(page.size() - 1).key().name());
+    } else {
+      storedRanges.remove();
+      object = storedRanges.isEmpty() ? null : current;
+      nextStoredName = storedRanges.isEmpty() ? "" : storedRanges.element();
     }
-    return page.size();
+    return read.size();
   }
 
   /** Returns true if the replica has been in memory since before the cursor was created. A load counts as a change for {@link CrdtHandle#quietAtMs}. */

@@ -125,9 +125,9 @@ public interface Replication {
     return holders(function).holding().isEmpty();
   }
 
-  /** Like {@link #holdersInSync(String)}, and for all sites that replicate the object. Only the topmost of them can know that. */
-  default boolean holdersInSync(ObjectKey object) {
-    return holdersInSync(object.function());
+  /** Like {@link #holdersInSync(String)}, and for all sites that replicate the CRDT. Only the topmost of them can know that. */
+  default boolean holdersInSync(CrdtKey key) {
+    return holdersInSync(key.object().function());
   }
 
   /** Returns true if a node of this site or of a neighbouring one may hold the function, connected or not. */

@@ -50,7 +50,7 @@ public final class TombstoneRule {
       }
 
       @Override
-      public boolean haveAll(ObjectKey object, boolean isWithPeers, long number) {
+      public boolean haveAll(CrdtKey key, boolean isWithPeers, long number) {
         return isWithPeers;
       }
     };
@@ -59,11 +59,11 @@ public final class TombstoneRule {
     boolean isNeeded();
 
     /**
-     * Returns true if all holders of an object have this node's tombstones up to a number. Otherwise asks them soon.
+     * Returns true if all holders of a CRDT have this node's tombstones up to a number. Otherwise asks them soon.
      *
      * @param isWithPeers true if all holders in this site have confirmed the tombstone themselves
      */
-    boolean haveAll(ObjectKey object, boolean isWithPeers, long number);
+    boolean haveAll(CrdtKey key, boolean isWithPeers, long number);
   }
 
   /** No change up to that time has a higher number. */
@@ -122,14 +122,14 @@ public final class TombstoneRule {
   public boolean mayGo(Copy copy, Holders holders) {
     return copy.isOnlyHere()
         || copy.isOver(clock.millis())
-        || (copy.isLeft() && mayGo(copy.key().object(), copy.tombstoneNumber(), holders));
+        || (copy.isLeft() && mayGo(copy.key(), copy.tombstoneNumber(), holders));
   }
 
-  /** Returns true if all holders of an object have its tombstones up to a number, and those have rested. */
-  public boolean mayGo(ObjectKey object, long number, Holders holders) {
+  /** Returns true if all holders of a CRDT have this node's tombstones up to a number, and those have rested. */
+  public boolean mayGo(CrdtKey key, long number, Holders holders) {
     boolean isWithPeers = number <= holders.horizon();
     return number <= restedNumber
-        && (relayed.isNeeded() ? relayed.haveAll(object, isWithPeers, number) : isWithPeers);
+        && (relayed.isNeeded() ? relayed.haveAll(key, isWithPeers, number) : isWithPeers);
   }
 
   /** Returns a number above which no tombstone of a function may go. */

@@ -24,8 +24,8 @@ public interface Present {
   /** Returns whether the local replica of a CRDT includes state from another node. */
   boolean hasFromOthers(CrdtKey key);
 
-  /** Returns whether another node or site may have the object. */
-  boolean hasOtherHolders(ObjectKey object);
+  /** Returns whether another node or site may have the CRDT. */
+  boolean hasOtherHolders(CrdtKey key);
 
   /** Returns whether joining a state would not change the local replica of a CRDT. May read the disk. */
   boolean includes(CrdtKey key, Crdt<?> state);

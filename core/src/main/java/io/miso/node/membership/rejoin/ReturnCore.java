@@ -169,7 +169,7 @@ public final class ReturnCore implements Core<Consumer<ReturnCore>>, Return.Effe
 
   private boolean mayJoin(CrdtKey key, Crdt<?> state) {
     return isOutdated
-        ? !present.hasOtherHolders(key.object()) || present.includes(key, state)
+        ? !present.hasOtherHolders(key) || present.includes(key, state)
         : present.hasFromOthers(key);
   }
 

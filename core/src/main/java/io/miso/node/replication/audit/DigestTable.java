@@ -56,7 +56,7 @@ public final class DigestTable {
   private final long[] evictedSums;
   private long diskCost;
 
-  /** Reads all replicas of the functions whose object ids have one of the prefixes. That takes long, and reads the disk. */
+  /** Reads all replicas of the functions whose objects or keys have one of the prefixes. That takes long, and reads the disk. */
   public DigestTable(CrdtTable table, Collection<String> functions, Prefixes prefixes) {
 
     this.table = table;
@@ -82,7 +82,7 @@ public final class DigestTable {
 
   private Optional<Entry> entry(CrdtHandle replica) {
     Published saved = replica.durable();
-    if (!saved.isLive() || !prefixes.matches(replica.key().object().objectId())) {
+    if (!saved.isLive() || !prefixes.matches(replica.key())) {
       return Optional.empty();
     }
     long digest = saved.transientState().digest();
@@ -107,7 +107,7 @@ public final class DigestTable {
         if (loaded != null) {
           return entry(loaded).map(visitor::test).orElse(true);
         }
-        return !prefixes.matches(each.key().object().objectId())
+        return !prefixes.matches(each.key())
             || visitor.test(
                 new Entry(each.key(), each.hash(), each.digest(), ChangeNumbers.NONE, false));
       });

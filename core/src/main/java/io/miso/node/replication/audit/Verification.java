@@ -283,14 +283,14 @@ public final class Verification {
         return;
       }
       found.setDiffering(found.getDiffering() + 1);
-      if (this instanceof Own || copies.maySend(replica.key().object())) {
+      if (this instanceof Own || copies.maySend(replica.key())) {
         found.setExample(replica.key().toString());
       }
     }
 
     @Override
     public void repair(DigestTable.Entry replica) {
-      if (copies.maySend(replica.key().object())) {
+      if (copies.maySend(replica.key())) {
         traffic.repaired();
         repaired.add(replica.key());
         feeds.outbox().addFull(replica.key());

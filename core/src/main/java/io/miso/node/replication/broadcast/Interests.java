@@ -53,7 +53,7 @@ final class Interests {
     String name = topic.name().toStringUtf8();
     return grant.readable().matches(name)
         || (topic.kind() == TOPIC_KIND_WANTED_PREFIX
-            && grant.readable().list().stream().anyMatch(prefix -> prefix.startsWith(name)));
+            && grant.readable().objects().stream().anyMatch(prefix -> prefix.startsWith(name)));
   }
 
   /** Returns true if one of a table's interests matches a channel. */

@@ -99,7 +99,7 @@ public interface Copies extends LogReview.Replicas {
   /** Returns a cursor over the replicas of a function that the peer may receive. */
   ChangeCursor changes(String function, ChangeCursor.Selection selection, long nowMs);
 
-  /** Returns a cursor over the replicas of an object that have changed after a number. The peer must be allowed to receive it. */
+  /** Returns a cursor over the replicas of an object that have changed after a number, and that the peer may receive. */
   ChangeCursor changes(ObjectKey object, long above, long nowMs);
 
   /** Like the method above, for the evicted replicas. Returns nothing if none qualifies, or if the peer may not receive the object. */
@@ -114,13 +114,17 @@ public interface Copies extends LogReview.Replicas {
     return new UplinkCopies(table, link);
   }
 
-  /** Returns false if the peer may not receive states of the object from this node. It may still be compared. */
-  default boolean maySend(ObjectKey object) {
+  /**
+   * Returns false if the peer may not receive states under a name from this node. They may still be compared.
+   *
+   * @param name empty for any part of the object
+   */
+  default boolean maySend(ObjectKey object, String name) {
     return true;
   }
 
-  /** Returns true if this view hides covered content, so that the peer cannot have all of it. It may also do so if it cannot tell. */
-  default boolean hides(Covered covered) {
-    return false;
+  default boolean maySend(CrdtKey key) {
+    return maySend(key.object(), key.name());
   }
+
 }

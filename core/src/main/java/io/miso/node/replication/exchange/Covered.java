@@ -30,6 +30,11 @@ public record Covered(ObjectKey object, @Nullable CrdtKey crdt, boolean onlyLoca
     return new Covered(crdt.object(), crdt);
   }
 
+  /** Returns the name of the CRDT, or the empty name for the whole object. */
+  public String name() {
+    return crdt == null ? "" : crdt.name();
+  }
+
   @Override
   public boolean test(CrdtKey key) {
     return crdt == null ? key.object().equals(object) : key.equals(crdt);

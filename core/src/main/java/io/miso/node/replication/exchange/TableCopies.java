@@ -38,7 +38,7 @@ sealed class TableCopies implements Copies permits UplinkCopies {
 
   @Override
   public List<Copy> ofObject(ObjectKey object) {
-    return table.here(object).stream().map(TableCopies::copy).toList();
+    return table.here(object).stream().filter(replica -> maySend(replica.key())).map(TableCopies::copy).toList();
   }
 
   @Override
@@ -142,20 +142,25 @@ sealed class TableCopies implements Copies permits UplinkCopies {
 
   @Override
   public ChangeCursor changes(String function, ChangeCursor.Selection selection, long nowMs) {
-    return ChangeCursor.of(table, function, Prefixes.ALL, selection, nowMs);
+    return ChangeCursor.of(table, function, outgoing(function), selection, nowMs);
+  }
+
+  /** Returns the part of a function that the peer may receive. */
+  Prefixes outgoing(String function) {
+    return Prefixes.ALL;
   }
 
   @Override
   public ChangeCursor changes(ObjectKey object, long above, long nowMs) {
-    return ChangeCursor.of(table, object, above, nowMs);
+    return ChangeCursor.of(table, object, outgoing(object.function()), above, nowMs);
   }
 
   @Override
   public Optional<ChangeCursor> evictedChanges(ObjectKey object, long above, long nowMs) {
-    return maySend(object)
+    return maySend(object, "")
             && lastNumbers(object.function()).ofEvicted() > above
             && table.mayHaveStored(object)
-        ? Optional.of(ChangeCursor.ofEvicted(table, object, above, nowMs))
+        ? Optional.of(ChangeCursor.ofEvicted(table, object, outgoing(object.function()), above, nowMs))
         : Optional.empty();
   }
 

@@ -12,7 +12,7 @@ import io.miso.node.site.SiteLink;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The replicas for the other end of an uplink. Fetches and scans read through this view, so for them the objects outside the grant do not exist. */
+/** The replicas for the other end of an uplink. Fetches and scans read through this view, so for them the CRDTs outside the grant do not exist. */
 final class UplinkCopies extends TableCopies {
   private final SiteLink link;
 
@@ -22,17 +22,17 @@ final class UplinkCopies extends TableCopies {
   }
 
   @Override
-  public boolean maySend(ObjectKey object) {
-    return link.maySend(object);
+  public boolean maySend(ObjectKey object, String name) {
+    return link.maySend(object, name);
   }
 
-  @Override
-  public boolean hides(Covered covered) {
-    return !maySend(covered.object());
+  private boolean maySend(CrdtAddress address) {
+    return maySend(Frames.object(address), address.getName());
   }
+
 
   private boolean isGranted(CrdtKey key) {
-    return link.grant().mayRead(key.object());
+    return link.grant().mayRead(key);
   }
 
   @Override
@@ -42,7 +42,7 @@ final class UplinkCopies extends TableCopies {
 
   @Override
   public Outbox.@Nullable Snapshot snapshot(CrdtKey key) {
-    return maySend(key.object()) ? super.snapshot(key) : Outbox.Snapshot.nothing(key);
+    return maySend(key) ? super.snapshot(key) : Outbox.Snapshot.nothing(key);
   }
 
   @Override
@@ -60,19 +60,15 @@ final class UplinkCopies extends TableCopies {
     return isGranted(key) && super.isTombstone(key);
   }
 
-  @Override
-  public List<Copy> ofObject(ObjectKey object) {
-    return maySend(object) ? super.ofObject(object) : List.of();
-  }
 
   @Override
   public List<Copy> asked(CrdtAddress address) {
-    return maySend(Frames.object(address)) ? super.asked(address) : List.of();
+    return maySend(address) ? super.asked(address) : List.of();
   }
 
   @Override
   public boolean areSaved(CrdtAddress asked) {
-    return !maySend(Frames.object(asked)) || super.areSaved(asked);
+    return !maySend(asked) || super.areSaved(asked);
   }
 
   @Override
@@ -82,8 +78,7 @@ final class UplinkCopies extends TableCopies {
   }
 
   @Override
-  public ChangeCursor changes(String function, ChangeCursor.Selection selection, long nowMs) {
-    Prefixes prefixes = link.grant().covers(function) ? link.outgoing() : Prefixes.NONE;
-    return ChangeCursor.of(table, function, prefixes, selection, nowMs);
+  Prefixes outgoing(String function) {
+    return link.grant().covers(function) ? link.outgoing() : Prefixes.NONE;
   }
 }

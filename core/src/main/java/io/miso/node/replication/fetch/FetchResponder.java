@@ -31,7 +31,7 @@ record FetchResponder(Copies copies, PeerFetches.Link link) {
       CrdtAddress address = addresses.get(i);
       if (!address.getName().isEmpty()
           && copies.areOwnChangesSaved(address)
-          && !link.mustRelay(Frames.object(address))) {
+          && !link.mustRelay(Frames.object(address), address.getName())) {
         List<Copies.Copy> replicas = copies.asked(address);
         if (replicas.isEmpty()) {
           continue;

@@ -74,7 +74,7 @@ public final class Fetches {
 
   /** See {@link io.miso.node.engine.table.Replication#restoresAtOnce}. */
   public boolean needsNoPeer(String function, RestoreMode mode) {
-    if (!firstRound(function).isDone() || !select(function, null, mode).peers().isEmpty()) {
+    if (!firstRound(function).isDone() || !select(function, null, "", mode).peers().isEmpty()) {
       return false;
     }
     if (mode != RestoreMode.READS) {
@@ -99,7 +99,7 @@ public final class Fetches {
   }
 
   private void start(ObjectKey object, String name, RestoreMode mode, FetchEnd end) {
-    Selection selection = select(object.function(), object, mode);
+    Selection selection = select(object.function(), object, name, mode);
     if (selection.peers().isEmpty()) {
       scope.events().restored(Restored.NOTHING);
       end.unanswered();
@@ -113,13 +113,13 @@ public final class Fetches {
    *
    * @param isForChild true if a child site asks; a peer asks the nodes of this site itself
    */
-  public boolean mustRelay(ObjectKey object, boolean isForChild) {
-    return !relayedTo(object, isForChild).isEmpty();
+  public boolean mustRelay(ObjectKey object, String name, boolean isForChild) {
+    return !relayedTo(object, name, isForChild).isEmpty();
   }
 
   /** Runs the fetch that {@link #mustRelay} has called for. */
   public void relay(ObjectKey object, String name, boolean isForChild, FetchEnd end) {
-    List<FetchTarget> peers = relayedTo(object, isForChild);
+    List<FetchTarget> peers = relayedTo(object, name, isForChild);
     if (peers.isEmpty()) {
       end.run();
     } else {
@@ -127,16 +127,16 @@ public final class Fetches {
     }
   }
 
-  private List<FetchTarget> relayedTo(ObjectKey object, boolean isForChild) {
+  private List<FetchTarget> relayedTo(ObjectKey object, String name, boolean isForChild) {
     if (isForChild) {
-      return select(object.function(), object, RestoreMode.NEVER).peers();
+      return select(object.function(), object, name, RestoreMode.NEVER).peers();
     }
-    FetchTarget parent = parent(object);
+    FetchTarget parent = parent(object, name);
     return parent == null || parent.isCaughtUp(object.function()) ? List.of() : List.of(parent);
   }
 
   /** Returns the nodes that a fetch from the parent site goes through: the parent's own, or else the peers that have an uplink. */
-  public List<NodeId> upstreamNodes(String function, @Nullable ObjectKey object) {
+  public List<NodeId> upstreamNodes(String function, @Nullable ObjectKey object, String name) {
     Connections connections = scope.topology().connections();
     UplinkState uplink = connections.uplinkTo(SiteNames.PARENT);
     if (uplink == null && connections.gateways().isEmpty()) {
@@ -145,14 +145,14 @@ public final class Fetches {
     NeighbourSite parent = scope.view().get().sites().get(SiteNames.PARENT);
     Grant grant =
         uplink != null ? uplink.link().grant() : parent != null ? parent.grant() : Grant.ALL;
-    if (object == null ? !grant.covers(function) : !grant.mayRead(object)) {
+    if (object == null ? !grant.covers(function) : !grant.mayRead(object, name)) {
       return List.of();
     }
     return uplink == null ? connections.gateways() : List.of(uplink.node());
   }
 
-  private List<FetchTarget> upstream(String function, @Nullable ObjectKey object) {
-    List<NodeId> nodes = upstreamNodes(function, object);
+  private List<FetchTarget> upstream(String function, @Nullable ObjectKey object, String name) {
+    List<NodeId> nodes = upstreamNodes(function, object, name);
     return nodes.isEmpty()
         ? List.of()
         : nodes.stream()
@@ -161,11 +161,11 @@ public final class Fetches {
             .toList();
   }
 
-  private @Nullable FetchTarget parent(ObjectKey object) {
+  private @Nullable FetchTarget parent(ObjectKey object, String name) {
     if (scope.topology().connections().uplinkTo(SiteNames.PARENT) == null) {
       return null;
     }
-    List<FetchTarget> own = upstream(object.function(), object);
+    List<FetchTarget> own = upstream(object.function(), object, name);
     return own.size() == 1 && own.get(0).isAcrossUplink ? own.get(0) : null;
   }
 
@@ -185,10 +185,10 @@ public final class Fetches {
   }
 
   /** @param object null to select for any object of the function */
-  private Selection select(String function, @Nullable ObjectKey object, RestoreMode mode) {
+  private Selection select(String function, @Nullable ObjectKey object, String name, RestoreMode mode) {
     FunctionView view = scope.view().get();
     List<NodeId> holders = view.holdingPeers(function);
-    List<FetchTarget> upstream = upstream(function, object);
+    List<FetchTarget> upstream = upstream(function, object, name);
     if (holders.isEmpty() && upstream.isEmpty()) {
       return NOBODY;
     }

@@ -45,8 +45,8 @@ public final class PeerFetches {
     /** Sends a {@code RestoreAnswer}, after a commit and a transfer of large states if those are needed. */
     void answerLater(RestoreRequest request, long nowMs);
 
-    /** Returns true if this node has to ask others before it answers the peer about the object. */
-    default boolean mustRelay(ObjectKey object) {
+    /** Returns true if this node has to ask others before it answers the peer about a name. */
+    default boolean mustRelay(ObjectKey object, String name) {
       return false;
     }
 

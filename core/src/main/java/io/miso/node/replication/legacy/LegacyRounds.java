@@ -51,7 +51,7 @@ final class LegacyRounds {
 
     @Override
     public void repair(DigestTable.Entry replica) {
-      if (copies.maySend(replica.key().object())) {
+      if (copies.maySend(replica.key())) {
         traffic.repaired();
         feeds.outbox().addFull(replica.key());
       }

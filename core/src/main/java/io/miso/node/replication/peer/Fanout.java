@@ -275,7 +275,7 @@ final class Fanout {
         function, changes, uplinks.stream().map(UplinkState::node), maxWeight, true, messages);
   }
 
-  /** The changes whose objects match the same uplinks. */
+  /** The changes whose keys match the same uplinks. */
   private record Group(List<UplinkState> uplinks, List<LocalChange> changes) {}
 
   private List<Group> byUplinks(String function, List<LocalChange> changes) {
@@ -289,7 +289,7 @@ final class Fanout {
     Set<Group> inTransaction = Collections.newSetFromMap(new IdentityHashMap<>());
     for (LocalChange change : changes) {
       Group group = known.computeIfAbsent(
-          connections.uplinksFor(change.replica().key().object().objectId()), uplinks -> {
+          connections.uplinksFor(change.replica().key()), uplinks -> {
             groups.add(new Group(
                 uplinks.stream()
                     .filter(uplink -> uplink.functions().contains(function))

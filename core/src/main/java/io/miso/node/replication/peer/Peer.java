@@ -134,7 +134,7 @@ public final class Peer {
     default void hasTime(long millis) {}
 
     /** See {@link io.miso.node.replication.fetch.Fetches#mustRelay}. */
-    default boolean mustRelay(ObjectKey object) {
+    default boolean mustRelay(ObjectKey object, String name) {
       return false;
     }
 
@@ -352,8 +352,8 @@ public final class Peer {
     }
 
     @Override
-    public boolean mustRelay(ObjectKey object) {
-      return effects.mustRelay(object);
+    public boolean mustRelay(ObjectKey object, String name) {
+      return effects.mustRelay(object, name);
     }
 
     @Override
@@ -478,7 +478,7 @@ public final class Peer {
       return;
     }
     for (LogEntry entry : entries) {
-      if (uplink != null && !entry.keys().stream().allMatch(key -> copies.maySend(key.object()))) {
+      if (uplink != null && !entry.keys().stream().allMatch(key -> copies.maySend(key))) {
         // It was encoded for an earlier grant. The first scan under this one makes up for it.
         continue;
       }
@@ -593,9 +593,9 @@ public final class Peer {
         || nowMs - outbox.undelivered().oldestMs().orElse(nowMs) > BEHIND_AFTER_MS + intervalMs;
   }
 
-  /** Returns true if the peer may not receive some of the covered content. A {@link #sync} brings it only the rest. */
-  boolean isPartlyHidden(Covered covered) {
-    return copies.hides(covered);
+  /** Returns true if the peer may receive none of the covered content, so that a {@link #sync} brings it nothing. */
+  boolean isHidden(Covered covered) {
+    return !copies.maySend(covered.object(), covered.name());
   }
 
   /** Returns true if the peer is connected and its heap is full. */
@@ -763,7 +763,7 @@ public final class Peer {
    */
   private void answer(RestoreRequest request, long nowMs) {
     ObjectKey object = Frames.object(request.getAddress());
-    if (!effects.mustRelay(object)) {
+    if (!effects.mustRelay(object, request.getAddress().getName())) {
       answerWhenSaved(request, nowMs);
       return;
     }

@@ -416,10 +416,10 @@ public final class PeerCore implements Core<PeerCore.Command> {
 
   private void sync(Sync sync) {
     NodeInfo info = peer.identity().info();
-    boolean isPartial = peer.isPartlyHidden(sync.covered());
+    boolean isHidden = peer.isHidden(sync.covered());
     boolean isEarly = peer.hasYetToWant(sync.covered().object().function(), now());
     Consumer<Boolean> over = had -> sync.reply()
-        .accept(new SyncAnswer(info, had && !isPartial, had ? isPartial : peer.isFull(), isEarly));
+        .accept(new SyncAnswer(info, had && !isHidden, had ? isHidden : peer.isFull(), isEarly));
     peer.sync(sync.covered(), over, now());
     stopOnCancel(over, sync.cancelled());
   }
@@ -792,11 +792,11 @@ public final class PeerCore implements Core<PeerCore.Command> {
     }
 
     @Override
-    public boolean mustRelay(ObjectKey object) {
+    public boolean mustRelay(ObjectKey object, String name) {
       Fetches fetches = table.fetches.getNow(null);
       return fetches != null
-          && (uplink == null || (!uplink.isToParent() && uplink.mayRead(object)))
-          && fetches.mustRelay(object, uplink != null);
+          && (uplink == null || (!uplink.isToParent() && uplink.mayRead(object, name)))
+          && fetches.mustRelay(object, name, uplink != null);
     }
 
     @Override

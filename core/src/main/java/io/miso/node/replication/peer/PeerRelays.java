@@ -1,5 +1,6 @@
 package io.miso.node.replication.peer;
 
+import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.crdt.CrdtType;
 import io.miso.grpc.replication.v1.CoveredState;
 import io.miso.grpc.replication.v1.PeerFrame;
@@ -63,21 +64,22 @@ final class PeerRelays {
     this.actor = actor;
   }
 
-  /** Sets what a request covers. */
-  static RelayRequest.Builder withSubject(RelayRequest.Builder request, SyncPlan plan) {
+  /** Sets what a request to a node covers. */
+  static RelayRequest.Builder withSubject(RelayRequest.Builder request, SyncPlan plan, @Nullable PeerIdentity node) {
     if (plan.isOfTombstones()) {
       return request.setTombstonesOf(plan.function());
     }
-    List<Covered> covered = plan.covered().size() <= MAX_COVERED
-        ? plan.covered()
-        : plan.covered().stream()
+    List<Covered> all = plan.coveredFor(node);
+    List<Covered> covered = all.size() <= MAX_COVERED
+        ? all
+        : all.stream()
             .map(each -> Covered.all(each.object()))
             .distinct()
             .toList();
     for (Covered each : covered) {
       CrdtKey crdt = each.crdt();
       request.addCovered(CoveredState.newBuilder()
-          .setAddress(Frames.address(each.object(), crdt == null ? "" : crdt.name()))
+          .setAddress(Frames.address(each.object(), each.name()))
           .setType(crdt == null ? 0 : crdt.type().number()));
     }
     return request;
@@ -184,13 +186,13 @@ final class PeerRelays {
           timeout);
     }
     if (!from.grant().covers(function)
-        || !covered.stream().map(Covered::object).allMatch(from.grant()::mayRead)) {
+        || !covered.stream().allMatch(each -> from.grant().mayRead(each.object(), each.name()))) {
       throw new MalformedStateException("a relayed wait covers objects outside the uplink's grant");
     }
     List<String> sites = new ArrayList<>(List.of(SiteNames.OWN));
     if (hops > 0 && !covered.isEmpty()) {
       sites.addAll(SyncPlan.neighbours(
-          covered.get(0).object(), scope.directory().view(), scope.settings().site()));
+          covered, scope.directory().view(), scope.settings().site()));
       sites.remove(from.key());
     }
     return new SyncPlan(

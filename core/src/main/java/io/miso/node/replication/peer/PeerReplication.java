@@ -273,10 +273,10 @@ public final class PeerReplication implements Replication {
   }
 
   @Override
-  public boolean holdersInSync(ObjectKey object) {
+  public boolean holdersInSync(CrdtKey key) {
     Connections connections = directory.topology().connections();
-    return table.inSync.containsAll(directory.view().holdingPeers(object.function()))
-        && directory.view().holdingSites(object).stream()
+    return table.inSync.containsAll(directory.view().holdingPeers(key.object().function()))
+        && directory.view().holdingSites(key).stream()
             .allMatch(site -> !site.isParent()
                 && connections.routesTo(site.key()).stream().anyMatch(SiteRoute::getInSync));
   }

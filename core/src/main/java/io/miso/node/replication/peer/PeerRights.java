@@ -155,7 +155,7 @@ final class PeerRights {
 
   private boolean isGranted(CrdtKey key) {
     SiteLink uplink = peer.identity().uplink();
-    return uplink == null || uplink.grant().mayWrite(key.object());
+    return uplink == null || uplink.grant().mayWrite(key);
   }
 
   private static RightsRoute route(NodeId target, int hops) {

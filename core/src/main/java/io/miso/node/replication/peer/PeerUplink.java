@@ -223,7 +223,7 @@ final class PeerUplink {
     Set<String> written = new HashSet<>();
     for (Incoming state : states) {
       ObjectKey object = state.key().object();
-      if (link.mayReceive(object)) {
+      if (link.mayReceive(state.key())) {
         granted.add(state);
         written.add(object.function());
       } else if (!link.grant().covers(object.function())
@@ -256,14 +256,14 @@ final class PeerUplink {
       case RIGHTS_OFFER -> RightsExchange.counter(frame.getRightsOffer());
       default -> null;
     };
-    if (counter != null && !link.grant().mayWrite(counter.object())) {
+    if (counter != null && !link.grant().mayWrite(counter)) {
       throw outsideGrant(counter.object());
     }
   }
 
-  /** Returns true if the other end may ask for the object. */
-  boolean mayRead(ObjectKey object) {
-    return link.maySend(object);
+  /** Returns true if the other end may ask for a name, or for any part of the object. */
+  boolean mayRead(ObjectKey object, String name) {
+    return link.maySend(object, name);
   }
 
   private static MalformedStateException outsideGrant(ObjectKey object) {

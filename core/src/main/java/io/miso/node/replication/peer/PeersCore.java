@@ -196,7 +196,7 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
         new LinkedHashSet<>(scope.directory().view().holdingPeers(object.function()));
     Fetches fetches = table.fetches.getNow(null);
     if (fetches != null) {
-      holders.addAll(fetches.upstreamNodes(object.function(), object));
+      holders.addAll(fetches.upstreamNodes(object.function(), object, ""));
     }
     for (NodeId holder : holders) {
       @Nullable Mailbox<PeerCore.Command> peer = table.get(holder);
@@ -250,7 +250,7 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
         covered,
         sites,
         SyncPlan.otherSites(
-            covered.get(0).object(), sites, scope.directory(), scope.settings().site()),
+            covered, sites, scope.directory(), scope.settings().site()),
         enough,
         timeout);
     CompletableFuture<SyncReport> report = start(plan, peers -> peers.syncs--);

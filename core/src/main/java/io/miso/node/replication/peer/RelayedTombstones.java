@@ -1,5 +1,6 @@
 package io.miso.node.replication.peer;
 
+import io.miso.node.operation.CrdtKey;
 import static java.util.Objects.requireNonNull;
 
 import io.miso.node.engine.tombstone.TombstoneRule;
@@ -82,14 +83,14 @@ final class RelayedTombstones implements TombstoneRule.Relayed {
   }
 
   @Override
-  public boolean haveAll(ObjectKey object, boolean isWithPeers, long number) {
+  public boolean haveAll(CrdtKey key, boolean isWithPeers, long number) {
     Node started = node;
     if (started == null || directory.hasYetToMeetSite() || (!isWithPeers && !hasStrangers())) {
       return false;
     }
     List<String> keys = new ArrayList<>(isWithPeers ? List.of() : List.of(SiteNames.OWN));
-    directory.view().holdingSites(object).forEach(site -> keys.add(site.key()));
-    return keys.isEmpty() || haveConfirmed(object.function(), keys, number, started);
+    directory.view().holdingSites(key).forEach(site -> keys.add(site.key()));
+    return keys.isEmpty() || haveConfirmed(key.object().function(), keys, number, started);
   }
 
   private synchronized boolean haveConfirmed(

@@ -47,12 +47,12 @@ final class RightsRoutes implements OtherSites {
   /** Runs an action of this node on the actor of the next node. Returns false if there is none. */
   boolean send(NodeId target, CrdtKey key, Consumer<PeerRights> action) {
     // The routes lag behind the streams, so a peer's own actor has the last word.
-    return tell(next(target, key.object(), null).orElse(target), action);
+    return tell(next(target, key, null).orElse(target), action);
   }
 
   /** Like {@link #send}, for a peer's request. */
   boolean passOn(PeerIdentity from, NodeId target, CrdtKey key, Consumer<PeerRights> action) {
-    return next(target, key.object(), from).map(next -> tell(next, action)).orElse(false);
+    return next(target, key, from).map(next -> tell(next, action)).orElse(false);
   }
 
   private boolean tell(NodeId peer, Consumer<PeerRights> action) {
@@ -77,12 +77,12 @@ final class RightsRoutes implements OtherSites {
             .isPresent();
   }
 
-  private Optional<NodeId> next(NodeId target, ObjectKey object, @Nullable PeerIdentity from) {
+  private Optional<NodeId> next(NodeId target, CrdtKey counter, @Nullable PeerIdentity from) {
     // A relay joins the counter's state, so it must replicate the function.
     return next(
         target,
-        grant -> grant.mayWrite(object),
-        peer -> directory.view().interestedPeers(object.function()).contains(peer),
+        grant -> grant.mayWrite(counter),
+        peer -> directory.view().interestedPeers(counter.object().function()).contains(peer),
         from);
   }
 
@@ -154,11 +154,11 @@ final class RightsRoutes implements OtherSites {
   }
 
   @Override
-  public Distance distance(NodeId node, ObjectKey object) {
+  public Distance distance(NodeId node, CrdtKey counter) {
     if (isInSite(node)) {
       return Distance.SAME_SITE;
     }
-    return next(node, object, null).isPresent() ? Distance.OTHER_SITE : Distance.NO_ROUTE;
+    return next(node, counter, null).isPresent() ? Distance.OTHER_SITE : Distance.NO_ROUTE;
   }
 
   @Override
@@ -167,14 +167,14 @@ final class RightsRoutes implements OtherSites {
   }
 
   @Override
-  public List<Child> children(ObjectKey object) {
+  public List<Child> children(CrdtKey counter) {
     FunctionView view = directory.view();
     List<Child> children = new ArrayList<>();
-    for (NeighbourSite site : view.holdingSites(object)) {
+    for (NeighbourSite site : view.holdingSites(counter)) {
       ByteString id = site.record().getGateway();
-      if (!site.isParent() && site.grant().mayWrite(object) && !id.isEmpty()) {
+      if (!site.isParent() && site.grant().mayWrite(counter) && !id.isEmpty()) {
         NodeId gateway = NodeId.of(id);
-        if (distance(gateway, object) == Distance.OTHER_SITE) {
+        if (distance(gateway, counter) == Distance.OTHER_SITE) {
           children.add(new Child(gateway, view.sites().members().of(site)));
         }
       }
@@ -183,9 +183,9 @@ final class RightsRoutes implements OtherSites {
   }
 
   @Override
-  public Optional<NodeId> parent(ObjectKey object) {
+  public Optional<NodeId> parent(CrdtKey counter) {
     return Optional.ofNullable(connections().uplinkTo(SiteNames.PARENT))
-        .filter(uplink -> uplink.link().grant().mayWrite(object))
+        .filter(uplink -> uplink.link().grant().mayWrite(counter))
         .map(UplinkState::node);
   }
 

@@ -165,7 +165,7 @@ final class Shipping {
   }
 
   private boolean isGranted(Shipment shipment) {
-    return keys(shipment).allMatch(key -> copies.maySend(key.object()));
+    return keys(shipment).allMatch(key -> copies.maySend(key));
   }
 
   private static Stream<CrdtKey> keys(Shipment shipment) {

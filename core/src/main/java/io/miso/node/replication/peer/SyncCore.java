@@ -135,9 +135,9 @@ final class SyncCore implements Core<Runnable> {
     FunctionView view = scope.directory().view();
     return plan.role() == Role.ORIGIN_FOR_OTHER_SITES
         && view.hasParent()
-        && !SyncPlan.neighbours(
-                plan.covered().get(0).object(), view, scope.settings().site())
-            .contains(SiteNames.PARENT);
+        && !plan.covered().stream()
+            .allMatch(each -> SyncPlan.neighbours(List.of(each), view, scope.settings().site())
+                .contains(SiteNames.PARENT));
   }
 
   /** Notes the planned nodes and sites as awaited. */

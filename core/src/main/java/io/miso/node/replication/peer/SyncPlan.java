@@ -1,5 +1,10 @@
 package io.miso.node.replication.peer;
 
+import org.jspecify.annotations.Nullable;
+import io.miso.node.replication.stream.PeerIdentity;
+import io.miso.node.site.SiteLink;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.FunctionView;
 import io.miso.node.function.UplinkRows;
@@ -75,12 +80,12 @@ record SyncPlan(
    * wants the data to leave this site, and must learn that it does not.
    */
   static List<String> otherSites(
-      ObjectKey object, SyncScope scope, FunctionDirectory directory, NodeSettings.Site settings) {
+      List<Covered> covered, SyncScope scope, FunctionDirectory directory, NodeSettings.Site settings) {
     if (scope == SyncScope.SITE) {
       return List.of();
     }
     FunctionView view = directory.view();
-    List<String> keys = neighbours(object, view, settings).stream()
+    List<String> keys = neighbours(covered, view, settings).stream()
         .filter(key -> scope == SyncScope.ALL || key.equals(SiteNames.PARENT))
         .toList();
     // Only a named site can have uplinks, and the nodes that this one has not met may have them.
@@ -89,16 +94,30 @@ record SyncPlan(
     return keys.isEmpty() && mayHaveParent ? List.of(SiteNames.PARENT) : keys;
   }
 
-  /** Returns the keys of the neighbouring sites that replicate an object. A parent that was never reached is assumed to. */
-  static List<String> neighbours(ObjectKey object, FunctionView view, NodeSettings.Site settings) {
-    List<String> keys = new ArrayList<>();
-    view.holdingSites(object).forEach(site -> keys.add(site.key()));
-    if (view.hasParent()
-        && !view.hasReachedParent()
-        && settings.prefixes().matches(object.objectId())) {
-      keys.add(SiteNames.PARENT);
+  /** Returns the keys of the neighbouring sites that replicate any of the covered data. A parent that was never reached is assumed to. */
+  static List<String> neighbours(List<Covered> covered, FunctionView view, NodeSettings.Site settings) {
+    Set<String> keys = new LinkedHashSet<>();
+    for (Covered each : covered) {
+      view.holdingSites(each.object(), each.name()).forEach(site -> keys.add(site.key()));
+      if (view.hasParent()
+          && !view.hasReachedParent()
+          && settings.prefixes().matches(each.object(), each.name())) {
+        keys.add(SiteNames.PARENT);
+      }
     }
-    return keys;
+    return List.copyOf(keys);
+  }
+
+  /** Returns the data that a node must get. A child site gets only its own part, and must not learn the other names. */
+  List<Covered> coveredFor(@Nullable PeerIdentity node) {
+    SiteLink link = node == null ? null : node.uplink();
+    if (link == null || link.isToParent()) {
+      return covered;
+    }
+    List<Covered> granted =
+        covered.stream().filter(each -> link.maySend(each.object(), each.name())).toList();
+    // The grant has changed since the plan was made, so the delivery fails.
+    return granted.isEmpty() ? covered : granted;
   }
 
   boolean isOfTombstones() {

@@ -1,5 +1,6 @@
 package io.miso.node.replication.peer;
 
+import io.miso.node.replication.exchange.Covered;
 import static java.util.Objects.requireNonNull;
 
 import io.miso.grpc.replication.v1.RelayRequest;
@@ -68,13 +69,14 @@ final class SyncSteps {
         peer.tell(new PeerCore.SyncTombstones(plan.function(), done, over));
         return;
       }
-      AtomicInteger left = new AtomicInteger(plan.covered().size());
+      List<Covered> covered = plan.coveredFor(table.identity(node));
+      AtomicInteger left = new AtomicInteger(covered.size());
       Consumer<SyncAnswer> counted = answer -> {
         if (!answer.acknowledged() || left.decrementAndGet() == 0) {
           done.accept(answer);
         }
       };
-      plan.covered().forEach(each -> peer.tell(new PeerCore.Sync(each, counted, over)));
+      covered.forEach(each -> peer.tell(new PeerCore.Sync(each, counted, over)));
     });
   }
 
@@ -96,7 +98,7 @@ final class SyncSteps {
    */
   void relay(NodeId node, RelayRequest.Builder request, Consumer<Optional<SyncReport>> then) {
     long leftMs = deadlineMs - clock.steadyMillis();
-    RelayRequest complete = PeerRelays.withSubject(request, plan)
+    RelayRequest complete = PeerRelays.withSubject(request, plan, table.identity(node))
         .setTimeoutMs((int) Math.max(1, leftMs - leftMs / MARGIN_PARTS))
         .build();
     step(

@@ -142,7 +142,7 @@ final class Feed {
 
   /** Queues the current state of a replica. */
   void queue(CrdtKey key) {
-    if (peer.copies().maySend(key.object())) {
+    if (peer.copies().maySend(key)) {
       peer.outbox().addFull(key);
       noteChange();
     }

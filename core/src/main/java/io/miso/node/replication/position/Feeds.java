@@ -457,7 +457,7 @@ public final class Feeds {
             || feed.progress.joins.forward(covered, feed::queueIfPresent))) {
       feed.progress.refused.stream().filter(covered).forEach(feed::queue);
       outbox.whenAcknowledged(covered, over);
-    } else if (!copies.maySend(covered.object())) {
+    } else if (!copies.maySend(covered.object(), covered.name())) {
       over.accept(true);
     } else if (!covered.onlyLocalWrites() || feed == null) {
       syncByNumber(covered, covered(function), over, now);

@@ -25,12 +25,12 @@ import org.jspecify.annotations.Nullable;
 public final class RecordedTarget extends CrdtHandle implements ReplicaUpdater.Target {
   private static final ReplicaUpdater.Environment HEALTHY = new ReplicaUpdater.Environment() {
     @Override
-    public Optional<Outcome.Refused> writeRefusal(ObjectKey object) {
+    public Optional<Outcome.Refused> writeRefusal(CrdtKey key) {
       return Optional.empty();
     }
 
     @Override
-    public boolean peersInSync(ObjectKey object) {
+    public boolean peersInSync(CrdtKey key) {
       return true;
     }
   };

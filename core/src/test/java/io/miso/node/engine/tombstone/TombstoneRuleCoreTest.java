@@ -105,19 +105,19 @@ final class TombstoneRuleCoreTest {
           }
 
           @Override
-          public boolean haveAll(ObjectKey object, boolean isWithPeers, long number) {
+          public boolean haveAll(CrdtKey key, boolean isWithPeers, long number) {
             return isWithPeers && number <= 3;
           }
         });
-    ObjectKey object = ObjectKey.defaultOf("f");
+    CrdtKey key = new CrdtKey(ObjectKey.defaultOf("f"), "n", CrdtType.PNCOUNTER);
     ofSites.noteNumber(5);
-    assertThat(ofSites.mayGo(object, 3, horizon(9))).as("it has not rested").isFalse();
+    assertThat(ofSites.mayGo(key, 3, horizon(9))).as("it has not rested").isFalse();
     nowMs.set(30_000);
     ofSites.noteNumber(5);
 
-    assertThat(ofSites.mayGo(object, 3, horizon(9))).isTrue();
-    assertThat(ofSites.mayGo(object, 4, horizon(9))).isFalse();
-    assertThat(ofSites.mayGo(object, 3, horizon(2))).isFalse();
+    assertThat(ofSites.mayGo(key, 3, horizon(9))).isTrue();
+    assertThat(ofSites.mayGo(key, 4, horizon(9))).isFalse();
+    assertThat(ofSites.mayGo(key, 3, horizon(2))).isFalse();
     assertThat(ofSites.bound(horizon(2))).isEqualTo(5);
   }
 

@@ -110,7 +110,7 @@ final class ReturnInPartsCoreTest implements Present {
   }
 
   @Override
-  public boolean hasOtherHolders(ObjectKey object) {
+  public boolean hasOtherHolders(CrdtKey key) {
     return true;
   }
 
