@@ -13,6 +13,7 @@ WORK = Path(sys.argv[1])
 SHARED = "shared/visits"
 CATALOG_CRDTS = 100_000
 OWN_CRDTS = 10_000
+CATALOG_KEYS = 20_000
 REPLICATION_INTERVAL = 0.2
 MAX_LAG = 3 * REPLICATION_INTERVAL + 2 * 2 * DELAY_SECONDS
 LAG_SAMPLES = 120  # long enough to include the first position reports after loading
@@ -63,7 +64,8 @@ class Fleet:
 
     def add_site(self, site: str, size: int = 1) -> list[Node]:
         """Starts a site that asks for every object, so that only its certificate limits it."""
-        self._issue("site", site, "--read", "catalog/", "--write", f"{site}/", "--write", "shared/")
+        objects = ["--read", "catalog/", "--write", f"{site}/", "--write", "shared/"]
+        self._issue("site", site, *objects, "--read-keys", "catalog:", "--write-keys", f"{site}:")
         nodes = []
         variables = {"MISO_SITE": site, "MISO_UPLINKS": self._addresses}
         for number in range(size):
@@ -188,6 +190,53 @@ def seed(network: Network) -> None:
         node.kill()
 
 
+def fill_keys(node: Node, prefix: str, count: int) -> None:
+    commands = "".join(f"SET {prefix}{number} of-{prefix}\r\n" for number in range(count))
+    assert "errors: 0" in node.redis("--pipe", commands=commands)
+
+
+def keys(network: Network) -> None:
+    """Two shops that split Redis database 0 by key prefix."""
+    sites = Fleet(network, "keys", hubs=1)
+    (hub,) = sites.hubs
+    (one,), (other,) = sites.add_site("shop7"), sites.add_site("shop8")
+    start_using([hub, one, other])
+    fill_keys(hub, "catalog:", CATALOG_KEYS)
+    fill_keys(hub, "shop8:", CATALOG_CRDTS)
+    fill_keys(one, "shop7:", OWN_CRDTS)
+    transaction = "MULTI\nSET shop7:paid 1\nSET drawer 5\nSET shop8:0 forged\nEXEC\n"
+    assert "ERR" not in one.redis(commands=transaction)
+    hub.seconds_until_reply("DBSIZE", str(CATALOG_KEYS + CATALOG_CRDTS + OWN_CRDTS + 1))
+    one.seconds_until_reply("DBSIZE", str(CATALOG_KEYS + OWN_CRDTS + 3))
+    other.seconds_until_reply("DBSIZE", str(CATALOG_KEYS + CATALOG_CRDTS))
+    assert hub.redis("GET", "shop8:0") == "of-shop8:"
+    assert (other.has_on_disk("of-shop8:"), one.has_on_disk("of-shop8:")) == (True, False)
+
+    assert "NOPERM" in one.redis(commands="MULTI\nSET shop7:paid 2\nSET catalog:0 free\nEXEC\n")
+    assert "NOPERM" in one.redis("FLUSHDB")
+    assert one.redis("GET", "shop7:paid") == "1"
+
+    sites.links[one.name].is_cut = True
+    one.redis("HSETEX", "shop7:sessions", "EX", "600", "FIELDS", "1", "ada", "in")
+    hub.redis("DEL", "catalog:0")
+    hub.stop()
+    hub.start()
+    hub.await_ready()
+    sites.links[one.name].is_cut = False
+    one.seconds_until_reply("EXISTS catalog:0", "0")
+    hub.seconds_until_reply("HGET shop7:sessions ada", "in")
+    assert int(hub.redis("HTTL", "shop7:sessions", "FIELDS", "1", "ada")) > 0
+    for shop in (one, other):
+        shop.await_equal_peers()
+
+    hub.redis("FLUSHDB")
+    other.seconds_until_reply("DBSIZE", "0")
+    one.seconds_until_reply("DBSIZE", "2")
+    print("each shop has only its own Redis keys and the shared ones")
+    for node in (hub, one, other):
+        node.kill()
+
+
 def idle(network: Network) -> None:
     """Counts the IP packets of ten heartbeat intervals, in both directions."""
     sites = Fleet(network, "idle", hubs=1)
@@ -210,7 +259,7 @@ def idle(network: Network) -> None:
 
 def main() -> None:
     network = Network()
-    scenarios = {"fleet": fleet, "seed": seed, "idle": idle}
+    scenarios = {"fleet": fleet, "keys": keys, "seed": seed, "idle": idle}
     try:
         for name in sys.argv[2:] or scenarios:
             scenarios[name](network)

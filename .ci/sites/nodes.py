@@ -15,6 +15,7 @@ from urllib.parse import quote
 from network import inside
 
 PATIENCE_SECONDS = 120
+REDIS_PORT = "6380"
 
 
 def seconds_until(holds: Callable[[], bool], what: str, pause: float = 0.01) -> float:
@@ -38,6 +39,7 @@ class Node:
             **{key: os.environ[key] for key in ("PATH", "JAVA_HOME") if key in os.environ},
             "HOME": str(self.home),
             "MISO_NODE_NAME": name,
+            "MISO_REDIS_PORT": REDIS_PORT,
             **variables,
         }
         self.start()
@@ -91,6 +93,17 @@ class Node:
 
         seconds_until(has_all, f"{self.name} has {count} CRDTs", pause=3)
 
+    def await_equal_peers(self) -> None:
+        """Waits until `miso verify` can compare the data, and fails if it finds a difference."""
+
+        def is_compared() -> bool:
+            done = self.run("verify", "--json")
+            peers = [json.loads(line) for line in done.stdout.splitlines()]
+            assert not any(peer["differing"] for peer in peers), peers
+            return done.returncode == 0
+
+        seconds_until(is_compared, f"{self.name} has compared its data", pause=3)
+
     def fill(self, prefix: str, count: int) -> None:
         """Creates so many counters, in objects of a hundred."""
         adds = [{"type": "PNCounter", "name": f"item-{each}", "op": "add"} for each in range(100)]
@@ -126,6 +139,19 @@ class Node:
     def seconds_until_count(self, object_id: str, value: int) -> float:
         return seconds_until(
             lambda: self.count(object_id) == value, f"{self.name} counts {value} in {object_id}"
+        )
+
+    def redis(self, *arguments: str, commands: str = "") -> str:
+        """Runs redis-cli on the node's machine, and returns its output."""
+        command = ["ip", "netns", "exec", self.name, "redis-cli", "-p", REDIS_PORT, *arguments]
+        done = subprocess.run(command, input=commands, check=True, capture_output=True, text=True)
+        return done.stdout.strip()
+
+    def seconds_until_reply(self, command: str, reply: str) -> float:
+        return seconds_until(
+            lambda: self.redis(*command.split()) == reply,
+            f"{self.name} replies {reply!r} to {command}",
+            pause=0.2,
         )
 
     def has_on_disk(self, text: str) -> bool:

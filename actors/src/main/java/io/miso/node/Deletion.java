@@ -80,8 +80,7 @@ final class Deletion {
 
   private CompletionStage<Void> delete(String name, boolean isDamaged) {
     if (name.isEmpty()) {
-      return onScanner(
-          () -> change.applyTo(object, this::select, IN_PART));
+      return onScanner(() -> change.applyTo(object, this::select, IN_PART));
     }
     // This may be an event loop, which must not read the disk.
     List<CrdtHandle> inMemory = engine.table().here(object, name);

@@ -1,12 +1,11 @@
 package io.miso.node;
 
-import io.miso.node.operation.ObjectKey;
-import java.util.Optional;
 import io.miso.node.engine.Engine;
 import io.miso.node.engine.replica.Operation;
 import io.miso.node.engine.replica.Reply;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Deadline;
+import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
@@ -18,6 +17,7 @@ import io.miso.node.security.NotAllowedException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
@@ -65,7 +65,8 @@ final class ObjectChange {
     Iterator<String> names = engine.table().scans().names(object);
     Optional<Refused> readOnly = engine.readOnlyRefusal(object);
     if (readOnly.isPresent() && names.hasNext()) {
-      return CompletableFuture.failedStage(new NotAllowedException(readOnly.get().message()));
+      return CompletableFuture.failedStage(
+          new NotAllowedException(readOnly.get().message()));
     }
     CompletableFuture<Void> all = new CompletableFuture<>();
     nextWindow(names, select, all);

@@ -1,9 +1,9 @@
 package io.miso.node;
 
-import io.miso.grpc.replication.v1.KeyPrefix;
 import io.miso.grpc.node.v1.NeighbourSite;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.SiteStatus;
+import io.miso.grpc.replication.v1.KeyPrefix;
 import io.miso.grpc.replication.v1.SiteMember;
 import io.miso.grpc.replication.v1.SiteOutline;
 import io.miso.grpc.replication.v1.SiteRecord;

@@ -1,7 +1,7 @@
 package io.miso.crdt;
 
-import java.util.Objects;
 import java.util.Comparator;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  *     not part of equality.
  */
 public record Cell(
-    Kind kind, Value key, long stamp, Value value, @Nullable Dot target, long writtenMs) implements Write<Cell> {
+    Kind kind, Value key, long stamp, Value value, @Nullable Dot target, long writtenMs)
+    implements Write<Cell> {
 
   /** The kinds of cells. */
   public enum Kind {
@@ -46,7 +47,8 @@ public record Cell(
 
   private static final long STAMP_WEIGHT = 10;
   private static final long TARGET_WEIGHT = 30;
-  private static final Comparator<@Nullable Dot> TARGET_ORDER = Comparator.nullsFirst(Comparator.<Dot>naturalOrder());
+  private static final Comparator<@Nullable Dot> TARGET_ORDER =
+      Comparator.nullsFirst(Comparator.<Dot>naturalOrder());
 
   /**
    * Validates the cell.
@@ -58,7 +60,8 @@ public record Cell(
       throw new IllegalArgumentException("stamp must be at least 0, not " + stamp);
     }
     if (kind != Kind.EXPIRY && (kind == Kind.RESET) != (target != null)) {
-      throw new IllegalArgumentException("a reset must have a target, and an assignment or contribution must not");
+      throw new IllegalArgumentException(
+          "a reset must have a target, and an assignment or contribution must not");
     }
     WritesCrdt.requireNotNull(key);
     WritesCrdt.requireNotNull(value);
@@ -70,7 +73,8 @@ public record Cell(
   }
 
   /** Returns the contribution that this cell cancels, or null if it is not a reset. */
-  @Nullable Dot cancelled() {
+  @Nullable
+  Dot cancelled() {
     return kind == Kind.RESET ? target : null;
   }
 

@@ -156,7 +156,9 @@ abstract sealed class CellCrdt<S extends CellCrdt<S>> extends CausalCrdt<S, Cell
   public final S rebuilt(Map<Dot, Cell> liveDots, CausalContext context) {
     List<Live<Cell>> cells = new ArrayList<>(liveDots.size());
     liveDots.forEach((dot, cell) -> {
-      if (!(cell.kind() == Cell.Kind.EXPIRY ? hasExpiringKeys() && SlotExpiry.isValid(cell) : accepts(cell))) {
+      if (!(cell.kind() == Cell.Kind.EXPIRY
+          ? hasExpiringKeys() && SlotExpiry.isValid(cell)
+          : accepts(cell))) {
         throw new IllegalArgumentException(
             "a " + type().label() + " cannot contain the " + cell.kind() + " at " + dot);
       }

@@ -1,10 +1,10 @@
 package io.miso.crdt;
 
-import java.util.function.Predicate;
-import java.util.Objects;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Builds one mutation of a {@link CellCrdt}. It reads the state before the mutation, so it must change each key at most once. */
@@ -97,9 +97,8 @@ final class CellEdit<S extends CellCrdt<S>> {
 
   /** Removes the expiry cells of a key, and its expired content. Returns the slot of the other cells. */
   private @Nullable Slot removeExpiry(Slot slot) {
-    Predicate<Cell> isRemoved = slot.isExpired()
-        ? SlotExpiry.of(slot)::covers
-        : cell -> cell.kind() == Cell.Kind.EXPIRY;
+    Predicate<Cell> isRemoved =
+        slot.isExpired() ? SlotExpiry.of(slot)::covers : cell -> cell.kind() == Cell.Kind.EXPIRY;
     for (Live<Cell> cell : slot.cells()) {
       if (isRemoved.test(cell.write())) {
         removed.add(cell);

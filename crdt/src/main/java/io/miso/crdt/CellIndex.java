@@ -87,7 +87,8 @@ record CellIndex(
     }
   }
 
-  private static final CellIndex EMPTY = new CellIndex(Trie.empty(), Trie.empty(), SlotSchedule.NONE, null, null);
+  private static final CellIndex EMPTY =
+      new CellIndex(Trie.empty(), Trie.empty(), SlotSchedule.NONE, null, null);
 
   /** The low bits of a reset's key distinguish the resets of one replica's runs. */
   private static final long WITHIN_REPLICA = (1L << 40) - 1;

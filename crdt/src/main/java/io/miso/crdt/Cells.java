@@ -1,12 +1,12 @@
 package io.miso.crdt;
 
-import java.util.Objects;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +34,12 @@ sealed class Cells extends Store<Cells> permits ListedCells {
   private @Nullable CellIndex index;
 
   Cells(
-      Dots<Live<Cell>> dots, long weight, int assignments, int resets, int expiries, @Nullable CellIndex index) {
+      Dots<Live<Cell>> dots,
+      long weight,
+      int assignments,
+      int resets,
+      int expiries,
+      @Nullable CellIndex index) {
     this.dots = dots;
     this.weight = weight;
     this.assignments = assignments;
@@ -65,7 +70,12 @@ sealed class Cells extends Store<Cells> permits ListedCells {
     cells.sort(BY_DOT);
     CellTotals totals = CellTotals.of(cells);
     return new Cells(
-        Dots.ofAscending(cells), totals.weight, totals.assignments, totals.resets, totals.expiries, null);
+        Dots.ofAscending(cells),
+        totals.weight,
+        totals.assignments,
+        totals.resets,
+        totals.expiries,
+        null);
   }
 
   /** Returns a store with the totals of this one, given a trie with the same cells. */

@@ -1,8 +1,8 @@
 package io.miso.crdt;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
-import java.util.ArrayList;
 import java.util.List;
 
 /** A persistent priority queue of map fields, ordered by time. */

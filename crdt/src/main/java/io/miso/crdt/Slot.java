@@ -1,9 +1,9 @@
 package io.miso.crdt;
 
-import java.util.function.Predicate;
-import java.util.Objects;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +15,12 @@ import org.jspecify.annotations.Nullable;
  * @param isExpired true if readers do not see the cells that the {@link SlotExpiry} covers
  */
 record Slot(
-    long key, Value name, Live<Cell> first, @Nullable List<Live<Cell>> several, boolean isExpired, Trie<Slot> others)
+    long key,
+    Value name,
+    Live<Cell> first,
+    @Nullable List<Live<Cell>> several,
+    boolean isExpired,
+    Trie<Slot> others)
     implements Collisions.Entry<Slot> {
 
   /** @param cells in dot order; not empty */
@@ -70,7 +75,8 @@ record Slot(
   }
 
   /** Returns the slot of the cells that have not expired, or null if there are none. */
-  @Nullable Slot unexpired() {
+  @Nullable
+  Slot unexpired() {
     if (!isExpired) {
       return this;
     }
@@ -79,8 +85,10 @@ record Slot(
   }
 
   /** Returns the slot of the other cells, or null if there are none. */
-  @Nullable Slot without(Predicate<Cell> removed) {
-    List<Live<Cell>> rest = cells().stream().filter(cell -> !removed.test(cell.write())).toList();
+  @Nullable
+  Slot without(Predicate<Cell> removed) {
+    List<Live<Cell>> rest =
+        cells().stream().filter(cell -> !removed.test(cell.write())).toList();
     return rest.isEmpty() ? null : of(key, name, rest);
   }
 

@@ -30,7 +30,8 @@ record SlotSchedule(long timeMs, FieldQueue queue) {
 
   /** Returns the keys whose marks differ at another time. */
   List<Value> changedAt(long otherMs) {
-    return keys(queue.between(Math.min(timeMs, otherMs), Math.max(timeMs, otherMs), Integer.MAX_VALUE));
+    return keys(
+        queue.between(Math.min(timeMs, otherMs), Math.max(timeMs, otherMs), Integer.MAX_VALUE));
   }
 
   /** Returns the first keys that are due by a time. */

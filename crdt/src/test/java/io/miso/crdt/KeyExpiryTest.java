@@ -18,7 +18,8 @@ class KeyExpiryTest {
   private static final ReplicaId B = new ReplicaId(2, 1, 1);
   private static final Value KEY = Value.of("key");
   private static final Value ONE = Value.of(1);
-  private static final CountingMap ASSIGNED = CountingMap.empty().put(A, 1, KEY, Value.of(10)).state();
+  private static final CountingMap ASSIGNED =
+      CountingMap.empty().put(A, 1, KEY, Value.of(10)).state();
 
   private static CountingMap expiring(CountingMap map, ReplicaId replica, long timeMs) {
     return map.expire(replica, 2, KEY, timeMs).state();
@@ -39,19 +40,22 @@ class KeyExpiryTest {
   void ofConcurrentTimes_theLatestWins_evenAfterTheOtherHasPassed() {
     CountingMap expired = expiring(ASSIGNED, A, 100).at(150);
     assertThat(expired.join(expiring(ASSIGNED, B, 200)).at(150).expiryMs(KEY)).isEqualTo(200);
-    assertThat(expired.join(expiring(ASSIGNED, B, Deadlines.NEVER)).at(999).size()).isOne();
+    assertThat(expired.join(expiring(ASSIGNED, B, Deadlines.NEVER)).at(999).size())
+        .isOne();
   }
 
   @Test
   void concurrentAssignment_doesNotGetTheTime() {
-    CountingMap both = expiring(ASSIGNED, A, 100).join(ASSIGNED.put(B, 1, KEY, ONE).state());
+    CountingMap both =
+        expiring(ASSIGNED, A, 100).join(ASSIGNED.put(B, 1, KEY, ONE).state());
     assertThat(both.at(50).expiryMs(KEY)).isEqualTo(Deadlines.NEVER);
     assertThat(both.at(150).get(KEY)).isEqualTo(ONE);
   }
 
   @Test
   void concurrentRemoval_wins_andTheNextValueHasNoTime() {
-    CountingMap both = expiring(ASSIGNED, A, 100).join(ASSIGNED.remove(B, KEY).state()).at(50);
+    CountingMap both =
+        expiring(ASSIGNED, A, 100).join(ASSIGNED.remove(B, KEY).state()).at(50);
     assertThat(both.isLive()).isFalse();
     assertThat(both.increment(B, 50, KEY, ONE).state().at(150).get(KEY)).isEqualTo(ONE);
   }
@@ -70,7 +74,10 @@ class KeyExpiryTest {
 
   @Test
   void observedIncrement_expires_althoughItsClockIsAhead() {
-    assertThat(expiring(ASSIGNED.increment(B, 500, KEY, ONE).state(), A, 100).at(100).size()).isZero();
+    assertThat(expiring(ASSIGNED.increment(B, 500, KEY, ONE).state(), A, 100)
+            .at(100)
+            .size())
+        .isZero();
   }
 
   @Test
@@ -90,7 +97,11 @@ class KeyExpiryTest {
     int stepMs = 100;
     for (long nowMs = 1; nowMs < 15_000L * stepMs; nowMs += stepMs) {
       Value key = Value.of(nowMs);
-      map = map.at(nowMs).put(A, nowMs, key, ONE).state().expire(A, nowMs, key, nowMs + 1).state();
+      map = map.at(nowMs)
+          .put(A, nowMs, key, ONE)
+          .state()
+          .expire(A, nowMs, key, nowMs + 1)
+          .state();
     }
     assertThat(map.liveDots().size() / 2L)
         .isLessThan(CellEdit.MAX_EXPIRED_KEYS + CellEdit.MIN_RETENTION_MS / stepMs + 5);
@@ -143,22 +154,25 @@ class KeyExpiryTest {
 
   @Test
   void replicasThatJoinDeltasInAnyOrder_showTheSame_alsoAfterDecodingAndPurging() {
-    Cases.forAll(getClass(), "replicasThatJoinDeltasInAnyOrder_showTheSame_alsoAfterDecodingAndPurging", random -> {
-      List<CountingMap> deltas = randomDeltas(random);
-      CountingMap inOrder = deltas.stream().reduce(CountingMap.empty(), CountingMap::join);
-      Collections.shuffle(deltas, random);
-      CountingMap shuffled = CountingMap.empty();
-      for (CountingMap delta : deltas) {
-        shuffled = shuffled.join(delta).at(random.nextInt(70));
-      }
-      for (long timeMs = 60; timeMs < 75; timeMs += 3) {
-        Map<Value, Expected> shown = read(inOrder.at(timeMs));
-        assertThat(read(shuffled.at(timeMs))).isEqualTo(shown);
-        CountingMap decoded = inOrder.rebuilt(inOrder.liveDots(), inOrder.context());
-        assertThat(read(decoded.at(timeMs))).isEqualTo(shown);
-        assertThat(read(shuffled.cleared(timeMs - 1).at(timeMs))).isEqualTo(shown);
-      }
-    });
+    Cases.forAll(
+        getClass(),
+        "replicasThatJoinDeltasInAnyOrder_showTheSame_alsoAfterDecodingAndPurging",
+        random -> {
+          List<CountingMap> deltas = randomDeltas(random);
+          CountingMap inOrder = deltas.stream().reduce(CountingMap.empty(), CountingMap::join);
+          Collections.shuffle(deltas, random);
+          CountingMap shuffled = CountingMap.empty();
+          for (CountingMap delta : deltas) {
+            shuffled = shuffled.join(delta).at(random.nextInt(70));
+          }
+          for (long timeMs = 60; timeMs < 75; timeMs += 3) {
+            Map<Value, Expected> shown = read(inOrder.at(timeMs));
+            assertThat(read(shuffled.at(timeMs))).isEqualTo(shown);
+            CountingMap decoded = inOrder.rebuilt(inOrder.liveDots(), inOrder.context());
+            assertThat(read(decoded.at(timeMs))).isEqualTo(shown);
+            assertThat(read(shuffled.cleared(timeMs - 1).at(timeMs))).isEqualTo(shown);
+          }
+        });
   }
 
   private static List<CountingMap> randomDeltas(Random random) {
@@ -167,12 +181,18 @@ class KeyExpiryTest {
     for (long nowMs = 1; nowMs < 60; nowMs++) {
       int node = random.nextInt(states.length);
       if (!deltas.isEmpty() && random.nextBoolean()) {
-        states[node] = states[node].join(random.nextBoolean()
-            ? states[random.nextInt(states.length)]
-            : deltas.get(random.nextInt(deltas.size())));
+        states[node] = states[node].join(
+            random.nextBoolean()
+                ? states[random.nextInt(states.length)]
+                : deltas.get(random.nextInt(deltas.size())));
       }
-      Mutation<CountingMap> step = mutate(states[node].at(nowMs), new ReplicaId(node + 1, 1, 1), nowMs,
-          Value.of(random.nextInt(2)), random.nextInt(6), nowMs + 1 + random.nextInt(15));
+      Mutation<CountingMap> step = mutate(
+          states[node].at(nowMs),
+          new ReplicaId(node + 1, 1, 1),
+          nowMs,
+          Value.of(random.nextInt(2)),
+          random.nextInt(6),
+          nowMs + 1 + random.nextInt(15));
       states[node] = step.state();
       deltas.add(step.delta());
     }
@@ -194,7 +214,9 @@ class KeyExpiryTest {
     Map<Value, Expected> shown = new HashMap<>();
     for (CountingMap.Entry entry : map.entries()) {
       assertThat(map.get(entry.key())).isEqualTo(entry.value());
-      shown.put(entry.key(), new Expected(((Value.Whole) entry.value()).value(), map.expiryMs(entry.key())));
+      shown.put(
+          entry.key(),
+          new Expected(((Value.Whole) entry.value()).value(), map.expiryMs(entry.key())));
     }
     assertThat(shown).hasSize(map.size());
     assertThat(map.isLive()).isEqualTo(!shown.isEmpty());

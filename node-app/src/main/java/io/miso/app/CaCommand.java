@@ -137,10 +137,18 @@ public final class CaCommand implements Callable<Integer> {
         description = "Objects that the site may read and change.")
     private List<String> writes = List.of();
 
-    @Option(names = "--read-keys", paramLabel = "PREFIX", split = ",", description = "Redis keys that the site may read, in every database.")
+    @Option(
+        names = "--read-keys",
+        paramLabel = "PREFIX",
+        split = ",",
+        description = "Redis keys that the site may read, in every database.")
     private List<String> readKeys = List.of();
 
-    @Option(names = "--write-keys", paramLabel = "PREFIX", split = ",", description = "Redis keys that the site may read and change, in every database.")
+    @Option(
+        names = "--write-keys",
+        paramLabel = "PREFIX",
+        split = ",",
+        description = "Redis keys that the site may read and change, in every database.")
     private List<String> writeKeys = List.of();
 
     @Option(
@@ -166,10 +174,13 @@ public final class CaCommand implements Callable<Integer> {
     @Override
     public Integer call() {
       return done(() -> {
-        Prefixes readable = Prefixes.checked(prefixes(reads)).union(Prefixes.ofKeys(prefixes(readKeys)));
-        Prefixes writable = Prefixes.checked(prefixes(writes)).union(Prefixes.ofKeys(prefixes(writeKeys)));
+        Prefixes readable =
+            Prefixes.checked(prefixes(reads)).union(Prefixes.ofKeys(prefixes(readKeys)));
+        Prefixes writable =
+            Prefixes.checked(prefixes(writes)).union(Prefixes.ofKeys(prefixes(writeKeys)));
         if (readable.list().isEmpty() && writable.list().isEmpty()) {
-          throw new Misuse("give at least one --read or --write prefix, or one of --read-keys and --write-keys; '*' means all");
+          throw new Misuse(
+              "give at least one --read or --write prefix, or one of --read-keys and --write-keys; '*' means all");
         }
         Set<String> names = functions == null ? Set.of() : Set.copyOf(functions);
         if (functions != null && (names.isEmpty() || names.contains("") || names.contains("*"))) {

@@ -1,8 +1,5 @@
 package io.miso.node.security;
 
-import java.time.Duration;
-import io.miso.node.operation.SyncScope;
-import io.miso.node.operation.SyncResult;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -21,10 +18,13 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Deadline;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome;
+import io.miso.node.operation.SyncResult;
+import io.miso.node.operation.SyncScope;
 import io.miso.node.operation.Update;
 import io.miso.node.settings.NodeSettings.Seed;
 import io.miso.node.site.Grant;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -136,12 +136,13 @@ final class SiteCertificatesTest {
       awaitValue(hub, own, 1);
       NodeCalls.add(hub, foreign);
       NodeCalls.add(hub, tea);
-      SyncResult delivered = NodeCalls.result(
-          hub.operations().deliverAll(List.of(foreign, tea), SyncScope.ALL, 0, Duration.ofSeconds(30)));
+      SyncResult delivered = NodeCalls.result(hub.operations()
+          .deliverAll(List.of(foreign, tea), SyncScope.ALL, 0, Duration.ofSeconds(30)));
       SyncResult whole = NodeCalls.result(
           shop.operations().sync(own.object(), SyncScope.PARENT, Duration.ofSeconds(30)));
 
-      assertThat(List.of(delivered, whole)).allMatch(each -> each.complete() && each.acknowledged().size() == 1);
+      assertThat(List.of(delivered, whole))
+          .allMatch(each -> each.complete() && each.acknowledged().size() == 1);
       assertThat(NodeCalls.value(shop, tea)).isEqualTo(2);
       assertReadOnly(shop, tea);
       assertThat(NodeCalls.value(shop, own)).isEqualTo(1);

@@ -1,5 +1,6 @@
 package io.miso.node.engine;
 
+import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtHandle;
@@ -26,10 +27,10 @@ public record DatabaseFigures(
     double totalTtlMs = 0;
     Iterator<CrdtHandle> names = object.replicas.onePerName();
     for (; sampled < SAMPLE_SIZE && names.hasNext(); sampled++) {
-      Published state = names.next().published();
-      if (state.isLive() && state.nextMs() != Deadlines.NEVER) {
+      long expiryMs = expiryMs(names.next());
+      if (expiryMs != Deadlines.NEVER) {
         expiring++;
-        totalTtlMs += Math.max(0, state.nextMs() - nowMs);
+        totalTtlMs += Math.max(0, expiryMs - nowMs);
       }
     }
     return new DatabaseFigures(
@@ -38,5 +39,17 @@ public record DatabaseFigures(
         conflicts,
         expiring == 0 ? 0 : expiring * object.replicas.names() / sampled,
         expiring == 0 ? 0 : (long) (totalTtlMs / expiring));
+  }
+
+  /** The next event of a map can be the expiry of a field. A large map that is packed is not decoded to find that out. */
+  private static long expiryMs(CrdtHandle replica) {
+    Published state = replica.published();
+    if (!state.isLive() || state.nextMs() == Deadlines.NEVER) {
+      return Deadlines.NEVER;
+    }
+    boolean isMap = replica.type() == CrdtType.COUNTING_MAP || replica.type() == CrdtType.OR_MAP;
+    return isMap && (state.isSmall() || !state.isPacked())
+        ? state.transientState().endMs()
+        : state.nextMs();
   }
 }

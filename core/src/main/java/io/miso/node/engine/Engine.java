@@ -1,6 +1,5 @@
 package io.miso.node.engine;
 
-import io.miso.node.operation.Outcome.Refused;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.ReplicaId;
 import io.miso.node.engine.LoadGroup.Purpose;
@@ -25,6 +24,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.LimitException;
 import io.miso.node.operation.NodeLeftException;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.RestoreMode;
 import io.miso.node.operation.SessionId;
 import io.miso.node.operation.SessionRequest;

@@ -18,7 +18,6 @@ import io.miso.node.identity.HybridClock;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;
-import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.primary.Primaries;

@@ -29,7 +29,8 @@ public record ReadOnlyObjects(Supplier<Optional<SitePermit>> permit) {
 
   /** Returns the refusal of a change to all of an object, if any part of it is read-only. */
   Optional<Refused> refusal(ObjectKey object) {
-    return permit.get()
+    return permit
+        .get()
         .filter(own -> own.grant().hasReadOnlyPart(object))
         .map(own -> refused(own, object, "some keys"));
   }
@@ -40,7 +41,8 @@ public record ReadOnlyObjects(Supplier<Optional<SitePermit>> permit) {
     return new Refused(
         Reason.NOT_ALLOWED,
         "",
-        "not allowed: the certificate of site '" + own.site() + "' makes " + (isWhole ? "" : part + " of ")
-            + "object '" + object.objectId() + "' read-only; change it at the parent site");
+        "not allowed: the certificate of site '" + own.site() + "' makes "
+            + (isWhole ? "" : part + " of ") + "object '" + object.objectId()
+            + "' read-only; change it at the parent site");
   }
 }

@@ -1,11 +1,11 @@
 package io.miso.node.function;
 
-import io.miso.node.site.Prefixes;
-import io.miso.node.operation.CrdtKey;
 import io.miso.grpc.replication.v1.Routes;
 import io.miso.grpc.replication.v1.SiteRoute;
 import io.miso.node.identity.NodeId;
+import io.miso.node.operation.CrdtKey;
 import io.miso.node.site.PrefixIndex;
+import io.miso.node.site.Prefixes;
 import io.miso.node.site.SiteNames;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,11 +1,11 @@
 package io.miso.node.function;
 
-import io.miso.node.operation.CrdtKey;
 import io.miso.grpc.replication.v1.FunctionEntry;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.replication.v1.GoneNode;
 import io.miso.node.identity.NodeId;
+import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.site.SiteNames;
 import java.util.ArrayList;

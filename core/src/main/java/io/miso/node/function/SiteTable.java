@@ -1,11 +1,11 @@
 package io.miso.node.function;
 
-import io.miso.node.site.Prefixes;
 import com.dynatrace.hash4j.hashing.Hasher64;
 import com.dynatrace.hash4j.hashing.Hashing;
 import io.miso.grpc.replication.v1.SiteRecord;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.site.PrefixIndex;
+import io.miso.node.site.Prefixes;
 import io.miso.node.site.SiteNames;
 import java.util.List;
 import java.util.SortedMap;

@@ -141,7 +141,8 @@ final class ParentUplink implements StreamLink.Receiver {
   private void warnOfRefusedPrefixes(Grant grant) {
     Prefixes wanted = scope.node().settings().site().prefixes();
     List<String> objects = wanted.objects().stream()
-        .filter(prefix -> grant.readable().intersection(Prefixes.of(prefix)).list().isEmpty())
+        .filter(
+            prefix -> grant.readable().intersection(Prefixes.of(prefix)).list().isEmpty())
         .toList();
     if (!objects.isEmpty()) {
       LOG.warn(
@@ -149,7 +150,11 @@ final class ParentUplink implements StreamLink.Receiver {
           objects);
     }
     List<String> keys = wanted.keyTexts().stream()
-        .filter(prefix -> grant.readable().intersection(Prefixes.ofKeys(List.of(prefix))).list().isEmpty())
+        .filter(prefix -> grant
+            .readable()
+            .intersection(Prefixes.ofKeys(List.of(prefix)))
+            .list()
+            .isEmpty())
         .toList();
     if (!keys.isEmpty()) {
       LOG.warn(

@@ -1,8 +1,8 @@
 package io.miso.node.membership;
 
-import io.miso.grpc.replication.v1.SiteGrant;
 import io.miso.grpc.replication.v1.Hello;
 import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.grpc.replication.v1.SiteGrant;
 import io.miso.grpc.replication.v1.Uplink;
 import io.miso.node.membership.Handshake.Verdict;
 import io.miso.node.settings.NodeSettings;

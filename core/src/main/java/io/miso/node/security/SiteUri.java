@@ -69,8 +69,10 @@ record SiteUri(String cluster, SitePermit permit) {
         Set.copyOf(values.getOrDefault(FUNCTION, List.of()).stream()
             .map(SiteUri::decode)
             .toList()),
-        Prefixes.checked(prefixes(values, READ)).union(Prefixes.ofKeys(prefixes(values, READ_KEYS))),
-        Prefixes.checked(prefixes(values, WRITE)).union(Prefixes.ofKeys(prefixes(values, WRITE_KEYS))));
+        Prefixes.checked(prefixes(values, READ))
+            .union(Prefixes.ofKeys(prefixes(values, READ_KEYS))),
+        Prefixes.checked(prefixes(values, WRITE))
+            .union(Prefixes.ofKeys(prefixes(values, WRITE_KEYS))));
     if (grant.readable().list().isEmpty()) {
       throw new IllegalArgumentException("the site needs at least one prefix to read or write");
     }
@@ -86,9 +88,10 @@ record SiteUri(String cluster, SitePermit permit) {
     Map<String, List<String>> values = new HashMap<>();
     for (String parameter : query.isEmpty() ? new String[0] : query.split("&", -1)) {
       String[] pair = parameter.split("=", 2);
-      if (pair.length < 2 || !Set.of(PARENT, FUNCTION, READ, WRITE, READ_KEYS, WRITE_KEYS).contains(pair[0])) {
-        throw new IllegalArgumentException(
-            "'" + parameter + "' must start with parent=, function=, read=, write=, read-keys= or write-keys=");
+      if (pair.length < 2
+          || !Set.of(PARENT, FUNCTION, READ, WRITE, READ_KEYS, WRITE_KEYS).contains(pair[0])) {
+        throw new IllegalArgumentException("'" + parameter
+            + "' must start with parent=, function=, read=, write=, read-keys= or write-keys=");
       }
       values.computeIfAbsent(pair[0], key -> new ArrayList<>()).add(pair[1]);
     }
@@ -146,7 +149,10 @@ record SiteUri(String cluster, SitePermit permit) {
     grant.readable().objects().stream()
         .filter(prefix -> !grant.writable().matches(prefix))
         .forEach(prefix -> parameters.add(READ + "=" + encodePrefix(prefix)));
-    grant.writable().objects().forEach(prefix -> parameters.add(WRITE + "=" + encodePrefix(prefix)));
+    grant
+        .writable()
+        .objects()
+        .forEach(prefix -> parameters.add(WRITE + "=" + encodePrefix(prefix)));
     List<String> writableKeys = grant.writable().keyTexts();
     grant.readable().keyTexts().stream()
         .filter(prefix -> !writableKeys.contains(prefix))

@@ -1,6 +1,5 @@
 package io.miso.node.settings;
 
-import java.util.function.Function;
 import com.typesafe.config.Config;
 import io.miso.node.settings.NodeSettings.Seed;
 import io.miso.node.settings.NodeSettings.Site;
@@ -10,6 +9,7 @@ import io.miso.node.site.UplinkTerms;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 
 /** Reads and checks the section {@code miso.site}. */
 final class SiteReader extends SectionReader {

@@ -1,7 +1,7 @@
 package io.miso.node.site;
 
-import io.miso.node.operation.CrdtKey;
 import io.miso.grpc.replication.v1.SiteGrant;
+import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import java.util.List;
 import java.util.Set;
@@ -39,8 +39,8 @@ public record Grant(Set<String> functions, Prefixes readable, Prefixes writable)
         .addAllFunctions(List.copyOf(new TreeSet<>(functions)))
         .addAllReadable(readable.objects())
         .addAllWritable(writable.objects())
-.addAllReadableKeys(readable.keys())
-.addAllWritableKeys(writable.keys())
+        .addAllReadableKeys(readable.keys())
+        .addAllWritableKeys(writable.keys())
         .build();
   }
 

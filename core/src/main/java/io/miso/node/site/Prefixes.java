@@ -1,15 +1,15 @@
 package io.miso.node.site;
 
-import java.util.TreeMap;
-import java.util.Map;
 import io.miso.grpc.replication.v1.KeyPrefix;
-import io.miso.node.operation.KeyNames;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.KeyNames;
 import io.miso.node.operation.ObjectKey;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
@@ -66,7 +66,9 @@ public record Prefixes(List<String> list) {
   /** Like {@link #checked}, for the keys that have one of the prefixes, in all databases. */
   public static Prefixes ofKeys(Collection<String> prefixes) {
     requireWithinLimits(prefixes);
-    return of(List.of(), prefixes.stream().map(prefix -> keyPrefix(prefix, ALL_DATABASES)).toList());
+    return of(
+        List.of(),
+        prefixes.stream().map(prefix -> keyPrefix(prefix, ALL_DATABASES)).toList());
   }
 
   /** Like {@link #checked}, for the results of {@link #objects} and {@link #keys}. */
@@ -142,7 +144,6 @@ public record Prefixes(List<String> list) {
         .map(prefix -> prefix.substring(start.length()))
         .toList();
   }
-
 
   /** Returns true if a CRDT's name matches. The empty name stands for any part of the object. */
   public boolean matches(ObjectKey object, String name) {

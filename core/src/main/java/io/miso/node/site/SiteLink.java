@@ -1,7 +1,7 @@
 package io.miso.node.site;
 
-import io.miso.node.operation.CrdtKey;
 import com.dynatrace.hash4j.hashing.Hashing;
+import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 
 /**

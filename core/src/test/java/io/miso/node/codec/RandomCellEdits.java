@@ -1,11 +1,11 @@
 package io.miso.node.codec;
 
-import io.miso.crdt.Deadlines;
 import io.miso.crdt.AppendLog;
 import io.miso.crdt.CellBased;
 import io.miso.crdt.CountingMap;
 import io.miso.crdt.CountingRegister;
 import io.miso.crdt.Crdt;
+import io.miso.crdt.Deadlines;
 import io.miso.crdt.ElementList;
 import io.miso.crdt.HyperLogLog;
 import io.miso.crdt.LogGroup;

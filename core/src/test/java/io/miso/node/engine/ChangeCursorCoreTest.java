@@ -1,6 +1,5 @@
 package io.miso.node.engine;
 
-import io.miso.node.operation.KeyNames;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.CrdtType;
@@ -11,6 +10,7 @@ import io.miso.node.engine.table.ChangeNumbers;
 import io.miso.node.engine.table.ForwardingStoredReplicas;
 import io.miso.node.engine.tombstone.Holders;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.KeyNames;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Update;
 import io.miso.node.site.Prefixes;

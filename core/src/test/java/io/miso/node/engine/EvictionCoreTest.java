@@ -1,6 +1,5 @@
 package io.miso.node.engine;
 
-import io.miso.node.site.Prefixes;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -29,6 +28,7 @@ import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Steps;
 import io.miso.node.operation.Update;
+import io.miso.node.site.Prefixes;
 import io.miso.node.storage.MemoryDisk;
 import io.miso.node.storage.Storage;
 import java.io.IOException;
@@ -212,8 +212,9 @@ final class EvictionCoreTest {
 
     assertThat(replication.held).endsWith("f");
     assertThat(objects.table().here(COUNTER)).isNull();
-    assertThat(ChangeCursor.of(objects.table(), COUNTER.object(), Prefixes.ALL, ChangeNumbers.NONE, 0)
-            .next(9, 1_000))
+    assertThat(
+            ChangeCursor.of(objects.table(), COUNTER.object(), Prefixes.ALL, ChangeNumbers.NONE, 0)
+                .next(9, 1_000))
         .as("a scan finds it")
         .containsExactly(COUNTER);
     update(key("second", CrdtType.PNCOUNTER), new Update.CounterAdd(1));

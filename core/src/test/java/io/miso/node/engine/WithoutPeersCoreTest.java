@@ -1,6 +1,5 @@
 package io.miso.node.engine;
 
-import io.miso.node.site.Prefixes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.CrdtType;
@@ -12,6 +11,7 @@ import io.miso.node.engine.table.RecordedReplication;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Update;
+import io.miso.node.site.Prefixes;
 import io.miso.node.storage.MemoryDisk;
 import io.miso.node.storage.Storage;
 import java.io.IOException;

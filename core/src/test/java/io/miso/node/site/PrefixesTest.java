@@ -1,14 +1,14 @@
 package io.miso.node.site;
 
-import java.util.Set;
-import io.miso.node.operation.ObjectKey;
-import io.miso.node.operation.KeyNames;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.miso.node.operation.KeyNames;
+import io.miso.node.operation.ObjectKey;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -106,7 +106,9 @@ final class PrefixesTest {
   @Test
   void objectPrefix_grantsNoKeyOfAnotherObject() {
     for (String prefix : List.of("shop:", "db0/shop:", "db0:", "db0?", "db0\0", "db0\uFFFD")) {
-      assertThat(Prefixes.of(prefix).matches(ObjectKey.database("f", 0), "")).as(prefix).isFalse();
+      assertThat(Prefixes.of(prefix).matches(ObjectKey.database("f", 0), ""))
+          .as(prefix)
+          .isFalse();
     }
   }
 
@@ -117,7 +119,8 @@ final class PrefixesTest {
     Grant grant = certified.within(Prefixes.of("db1").union(Prefixes.ofKeys(List.of("shop:a"))));
 
     assertThat(Grant.of(grant.encode())).isEqualTo(grant);
-    assertThat(grant.readable().keysIn(ObjectKey.database("f", 1))).containsExactly("catalog:", "shop:");
+    assertThat(grant.readable().keysIn(ObjectKey.database("f", 1)))
+        .containsExactly("catalog:", "shop:");
     assertThat(grant.readable().keysIn(ObjectKey.database("f", 10))).containsExactly("shop:a");
     assertThat(grant.hasReadOnlyPart(ObjectKey.database("f", 1))).isTrue();
     assertThat(grant.hasReadOnlyPart(ObjectKey.database("f", 10))).isFalse();

@@ -49,10 +49,12 @@ final class SiteCheck {
                   what, "changes stay in this site; run doctor on a node with MISO_UPLINKS")
               : CHECK.fault(what + ", and " + noUplink, advice(uplinkFault)));
     }
-    if (parent.site().getReadableList().isEmpty() && parent.site().getReadableKeysList().isEmpty()) {
-      return List.of(CHECK.fault(
-          what + ", but exchanges no object with this site",
-          "correct MISO_SITE_PREFIXES or MISO_SITE_KEYS; the site's certificate allows none of them"));
+    if (parent.site().getReadableList().isEmpty()
+        && parent.site().getReadableKeysList().isEmpty()) {
+      return List.of(
+          CHECK.fault(
+              what + ", but exchanges no object with this site",
+              "correct MISO_SITE_PREFIXES or MISO_SITE_KEYS; the site's certificate allows none of them"));
     }
     Finding state =
         parent.state() == State.BEHIND ? CHECK.warning(what, WHEN_BEHIND) : CHECK.ok(what);

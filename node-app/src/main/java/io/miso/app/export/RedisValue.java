@@ -30,7 +30,8 @@ public record RedisValue(
 
   /** The commands that a line may have. */
   static final List<String> COMMANDS = List.of(
-      "SET", "PFMERGE", "HSET", "HSETEX", "SADD", "ZADD", "RPUSH", "XADD", "XSETID", "XGROUP", "XCLAIM");
+      "SET", "PFMERGE", "HSET", "HSETEX", "SADD", "ZADD", "RPUSH", "XADD", "XSETID", "XGROUP",
+      "XCLAIM");
 
   private static final Set<String> ZADD_OPTIONS = Set.of("NX", "XX", "GT", "LT", "CH", "INCR");
 

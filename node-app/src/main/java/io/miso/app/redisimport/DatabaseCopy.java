@@ -1,6 +1,5 @@
 package io.miso.app.redisimport;
 
-import java.util.LinkedHashMap;
 import io.miso.app.process.Stopwatch;
 import io.miso.app.redisclient.RedisConnection;
 import io.miso.app.redisclient.Replies;
@@ -9,13 +8,13 @@ import io.miso.app.redisclient.Request;
 import io.miso.redis.resp.Reply;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Copies the selected database of the source. It holds one page of keys and one page of elements at a time. */
@@ -29,7 +28,6 @@ final class DatabaseCopy {
   private static final long MAX_HELD_BYTES = 16 << 10;
 
   private static final long MISSING = -2;
-
 
   /** @param bytes the source's estimate of the key's size, or 0 if it gives none */
   private record Planned(SourceKey key, Paging paging, long bytes) {}
@@ -63,7 +61,6 @@ final class DatabaseCopy {
     this.hashes = new HashDetails(source, server);
     this.knowsExpiryTimes = source.call(Request.of("PEXPIRETIME", "")) instanceof Reply.Int;
   }
-
 
   /**
    * Copies all keys.
@@ -103,7 +100,10 @@ final class DatabaseCopy {
       plan(name, source.receive(), source.receive(), source.receive()).ifPresent(keys::add);
     }
     hashes.reportHidden(
-        keys.stream().filter(each -> each.paging() == Paging.HASH).map(Planned::key).toList(),
+        keys.stream()
+            .filter(each -> each.paging() == Paging.HASH)
+            .map(Planned::key)
+            .toList(),
         deviations);
     writer.begin(keys.stream().map(Planned::key).toList());
     copyPipelined(keys.stream().filter(each -> !needsCalls(each)).toList());
@@ -228,7 +228,6 @@ final class DatabaseCopy {
       return null;
     }
   }
-
 
   /** Reads the TTLs for the held pages, and writes them. No other reply may be outstanding. */
   private void writeHeld() {

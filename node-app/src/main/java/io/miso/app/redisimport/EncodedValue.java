@@ -1,12 +1,12 @@
 package io.miso.app.redisimport;
 
-import io.miso.redis.rdb.ValueVisitor;
-import io.miso.redis.rdb.Dialect;
 import io.miso.app.export.RedisValue;
 import io.miso.app.redisclient.Replies.UnexpectedReplyException;
 import io.miso.app.redisclient.Request;
 import io.miso.redis.keyspace.RedisType;
+import io.miso.redis.rdb.Dialect;
 import io.miso.redis.rdb.RdbWriter;
+import io.miso.redis.rdb.ValueVisitor;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -87,7 +87,8 @@ final class EncodedValue implements Closeable {
   /** Returns the complete value, or nothing if the key was deleted meanwhile. */
   Optional<RdbWriter> finish() {
     if (hasFieldTtls && dialect == Dialect.PORTABLE) {
-      deviations.accept("its fields lack their TTLs. To keep them, add --dialect redis (7.4 or newer) or --dialect valkey (9 or newer)");
+      deviations.accept(
+          "its fields lack their TTLs. To keep them, add --dialect redis (7.4 or newer) or --dialect valkey (9 or newer)");
     }
     return type != RedisType.STREAM || stream.finish() ? Optional.of(writer) : Optional.empty();
   }

@@ -70,7 +70,10 @@ final class HashDetails {
     for (int i = 0; i < times.size(); i++) {
       long timeMs = Replies.number(times.get(i));
       if (timeMs != MISSING) {
-        writes.add(words.get(2 * i + 2), words.get(2 * i + 3), timeMs < 0 ? ValueVisitor.PERMANENT : timeMs);
+        writes.add(
+            words.get(2 * i + 2),
+            words.get(2 * i + 3),
+            timeMs < 0 ? ValueVisitor.PERMANENT : timeMs);
       }
     }
     return writes.take();
@@ -84,7 +87,10 @@ final class HashDetails {
     hashes.forEach(key -> source.send(Request.of("OBJECT", "HIDDEN", key.name)));
     for (SourceKey key : hashes) {
       if (source.receive() instanceof Reply.Int hidden && hidden.value() > 0) {
-        deviations.accept(key, "a hash cannot hold the nested sets and maps under " + hidden.value() + " of its keys. The JSON export keeps them");
+        deviations.accept(
+            key,
+            "a hash cannot hold the nested sets and maps under " + hidden.value()
+                + " of its keys. The JSON export keeps them");
       }
     }
   }

@@ -42,7 +42,8 @@ final class HashWrites {
   /** Gives the fields of such a command to a visitor. The arguments are those after the key. */
   static void visit(String command, List<byte[]> arguments, ValueVisitor visitor) {
     boolean hasTtl = command.equals("HSETEX");
-    long expiryMs = hasTtl ? Numbers.parseLong(arguments.get(1)).orElseThrow() : ValueVisitor.PERMANENT;
+    long expiryMs =
+        hasTtl ? Numbers.parseLong(arguments.get(1)).orElseThrow() : ValueVisitor.PERMANENT;
     for (int i = hasTtl ? 4 : 0; i < arguments.size(); i += 2) {
       visitor.field(arguments.get(i), arguments.get(i + 1), expiryMs);
     }

@@ -1,6 +1,5 @@
 package io.miso.app.redisimport;
 
-import io.miso.redis.rdb.Dialect;
 import io.miso.app.connection.NodeConnection;
 import io.miso.app.redisclient.Replies;
 import io.miso.app.redisclient.Replies.UnexpectedReplyException;
@@ -8,6 +7,7 @@ import io.miso.app.redisclient.Request;
 import io.miso.app.terminal.ProgressLine;
 import io.miso.app.terminal.UserFailure;
 import io.miso.node.operation.ObjectKey;
+import io.miso.redis.rdb.Dialect;
 import io.miso.redis.rdb.RdbFileWriter;
 import io.miso.redis.resp.Reply;
 import java.io.Closeable;

@@ -51,7 +51,8 @@ final class RdbSink implements KeySink, Closeable {
     for (Request command : page) {
       key.isStarted = true;
       unfinished
-          .computeIfAbsent(key, absent -> new EncodedValue(command, file.dialect(), why -> deviation(key, why)))
+          .computeIfAbsent(
+              key, absent -> new EncodedValue(command, file.dialect(), why -> deviation(key, why)))
           .add(command);
     }
   }

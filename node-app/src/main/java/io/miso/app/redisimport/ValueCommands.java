@@ -56,7 +56,8 @@ final class ValueCommands implements ValueVisitor {
       case LIST -> "RPUSH";
       case SET -> "SADD";
       case ZSET -> "ZADD";
-      case HASH, STREAM -> throw new IllegalStateException("a " + type.label() + " has no elements");
+      case HASH, STREAM ->
+        throw new IllegalStateException("a " + type.label() + " has no elements");
     };
   }
 

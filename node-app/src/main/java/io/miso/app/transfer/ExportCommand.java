@@ -1,8 +1,5 @@
 package io.miso.app.transfer;
 
-import java.util.Objects;
-import java.util.Map;
-import io.miso.redis.rdb.Dialect;
 import io.miso.app.connection.NodeConnection;
 import io.miso.app.connection.NodeOption;
 import io.miso.app.export.ExportTarget;
@@ -14,6 +11,7 @@ import io.miso.app.terminal.Plural;
 import io.miso.app.terminal.ProgressLine;
 import io.miso.app.terminal.UserFailure;
 import io.miso.app.terminal.UserFailure.Misuse;
+import io.miso.redis.rdb.Dialect;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.Names;
 import io.miso.surroundings.Address;
@@ -22,6 +20,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -40,7 +40,8 @@ import picocli.CommandLine.Parameters;
 public final class ExportCommand implements Callable<Integer> {
   private static final String JSON_LINES = "jsonl";
   private static final String RDB = "rdb";
-  private static final Map<String, Dialect> DIALECTS = Map.of("redis", Dialect.REDIS, "valkey", Dialect.VALKEY);
+  private static final Map<String, Dialect> DIALECTS =
+      Map.of("redis", Dialect.REDIS, "valkey", Dialect.VALKEY);
 
   /** @param content what was written, such as "3 CRDTs" */
   private record Outcome(String content, boolean isEmpty, boolean isComplete) {}
@@ -64,7 +65,8 @@ public final class ExportCommand implements Callable<Integer> {
   @Option(
       names = "--dialect",
       paramLabel = "SERVER",
-      description = "With --format rdb, also export the TTLs of hash fields, in a file that only this server loads: redis (7.4 or newer) or valkey (9 or newer).")
+      description =
+          "With --format rdb, also export the TTLs of hash fields, in a file that only this server loads: redis (7.4 or newer) or valkey (9 or newer).")
   private @Nullable String dialect;
 
   @Option(names = "--redis", paramLabel = "URL", description = NodePort.DESCRIPTION)
@@ -167,7 +169,9 @@ public final class ExportCommand implements Callable<Integer> {
     String named = functions.isEmpty() ? "" : functions.get(0);
     try (RdbExport export = new RdbExport(port, connection, named, progress)) {
       inventory.warning(export.function(), connection.address()).ifPresent(progress::note);
-      RdbExport.Result result = export.writeTo(target.stream(), dialect == null ? Dialect.PORTABLE : Objects.requireNonNull(DIALECTS.get(dialect)));
+      RdbExport.Result result = export.writeTo(
+          target.stream(),
+          dialect == null ? Dialect.PORTABLE : Objects.requireNonNull(DIALECTS.get(dialect)));
       boolean isEmpty = result.keys() + result.libraries() == 0;
       boolean isMissing = isEmpty && result.isComplete() && !named.isEmpty();
       if (isMissing) {

@@ -1,6 +1,5 @@
 package io.miso.app.redisimport;
 
-import io.miso.redis.rdb.Dialect;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,6 +10,7 @@ import io.miso.app.redisclient.Request;
 import io.miso.app.terminal.ProgressLine;
 import io.miso.app.terminal.UserFailure;
 import io.miso.redis.keyspace.RedisType;
+import io.miso.redis.rdb.Dialect;
 import io.miso.redis.rdb.FileVisitor;
 import io.miso.redis.rdb.RdbFileReader;
 import io.miso.redis.rdb.RdbFileWriter;

@@ -155,6 +155,7 @@ record InfoReport(
         .add("total_net_output_bytes", counters.outputBytes.get())
         .add("rejected_connections", counters.rejectedConnections.get())
         .add("expired_keys", counters.expiredKeys.get())
+        .add("expired_fields", counters.expiredFields.get())
         .add("evicted_keys", 0)
         .add("evicted_clients", counters.evictedClients.get())
         .add("keyspace_hits", counters.hits.get())

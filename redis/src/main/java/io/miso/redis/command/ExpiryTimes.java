@@ -1,9 +1,9 @@
 package io.miso.redis.command;
 
-import io.miso.redis.resp.Reply;
 import io.miso.redis.keyspace.Database;
 import io.miso.redis.keyspace.Key;
 import io.miso.redis.resp.RedisException;
+import io.miso.redis.resp.Reply;
 
 /** Converts the time arguments of commands to expiry times. */
 public final class ExpiryTimes {

@@ -74,6 +74,7 @@ public final class Statistics {
   public final Count changes = new Count();
 
   public final Count expiredKeys = new Count();
+  public final Count expiredFields = new Count();
   public final Count inputBytes = new Count();
   public final Count outputBytes = new Count();
 
@@ -121,6 +122,7 @@ public final class Statistics {
             hits,
             misses,
             expiredKeys,
+            expiredFields,
             inputBytes,
             outputBytes)
         .forEach(Count::reset);

@@ -4,7 +4,6 @@ import static io.miso.redis.command.Flag.DENYOOM;
 import static io.miso.redis.command.Flag.FAST;
 import static io.miso.redis.command.KeySpec.FIRST;
 
-import io.miso.crdt.Value;
 import io.miso.redis.command.Call;
 import io.miso.redis.command.CommandTable;
 import io.miso.redis.command.EventClass;
@@ -18,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.Function;
 
 /** The commands that read or assign fields, and in the same step change their TTLs or remove them. */
 final class FieldAccess {
@@ -35,9 +33,32 @@ final class FieldAccess {
   private FieldAccess() {}
 
   static void register(CommandTable.Group group) {
-    group.write("hgetex", -5, FIRST, FieldAccess::getAndExpire, "Returns the values of fields, and sets or removes their TTL.", FieldExpiry.MERGE, FAST);
-    group.write("hsetex", -6, FIRST, FieldAccess::setAndExpire, "Assigns fields with a TTL.", "The conditions are checked on this node only. " + HashCommands.ASSIGNS + " A TTL stays with its assignment.", DENYOOM, FAST);
-    group.write("hgetdel", -5, FIRST, FieldAccess::getAndDelete, "Returns the values of fields, and removes the fields.", HashCommands.REMOVES, FAST);
+    group.write(
+        "hgetex",
+        -5,
+        FIRST,
+        FieldAccess::getAndExpire,
+        "Returns the values of fields, and sets or removes their TTL.",
+        FieldExpiry.MERGE,
+        FAST);
+    group.write(
+        "hsetex",
+        -6,
+        FIRST,
+        FieldAccess::setAndExpire,
+        "Assigns fields with a TTL.",
+        "The conditions are checked on this node only. " + HashCommands.ASSIGNS
+            + " A TTL stays with its assignment.",
+        DENYOOM,
+        FAST);
+    group.write(
+        "hgetdel",
+        -5,
+        FIRST,
+        FieldAccess::getAndDelete,
+        "Returns the values of fields, and removes the fields.",
+        HashCommands.REMOVES,
+        FAST);
   }
 
   /** Returns the position of each option. */

@@ -24,15 +24,72 @@ final class FieldExpiry {
   private FieldExpiry() {}
 
   static void register(CommandTable.Group group) {
-    group.write("hexpire", -6, FIRST, call -> expire(call, false, false), "Sets the TTL of fields in seconds.", MERGE, DENYOOM, FAST);
-    group.write("hpexpire", -6, FIRST, call -> expire(call, true, false), "Sets the TTL of fields in milliseconds.", MERGE, DENYOOM, FAST);
-    group.write("hexpireat", -6, FIRST, call -> expire(call, false, true), "Sets the expiry time of fields as Unix time in seconds.", MERGE, DENYOOM, FAST);
-    group.write("hpexpireat", -6, FIRST, call -> expire(call, true, true), "Sets the expiry time of fields as Unix time in milliseconds.", MERGE, DENYOOM, FAST);
-    group.write("hpersist", -5, FIRST, FieldExpiry::persist, "Removes the TTL of fields.", MERGE, FAST);
-    group.read("httl", -5, FIRST, call -> read(call, false, false), "Returns the TTL of fields in seconds.", FAST);
-    group.read("hpttl", -5, FIRST, call -> read(call, true, false), "Returns the TTL of fields in milliseconds.", FAST);
-    group.read("hexpiretime", -5, FIRST, call -> read(call, false, true), "Returns the expiry time of fields as Unix time in seconds.", FAST);
-    group.read("hpexpiretime", -5, FIRST, call -> read(call, true, true), "Returns the expiry time of fields as Unix time in milliseconds.", FAST);
+    group.write(
+        "hexpire",
+        -6,
+        FIRST,
+        call -> expire(call, false, false),
+        "Sets the TTL of fields in seconds.",
+        MERGE,
+        DENYOOM,
+        FAST);
+    group.write(
+        "hpexpire",
+        -6,
+        FIRST,
+        call -> expire(call, true, false),
+        "Sets the TTL of fields in milliseconds.",
+        MERGE,
+        DENYOOM,
+        FAST);
+    group.write(
+        "hexpireat",
+        -6,
+        FIRST,
+        call -> expire(call, false, true),
+        "Sets the expiry time of fields as Unix time in seconds.",
+        MERGE,
+        DENYOOM,
+        FAST);
+    group.write(
+        "hpexpireat",
+        -6,
+        FIRST,
+        call -> expire(call, true, true),
+        "Sets the expiry time of fields as Unix time in milliseconds.",
+        MERGE,
+        DENYOOM,
+        FAST);
+    group.write(
+        "hpersist", -5, FIRST, FieldExpiry::persist, "Removes the TTL of fields.", MERGE, FAST);
+    group.read(
+        "httl",
+        -5,
+        FIRST,
+        call -> read(call, false, false),
+        "Returns the TTL of fields in seconds.",
+        FAST);
+    group.read(
+        "hpttl",
+        -5,
+        FIRST,
+        call -> read(call, true, false),
+        "Returns the TTL of fields in milliseconds.",
+        FAST);
+    group.read(
+        "hexpiretime",
+        -5,
+        FIRST,
+        call -> read(call, false, true),
+        "Returns the expiry time of fields as Unix time in seconds.",
+        FAST);
+    group.read(
+        "hpexpiretime",
+        -5,
+        FIRST,
+        call -> read(call, true, true),
+        "Returns the expiry time of fields as Unix time in milliseconds.",
+        FAST);
   }
 
   /** Converts the time argument at a position, which must not be negative. */

@@ -31,7 +31,8 @@ public final class HashCommands {
 
   static final String ASSIGNS =
       "Each field merges on its own, like a string: the latest assignment wins, and survives a concurrent removal.";
-  static final String REMOVES = "Removes the writes that this node has seen. A concurrent write to the field survives.";
+  static final String REMOVES =
+      "Removes the writes that this node has seen. A concurrent write to the field survives.";
   private static final String ADDS = "Concurrent increments of a field add up.";
 
   private HashCommands() {}
@@ -48,7 +49,12 @@ public final class HashCommands {
     group.read(
         "hget", 3, FIRST, call -> Values.reply(field(call)), "Returns the value of a field.", FAST);
     group.read(
-        "hmget", -3, FIRST, call -> values(call, hash(call), 2), "Returns the values of several fields.", FAST);
+        "hmget",
+        -3,
+        FIRST,
+        call -> values(call, hash(call), 2),
+        "Returns the values of several fields.",
+        FAST);
     group.read(
         "hexists",
         3,
@@ -107,14 +113,7 @@ public final class HashCommands {
         "The condition is checked on this node only. " + ASSIGNS,
         DENYOOM,
         FAST);
-    group.write(
-        "hdel",
-        -3,
-        FIRST,
-        HashCommands::delete,
-        "Removes fields.",
-        REMOVES,
-        FAST);
+    group.write("hdel", -3, FIRST, HashCommands::delete, "Removes fields.", REMOVES, FAST);
     group.write(
         "hincrby",
         4,

@@ -66,7 +66,8 @@ final class RedisHash implements HashValue {
   @Override
   public void expireAt(byte[] field, long timeMs) {
     Value name = Values.of(field);
-    map = db.editCurrent(key, map, (state, writer) -> state.expire(writer, db.nowMs(), name, timeMs));
+    map =
+        db.editCurrent(key, map, (state, writer) -> state.expire(writer, db.nowMs(), name, timeMs));
   }
 
   @Override
@@ -102,6 +103,7 @@ final class RedisHash implements HashValue {
   }
 
   private void increment(Value name, Value amount) {
-    map = db.editCurrent(key, map, (state, writer) -> state.increment(writer, db.nowMs(), name, amount));
+    map = db.editCurrent(
+        key, map, (state, writer) -> state.increment(writer, db.nowMs(), name, amount));
   }
 }

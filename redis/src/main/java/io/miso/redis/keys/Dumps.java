@@ -1,7 +1,5 @@
 package io.miso.redis.keys;
 
-import io.miso.redis.rdb.ValueVisitor;
-import io.miso.redis.hashes.HashValue;
 import io.miso.crdt.AppendLog;
 import io.miso.crdt.CountingMap;
 import io.miso.crdt.Crdt;
@@ -14,6 +12,7 @@ import io.miso.redis.command.EventClass;
 import io.miso.redis.command.ExpiryTimes;
 import io.miso.redis.command.Flag;
 import io.miso.redis.command.KeySpec;
+import io.miso.redis.hashes.HashValue;
 import io.miso.redis.keyspace.Database;
 import io.miso.redis.keyspace.Key;
 import io.miso.redis.keyspace.RedisType;
@@ -21,6 +20,7 @@ import io.miso.redis.keyspace.Values;
 import io.miso.redis.keyspace.WorkingMemory;
 import io.miso.redis.rdb.RdbValue;
 import io.miso.redis.rdb.StreamValue;
+import io.miso.redis.rdb.ValueVisitor;
 import io.miso.redis.resp.Numbers;
 import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
@@ -91,9 +91,8 @@ final class Dumps {
   private static RdbValue hash(HashValue hash, LongConsumer reserve) {
     List<CountingMap.Entry> entries = hash.entries();
     Stream<Value> fields = entries.stream().flatMap(entry -> Stream.of(entry.key(), entry.value()));
-    List<Long> expiriesMs = entries.stream()
-        .map(entry -> hash.expiryMs(Values.bytes(entry.key())))
-        .toList();
+    List<Long> expiriesMs =
+        entries.stream().map(entry -> hash.expiryMs(Values.bytes(entry.key()))).toList();
     return value(RedisType.HASH, fields, reserve).withFieldExpiries(expiriesMs);
   }
 

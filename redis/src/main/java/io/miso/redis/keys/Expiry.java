@@ -1,20 +1,15 @@
 package io.miso.redis.keys;
 
-import io.miso.redis.command.ExpiryConditions;
-import static io.miso.redis.command.ExpiryTimes.MS_PER_SECOND;
 import static io.miso.redis.command.Flag.FAST;
 import static io.miso.redis.command.KeySpec.FIRST;
 
 import io.miso.crdt.Crdt;
 import io.miso.redis.command.Call;
 import io.miso.redis.command.CommandTable;
+import io.miso.redis.command.ExpiryConditions;
 import io.miso.redis.command.ExpiryTimes;
-import io.miso.redis.keyspace.Database;
 import io.miso.redis.keyspace.Key;
-import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
-import java.util.HashSet;
-import java.util.Set;
 
 /** The commands that set and read the expiry time of a key. */
 final class Expiry {
@@ -104,8 +99,6 @@ final class Expiry {
     ExpiryTimes.apply(call, key, timeMs);
     return Reply.ONE;
   }
-
-
 
   private static Reply read(Call call, boolean isMilliseconds, boolean isAbsolute) {
     Crdt<?> state = call.db().find(call.key(1));

@@ -1,8 +1,8 @@
 package io.miso.redis.keys;
 
-import io.miso.crdt.ORMap;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.ElementList;
+import io.miso.crdt.ORMap;
 import io.miso.crdt.ScoredSet;
 import io.miso.crdt.Value;
 import io.miso.redis.command.Call;
@@ -46,7 +46,8 @@ final class ObjectCommands {
     add(
         group,
         "hidden",
-        (call, state) -> Reply.of(state instanceof ORMap ? HashValue.of(call.db(), call.key(2)).hiddenSize() : 0),
+        (call, state) -> Reply.of(
+            state instanceof ORMap ? HashValue.of(call.db(), call.key(2)).hiddenSize() : 0),
         "Returns the number of keys in an SDK's map that its hash does not show. This is an extension of MISO.");
     add(
         group,

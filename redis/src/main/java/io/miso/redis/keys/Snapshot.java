@@ -5,7 +5,6 @@ import io.miso.crdt.CountingMap;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.ElementList;
 import io.miso.crdt.HyperLogLog;
-import io.miso.crdt.ORMap;
 import io.miso.crdt.ScoredSet;
 import io.miso.crdt.Value;
 import io.miso.redis.hashes.HashValue;

@@ -1,7 +1,7 @@
 package io.miso.redis.keyspace;
 
-import io.miso.node.operation.KeyNames;
 import io.miso.node.engine.types.ByteStrings;
+import io.miso.node.operation.KeyNames;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -14,9 +14,7 @@ public record Key(String name) implements Comparable<Key> {
   public static Key of(byte[] bytes) {
     String text = ByteStrings.utf8(bytes);
     return new Key(
-        text == null || text.isEmpty() || text.startsWith(ESCAPE)
-            ? KeyNames.escaped(bytes)
-            : text);
+        text == null || text.isEmpty() || text.startsWith(ESCAPE) ? KeyNames.escaped(bytes) : text);
   }
 
   /** Returns prefixes of names, in the order of their code points, that together cover all keys that start with some bytes. */

@@ -1,31 +1,33 @@
 package io.miso.redis.pubsub;
 
-import java.util.Comparator;
-import java.util.TreeSet;
-import java.util.Set;
-import io.miso.crdt.Value;
-import io.miso.crdt.CountingMap;
 import io.miso.crdt.AppendLog;
 import io.miso.crdt.CellBased;
+import io.miso.crdt.CountingMap;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.Deadlines;
 import io.miso.crdt.ORSet;
+import io.miso.crdt.Value;
 import io.miso.node.engine.DatabaseListener;
 import io.miso.node.engine.replica.Published;
 import io.miso.redis.command.EventClass;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** A keyspace event for a change that no local command made. Peers send states and not commands, so the event's name follows from the two states. */
 record InferredEvent(EventClass type, String name) {
 
-  private static final List<String> FIELD_EVENTS = List.of("hexpired", "hdel", "hset", "hexpire", "hpersist");
+  private static final List<String> FIELD_EVENTS =
+      List.of("hexpired", "hdel", "hset", "hexpire", "hpersist");
 
   static List<InferredEvent> between(
       Published before, Published after, DatabaseListener.Cause cause) {
     if (!after.isLive() && before.isLive() && endsByFieldExpiry(before.shown(), after.shown())) {
       return List.of(
-          new InferredEvent(EventClass.HASH, "hexpired"), new InferredEvent(EventClass.GENERIC, "del"));
+          new InferredEvent(EventClass.HASH, "hexpired"),
+          new InferredEvent(EventClass.GENERIC, "del"));
     }
     if (!after.isLive()) {
       // A peer's deadline may have passed when it arrives. Unlike a deletion, it only hides the
@@ -47,7 +49,8 @@ record InferredEvent(EventClass type, String name) {
         now.withMetadata(earlier.deadlines(), earlier.writeTimes()).digest() != earlier.digest();
     if (isWritten && now instanceof AppendLog log) {
       events.addAll(ofStream(earlier instanceof AppendLog old ? old : AppendLog.empty(), log));
-    } else if (now instanceof CountingMap hash && (hash.hasKeyExpiries() || hasKeyExpiries(earlier))) {
+    } else if (now instanceof CountingMap hash
+        && (hash.hasKeyExpiries() || hasKeyExpiries(earlier))) {
       events.addAll(ofFields(earlier instanceof CountingMap old ? old : CountingMap.empty(), hash));
     } else if (isWritten) {
       events.add(ofContent(earlier, now));

@@ -28,7 +28,8 @@ final class HashWriter extends RdbWriter {
     }
     Output out = new Output(timed.stream());
     if (dialect == Dialect.REDIS) {
-      out.number(hasTtl ? Math.min(expiryMs, Format.REDIS_MAX_FIELD_EXPIRY_MS) : Format.REDIS_NO_TTL);
+      out.number(
+          hasTtl ? Math.min(expiryMs, Format.REDIS_MAX_FIELD_EXPIRY_MS) : Format.REDIS_NO_TTL);
       write(out, name, value);
     } else if (dialect == Dialect.VALKEY) {
       write(out, name, value);

@@ -2,7 +2,6 @@ package io.miso.redis.rdb;
 
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 import java.util.zip.CheckedOutputStream;
 
 /** Encodes an RDB file for the servers of a {@link Dialect}. If the target fails, methods throw an {@code UncheckedIOException}. */

@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 /** Decodes one value. It holds one string or one compact sequence at a time. */
 final class RdbReader {
 
-
   private final Input in;
   private final LongPredicate fits;
   private final ValueVisitor visitor;
@@ -114,7 +113,6 @@ final class RdbReader {
     return Math.min(baseMs + stored, ValueVisitor.PERMANENT - 1);
   }
 
-
   /** Reads a compact sequence, and repeats a step until that has consumed it. */
   private void unpack(Function<byte[], PackedStrings> format, Consumer<PackedStrings> step) {
     byte[] bytes = stringIfFits();
@@ -137,7 +135,6 @@ final class RdbReader {
   private void field(PackedStrings packed) {
     visitor.field(packed.next(), packed.next(), ValueVisitor.PERMANENT);
   }
-
 
   private void member(PackedStrings packed) {
     member(packed.next(), packed.next());

@@ -81,7 +81,8 @@ public record RdbValue(
   public byte[] encode() {
     visit(new ValueLimits());
     boolean hasTtls = !fieldExpiriesMs.isEmpty();
-    RdbWriter writer = RdbWriter.of(type, hasTtls ? Dialect.VALKEY : Dialect.PORTABLE, Spool::inMemory);
+    RdbWriter writer =
+        RdbWriter.of(type, hasTtls ? Dialect.VALKEY : Dialect.PORTABLE, Spool::inMemory);
     visit(writer);
     ByteArrayOutputStream body = new ByteArrayOutputStream();
     body.write(writer.encoding().code);
@@ -95,7 +96,8 @@ public record RdbValue(
     int width = type == RedisType.HASH || type == RedisType.ZSET ? 2 : 1;
     for (int i = 0; i < items.size(); i += width) {
       if (type == RedisType.HASH) {
-        long expiryMs = fieldExpiriesMs.isEmpty() ? ValueVisitor.PERMANENT : fieldExpiriesMs.get(i / 2);
+        long expiryMs =
+            fieldExpiriesMs.isEmpty() ? ValueVisitor.PERMANENT : fieldExpiriesMs.get(i / 2);
         visitor.field(items.get(i), items.get(i + 1), expiryMs);
       } else {
         visitor.element(items.subList(i, i + width));

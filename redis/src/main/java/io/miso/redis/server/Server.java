@@ -1,5 +1,7 @@
 package io.miso.redis.server;
 
+import io.miso.crdt.CountingMap;
+import io.miso.crdt.CrdtType;
 import io.miso.grpc.node.v1.UnsafeUse;
 import io.miso.grpc.replication.v1.UnsafeSample;
 import io.miso.node.MisoNode;
@@ -277,7 +279,10 @@ public final class Server {
 
   private void changedElsewhere(
       CrdtKey crdt, Published before, Published after, DatabaseListener.Cause cause) {
-    if (cause == DatabaseListener.Cause.EXPIRY) {
+    if (crdt.type() == CrdtType.COUNTING_MAP && isFieldExpiry(before, after)) {
+      statistics.expiredFields.add(
+          ((CountingMap) before.shown()).size() - ((CountingMap) after.shown()).size());
+    } else if (cause == DatabaseListener.Cause.EXPIRY) {
       statistics.expiredKeys.add(1);
     }
     if (observesKeys()) {
@@ -289,5 +294,10 @@ public final class Server {
       }
     }
     context.databaseListeners().forEach(listener -> listener.changed(crdt, before, after, cause));
+  }
+
+  /** Returns true if only time has passed, and the key's own TTL has not ended. */
+  private static boolean isFieldExpiry(Published before, Published after) {
+    return before.version() == after.version() && before.shown().endMs() > before.nextMs();
   }
 }

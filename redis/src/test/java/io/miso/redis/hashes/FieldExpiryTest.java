@@ -1,9 +1,9 @@
 package io.miso.redis.hashes;
 
-import io.miso.redis.TestNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.redis.TestClient;
+import io.miso.redis.TestNode;
 import io.miso.redis.Transcript;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -65,6 +65,14 @@ class FieldExpiryTest {
   }
 
   @Test
+  void info_doesNotCountTheKeyAsExpiring() {
+    try (TestClient client = TestClient.isolated()) {
+      Transcript.check(client, "HSETEX h EX 100 FIELDS 1 a 1 => 1");
+      assertThat(client.call("INFO keyspace")).contains("keys=1,expires=0");
+    }
+  }
+
+  @Test
   void invalidArguments_changeNothing() {
     Transcript.check("""
         HSETEX h EX 1 FIELDS 2 a 1 => ERR numfields should be greater than 0 and match the provided number of fields
@@ -92,6 +100,7 @@ class FieldExpiryTest {
       assertThat(events.next()).endsWith("hexpired]");
       assertThat(events.next()).endsWith("del]");
       Transcript.check(client, "DBSIZE => 0\nHINCRBY h b 1 => 1\nHGETALL h => [b, 1]");
+      assertThat(client.call("INFO stats")).doesNotContain("expired_fields:0");
     }
   }
 }

@@ -145,6 +145,8 @@ class ConcurrentWritesTest {
   void removalsThatTogetherEmptyAKey_uncoverNoHiddenValue(String served, String one, String other) {
     given("SET k v");
     given("DEL k");
+    // The first read fetches the key, and would otherwise bring the concurrent write.
+    expect("EXISTS k => 0");
     concurrently(served, "PFADD k hidden");
 
     concurrently(one, other);

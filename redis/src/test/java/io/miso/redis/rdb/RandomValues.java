@@ -31,10 +31,12 @@ final class RandomValues {
     return switch (type) {
       case STRING -> new RdbValue(type, strings(random, 1));
       case LIST, SET -> new RdbValue(type, strings(random, size));
-      case HASH -> new RdbValue(type, strings(random, 2 * size))
-          .withFieldExpiries(random.longs(size, 1, 1L << 45)
-              .mapToObj(timeMs -> timeMs % 3 == 0 ? timeMs : ValueVisitor.PERMANENT)
-              .toList());
+      case HASH ->
+        new RdbValue(type, strings(random, 2 * size))
+            .withFieldExpiries(random
+                .longs(size, 1, 1L << 45)
+                .mapToObj(timeMs -> timeMs % 3 == 0 ? timeMs : ValueVisitor.PERMANENT)
+                .toList());
       case ZSET ->
         new RdbValue(
             type,

@@ -99,8 +99,7 @@ final class RdbFileTest {
     String valkey = "160168" + "01" + "01660176";
     assertThat(read("VALKEY080", valkey + "ff".repeat(8) + END))
         .containsExactly("key h HASH -1", "[f, v]");
-    assertThat(read("VALKEY080", valkey + "07" + "00".repeat(7) + END))
-        .contains("[f, v] until 7");
+    assertThat(read("VALKEY080", valkey + "07" + "00".repeat(7) + END)).contains("[f, v] until 7");
     assertThat(read("REDIS0012", "180168" + "07" + "00".repeat(7) + "01" + "03" + "01660176" + END))
         .contains("[f, v] until 9");
     assertThatThrownBy(() -> read("REDIS0012", valkey + "ff".repeat(8) + END))

@@ -25,8 +25,10 @@ final class FleetSimTest {
   /** Every second fleet splits one database by keys. */
   @Test
   void underFaults_everyGuaranteeHolds() {
-    Map<String, Long> counts =
-        run(CASES, (seed, isTraced) -> FleetRun.small(seed, MAX_SITES, seed % 2 == 0 ? Variant.SOUND : Variant.BY_KEYS, isTraced));
+    Map<String, Long> counts = run(
+        CASES,
+        (seed, isTraced) -> FleetRun.small(
+            seed, MAX_SITES, seed % 2 == 0 ? Variant.SOUND : Variant.BY_KEYS, isTraced));
 
     if (CASES >= CASES_THAT_MEET_EVERYTHING && Long.getLong("miso.seed") == null) {
       assertThat(counts.keySet())

@@ -34,7 +34,8 @@ record Layout(boolean isKeys) {
 
   /** Returns the grant that the nodes get for a planned one. The prefixes of objects remain for the channels. */
   Grant grant(Grant planned) {
-    return new Grant(planned.functions(), prefixes(planned.readable()), prefixes(planned.writable()));
+    return new Grant(
+        planned.functions(), prefixes(planned.readable()), prefixes(planned.writable()));
   }
 
   private Prefixes prefixes(Prefixes planned) {

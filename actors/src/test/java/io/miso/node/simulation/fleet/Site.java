@@ -62,7 +62,8 @@ final class Site {
   Optional<SitePermit> permit(Layout layout) {
     return parent == null || limit == Limit.PREFIXES
         ? Optional.empty()
-        : Optional.of(new SitePermit(name, parent.parent == null ? "" : parent.name, layout.grant(grant)));
+        : Optional.of(
+            new SitePermit(name, parent.parent == null ? "" : parent.name, layout.grant(grant)));
   }
 
   /** Returns this site and all below it, parents first. */

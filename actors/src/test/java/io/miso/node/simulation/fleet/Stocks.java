@@ -87,7 +87,8 @@ final class Stocks implements Activity {
   @Override
   public void checkAtRest() {
     List<CrdtKey> keys = new ArrayList<>(stocks.keySet());
-    keys.sort(Comparator.comparingInt(key -> -placement.sites(Layout.object(key)).size()));
+    keys.sort(
+        Comparator.comparingInt(key -> -placement.sites(Layout.object(key)).size()));
     fleet.pass(PAUSE_MS);
     keys.stream().limit(MAX_SELL_OUTS).forEach(this::sellOut);
   }

@@ -78,13 +78,17 @@ final class Writes implements Activity {
     add(
         node,
         object,
-        element -> node.call(all -> fleet.layout.isKeys() ? all.deliver(key(object), scope, 0, SYNC_TIMEOUT) : all.sync(object, scope, SYNC_TIMEOUT), result -> {
-          fleet.trace.note(
-              () -> node.machine + " synced " + object + " with " + scope + ": " + result);
-          fleet.count((result.complete() ? "complete" : "incomplete") + " syncs of " + scope);
-          checkSync(node.machine, key(object), element, scope, result);
-          then.accept(result);
-        }));
+        element -> node.call(
+            all -> fleet.layout.isKeys()
+                ? all.deliver(key(object), scope, 0, SYNC_TIMEOUT)
+                : all.sync(object, scope, SYNC_TIMEOUT),
+            result -> {
+              fleet.trace.note(
+                  () -> node.machine + " synced " + object + " with " + scope + ": " + result);
+              fleet.count((result.complete() ? "complete" : "incomplete") + " syncs of " + scope);
+              checkSync(node.machine, key(object), element, scope, result);
+              then.accept(result);
+            }));
   }
 
   private void checkSync(

@@ -15,7 +15,7 @@ final class CellCodec {
         .setKind(cell.kind().number())
         .setKey(ValueCodec.encode(cell.key()))
         .setStamp(cell.stamp())
-.setWrittenMs(cell.writtenMs())
+        .setWrittenMs(cell.writtenMs())
         .setValue(ValueCodec.encode(cell.value()));
     Dot target = cell.target();
     if (target != null) {

@@ -13,7 +13,6 @@ import io.miso.node.identity.Births;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;
-import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Outcome.Done;
 import io.miso.node.operation.Outcome.Refused;
@@ -367,9 +366,7 @@ public final class ReplicaUpdater {
     }
     return state.expires()
         ? ExpiryTimer.purged(
-            state,
-            scope.clock().millis(),
-            () -> scope.environment().peersInSync(key()))
+            state, scope.clock().millis(), () -> scope.environment().peersInSync(key()))
         : state;
   }
 

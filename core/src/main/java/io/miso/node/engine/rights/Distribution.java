@@ -199,17 +199,13 @@ final class Distribution {
       Participants.nodesIn((BoundedCounter) replica.state()).stream()
           .filter(participants.others()::contains)
           .forEach(peers::add);
-      effects
-          .otherSites()
-          .children(replica.key())
-          .forEach(child -> peers.add(child.gateway()));
+      effects.otherSites().children(replica.key()).forEach(child -> peers.add(child.gateway()));
     }
     return new Need(peers, spreads);
   }
 
   private Participants participants() {
-    return effects
-        .participants()
-        .with(effects.otherSites(), replica.key(), (BoundedCounter) replica.state());
+    return effects.participants().with(effects.otherSites(), replica.key(), (BoundedCounter)
+        replica.state());
   }
 }

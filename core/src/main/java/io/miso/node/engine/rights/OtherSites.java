@@ -1,8 +1,7 @@
 package io.miso.node.engine.rights;
 
-import io.miso.node.operation.CrdtKey;
 import io.miso.node.identity.NodeId;
-import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.CrdtKey;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

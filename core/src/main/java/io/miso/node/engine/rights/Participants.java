@@ -1,9 +1,8 @@
 package io.miso.node.engine.rights;
 
-import io.miso.node.operation.CrdtKey;
 import io.miso.crdt.BoundedCounter;
 import io.miso.node.identity.NodeId;
-import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.CrdtKey;
 import java.util.Set;
 import java.util.TreeSet;
 

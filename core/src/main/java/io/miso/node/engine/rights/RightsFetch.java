@@ -295,9 +295,7 @@ public final class RightsFetch {
     }
     Map<NodeId, Distance> distances = new HashMap<>();
     OtherSites sites = effects.otherSites();
-    latest
-        .keySet()
-        .forEach(node -> distances.put(node, sites.distance(node, copy.key())));
+    latest.keySet().forEach(node -> distances.put(node, sites.distance(node, copy.key())));
     latest.keySet().removeIf(node -> distances.get(node) == Distance.NO_ROUTE);
     List<Source> sources = new ArrayList<>();
     for (BoundedCounter one : counter().beginnings()) {

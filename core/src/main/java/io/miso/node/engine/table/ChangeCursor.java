@@ -1,12 +1,11 @@
 package io.miso.node.engine.table;
 
-import java.nio.charset.StandardCharsets;
-import io.miso.node.operation.KeyNames;
-import java.util.stream.IntStream;
 import io.miso.node.engine.table.StoredReplicas.Numbered;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.KeyNames;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.site.Prefixes;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -16,6 +15,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,15 +88,17 @@ public final class ChangeCursor {
   }
 
   /** Returns a cursor over the part of one object that has one of the prefixes. */
-  public static ChangeCursor of(CrdtTable table, ObjectKey object, Prefixes prefixes, long above, long nowMs) {
-    ChangeCursor cursor = new ChangeCursor(
-        table, object.function(), prefixes, new Selection(above, false), nowMs);
+  public static ChangeCursor of(
+      CrdtTable table, ObjectKey object, Prefixes prefixes, long above, long nowMs) {
+    ChangeCursor cursor =
+        new ChangeCursor(table, object.function(), prefixes, new Selection(above, false), nowMs);
     cursor.objectIds = List.of(object.objectId()).iterator();
     return cursor;
   }
 
   /** Returns a cursor over the evicted replicas of one object, for a caller that has just read those in memory. */
-  public static ChangeCursor ofEvicted(CrdtTable table, ObjectKey object, Prefixes prefixes, long above, long nowMs) {
+  public static ChangeCursor ofEvicted(
+      CrdtTable table, ObjectKey object, Prefixes prefixes, long above, long nowMs) {
     ChangeCursor cursor = of(table, object, prefixes, above, nowMs);
     cursor.readsMemory = false;
     return cursor;

@@ -2,7 +2,6 @@ package io.miso.node.engine.tombstone;
 
 import io.miso.node.identity.NodeClock;
 import io.miso.node.operation.CrdtKey;
-import io.miso.node.operation.ObjectKey;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -61,7 +61,11 @@ public final class ViewUpdates {
   private Edit<Crdt<?>> ofField(Crdt<?> state, Field field, Update update) throws RefusedException {
     Value key = field.key();
     if (UpdateRules.isEnd(update)) {
-      throw unsupported(state, state instanceof CountingMap ? "gets expiry times for single keys only through the Redis port" : "has no expiry times for single keys");
+      throw unsupported(
+          state,
+          state instanceof CountingMap
+              ? "gets expiry times for single keys only through the Redis port"
+              : "has no expiry times for single keys");
     }
     if (Views.field(state, field) == null) {
       throw new RefusedException(wrongField(state, field));
@@ -87,7 +91,8 @@ public final class ViewUpdates {
   private Edit<Crdt<?>> assignment(Crdt<?> state, Value key, Value value) throws RefusedException {
     scope.limits().checkValue(value);
     if (state instanceof CountingMap map) {
-      return (same, writer) -> map.putKeepingExpiry(writer, scope.clock().next(), scope.time().nowMs(), key, value);
+      return (same, writer) ->
+          map.putKeepingExpiry(writer, scope.clock().next(), scope.time().nowMs(), key, value);
     }
     double score = score(value);
     if (Double.isNaN(score)) {

@@ -84,7 +84,8 @@ final class MessageRoutes {
         || (!view.sites().isEmpty()
             && view.holdingSites(asObject(channel), "").stream()
                 .anyMatch(site -> IntStream.range(0, ObjectKey.DATABASES)
-                    .anyMatch(index -> site.grant().mayRead(ObjectKey.database(function, index), ""))));
+                    .anyMatch(
+                        index -> site.grant().mayRead(ObjectKey.database(function, index), ""))));
   }
 
   /** Returns the functions of the nodes of this site that only a relay reaches, and whose subscribers are therefore unknown. */

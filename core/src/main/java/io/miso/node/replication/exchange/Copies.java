@@ -126,5 +126,4 @@ public interface Copies extends LogReview.Replicas {
   default boolean maySend(CrdtKey key) {
     return maySend(key.object(), key.name());
   }
-
 }

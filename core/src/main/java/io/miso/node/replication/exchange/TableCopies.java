@@ -38,7 +38,10 @@ sealed class TableCopies implements Copies permits UplinkCopies {
 
   @Override
   public List<Copy> ofObject(ObjectKey object) {
-    return table.here(object).stream().filter(replica -> maySend(replica.key())).map(TableCopies::copy).toList();
+    return table.here(object).stream()
+        .filter(replica -> maySend(replica.key()))
+        .map(TableCopies::copy)
+        .toList();
   }
 
   @Override
@@ -160,7 +163,8 @@ sealed class TableCopies implements Copies permits UplinkCopies {
     return maySend(object, "")
             && lastNumbers(object.function()).ofEvicted() > above
             && table.mayHaveStored(object)
-        ? Optional.of(ChangeCursor.ofEvicted(table, object, outgoing(object.function()), above, nowMs))
+        ? Optional.of(
+            ChangeCursor.ofEvicted(table, object, outgoing(object.function()), above, nowMs))
         : Optional.empty();
   }
 

@@ -2,7 +2,6 @@ package io.miso.node.replication.exchange;
 
 import io.miso.grpc.replication.v1.CrdtAddress;
 import io.miso.node.engine.replica.Published;
-import io.miso.node.engine.table.ChangeCursor;
 import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
@@ -29,7 +28,6 @@ final class UplinkCopies extends TableCopies {
   private boolean maySend(CrdtAddress address) {
     return maySend(Frames.object(address), address.getName());
   }
-
 
   private boolean isGranted(CrdtKey key) {
     return link.grant().mayRead(key);
@@ -59,7 +57,6 @@ final class UplinkCopies extends TableCopies {
   public boolean isTombstone(CrdtKey key) {
     return isGranted(key) && super.isTombstone(key);
   }
-
 
   @Override
   public List<Copy> asked(CrdtAddress address) {

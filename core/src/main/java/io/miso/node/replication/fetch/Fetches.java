@@ -74,7 +74,8 @@ public final class Fetches {
 
   /** See {@link io.miso.node.engine.table.Replication#restoresAtOnce}. */
   public boolean needsNoPeer(String function, RestoreMode mode) {
-    if (!firstRound(function).isDone() || !select(function, null, "", mode).peers().isEmpty()) {
+    if (!firstRound(function).isDone()
+        || !select(function, null, "", mode).peers().isEmpty()) {
       return false;
     }
     if (mode != RestoreMode.READS) {
@@ -185,7 +186,8 @@ public final class Fetches {
   }
 
   /** @param object null to select for any object of the function */
-  private Selection select(String function, @Nullable ObjectKey object, String name, RestoreMode mode) {
+  private Selection select(
+      String function, @Nullable ObjectKey object, String name, RestoreMode mode) {
     FunctionView view = scope.view().get();
     List<NodeId> holders = view.holdingPeers(function);
     List<FetchTarget> upstream = upstream(function, object, name);

@@ -288,8 +288,8 @@ final class Fanout {
     // The groups that have a change of the current transaction.
     Set<Group> inTransaction = Collections.newSetFromMap(new IdentityHashMap<>());
     for (LocalChange change : changes) {
-      Group group = known.computeIfAbsent(
-          connections.uplinksFor(change.replica().key()), uplinks -> {
+      Group group =
+          known.computeIfAbsent(connections.uplinksFor(change.replica().key()), uplinks -> {
             groups.add(new Group(
                 uplinks.stream()
                     .filter(uplink -> uplink.functions().contains(function))

@@ -1,6 +1,5 @@
 package io.miso.node.replication.peer;
 
-import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.crdt.CrdtType;
 import io.miso.grpc.replication.v1.CoveredState;
 import io.miso.grpc.replication.v1.PeerFrame;
@@ -18,6 +17,7 @@ import io.miso.node.replication.exchange.Covered;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.peer.PeerReplication.PeerTable;
 import io.miso.node.replication.peer.SyncPlan.Role;
+import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.replication.stream.StreamLink;
 import io.miso.node.runtime.Mailbox;
 import io.miso.node.site.SiteLink;
@@ -65,17 +65,15 @@ final class PeerRelays {
   }
 
   /** Sets what a request to a node covers. */
-  static RelayRequest.Builder withSubject(RelayRequest.Builder request, SyncPlan plan, @Nullable PeerIdentity node) {
+  static RelayRequest.Builder withSubject(
+      RelayRequest.Builder request, SyncPlan plan, @Nullable PeerIdentity node) {
     if (plan.isOfTombstones()) {
       return request.setTombstonesOf(plan.function());
     }
     List<Covered> all = plan.coveredFor(node);
     List<Covered> covered = all.size() <= MAX_COVERED
         ? all
-        : all.stream()
-            .map(each -> Covered.all(each.object()))
-            .distinct()
-            .toList();
+        : all.stream().map(each -> Covered.all(each.object())).distinct().toList();
     for (Covered each : covered) {
       CrdtKey crdt = each.crdt();
       request.addCovered(CoveredState.newBuilder()

@@ -249,8 +249,7 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
     SyncPlan plan = SyncPlan.of(
         covered,
         sites,
-        SyncPlan.otherSites(
-            covered, sites, scope.directory(), scope.settings().site()),
+        SyncPlan.otherSites(covered, sites, scope.directory(), scope.settings().site()),
         enough,
         timeout);
     CompletableFuture<SyncReport> report = start(plan, peers -> peers.syncs--);

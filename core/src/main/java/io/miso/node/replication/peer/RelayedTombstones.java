@@ -1,13 +1,12 @@
 package io.miso.node.replication.peer;
 
-import io.miso.node.operation.CrdtKey;
 import static java.util.Objects.requireNonNull;
 
 import io.miso.node.engine.tombstone.TombstoneRule;
 import io.miso.node.function.Connections;
 import io.miso.node.function.FunctionDirectory;
 import io.miso.node.identity.NodeClock;
-import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.CrdtKey;
 import io.miso.node.runtime.Mailbox;
 import io.miso.node.site.SiteNames;
 import java.time.Duration;

@@ -9,7 +9,6 @@ import io.miso.node.function.NeighbourSite;
 import io.miso.node.function.UplinkState;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
-import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.peer.PeerReplication.PeerTable;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.runtime.Mailbox;

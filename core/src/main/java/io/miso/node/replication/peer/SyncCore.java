@@ -136,7 +136,8 @@ final class SyncCore implements Core<Runnable> {
     return plan.role() == Role.ORIGIN_FOR_OTHER_SITES
         && view.hasParent()
         && !plan.covered().stream()
-            .allMatch(each -> SyncPlan.neighbours(List.of(each), view, scope.settings().site())
+            .allMatch(each -> SyncPlan.neighbours(
+                    List.of(each), view, scope.settings().site())
                 .contains(SiteNames.PARENT));
   }
 

@@ -1,22 +1,21 @@
 package io.miso.node.replication.peer;
 
-import org.jspecify.annotations.Nullable;
-import io.miso.node.replication.stream.PeerIdentity;
-import io.miso.node.site.SiteLink;
-import java.util.LinkedHashSet;
-import java.util.Set;
 import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.FunctionView;
 import io.miso.node.function.UplinkRows;
 import io.miso.node.identity.NodeId;
-import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.SyncScope;
 import io.miso.node.replication.exchange.Covered;
+import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.settings.NodeSettings;
+import io.miso.node.site.SiteLink;
 import io.miso.node.site.SiteNames;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One node's part in a sync: which data it delivers, and to whom.
@@ -80,7 +79,10 @@ record SyncPlan(
    * wants the data to leave this site, and must learn that it does not.
    */
   static List<String> otherSites(
-      List<Covered> covered, SyncScope scope, FunctionDirectory directory, NodeSettings.Site settings) {
+      List<Covered> covered,
+      SyncScope scope,
+      FunctionDirectory directory,
+      NodeSettings.Site settings) {
     if (scope == SyncScope.SITE) {
       return List.of();
     }
@@ -95,7 +97,8 @@ record SyncPlan(
   }
 
   /** Returns the keys of the neighbouring sites that replicate any of the covered data. A parent that was never reached is assumed to. */
-  static List<String> neighbours(List<Covered> covered, FunctionView view, NodeSettings.Site settings) {
+  static List<String> neighbours(
+      List<Covered> covered, FunctionView view, NodeSettings.Site settings) {
     Set<String> keys = new LinkedHashSet<>();
     for (Covered each : covered) {
       view.holdingSites(each.object(), each.name()).forEach(site -> keys.add(site.key()));
@@ -114,8 +117,9 @@ record SyncPlan(
     if (link == null || link.isToParent()) {
       return covered;
     }
-    List<Covered> granted =
-        covered.stream().filter(each -> link.maySend(each.object(), each.name())).toList();
+    List<Covered> granted = covered.stream()
+        .filter(each -> link.maySend(each.object(), each.name()))
+        .toList();
     // The grant has changed since the plan was made, so the delivery fails.
     return granted.isEmpty() ? covered : granted;
   }

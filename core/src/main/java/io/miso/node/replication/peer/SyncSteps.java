@@ -1,12 +1,12 @@
 package io.miso.node.replication.peer;
 
-import io.miso.node.replication.exchange.Covered;
 import static java.util.Objects.requireNonNull;
 
 import io.miso.grpc.replication.v1.RelayRequest;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.SyncResult.NodeInfo;
+import io.miso.node.replication.exchange.Covered;
 import io.miso.node.replication.peer.PeerCore.SyncAnswer;
 import io.miso.node.replication.peer.PeerReplication.PeerTable;
 import io.miso.node.replication.stream.PeerIdentity;

@@ -10,7 +10,6 @@ import io.miso.node.engine.types.UpdateRules;
 import io.miso.node.identity.Births;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.operation.CrdtKey;
-import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.SessionId;
 import io.miso.node.operation.Update;

@@ -1,14 +1,12 @@
 package io.miso.node.replication.legacy;
 
-import org.junit.jupiter.api.Test;
-import io.miso.node.codec.StateCodec;
-import io.miso.crdt.Value;
-import io.miso.crdt.CountingMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miso.crdt.CountingMap;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.ReplicaId;
+import io.miso.crdt.Value;
 import io.miso.grpc.replication.v1.Batch;
 import io.miso.grpc.replication.v1.EncodedStates;
 import io.miso.grpc.replication.v1.FetchAnswer;
@@ -16,6 +14,7 @@ import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RestoreAnswer;
 import io.miso.grpc.replication.v1.RightsAnswer;
 import io.miso.grpc.replication.v1.RightsInvitation;
+import io.miso.node.codec.StateCodec;
 import io.miso.node.codec.record.Encodable;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
@@ -23,6 +22,7 @@ import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.log.OutgoingStates;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -74,14 +74,16 @@ final class LegacyFramesTest {
   @Test
   void hash_isSentWithoutTheTtlsOfItsFields() throws Exception {
     ReplicaId writer = new ReplicaId(9, 9, 1);
-    CountingMap plain = CountingMap.empty().put(writer, 1, Value.of("f"), Value.of(1)).state();
+    CountingMap plain =
+        CountingMap.empty().put(writer, 1, Value.of("f"), Value.of(1)).state();
     CountingMap expiring = plain.expire(writer, 1, Value.of("f"), 100).state();
     List<EncodedStates> states = new OutgoingStates()
         .add(new CrdtKey(DEFAULT, "h", CrdtType.COUNTING_MAP), Encodable.of(expiring), true)
         .encode();
 
-    PeerFrame old = LegacyFrames.toMessages(
-        PeerFrame.newBuilder().setBatch(Batch.newBuilder().addAllEncoded(states)).build());
+    PeerFrame old = LegacyFrames.toMessages(PeerFrame.newBuilder()
+        .setBatch(Batch.newBuilder().addAllEncoded(states))
+        .build());
 
     assertThat(StateCodec.decode(LegacyFrames.updates(old).get(0).getState())).isEqualTo(plain);
   }
