@@ -76,7 +76,6 @@
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.0</archunit.version>
     <jacoco.version>0.8.15</jacoco.version>
-    <jmh.version>1.37</jmh.version>
     <jmdns.version>3.6.3</jmdns.version>
     <jackson.version>2.22.3</jackson.version>
     <dnsjava.version>3.6.3</dnsjava.version>
@@ -304,11 +303,6 @@
         <groupId>org.scala-lang.modules</groupId>
         <artifactId>scala-java8-compat_${scala.binary}</artifactId>
         <version>1.0.2</version>
-      </dependency>
-      <dependency>
-        <groupId>org.openjdk.jmh</groupId>
-        <artifactId>jmh-core</artifactId>
-        <version>${jmh.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

@@ -8,7 +8,7 @@
   </parent>
   <artifactId>miso-bench</artifactId>
   <name>MISO benchmarks</name>
-  <description>What a call to a node costs, and what its data types cost</description>
+  <description>Compares MISO with Redis, Valkey and Akka Distributed Data</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -35,21 +35,6 @@
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.openjdk.jmh</groupId>
-      <artifactId>jmh-core</artifactId>
-    </dependency>
-    <dependency>
-      <!-- Baselines: persistent maps that stand where the kernel has its own (docs/adr/0009-dot-stores-and-digests.md). -->
-      <groupId>org.pcollections</groupId>
-      <artifactId>pcollections</artifactId>
-      <version>5.0.0</version>
-    </dependency>
-    <dependency>
-      <groupId>io.vavr</groupId>
-      <artifactId>vavr</artifactId>
-      <version>1.0.1</version>
     </dependency>
     <dependency>
       <groupId>org.knowm.xchart</groupId>
@@ -108,19 +93,6 @@
   <build>
     <plugins>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <annotationProcessorPaths combine.children="append">
-            <path>
-              <groupId>org.openjdk.jmh</groupId>
-              <artifactId>jmh-generator-annprocess</artifactId>
-              <version>${jmh.version}</version>
-            </path>
-          </annotationProcessorPaths>
-        </configuration>
-      </plugin>
-      <plugin>
         <!-- The class path of the benchmarks: this jar and lib/. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -140,22 +112,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>launch</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <!-- JMH generates its benchmarks. -->
-              <proc combine.self="override"/>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

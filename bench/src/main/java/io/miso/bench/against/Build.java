@@ -4,7 +4,6 @@ import io.miso.bench.comparison.Daemon;
 import io.miso.bench.comparison.MeasuredProcess;
 import io.miso.bench.comparison.Ports;
 import io.miso.bench.session.SessionClient;
-import io.miso.bench.unary.UnaryServer;
 import io.miso.sdk.Miso;
 import io.miso.sdk.MisoBuilder;
 import java.io.File;
@@ -141,7 +140,7 @@ record Build(Path home, Duration scrapeEvery, @Nullable Proofs proofs) {
         "node",
         new ProcessBuilder(
             MeasuredProcess.java(options, programAndJars(), MeteredNode.class.getName())),
-        Pattern.compile(UnaryServer.LISTENING + "(\\d+)"));
+        Pattern.compile(MeteredNode.LISTENING + "(\\d+)"));
   }
 
   private MeasuredProcess function(String kind, int port, Map<String, String> variables)

@@ -6,7 +6,7 @@ import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import io.miso.bench.unary.UnaryServer;
+import io.miso.bench.comparison.LocalNodes;
 import io.miso.node.MisoNode;
 import io.miso.node.NodeMetrics;
 import java.io.BufferedReader;
@@ -19,6 +19,9 @@ import java.util.stream.Stream;
 
 /** A node that is measured from time to time. Does what it reads from its standard input, a line each, and prints a line for each. */
 public final class MeteredNode {
+  /** Precedes the port in the output. */
+  static final String LISTENING = "listening on port ";
+
   /** Counts and times operations from now on. */
   static final String ON = "on";
 
@@ -57,11 +60,11 @@ public final class MeteredNode {
   }
 
   public static void main(String[] args) throws IOException, ReflectiveOperationException {
-    try (MisoNode node = UnaryServer.startNode()) {
+    try (MisoNode node = LocalNodes.startAlone()) {
       MeteredNode metered = new MeteredNode(node);
       BufferedReader commands =
           new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-      System.out.println(UnaryServer.LISTENING + node.port());
+      System.out.println(LISTENING + node.port());
       for (String line = commands.readLine(); line != null; line = commands.readLine()) {
         metered.obey(line);
         System.out.println("done");

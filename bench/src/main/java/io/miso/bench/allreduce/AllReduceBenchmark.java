@@ -12,7 +12,6 @@ import io.miso.bench.report.Plot;
 import io.miso.bench.report.Report;
 import io.miso.bench.report.Table;
 import io.miso.bench.report.Turns;
-import io.miso.bench.session.EchoServer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -38,8 +37,8 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
- * A million integers in a thousand chunks, each sent to a function over HTTP; then the function on every machine reads the sum. Five machines have a function, a
- * daemon and an echo each, and a sixth has Redis and MinIO. The caller reaches functions without delay.
+ * A million integers in a thousand chunks, each sent to a function over HTTP; then the function on every machine reads the sum. Five machines have a function and a
+ * daemon each, and a sixth has Redis and MinIO. The caller reaches functions without delay.
  */
 public final class AllReduceBenchmark {
   private static final int CHUNKS = 1_000;
@@ -52,9 +51,11 @@ public final class AllReduceBenchmark {
    * One sum.
    *
    * @param functionsMs the processor time of all functions meanwhile
-   * @param serversMs that of the daemons, the echoes, Redis and MinIO
+   * @param serversMs that of the daemons, Redis and MinIO
+   * @param bytes sent and received on the network interfaces between the machines that have a function
    */
-  private record Job(double writingMs, double readingMs, double functionsMs, double serversMs) {
+  private record Job(
+      double writingMs, double readingMs, double functionsMs, double serversMs, double bytes) {
     double totalMs() {
       return writingMs + readingMs;
     }
@@ -202,16 +203,12 @@ public final class AllReduceBenchmark {
         Daemon.directory(),
         machine.node(machines.get(0), Machine.PORT)));
     List<String> flags = ManagementFactory.getRuntimeMXBean().getInputArguments();
-    MeasuredProcess echo = MeasuredProcess.start(
-        "echo", machine.run(MeasuredProcess.java(flags, EchoServer.class)), EchoServer.READY);
-    servers.add(echo.telling(System.err::println));
     List<String> function = MeasuredProcess.java(
         flags,
         SummingFunction.class,
         machine.address(),
         machines.get(0).address(),
-        stores.address(),
-        Integer.toString(echo.port()));
+        stores.address());
     functions.add(MeasuredProcess.start(
             "function", machine.run(function), Pattern.compile(SummingFunction.READY))
         .telling(System.err::println));
@@ -228,8 +225,10 @@ public final class AllReduceBenchmark {
         "write phase, ms",
         "read phase, ms",
         "total / `INCRBY`",
-        "function CPU, ms",
-        "server CPU, ms");
+        "function CPU per request, µs",
+        "server CPU per request, µs",
+        "both per request and node, µs",
+        "bytes per request and node");
     Plot plot = report.plot(
         addedMs + "ms",
         new Plot(
@@ -248,14 +247,12 @@ public final class AllReduceBenchmark {
               store.toString(),
               Integer.toString(nodes),
               turns.of(store, Job::totalMs).median());
-          if (nodes == MACHINES
-              ? isMiso(store)
-              : nodes == 1 && addedMs == 0 && store == Store.DAEMON) {
+          if (nodes == MACHINES && isMiso(store)) {
             report.atMost(
-                "AllReduce time, %s, %d ms added: %s / Redis"
-                    .formatted(nodes == 1 ? "1 node" : nodes + " nodes", addedMs, store),
+                "AllReduce time, %d nodes, %d ms added: %s / Redis"
+                    .formatted(nodes, addedMs, store),
                 turns.ratio(store, Store.INCRBY, Job::totalMs),
-                target(store, nodes, addedMs));
+                target(store, addedMs));
             report.headline(turns.medians(store, Store.INCRBY, Job::totalMs) + " ms");
           }
         }
@@ -274,12 +271,12 @@ public final class AllReduceBenchmark {
     }
   }
 
-  /** Returns the longest acceptable time, relative to Redis. */
-  private static double target(Store store, int nodes, int addedMs) {
-    if (addedMs > 0) {
-      return 0.7;
+  /** Returns the longest acceptable time on five nodes, relative to Redis. */
+  private static double target(Store store, int addedMs) {
+    if (store == Store.EMBEDDED) {
+      return addedMs == 0 ? 0.73 : 0.45;
     }
-    return store == Store.EMBEDDED ? 0.85 : nodes == 1 ? 1.0 : 1.3;
+    return addedMs == 0 ? 1.1 : 0.6;
   }
 
   /** From the first machine, until it is closed. */
@@ -306,14 +303,28 @@ public final class AllReduceBenchmark {
         report.samples(name + "; writing", turns.of(store, Job::writingMs)).median(),
         report.samples(name + "; reading", turns.of(store, Job::readingMs)).median(),
         turns.ratio(store, Store.INCRBY, Job::totalMs),
-        report.samples(name + "; functions", turns.of(store, Job::functionsMs)).median(),
-        report.samples(name + "; servers", turns.of(store, Job::serversMs)).median());
+        report
+            .samples(name + "; functions", turns.of(store, job -> perRequest(job.functionsMs())))
+            .median(),
+        report
+            .samples(name + "; servers", turns.of(store, job -> perRequest(job.serversMs())))
+            .median(),
+        turns
+            .of(store, job -> perRequest(job.functionsMs() + job.serversMs()) / nodes)
+            .median(),
+        report
+            .samples(name + "; bytes", turns.of(store, job -> job.bytes() / CHUNKS / nodes))
+            .median());
+  }
+
+  /** Converts the milliseconds of a job to microseconds per request. */
+  private static double perRequest(double millis) {
+    return millis * 1e3 / CHUNKS;
   }
 
   private Turns<Store, Job> turns(int nodes) {
     return turns(
-        nodes,
-        List.of(Store.DAEMON, Store.EMBEDDED, Store.HASH, Store.INCRBY, Store.ECHO, Store.NONE));
+        nodes, List.of(Store.DAEMON, Store.EMBEDDED, Store.HASH, Store.INCRBY, Store.NONE));
   }
 
   private Turns<Store, Job> turns(int nodes, List<Store> contenders) {
@@ -322,10 +333,11 @@ public final class AllReduceBenchmark {
     return turns;
   }
 
-  private Job job(Store store, int nodes) {
+  private Job job(Store store, int nodes) throws IOException {
     String job = "job-" + jobs++;
     double functionsMs = processorMs(functions);
     double serversMs = processorMs(servers);
+    long bytes = bytes(nodes);
     long began = System.nanoTime();
     all(
         CHUNKS,
@@ -337,15 +349,23 @@ public final class AllReduceBenchmark {
     }
     long[] read = new long[nodes];
     all(nodes, machine -> read[machine] = call(store, nodes, machine, "read/" + job, new byte[0]));
-    LongStream sums = store == Store.NONE || store == Store.ECHO
-        ? LongStream.of(LongStream.of(read).sum())
-        : LongStream.of(read);
+    LongStream sums =
+        store == Store.NONE ? LongStream.of(LongStream.of(read).sum()) : LongStream.of(read);
     sums.forEach(each -> Report.require(store.toString(), each, sum));
     return new Job(
         writingMs,
         Wait.millisSince(began) - writingMs,
         processorMs(functions) - functionsMs,
-        processorMs(servers) - serversMs);
+        processorMs(servers) - serversMs,
+        (double) (bytes(nodes) - bytes));
+  }
+
+  private long bytes(int nodes) throws IOException {
+    long bytes = 0;
+    for (Machine machine : machines.subList(0, nodes)) {
+      bytes += machine.bytes();
+    }
+    return bytes;
   }
 
   private static double processorMs(List<MeasuredProcess> processes) {

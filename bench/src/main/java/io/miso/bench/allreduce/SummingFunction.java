@@ -4,7 +4,6 @@ import com.github.davidmoten.aws.lw.client.Client;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.miso.bench.comparison.LocalNodes;
-import io.miso.bench.session.EchoClient;
 import io.miso.node.MisoNode;
 import io.miso.sdk.Miso;
 import io.miso.sdk.embedded.EmbeddedMiso;
@@ -41,7 +40,6 @@ public final class SummingFunction {
     HASH("Redis, hash"),
     INCRBY("Redis, INCRBY"),
     S3("MinIO, one disk"),
-    ECHO("no store, with an echo server"),
     NONE("no store");
 
     private final String label;
@@ -60,10 +58,8 @@ public final class SummingFunction {
   private final MisoNode node;
   private final RedisClient redis;
   private final Client s3;
-  private final int echoPort;
 
-  private SummingFunction(String own, String seed, String stores, int echoPort) {
-    this.echoPort = echoPort;
+  private SummingFunction(String own, String seed, String stores) {
     node = LocalNodes.start(Map.of(
         "miso.grpc.host",
         own,
@@ -81,11 +77,10 @@ public final class SummingFunction {
     s3 = s3(stores);
   }
 
-  /** Takes the addresses of its machine, of the first one, and of the one with Redis and S3; then the port of its echo. */
+  /** Takes the addresses of its machine, of the first one, and of the one with Redis and S3. */
   public static void main(String[] args) throws IOException {
     HttpServer server = HttpServer.create(new InetSocketAddress(PORT), 0);
-    server.createContext(
-        "/", new SummingFunction(args[0], args[1], args[2], Integer.parseInt(args[3]))::serve);
+    server.createContext("/", new SummingFunction(args[0], args[1], args[2])::serve);
     server.setExecutor(Executors.newCachedThreadPool());
     server.start();
     System.out.println(READY);
@@ -145,7 +140,6 @@ public final class SummingFunction {
       case HASH -> new RedisHashSums(redis);
       case INCRBY -> new RedisCounterSums(redis);
       case S3 -> new S3Sums(s3, Executors.newFixedThreadPool(S3_READERS));
-      case ECHO -> new EchoSums(new EchoClient(echoPort), new OwnSums());
       case NONE -> new OwnSums();
     };
   }

@@ -37,6 +37,14 @@ public final class LocalNodes {
         .withFallback(ofSystem()));
   }
 
+  /** Starts a node that looks for no others, in an actor system with the default settings. */
+  public static MisoNode startAlone() {
+    String settings =
+        "miso { node-name = bench, grpc.host = 127.0.0.1, grpc.port = 0, discovery.methods = [] }";
+    return MisoNode.start(
+        NodeSettings.from(ConfigFactory.parseString(settings).withFallback(ConfigFactory.load())));
+  }
+
   /** What a node gives an actor system of its own. */
   public static Config ofSystem() {
     return ConfigFactory.defaultOverrides()

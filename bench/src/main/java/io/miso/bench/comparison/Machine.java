@@ -1,6 +1,8 @@
 package io.miso.bench.comparison;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +18,10 @@ import java.util.stream.Stream;
 public record Machine(int number) {
   /** The port of a daemon on any machine. */
   public static final int PORT = 5001;
+
+  // The columns of /proc/net/dev.
+  private static final int RECEIVED_BYTES = 0;
+  private static final int SENT_BYTES = 8;
 
   /** One whose link to the switch takes no time. */
   public static Machine create(int number) throws IOException, InterruptedException {
@@ -70,6 +76,19 @@ public record Machine(int number) {
   /** Where this process reaches it. */
   public String nearAddress() {
     return "10.1." + number + ".2";
+  }
+
+  /** Returns the bytes that the machine has exchanged with other machines over its current link, with all headers. */
+  public long bytes() throws IOException {
+    String start = "wire" + number + ":";
+    String[] fields = Files.readAllLines(Path.of("/proc/self/net/dev")).stream()
+        .map(String::strip)
+        .filter(line -> line.startsWith(start))
+        .map(line -> line.substring(start.length()).strip().split(" +", -1))
+        .findFirst()
+        .orElseThrow(
+            () -> new IOException("the kernel does not list the link of machine " + number));
+    return Long.parseLong(fields[RECEIVED_BYTES]) + Long.parseLong(fields[SENT_BYTES]);
   }
 
   /** Cuts it off from other machines, or ends that. */

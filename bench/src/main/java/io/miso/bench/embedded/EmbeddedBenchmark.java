@@ -6,7 +6,6 @@ import io.miso.bench.comparison.Options;
 import io.miso.bench.comparison.Series;
 import io.miso.bench.report.Report;
 import io.miso.bench.report.Turns;
-import io.miso.bench.unary.UnaryServer;
 import io.miso.node.MisoNode;
 import io.miso.sdk.Miso;
 import io.miso.sdk.PNCounter;
@@ -41,7 +40,7 @@ public final class EmbeddedBenchmark {
   public static void main(String[] args) {
     Report.of(report -> {
       Options options = report.setting("options", Options.parse(DEFAULTS, args));
-      try (MisoNode node = UnaryServer.startNode();
+      try (MisoNode node = LocalNodes.startAlone();
           Miso miso = EmbeddedMiso.of(node, "bench");
           EmptyActor actor = new EmptyActor();
           DistributedCounter ddata = new DistributedCounter()) {

@@ -18,9 +18,9 @@ final class Documents {
       "writers",
       "everyday",
       "redis-port",
-      "session",
       "allreduce",
       "replication",
+      "receiver",
       "million",
       "million-cut");
 

@@ -43,6 +43,10 @@ public final class Plot {
     return title;
   }
 
+  boolean isEmpty() {
+    return figures.isEmpty();
+  }
+
   /** Writes an SVG and a PNG file of this name. */
   void draw(Path name) throws IOException {
     System.setProperty("java.awt.headless", "true");

@@ -125,6 +125,7 @@ public final class Report {
   /** Prints and stores the results, and returns whether all targets are met. */
   boolean write() throws IOException {
     tables.removeIf(Table::isEmpty);
+    plots.values().removeIf(Plot::isEmpty);
     Results results = new Results(
         variable("COMMAND"),
         variable("COMMIT"),

@@ -32,11 +32,21 @@ final class Deployment {
    * @param processorMicros of the whole process during the load, for each request
    */
   record Load(
+      int nodes,
       double perSecond,
       double lagMs,
       double batchesPerSecond,
       double bytes,
-      double processorMicros) {}
+      double processorMicros) {
+
+    double bytesPerNode() {
+      return bytes / nodes;
+    }
+
+    double processorMicrosPerNode() {
+      return processorMicros / nodes;
+    }
+  }
 
   private final String name;
   private final List<MisoNode> nodes;
@@ -108,6 +118,7 @@ final class Deployment {
         figure -> (double) (after.stream().mapToLong(figure).sum()
             - before.stream().mapToLong(figure).sum());
     return new Load(
+        nodes.size(),
         requests / seconds,
         more.applyAsDouble(peer -> peer.getLag().getSumMs())
             / Math.max(1, more.applyAsDouble(peer -> peer.getLag().getCount())),

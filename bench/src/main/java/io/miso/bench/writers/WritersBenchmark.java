@@ -2,6 +2,7 @@ package io.miso.bench.writers;
 
 import io.miso.bench.comparison.RedisServer;
 import io.miso.bench.comparison.Series;
+import io.miso.bench.report.Plot;
 import io.miso.bench.report.Report;
 import io.miso.bench.report.Table;
 import java.util.ArrayList;
@@ -14,7 +15,7 @@ import java.util.function.ToDoubleFunction;
 public final class WritersBenchmark {
   private static final int CLIENT_WARMUP_SECONDS = 5;
 
-  private record Pair(String name, Run miso, Run baseline) {
+  private record Pair(String name, Api client, Run miso, Run baseline) {
     String both(ToDoubleFunction<Run> figure) {
       return Table.text(figure.applyAsDouble(miso)) + " / "
           + Table.text(figure.applyAsDouble(baseline));
@@ -36,6 +37,7 @@ public final class WritersBenchmark {
   private final Table latency;
   private final Table lag;
   private final Table resources;
+  private final Plot chart;
   private long errors;
 
   private WritersBenchmark(Report report, Options options) {
@@ -62,6 +64,8 @@ public final class WritersBenchmark {
         "errors",
         "final sync, s",
         "equal keys");
+    this.chart = report.plot(
+        "throughput", new Plot("Two nodes that both take writes: requests/s", "workload"));
   }
 
   public static void main(String[] args) {
@@ -95,8 +99,8 @@ public final class WritersBenchmark {
     Run baseline = measure(load + ", " + program, new Product.Baseline(program), workload, isPaced);
     for (Api client : options.clientsOf(workload)) {
       String name = load + ", " + client.label;
-      Pair pair =
-          new Pair(name, measure(name, new Product.Daemons(client), workload, isPaced), baseline);
+      Pair pair = new Pair(
+          name, client, measure(name, new Product.Daemons(client), workload, isPaced), baseline);
       resources.row(
           name,
           pair.both(Run::cpuMicros),
@@ -130,6 +134,14 @@ public final class WritersBenchmark {
         pair.both(Run::warmPerSecond),
         pair.both(Run::coldPerSecond),
         pair.both(run -> run.warmMs(99)));
+    if (pair.client() == Api.REDIS) {
+      chart
+          .add("MISO, Redis port", workload.toString(), pair.miso().warmPerSecond())
+          .add(
+              versus.substring("MISO / ".length()) + " with a replica",
+              workload.toString(),
+              pair.baseline().warmPerSecond());
+    }
     report.atLeast(
         label(pair, "throughput"), pair.ratio(Run::warmPerSecond).orElseThrow(), workload.target);
     report.headline(pair.both(Run::warmPerSecond) + " requests/s");

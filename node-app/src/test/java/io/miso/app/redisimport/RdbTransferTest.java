@@ -9,6 +9,13 @@ import io.miso.app.export.ImportSource;
 import io.miso.app.redisclient.Request;
 import io.miso.app.terminal.ProgressLine;
 import io.miso.app.terminal.UserFailure;
+import io.miso.crdt.CrdtType;
+import io.miso.crdt.Field;
+import io.miso.crdt.Value;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.Outcome;
+import io.miso.node.operation.Update;
 import io.miso.redis.keyspace.RedisType;
 import io.miso.redis.rdb.Dialect;
 import io.miso.redis.rdb.FileVisitor;
@@ -145,6 +152,19 @@ final class RdbTransferTest {
     IntStream.range(0, 20).forEach(i -> from.call("HSET", "h", "f" + i, "v".repeat(1 << 20)));
 
     assertThat(export("wide", true)).hasSizeGreaterThan(20 << 20);
+  }
+
+  @Test
+  void nestedValuesOfAnSdksMap_areNamed() throws IOException {
+    CrdtKey map = new CrdtKey(ObjectKey.database("nested", 0), "m", CrdtType.OR_MAP);
+    Update add = new Update.MapUpdate(
+        new Field(Value.of("tags"), CrdtType.OR_SET), new Update.SetAdd(Value.of(1)));
+    assertThat(node.node().operations().update(map, add).toCompletableFuture().join())
+        .isInstanceOf(Outcome.Done.class);
+
+    export("nested", false);
+
+    assertThat(notes.toString(UTF_8)).contains("'m'", "nested sets and maps");
   }
 
   @Test

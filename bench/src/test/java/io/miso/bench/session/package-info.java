@@ -1,4 +1,0 @@
-@NullMarked
-package io.miso.bench.session;
-
-import org.jspecify.annotations.NullMarked;
