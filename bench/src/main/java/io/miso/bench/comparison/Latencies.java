@@ -1,7 +1,6 @@
 package io.miso.bench.comparison;
 
 import java.util.Arrays;
-import java.util.Locale;
 
 /** How long calls took, one after the other, in microseconds. */
 public record Latencies(double median, double percentile99) {
@@ -20,16 +19,5 @@ public record Latencies(double median, double percentile99) {
     }
     Arrays.sort(nanos);
     return new Latencies(nanos[calls / 2] / 1e3, nanos[(int) (calls * 0.99)] / 1e3);
-  }
-
-  /** As {@link #toString} has it. */
-  public static Latencies parse(String line) {
-    String[] numbers = line.split(" ", 2);
-    return new Latencies(Double.parseDouble(numbers[0]), Double.parseDouble(numbers[1]));
-  }
-
-  @Override
-  public String toString() {
-    return String.format(Locale.ROOT, "%.1f %.1f", median, percentile99);
   }
 }

@@ -22,13 +22,6 @@ class SeriesTest {
     assertThat(contender.to(series(50, 50, 50, 5))).isEqualTo(1.1);
   }
 
-  @Test
-  void latenciesAreReadAsTheyArePrinted() {
-    Latencies latencies = new Latencies(12.5, 340);
-
-    assertThat(Latencies.parse(latencies.toString())).isEqualTo(latencies);
-  }
-
   private static Series series(double... figures) {
     return Series.of(Arrays.stream(figures).boxed().toList(), Double::doubleValue);
   }

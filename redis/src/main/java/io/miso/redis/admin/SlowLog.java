@@ -37,18 +37,18 @@ final class SlowLog implements CommandListener {
 
   private final class Log {
     /** The newest entry is the first. */
-    private final Deque<Reply> entries = new ArrayDeque<>();
+    private final Deque<SlowCommand> entries = new ArrayDeque<>();
 
     private long bytes;
 
-    private void add(Reply entry) {
+    private void add(SlowCommand entry) {
       entries.addFirst(entry);
-      account(ReplySizes.of(entry, Long.MAX_VALUE));
+      account(size(entry));
     }
 
     private void trim(int length) {
       while (entries.size() > length) {
-        account(-ReplySizes.of(entries.removeLast(), Long.MAX_VALUE));
+        account(-size(entries.removeLast()));
       }
     }
 
@@ -106,13 +106,13 @@ final class SlowLog implements CommandListener {
   private void add(Client client, Command command, byte[][] args, long micros) {
     String function = client.function();
     logs.computeIfAbsent(function, absent -> new Log())
-        .add(Reply.array(
-            Reply.of(nextId++),
-            Reply.of(NodeClock.system().millis() / 1000),
-            Reply.of(micros),
+        .add(new SlowCommand(
+            nextId++,
+            NodeClock.system().millis() / 1000,
+            micros,
             excerpt(command, args),
-            Reply.text(client.address()),
-            Reply.text(cut(client.name().getBytes(StandardCharsets.ISO_8859_1)))));
+            client.address(),
+            cut(client.name().getBytes(StandardCharsets.ISO_8859_1))));
     trim(function, Integer.parseInt(config.get(function, LENGTH)));
     while (totalBytes > MAX_BYTES) {
       Map.Entry<String, Log> largest =
@@ -124,24 +124,21 @@ final class SlowLog implements CommandListener {
   @Override
   public List<SlowCommand> slowCommands(String function, int most) {
     Log log = logs.get(function);
-    return log == null
-        ? List.of()
-        : log.entries.stream().limit(most).map(SlowLog::parse).toList();
+    return log == null ? List.of() : log.entries.stream().limit(most).toList();
   }
 
-  private static SlowCommand parse(Reply entry) {
-    List<? extends Reply> fields = ((Reply.Array) entry).elements();
-    return new SlowCommand(
-        ((Reply.Int) fields.get(0)).value(),
-        ((Reply.Int) fields.get(1)).value(),
-        ((Reply.Int) fields.get(2)).value(),
-        ((Reply.Array) fields.get(3)).elements().stream().map(SlowLog::text).toList(),
-        text(fields.get(4)),
-        text(fields.get(5)));
+  private static Reply reply(SlowCommand entry) {
+    return Reply.array(
+        Reply.of(entry.id()),
+        Reply.of(entry.atSeconds()),
+        Reply.of(entry.micros()),
+        new Reply.Array(entry.arguments().stream().map(Reply::text).toList()),
+        Reply.text(entry.address()),
+        Reply.text(entry.name()));
   }
 
-  private static String text(Reply field) {
-    return new String(((Reply.Bulk) field).bytes(), StandardCharsets.ISO_8859_1);
+  private static long size(SlowCommand entry) {
+    return ReplySizes.of(reply(entry), Long.MAX_VALUE);
   }
 
   private void trim(String function, int length) {
@@ -162,7 +159,7 @@ final class SlowLog implements CommandListener {
     }
   }
 
-  private Deque<Reply> entries(Call call) {
+  private Deque<SlowCommand> entries(Call call) {
     Log log = logs.get(call.client().function());
     return log == null ? new ArrayDeque<>() : log.entries;
   }
@@ -175,8 +172,10 @@ final class SlowLog implements CommandListener {
     long count = call.size() == 2
         ? DEFAULT_COUNT
         : call.integer(2, -1, Long.MAX_VALUE, "ERR count should be greater than or equal to -1");
-    return new Reply.Array(
-        entries(call).stream().limit(count < 0 ? MAX_LENGTH : count).toList());
+    return new Reply.Array(entries(call).stream()
+        .limit(count < 0 ? MAX_LENGTH : count)
+        .map(SlowLog::reply)
+        .toList());
   }
 
   private Reply reset(Call call) {
@@ -185,16 +184,16 @@ final class SlowLog implements CommandListener {
     return Reply.OK;
   }
 
-  private static Reply excerpt(Command command, byte[][] args) {
+  private static List<String> excerpt(Command command, byte[][] args) {
     int shown = args.length > MAX_ARGUMENTS ? MAX_ARGUMENTS - 1 : args.length;
-    List<Reply> excerpt = new ArrayList<>();
+    List<String> excerpt = new ArrayList<>();
     for (int i = 0; i < shown; i++) {
-      excerpt.add(Reply.text(command.isSecret(i) ? "(redacted)" : cut(args[i])));
+      excerpt.add(command.isSecret(i) ? "(redacted)" : cut(args[i]));
     }
     if (shown < args.length) {
-      excerpt.add(Reply.text("... (" + (args.length - shown) + " more arguments)"));
+      excerpt.add("... (" + (args.length - shown) + " more arguments)");
     }
-    return new Reply.Array(excerpt);
+    return List.copyOf(excerpt);
   }
 
   private static String cut(byte[] bytes) {
