@@ -1,4 +1,4 @@
-/** What operations cost over a session with a daemon, one at a time and many at a time; run by {@code bench/session}. */
+/** Clients that load a node through the SDK. */
 @NullMarked
 package io.miso.bench.session;
 

@@ -1,4 +1,4 @@
-/** What a unary call to a node costs beside the same server with next to nothing behind it; run by {@code bench/unary}. */
+/** Clients that load a node with unary gRPC calls. */
 @NullMarked
 package io.miso.bench.unary;
 

@@ -14,7 +14,7 @@ final class Format {
   static final int REDIS_7_4 = 12;
   static final int VALKEY_9 = 80;
 
-  // What a hash with TTLs stores for a field that has none.
+  // The stored expiry time of a field without a TTL.
   static final long REDIS_NO_TTL = 0;
   static final long VALKEY_NO_TTL = -1;
 

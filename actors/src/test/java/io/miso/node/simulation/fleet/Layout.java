@@ -7,7 +7,7 @@ import io.miso.node.site.Grant;
 import io.miso.node.site.Prefixes;
 
 /**
- * Where the nodes store the objects of a plan.
+ * Maps the objects of a plan to the CRDTs that the nodes store.
  *
  * @param isKeys true if an object's CRDTs are keys of one database, which start with the object's id
  */
