@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
  * <p>A <em>run</em> is a series of contributions by one replica to one key. Each replaces the one before it, and has the total of the run.
  *
  * @param stamp the timestamp of an assignment, or the expiry time; otherwise the sequence number of the run's first dot
- * @param value the assigned value, or the total of the run; in an expiry, the latest {@code writtenMs} that its writer has seen under the key
+ * @param value the assigned value, or the total of the run; in an expiry, the time of the latest contribution that its writer has seen
  * @param target the contribution that a reset cancels, together with all earlier ones of its run, or the assignment to which an expiry belongs;
  *     otherwise null
- * @param writtenMs the time of a contribution to a {@link CountingMap}; otherwise {@link WriteTimes#UNKNOWN}. Release 0.3.0 drops it, so it is
- *     not part of equality.
+ * @param writtenMs the time of a contribution to a {@link CountingMap}; in an expiry, the earliest time from which its writer knows the value; otherwise
+ *     {@link WriteTimes#UNKNOWN}. Release 0.3.0 drops it, so it is not part of equality.
  */
 public record Cell(
     Kind kind, Value key, long stamp, Value value, @Nullable Dot target, long writtenMs)
@@ -44,6 +44,9 @@ public record Cell(
       return this == ASSIGNMENT || this == CONTRIBUTION;
     }
   }
+
+  /** The timestamp of an assignment is a time in milliseconds, followed by a counter with this many bits. */
+  public static final int LOGICAL_BITS = 16;
 
   private static final long STAMP_WEIGHT = 10;
   private static final long TARGET_WEIGHT = 30;

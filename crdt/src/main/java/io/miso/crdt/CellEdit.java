@@ -74,8 +74,10 @@ final class CellEdit<S extends CellCrdt<S>> {
   /** Like {@link #contribute(Value, Function)}, and records the time. A key that does not exist starts without an expiry time. */
   CellEdit<S> contribute(Value key, long nowMs, Function<@Nullable Value, Value> total) {
     Slot slot = before.store().slot(key);
-    if (slot != null && slot.hasExpiryCells() && (slot.isExpired() || !slot.isVisible())) {
-      slot = removeExpiry(slot);
+    if (slot != null && slot.hasExpiryCells()) {
+      SlotExpiry expiry = SlotExpiry.of(slot);
+      slot = remove(
+          slot, slot.isExpired() || !slot.isVisible() ? expiry::covers : expiry.ended()::contains);
     }
     Live<Cell> own = slot == null ? null : slot.contributionOf(replica);
     if (own != null) {
@@ -89,23 +91,14 @@ final class CellEdit<S extends CellCrdt<S>> {
   CellEdit<S> expire(Value key, long nowMs, long timeMs) {
     Slot slot = before.store().slot(key);
     if (slot != null && slot.isVisible()) {
-      add(SlotExpiry.cell(Objects.requireNonNull(removeExpiry(slot)), timeMs));
+      SlotExpiry expiry = SlotExpiry.of(slot);
+      if (slot.hasExpiryCells()) {
+        remove(slot, slot.isExpired() ? expiry::covers : expiry::isOutdatedByNewExpiry);
+      }
+      add(SlotExpiry.cell(Objects.requireNonNull(slot.shown()), nowMs, timeMs));
       collectExpired(key, nowMs - MIN_RETENTION_MS);
     }
     return this;
-  }
-
-  /** Removes the expiry cells of a key, and its expired content. Returns the slot of the other cells. */
-  private @Nullable Slot removeExpiry(Slot slot) {
-    Predicate<Cell> isRemoved =
-        slot.isExpired() ? SlotExpiry.of(slot)::covers : cell -> cell.kind() == Cell.Kind.EXPIRY;
-    for (Live<Cell> cell : slot.cells()) {
-      if (isRemoved.test(cell.write())) {
-        removed.add(cell);
-        resetIfForeign(slot, cell);
-      }
-    }
-    return slot.without(isRemoved);
   }
 
   private void collectExpired(Value changedKey, long cutoffMs) {
@@ -113,7 +106,8 @@ final class CellEdit<S extends CellCrdt<S>> {
     if (schedule.queue().countUntil(cutoffMs) > MAX_EXPIRED_KEYS) {
       for (Value key : schedule.dueBy(cutoffMs, COLLECTED_KEYS)) {
         if (!key.equals(changedKey)) {
-          removeExpiry(Objects.requireNonNull(before.store().slot(key)).expired(true));
+          Slot slot = Objects.requireNonNull(before.store().slot(key));
+          remove(slot, SlotExpiry.of(slot)::covers);
         }
       }
     }
@@ -166,6 +160,17 @@ final class CellEdit<S extends CellCrdt<S>> {
       }
       resetIfForeign(slot, cell);
     }
+  }
+
+  /** Removes some cells of a key. Returns the slot of the others. */
+  private @Nullable Slot remove(Slot slot, Predicate<Live<Cell>> isRemoved) {
+    for (Live<Cell> cell : slot.cells()) {
+      if (isRemoved.test(cell)) {
+        removed.add(cell);
+        resetIfForeign(slot, cell);
+      }
+    }
+    return slot.without(isRemoved);
   }
 
   /** Only its own replica knows that a run has ended. Until then, the run's latest reset must stay. */

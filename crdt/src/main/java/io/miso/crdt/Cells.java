@@ -356,8 +356,7 @@ sealed class Cells extends Store<Cells> permits ListedCells {
     List<Live<Cell>> expired = new ArrayList<>();
     for (Value key : schedule().dueBy(scope.cutoffMs(), Integer.MAX_VALUE)) {
       Slot slot = Objects.requireNonNull(slot(key));
-      SlotExpiry expiry = SlotExpiry.of(slot);
-      slot.cells().stream().filter(cell -> expiry.covers(cell.write())).forEach(expired::add);
+      slot.cells().stream().filter(SlotExpiry.of(slot)::covers).forEach(expired::add);
     }
     return expired.isEmpty() ? this : with(expired, List.of());
   }

@@ -131,6 +131,12 @@ public final class CountingMap extends CellCrdt<CountingMap> {
     return withContent(store().within(rest), rest);
   }
 
+  /** Returns the delta of the writes that a purge of an earlier state has removed. It omits those of forgotten replicas. */
+  public CountingMap purgedSince(CountingMap earlier) {
+    CausalContext changed = changesSince(earlier).context();
+    return EMPTY.withContent(Cells.EMPTY, changed.minus(changed.minus(context())));
+  }
+
   /** Removes the writes to a key that this state has seen. */
   public Mutation<CountingMap> remove(ReplicaId replica, Value key) {
     return edit(replica).remove(key).finish();

@@ -62,11 +62,11 @@ record Slot(
   }
 
   boolean isVisible() {
-    if (isExpired) {
-      Slot rest = unexpired();
-      return rest != null && rest.isVisible();
+    if (several == null) {
+      return first.write().kind().isContent();
     }
-    return first.write().kind().isContent() || (several != null && hasContent(several));
+    Slot shown = shown();
+    return shown != null && hasContent(shown.cells());
   }
 
   /** Returns the same cells with another mark. */
@@ -74,21 +74,20 @@ record Slot(
     return expired == isExpired ? this : new Slot(key, name, first, several, expired, others);
   }
 
-  /** Returns the slot of the cells that have not expired, or null if there are none. */
+  /** Returns the slot of the cells that have neither expired nor {@linkplain SlotExpiry#ended ended}, or null if there are none. */
   @Nullable
-  Slot unexpired() {
-    if (!isExpired) {
+  Slot shown() {
+    if (!hasExpiryCells()) {
       return this;
     }
     SlotExpiry expiry = SlotExpiry.of(this);
-    return without(expiry::covers);
+    return without(isExpired ? expiry::covers : expiry.ended()::contains);
   }
 
   /** Returns the slot of the other cells, or null if there are none. */
   @Nullable
-  Slot without(Predicate<Cell> removed) {
-    List<Live<Cell>> rest =
-        cells().stream().filter(cell -> !removed.test(cell.write())).toList();
+  Slot without(Predicate<Live<Cell>> removed) {
+    List<Live<Cell>> rest = cells().stream().filter(removed.negate()).toList();
     return rest.isEmpty() ? null : of(key, name, rest);
   }
 
@@ -213,12 +212,12 @@ record Slot(
 
   /** Returns the winning assignment plus the shares. An assignment that is not a number hides the shares. The slot must be visible. */
   Value value() {
-    if (isExpired) {
-      return Objects.requireNonNull(unexpired()).value();
-    }
-    if (several == null) {
-      return first.write().value();
-    }
+    return several == null
+        ? first.write().value()
+        : Objects.requireNonNull(shown()).total();
+  }
+
+  private Value total() {
     Cell assigned = assignment();
     Value sum = assigned == null ? Amounts.ZERO : assigned.value();
     List<Share> shares = shares();

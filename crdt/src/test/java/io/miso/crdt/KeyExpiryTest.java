@@ -25,6 +25,10 @@ class KeyExpiryTest {
     return map.expire(replica, 2, KEY, timeMs).state();
   }
 
+  private static long clock(long timeMs) {
+    return timeMs << Cell.LOGICAL_BITS;
+  }
+
   @Test
   void key_disappearsAtItsTime_andReturnsIfTheClockGoesBack() {
     CountingMap map = expiring(ASSIGNED, A, 100);
@@ -81,6 +85,41 @@ class KeyExpiryTest {
   }
 
   @Test
+  void expiredIncrements_stayHidden_ifANodeThatDroppedThemWritesTheKey() {
+    CountingMap old =
+        expiring(CountingMap.empty().increment(A, 1, KEY, Value.of(5)).state(), A, 100);
+    CountingMap assigned =
+        old.join(CountingMap.empty().put(B, clock(200), KEY, ONE).state());
+    assertThat(read(assigned.at(200))).isEqualTo(Map.of(KEY, new Expected(1, Deadlines.NEVER)));
+    assertThat(assigned.cleared(200).liveDots()).hasSize(1);
+    assertThat(assigned.at(201).increment(A, 201, KEY, ONE).state().get(KEY))
+        .isEqualTo(Value.of(2));
+
+    CountingMap again = CountingMap.empty().increment(B, 200, KEY, ONE).state();
+    CountingMap counted = old.join(again.expire(B, 200, KEY, 300).state()).at(200);
+    assertThat(read(counted)).isEqualTo(Map.of(KEY, new Expected(1, 300)));
+    assertThat(read(
+            counted.increment(A, 201, KEY, ONE).state().expire(A, 201, KEY, 400).state()))
+        .isEqualTo(Map.of(KEY, new Expected(2, 400)));
+    assertThat(counted.cleared(300).liveDots()).isEmpty();
+  }
+
+  @Test
+  void lateRenewal_keepsTheIncrementsThatItsNodeHad() {
+    CountingMap counted = CountingMap.empty().increment(A, 1, KEY, Value.of(5)).state();
+    CountingMap both =
+        expiring(counted, A, 100).join(counted.expire(B, 200, KEY, 300).state());
+    assertThat(read(both.at(200))).isEqualTo(Map.of(KEY, new Expected(5, 300)));
+  }
+
+  @Test
+  void assignmentThatLost_isPurgedWithItsTime() {
+    CountingMap winner = CountingMap.empty().put(B, 2, KEY, ONE).state();
+    CountingMap purged = expiring(ASSIGNED, A, 100).join(winner).cleared(100);
+    assertThat(purged.join(winner.remove(B, KEY).delta()).at(200).size()).isZero();
+  }
+
+  @Test
   void purge_waitsForTheRetentionAndForThePeers() {
     CountingMap map = expiring(ASSIGNED, A, 100);
     long dueMs = 100 + Deadlines.RETENTION_MS;
@@ -98,7 +137,7 @@ class KeyExpiryTest {
     for (long nowMs = 1; nowMs < 15_000L * stepMs; nowMs += stepMs) {
       Value key = Value.of(nowMs);
       map = map.at(nowMs)
-          .put(A, nowMs, key, ONE)
+          .put(A, clock(nowMs), key, ONE)
           .state()
           .expire(A, nowMs, key, nowMs + 1)
           .state();
@@ -202,8 +241,8 @@ class KeyExpiryTest {
   private static Mutation<CountingMap> mutate(
       CountingMap map, ReplicaId replica, long nowMs, Value key, int choice, long timeMs) {
     return switch (choice) {
-      case 0 -> map.put(replica, nowMs, key, Value.of(nowMs));
-      case 1 -> map.putKeepingExpiry(replica, nowMs, nowMs, key, Value.of(nowMs));
+      case 0 -> map.put(replica, clock(nowMs), key, Value.of(nowMs));
+      case 1 -> map.putKeepingExpiry(replica, clock(nowMs), nowMs, key, Value.of(nowMs));
       case 2 -> map.remove(replica, key);
       case 3 -> map.increment(replica, nowMs, key, ONE);
       default -> map.expire(replica, nowMs, key, timeMs);

@@ -1,5 +1,6 @@
 package io.miso.node.identity;
 
+import io.miso.crdt.Cell;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
@@ -31,7 +32,7 @@ public final class HybridClock {
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(HybridClock.class);
-  private static final int LOGICAL_BITS = 16;
+  private static final int LOGICAL_BITS = Cell.LOGICAL_BITS;
   private static final long WARNING_PAUSE_MS = Duration.ofMinutes(1).toMillis();
 
   private final NodeClock clock;

@@ -15,6 +15,7 @@ import io.miso.node.site.Grant;
 import io.miso.node.site.Prefixes;
 import io.miso.node.site.SiteLink;
 import io.miso.node.site.SiteNames;
+import io.miso.node.site.SitePermit;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -134,6 +135,7 @@ final class ParentUplink implements StreamLink.Receiver {
     SiteLink uplink = Objects.requireNonNull(node.uplink());
     LOG.info("uplink to {} of {} is open", node, SiteNames.describe(uplink.site()));
     warnOfRefusedPrefixes(uplink.grant());
+    scope.node().transport().ownPermit().map(SitePermit::grant).ifPresent(this::warnOfUnusedGrant);
     setFault("");
     scope.effects().attach(node, link, handled);
   }
@@ -160,6 +162,24 @@ final class ParentUplink implements StreamLink.Receiver {
       LOG.warn(
           "the parent grants no Redis key with the prefixes {}, so those stay in this site; check MISO_SITE_KEYS, the site's certificate and the parent's release",
           keys);
+    }
+  }
+
+  /** A site that sets only one of the two lists asks for nothing of the other kind. */
+  private void warnOfUnusedGrant(Grant certified) {
+    Prefixes wanted = scope.node().settings().site().prefixes();
+    Prefixes granted = certified.readable();
+    Prefixes used = granted.intersection(wanted);
+    if (wanted.objects().isEmpty() && !granted.objects().isEmpty() && !granted.isAll()) {
+      LOG.warn(
+          "MISO_SITE_KEYS is set without MISO_SITE_PREFIXES, so the site does not exchange the objects {} that its certificate allows",
+          granted.objects());
+    } else if (used.keys().isEmpty()
+        && wanted.keys().isEmpty()
+        && !granted.keys().isEmpty()) {
+      LOG.warn(
+          "MISO_SITE_PREFIXES is set without MISO_SITE_KEYS, so the site does not exchange the Redis keys {} that its certificate allows",
+          granted.keyTexts());
     }
   }
 

@@ -64,7 +64,7 @@ public record Grant(Set<String> functions, Prefixes readable, Prefixes writable)
   }
 
   public boolean mayRead(CrdtKey key) {
-    return mayRead(key.object(), key.name());
+    return covers(key.object().function()) && readable.matches(key);
   }
 
   /** Returns true if the whole object is writable. */

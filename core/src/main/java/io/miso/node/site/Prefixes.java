@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
@@ -24,8 +25,10 @@ public record Prefixes(List<String> list) {
 
   public static final int MAX_LENGTH = 256;
 
-  /** Follows a database's id in a path. It is not valid Unicode, so no id, certificate or frame has it, and no prefix of ids grants single keys. */
-  private static final char BEFORE_KEY = '\uD800';
+  /** Follows a database's id in a path. Valid Unicode has it only after a high surrogate, so no prefix of ids grants single keys. */
+  private static final char BEFORE_KEY = '\uDC00';
+
+  private static final Pattern KEY_PATH = Pattern.compile("^db[0-9]+" + BEFORE_KEY);
 
   private static final int ALL_DATABASES = (1 << ObjectKey.DATABASES) - 1;
 
@@ -114,7 +117,7 @@ public record Prefixes(List<String> list) {
 
   /** Returns the prefixes of object ids. */
   public List<String> objects() {
-    return list.stream().filter(prefix -> prefix.indexOf(BEFORE_KEY) < 0).toList();
+    return list.stream().filter(KEY_PATH.asPredicate().negate()).toList();
   }
 
   /** Returns the prefixes of keys, sorted, each with its databases. */
@@ -147,13 +150,18 @@ public record Prefixes(List<String> list) {
 
   /** Returns true if a CRDT's name matches. The empty name stands for any part of the object. */
   public boolean matches(ObjectKey object, String name) {
-    return matches(object.objectId())
-        || (object.isDatabase()
-            && (name.isEmpty() ? !keysIn(object).isEmpty() : matches(path(object, name))));
+    return name.isEmpty()
+        ? matches(object.objectId()) || (object.isDatabase() && !keysIn(object).isEmpty())
+        : matchesName(object, name);
   }
 
+  /** Returns true if a CRDT matches. An empty name has no special meaning here. */
   public boolean matches(CrdtKey key) {
-    return matches(key.object(), key.name());
+    return matchesName(key.object(), key.name());
+  }
+
+  private boolean matchesName(ObjectKey object, String name) {
+    return matches(object.objectId()) || (object.isDatabase() && matches(path(object, name)));
   }
 
   /**

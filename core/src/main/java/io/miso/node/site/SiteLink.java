@@ -46,6 +46,10 @@ public record SiteLink(boolean isToParent, String site, Grant grant, UplinkTerms
     return grant.covers(object.function()) && outgoing().matches(object, name);
   }
 
+  public boolean maySend(CrdtKey key) {
+    return isToParent ? grant.mayWrite(key) : grant.mayRead(key);
+  }
+
   /** Returns true if the other end may send the whole of an object. */
   public boolean mayReceive(ObjectKey object) {
     return isToParent ? grant.mayRead(object) : grant.mayWrite(object);

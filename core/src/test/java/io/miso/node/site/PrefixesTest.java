@@ -3,6 +3,8 @@ package io.miso.node.site;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.miso.crdt.CrdtType;
+import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyNames;
 import io.miso.node.operation.ObjectKey;
 import java.util.Collections;
@@ -110,6 +112,23 @@ final class PrefixesTest {
           .as(prefix)
           .isFalse();
     }
+  }
+
+  @Test
+  void crdtWithAnEmptyName_isNoWildcard() {
+    CrdtKey unnamed = new CrdtKey(ObjectKey.database("f", 0), "", CrdtType.COUNTING_MAP);
+    Grant grant = Grant.of(Prefixes.ofKeys(List.of("shop:")));
+    assertThat(grant.mayRead(unnamed)).isFalse();
+    assertThat(grant.mayWrite(unnamed)).isFalse();
+  }
+
+  @Test
+  void prefixWithASurrogatePair_keepsItsKind() {
+    List<String> texts = List.of("db0" + Character.toString(0x10000));
+    assertThat(Prefixes.checked(texts).objects()).isEqualTo(texts);
+    assertThat(Prefixes.checked(texts).keyTexts()).isEmpty();
+    assertThat(Prefixes.ofKeys(texts).objects()).isEmpty();
+    assertThat(Prefixes.ofKeys(texts).keyTexts()).isEqualTo(texts);
   }
 
   @Test

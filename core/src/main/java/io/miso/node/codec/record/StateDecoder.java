@@ -210,9 +210,9 @@ final class StateDecoder {
     Dot target = kind == Cell.Kind.RESET || (kind == Cell.Kind.EXPIRY && in.readBool())
         ? new Dot(replica(in.readRawVarint64()), in.readRawVarint64())
         : null;
-    long writtenMs = kind == Cell.Kind.CONTRIBUTION && StateEncoder.hasTimedContributions(type)
-        ? baseMs + in.readSInt64()
-        : WriteTimes.UNKNOWN;
+    boolean hasTime = kind == Cell.Kind.EXPIRY
+        || (kind == Cell.Kind.CONTRIBUTION && StateEncoder.hasTimedContributions(type));
+    long writtenMs = hasTime ? baseMs + in.readSInt64() : WriteTimes.UNKNOWN;
     return new Cell(kind, key, stamp, value, target, writtenMs);
   }
 

@@ -264,7 +264,8 @@ public final class StateEncoder {
     if (target != null) {
       body.putVarint(replicas.indexOf(target.replica())).putVarint(target.sequence());
     }
-    if (hasTimedContributions && cell.kind() == Cell.Kind.CONTRIBUTION) {
+    if (cell.kind() == Cell.Kind.EXPIRY
+        || (hasTimedContributions && cell.kind() == Cell.Kind.CONTRIBUTION)) {
       body.putSigned(cell.writtenMs() - baseMs);
     }
   }

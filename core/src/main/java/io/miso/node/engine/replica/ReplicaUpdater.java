@@ -1,5 +1,6 @@
 package io.miso.node.engine.replica;
 
+import io.miso.crdt.CountingMap;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.ORMap;
 import io.miso.crdt.ReplicaId;
@@ -259,6 +260,9 @@ public final class ReplicaUpdater {
     publish(next, isJoin ? delta : null);
     sendWithheldTombstone(before);
     target.replicate(delta, new Versions(before.version(), next.version()));
+    if (!isJoin) {
+      sendPurgedFields(changes.state());
+    }
   }
 
   /** Joins a peer's state or delta. */
@@ -287,10 +291,14 @@ public final class ReplicaUpdater {
       replica = null;
     }
     long version = nextVersion(before);
+    boolean isJoin = joined.equals(all);
     publish(
         before.next(joined, scope.clock().millis(), version, version, replica, quietAtMs()),
-        joined.equals(all) ? theirs : null);
+        isJoin ? theirs : null);
     sendWithheldTombstone(before);
+    if (!isJoin) {
+      sendPurgedFields(all);
+    }
   }
 
   /** Returns true if a peer sent back writes of this replica to a map field that had been purged here. */
@@ -315,6 +323,7 @@ public final class ReplicaUpdater {
               replicaIdAfterPurge(before.replica(), before.state(), purged),
               before.quietAtMs()),
           null);
+      sendPurgedFields(before.state());
     } else if (before.nextMs() <= scope.clock().millis()
         || !before.isCurrent(scope.clock().millis())) {
       publish(before.asOf(scope.clock().millis()).packedLike(target.published()), null);
@@ -342,22 +351,36 @@ public final class ReplicaUpdater {
     if (known != null) {
       return known;
     }
-    Published before = target.published();
-    ReplicaId fresh = scope.nextId(key(), before.state());
-    long version = nextVersion(before);
+    ReplicaId fresh = scope.nextId(key(), state());
     // An empty delta keeps the versions that peers receive contiguous.
-    Crdt<?> empty = key().type().empty();
+    sendAsNextVersion(key().type().empty(), fresh);
+    return fresh;
+  }
+
+  /** Purging the fields of a hash is a deletion. A child site never purges, so it needs the delta. */
+  private void sendPurgedFields(Crdt<?> unpurged) {
+    if (unpurged instanceof CountingMap hash && hash.hasKeyExpiries()) {
+      CountingMap delta = ((CountingMap) state()).purgedSince(hash);
+      if (!delta.isEmpty()) {
+        sendAsNextVersion(delta, target.published().replica());
+      }
+    }
+  }
+
+  /** @param delta the state already includes it */
+  private void sendAsNextVersion(Crdt<?> delta, @Nullable ReplicaId replica) {
+    Published before = target.published();
+    long version = nextVersion(before);
     publish(
         before.next(
             before.state(),
             scope.clock().millis(),
             version,
             before.joinedVersion(),
-            fresh,
+            replica,
             quietAtMs()),
-        empty);
-    target.replicate(empty, new Versions(before.version(), version));
-    return fresh;
+        delta);
+    target.replicate(delta, new Versions(before.version(), version));
   }
 
   private Crdt<?> purged(Crdt<?> state) {

@@ -1,5 +1,6 @@
 package io.miso.node.engine.watch;
 
+import io.miso.crdt.CountingMap;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.node.engine.replica.Published;
@@ -86,7 +87,7 @@ public final class Mark implements Watch.Entry {
     }
     Crdt<?> state = handle.visible();
     Crdt<?> shown = state.isLive() ? Views.as(key.type(), state) : null;
-    long digest = Published.isSmall(state) ? state.digest() : 0;
+    long digest = Published.isSmall(state) ? visibleDigest(state) : 0;
     if (taken == null
         ? shown == null
         : taken.get() == state || (digest != 0 && digest == takenDigest)) {
@@ -98,6 +99,13 @@ public final class Mark implements Watch.Entry {
       followed = null;
     }
     return new Seen(key, shown, this::since);
+  }
+
+  /** The expired fields of a hash stay in its digest. */
+  private static long visibleDigest(Crdt<?> state) {
+    return state instanceof CountingMap hash && hash.hasKeyExpiries()
+        ? state.digest() + hash.size()
+        : state.digest();
   }
 
   /** Returns the key with the type that the watch asked for, or else the type under which the CRDT is listed. */

@@ -124,6 +124,6 @@ public interface Copies extends LogReview.Replicas {
   }
 
   default boolean maySend(CrdtKey key) {
-    return maySend(key.object(), key.name());
+    return true;
   }
 }

@@ -25,6 +25,11 @@ final class UplinkCopies extends TableCopies {
     return link.maySend(object, name);
   }
 
+  @Override
+  public boolean maySend(CrdtKey key) {
+    return link.maySend(key);
+  }
+
   private boolean maySend(CrdtAddress address) {
     return maySend(Frames.object(address), address.getName());
   }

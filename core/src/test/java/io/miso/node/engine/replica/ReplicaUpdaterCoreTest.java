@@ -3,10 +3,13 @@ package io.miso.node.engine.replica;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miso.crdt.CountingMap;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
+import io.miso.crdt.Deadlines;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.ReplicaId;
+import io.miso.crdt.Value;
 import io.miso.node.TestNodes;
 import io.miso.node.engine.debounce.ReplicationIntervals;
 import io.miso.node.engine.table.Durability;
@@ -176,6 +179,23 @@ final class ReplicaUpdaterCoreTest {
     replica.join(PNCounter.empty().add(new ReplicaId(9, 9, 1), 5).state());
 
     assertThat(target.replicated).containsExactly(tombstone);
+  }
+
+  @Test
+  void purgeOfAHashField_isReplicated() {
+    ReplicaId peer = new ReplicaId(9, 9, 1);
+    Value one = Value.of(1);
+    CountingMap hash = CountingMap.empty().put(peer, 1, Value.of("stays"), one).state();
+    hash = hash.put(peer, 1, one, one).state().expire(peer, 1, one, 100).state();
+    CrdtKey key = new CrdtKey(KEY.object(), "hash", CrdtType.COUNTING_MAP);
+    target = new RecordedTarget(key, Durability.NONE, new Published(hash, true, 1, 1, null, 0));
+    ReplicaUpdater replica = target.updater(births, () -> 100 + Deadlines.RETENTION_MS);
+
+    replica.expire();
+
+    assertThat(((CountingMap) replica.state()).liveDots()).hasSize(1);
+    assertThat(target.replicated).hasSize(1);
+    assertThat(Crdt.join(hash, target.replicated.get(0))).isEqualTo(replica.state());
   }
 
   private ReplicaUpdater copy(boolean restored) {

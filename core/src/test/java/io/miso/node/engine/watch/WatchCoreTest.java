@@ -2,9 +2,11 @@ package io.miso.node.engine.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miso.crdt.CountingMap;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.ReplicaId;
+import io.miso.crdt.Value;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.FilledTable;
@@ -115,6 +117,23 @@ final class WatchCoreTest {
 
     put("a", 5);
     assertThat(taken(watch)).as("a new copy of the same").containsExactly("a=5");
+  }
+
+  @Test
+  void expiryOfAFieldOfASmallHash_isAChange() {
+    Value one = Value.of(1);
+    CountingMap hash = CountingMap.empty().put(REPLICA, 1, Value.of(2), one).state();
+    hash = hash.put(REPLICA, 1, one, one).state().expire(REPLICA, 1, one, 100).state();
+    Published published = new Published(hash, true, 1, 0, REPLICA, 0);
+    CrdtHandle handle = handle(new CrdtKey(OBJECT, "hash", CrdtType.COUNTING_MAP));
+    handle.publish(published.asOf(50), null);
+    table.put(handle);
+    Watch watch = watch(new Everything());
+    assertThat(taken(watch)).hasSize(1);
+
+    handle.publish(published.asOf(100), null);
+
+    assertThat(taken(watch)).hasSize(1);
   }
 
   @Test
