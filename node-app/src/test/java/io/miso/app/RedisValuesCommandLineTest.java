@@ -66,6 +66,30 @@ final class RedisValuesCommandLineTest {
   }
 
   @Test
+  void exportAndImport_workOnANodeThatRelaysToAPrimary(@TempDir Path directory) throws IOException {
+    String file = directory.resolve("dump.rdb").toString();
+    try (RedisNode first = new RedisNode(Map.of("miso.node-name", "first"));
+        RedisNode second = new RedisNode(Map.of(
+            "miso.node-name",
+            "second",
+            "miso.discovery.seeds",
+            List.of("127.0.0.1:" + first.node().port())))) {
+      MisoProcess.await(
+          "the primary is set", () -> miso(first, "primary", "redis", "first").status() == 0);
+      MisoProcess.await(
+          "the second node relays", () -> miso(second, "primary").output().contains("first"));
+      RedisNode.Client redis = second.client("redis");
+      redis.call("RPUSH", "jobs", "a");
+
+      assertThat(miso(second, "export", "--format", "rdb", "-o", file).status()).isZero();
+      redis.call("DEL", "jobs");
+      assertThat(miso(second, "import", file).status()).isZero();
+
+      assertThat(redis.call("LRANGE", "jobs", 0, -1)).isEqualTo(List.of("a"));
+    }
+  }
+
+  @Test
   void addExpireAndDelete_changeRedisValues() {
     RedisNode.Client redis = node.client("changed");
     redis.call("SET", "n", "40");

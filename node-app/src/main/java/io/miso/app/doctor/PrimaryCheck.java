@@ -1,10 +1,11 @@
 package io.miso.app.doctor;
 
+import io.miso.grpc.node.v1.NeighbourSite;
 import io.miso.grpc.node.v1.PrimaryStatus;
 import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.grpc.node.v1.UnsafeUse;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Checks that each primary serves, and that no other function needs one. */
 final class PrimaryCheck {
@@ -13,10 +14,28 @@ final class PrimaryCheck {
   private PrimaryCheck() {}
 
   static List<Finding> of(StatusResponse status) {
-    return Stream.concat(
-            status.getPrimariesList().stream().map(PrimaryCheck::of),
-            status.getRedis().getUnsafeUsesList().stream().map(PrimaryCheck::of))
-        .toList();
+    List<Finding> findings = new ArrayList<>();
+    for (PrimaryStatus primary : status.getPrimariesList()) {
+      findings.add(of(primary));
+      status.getSite().getChildrenList().stream()
+          .filter(child -> mayWrite(child, primary.getFunction()))
+          .findFirst()
+          .ifPresent(child -> findings.add(of(primary, child)));
+    }
+    status.getRedis().getUnsafeUsesList().forEach(use -> findings.add(of(use)));
+    return findings;
+  }
+
+  private static boolean mayWrite(NeighbourSite child, String function) {
+    return child.getFunctionsList().contains(function)
+        && child.getWritableCount() + child.getWritableKeysCount() > 0;
+  }
+
+  private static Finding of(PrimaryStatus primary, NeighbourSite child) {
+    return CHECK.warning(
+        "the site '" + child.getName() + "' writes to function '" + primary.getFunction()
+            + "' without asking its primary",
+        "keep locks and queues outside the prefixes that the site may write, or leave the function out of its certificate");
   }
 
   private static Finding of(PrimaryStatus primary) {

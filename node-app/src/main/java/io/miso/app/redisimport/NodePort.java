@@ -90,8 +90,7 @@ public record NodePort(@Nullable RedisUrl chosen, List<Path> authorities) {
     try {
       connection.logIn("Set MISO_TOKEN_FILE to a token for the function");
       Map<String, String> info = connection.info();
-      if (!NodeClient.isNode(info)
-          || !info.getOrDefault("run_id", "").startsWith(status.getNode().getNodeId())) {
+      if (!NodeClient.isNode(info) || !isFromNodeOrItsPrimary(info, status)) {
         throw new UserFailure(
             url + " is not the Redis port of the node at " + node.address() + ". " + ADVICE);
       }
@@ -100,6 +99,14 @@ public record NodePort(@Nullable RedisUrl chosen, List<Path> authorities) {
       connection.close();
       throw e;
     }
+  }
+
+  /** A node relays {@code INFO} to the function's primary, like other commands. */
+  private static boolean isFromNodeOrItsPrimary(Map<String, String> info, StatusResponse status) {
+    return info.getOrDefault("run_id", "").startsWith(status.getNode().getNodeId())
+        || status.getPrimariesList().stream()
+            .anyMatch(primary -> primary.getFunction().equals(info.get("miso_function"))
+                && primary.getNode().equals(info.get("miso_node")));
   }
 
   private static RedisUrl reported(Address node, StatusResponse status) {

@@ -1,0 +1,32 @@
+package io.miso.app.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miso.grpc.node.v1.StatusResponse;
+import org.junit.jupiter.api.Test;
+
+final class PrimaryCheckTest {
+  @Test
+  void childSiteThatWritesAFunctionWithAPrimary_isNamed() {
+    StatusResponse.Builder status = StatusResponse.newBuilder();
+    status.addPrimariesBuilder().setFunction("jobs").setNode("a");
+    status.getSiteBuilder().addChildrenBuilder().setName("reader").addFunctions("jobs");
+    status
+        .getSiteBuilder()
+        .addChildrenBuilder()
+        .setName("other")
+        .addFunctions("x")
+        .addWritable("");
+    assertThat(PrimaryCheck.of(status.build())).hasSize(1);
+
+    status
+        .getSiteBuilder()
+        .addChildrenBuilder()
+        .setName("shop")
+        .addFunctions("jobs")
+        .addWritableKeys("shop:");
+
+    assertThat(PrimaryCheck.of(status.build()).toString())
+        .contains("the site 'shop' writes to function 'jobs'");
+  }
+}
