@@ -13,6 +13,14 @@ spec:
             httpGet:
               path: /_/health
               port: 8080
+          # Knative warns about a container without these restrictions.
+          securityContext:
+            allowPrivilegeEscalation: false
+            runAsNonRoot: true
+            capabilities:
+              drop: [ALL]
+            seccompProfile:
+              type: RuntimeDefault
           resources:
             limits:
               memory: 256Mi
