@@ -77,8 +77,10 @@ site:
   name: ""
   # The host:port addresses of the parent site. Every node keeps one outbound connection to one of them.
   uplinks: []
-  # Exchange with the parent only the objects whose ids start with one of these. Empty means all that the certificate allows.
+  # Exchange with the parent only the objects whose ids start with one of `prefixes`, and the Redis keys that start with one of `keys`.
+  # If both are empty, the site exchanges all that its certificate allows.
   prefixes: []
+  keys: []
   # Functions that the nodes replicate even before they are first used in the site.
   functions: []
   # The limit for each uplink in bytes per second, for example 64 KiB. Empty means unlimited.

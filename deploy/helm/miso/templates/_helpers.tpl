@@ -63,7 +63,7 @@ app.kubernetes.io/part-of: miso
 {{- fail "site.uplinks: set site.name too, because the parent tells its children apart by their names" }}
 {{- end }}
 {{- $bandwidth := ternary (int64 $site.bandwidth) $site.bandwidth (kindIs "float64" $site.bandwidth) }}
-{{- range $name, $value := dict "MISO_SITE" $site.name "MISO_UPLINKS" (join "," $site.uplinks) "MISO_SITE_PREFIXES" (join "," $site.prefixes) "MISO_SITE_FUNCTIONS" (join "," $site.functions) "MISO_UPLINK_BANDWIDTH" $bandwidth "MISO_UPLINK_INTERVAL" $site.interval }}
+{{- range $name, $value := dict "MISO_SITE" $site.name "MISO_UPLINKS" (join "," $site.uplinks) "MISO_SITE_PREFIXES" (join "," $site.prefixes) "MISO_SITE_KEYS" (join "," $site.keys) "MISO_SITE_FUNCTIONS" (join "," $site.functions) "MISO_UPLINK_BANDWIDTH" $bandwidth "MISO_UPLINK_INTERVAL" $site.interval }}
 {{- if $value }}
 {{- if hasKey $.Values.env $name }}
 {{- fail (printf "env.%s: the chart sets this variable from the section site; remove it from env" $name) }}

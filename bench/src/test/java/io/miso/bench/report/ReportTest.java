@@ -40,12 +40,12 @@ final class ReportTest {
   @Test
   void summary_keepsTheHeadlinesOfOtherExperiments_andShowsEachFigureOnce(@TempDir Path out)
       throws Exception {
-    Report session = report("session", out);
-    session.atLeast("pipelined", Series.of(3.1), 3);
-    session.headline("31 / 10 ops/s");
-    session.atMost("minor", Series.of(7), 8);
-    session.table("detail").row("a cell");
-    assertThat(session.write()).isTrue();
+    Report port = report("redis-port", out);
+    port.atLeast("pipelined", Series.of(3.1), 3);
+    port.headline("31 / 10 ops/s");
+    port.atMost("minor", Series.of(7), 8);
+    port.table("detail").row("a cell");
+    assertThat(port.write()).isTrue();
     Report everyday = report("everyday", out);
     everyday.refused("objects", 0.3, "too many objects");
 
@@ -60,7 +60,7 @@ final class ReportTest {
             "| minor | 7 | at most 8 | met |")
         .containsOnlyOnce("pipelined")
         .doesNotContain("a cell");
-    assertThat(out.resolve("benchmarks/session.md")).content().contains("| a cell |");
+    assertThat(out.resolve("benchmarks/redis-port.md")).content().contains("| a cell |");
   }
 
   @Test
