@@ -205,11 +205,10 @@ final class Fanout {
 
   private void addDeferred(
       String function, Supplier<Joined> joined, Stream<NodeId> nodes, List<LongConsumer> messages) {
-    List<Mailbox<PeerCore.Command>> targets =
-        mailboxes(nodes.filter(node -> table.isQueuing(node, function)));
+    List<NodeId> targets = nodes.filter(node -> table.isQueuing(node, function)).toList();
     if (!targets.isEmpty()) {
-      PeerCore.Defer defer = new PeerCore.Defer(joined.get());
-      messages.add(index -> targets.forEach(peer -> peer.tell(defer)));
+      Joined deferred = joined.get();
+      messages.add(index -> targets.forEach(node -> table.defer(node, deferred)));
     }
   }
 

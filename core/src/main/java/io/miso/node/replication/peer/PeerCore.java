@@ -1,5 +1,6 @@
 package io.miso.node.replication.peer;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import io.miso.crdt.Crdt;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.replication.v1.Batch;
@@ -88,13 +89,6 @@ public final class PeerCore implements Core<PeerCore.Command> {
     }
   }
 
-  /** Changes that the peer should get from a third node. */
-  record Defer(Joined joined) implements Command {
-    @Override
-    public void on(PeerCore core) {
-      core.peer.defer(joined, core.now());
-    }
-  }
 
   /** See {@link Peer#confirm}. */
   record Confirm(String function, LongConsumer confirmed) implements Command {
@@ -171,9 +165,9 @@ public final class PeerCore implements Core<PeerCore.Command> {
     @Override
     public void on(PeerCore core) {
       NodeInfo info = core.peer.identity().info();
-      Consumer<Boolean> over = had -> reply.accept(new SyncAnswer(info, had, false));
+      Consumer<Boolean> over =
+          core.untilCancelled(cancelled, had -> reply.accept(new SyncAnswer(info, had, false)));
       core.peer.syncTombstones(function, over, core.now());
-      core.stopOnCancel(over, cancelled);
     }
   }
 
@@ -268,6 +262,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
   private final Copies copies;
   private final Fanout fanout;
   private final ForwardingJoin joins;
+  private final PendingJoins pendingJoins;
   private final PeerRelays relays;
   private final TombstoneCatchUp tombstones;
   private final PeerRights rights;
@@ -287,8 +282,10 @@ public final class PeerCore implements Core<PeerCore.Command> {
       PeerTable table,
       PeerIdentity identity,
       PeersCore.Listeners listeners,
+      PendingJoins pendingJoins,
       Runner<Command> runner) {
     this.scope = scope;
+    this.pendingJoins = pendingJoins;
     this.listeners = listeners;
     this.runner = runner;
     this.traffic = new PeerTraffic(scope.settings().limits().functions(), scope.events());
@@ -386,11 +383,15 @@ public final class PeerCore implements Core<PeerCore.Command> {
 
   static Function<Runner<Command>, Core<Command>> of(
       Scope scope, PeerTable table, PeerIdentity identity, PeersCore.Listeners listeners) {
-    return runner -> new PeerCore(scope, table, identity, listeners, runner);
+    PendingJoins pendingJoins = table.newPendingJoins(identity.id());
+    return runner -> new PeerCore(scope, table, identity, listeners, pendingJoins, runner);
   }
 
   @Override
   public void handle(Command command) {
+    for (Joined joined : pendingJoins.takeAll()) {
+      peer.defer(joined, now());
+    }
     command.on(this);
     releaseIfEnded();
   }
@@ -418,15 +419,28 @@ public final class PeerCore implements Core<PeerCore.Command> {
     NodeInfo info = peer.identity().info();
     boolean isHidden = peer.isHidden(sync.covered());
     boolean isEarly = peer.hasYetToWant(sync.covered().object().function(), now());
-    Consumer<Boolean> over = had -> sync.reply()
-        .accept(new SyncAnswer(info, had && !isHidden, had ? isHidden : peer.isFull(), isEarly));
+    Consumer<Boolean> over = untilCancelled(
+        sync.cancelled(),
+        had -> sync.reply()
+            .accept(new SyncAnswer(info, had && !isHidden, had ? isHidden : peer.isFull(), isEarly)));
     peer.sync(sync.covered(), over, now());
-    stopOnCancel(over, sync.cancelled());
   }
 
+  /** Returns the callback of a wait, which is stopped if the sync ends first. The wait must begin within this message. */
   @SuppressWarnings("FutureReturnValueIgnored") // sending a message does not fail
-  private void stopOnCancel(Consumer<Boolean> wait, CompletableFuture<Void> cancelled) {
-    cancelled.whenComplete((done, error) -> runner.tell(core -> core.peer.stopWaiting(wait)));
+  private Consumer<Boolean> untilCancelled(
+      CompletableFuture<Void> cancelled, Consumer<Boolean> over) {
+    AtomicBoolean isOver = new AtomicBoolean();
+    Consumer<Boolean> wait = result -> {
+      isOver.set(true);
+      over.accept(result);
+    };
+    cancelled.whenComplete((done, error) -> {
+      if (!isOver.get()) {
+        runner.tell(core -> core.peer.stopWaiting(wait));
+      }
+    });
+    return wait;
   }
 
   /** Returns a receiver that forwards an attached link's events to the peer's actor. */

@@ -1,5 +1,6 @@
 package io.miso.node.replication.peer;
 
+import io.miso.node.replication.position.Joined;
 import io.miso.crdt.ReplicaId;
 import io.miso.grpc.replication.v1.KnownNodes;
 import io.miso.grpc.replication.v1.RightsRequest;
@@ -322,6 +323,7 @@ public final class PeerReplication implements Replication {
     private final ConcurrentHashMap<NodeId, PeerIdentity> identities = new ConcurrentHashMap<>();
     private final Map<NodeId, FetchTarget> fetchTargets = new ConcurrentHashMap<>();
     private final Map<NodeId, Outage> outages = new ConcurrentHashMap<>();
+    private final Map<NodeId, PendingJoins> pendingJoins = new ConcurrentHashMap<>();
     private final Set<NodeId> connected = ConcurrentHashMap.newKeySet();
     private final Set<NodeId> inSync = ConcurrentHashMap.newKeySet();
     private final Map<NodeId, ToLongFunction<String>> tombstones = new ConcurrentHashMap<>();
@@ -363,6 +365,21 @@ public final class PeerReplication implements Replication {
 
     void setTombstones(NodeId node, ToLongFunction<String> saved) {
       tombstones.put(node, saved);
+    }
+
+    PendingJoins newPendingJoins(NodeId node) {
+      PendingJoins fresh = new PendingJoins();
+      pendingJoins.put(node, fresh);
+      return fresh;
+    }
+
+    /** Has a peer's actor defer changes before it handles its next message. */
+    void defer(NodeId node, Joined joined) {
+      PendingJoins pending = pendingJoins.get(node);
+      Mailbox<PeerCore.Command> peer = peers.get(node);
+      if (pending != null && pending.add(joined) && peer != null) {
+        peer.tell(core -> {});
+      }
     }
 
     /** Returns up to which number all the nodes have this node's tombstones of a function. */
@@ -458,6 +475,7 @@ public final class PeerReplication implements Replication {
       identities.remove(node);
       fetchTargets.remove(node);
       outages.remove(node);
+      pendingJoins.remove(node);
       tombstones.remove(node);
       connected.remove(node);
       inSync.remove(node);
