@@ -39,7 +39,8 @@ record ForwardingJoin(Engine engine, Durability durability, Fanout fanout) {
     Queue<LocalChange> changed = new ConcurrentLinkedQueue<>();
     engine.join(states, new JoinReport(damaged, isForwarded ? changed::add : null), () -> {
       if (!changed.isEmpty()) {
-        durability.whenSafe(isSaved -> {
+        // If the sender is in a hurry, its acknowledgement asks for an earlier commit.
+        durability.whenSafeShortly(isSaved -> {
           // If the disk fails, the states are left to a scan instead of waiting in memory.
           if (isSaved) {
             fanout.forward(origin, sources, open.after(), changed);
