@@ -6,8 +6,10 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -260,6 +262,23 @@ sealed class Cells extends Store<Cells> permits ListedCells {
       Collisions.forEach(first, slots::add);
     }
     return slots;
+  }
+
+  /** Visits the slots of all keys in the order of their first dots. Unlike {@link #slots}, this builds no index for a decoded state. */
+  void forEachInDotOrder(Consumer<Slot> action) {
+    List<List<Live<Cell>>> groups = new ArrayList<>();
+    Map<Value, List<Live<Cell>>> byKey = new TreeMap<>();
+    forEach(cell -> {
+      List<Live<Cell>> group = byKey.computeIfAbsent(cell.write().key(), key -> new ArrayList<>(1));
+      if (group.isEmpty()) {
+        groups.add(group);
+      }
+      group.add(cell);
+    });
+    SlotSchedule schedule = schedule();
+    for (List<Live<Cell>> cells : groups) {
+      action.accept(schedule.marked(Slot.of(0, cells.get(0).write().key(), cells)));
+    }
   }
 
   /** See {@link CellBased#storedKeys}. */

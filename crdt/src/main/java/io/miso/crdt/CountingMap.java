@@ -1,7 +1,7 @@
 package io.miso.crdt;
 
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -39,11 +39,13 @@ public final class CountingMap extends CellCrdt<CountingMap> {
 
   /** Returns all entries. The entries of one replica are in the order in which it wrote them. */
   public List<Entry> entries() {
-    return store().slots().stream()
-        .filter(Slot::isVisible)
-        .sorted(Comparator.comparing(slot -> slot.first().dot()))
-        .map(CountingMap::entry)
-        .toList();
+    List<Entry> entries = new ArrayList<>();
+    store().forEachInDotOrder(slot -> {
+      if (slot.isVisible()) {
+        entries.add(entry(slot));
+      }
+    });
+    return Collections.unmodifiableList(entries);
   }
 
   /** Returns the entry at a position in the order of {@link #scan}, for random sampling. */

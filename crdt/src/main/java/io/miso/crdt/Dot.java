@@ -1,5 +1,7 @@
 package io.miso.crdt;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The identity of one event: the {@code sequence}-th write of a replica.
  *
@@ -28,5 +30,16 @@ public record Dot(ReplicaId replica, long sequence) implements Comparable<Dot>, 
   @Override
   public String toString() {
     return replica + ":" + sequence;
+  }
+
+  /** The generated methods of a record are slow until they are fully compiled. */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Dot that && sequence == that.sequence && replica.equals(that.replica);
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * replica.hashCode() + Long.hashCode(sequence);
   }
 }

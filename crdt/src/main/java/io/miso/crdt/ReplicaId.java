@@ -1,5 +1,7 @@
 package io.miso.crdt;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The id under which one replica of a CRDT writes its events: a 128-bit node id and the replica's
  * generation on that node.
@@ -56,5 +58,19 @@ public record ReplicaId(long nodeHigh, long nodeLow, long birth) implements Comp
   @Override
   public String toString() {
     return String.format("%016x%016x/%d", nodeHigh, nodeLow, birth);
+  }
+
+  /** The generated methods of a record are slow until they are fully compiled. */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof ReplicaId that
+        && birth == that.birth
+        && nodeLow == that.nodeLow
+        && nodeHigh == that.nodeHigh;
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * (31 * Long.hashCode(nodeHigh) + Long.hashCode(nodeLow)) + Long.hashCode(birth);
   }
 }

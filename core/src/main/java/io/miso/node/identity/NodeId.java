@@ -3,6 +3,7 @@ package io.miso.node.identity;
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
+import org.jspecify.annotations.Nullable;
 
 /** A node's id: 128 random bits that no other node ever reuses. Ids are compared as unsigned. */
 public record NodeId(long high, long low) implements Comparable<NodeId> {
@@ -46,5 +47,16 @@ public record NodeId(long high, long low) implements Comparable<NodeId> {
   @Override
   public String toString() {
     return hex();
+  }
+
+  /** The generated methods of a record are slow until they are fully compiled. */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof NodeId that && low == that.low && high == that.high;
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * Long.hashCode(high) + Long.hashCode(low);
   }
 }

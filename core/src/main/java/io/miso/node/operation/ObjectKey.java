@@ -5,6 +5,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Identity of a Stateful Object.
@@ -96,5 +97,18 @@ public record ObjectKey(String function, String objectId) {
     } catch (NoSuchAlgorithmException e) {
       throw new AssertionError("every Java platform has SHA-256", e);
     }
+  }
+
+  /** The generated methods of a record are slow until they are fully compiled. */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof ObjectKey that
+        && objectId.equals(that.objectId)
+        && function.equals(that.function);
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * function.hashCode() + objectId.hashCode();
   }
 }

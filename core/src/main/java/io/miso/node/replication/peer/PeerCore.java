@@ -1,6 +1,5 @@
 package io.miso.node.replication.peer;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import io.miso.crdt.Crdt;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.replication.v1.Batch;
@@ -62,6 +61,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -88,7 +88,6 @@ public final class PeerCore implements Core<PeerCore.Command> {
       core.peer.append(entries, index, isRelayed, core.now());
     }
   }
-
 
   /** See {@link Peer#confirm}. */
   record Confirm(String function, LongConsumer confirmed) implements Command {
@@ -422,7 +421,8 @@ public final class PeerCore implements Core<PeerCore.Command> {
     Consumer<Boolean> over = untilCancelled(
         sync.cancelled(),
         had -> sync.reply()
-            .accept(new SyncAnswer(info, had && !isHidden, had ? isHidden : peer.isFull(), isEarly)));
+            .accept(
+                new SyncAnswer(info, had && !isHidden, had ? isHidden : peer.isFull(), isEarly)));
     peer.sync(sync.covered(), over, now());
   }
 

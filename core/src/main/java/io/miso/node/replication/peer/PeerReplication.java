@@ -1,6 +1,5 @@
 package io.miso.node.replication.peer;
 
-import io.miso.node.replication.position.Joined;
 import io.miso.crdt.ReplicaId;
 import io.miso.grpc.replication.v1.KnownNodes;
 import io.miso.grpc.replication.v1.RightsRequest;
@@ -32,6 +31,7 @@ import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.exchange.RightsExchange;
 import io.miso.node.replication.fetch.FetchTarget;
 import io.miso.node.replication.fetch.Fetches;
+import io.miso.node.replication.position.Joined;
 import io.miso.node.replication.position.Positions;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.runtime.Mailbox;
