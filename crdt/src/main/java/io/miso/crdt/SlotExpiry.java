@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The combined meaning of the expiry cells of one key (docs/adr/0032-expiry.md). An expiry <em>applies</em> if it belongs to the assignment that the
- * key shows, or if neither has one. Of those that apply, the latest wins.
+ * key shows, or if neither has one. The latest expiry that applies wins.
  *
  * @param dueMs the time at which the {@linkplain #covers covered} cells expire
  * @param applies false if all expiry cells are outdated, so that the key's value does not expire
