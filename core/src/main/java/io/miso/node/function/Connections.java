@@ -85,6 +85,11 @@ public final class Connections {
     return byOutgoing.matching(Prefixes.path(key.object(), key.name()));
   }
 
+  /** Returns the uplinks that may carry the whole of an object with this id. */
+  public List<UplinkState> uplinksFor(String objectId) {
+    return byOutgoing.matching(objectId);
+  }
+
   /** Returns a working uplink of this node with a neighbouring site, or null. */
   public @Nullable UplinkState uplinkTo(String key) {
     List<UplinkState> links = reachableUplinks.get(key);

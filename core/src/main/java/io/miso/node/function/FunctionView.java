@@ -219,6 +219,11 @@ public final class FunctionView {
     return holdingSites(key.object(), key.name());
   }
 
+  /** Returns the neighbouring sites that may have replicas of any part of an object. */
+  public List<NeighbourSite> holdingSites(ObjectKey object) {
+    return holdingSites(object, "");
+  }
+
   /** Returns the marks of the nodes whose removal cannot be disputed by another side of a partition. */
   public List<GoneNode> certainMarks() {
     return marks().stream()

@@ -82,7 +82,7 @@ final class MessageRoutes {
     String function = channel.function();
     return view.interestedPeers(function).stream().anyMatch(this::isRelayed)
         || (!view.sites().isEmpty()
-            && view.holdingSites(asObject(channel), "").stream()
+            && view.holdingSites(asObject(channel)).stream()
                 .anyMatch(site -> IntStream.range(0, ObjectKey.DATABASES)
                     .anyMatch(
                         index -> site.grant().mayRead(ObjectKey.database(function, index), ""))));
