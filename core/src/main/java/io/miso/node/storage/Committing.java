@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * call would take two commits. The next commit therefore waits until as many callers are back, but no longer than the last commit took or half of the interval.
  */
 public final class Committing implements Core<Consumer<Committing>>, Storage.Committer {
-  /** In mode {@code async}, the maximum number of commits per interval. */
+  /** In mode {@code async}, the average number of commits per interval is at most this. As many may follow each other at once, so that a sync need not wait. */
   private static final int COMMITS_IN_AN_INTERVAL = 5;
 
   /** Long enough to reach the commit for the next shipment to near peers. */
@@ -43,6 +43,9 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
   private final long gapMs;
   private long begunMs;
 
+  /** When the commits with changes would have ended, if each had taken one gap. At most one interval ahead. */
+  private long budgetSpentUntilMs;
+
   /** Until when the next commit waits for the callers of the last one. */
   private long patientUntilMicros = Long.MIN_VALUE;
 
@@ -64,6 +67,7 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
     this.runner = runner;
     this.gapMs = storage.isStrict() ? 0 : interval.toMillis() / COMMITS_IN_AN_INTERVAL;
     this.begunMs = clock.steadyMillis() - gapMs;
+    this.budgetSpentUntilMs = begunMs;
     storage.committedBy(this);
   }
 
@@ -97,19 +101,19 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
 
   @Override
   public void now() {
-    runner.tell(own -> own.commitNow(gapMs));
+    runner.tell(own -> own.commitFrom(own.budgetAvailableMs()));
   }
 
   @Override
   public void shortly() {
-    runner.tell(own ->
-        own.commitNow(Math.max(gapMs, Math.min(MAX_SHARING_GAP_MS, interval.toMillis() / 2))));
+    long sharingGapMs = Math.max(gapMs, Math.min(MAX_SHARING_GAP_MS, interval.toMillis() / 2));
+    runner.tell(own -> own.commitFrom(own.begunMs + sharingGapMs));
   }
 
   @Override
   public void every(Duration shorter) {
     if (shorter.toMillis() < gapMs) {
-      runner.tell(own -> own.commitNow(shorter.toMillis()));
+      runner.tell(own -> own.commitFrom(own.begunMs + shorter.toMillis()));
     }
   }
 
@@ -136,13 +140,21 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
     runner.tell(own -> task.run());
   }
 
-  private void commitNow(long minGapMs) {
-    long waitMs = begunMs + minGapMs - clock.steadyMillis();
+  private long budgetAvailableMs() {
+    return budgetSpentUntilMs - (COMMITS_IN_AN_INTERVAL - 1) * gapMs;
+  }
+
+  private void spendBudget() {
+    long spentMs = Math.max(budgetSpentUntilMs, begunMs) + gapMs;
+    budgetSpentUntilMs = Math.min(spentMs, begunMs + COMMITS_IN_AN_INTERVAL * gapMs);
+  }
+
+  private void commitFrom(long earliestMs) {
+    long waitMs = earliestMs - clock.steadyMillis();
     if (failing) {
       return;
     }
-    // The gap limits writes to the disk. Without changes, a commit only releases those who wait for
-    // it.
+    // The wait limits writes to the disk. A commit without changes only releases its waiters.
     if (waitMs > 0 && storage.hasChanges()) {
       commitAfter(waitMs);
     } else if (!waitsForMore()) {
@@ -197,6 +209,9 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
   private void write() {
     timer.cancel(false);
     begunMs = clock.steadyMillis();
+    if (storage.hasChanges()) {
+      spendBudget();
+    }
     long begunMicros = clock.steadyMicros();
     patientUntilMicros = Long.MIN_VALUE;
     impatientCommits = Math.max(0, impatientCommits - 1);

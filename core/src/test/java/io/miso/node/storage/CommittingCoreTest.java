@@ -61,28 +61,34 @@ final class CommittingCoreTest {
   }
 
   @Test
-  void waiter_isReleasedWithoutTheGap_unlessAReplicaHasChanged() throws IOException {
+  void fiveCommitsWithChangesFollowEachOther_andThenOnePerGap() throws IOException {
     NodeOnStorage node =
         new NodeOnStorage(new Storage(new MemoryDisk().mount(), false, TestNodes.id(7), nowMs));
     List<Runnable> told = new ArrayList<>();
-    List<String> released = new ArrayList<>();
     var unused = SimulatedRunner.start(
         (delayMs, action) -> told.add(action),
         () -> 1,
         Committing.of(node.storage, Duration.ofMillis(50), clock));
+    runAll(told);
+    List<Long> releasedMs = new ArrayList<>();
+    long startMs = nowMs;
 
-    for (String change : List.of("", "", "counter")) {
-      if (!change.isEmpty()) {
-        node.add(NodeOnStorage.counter(change), 1);
-      }
-      node.storage.whenSaved(() -> released.add(change));
-      while (!told.isEmpty()) {
-        told.remove(0).run();
+    for (int write = 0; write < 8; write++) {
+      node.add(NodeOnStorage.counter("counter"), 1);
+      node.storage.whenSaved(() -> releasedMs.add(nowMs - startMs));
+      runAll(told);
+      if (releasedMs.size() == write) {
+        nowMs += delays.get(delays.size() - 1);
+        due.run();
+        runAll(told);
       }
     }
+    node.storage.whenSaved(() -> releasedMs.add(nowMs - startMs));
+    runAll(told);
 
-    assertThat(released).containsExactly("", "");
-    assertThat(delays).endsWith(10L);
+    assertThat(releasedMs)
+        .as("the last commit has no changes")
+        .containsExactly(0L, 0L, 0L, 0L, 0L, 10L, 20L, 30L, 30L);
   }
 
   @Test
