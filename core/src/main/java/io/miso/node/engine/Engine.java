@@ -554,7 +554,7 @@ public final class Engine {
   }
 
   /**
-   * Like {@link #flush(ObjectKey, CrdtKey, Runnable)}, for all types under a name.
+   * Reads the states of all types under a name, and hands replication the pending changes of other names that a peer must get first.
    *
    * @param flushed receives the name's states in memory at the time of the flush, which are then on disk
    */

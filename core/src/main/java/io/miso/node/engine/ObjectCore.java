@@ -623,11 +623,13 @@ final class ObjectCore implements CrdtHandle.Owner {
     }
   }
 
-  /** Sends the pending changes under a name. Returns the states to which they lead. */
+  /** Returns the states under a name, and sends the pending changes of other names that they may not overtake. */
   Map<CrdtKey, Published> flushName(String name) {
     List<Replica> ofName =
         replicas.ofName(name).stream().map(Replica.class::cast).toList();
-    UnsentChanges.send(shard(), ofName);
+    if (unsent != null && unsent.hasOtherNames(name)) {
+      UnsentChanges.send(shard(), ofName);
+    }
     Map<CrdtKey, Published> states = new HashMap<>();
     for (Replica replica : ofName) {
       replica.share();

@@ -139,6 +139,11 @@ final class UnsentChanges implements Debouncer.Waiter {
     }
   }
 
+  /** Returns true if changes under another name wait, and are not held back. */
+  boolean hasOtherNames(String name) {
+    return deltas.stream().anyMatch(delta -> !delta.replica.key().name().equals(name));
+  }
+
   @Override
   public void shipIn(Shipment shipment) {
     if (timer == null) {

@@ -218,6 +218,26 @@ final class SendOrderCoreTest {
     assertThat(reported).extracting(Published::version).containsExactly(versionAtFlush);
   }
 
+  @Test
+  void flushOfAName_sendsNothingEarly_ifNoOtherNameHasChanged() throws IOException {
+    TestEngine node = TestEngine.withDisk("");
+    node.increment(FIRST);
+    List<Published> reported = new ArrayList<>();
+
+    node.engine.flushName(OBJECT, FIRST.name(), states -> reported.addAll(states.values()));
+    assertThat(reported).isEmpty();
+    node.commit();
+
+    assertThat(sent(node)).isEmpty();
+    assertThat(reported)
+        .extracting(Published::version)
+        .containsExactly(node.replica(FIRST).published().version());
+
+    node.time.passes(200);
+    node.commit();
+    assertThat(sent(node)).containsExactly(List.of(FIRST));
+  }
+
   private static TestEngine withInterval(CrdtKey key, long ms) {
     TestEngine node = new TestEngine("");
     node.objects.setInterval(key, Duration.ofMillis(ms));
