@@ -48,11 +48,6 @@ public final class Series {
     return median() / baseline.median();
   }
 
-  /** The median of the rounds' own ratios, which a change of the machine's mood moves less: targets are compared with it. */
-  public double toByRound(Series baseline) {
-    return over(baseline).median();
-  }
-
   /** The rounds' own ratios. */
   public Series over(Series baseline) {
     double[] ratios = new double[figures.length];

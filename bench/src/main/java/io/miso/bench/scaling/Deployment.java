@@ -4,7 +4,6 @@ import io.miso.bench.comparison.LocalNodes;
 import io.miso.bench.comparison.Wait;
 import io.miso.bench.report.Report;
 import io.miso.bench.session.Outstanding;
-import io.miso.bench.unary.CounterClient;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.node.MisoNode;
 import io.miso.sdk.PNCounter;

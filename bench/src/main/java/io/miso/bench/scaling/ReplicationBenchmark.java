@@ -9,7 +9,6 @@ import io.miso.bench.report.Report;
 import io.miso.bench.report.Table;
 import io.miso.bench.report.Turns;
 import io.miso.bench.scaling.Deployment.Load;
-import io.miso.bench.unary.CounterClient;
 import io.miso.node.MisoNode;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;

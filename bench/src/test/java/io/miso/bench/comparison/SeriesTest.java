@@ -18,7 +18,7 @@ class SeriesTest {
     Series contender = series(100, 10, 100, 10);
     Series baseline = series(50, 5, 50, 5);
 
-    assertThat(contender.toByRound(baseline)).isEqualTo(2);
+    assertThat(contender.over(baseline).median()).isEqualTo(2);
     assertThat(contender.to(series(50, 50, 50, 5))).isEqualTo(1.1);
   }
 

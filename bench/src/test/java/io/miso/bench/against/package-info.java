@@ -1,4 +1,0 @@
-@NullMarked
-package io.miso.bench.against;
-
-import org.jspecify.annotations.NullMarked;

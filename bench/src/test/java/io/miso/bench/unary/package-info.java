@@ -1,4 +1,0 @@
-@NullMarked
-package io.miso.bench.unary;
-
-import org.jspecify.annotations.NullMarked;
