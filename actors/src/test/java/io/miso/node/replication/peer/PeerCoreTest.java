@@ -217,6 +217,18 @@ final class PeerCoreTest {
   }
 
   @Test
+  void betweenTwoStreams_anEncryptedPeerIsNotShownAsUnencrypted() {
+    attach(0).encrypted = true;
+
+    endInFavourOfAnother(1_000);
+
+    assertThat(peer.status(1_000).getReachability()).isEqualTo(Reachability.REACHABLE);
+    assertThat(peer.status(1_000).getEncrypted()).isTrue();
+    attach(1_001);
+    assertThat(peer.status(1_001).getEncrypted()).isFalse();
+  }
+
+  @Test
   void syncGoesOn_whereAnotherStreamTakesThePlaceOfTheOne() throws Exception {
     attach(0);
     node.replicas.put(COUNTER, counted(5));

@@ -25,6 +25,7 @@ final class StreamInUse {
   private boolean awaitsNext;
   private long nextUntilMs;
   private boolean wasOpen;
+  private boolean wasEncrypted;
   private boolean isStopped;
 
   StreamInUse(Liveness liveness, PeerTraffic traffic, Pacing pacing, boolean compresses) {
@@ -54,6 +55,7 @@ final class StreamInUse {
 
   /** Notes that the stream ended. Returns true if a replacement is expected. */
   boolean ended(long nowMs) {
+    wasEncrypted = isEncrypted();
     awaitsNext = saidGoodbye(DUPLICATE_STREAM);
     isStopped |= saidGoodbye(SHUTTING_DOWN);
     nextUntilMs = nowMs + Liveness.BETWEEN_STREAMS.toMillis();
@@ -127,8 +129,9 @@ final class StreamInUse {
     return isStopped;
   }
 
+  /** Between two streams, the result is that of the earlier one. */
   boolean isEncrypted() {
-    return link != null && link.isEncrypted();
+    return link != null ? link.isEncrypted() : awaitsNext && wasEncrypted;
   }
 
   Reachability reachability(long nowMs) {

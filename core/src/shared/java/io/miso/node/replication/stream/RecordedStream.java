@@ -8,6 +8,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class RecordedStream implements PeerStream {
   public final List<PeerFrame> sent = new CopyOnWriteArrayList<>();
   public volatile boolean closed;
+  public volatile boolean encrypted;
 
   @Override
   public void send(PeerFrame frame) {
@@ -17,6 +18,11 @@ public final class RecordedStream implements PeerStream {
   @Override
   public void close() {
     closed = true;
+  }
+
+  @Override
+  public boolean isEncrypted() {
+    return encrypted;
   }
 
   @Override
