@@ -1,5 +1,6 @@
 package io.miso.redis.admin;
 
+import java.util.LinkedHashMap;
 import io.miso.redis.command.Command;
 import io.miso.redis.command.CommandTable;
 import java.util.Comparator;
@@ -16,8 +17,9 @@ final class CommandReference {
       <!-- Generated from the command table. CommandReferenceTest says how to regenerate this file. -->
 
       The [Redis port](redis.md) has these commands. Any other command fails with `ERR unknown command`. Arguments and replies are those of Valkey 8, except for the
-      [known differences](redis-compatibility.md). The last column says what happens if other nodes write at the same time, or during a network partition.
-      Commands that have subcommands also have `HELP`.
+      [known differences](redis-compatibility.md). Commands that have subcommands also have `HELP`.
+
+      Each text in italics says what the commands below it do if other nodes write at the same time, or during a network partition.
       """;
 
   /** The groups with their headings, in the order of the page. */
@@ -47,15 +49,21 @@ final class CommandReference {
         .collect(Collectors.groupingBy(command -> heading(command.group())));
     StringBuilder page = new StringBuilder(INTRODUCTION);
     for (Map.Entry<String, String> group : GROUPS) {
-      page.append("\n## ")
-          .append(group.getValue())
-          .append("\n\n| Command | Summary | With several writers |\n|---|---|---|\n");
-      for (Command command : byGroup.getOrDefault(group.getValue(), List.of())) {
-        page.append("| `%s` | %s | %s |\n"
-            .formatted(name(command), cell(command.summary()), cell(command.merge())));
-      }
+      page.append("\n## ").append(group.getValue()).append("\n\n");
+      appendByMergeRule(page, byGroup.getOrDefault(group.getValue(), List.of()));
     }
     return page.toString();
+  }
+
+  private static void appendByMergeRule(StringBuilder page, List<Command> commands) {
+    Map<String, List<Command>> byRule = commands.stream()
+        .collect(Collectors.groupingBy(Command::merge, LinkedHashMap::new, Collectors.toList()));
+    byRule.forEach((rule, ofRule) -> {
+      page.append("- *%s*\n".formatted(escape(rule)));
+      for (Command command : ofRule) {
+        page.append("  - `%s`: %s\n".formatted(name(command), escape(command.summary())));
+      }
+    });
   }
 
   private static String heading(String group) {
@@ -71,7 +79,7 @@ final class CommandReference {
     return command.name().replace('|', ' ').toUpperCase(Locale.ROOT);
   }
 
-  private static String cell(String text) {
-    return text.replaceAll("[|*<]", "\\\\$0");
+  private static String escape(String text) {
+    return text.replaceAll("[*<]", "\\\\$0");
   }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Prints the figures of {@link FleetCost} for docs/scaling.md, and checks how they grow. */
+/** Prints the figures of {@link FleetCost}, and checks how they grow. */
 @Tag("long")
 @ExtendWith(QuietLog.class)
 final class FleetCostSimTest {
