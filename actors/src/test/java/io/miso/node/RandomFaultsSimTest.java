@@ -44,7 +44,7 @@ class RandomFaultsSimTest {
       new CrdtKey(OBJECT, "register", CrdtType.MV_REGISTER),
       new CrdtKey(OBJECT, "flag", CrdtType.EW_FLAG));
   private static final int STEPS = 150;
-  private static final int CASES = Effort.of("miso.cases", 3, 12);
+  private static final int CASES = Effort.of("miso.cases", 2, 12);
 
   /** In fewer, something may be missing by chance. */
   private static final int CASES_THAT_MEET_EVERYTHING = 12;

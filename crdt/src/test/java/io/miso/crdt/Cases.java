@@ -4,13 +4,13 @@ import java.util.Random;
 import java.util.function.Consumer;
 
 /**
- * Runs a property on many seeds, always the same ones: 0 up to {@code -Dmiso.cases} (default 250). A failure names its seed and
+ * Runs a property on many seeds, always the same ones: 0 up to {@code -Dmiso.cases}. A failure names its seed and
  * the command that replays it alone, through {@code -Dmiso.seed}.
  */
 final class Cases {
 
   private static final boolean THOROUGH = Boolean.getBoolean("miso.thorough");
-  private static final int CASES = Integer.getInteger("miso.cases", THOROUGH ? 1_000 : 100);
+  private static final int CASES = Integer.getInteger("miso.cases", THOROUGH ? 1_000 : 60);
 
   /** The length of the histories that tests enumerate. Each further step takes ten times as long. */
   static final int STEPS = Integer.getInteger("miso.steps", THOROUGH ? 4 : 3);

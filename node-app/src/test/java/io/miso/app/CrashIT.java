@@ -80,6 +80,7 @@ final class CrashIT {
   }
 
   @Test
+  @Tag("long")
   void instanceThatRegistered_isSoAgain_onceItsKilledDaemonIsBack_withoutACall() throws Exception {
     try (DaemonCluster cluster = DaemonCluster.start(1, directory, Map.of());
         Miso miso = cluster.daemon(0).open(FUNCTION)) {

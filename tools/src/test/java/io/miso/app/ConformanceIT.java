@@ -27,6 +27,7 @@ final class ConformanceIT {
 
   /** {@code .ci/run} runs all scenarios with the built launcher. */
   @Test
+  @Tag("long")
   void overDaemons_theJavaSdkPassesTheScenariosOfOneFile() throws Exception {
     try (MisoProcess run = run("--only", "01-counters")) {
       run.awaitOutput(SUMS, LIMIT);

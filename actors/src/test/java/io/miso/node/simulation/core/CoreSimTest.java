@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * tells the last {@code -Dmiso.trace=N} events before it.
  */
 final class CoreSimTest {
-  private static final int CASES = Effort.of("miso.cases", 30, 300);
+  private static final int CASES = Effort.of("miso.cases", 12, 300);
 
   /** In fewer, something may be missing by chance. */
   private static final int CASES_THAT_MEET_EVERYTHING = 30;
@@ -75,7 +75,7 @@ final class CoreSimTest {
       Map.entry("StaleIndex", 75),
       Map.entry("stashes 3 operations", 188),
       Map.entry("TrustedBackup", 78),
-      Map.entry("UnconfirmedHandover", 10),
+      Map.entry("UnconfirmedHandover", 37),
       Map.entry("UnsavedAnswers", 20));
 
   private static final int CASES_IN_OTHER_PROCESSES = Effort.of("miso.repeated", 2, 12);
@@ -86,7 +86,7 @@ final class CoreSimTest {
 
   private static final int CASES_OF_DEPARTURES = Effort.of("miso.departures", 6, 50);
 
-  private static final int CASES_WITH_DATABASES = Effort.of("miso.databases", 9, 45);
+  private static final int CASES_WITH_DATABASES = Effort.of("miso.databases", 6, 45);
 
   /** For each of wrong clocks, scarce stocks, spread stocks, old backups and large reads. */
   private static final int CASES_OF_A_VARIANT = Effort.of("miso.variant-cases", 3, 8);

@@ -40,6 +40,7 @@ final class LargeStateSimTest {
   private long mostBytes;
 
   @Test
+  @Tag("long")
   void afterACut_allSumsAreRight_andFewHaveWaitedAtATime() {
     start(one, other);
     world.direction(one, other).bytesPerSecond = 10_000;

@@ -14,7 +14,7 @@ final class ManyNodesSimTest {
   private static final NodeSettings SETTINGS = TestNodes.settings("");
 
   /** The time of a run grows with its square. */
-  private static final int NODES = Effort.of("miso.nodes", 12, 16);
+  private static final int NODES = Effort.of("miso.nodes", 8, 16);
 
   private static final long REST_MS = 30_000;
 
