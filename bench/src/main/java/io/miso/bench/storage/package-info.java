@@ -1,4 +1,4 @@
-/** What storage costs in throughput and in bytes written; run by {@code bench/storage}, {@code bench/durable} and {@code bench/wear}. */
+/** The bytes that storage writes; run by {@code bench/wear}. */
 @NullMarked
 package io.miso.bench.storage;
 

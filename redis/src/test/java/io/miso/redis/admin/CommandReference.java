@@ -1,9 +1,9 @@
 package io.miso.redis.admin;
 
-import java.util.LinkedHashMap;
 import io.miso.redis.command.Command;
 import io.miso.redis.command.CommandTable;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
