@@ -17,16 +17,11 @@ final class CounterClient implements AutoCloseable {
 
   private static final StatefulObjectBaseInformation OBJECT =
       StatefulObjectBaseInformation.newBuilder().setCrdtName(COUNTER).build();
-  private static final ServerlessFunctionBaseInformation FUNCTION =
-      ServerlessFunctionBaseInformation.newBuilder()
-          .setServerlessFunctionName("bench")
-          .build();
 
-  /** The request that is measured. */
+  /** The request that is measured, without its function. */
   private static final CounterAddOrSubtractValueRequest ADD_ONE =
       CounterAddOrSubtractValueRequest.newBuilder()
           .setStatefulObjectBase(OBJECT)
-          .setFunctionBase(FUNCTION)
           .setReplicaId("bench-1")
           .setValue(1)
           .build();
@@ -44,12 +39,10 @@ final class CounterClient implements AutoCloseable {
 
   /** Adds 1 to a function's counter. */
   CompletionStage<CounterResponse> addAsync(String function) {
-    return addAsync(ADD_ONE.toBuilder()
-        .setFunctionBase(FUNCTION.toBuilder().setServerlessFunctionName(function))
-        .build());
-  }
-
-  private CompletionStage<CounterResponse> addAsync(CounterAddOrSubtractValueRequest request) {
+    CounterAddOrSubtractValueRequest request = ADD_ONE.toBuilder()
+        .setFunctionBase(
+            ServerlessFunctionBaseInformation.newBuilder().setServerlessFunctionName(function))
+        .build();
     CompletableFuture<CounterResponse> answer = new CompletableFuture<>();
     calls.add(request, new StreamObserver<>() {
       @Override
