@@ -216,7 +216,7 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
 
   @Override
   public final long endMs() {
-    return deadlines().isEmpty() ? Deadlines.NEVER : expiration().endMs();
+    return deadlines().areEndless() ? Deadlines.NEVER : expiration().endMs();
   }
 
   @Override
@@ -318,7 +318,9 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
   }
 
   private S absorb(CausalCrdt<S, T> small) {
-    T joined = store.join(context, small.store, small.context, Changes.IGNORED);
+    T joined = small.hasOnlyMetadata()
+        ? store
+        : store.join(context, small.store, small.context, Changes.IGNORED);
     CausalContext seen = context.join(small.context);
     Deadlines both = deadlines.join(small.deadlines);
     WriteTimes last = times.join(small.times);
@@ -342,7 +344,11 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
 
   @Override
   public final boolean isEmpty() {
-    return store.breadth() == 0 && context.isEmpty() && deadlines.isEmpty();
+    return hasOnlyMetadata() && deadlines.isEmpty();
+  }
+
+  private boolean hasOnlyMetadata() {
+    return store.breadth() == 0 && context.isEmpty();
   }
 
   @Override

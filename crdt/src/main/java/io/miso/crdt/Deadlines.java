@@ -115,6 +115,11 @@ public final class Deadlines {
     return lifetimes.isEmpty();
   }
 
+  /** Returns true if no lifetime ends. */
+  boolean areEndless() {
+    return firstMs == NEVER;
+  }
+
   /** Returns true if a lifetime has the replica as a member. */
   public boolean hasMember(ReplicaId replica) {
     return lifetimeOf(replica) != null;
@@ -145,7 +150,10 @@ public final class Deadlines {
   /** Returns the lifetime that determines a member's deadline, or null if the replica is no member. */
   @Nullable
   Lifetime lifetimeOf(ReplicaId replica) {
-    return latest(each -> each.hasMember(replica));
+    if (lifetimes.size() == 1) {
+      return lifetimes.get(0).hasMember(replica) ? lifetimes.get(0) : null;
+    }
+    return isEmpty() ? null : latest(each -> each.hasMember(replica));
   }
 
   Set<ReplicaId> members() {

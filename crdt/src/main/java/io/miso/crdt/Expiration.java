@@ -98,6 +98,11 @@ record Expiration<S extends CausalCrdt<S, T>, T extends Store<T>>(S state) {
       Lifetime open = state.deadlines().latest(Lifetime::isOpen);
       return open == null ? Deadlines.NEVER : state.deadlines().deadlineOf(open);
     }
-    return state.writers().stream().mapToLong(this::deadlineOf).max().orElse(Deadlines.NEVER);
+    Set<ReplicaId> writers = state.writers();
+    long lastMs = writers.isEmpty() ? Deadlines.NEVER : Long.MIN_VALUE;
+    for (ReplicaId writer : writers) {
+      lastMs = Math.max(lastMs, deadlineOf(writer));
+    }
+    return lastMs;
   }
 }
