@@ -12,8 +12,11 @@ import java.util.concurrent.atomic.AtomicInteger;
  * when that changes. Only {@link #add} is thread-safe.
  */
 final class Compactor {
-  /** About the time in which a change is saved and sent. */
-  private static final Duration DELAY = Duration.ofMillis(100);
+  /** The time between passes. Each replica that stays expanded across a young collection lengthens its pause. */
+  private static final Duration DELAY = Duration.ofMillis(10);
+
+  /** A pass ends after this many unsaved replicas in a row, because those behind them have usually changed even later. */
+  private static final int MAX_UNSAVED_IN_A_ROW = 32;
 
   private static final int SLICE = 500;
 
@@ -44,16 +47,19 @@ final class Compactor {
   private void slice(int left) {
     int visits = Math.min(left, SLICE);
     int finished = 0;
-    for (int i = 0; i < visits; i++) {
+    int unsavedInARow = 0;
+    for (int i = 0; i < visits && unsavedInARow < MAX_UNSAVED_IN_A_ROW; i++) {
       Replica replica = queue.remove();
       if (tryCompact(replica)) {
         finished++;
+        unsavedInARow = 0;
       } else {
         queue.add(replica);
+        unsavedInARow++;
       }
     }
     boolean isAnyWaiting = waiting.addAndGet(-finished) > 0;
-    if (left > visits) {
+    if (left > visits && unsavedInARow < MAX_UNSAVED_IN_A_ROW) {
       shard.actor.tell(() -> slice(left - visits));
     } else if (isAnyWaiting) {
       schedule();

@@ -14,6 +14,7 @@ import io.miso.node.engine.table.HeapEstimate;
 import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.engine.table.LocalChange;
 import io.miso.node.engine.table.ObjectReplicas;
+import io.miso.node.engine.table.RecordViews;
 import io.miso.node.engine.table.SavedCrdt;
 import io.miso.node.engine.table.StoredName;
 import io.miso.node.engine.table.StoredReplicas.Digest;
@@ -82,6 +83,11 @@ final class ObjectCore implements CrdtHandle.Owner {
   @Override
   public Durability durability() {
     return scope().durability();
+  }
+
+  @Override
+  public RecordViews views() {
+    return shard().views;
   }
 
   @Override

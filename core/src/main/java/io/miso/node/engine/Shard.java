@@ -3,6 +3,7 @@ package io.miso.node.engine;
 import io.miso.node.engine.replica.ReplicaUpdater;
 import io.miso.node.engine.table.ChangeNumbers;
 import io.miso.node.engine.table.CrdtTable;
+import io.miso.node.engine.table.RecordViews;
 import io.miso.node.engine.types.NameFields;
 import io.miso.node.function.FunctionUse;
 import io.miso.node.function.FunctionUses;
@@ -83,6 +84,7 @@ final class Shard {
   final Balancer balancer = new Balancer(this);
   final DroppedReplicas dropped = new DroppedReplicas(this);
   final AbsentNames absent = new AbsentNames();
+  final RecordViews views = new RecordViews();
   final LastDecoded lastDecoded = new LastDecoded();
   final Databases databases = new Databases(this);
   final SessionIndex sessions;

@@ -88,7 +88,7 @@ final class DirtyReplicas {
   }
 
   private static boolean needsEntryBefore(CrdtHandle replica, long position) {
-    return replica.checkpointState().neededEntry() < position;
+    return replica.neededEntry() < position;
   }
 
   /** Reorders the next replicas. Checkpoints of one object share the update of its count, and are neighbours in the store. */

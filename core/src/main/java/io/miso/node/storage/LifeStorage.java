@@ -32,6 +32,9 @@ final class LifeStorage implements Durability {
   /** Reported by {@link #unsaved} to delay writes while the journal is too long. */
   private static final int BACKPRESSURE = Integer.MAX_VALUE / 2;
 
+  /** A commit with this many replicas starts early, so that they become records again before the garbage collector copies them. */
+  private static final int FULL_COMMIT = 1_000;
+
   /** The replicas that change or leave in one commit. */
   private static final class Queued implements QueuedChange.Commit {
     private final List<QueuedChange> changed = new ArrayList<>();
@@ -113,12 +116,18 @@ final class LifeStorage implements Durability {
 
   @Override
   public void changed(QueuedChange change) {
+    boolean isFull;
     synchronized (queueLock) {
       change.assignTo(queued);
       queued.changed.add(change);
       queuedChanges = queued.changed.size();
+      isFull = queued.changed.size() == FULL_COMMIT;
     }
-    storage.commitSoon();
+    if (isFull) {
+      storage.commitNow(false);
+    } else {
+      storage.commitSoon();
+    }
   }
 
   @Override

@@ -445,7 +445,7 @@ public final class Storage implements AutoCloseable {
   }
 
   /** @param endsWaiting true to notify the committer again, because it may be waiting for more callers */
-  private void commitNow(boolean endsWaiting) {
+  void commitNow(boolean endsWaiting) {
     if (asked.getAndSet(NOW) != NOW || endsWaiting) {
       tellCommitter(Committer::now);
     }

@@ -138,10 +138,42 @@ final class RecordCoreTest {
     assertThat(replica.checkpointState())
         .matches(CheckpointState::isDirty)
         .returns(number, CheckpointState::neededEntry);
+    assertThat(replica.neededEntry()).isEqualTo(number);
 
     node.increment(COUNTER);
     assertThat(replica.isSaved()).isFalse();
     assertThat(((PNCounter) replica.durable().state()).value()).isEqualTo(1);
+  }
+
+  @Test
+  void savedReplicas_becomeRecords_behindManyThatStorageHolds() throws IOException {
+    TestEngine node = TestEngine.withDisk("");
+    for (int i = 0; i < 200; i++) {
+      node.increment(counter("pinned" + i));
+      node.replica(counter("pinned" + i)).pinCheckpointState();
+    }
+    node.increment(COUNTER);
+    node.commit();
+
+    node.time.passes(1_000);
+
+    assertThat(node.replica(COUNTER).isRecord()).isTrue();
+    assertThat(node.replica(counter("pinned0")).isRecord()).isFalse();
+  }
+
+  @Test
+  void alternatingReadsOfRecords_seeEachOnesLatestState() {
+    TestEngine node = new TestEngine("");
+    CrdtKey other = counter("other");
+    for (int round = 1; round <= 3; round++) {
+      node.increment(COUNTER);
+      node.join(other, 10L * round);
+      node.time.passes(1_000);
+
+      assertThat(node.replica(COUNTER).isRecord()).isTrue();
+      assertThat(node.value(other)).isEqualTo(10L * round);
+      assertThat(node.value(COUNTER)).isEqualTo(round);
+    }
   }
 
   @Test

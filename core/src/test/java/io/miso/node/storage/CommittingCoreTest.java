@@ -2,7 +2,12 @@ package io.miso.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miso.crdt.CrdtType;
+import io.miso.crdt.PNCounter;
+import io.miso.crdt.ReplicaId;
 import io.miso.node.TestNodes;
+import io.miso.node.engine.replica.Published;
+import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.runtime.SimulatedRunner;
 import java.io.IOException;
@@ -117,6 +122,34 @@ final class CommittingCoreTest {
     due.run();
     runAll(told);
     assertThat(released).containsExactly("first", "second");
+  }
+
+  @Test
+  void commitWithAThousandReplicas_doesNotWaitForItsTimer() throws IOException {
+    Storage storage = new Storage(new MemoryDisk().mount(), false, TestNodes.id(7), nowMs);
+    List<Runnable> told = new ArrayList<>();
+    var unused = SimulatedRunner.start(
+        (delayMs, action) -> told.add(action),
+        () -> 1,
+        Committing.of(storage, Duration.ofMillis(100), clock));
+    runAll(told);
+
+    for (int i = 1; i < 1_000; i++) {
+      changeCounter(storage, "counter" + i);
+    }
+    runAll(told);
+    assertThat(storage.hasChanges()).isTrue();
+
+    changeCounter(storage, "last");
+    runAll(told);
+    assertThat(storage.hasChanges()).isFalse();
+  }
+
+  private static void changeCounter(Storage storage, String name) {
+    Published empty = Published.empty(CrdtType.PNCOUNTER, true);
+    PNCounter one = PNCounter.empty().add(new ReplicaId(0, 7, 1), 1).state();
+    new CrdtHandle(NodeOnStorage.counter(name), storage.node().durability(), empty)
+        .publish(new Published(one, true, 1, 0, null, 0), one);
   }
 
   private static void runAll(List<Runnable> told) {

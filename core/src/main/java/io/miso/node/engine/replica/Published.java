@@ -213,6 +213,11 @@ public final class Published implements Encodable {
     return this == other || (record != null && other != null && record == other.record);
   }
 
+  /** Returns true if {@link #ofRecord} has created this instance from the given array. */
+  public boolean isViewOf(byte[] bytes) {
+    return record == bytes;
+  }
+
   private static VarHandle stateHandle() {
     try {
       return MethodHandles.lookup().findVarHandle(Published.class, "state", Object.class);

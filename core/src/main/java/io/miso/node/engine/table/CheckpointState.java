@@ -91,6 +91,11 @@ public sealed class CheckpointState permits Unsaved {
     repairEpoch = (flags & REPAIRED) == 0 ? 0 : in.readRawVarint32();
   }
 
+  /** Reads only the {@link #neededEntry} from the result of {@link #writeTo}. */
+  static long readNeededEntry(CodedInputStream in, long number) throws IOException {
+    return (in.readRawByte() & DIRTY) == 0 ? 0 : number - in.readSInt64();
+  }
+
   /**
    * Notes that the replica was read from its checkpoint. Call this before the replica changes.
    *

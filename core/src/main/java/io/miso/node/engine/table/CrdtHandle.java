@@ -35,11 +35,14 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
 
     Durability durability();
 
+    RecordViews views();
+
     /** Reports that a replica is expanded, and may be ready to be {@linkplain CrdtHandle#compact compacted} soon. */
     default void expanded(CrdtHandle replica) {}
   }
 
-  private record Detached(ObjectKey key, Durability durability) implements Owner {}
+  private record Detached(ObjectKey key, Durability durability, RecordViews views)
+      implements Owner {}
 
   private final Owner owner;
   private final int hash;
@@ -52,7 +55,7 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
 
   /** @param saved the state on disk, or {@link Published#empty} */
   public CrdtHandle(CrdtKey key, Durability durability, Published saved) {
-    this(new Detached(key.object(), durability), key, saved);
+    this(new Detached(key.object(), durability, new RecordViews()), key, saved);
   }
 
   protected CrdtHandle(Owner owner, CrdtKey key, Published saved) {
@@ -123,7 +126,8 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
 
   private synchronized ExpandedReplica expand() {
     if (form instanceof byte[] record) {
-      form = ReplicaRecord.expand(record, owner.key(), durability().keeps());
+      form = ReplicaRecord.expand(
+          record, owner.views().of(record), owner.key(), durability().keeps());
       owner.expanded(this);
     }
     return (ExpandedReplica) form;
@@ -149,12 +153,12 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
     return this == other;
   }
 
-  /** Returns the latest state, which a crash may undo. Each call on a record returns a new instance. */
+  /** Returns the latest state, which a crash may undo. Two calls on a record may return different instances. */
   public final Published published() {
     Object now = form;
     return now instanceof ExpandedReplica expanded
         ? expanded.published
-        : ReplicaRecord.published((byte[]) now);
+        : owner.views().of((byte[]) now);
   }
 
   /** Returns the latest state on disk, the only one that peers may see. */
@@ -162,7 +166,7 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
     Object now = form;
     return now instanceof ExpandedReplica expanded
         ? expanded.durable()
-        : ReplicaRecord.published((byte[]) now);
+        : owner.views().of((byte[]) now);
   }
 
   /** Returns the number of the commit with the last change or the expiry of the {@link #durable} state. */
@@ -279,8 +283,16 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
   public final CheckpointState checkpointState() {
     Object now = form;
     return now instanceof byte[] record
-        ? ReplicaRecord.unsaved(record, ReplicaRecord.published(record))
+        ? ReplicaRecord.unsaved(record, owner.views().of(record))
         : requireNonNull(((ExpandedReplica) now).unsaved);
+  }
+
+  /** Returns {@link CheckpointState#neededEntry} without copying the state. */
+  public final long neededEntry() {
+    Object now = form;
+    return now instanceof byte[] record
+        ? ReplicaRecord.neededEntry(record)
+        : requireNonNull(((ExpandedReplica) now).unsaved).neededEntry();
   }
 
   /** Returns the state for a caller that changes it. The replica stays expanded until {@link #unpinCheckpointState}. */

@@ -60,8 +60,9 @@ final class ReplicaRecord {
     }
   }
 
-  static ExpandedReplica expand(byte[] record, ObjectKey object, boolean isStored) {
-    Published latest = published(record);
+  /** @param latest a view of the record */
+  static ExpandedReplica expand(
+      byte[] record, Published latest, ObjectKey object, boolean isStored) {
     Unsaved unsaved = isStored ? unsaved(record, latest) : null;
     ExpandedReplica replica = new ExpandedReplica(key(record, object), unsaved, latest);
     replica.number = number(record);
@@ -114,6 +115,16 @@ final class ReplicaRecord {
       Unsaved unsaved = new Unsaved(latest);
       unsaved.read(in, in.readRawVarint64(), latest.version());
       return unsaved;
+    } catch (IOException e) {
+      throw unreadable(e);
+    }
+  }
+
+  /** The record must be of a node with storage. */
+  static long neededEntry(byte[] record) {
+    try {
+      CodedInputStream in = afterName(record);
+      return CheckpointState.readNeededEntry(in, in.readRawVarint64());
     } catch (IOException e) {
       throw unreadable(e);
     }

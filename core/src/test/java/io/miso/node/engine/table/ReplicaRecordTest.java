@@ -27,7 +27,8 @@ final class ReplicaRecordTest {
       ExpandedReplica replica = replica(new Random(seed));
 
       byte[] record = ReplicaRecord.of(replica, new RecordBuffer(0));
-      ExpandedReplica expanded = ReplicaRecord.expand(record, OBJECT, replica.unsaved != null);
+      ExpandedReplica expanded = ReplicaRecord.expand(
+          record, ReplicaRecord.published(record), OBJECT, replica.unsaved != null);
 
       assertThat(fields(expanded)).as("seed %d", seed).isEqualTo(fields(replica));
       assertThat(ReplicaRecord.hasName(record, replica.key.name())).isTrue();
