@@ -8,7 +8,7 @@
 # MaxTenuringThreshold: an object that survives two young collections is state, and copying it again only lengthens pauses.
 # The inlining, trap and loop limits: the optimizing compiler would otherwise take half of a small machine for minutes.
 # A trap limit of 0 would also turn off intrinsics, such as the allocation of lambdas.
-node_flags=(-XX:+ExitOnOutOfMemoryError -XX:MaxNewSize=16m -XX:MarkSweepDeadRatio=1 -XX:MaxTenuringThreshold=1
+node_flags=(-XX:+ExitOnOutOfMemoryError -XX:MaxNewSize=32m -XX:MarkSweepDeadRatio=1 -XX:MaxTenuringThreshold=1
   -XX:MaxInlineLevel=12 -XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:PerMethodTrapLimit=1 -XX:LoopOptsCount=5)
 
 warn() {
@@ -118,6 +118,10 @@ choose_flags() {
     node)
       export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-1}
       flags+=("${node_flags[@]}" -XX:MetaspaceSize=128m)
+      # Below a heap of 160 MB, the usual young generation would take more than a fifth.
+      case "${MISO_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" in
+        *-Xmx[0-9][0-9][mM]* | *-Xmx1[0-5][0-9][mM]*) flags+=(-XX:MaxNewSize=16m) ;;
+      esac
       if grep -qs '\[madvise\]' /sys/kernel/mm/transparent_hugepage/enabled; then flags+=(-XX:+UseTransparentHugePages); fi
       if [ "$java_release" -ge 22 ] && getconf GNU_LIBC_VERSION >/dev/null 2>&1; then flags+=(-XX:TrimNativeHeapInterval=2000); fi
       ;;

@@ -109,6 +109,15 @@ final class LauncherTest {
   }
 
   @Test
+  void smallHeap_getsASmallerYoungGeneration() throws Exception {
+    environment.put("MISO_JAVA_OPTS", "-Xmx128m");
+    assertThat(run("node").output())
+        .containsSubsequence("-XX:MaxNewSize=32m", "-XX:MaxNewSize=16m", "-Xmx128m");
+    environment.put("MISO_JAVA_OPTS", "-Xmx1024m");
+    assertThat(run("node").output()).doesNotContain("-XX:MaxNewSize=16m");
+  }
+
+  @Test
   void archiveOfClasses_isUsedByANode_unlessTheUserHasOne() throws Exception {
     assertThat(run("node").output()).doesNotContain("SharedArchiveFile");
     Path archive = Files.writeString(root.resolve("node-app/target/classes-25.jsa"), "classes");
