@@ -43,11 +43,6 @@ public final class Series {
     return Arrays.stream(figures).max().orElse(0);
   }
 
-  /** The ratio of medians. */
-  public double to(Series baseline) {
-    return median() / baseline.median();
-  }
-
   /** The rounds' own ratios. */
   public Series over(Series baseline) {
     double[] ratios = new double[figures.length];

@@ -19,7 +19,6 @@ class SeriesTest {
     Series baseline = series(50, 5, 50, 5);
 
     assertThat(contender.over(baseline).median()).isEqualTo(2);
-    assertThat(contender.to(series(50, 50, 50, 5))).isEqualTo(1.1);
   }
 
   private static Series series(double... figures) {
