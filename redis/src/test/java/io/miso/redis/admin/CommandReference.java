@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Generates the manual's command reference from the table. */
@@ -19,7 +20,7 @@ final class CommandReference {
       The [Redis port](redis.md) has these commands. Any other command fails with `ERR unknown command`. Arguments and replies are those of Valkey 8, except for the
       [known differences](redis-compatibility.md). Commands that have subcommands also have `HELP`.
 
-      Each text in italics says what the commands below it do if other nodes write at the same time, or during a network partition.
+      A text in italics says what commands do if other nodes write at the same time, or during a network partition. `COMMAND DOCS` returns a summary of each command.
       """;
 
   /** The groups with their headings, in the order of the page. */
@@ -40,6 +41,9 @@ final class CommandReference {
       Map.entry("connection", "Connections"),
       Map.entry("server", "Server"));
 
+  private static final Pattern SPECIFIC_TO_MISO =
+      Pattern.compile("MISO|because|evicted|peers|node|function's|Sets a flag");
+
   private CommandReference() {}
 
   static String of(CommandTable table) {
@@ -59,11 +63,23 @@ final class CommandReference {
     Map<String, List<Command>> byRule = commands.stream()
         .collect(Collectors.groupingBy(Command::merge, LinkedHashMap::new, Collectors.toList()));
     byRule.forEach((rule, ofRule) -> {
-      page.append("- *%s*\n".formatted(escape(rule)));
+      String names = ofRule.stream()
+          .filter(command -> !needsSummary(command))
+          .map(command -> "`" + name(command) + "`")
+          .collect(Collectors.joining(", "));
+      page.append("- %s*%s*\n".formatted(names.isEmpty() ? "" : names + ": ", escape(rule)));
       for (Command command : ofRule) {
-        page.append("  - `%s`: %s\n".formatted(name(command), escape(command.summary())));
+        if (needsSummary(command)) {
+          page.append("  - `%s`: %s\n".formatted(name(command), escape(command.summary())));
+        }
       }
     });
+  }
+
+  /** Returns true if Valkey's documentation may not describe what the command does here. */
+  private static boolean needsSummary(Command command) {
+    return command.group().equals("server")
+        || SPECIFIC_TO_MISO.matcher(command.summary()).find();
   }
 
   private static String heading(String group) {
