@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Writes results into a folder. Each figure appears once: headline targets in the summary of {@code benchmarks.md}, other targets in the
- * experiment's section of that page, and tables and plots in {@code benchmarks/NAME.md}.
+ * Writes results into a folder. Headline targets go to the summary of {@code benchmarks.md}. The other targets, the tables and the plots
+ * go to {@code benchmarks/NAME.md}, below the experiment's method.
  */
 final class Documents {
   /** The experiments that have headlines, in the order of the summary. */
@@ -24,23 +24,31 @@ final class Documents {
       "million",
       "million-cut");
 
-  private final Path page;
+  private final Path summaryPage;
   private final Path folder;
 
   Documents(Path out) throws IOException {
-    this.page = out.resolve("benchmarks.md");
+    this.summaryPage = out.resolve("benchmarks.md");
     this.folder = Files.createDirectories(out.resolve("benchmarks"));
   }
 
-  /** Stores the results of an experiment, and returns the path of the updated page. */
+  /** Stores the results of an experiment, and returns the path of its page. */
   Path write(String name, Results results, Map<String, Plot> plots) throws IOException {
     results.write(folder.resolve(name + ".json"));
-    writeDetails(name, results, plots);
-    String text = Files.exists(page) ? Files.readString(page) : "# Benchmarks\n";
-    if (SUMMARIZED.contains(name)) {
-      text = Page.renewed(text, "summary", summary());
+    for (Map.Entry<String, Plot> plot : plots.entrySet()) {
+      plot.getValue().draw(folder.resolve(plot.getKey()));
     }
-    return Files.writeString(page, Page.renewed(text, name, section(name, results)));
+    if (SUMMARIZED.contains(name)) {
+      update(summaryPage, "summary", summary());
+    }
+    Path page = folder.resolve(name + ".md");
+    update(page, name, details(name, results, plots));
+    return page;
+  }
+
+  private static void update(Path page, String part, String content) throws IOException {
+    String text = Files.exists(page) ? Files.readString(page) : "# Benchmarks\n";
+    Files.writeString(page, Page.renewed(text, part, content));
   }
 
   static String targetTable(List<Target> targets) {
@@ -49,27 +57,21 @@ final class Documents {
     return table.markdown();
   }
 
-  private void writeDetails(String name, Results results, Map<String, Plot> plots)
-      throws IOException {
+  private static String details(String name, Results results, Map<String, Plot> plots) {
     List<String> parts = new ArrayList<>();
-    parts.add("# Results of `" + name + "`");
-    parts.add(results.provenance());
-    parts.add(
-        "[Benchmarks](../benchmarks.md) has the method and the targets. [%1$s.json](%1$s.json) has the settings and the samples."
-            .formatted(name));
-    results.tables().forEach(table -> parts.add(table.markdown()));
-    for (Map.Entry<String, Plot> plot : plots.entrySet()) {
-      plot.getValue().draw(folder.resolve(plot.getKey()));
-      parts.add("![%s](%s.svg)".formatted(plot.getValue().title(), plot.getKey()));
-    }
-    Files.writeString(folder.resolve(name + ".md"), String.join("\n\n", parts) + "\n");
-  }
-
-  private static String section(String name, Results results) {
-    String link = "%s [Full results](benchmarks/%s.md).".formatted(results.provenance(), name);
+    parts.add("%1$s [%2$s.json](%2$s.json) has the settings and the samples."
+        .formatted(results.provenance(), name));
     List<Target> targets =
         results.targets().stream().filter(each -> each.headline() == null).toList();
-    return targets.isEmpty() ? link : targetTable(targets) + "\n\n" + link;
+    if (targets.size() < results.targets().size()) {
+      parts.add("The [summary](../benchmarks.md#summary) has the main results.");
+    }
+    if (!targets.isEmpty()) {
+      parts.add(targetTable(targets));
+    }
+    results.tables().forEach(table -> parts.add(table.markdown()));
+    plots.forEach((file, plot) -> parts.add("![%s](%s.svg)".formatted(plot.title(), file)));
+    return String.join("\n\n", parts);
   }
 
   private String summary() throws IOException {

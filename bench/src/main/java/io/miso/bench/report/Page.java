@@ -1,10 +1,10 @@
 package io.miso.bench.report;
 
-/** The page of benchmarks: each experiment owns what stands between two comments with its name, and authors own the rest. */
+/** A page with generated parts. Each part lies between two comments with its name, and authors write the rest. */
 final class Page {
   private Page() {}
 
-  /** The page with another part of one experiment, which is added where there is none. Lines end as those of the page do. */
+  /** Returns the page with a part replaced, or appended if it is missing. The part gets the page's line endings. */
   static String renewed(String page, String experiment, String part) {
     String begin = "<!-- measured: " + experiment + " -->";
     String end = "<!-- end: " + experiment + " -->";
@@ -17,7 +17,7 @@ final class Page {
     int to = page.indexOf(end, from);
     if (to < 0) {
       throw new IllegalArgumentException(
-          "benchmarks.md has '" + begin + "' but no '" + end + "' after it; restore the marker");
+          "the page has '" + begin + "' but no '" + end + "' after it; restore the marker");
     }
     return page.substring(0, from) + marked + page.substring(to + end.length());
   }

@@ -5,7 +5,7 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.Protocol.Command;
 
-/** Generates the requests of one caller. {@code docs/benchmarks.md} describes the workloads. */
+/** Generates the requests of one caller. {@code docs/benchmarks/writers.md} describes the workloads. */
 final class Traffic {
   static final int KEYS_PER_CART = 20;
 

@@ -27,7 +27,7 @@ final class ReportTest {
 
     assertThat(report.write()).isFalse();
 
-    assertThat(out.resolve("benchmarks.md"))
+    assertThat(out.resolve("benchmarks/x.md"))
         .content()
         .contains(
             "`run x` at commit abc", "| a \\| b | 0.75 (0.5 to 1) | at least 0.8 | **missed** |");
@@ -56,11 +56,12 @@ final class ReportTest {
         .containsSubsequence(
             "| objects | too many objects | refused | at least 0.3 | **missed** |",
             "| pipelined | 31 / 10 ops/s | 3.1 | at least 3 | met |",
-            "<!-- end: summary -->",
-            "| minor | 7 | at most 8 | met |")
-        .containsOnlyOnce("pipelined")
-        .doesNotContain("a cell");
-    assertThat(out.resolve("benchmarks/redis-port.md")).content().contains("| a cell |");
+            "<!-- end: summary -->")
+        .doesNotContain("minor", "a cell");
+    assertThat(out.resolve("benchmarks/redis-port.md"))
+        .content()
+        .containsSubsequence("| minor | 7 | at most 8 | met |", "| a cell |")
+        .doesNotContain("pipelined");
   }
 
   @Test
