@@ -253,7 +253,6 @@ public final class AllReduceBenchmark {
                     .formatted(nodes, addedMs, store),
                 turns.ratio(store, Store.INCRBY, Job::totalMs),
                 target(store, addedMs));
-            report.headline(turns.medians(store, Store.INCRBY, Job::totalMs) + " ms");
           }
         }
         if (s3Rounds > 0) {

@@ -78,8 +78,7 @@ public final class EverydayBenchmark {
             what,
             warmedUp(SUBJECT, setup, workload, subject),
             warmedUp(BASELINE, setup, workload, baseline),
-            target.getValue(),
-            Setup.DEFAULT.contains(setup));
+            target.getValue());
       } catch (Client.Refused e) {
         report.progress("refused: " + e.getMessage());
         report.refused(what, target.getValue(), String.valueOf(e.getMessage()));
@@ -101,8 +100,7 @@ public final class EverydayBenchmark {
     return contender;
   }
 
-  private void compare(
-      String what, Contender subject, Contender baseline, double target, boolean isInSummary)
+  private void compare(String what, Contender subject, Contender baseline, double target)
       throws Exception {
     Turns<String, Result> turns = new Turns<String, Result>()
         .add(SUBJECT, () -> subject.runTurn(turnLength))
@@ -113,9 +111,6 @@ public final class EverydayBenchmark {
     report.progress(
         "ratio " + Table.text(ratio) + "; the values of " + checked + " keys are right");
     report.atLeast(what, ratio, target);
-    if (isInSummary) {
-      report.headline(turns.medians(SUBJECT, BASELINE, Result::perSecond) + " ops/s");
-    }
     details.row(
         what,
         report.samples(what + "; MISO, ops/s", turns.of(SUBJECT, Result::perSecond)),

@@ -108,7 +108,6 @@ public final class MillionBenchmark {
         }
         report.atMost(
             "peak resident memory while a network partition heals, MB", Series.of(resident), 400);
-        report.headline(scale());
         JvmMemory.Resident atLast = jvm.resident();
         report
             .table("resident memory of the first daemon, MB", "heap", "outside the heap")
@@ -139,7 +138,6 @@ public final class MillionBenchmark {
           "peak resident memory with many counters, MB",
           Series.of(Math.max(resident, done("first reads", daemon))),
           450);
-      report.headline(scale());
     }
   }
 
@@ -148,10 +146,6 @@ public final class MillionBenchmark {
         report.samples("Redis full resynchronisation, s", RedisResync.seconds(counters));
     report.table("Redis full resynchronisation, s").row(seconds);
     return seconds;
-  }
-
-  private String scale() {
-    return Table.text(counters) + " counters, " + (heap > 0 ? heap + " MiB" : "default") + " heap";
   }
 
   /** Both are bytes by class. */
@@ -186,7 +180,6 @@ public final class MillionBenchmark {
     }
     report.atMost(
         "restart with many counters, until a client is connected, s", Series.of(full[0]), 5);
-    report.headline(scale());
     report
         .table("later restarts, s", "start with an empty directory, s")
         .row(
@@ -265,7 +258,6 @@ public final class MillionBenchmark {
     double seconds = Wait.millisSince(began) / 1e3;
     report.atMost(
         what + " / Redis full resynchronisation", Series.of(seconds / redis.median()), limit);
-    report.headline(Table.text(seconds) + " / " + Table.text(redis.median()) + " s; " + scale());
   }
 
   private void requireAll(

@@ -75,7 +75,6 @@ public final class RedisPortBenchmark {
         name + ": Redis port / Redis",
         turns.ratio(MISO, REDIS, Double::doubleValue),
         load.target());
-    report.headline(turns.medians(MISO, REDIS, Double::doubleValue) + " ops/s");
   }
 
   private double requestsPerSecond(int port, String command, Load load)

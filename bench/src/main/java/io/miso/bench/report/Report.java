@@ -108,18 +108,12 @@ public final class Report {
 
   /** Adds a target that the experiment has evaluated itself. */
   public void target(String what, Series reached, String target, boolean met) {
-    targets.add(new Target(what, Table.text(samples(what, reached)), target, met, null));
+    targets.add(new Target(what, Table.text(samples(what, reached)), target, met));
   }
 
-  /** Adds a missed target, as a headline, for a workload that the node refused. */
+  /** Adds a missed target for a workload that the node refused. */
   public void refused(String what, double least, String reason) {
-    targets.add(new Target(what, "refused", "at least " + Table.text(least), false, reason));
-  }
-
-  /** Moves the last target to the summary, which shows these absolute figures beside it. */
-  public void headline(String figures) {
-    Target last = targets.remove(targets.size() - 1);
-    targets.add(new Target(last.what(), last.reached(), last.target(), last.met(), figures));
+    targets.add(new Target(what, "refused: " + reason, "at least " + Table.text(least), false));
   }
 
   /** Prints and stores the results, and returns whether all targets are met. */
@@ -139,7 +133,7 @@ public final class Report {
     System.out.println("\n" + results.provenance());
     tables.forEach(table -> System.out.println("\n" + table.markdown()));
     if (!targets.isEmpty()) {
-      System.out.println("\n" + Documents.targetTable(targets));
+      System.out.println("\n" + targetTable());
     }
     Path page = new Documents(Path.of(variable("OUT"))).write(variable("NAME"), results, plots);
     System.out.println("\nThe results are in " + page);
@@ -150,6 +144,12 @@ public final class Report {
           missed, targets.size(), TARGET_MISSED);
     }
     return missed == 0;
+  }
+
+  private String targetTable() {
+    Table table = new Table("measurement", "result", "target", "status");
+    targets.forEach(each -> table.row(each.what(), each.reached(), each.target(), each.status()));
+    return table.markdown();
   }
 
   private String variable(String name) {

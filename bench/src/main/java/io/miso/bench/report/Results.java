@@ -2,13 +2,11 @@ package io.miso.bench.report;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
-import com.google.gson.JsonParseException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** The results of one run of an experiment, as stored in {@code benchmarks/NAME.json}. */
 record Results(
@@ -24,33 +22,11 @@ record Results(
 
   private static final Gson JSON = new GsonBuilder().disableHtmlEscaping().create();
 
-  /**
-   * A measurement and the value that it should reach.
-   *
-   * @param headline the absolute figures that the summary shows beside the result, which may be empty; null if the summary omits this target
-   */
-  record Target(
-      String what,
-      String reached,
-      String target,
-      boolean met,
-      @Nullable String headline) {
+  /** A measurement and the value that it should reach. */
+  record Target(String what, String reached, String target, boolean met) {
 
     String status() {
       return met ? "met" : "**missed**";
-    }
-  }
-
-  static Results read(Path file) throws IOException {
-    try {
-      Results results = JSON.fromJson(Files.readString(file), Results.class);
-      if (results == null) {
-        throw new JsonParseException("the file is empty");
-      }
-      return results;
-    } catch (JsonParseException e) {
-      throw new IOException(
-          "cannot read %s: %s. Restore or delete the file.".formatted(file, e.getMessage()), e);
     }
   }
 

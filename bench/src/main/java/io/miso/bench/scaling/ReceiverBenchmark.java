@@ -92,7 +92,6 @@ public final class ReceiverBenchmark {
           "a node's CPU time per received change, many keys: 10 nodes / 3 nodes",
           turns.ratio(10, 3, Turn::cpuMicros),
           1.3);
-      report.headline(turns.medians(10, 3, Turn::cpuMicros) + " µs");
     });
   }
 

@@ -179,7 +179,6 @@ public final class ReplicationBenchmark {
         "time until 5 nodes converge, 200 ms interval, p99, ms",
         Series.of(all.quantile(0.99)),
         230);
-    report.headline("");
     report
         .table(
             "convergence, ms", "samples with a GC pause, of 100", "maximum without a GC pause, ms")
@@ -221,7 +220,6 @@ public final class ReplicationBenchmark {
             .formatted(size),
         turns.ratio(many, few, Load::perSecond),
         0.7);
-    report.headline(turns.medians(many, few, Load::perSecond) + " requests/s");
   }
 
   private static Map<String, ToDoubleFunction<Load>> columns() {

@@ -144,7 +144,6 @@ public final class WritersBenchmark {
     }
     report.atLeast(
         label(pair, "throughput"), pair.ratio(Run::warmPerSecond).orElseThrow(), workload.target);
-    report.headline(pair.both(Run::warmPerSecond) + " requests/s");
     if (workload == Workload.SESSIONS) {
       report.atLeast(
           label(pair, "throughput after a start"),
@@ -170,7 +169,6 @@ public final class WritersBenchmark {
     }
     if (workload == Workload.SESSIONS) {
       report.atMost(label(pair, "p99"), pair.ratio(p99).orElseThrow(), 5);
-      report.headline(pair.both(p99) + " ms");
       report.atMost(label(pair, "p99 after a start"), pair.ratio(Run::coldP99Ms).orElseThrow(), 50);
       pair.ratio(Run::diskBytes)
           .ifPresent(ratio -> report.atMost(label(pair, "disk bytes"), ratio, 4));

@@ -29,39 +29,29 @@ final class ReportTest {
 
     assertThat(out.resolve("benchmarks/x.md"))
         .content()
-        .contains(
-            "`run x` at commit abc", "| a \\| b | 0.75 (0.5 to 1) | at least 0.8 | **missed** |");
+        .contains("`run x` at commit abc", "| a \\| b | 0.75 (0.5 to 1) |");
     JsonObject json = JsonParser.parseString(Files.readString(out.resolve("benchmarks/x.json")))
         .getAsJsonObject();
     assertThat(json.keySet()).contains("machine", "jdk", "commit", "settings");
+    assertThat(json.get("targets").toString()).contains("at least 0.8", "\"met\":false");
     assertThat(json.get("samples")).hasToString("{\"a | b\":[0.5,0.75,1.0]}");
   }
 
   @Test
-  void summary_keepsTheHeadlinesOfOtherExperiments_andShowsEachFigureOnce(@TempDir Path out)
-      throws Exception {
-    Report port = report("redis-port", out);
-    port.atLeast("pipelined", Series.of(3.1), 3);
-    port.headline("31 / 10 ops/s");
-    port.atMost("minor", Series.of(7), 8);
-    port.table("detail").row("a cell");
-    assertThat(port.write()).isTrue();
-    Report everyday = report("everyday", out);
-    everyday.refused("objects", 0.3, "too many objects");
+  void page_hasEveryResult_butNoTargets(@TempDir Path out) throws Exception {
+    Report report = report("x", out);
+    report.atLeast("pipelined", Series.of(3.1), 3);
+    report.table("detail").row("a cell");
+    assertThat(report.write()).isTrue();
+    report.refused("objects", 0.3, "too many objects");
 
-    assertThat(everyday.write()).isFalse();
+    assertThat(report.write()).isFalse();
 
-    assertThat(out.resolve("benchmarks.md"))
+    assertThat(out.resolve("benchmarks/x.md"))
         .content()
         .containsSubsequence(
-            "| objects | too many objects | refused | at least 0.3 | **missed** |",
-            "| pipelined | 31 / 10 ops/s | 3.1 | at least 3 | met |",
-            "<!-- end: summary -->")
-        .doesNotContain("minor", "a cell");
-    assertThat(out.resolve("benchmarks/redis-port.md"))
-        .content()
-        .containsSubsequence("| minor | 7 | at most 8 | met |", "| a cell |")
-        .doesNotContain("pipelined");
+            "| pipelined | 3.1 |", "| objects | refused: too many objects |", "| a cell |")
+        .doesNotContain("at least", "missed");
   }
 
   @Test
