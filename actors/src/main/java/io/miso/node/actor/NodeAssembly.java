@@ -20,6 +20,7 @@ import io.miso.node.identity.NodeId;
 import io.miso.node.membership.FirstRound;
 import io.miso.node.membership.PeerFinder;
 import io.miso.node.primary.Primaries;
+import io.miso.node.recovery.aside.SetAside;
 import io.miso.node.replication.broadcast.Broadcasts;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
 import io.miso.node.replication.peer.PeerReplication;
@@ -68,7 +69,8 @@ public record NodeAssembly(
     FirstRound firstRound,
     LimitCounts limits,
     HeapRoom heap,
-    PeerEvents events) {
+    PeerEvents events,
+    SetAside setAside) {
 
   /**
    * Creates the components of a node, with or without storage.
@@ -112,7 +114,8 @@ public record NodeAssembly(
         new FirstRound(),
         limits,
         heap,
-        new PeerEvents());
+        new PeerEvents(),
+        new SetAside(settings.exportDirectory(), agreed));
   }
 
   /**
@@ -155,7 +158,8 @@ public record NodeAssembly(
         new FirstRound(),
         limits,
         heap,
-        events);
+        events,
+        setAside);
   }
 
   EngineScope engineScope(Replication replication, EngineScope.Observer observer) {

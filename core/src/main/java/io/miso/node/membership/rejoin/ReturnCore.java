@@ -5,6 +5,7 @@ import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.recovery.aside.ExportFile;
 import io.miso.node.runtime.Core;
 import io.miso.node.runtime.Runner;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.miso.node.membership.rejoin;
+package io.miso.node.recovery.aside;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

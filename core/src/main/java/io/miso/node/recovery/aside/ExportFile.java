@@ -1,4 +1,4 @@
-package io.miso.node.membership.rejoin;
+package io.miso.node.recovery.aside;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
