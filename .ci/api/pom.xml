@@ -77,8 +77,6 @@
               <exclude>io.miso.node.storage.Storage$*</exclude>
               <exclude>io.miso.node.storage.Turns</exclude>
               <exclude>io.miso.node.storage.Turns$*</exclude>
-              <!-- Crdt is sealed, so no program implements it. -->
-              <exclude>io.miso.crdt.Crdt#entryCount()</exclude>
               <!-- What is behind the interfaces that functions use. -->
               <exclude>io.miso.sdk.binding</exclude>
               <exclude>io.miso.sdk.remote</exclude>
