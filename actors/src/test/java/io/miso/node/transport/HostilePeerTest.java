@@ -8,8 +8,7 @@ import io.miso.crdt.Value;
 import io.miso.grpc.node.v1.LimitStatus;
 import io.miso.grpc.replication.v1.Batch;
 import io.miso.grpc.replication.v1.CrdtAddress;
-import io.miso.grpc.replication.v1.CrdtState;
-import io.miso.grpc.replication.v1.CrdtUpdate;
+import io.miso.grpc.replication.v1.EncodedStates;
 import io.miso.grpc.replication.v1.FetchRequest;
 import io.miso.grpc.replication.v1.Goodbye;
 import io.miso.grpc.replication.v1.Heartbeat;
@@ -125,7 +124,7 @@ final class HostilePeerTest {
   void malformedState() throws Exception {
     Batch batch = Batch.newBuilder()
         .setSequence(1)
-        .addUpdates(CrdtUpdate.newBuilder().setState(CrdtState.getDefaultInstance()))
+        .addEncoded(EncodedStates.newBuilder().setCount(1))
         .build();
     try (RawPeer peer = new RawPeer(node)) {
       peer.say(hello(102)).hear();

@@ -20,7 +20,7 @@ public final class Handshake {
   /** The version on an uplink, which a release without sites would take for a stream between peers. */
   static final int UPLINK_PROTOCOL_VERSION = 2;
 
-  /** Release 0.3.0 announces all of these, and withholds features from a peer that does not. This node requires them. */
+  /** Release 0.4.0 announces all of these, and expects them of a peer. This node requires them too. */
   public static final Hello CAPABILITIES = Hello.newBuilder()
       .setGivesRights(true)
       .setKnowsExpiry(true)
@@ -33,6 +33,7 @@ public final class Handshake {
       .setReadsBroadcasts(true)
       .setSpreadsRights(true)
       .setRelays(true)
+      .setHasPositions(true)
       .build();
 
   private static final int MAX_NAME_LENGTH = NodeSettings.LONGEST_NODE_NAME;
@@ -77,7 +78,6 @@ public final class Handshake {
   public PeerFrame hello(Seed own, long stream) {
     return PeerFrame.newBuilder()
         .setHello(CAPABILITIES.toBuilder()
-            .setHasPositions(true)
             .setHasRedisPort(settings.redis().port().isPresent())
             .setProtocolVersion(PROTOCOL_VERSION)
             .setCluster(settings.clusterName())
@@ -204,7 +204,7 @@ public final class Handshake {
       return new Verdict.Rejected(
           Goodbye.Reason.PROTOCOL_VERSION,
           who(hello),
-          "it runs a release older than 0.3.0; upgrade every node to 0.3.0 before any node to a later release");
+          "it runs a release older than 0.4.0; upgrade every node to 0.4.0 before any node to a later release");
     }
     return identify(hello);
   }
@@ -238,7 +238,6 @@ public final class Handshake {
             new Seed(hello.getHost(), hello.getPort()),
             hello.getMaxFrameBytes(),
             hello.getDurable(),
-            hello.getHasPositions(),
             hello.getHasRedisPort(),
             null),
         hello.getStream(),

@@ -74,8 +74,7 @@ record UplinkHandshake(Handshake handshake, NodeSettings.Site site) {
       });
       SiteGrant asked = hello.getUplink().getGrant();
       Prefixes wanted = Prefixes.checked(asked.getReadableList(), asked.getReadableKeysList());
-      Grant grant =
-          theirs.map(SitePermit::grant).orElse(Grant.ALL).within(asMeantBy(hello, wanted));
+      Grant grant = theirs.map(SitePermit::grant).orElse(Grant.ALL).within(wanted);
       return new SiteLink(false, name, grant, UplinkTerms.of(hello.getUplink()));
     });
   }
@@ -95,18 +94,9 @@ record UplinkHandshake(Handshake handshake, NodeSettings.Site site) {
           own.map(SitePermit::parent).equals(Optional.of(permit.site())),
           "its certificate is for " + SiteNames.describe(permit.site())
               + ", which this node's certificate does not name as its parent"));
-      Grant offered = Grant.of(hello.getUplink().getGrant());
-      Grant grant = new Grant(
-              offered.functions(),
-              asMeantBy(hello, offered.readable()),
-              asMeantBy(hello, offered.writable()))
-          .within(asMeantBy(hello, site.prefixes()));
+      Grant grant = Grant.of(hello.getUplink().getGrant()).within(site.prefixes());
       return new SiteLink(true, hello.getSite(), grant, site.terms());
     });
-  }
-
-  private static Prefixes asMeantBy(Hello other, Prefixes prefixes) {
-    return other.getUplink().getSeparatesDatabases() ? prefixes : prefixes.literal();
   }
 
   private Verdict judge(PeerFrame first, Function<Hello, SiteLink> rules) {

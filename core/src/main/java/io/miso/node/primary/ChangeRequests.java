@@ -206,7 +206,7 @@ final class ChangeRequests {
     List<String> unheard = core.nodesWithout(link -> link.isHeard, present);
     require(
         unheard.isEmpty(),
-        "these nodes are unreachable or run an earlier release: " + String.join(", ", unheard)
+        "these nodes are unreachable: " + String.join(", ", unheard)
             + ". If they are down, use --force");
   }
 

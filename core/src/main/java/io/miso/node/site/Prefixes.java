@@ -188,11 +188,6 @@ public record Prefixes(List<String> list) {
         || (covers(DB1, id) && minimal.contains(DB1));
   }
 
-  /** Returns the ids that release 0.3 means by these prefixes: it lacks the exception in {@link #covers}. */
-  public Prefixes literal() {
-    return list.contains(DB1) ? union(new Prefixes(DB10_AND_UP)) : this;
-  }
-
   public boolean isAll() {
     return matches("");
   }

@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads the short forms that storage format 2 and the peers of release 0.3.0 have for counters, and for states with one writer. Nothing writes them any more.
+ * Reads the short forms that storage format 2 has for counters, and for states with one writer. Nothing writes them any more.
  *
  * <pre>
  * counter:  per direction: count, (replica, total, removed, write time)*

@@ -23,7 +23,6 @@ import io.miso.crdt.Value;
 import io.miso.grpc.replication.v1.CausalState;
 import io.miso.grpc.replication.v1.CrdtState;
 import io.miso.grpc.replication.v1.FlagState;
-import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.Replica;
 import io.miso.grpc.replication.v1.Runs;
 import io.miso.grpc.replication.v1.Writes;
@@ -140,7 +139,7 @@ class StateCodecTest {
   }
 
   @Test
-  void deepestMapWithTheDeepestValue_isReadFromAFrame() throws Exception {
+  void deepestMapWithTheDeepestValue_isReadFromItsBytes() throws Exception {
     Value deepest = Value.of(1);
     for (int level = 0; level < Value.MAX_DEPTH; level++) {
       deepest = Value.array(List.of(deepest));
@@ -150,10 +149,8 @@ class StateCodecTest {
     for (int level = 0; level < ORMap.MAX_DEPTH; level++) {
       state = ORMap.of(Map.of(new Field(deepest, state.type()), state), state.context());
     }
-    PeerFrame.Builder frame = PeerFrame.newBuilder();
-    frame.getBatchBuilder().addUpdatesBuilder().setState(StateCodec.encode(state));
-    PeerFrame read = PeerFrame.parseFrom(frame.build().toByteArray());
-    assertThat(StateCodec.decode(read.getBatch().getUpdates(0).getState())).isEqualTo(state);
+    CrdtState read = CrdtState.parseFrom(StateCodec.encode(state).toByteArray());
+    assertThat(StateCodec.decode(read)).isEqualTo(state);
   }
 
   @Test

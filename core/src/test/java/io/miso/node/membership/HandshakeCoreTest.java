@@ -62,10 +62,10 @@ final class HandshakeCoreTest {
         .isInstanceOf(Verdict.Accepted.class);
   }
 
-  /** The arguments are the numbers of the fields that release 0.3.0 sets and reads. */
+  /** The arguments are the numbers of the fields that release 0.4.0 sets and reads. */
   @ParameterizedTest
-  @ValueSource(ints = {12, 13, 14, 15, 16, 17, 20, 21, 22, 23, 26})
-  void capabilityOfRelease03_isAnnouncedAndRequired(int number) {
+  @ValueSource(ints = {12, 13, 14, 15, 16, 17, 20, 21, 22, 23, 26, 27})
+  void capabilityOfRelease04_isAnnouncedAndRequired(int number) {
     FieldDescriptor capability = Hello.getDescriptor().findFieldByNumber(number);
     PeerFrame.Builder hello = one.hello(new Seed("10.0.0.1", 5001), 1).toBuilder();
     assertThat(hello.getHello().getField(capability)).isEqualTo(true);
@@ -75,32 +75,19 @@ final class HandshakeCoreTest {
     assertThat(other.judge(hello.build()))
         .isInstanceOfSatisfying(Verdict.Rejected.class, rejected -> {
           assertThat(rejected.reason()).isEqualTo(Goodbye.Reason.PROTOCOL_VERSION);
-          assertThat(rejected.detail()).contains("older than 0.3.0", "upgrade");
+          assertThat(rejected.detail()).contains("older than 0.4.0", "upgrade");
         });
   }
 
   @Test
-  void positions_areAnnounced_butRelease03IsAcceptedWithoutThem() {
-    PeerFrame.Builder hello = one.hello(new Seed("10.0.0.1", 5001), 1).toBuilder();
-    assertThat(hello.getHello().getHasPositions()).isTrue();
-
-    hello.getHelloBuilder().clearHasPositions();
-
-    assertThat(other.judge(hello.build())).isInstanceOf(Verdict.Accepted.class);
-  }
-
-  @Test
-  void prefixDb1_ofAChildOfRelease03_includesDb10_unlessItsCertificateHasOnlyDb1() {
+  void prefixDb1_excludesDb10_andTheHelloSaysSoForRelease04() {
     NodeSettings shop = TestNodes.settings("site { name = shop, prefixes = [db1] }");
     PeerFrame current = new UplinkHandshake(new Handshake(OTHER, 1, 2, shop), shop.site())
         .request(new Seed("10.0.0.1", 5001), true);
-    PeerFrame.Builder old = current.toBuilder();
-    old.getHelloBuilder().getUplinkBuilder().clearSeparatesDatabases();
     Prefixes db1 = Prefixes.of("db1");
 
     assertThat(granted(current, Prefixes.ALL)).isEqualTo(db1);
-    assertThat(granted(old.build(), Prefixes.ALL).list()).contains("db1", "db10", "db15");
-    assertThat(granted(old.build(), db1)).isEqualTo(db1);
+    assertThat(current.getHello().getUplink().getSeparatesDatabases()).isTrue();
   }
 
   private Prefixes granted(PeerFrame hello, Prefixes certified) {

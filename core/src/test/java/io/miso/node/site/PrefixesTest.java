@@ -65,7 +65,6 @@ final class PrefixesTest {
     assertThat(databases).allMatch(Prefixes.of("db")::matches);
     assertThat(new Prefixes(databases).list()).hasSameElementsAs(databases);
     assertThat(new Prefixes(databases).matches("db1:events")).isTrue();
-    assertThat(databases).filteredOn(Prefixes.of("db1").literal()::matches).hasSize(7);
   }
 
   @Test

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The bytes are those that release 0.3.0 stores and sends. */
+/** The bytes are those that release 0.3.0 stores. */
 final class FormatTwoStatesTest {
   private static final ReplicaId WRITER = new ReplicaId(1, 2, 3);
   private static final String WRITER_BYTES = "01" + "0100000000000000" + "0200000000000000" + "03";

@@ -90,7 +90,7 @@ final class FullPeerCoreTest {
 
     assertThat(node.acknowledgeAll()).singleElement().satisfies(update -> {
       assertThat(Batches.key(update)).isEqualTo(key(1));
-      assertThat(update.getFull()).isTrue();
+      assertThat(update.isFull()).isTrue();
     });
     assertThat(node.granted()).isEqualTo(4);
     assertThat(peer.status(node.nowMs).getWithheld()).isZero();
@@ -169,7 +169,7 @@ final class FullPeerCoreTest {
 
     Batch batch = Batch.newBuilder()
         .setSequence(7)
-        .addUpdates(Batches.update(key(0), counted(1), true))
+        .addAllEncoded(Batches.encoded(key(0), counted(1), true))
         .build();
     BatchRefusal.Builder refusal = BatchRefusal.newBuilder().addLacking(KeyHash.of(key(0)));
     peer.joined(batch, Set.of(), refusal.build(), 0);

@@ -90,7 +90,7 @@ final class LogReplicationCoreTest {
     node.connect();
 
     assertThat(node.acknowledgeAll())
-        .extracting(update -> update.getAddress().getName() + (update.getFull() ? " full" : ""))
+        .extracting(update -> update.address().getName() + (update.isFull() ? " full" : ""))
         .containsExactlyInAnyOrder("n0 full", "n1");
   }
 

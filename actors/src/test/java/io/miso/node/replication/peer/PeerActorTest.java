@@ -10,8 +10,7 @@ import io.miso.crdt.PNCounter;
 import io.miso.crdt.ReplicaId;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.replication.v1.Batch;
-import io.miso.grpc.replication.v1.CrdtState;
-import io.miso.grpc.replication.v1.CrdtUpdate;
+import io.miso.grpc.replication.v1.EncodedStates;
 import io.miso.grpc.replication.v1.FetchAnswer;
 import io.miso.grpc.replication.v1.FetchRequest;
 import io.miso.grpc.replication.v1.FunctionTable;
@@ -30,6 +29,7 @@ import io.miso.node.function.KnownRows;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.replication.exchange.Batches;
 import io.miso.node.replication.exchange.Covered;
+import io.miso.node.replication.exchange.CrdtUpdate;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.outbox.Deltas;
 import io.miso.node.replication.peer.PeerReplication.PeerTable;
@@ -76,8 +76,8 @@ final class PeerActorTest {
     stream.lacksEverything(1);
 
     CrdtUpdate update = onlyUpdate(stream);
-    assertThat(update.getFull()).isTrue();
-    assertThat(StateCodec.decode(update.getState())).isEqualTo(published(TestScope.COUNTER));
+    assertThat(update.isFull()).isTrue();
+    assertThat(StateCodec.decode(update.state())).isEqualTo(published(TestScope.COUNTER));
   }
 
   @Test
@@ -121,7 +121,7 @@ final class PeerActorTest {
     Stream stream = attach();
 
     stream.frame(PeerFrame.newBuilder()
-        .setBatch(Batch.newBuilder().setSequence(17).addUpdates(update(counted(5), false)))
+        .setBatch(Batch.newBuilder().setSequence(17).addAllEncoded(encoded(counted(5), false)))
         .build());
     settle();
 
@@ -205,20 +205,20 @@ final class PeerActorTest {
     peer.tell(new PeerCore.Append(
         List.of(Deltas.entry(TestScope.COUNTER, Deltas.of(counted(5)))), 1, false));
     settle();
-    assertThat(onlyUpdate(broken).getFull()).isFalse();
+    assertThat(onlyUpdate(broken).isFull()).isFalse();
     broken.link.onClosed(null);
 
     Stream next = attach();
     next.row(1, "f", true);
 
-    assertThat(StateCodec.decode(onlyUpdate(next).getState())).isEqualTo(counted(5));
+    assertThat(StateCodec.decode(onlyUpdate(next).state())).isEqualTo(counted(5));
   }
 
   @Test
   void batch_isAcknowledgedOnceJoined() throws Exception {
     Stream stream = attach();
     stream.frame(PeerFrame.newBuilder()
-        .setBatch(Batch.newBuilder().setSequence(17).addUpdates(update(counted(5), false)))
+        .setBatch(Batch.newBuilder().setSequence(17).addAllEncoded(encoded(counted(5), false)))
         .build());
 
     assertThat(published(TestScope.COUNTER)).isEqualTo(counted(5));
@@ -234,8 +234,8 @@ final class PeerActorTest {
     PeerFrame malformed = PeerFrame.newBuilder()
         .setBatch(Batch.newBuilder()
             .setSequence(1)
-            .addUpdates(update(counted(5), false))
-            .addUpdates(CrdtUpdate.newBuilder().setState(CrdtState.getDefaultInstance())))
+            .addAllEncoded(encoded(counted(5), false))
+            .addEncoded(EncodedStates.newBuilder().setCount(1)))
         .build();
     stream.frame(malformed);
 
@@ -253,26 +253,6 @@ final class PeerActorTest {
     stream.handOver();
 
     assertThat(status().getReachability()).isEqualTo(PeerStatus.Reachability.UNREACHABLE);
-  }
-
-  /** Release 0.3 sends these frames, and needs no answer. */
-  @Test
-  void deprecatedFrames_areIgnored_andTheStreamStaysInUse() throws Exception {
-    Stream stream = attach();
-    stream.row(1, "f", true);
-
-    stream.frame(PeerFrame.newBuilder().setPassiveRequest("f").build());
-    stream.frame(PeerFrame.newBuilder().setPassive("f").build());
-    settle();
-
-    assertThat(stream.wire.frames(FrameCase.PASSIVE)).isEmpty();
-    assertThat(stream.wire.closed).isFalse();
-    peer.tell(new PeerCore.Ask(TestScope.COUNTER.object(), "new", complete -> {}));
-    settle();
-    assertThat(stream.wire.frames(FrameCase.FETCH_REQUEST))
-        .flatExtracting(frame -> frame.getFetchRequest().getAddressesList())
-        .extracting(address -> address.getName())
-        .containsExactly("new");
   }
 
   @Test
@@ -300,7 +280,7 @@ final class PeerActorTest {
 
     settle();
     assertThat(answers).isEmpty();
-    assertThat(StateCodec.decode(onlyUpdate(stream).getState()))
+    assertThat(StateCodec.decode(onlyUpdate(stream).state()))
         .isEqualTo(published(TestScope.COUNTER));
     stream.acknowledge();
 
@@ -410,8 +390,9 @@ final class PeerActorTest {
         .toList();
     stream.frame(answer(requests.get(0), counted(2), true));
     stream.frame(PeerFrame.newBuilder()
-        .setFetchAnswer(
-            FetchAnswer.newBuilder().setFirst(requests.get(1)).addUpdates(update(counted(3), true)))
+        .setFetchAnswer(FetchAnswer.newBuilder()
+            .setFirst(requests.get(1))
+            .addAllStates(encoded(counted(3), true)))
         .build());
     settle();
 
@@ -463,23 +444,23 @@ final class PeerActorTest {
   private static CrdtUpdate onlyUpdate(Stream stream) {
     List<PeerFrame> batches = stream.wire.frames(FrameCase.BATCH);
     assertThat(batches).hasSize(1);
-    Batch batch = Batches.plain(batches.get(0).getBatch());
-    assertThat(batch.getUpdatesCount()).isEqualTo(1);
-    return batch.getUpdates(0);
+    List<CrdtUpdate> updates = Batches.updates(batches.get(0).getBatch());
+    assertThat(updates).hasSize(1);
+    return updates.get(0);
   }
 
   private static Crdt<?> counted(long amount) {
     return PNCounter.empty().add(ELSEWHERE, amount).state();
   }
 
-  private static CrdtUpdate update(Crdt<?> state, boolean full) {
-    return Batches.update(TestScope.COUNTER, state, full);
+  private static List<EncodedStates> encoded(Crdt<?> state, boolean full) {
+    return Batches.encoded(TestScope.COUNTER, state, full);
   }
 
   private static PeerFrame answer(long request, Crdt<?> state, boolean complete) {
     return Frames.restoreAnswer(RestoreAnswer.newBuilder()
         .setRequest(request)
-        .addUpdates(update(state, true))
+        .addAllStates(encoded(state, true))
         .setComplete(complete)
         .build());
   }

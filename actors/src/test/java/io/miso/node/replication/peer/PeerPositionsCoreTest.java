@@ -13,26 +13,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.miso.grpc.replication.v1.Batch;
 import io.miso.grpc.replication.v1.BatchRefusal;
-import io.miso.grpc.replication.v1.CrdtUpdate;
-import io.miso.grpc.replication.v1.DigestList;
-import io.miso.grpc.replication.v1.DigestRange;
-import io.miso.grpc.replication.v1.Digests;
-import io.miso.grpc.replication.v1.Fingerprint;
 import io.miso.grpc.replication.v1.LogPosition;
-import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.PeerFrame.FrameCase;
 import io.miso.grpc.replication.v1.PositionReport;
 import io.miso.grpc.replication.v1.Source;
 import io.miso.node.TestNodes;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.engine.table.ChangeNumbers;
-import io.miso.node.engine.table.Durability;
 import io.miso.node.function.KnownRows;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;
 import io.miso.node.replication.exchange.Batches;
+import io.miso.node.replication.exchange.CrdtUpdate;
 import io.miso.node.replication.exchange.Frames;
-import io.miso.node.replication.log.LogRecord;
 import io.miso.node.replication.position.Position;
 import io.miso.node.replication.position.Positions;
 import io.miso.node.replication.stream.PeerIdentity;
@@ -105,7 +98,7 @@ final class PeerPositionsCoreTest {
     node.fill(0, 300);
     node.connect();
     Batch first = Objects.requireNonNull(node.nextBatch());
-    assertThat(node.received()).hasSize(300 - Batches.plain(first).getUpdatesCount());
+    assertThat(node.received()).hasSize(300 - Batches.updates(first).size());
     assertThat(node.granted()).isEqualTo(ChangeNumbers.NONE);
 
     node.take(Frames.acknowledgement(first.getSequence(), true));
@@ -165,7 +158,7 @@ final class PeerPositionsCoreTest {
   @Test
   void restartedPeer_getsAScan_evenIfItsTokenIsTheSame() {
     catchUp();
-    node.identity = peer(2, true);
+    node.identity = peer(2);
 
     resume(TOKEN, position(EPOCH, 2));
 
@@ -219,7 +212,7 @@ final class PeerPositionsCoreTest {
     node.row(1, false);
     node.passSeconds(1);
     Batch first = Objects.requireNonNull(node.nextBatch());
-    CrdtKey refused = Batches.key(Batches.plain(first).getUpdates(0));
+    CrdtKey refused = Batches.key(Batches.updates(first).get(0));
     assertThat(node.peer.status(node.nowMs).getBulkTransfersList())
         .as("the scan has more to read")
         .isNotEmpty();
@@ -229,7 +222,7 @@ final class PeerPositionsCoreTest {
         true,
         BatchRefusal.newBuilder().addLacking(KeyHash.of(refused)).build()));
 
-    assertThat(node.received()).hasSize(3_000 - Batches.plain(first).getUpdatesCount());
+    assertThat(node.received()).hasSize(3_000 - Batches.updates(first).size());
     node.passSeconds(2);
     assertThat(node.peer.tombstones("f")).isEqualTo(ChangeNumbers.NONE);
     node.passSeconds(10);
@@ -260,8 +253,7 @@ final class PeerPositionsCoreTest {
   void resentRange_lacksTheOldValue_ofAKeyWhoseTombstoneIsEvicted(int ageSeconds) {
     node.fill(0, 3);
     node.connect();
-    assertThat(names(Batches.plain(Objects.requireNonNull(node.nextBatch())).getUpdatesList()))
-        .contains("n1");
+    assertThat(names(Batches.updates(Objects.requireNonNull(node.nextBatch())))).contains("n1");
     node.delete(1);
     node.replicas.evict(key(1));
     node.passSeconds(ageSeconds);
@@ -271,9 +263,9 @@ final class PeerPositionsCoreTest {
     List<CrdtUpdate> resent = node.acknowledgeAll();
     assertThat(names(resent)).containsOnly("n0", "n1", "n2");
     assertThat(resent)
-        .filteredOn(update -> update.getAddress().getName().equals("n1"))
-        .extracting(CrdtUpdate::getState)
-        .containsOnly(Batches.update(key(1), deleted(), true).getState());
+        .filteredOn(update -> update.address().getName().equals("n1"))
+        .extracting(CrdtUpdate::state)
+        .containsOnly(Batches.update(key(1), deleted(), true).state());
   }
 
   /** The node never sees the dropped tombstones, but has to recognize a backup from before them. */
@@ -494,84 +486,6 @@ final class PeerPositionsCoreTest {
   }
 
   @Test
-  void earlierRelease_getsAFullScan_withoutReportsOrSources() {
-    TestPeer old = withEarlierRelease();
-    old.write(3, 4);
-    old.passSeconds(2);
-
-    assertThat(old.received()).containsExactlyInAnyOrder("n0", "n1", "n2", "n3");
-    old.passSeconds(2 * RESEND_SECONDS);
-    assertThat(old.reports()).isEmpty();
-    assertThat(old.wire.sent).allMatch(frame -> frame.getSourcesCount() == 0);
-    assertThat(old.peer.tombstones("f")).isEqualTo(4);
-  }
-
-  @Test
-  void earlierRelease_getsItsFullScanOncePerStart() {
-    TestPeer old = withEarlierRelease();
-    old.acknowledgeAll();
-
-    old.attach();
-    old.row(1, true);
-    old.passSeconds(2);
-    assertThat(old.received()).isEmpty();
-
-    old.identity = peer(2, false);
-    old.attach();
-    old.row(1, true);
-    assertThat(old.received()).containsExactlyInAnyOrder("n0", "n1", "n2");
-  }
-
-  /** It may have stopped wanting the function between two streams, without saying so. */
-  @Test
-  void earlierRelease_isScannedFromItsPosition_onEachNewStream() {
-    TestPeer old = withEarlierRelease();
-    old.acknowledgeAll();
-
-    for (int next = 3; next < 5; next++) {
-      old.peer.detached(old.nowMs);
-      old.fill(next, next + 1);
-      old.attach();
-      old.row(1, true);
-
-      assertThat(old.received()).containsExactly(key(next).name());
-    }
-  }
-
-  @Test
-  void earlierRelease_hasItsDigestsAnswered_andGetsWhatItLacks() {
-    TestPeer old = withEarlierRelease();
-    old.acknowledgeAll();
-
-    old.take(startOfRound(Fingerprint.newBuilder().setCount(2).setSum(1)));
-
-    DigestList listed =
-        old.wire.frames(FrameCase.DIGESTS).get(0).getDigests().getRanges(0).getAll();
-    assertThat(listed.getHashesList())
-        .containsExactlyInAnyOrder(KeyHash.of(key(0)), KeyHash.of(key(1)), KeyHash.of(key(2)));
-    assertThat(listed.getBusyList()).isEmpty();
-    DigestList.Builder lacking =
-        DigestList.newBuilder().addHashes(KeyHash.of(key(1))).addDigests(0);
-    old.take(Frames.digests(Digests.newBuilder()
-        .addRanges(DigestRange.newBuilder().setLast(-1).setDiffering(lacking))
-        .build()));
-    assertThat(old.received()).containsExactly("n1");
-  }
-
-  @Test
-  void earlierRelease_getsStatesInItsOwnEncoding() {
-    TestPeer old = withEarlierRelease();
-    old.acknowledgeAll();
-
-    LogRecord written = old.write(5, 6).records().get(0);
-
-    Batch sent = Objects.requireNonNull(old.nextBatch());
-    assertThat(sent.getEncodedList()).isEmpty();
-    assertThat(Batches.plain(sent).getUpdatesList())
-        .containsExactly(Batches.update(written.key(), written.delta().state(), false));
-  }
-
-  @Test
   void batch_isUnhurried_unlessACallerWaitsOrItBelongsToAScan() {
     catchUp();
     assertThat(node.batches()).isNotEmpty().noneMatch(Batch::getUnhurried);
@@ -597,32 +511,10 @@ final class PeerPositionsCoreTest {
     assertThat(node.peer.status(node.nowMs).getRepairRounds()).isOne();
   }
 
-  private static PeerFrame startOfRound(Fingerprint.Builder all) {
-    return Frames.digests(Digests.newBuilder()
-        .addRanges(DigestRange.newBuilder().setLast(-1).setFingerprint(all))
-        .build());
-  }
-
-  private static TestPeer withEarlierRelease() {
-    TestPeer old = new TestPeer("", peer(1, false), Durability.NONE);
-    old.fill(0, 3);
-    old.attach();
-    old.row(1, true);
-    return old;
-  }
-
-  private static PeerIdentity peer(long incarnation, boolean hasPositions) {
+  private static PeerIdentity peer(long incarnation) {
     PeerIdentity usual = TestNodes.peer(2);
     return new PeerIdentity(
-        usual.id(),
-        incarnation,
-        usual.name(),
-        usual.address(),
-        usual.maxFrameBytes(),
-        true,
-        hasPositions,
-        false,
-        null);
+        usual.id(), incarnation, usual.name(), usual.address(), usual.maxFrameBytes(), true);
   }
 
   private static PositionReport.Builder with(

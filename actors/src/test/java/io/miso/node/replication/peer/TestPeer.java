@@ -8,7 +8,6 @@ import io.miso.crdt.PNCounter;
 import io.miso.crdt.ReplicaId;
 import io.miso.grpc.replication.v1.Batch;
 import io.miso.grpc.replication.v1.BatchRefusal;
-import io.miso.grpc.replication.v1.CrdtUpdate;
 import io.miso.grpc.replication.v1.Heartbeat;
 import io.miso.grpc.replication.v1.LogPosition;
 import io.miso.grpc.replication.v1.PeerFrame;
@@ -30,6 +29,7 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.audit.DigestTable;
 import io.miso.node.replication.exchange.Batches;
 import io.miso.node.replication.exchange.Copies;
+import io.miso.node.replication.exchange.CrdtUpdate;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.log.LogEntry;
 import io.miso.node.replication.log.LogRecord;
@@ -118,7 +118,7 @@ final class TestPeer {
   }
 
   static List<String> names(List<CrdtUpdate> updates) {
-    return updates.stream().map(update -> update.getAddress().getName()).toList();
+    return updates.stream().map(update -> update.address().getName()).toList();
   }
 
   static PNCounter counted(long amount) {
@@ -270,7 +270,7 @@ final class TestPeer {
       if (batch == null) {
         break;
       }
-      received.addAll(Batches.plain(batch).getUpdatesList());
+      received.addAll(Batches.updates(batch));
       take(Frames.acknowledgement(batch.getSequence(), true));
     }
     return received;

@@ -11,9 +11,6 @@ import io.miso.grpc.node.v1.PeerComparison;
 import io.miso.grpc.node.v1.PeerComparison.Result;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.PeerFrame.FrameCase;
-import io.miso.node.TestNodes;
-import io.miso.node.engine.table.Durability;
-import io.miso.node.replication.stream.PeerIdentity;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -172,31 +169,6 @@ final class VerificationCoreTest {
     assertThat(verify("")).isEqualTo(only(Result.BUSY));
     here.node.passSeconds(11);
     assertThat(verify("")).isEqualTo(only(Result.EQUAL));
-  }
-
-  @Test
-  void earlierRelease_isNotAsked() {
-    PeerIdentity usual = TestNodes.peer(2);
-    TestPeer node = new TestPeer(
-        "",
-        new PeerIdentity(
-            usual.id(),
-            1,
-            usual.name(),
-            usual.address(),
-            usual.maxFrameBytes(),
-            true,
-            false,
-            false,
-            null),
-        Durability.NONE);
-    node.attach();
-    node.row(1, true);
-
-    node.peer.verify("", 60_000, results::add);
-
-    assertThat(results).containsExactly(only(Result.EARLIER_RELEASE));
-    assertThat(node.wire.frames(FrameCase.DIGESTS)).isEmpty();
   }
 
   private void connect(int counters) {

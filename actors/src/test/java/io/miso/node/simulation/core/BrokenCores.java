@@ -3,7 +3,6 @@ package io.miso.node.simulation.core;
 import io.miso.crdt.ReplicaId;
 import io.miso.grpc.replication.v1.BatchAcknowledgement;
 import io.miso.grpc.replication.v1.CrdtAddress;
-import io.miso.grpc.replication.v1.CrdtUpdate;
 import io.miso.grpc.replication.v1.EncodedStates;
 import io.miso.grpc.replication.v1.EscrowRow;
 import io.miso.grpc.replication.v1.FetchAnswer;
@@ -33,8 +32,8 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.RestoreMode;
 import io.miso.node.replication.exchange.Batches;
+import io.miso.node.replication.exchange.CrdtUpdate;
 import io.miso.node.replication.exchange.Frames;
-import io.miso.node.replication.legacy.LegacyFrames;
 import io.miso.node.replication.log.OutgoingStates;
 import io.miso.node.replication.stream.StreamHandler;
 import io.miso.node.replication.stream.StreamLink;
@@ -211,15 +210,16 @@ final class BrokenCores {
           if (!frame.hasRightsAnswer()) {
             return sound.onFrame(frame);
           }
-          PeerFrame.Builder doubled = LegacyFrames.toMessages(frame).toBuilder();
+          PeerFrame.Builder doubled = frame.toBuilder();
           doubled
               .getRightsAnswerBuilder()
-              .getUpdatesBuilderList()
-              .forEach(update -> update
-                  .getStateBuilder()
-                  .getBoundedCounterBuilder()
-                  .getRowsBuilderList()
-                  .forEach(DoubledRights::doubleGifts));
+              .clearStates()
+              .addAllStates(Batches.edited(
+                  frame.getRightsAnswer().getStatesList(),
+                  state -> state
+                      .getBoundedCounterBuilder()
+                      .getRowsBuilderList()
+                      .forEach(DoubledRights::doubleGifts)));
           return sound.onFrame(doubled.build());
         }
 
@@ -290,9 +290,9 @@ final class BrokenCores {
         @Override
         public CompletionStage<?> onFrame(PeerFrame frame) {
           CompletionStage<?> handled = sound.onFrame(frame);
-          for (CrdtUpdate part : Batches.plain(frame.getBatch()).getUpdatesList()) {
-            Long request = requests.remove(part.getAddress());
-            if (request != null && Workload.isLong(part.getAddress().getName())) {
+          for (CrdtUpdate part : Batches.updates(frame.getBatch())) {
+            Long request = requests.remove(part.address());
+            if (request != null && Workload.isLong(part.address().getName())) {
               handled = handled.thenCompose(joined -> sound.onFrame(complete(request)));
             }
           }
@@ -570,11 +570,12 @@ final class BrokenCores {
           if (!frame.hasBatch()) {
             return sound.onFrame(frame);
           }
-          PeerFrame.Builder endless = frame.toBuilder().setBatch(Batches.plain(frame.getBatch()));
+          PeerFrame.Builder endless = frame.toBuilder();
           endless
               .getBatchBuilder()
-              .getUpdatesBuilderList()
-              .forEach(update -> update.getStateBuilder().clearExpiries());
+              .clearEncoded()
+              .addAllEncoded(Batches.edited(
+                  frame.getBatch().getEncodedList(), state -> state.clearExpiries()));
           return sound.onFrame(endless.build());
         }
 

@@ -8,7 +8,6 @@ import io.miso.crdt.ORSet;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.ReplicaId;
 import io.miso.grpc.replication.v1.CrdtAddress;
-import io.miso.grpc.replication.v1.CrdtUpdate;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.codec.StateCodec;
@@ -18,6 +17,7 @@ import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Update;
 import io.miso.node.replication.exchange.Batches;
+import io.miso.node.replication.exchange.CrdtUpdate;
 import io.miso.node.replication.exchange.Frames;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -237,12 +237,12 @@ final class Checks {
 
   /** A node is sent state of what it wanted at some time or has on its disk, and of nothing else. */
   void joins(NodeLife life, PeerFrame frame) {
-    List<CrdtUpdate> updates = new ArrayList<>(Batches.plain(frame.getBatch()).getUpdatesList());
+    List<CrdtUpdate> updates = new ArrayList<>(Batches.updates(frame.getBatch()));
     updates.addAll(Batches.updates(frame.getRestoreAnswer().getStatesList()));
     updates.addAll(Batches.updates(frame.getFetchAnswer().getStatesList()));
     updates.addAll(Batches.updates(frame.getRightsAnswer().getStatesList()));
     for (CrdtUpdate update : updates) {
-      String function = update.getAddress().getFunction();
+      String function = update.address().getFunction();
       Violation.unless(
           everWanted.getOrDefault(life, Set.of()).contains(function)
               || life.table().has(function),
@@ -260,7 +260,7 @@ final class Checks {
   private static boolean isLive(CrdtUpdate update) {
     try {
       // What is over is told as what deletions left is.
-      Crdt<?> state = StateCodec.decode(update.getState());
+      Crdt<?> state = StateCodec.decode(update.state());
       return state.isLive() && !state.expires();
     } catch (MalformedStateException e) {
       throw new AssertionError(e);
@@ -286,7 +286,7 @@ final class Checks {
     if (!frame.hasBatch()) {
       return;
     }
-    List<CrdtUpdate> updates = Batches.plain(frame.getBatch()).getUpdatesList();
+    List<CrdtUpdate> updates = Batches.updates(frame.getBatch());
     long most = LARGEST_PER_WEIGHT * world.settings().replication().batchBytes();
     Violation.unless(
         updates.size() == 1 || bytes <= most, "{} packs {} bytes into a batch", from, bytes);
@@ -295,11 +295,11 @@ final class Checks {
       return;
     }
     for (CrdtUpdate update : updates) {
-      String function = update.getAddress().getFunction();
+      String function = update.address().getFunction();
       Violation.unless(
           from.knowsToWant(receiver, function)
               || (from.knowsToHold(receiver, function) && !isLive(update))
-              || asked.contains(new Question(to.identity(), from.identity(), update.getAddress())),
+              || asked.contains(new Question(to.identity(), from.identity(), update.address())),
           "{} sends state of {} to {}, which does not want it",
           from,
           function,

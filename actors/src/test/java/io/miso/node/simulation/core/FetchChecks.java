@@ -1,13 +1,13 @@
 package io.miso.node.simulation.core;
 
 import io.miso.crdt.Crdt;
-import io.miso.grpc.replication.v1.CrdtUpdate;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.codec.StateCodec;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.replication.exchange.Batches;
+import io.miso.node.replication.exchange.CrdtUpdate;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -82,7 +82,7 @@ final class FetchChecks {
 
   private static Crdt<?> decode(CrdtUpdate update) {
     try {
-      return StateCodec.decode(update.getState());
+      return StateCodec.decode(update.state());
     } catch (MalformedStateException e) {
       throw new AssertionError(e);
     }

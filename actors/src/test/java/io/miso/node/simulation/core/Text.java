@@ -2,10 +2,10 @@ package io.miso.node.simulation.core;
 
 import com.google.protobuf.TextFormat;
 import io.miso.grpc.replication.v1.CrdtAddress;
-import io.miso.grpc.replication.v1.CrdtUpdate;
 import io.miso.grpc.replication.v1.FunctionEntry;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.node.replication.exchange.Batches;
+import io.miso.node.replication.exchange.CrdtUpdate;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -16,8 +16,7 @@ final class Text {
   static String of(PeerFrame frame) {
     return switch (frame.getFrameCase()) {
       case BATCH ->
-        "batch " + frame.getBatch().getSequence()
-            + updates(Batches.plain(frame.getBatch()).getUpdatesList());
+        "batch " + frame.getBatch().getSequence() + updates(Batches.updates(frame.getBatch()));
       case BATCH_ACKNOWLEDGEMENT -> "has " + frame.getBatchAcknowledgement().getSequence();
       case BATCH_REFUSAL -> "does not take all of " + frame.getBatchRefusal().getSequence();
       case RESTORE_ANSWER ->
@@ -46,8 +45,8 @@ final class Text {
 
   private static String updates(List<CrdtUpdate> updates) {
     return updates.stream()
-        .map(update -> (update.getFull() ? "full " : "") + update.getAddress().getName() + " of "
-            + update.getAddress().getFunction())
+        .map(update -> (update.isFull() ? "full " : "") + update.address().getName() + " of "
+            + update.address().getFunction())
         .collect(Collectors.joining(", ", " [", "]"));
   }
 }

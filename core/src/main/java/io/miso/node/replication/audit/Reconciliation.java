@@ -98,13 +98,6 @@ public final class Reconciliation {
     return Digests.newBuilder().addRanges(fingerprint(table, 0, LAST)).build();
   }
 
-  public static boolean isStart(Digests frame) {
-    return frame.getRangesCount() == 1
-        && frame.getRanges(0).hasFingerprint()
-        && frame.getRanges(0).getFirst() == 0
-        && frame.getRanges(0).getLast() == LAST;
-  }
-
   /** Processes a frame from the peer, and returns the response if there is one. */
   public Optional<Digests> take(Digests frame, DigestTable table) {
     Digests.Builder answer = Digests.newBuilder();

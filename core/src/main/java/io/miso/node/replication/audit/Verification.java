@@ -34,7 +34,7 @@ public final class Verification {
   private static final long CLOCK_MARGIN_MS = 60_000;
 
   /** The pause after a comparison is this many times as long as its computation, however often the peer starts a round. */
-  public static final int PAUSE_PER_WORK = 10;
+  private static final int PAUSE_PER_WORK = 10;
 
   /** Only a faulty peer causes a longer queue. */
   private static final int MAX_QUEUED = 40;

@@ -30,7 +30,6 @@ import io.miso.node.replication.exchange.SummaryExchange;
 import io.miso.node.replication.fetch.FetchTarget;
 import io.miso.node.replication.fetch.PeerFetches;
 import io.miso.node.replication.fetch.Question;
-import io.miso.node.replication.legacy.LegacyPeer;
 import io.miso.node.replication.log.LogEntry;
 import io.miso.node.replication.outbox.Outbox;
 import io.miso.node.replication.outbox.PeerTraffic;
@@ -178,7 +177,6 @@ public final class Peer {
   private final Reports reports;
   private final Audit audit;
   private final Verification verification;
-  private final LegacyPeer legacy;
   private final Supplier<FunctionView> view;
   private final PeerFetches fetches;
   private final RightsExchange rights = new RightsExchange();
@@ -238,7 +236,6 @@ public final class Peer {
 
     this.verification = new Verification(feeds, copies, traffic, new AuditLink());
     this.audit = new Audit(verification, auditInterval, jitter);
-    this.legacy = new LegacyPeer(identity, feeds, copies, traffic, new AuditLink());
     reports.ownRow(ownRow);
     this.fetches = new PeerFetches(settings.restore(), identity, ownRow, copies, new FetchLink());
   }
@@ -305,9 +302,6 @@ public final class Peer {
     public Optional<PeerComparison.Result> obstacle() {
       if (!reachable(nowMs()) || !feeds.isPeerKnown()) {
         return Optional.of(PeerComparison.Result.OFFLINE);
-      }
-      if (legacy.isActive()) {
-        return Optional.of(PeerComparison.Result.EARLIER_RELEASE);
       }
       return feeds.isFull() || effects.isFull()
           ? Optional.of(PeerComparison.Result.FULL)
@@ -426,7 +420,6 @@ public final class Peer {
     }
     identity = who;
     shipping.attached(who);
-    legacy.attached(who);
 
     stream.opened(link, nowMs);
     pace.reset();
@@ -517,12 +510,7 @@ public final class Peer {
 
   /** Sends a frame if there is a stream. */
   public void send(PeerFrame frame) {
-    legacy.outgoing(shipping.prepare(frame)).ifPresent(stream::send);
-  }
-
-  /** Returns a received frame in the form of this release. */
-  PeerFrame adapt(PeerFrame frame) throws MalformedStateException {
-    return legacy.incoming(frame);
+    stream.send(shipping.prepare(frame));
   }
 
   /**
@@ -692,13 +680,7 @@ public final class Peer {
       case POSITION_REPORT -> reports.take(frame.getPositionReport(), nowMs);
       case CATCH_UP_REQUEST, RESTORE_ANSWER, FETCH_REQUEST, FETCH_ANSWER, CAUGHT_UP ->
         fetches.take(frame, nowMs);
-      case DIGESTS -> {
-        if (frame.getDigests().hasVerify()) {
-          verification.take(frame.getDigests());
-        } else if (!effects.isFull()) {
-          legacy.take(frame.getDigests(), nowMs);
-        }
-      }
+      case DIGESTS -> verification.take(frame.getDigests());
       case SUMMARY_REQUEST ->
         send(Frames.summaryAnswer(SummaryExchange.answer(frame.getSummaryRequest(), copies)));
       case SUMMARY_ANSWER -> shipping.answered(frame.getSummaryAnswer(), nowMs);
@@ -732,11 +714,8 @@ public final class Peer {
           RELAY_REQUEST,
           RELAY_ANSWER,
           COMPRESSED,
-          PASSIVE_REQUEST,
-          PASSIVE,
           FRAME_NOT_SET -> {
-        // These are for membership, rights, primaries or pub/sub, deprecated, or from a later
-        // version.
+        // These are for membership, rights, primaries or pub/sub, or from a later version.
         return;
       }
     }
@@ -745,7 +724,6 @@ public final class Peer {
 
   private void peerRow(FunctionRow row, long nowMs) {
     feeds.peerRow(row, nowMs);
-    legacy.peerRow(nowMs);
     reports.peerRow(row, nowMs);
     reports.update(nowMs);
   }
@@ -834,7 +812,6 @@ public final class Peer {
   public void tick(long nowMs) {
     outbox.limitStates();
     audit.tick(identity, nowMs);
-    legacy.tick(nowMs);
     fetches.tick(nowMs, effects.isFull());
     StreamLink open = stream.link();
     if (open == null) {

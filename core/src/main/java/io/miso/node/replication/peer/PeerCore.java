@@ -475,7 +475,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
       if (isIgnored(plain)) {
         handled.run();
       } else {
-        merge(link, peer.adapt(plain), handled);
+        merge(link, plain, handled);
       }
     } catch (MalformedStateException e) {
       handled.run();
@@ -620,12 +620,13 @@ public final class PeerCore implements Core<PeerCore.Command> {
   private List<List<Incoming>> decode(PeerFrame frame) throws MalformedStateException {
     ReceivedStates received = ReceivedStates.decode(
         Frames.states(frame), scope.settings().replication().maxFrameBytes());
-    List<List<Incoming>> parts = new ArrayList<>(received.parts().size());
-    for (List<Incoming> part : received.parts()) {
-      parts.add(uplink == null ? part : uplink.granted(part));
+    if (uplink != null) {
+      for (List<Incoming> part : received.parts()) {
+        uplink.requireGranted(part);
+      }
     }
     received.countIn(traffic);
-    return parts;
+    return received.parts();
   }
 
   private static List<Incoming> flatten(List<List<Incoming>> parts) {

@@ -26,9 +26,7 @@ import io.miso.node.replication.peer.PeerReplication.PeerTable;
 import io.miso.node.replication.stream.StreamLink;
 import io.miso.node.settings.Limit;
 import io.miso.node.settings.NodeSettings;
-import io.miso.node.site.Prefixes;
 import io.miso.node.site.SiteLink;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -214,25 +212,17 @@ final class PeerUplink {
         peer.isBehind(nowMs));
   }
 
-  /**
-   * Returns the states that the other end may change. Any other state is a fault, unless a child of release 0.3 {@linkplain Prefixes#literal sees it within its grant}.
-   * Such a state is dropped, because a refusal would make that child withhold its other objects too.
-   */
-  List<Incoming> granted(List<Incoming> states) throws MalformedStateException {
-    List<Incoming> granted = new ArrayList<>(states.size());
+  /** Throws unless the other end may change all these states. */
+  void requireGranted(List<Incoming> states) throws MalformedStateException {
     Set<String> written = new HashSet<>();
     for (Incoming state : states) {
       ObjectKey object = state.key().object();
-      if (link.mayReceive(state.key())) {
-        granted.add(state);
-        written.add(object.function());
-      } else if (!link.grant().covers(object.function())
-          || !link.grant().writable().literal().matches(object.objectId())) {
+      if (!link.mayReceive(state.key())) {
         throw outsideGrant(object);
       }
+      written.add(object.function());
     }
     count(written);
-    return granted;
   }
 
   /** Counts functions towards a child's limit. */

@@ -112,7 +112,7 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
     Mailbox<PeerCore.Command> peer = known == null ? start(identity) : known;
     table.put(identity, peer);
     StreamLink.Receiver receiver = PeerCore.receiver(peer);
-    if (identity.uplink() == null && identity.hasPositions()) {
+    if (identity.uplink() == null) {
       receiver =
           new PrimaryReceiver(primary.attach(identity, link), table.primaries(), runner, receiver);
     }

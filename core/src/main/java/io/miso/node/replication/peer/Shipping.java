@@ -56,7 +56,7 @@ import org.slf4j.LoggerFactory;
 final class Shipping {
   private static final Logger LOG = LoggerFactory.getLogger(Shipping.class);
 
-  /** The tags around a batch, and the longer encoding of a single value for an earlier release. */
+  /** The tags around a batch, with a margin. */
   private static final int FRAME_OVERHEAD = 1_024;
 
   private PeerIdentity to;

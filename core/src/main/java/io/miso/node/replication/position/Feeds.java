@@ -260,11 +260,6 @@ public final class Feeds {
     objects.fail();
   }
 
-  /** Has every function scanned from the peer's position on. */
-  public void rescan() {
-    feeds.values().forEach(feed -> feed.interrupt(Progress::fellBehind));
-  }
-
   /** Keeps the waits for the next stream. */
   public void streamReplaced() {
     outbox.streamReplaced();

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param address the address that it advertises
  * @param maxFrameBytes the largest frame it accepts
  * @param durable true if it keeps its id wherever it restarts
- * @param hasPositions false for an earlier release, which reports no positions and knows no primaries
  * @param uplink null if the peer is a node of this site
  */
 public record PeerIdentity(
@@ -25,20 +24,19 @@ public record PeerIdentity(
     Seed address,
     long maxFrameBytes,
     boolean durable,
-    boolean hasPositions,
     boolean hasRedisPort,
     @Nullable SiteLink uplink) {
 
-  /** Creates the identity of a node of this site and release. */
+  /** Creates the identity of a node of this site. */
   public PeerIdentity(
       NodeId id, long incarnation, String name, Seed address, long maxFrameBytes, boolean durable) {
-    this(id, incarnation, name, address, maxFrameBytes, durable, true, false, null);
+    this(id, incarnation, name, address, maxFrameBytes, durable, false, null);
   }
 
   /** Returns this identity for a node of a neighbouring site. */
   public PeerIdentity across(SiteLink link) {
     return new PeerIdentity(
-        id, incarnation, name, address, maxFrameBytes, durable, hasPositions, hasRedisPort, link);
+        id, incarnation, name, address, maxFrameBytes, durable, hasRedisPort, link);
   }
 
   public NodeInfo info() {

@@ -92,7 +92,7 @@ final class FetchReplyCoreTest {
 
   private static List<String> names(FetchReply reply) {
     return Batches.updates(reply.answer(7).getStatesList()).stream()
-        .map(update -> update.getAddress().getName())
+        .map(update -> update.address().getName())
         .toList();
   }
 

@@ -292,7 +292,7 @@ final class FetchesCoreTest {
 
     FetchAnswer answer = two.sent.get(0).getFetchAnswer();
     assertThat(Batches.updates(answer.getStatesList()))
-        .extracting(each -> each.getAddress().getName())
+        .extracting(each -> each.address().getName())
         .containsExactly("held");
     assertThat(answer.getCompleteList()).containsExactly(1);
     assertThat(answer.getDeferredList()).containsExactly(2);

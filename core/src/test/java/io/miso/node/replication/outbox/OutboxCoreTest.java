@@ -203,7 +203,9 @@ final class OutboxCoreTest {
     List<Sent> items = contents(shipment(small, counted(1), 1));
 
     long bytes = items.stream()
-        .mapToLong(i -> Batches.update(i.key(), i.state(), false).getSerializedSize())
+        .map(i -> Batches.update(i.key(), i.state(), false))
+        .mapToLong(
+            update -> update.address().getSerializedSize() + update.state().getSerializedSize())
         .sum();
     assertThat(bytes).isLessThan(12_000);
   }

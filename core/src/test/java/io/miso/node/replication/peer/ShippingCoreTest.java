@@ -87,8 +87,7 @@ final class ShippingCoreTest {
 
     Batch batch = shipping.next(0).orElseThrow().getBatch();
 
-    assertThat(Batches.plain(batch).getUpdates(0))
-        .isEqualTo(Batches.update(SMALL, counted(2), true));
+    assertThat(Batches.updates(batch).get(0)).isEqualTo(Batches.update(SMALL, counted(2), true));
     assertThat(shipping.next(0)).isEmpty();
   }
 
@@ -101,7 +100,7 @@ final class ShippingCoreTest {
     assertThat(batch.getEncodedList()).extracting(EncodedStates::getCount).containsExactly(5, 1);
     assertThat(batch.getEncoded(0).getRecords().toString(ISO_8859_1))
         .doesNotContain(OBJECT.objectId());
-    assertThat(Batches.plain(batch).getUpdatesList().stream().map(Batches::key)).isEqualTo(keys);
+    assertThat(Batches.updates(batch).stream().map(Batches::key)).isEqualTo(keys);
   }
 
   private List<CrdtKey> addOfSeveralObjects() {
