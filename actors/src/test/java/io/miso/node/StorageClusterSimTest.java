@@ -15,6 +15,7 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.Step;
+import io.miso.node.operation.SyncResult;
 import io.miso.node.operation.Update;
 import io.miso.node.simulation.SimulatedCluster;
 import io.miso.node.simulation.SimulatedNode;
@@ -24,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -160,6 +162,30 @@ class StorageClusterSimTest {
           .forEach(node -> assertThat(counter(cluster, node, COUNTER)).isEqualTo(112));
       assertThat(log.about("this node cannot write to its disk (no space left)"))
           .hasSize(1);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"sync", "async"})
+  void sync_reportsAPeerAsMissing_untilItHasSaved(String mode) {
+    try (RecordedLog log = new RecordedLog();
+        SimulatedCluster cluster = cluster(2, mode)) {
+      everybodyReads(cluster, COUNTER);
+      Supplier<SyncResult> sync =
+          () -> cluster.await(cluster.node(0).operations().sync(OBJECT, Duration.ofSeconds(5)));
+      cluster.disk(1).full(true);
+      done(cluster, cluster.node(0), COUNTER, new Update.CounterAdd(1));
+
+      assertThat(sync.get().missing()).hasSize(1);
+      cluster.advance(Duration.ofSeconds(30));
+      assertThat(sync.get().missing()).as("with nothing left to send").hasSize(1);
+
+      cluster.disk(1).full(false);
+      cluster.advance(Duration.ofSeconds(2));
+      assertThat(sync.get().acknowledged()).as("without another write").hasSize(1);
+      crashAll(cluster);
+      assertThat(counter(cluster, cluster.restart(1), COUNTER)).isEqualTo(1);
+      assertThat(log.about("this node cannot write to its disk")).hasSize(1);
     }
   }
 

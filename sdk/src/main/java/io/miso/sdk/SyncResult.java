@@ -7,7 +7,7 @@ import java.util.List;
  * state that the local node held at the time of the call.
  *
  * @param acknowledged the peers that have the complete state
- * @param missing connected peers that did not acknowledge in time, or that have reached their heap
+ * @param missing connected peers that did not acknowledge in time, cannot write to their disk, or have reached their heap
  *     limit
  * @param unreachable peers that were disconnected, or lost their connection before they
  *     acknowledged. The node did not wait for them; they receive the state when they reconnect.

@@ -7,7 +7,7 @@ import java.util.List;
  * Reports which peers that run the function have the state that this node had when {@code sync} or
  * {@code deliver} was called.
  *
- * @param missing connected peers that did not acknowledge in time, have a full heap, or run a
+ * @param missing connected peers that did not acknowledge in time, have a full heap or disk, or run a
  *     release that lacks one of the types
  * @param unreachable peers that were disconnected or suspected at the call, or whose stream broke
  *     before they acknowledged; the call does not wait for them to return

@@ -13,7 +13,7 @@ public interface PrimaryHost {
   /** The result of {@link #deliver}. */
   enum Delivery {
     COMPLETE,
-    /** The peer's heap is full, or this node cannot write to its disk. Trying again does not help. */
+    /** The peer's heap is full, or either node cannot write to its disk. */
     IMPOSSIBLE,
     /** The peer is unreachable, or has not announced the function yet. */
     FAILED

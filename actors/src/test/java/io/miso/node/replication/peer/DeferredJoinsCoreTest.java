@@ -29,7 +29,7 @@ final class DeferredJoinsCoreTest {
 
   private final TestPeer node = new TestPeer(
       "replication { repair-interval = 10 s, batch-bytes = 4 KiB, pending-bytes = 16 KiB }");
-  private final List<Boolean> synced = new ArrayList<>();
+  private final List<SyncOutcome> synced = new ArrayList<>();
 
   @BeforeEach
   void connect() {
@@ -119,7 +119,7 @@ final class DeferredJoinsCoreTest {
 
     assertThat(synced).isEmpty();
     assertThat(node.received()).containsExactly("n1");
-    assertThat(synced).containsExactly(true);
+    assertThat(synced).containsExactly(SyncOutcome.SAVED);
   }
 
   @Test
@@ -128,7 +128,7 @@ final class DeferredJoinsCoreTest {
 
     node.peer.sync(Covered.localWrites(OBJECT), synced::add, node.nowMs);
 
-    assertThat(synced).containsExactly(true);
+    assertThat(synced).containsExactly(SyncOutcome.SAVED);
     assertThat(node.received()).isEmpty();
   }
 
@@ -170,7 +170,7 @@ final class DeferredJoinsCoreTest {
 
     assertThat(synced).isEmpty();
     assertThat(node.received()).containsAll(nameRange(0, 100));
-    assertThat(synced).containsExactly(true);
+    assertThat(synced).containsExactly(SyncOutcome.SAVED);
   }
 
   private void joinMany() {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 final class FullPeerCoreTest {
   private final TestPeer node = new TestPeer("");
   private final Peer peer = node.peer;
-  private final List<Boolean> synced = new ArrayList<>();
+  private final List<SyncOutcome> synced = new ArrayList<>();
 
   @Test
   void refusedKey_failsItsSync_andTheRestOfTheBatchIsAcknowledged() {
@@ -41,10 +41,10 @@ final class FullPeerCoreTest {
     assertThat(status.getWithheld()).isEqualTo(1);
     assertThat(status.getUnacknowledged()).isZero();
     sync(0);
-    assertThat(synced).containsExactly(true);
+    assertThat(synced).containsExactly(SyncOutcome.SAVED);
     sync(1);
     node.refuse(1, 2);
-    assertThat(synced).containsExactly(true, false);
+    assertThat(synced).containsExactly(SyncOutcome.SAVED, SyncOutcome.INCOMPLETE);
   }
 
   @Test
@@ -56,7 +56,7 @@ final class FullPeerCoreTest {
 
     node.refuse(0, 1);
 
-    assertThat(synced).containsExactly(false);
+    assertThat(synced).containsExactly(SyncOutcome.INCOMPLETE);
   }
 
   @Test

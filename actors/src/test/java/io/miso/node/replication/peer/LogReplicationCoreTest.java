@@ -28,7 +28,7 @@ final class LogReplicationCoreTest {
   private final TestPeer node =
       new TestPeer("replication { batch-bytes = 4 KiB, pending-bytes = 16 KiB }");
   private final Peer peer = node.peer;
-  private final List<Boolean> synced = new ArrayList<>();
+  private final List<SyncOutcome> synced = new ArrayList<>();
 
   @Test
   void entry_goesOutAsTheSharedBytes_andLeavesNothingPerKey() {
@@ -51,7 +51,7 @@ final class LogReplicationCoreTest {
     assertThat(synced).isEmpty();
 
     assertThat(node.received()).hasSize(1);
-    assertThat(synced).containsExactly(true);
+    assertThat(synced).containsExactly(SyncOutcome.SAVED);
   }
 
   @Test
@@ -63,7 +63,7 @@ final class LogReplicationCoreTest {
 
     node.refuse(1, 2);
 
-    assertThat(synced).containsExactly(true, false);
+    assertThat(synced).containsExactly(SyncOutcome.SAVED, SyncOutcome.INCOMPLETE);
   }
 
   @Test
@@ -192,11 +192,11 @@ final class LogReplicationCoreTest {
 
     node.connect();
     sync(Covered.only(key(0)));
-    peer.drain(key -> true, () -> synced.add(true), node.nowMs);
+    peer.drain(key -> true, () -> synced.add(SyncOutcome.SAVED), node.nowMs);
     assertThat(synced).isEmpty();
 
     assertThat(node.received().stream().distinct()).hasSize(1_001);
-    assertThat(synced).containsExactly(true, true);
+    assertThat(synced).containsExactly(SyncOutcome.SAVED, SyncOutcome.SAVED);
     assertThat(status().getOldestUnacknowledgedMs()).isZero();
   }
 
@@ -231,14 +231,14 @@ final class LogReplicationCoreTest {
     assertThat(received).containsExactlyInAnyOrderElementsOf(nameRange(500, 1_500));
 
     assertThat(node.received()).isEmpty();
-    assertThat(synced).containsExactly(true);
+    assertThat(synced).containsExactly(SyncOutcome.SAVED);
   }
 
   @Test
   void overflowDuringAScan_isRepairedByTheNext_whichAnEarlierWaitDoesNotNeed() {
     node.connect();
     writeBurst(0, 1_000);
-    List<Boolean> earlier = new ArrayList<>();
+    List<SyncOutcome> earlier = new ArrayList<>();
     peer.sync(Covered.localWrites(OBJECT), earlier::add, node.nowMs);
     List<String> received = new ArrayList<>();
     while (received.size() < 700) {
@@ -257,7 +257,7 @@ final class LogReplicationCoreTest {
     }
 
     assertThat(received).containsAll(nameRange(0, 2_000));
-    assertThat(List.of(earlier, synced)).containsOnly(List.of(true));
+    assertThat(List.of(earlier, synced)).containsOnly(List.of(SyncOutcome.SAVED));
   }
 
   @Test
@@ -269,7 +269,7 @@ final class LogReplicationCoreTest {
     List<String> received = new ArrayList<>(names(node.acknowledge(6)));
 
     peer.close();
-    assertThat(synced).containsExactly(false);
+    assertThat(synced).containsExactly(SyncOutcome.FAILED);
     node.connect();
     received.addAll(node.received());
 
@@ -286,7 +286,7 @@ final class LogReplicationCoreTest {
     node.refuse(0, 1_000);
     node.acknowledgeAll();
 
-    assertThat(synced).containsExactly(false);
+    assertThat(synced).containsExactly(SyncOutcome.INCOMPLETE);
   }
 
   @Test
@@ -294,7 +294,7 @@ final class LogReplicationCoreTest {
     node.connect();
     writeBurst(0, 1_000);
     node.acknowledgeAll();
-    peer.drain(key -> true, () -> synced.add(true), node.nowMs);
+    peer.drain(key -> true, () -> synced.add(SyncOutcome.SAVED), node.nowMs);
     node.acknowledge(2);
     assertThat(synced).isEmpty();
 
@@ -357,7 +357,7 @@ final class LogReplicationCoreTest {
 
     sync(Covered.only(key(0)));
 
-    assertThat(synced).doesNotContain(true);
+    assertThat(synced).doesNotContain(SyncOutcome.SAVED);
   }
 
   @Test

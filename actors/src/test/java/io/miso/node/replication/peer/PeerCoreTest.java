@@ -25,7 +25,6 @@ import io.miso.node.replication.outbox.Deltas;
 import io.miso.node.replication.stream.RecordedStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -43,7 +42,7 @@ final class PeerCoreTest {
     peer.ask(new PeerCore.Ask(OBJECT, "counter", full -> ran.add("asked " + full)), 0);
     peer.drain(key -> true, () -> ran.add("drained"), 0);
 
-    assertThat(ran).containsExactly("synced false", "asked false", "drained");
+    assertThat(ran).containsExactly("synced FAILED", "asked false", "drained");
     assertThat(peer.status(0).getReachability()).isEqualTo(Reachability.UNREACHABLE);
   }
 
@@ -53,14 +52,14 @@ final class PeerCoreTest {
     peer.sync(Covered.all(OBJECT), had -> ran.add("synced " + had), 8_000);
     peer.drain(key -> true, () -> ran.add("drained"), 8_000);
     peer.ask(new PeerCore.Ask(OBJECT, "counter", full -> ran.add("asked " + full)), 8_000);
-    assertThat(ran).containsExactly("synced false", "drained", "asked false");
+    assertThat(ran).containsExactly("synced FAILED", "drained", "asked false");
     assertThat(askedNames(wire)).as("what it holds is joined when it comes").hasSize(1);
     assertThat(peer.status(8_000).getReachability()).isEqualTo(Reachability.SUSPECTED);
 
     peer.heard(Frames.acknowledgement(1, true), 8_000);
 
     peer.sync(Covered.all(OBJECT), had -> ran.add("synced again " + had), 8_001);
-    assertThat(ran).endsWith("synced again true");
+    assertThat(ran).endsWith("synced again SAVED");
   }
 
   @Test
@@ -177,7 +176,7 @@ final class PeerCoreTest {
 
     peer.detached(0);
 
-    assertThat(ran).containsExactly("synced false", "drained");
+    assertThat(ran).containsExactly("synced FAILED", "drained");
   }
 
   @Test
@@ -199,7 +198,7 @@ final class PeerCoreTest {
     peer.take(KnownRows.frame(TestNodes.id(2), 1, "f", true), 2_000);
     peer.take(Frames.acknowledgement(sequenceOf(after, 0), true), 2_000);
     peer.take(answer(after.frames(FrameCase.FETCH_REQUEST).get(0)), 2_000);
-    assertThat(ran).containsExactly("synced true", "asked early true", "asked late true");
+    assertThat(ran).containsExactly("synced SAVED", "asked early true", "asked late true");
   }
 
   @Test
@@ -212,7 +211,7 @@ final class PeerCoreTest {
     endInFavourOfAnother(1_000);
     peer.tick(2_000);
 
-    assertThat(ran).containsExactly("synced false", "asked false");
+    assertThat(ran).containsExactly("synced FAILED", "asked false");
     assertThat(peer.status(2_000).getReachability()).isEqualTo(Reachability.UNREACHABLE);
   }
 
@@ -241,7 +240,7 @@ final class PeerCoreTest {
         Frames.acknowledgement(after.frames(FrameCase.BATCH).get(0).getBatch().getSequence(), true),
         0);
 
-    assertThat(ran).containsExactly("synced true");
+    assertThat(ran).containsExactly("synced SAVED");
   }
 
   /** That it runs the function came from a third node, ahead of its own row. */
@@ -254,7 +253,7 @@ final class PeerCoreTest {
 
     peer.sync(Covered.all(OBJECT), had -> ran.add("synced " + had), 0);
 
-    assertThat(ran).containsExactly("synced false");
+    assertThat(ran).containsExactly("synced UNANNOUNCED");
   }
 
   /** Else a peer that needs longer than a caller waits gets the same again and again. */
@@ -271,7 +270,7 @@ final class PeerCoreTest {
     peer.take(
         Frames.acknowledgement(wire.frames(FrameCase.BATCH).get(0).getBatch().getSequence(), true),
         2_200);
-    assertThat(ran).containsExactly("first true", "second true");
+    assertThat(ran).containsExactly("first SAVED", "second SAVED");
   }
 
   @Test
@@ -282,7 +281,7 @@ final class PeerCoreTest {
 
     peer.sync(Covered.all(OBJECT), had -> ran.add("synced " + had), 0);
 
-    assertThat(ran).containsExactly("synced true");
+    assertThat(ran).containsExactly("synced SAVED");
   }
 
   @Test
@@ -312,10 +311,9 @@ final class PeerCoreTest {
   void syncThatStoppedWaiting_isNotToldOfALateAcknowledgement() throws Exception {
     RecordedStream wire = attachTold(0);
     node.join(COUNTER, counted(5), null);
-    Consumer<Boolean> synced = had -> ran.add("synced");
-    peer.sync(Covered.all(OBJECT), synced, 0);
+    SyncWait wait = peer.sync(Covered.all(OBJECT), outcome -> ran.add("synced"), 0);
 
-    peer.stopWaiting(synced);
+    wait.cancel();
     peer.take(
         Frames.acknowledgement(wire.frames(FrameCase.BATCH).get(0).getBatch().getSequence(), true),
         0);

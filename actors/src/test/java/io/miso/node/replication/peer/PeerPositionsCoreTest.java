@@ -238,13 +238,13 @@ final class PeerPositionsCoreTest {
     node.take(KnownRows.frame(TestNodes.id(2), 1, "g", true));
     node.passSeconds(2);
     assertThat(node.received()).isEmpty();
-    List<Boolean> saved = new ArrayList<>();
+    List<SyncOutcome> saved = new ArrayList<>();
 
     node.peer.syncTombstones("f", saved::add, node.nowMs);
 
     assertThat(saved).isEmpty();
     assertThat(node.received()).containsExactly("n0");
-    assertThat(saved).containsExactly(true);
+    assertThat(saved).containsExactly(SyncOutcome.SAVED);
   }
 
   /** A range is reviewed in one way while it is recent, and in another later. */

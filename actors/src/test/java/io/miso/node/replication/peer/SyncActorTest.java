@@ -197,7 +197,9 @@ final class SyncActorTest {
   }
 
   private static void answer(PeerCore.Sync sync, long number, boolean acknowledged) {
-    sync.reply().accept(new PeerCore.SyncAnswer(info(number), acknowledged, false));
+    sync.reply()
+        .accept(new PeerCore.SyncAnswer(
+            info(number), acknowledged ? SyncOutcome.SAVED : SyncOutcome.FAILED));
   }
 
   private static NodeInfo info(long number) {

@@ -132,6 +132,7 @@ public final class Outbox {
   private final LogReview review;
   private final Listener listener;
   private final Backlog backlog = new Backlog();
+  private final PeerDisk disk = new PeerDisk();
   private final Gaps gaps = new Gaps();
   private final Undelivered undelivered = new Undelivered(backlog, gaps);
   private final DueStates states;
@@ -141,9 +142,6 @@ public final class Outbox {
 
   /** True if the log has left too little of the last batch for the due states. */
   private boolean areStatesNext;
-
-  /** True if the peer's latest acknowledgement was for data that it could not write to its disk. */
-  private boolean mayLose;
 
   /** @param compacts true if the unsent changes of each key are to be joined, which saves traffic and costs CPU time */
   public Outbox(Bounds bounds, boolean compacts, LogReview review, Listener listener) {
@@ -216,7 +214,8 @@ public final class Outbox {
       items = states.take(bytes, snapshots);
     }
     areStatesNext = !entries.isEmpty() && states.hasItems();
-    if (items.isEmpty() && entries.isEmpty()) {
+    boolean probesDisk = disk.isAwaited() && inFlight.isEmpty();
+    if (items.isEmpty() && entries.isEmpty() && !probesDisk) {
       return Optional.empty();
     }
     assert !isWindowFull() : "a batch is sent beyond the window";
@@ -272,8 +271,7 @@ public final class Outbox {
    */
   public void acknowledge(long sequence, boolean isSaved, Predicate<CrdtKey> refused) {
     Flight flight = inFlight.remove(sequence);
-    // A commit has everything before it, but a late acknowledgement may be older than the latest.
-    mayLose = !isSaved || (mayLose && flight == null);
+    disk.acknowledged(sequence, isSaved, lastSequence);
     if (flight == null) {
       return;
     }
@@ -317,6 +315,7 @@ public final class Outbox {
   /** Handles a broken stream: queues everything in flight again, and fails all waits. */
   public void streamLost() {
     streamReplaced();
+    disk.failWaits();
     backlog.failAll();
     backlog.endWaits();
   }
@@ -337,8 +336,8 @@ public final class Outbox {
 
   /** Handles a restart of the peer. All waits fail if it may have lost acknowledged data. */
   public void peerRestarted() {
-    if (mayLose) {
-      mayLose = false;
+    if (disk.mayLose()) {
+      disk.peerRestarted();
       backlog.failAll();
       backlog.endWaits();
     }
@@ -362,7 +361,7 @@ public final class Outbox {
   /**
    * Waits for all matching changes that are now queued or in flight, and has them sent without a pause.
    *
-   * @param over receives true once all are acknowledged, or false if the stream breaks first or some are dropped or refused
+   * @param over receives true once all are acknowledged, whether saved or not, or false if the stream breaks first or some are dropped or refused
    */
   public void whenAcknowledged(Predicate<CrdtKey> matches, Consumer<Boolean> over) {
     whenAcknowledged(matches, true, over);
@@ -374,19 +373,29 @@ public final class Outbox {
     backlog.await(matches, isUrgent, over);
   }
 
+  /**
+   * Brings {@link #mayLose} up to date. That takes a round trip if it is true now.
+   *
+   * @param answered receives false if the stream breaks or the peer restarts first
+   */
+  public void checkDisk(Consumer<Boolean> answered) {
+    disk.check(lastSequence, answered);
+  }
+
   /** Cancels a wait without calling its callback. */
   public void stopWaiting(Consumer<Boolean> over) {
     backlog.stopWaiting(over);
+    disk.stopWaiting(over);
   }
 
   /** Returns true if a caller waits for the peer, which makes sending urgent. */
   public boolean isAwaited() {
-    return backlog.hasUrgentWait();
+    return backlog.hasUrgentWait() || disk.isAwaited();
   }
 
   /** Returns true if the peer may lose what it has acknowledged, because it cannot write to its disk. */
   public boolean mayLose() {
-    return mayLose;
+    return disk.mayLose();
   }
 
   /** Returns the number of CRDTs with unacknowledged changes. */

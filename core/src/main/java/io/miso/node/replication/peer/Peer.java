@@ -513,45 +513,42 @@ public final class Peer {
     stream.send(shipping.prepare(frame));
   }
 
-  /**
-   * Sends the peer the covered data that this node has now.
-   *
-   * @param over receives true once the peer has it; false if the peer is not reachable, its stream breaks first, its heap is full, or it has not yet announced
-   *     itself that it wants the function
-   */
-  public void sync(Covered covered, Consumer<Boolean> over, long nowMs) {
-    if (!reachable(nowMs) || isUnwanted(covered.object().function())) {
-      over.accept(false);
+  /** Sends the peer the covered data that this node has now. */
+  SyncWait sync(Covered covered, Consumer<SyncOutcome> over, long nowMs) {
+    SyncWait wait = new SyncWait(feeds, over);
+    if (!reachable(nowMs)) {
+      wait.end(SyncOutcome.FAILED);
+    } else if (isUnwanted(covered.object().function())) {
+      wait.end(SyncOutcome.UNANNOUNCED);
+    } else if (!copies.maySend(covered.object(), covered.name())) {
+      wait.end(SyncOutcome.INCOMPLETE);
     } else {
-      feeds.sync(covered, over, nowMs);
+      feeds.sync(covered, wait.delivery, nowMs);
       ship(nowMs);
     }
+    return wait;
   }
 
-  /**
-   * Sends the peer the tombstones of a function that this node has now.
-   *
-   * @param over receives true once they are on its disk
-   */
-  void syncTombstones(String function, Consumer<Boolean> over, long nowMs) {
+  /** Sends the peer the tombstones of a function that this node has now. */
+  SyncWait syncTombstones(String function, Consumer<SyncOutcome> over, long nowMs) {
+    SyncWait wait = new SyncWait(feeds, over);
     if (!reachable(nowMs) || !feeds.isPeerKnown() || (uplink != null && isUnwanted(function))) {
-      over.accept(false);
+      wait.end(SyncOutcome.FAILED);
     } else {
-      feeds.whenTombstonesSaved(function, over, nowMs);
+      feeds.whenTombstonesSaved(function, wait.delivery, nowMs);
       ship(nowMs);
     }
+    return wait;
   }
 
-  /**
-   * Sends the peer, without the usual delays, everything that this node's disk has of a function.
-   *
-   * @param over receives true once the peer has it; false in the cases of {@link #sync}
-   */
-  void deliver(String function, Consumer<Boolean> over, long nowMs) {
-    if (!reachable(nowMs) || !feeds.isPeerKnown() || isUnwanted(function) || feeds.isFull()) {
-      over.accept(false);
+  /** Sends the peer, without the usual delays, everything that this node's disk has of a function. */
+  void deliver(String function, Consumer<SyncOutcome> over, long nowMs) {
+    if (isFull()) {
+      over.accept(SyncOutcome.INCOMPLETE);
+    } else if (!reachable(nowMs) || !feeds.isPeerKnown() || isUnwanted(function)) {
+      over.accept(SyncOutcome.FAILED);
     } else {
-      feeds.deliverNow(function, over, nowMs);
+      feeds.deliverNow(function, new SyncWait(feeds, over).delivery, nowMs);
       ship(nowMs);
     }
   }
@@ -559,11 +556,6 @@ public final class Peer {
   /** See {@link Verification#start}. */
   void verify(String function, long deadlineMs, Consumer<PeerComparison> over) {
     verification.start(function, deadlineMs, over);
-  }
-
-  /** Returns true if the peer is reachable, but has not announced on this stream that it wants the function. */
-  boolean hasYetToWant(String function, long nowMs) {
-    return reachable(nowMs) && isUnwanted(function);
   }
 
   /** See {@link Feeds#forwardNow}. */
@@ -579,11 +571,6 @@ public final class Peer {
         || incomingBulk.status(nowMs).isPresent()
         || (outbox.waitingStates() > LogEntry.MAX_RECORDS && !identity.hasLongInterval())
         || nowMs - outbox.undelivered().oldestMs().orElse(nowMs) > BEHIND_AFTER_MS + intervalMs;
-  }
-
-  /** Returns true if the peer may receive none of the covered content, so that a {@link #sync} brings it nothing. */
-  boolean isHidden(Covered covered) {
-    return !copies.maySend(covered.object(), covered.name());
   }
 
   /** Returns true if the peer is connected and its heap is full. */
@@ -613,7 +600,7 @@ public final class Peer {
     }
   }
 
-  /** Cancels a wait of {@link #sync} or {@link #awaitQueued} without calling its callback. */
+  /** Cancels a wait of {@link #awaitQueued} without calling its callback. */
   public void stopWaiting(Consumer<Boolean> over) {
     feeds.stopWaiting(over);
   }

@@ -61,7 +61,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -138,22 +137,14 @@ public final class PeerCore implements Core<PeerCore.Command> {
       implements Command {
     @Override
     public void on(PeerCore core) {
-      core.sync(this);
+      core.stopIfCancelled(core.peer.sync(covered, core.answering(reply), core.now()), cancelled);
     }
   }
 
-  /**
-   * The outcome of a sync with this peer.
-   *
-   * @param acknowledged false if the peer was or became unreachable before it acknowledged, or is
-   *     full
-   * @param full true if it cannot take all of the data, because its heap is full or the grant
-   *     excludes some
-   * @param isEarly true if the peer is reachable, but has not announced that it wants the function
-   */
-  record SyncAnswer(NodeInfo node, boolean acknowledged, boolean full, boolean isEarly) {
-    SyncAnswer(NodeInfo node, boolean acknowledged, boolean full) {
-      this(node, acknowledged, full, false);
+  /** The outcome of a sync with this peer. */
+  record SyncAnswer(NodeInfo node, SyncOutcome outcome) {
+    boolean acknowledged() {
+      return outcome == SyncOutcome.SAVED;
     }
   }
 
@@ -163,10 +154,8 @@ public final class PeerCore implements Core<PeerCore.Command> {
       implements Command {
     @Override
     public void on(PeerCore core) {
-      NodeInfo info = core.peer.identity().info();
-      Consumer<Boolean> over =
-          core.untilCancelled(cancelled, had -> reply.accept(new SyncAnswer(info, had, false)));
-      core.peer.syncTombstones(function, over, core.now());
+      core.stopIfCancelled(
+          core.peer.syncTombstones(function, core.answering(reply), core.now()), cancelled);
     }
   }
 
@@ -176,12 +165,12 @@ public final class PeerCore implements Core<PeerCore.Command> {
     public void on(PeerCore core) {
       core.peer.deliver(
           function,
-          isComplete -> reply.accept(
-              isComplete
-                  ? PrimaryHost.Delivery.COMPLETE
-                  : core.peer.isFull()
-                      ? PrimaryHost.Delivery.IMPOSSIBLE
-                      : PrimaryHost.Delivery.FAILED),
+          outcome -> reply.accept(
+              switch (outcome) {
+                case SAVED -> PrimaryHost.Delivery.COMPLETE;
+                case UNSAVED, INCOMPLETE -> PrimaryHost.Delivery.IMPOSSIBLE;
+                case UNANNOUNCED, FAILED -> PrimaryHost.Delivery.FAILED;
+              }),
           core.now());
     }
   }
@@ -414,33 +403,18 @@ public final class PeerCore implements Core<PeerCore.Command> {
     return scope.clock().steadyMillis();
   }
 
-  private void sync(Sync sync) {
+  private Consumer<SyncOutcome> answering(Consumer<SyncAnswer> reply) {
     NodeInfo info = peer.identity().info();
-    boolean isHidden = peer.isHidden(sync.covered());
-    boolean isEarly = peer.hasYetToWant(sync.covered().object().function(), now());
-    Consumer<Boolean> over = untilCancelled(
-        sync.cancelled(),
-        had -> sync.reply()
-            .accept(
-                new SyncAnswer(info, had && !isHidden, had ? isHidden : peer.isFull(), isEarly)));
-    peer.sync(sync.covered(), over, now());
+    return outcome -> reply.accept(new SyncAnswer(info, outcome));
   }
 
-  /** Returns the callback of a wait, which is stopped if the sync ends first. The wait must begin within this message. */
   @SuppressWarnings("FutureReturnValueIgnored") // sending a message does not fail
-  private Consumer<Boolean> untilCancelled(
-      CompletableFuture<Void> cancelled, Consumer<Boolean> over) {
-    AtomicBoolean isOver = new AtomicBoolean();
-    Consumer<Boolean> wait = result -> {
-      isOver.set(true);
-      over.accept(result);
-    };
+  private void stopIfCancelled(SyncWait wait, CompletableFuture<Void> cancelled) {
     cancelled.whenComplete((done, error) -> {
-      if (!isOver.get()) {
-        runner.tell(core -> core.peer.stopWaiting(wait));
+      if (!wait.isOver()) {
+        runner.tell(core -> wait.cancel());
       }
     });
-    return wait;
   }
 
   /** Returns a receiver that forwards an attached link's events to the peer's actor. */

@@ -45,7 +45,7 @@ final class SyncCore implements Core<Runnable> {
   private final Set<NodeInfo> acknowledged = new LinkedHashSet<>();
   private final Set<NodeInfo> unreachable = new LinkedHashSet<>();
 
-  /** The nodes that did not respond in time, whose heaps are full, or that cannot decode all of the data. */
+  /** The nodes that did not respond in time, whose heaps or disks are full, or that cannot decode all of the data. */
   private final Set<NodeInfo> missing = new LinkedHashSet<>();
 
   private final Set<String> completeSites = new HashSet<>();
@@ -155,9 +155,8 @@ final class SyncCore implements Core<Runnable> {
   }
 
   private void delivered(NodeId node, SyncAnswer answer) {
-    Optional<NodeId> relay = answer.acknowledged() || answer.full() || answer.isEarly()
-        ? Optional.empty()
-        : relayTo(node);
+    Optional<NodeId> relay =
+        answer.outcome() == SyncOutcome.FAILED ? relayTo(node) : Optional.empty();
     if (relay.isEmpty()) {
       ended(node, answer);
       return;
@@ -184,18 +183,18 @@ final class SyncCore implements Core<Runnable> {
 
   private static SyncAnswer answerIn(SyncResult result, SyncAnswer otherwise) {
     if (!result.acknowledged().isEmpty()) {
-      return new SyncAnswer(result.acknowledged().get(0), true, false);
+      return new SyncAnswer(result.acknowledged().get(0), SyncOutcome.SAVED);
     }
     return result.missing().isEmpty()
         ? otherwise
-        : new SyncAnswer(result.missing().get(0), false, true);
+        : new SyncAnswer(result.missing().get(0), SyncOutcome.INCOMPLETE);
   }
 
   private void ended(NodeId node, SyncAnswer answer) {
     awaitedNodes.remove(node);
     if (!answer.acknowledged()) {
       hasPeerFailed = true;
-      (answer.full() ? missing : unreachable).add(answer.node());
+      (answer.outcome().isRefusal() ? missing : unreachable).add(answer.node());
     } else if (plan.role() != Role.ORIGIN_FOR_OTHER_SITES || plan.enough() == 0) {
       // Clients compare the length of this list with their number, so it has only nodes that count.
       acknowledged.add(answer.node());
@@ -207,7 +206,7 @@ final class SyncCore implements Core<Runnable> {
   private void enter(String key, NodeId node) {
     steps.deliverToGateway(node, answer -> {
       if (!answer.acknowledged()) {
-        failed(List.of(key), answer.full() ? missing : unreachable);
+        failed(List.of(key), answer.outcome().isRefusal() ? missing : unreachable);
         return;
       }
       acknowledgedElsewhere(answer.node());

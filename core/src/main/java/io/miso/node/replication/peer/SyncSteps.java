@@ -64,7 +64,7 @@ final class SyncSteps {
 
   /** Delivers the covered data to a peer. */
   void deliver(NodeId node, Consumer<SyncAnswer> then) {
-    step(node, new SyncAnswer(describe(node), false, false), then, (peer, done) -> {
+    step(node, new SyncAnswer(describe(node), SyncOutcome.FAILED), then, (peer, done) -> {
       if (plan.isOfTombstones()) {
         peer.tell(new PeerCore.SyncTombstones(plan.function(), done, over));
         return;
@@ -83,7 +83,7 @@ final class SyncSteps {
   /** Like {@link #deliver}, for a node that is about to want the function if it does not yet. */
   void deliverToGateway(NodeId node, Consumer<SyncAnswer> then) {
     deliver(node, answer -> {
-      if (answer.isEarly()) {
+      if (answer.outcome() == SyncOutcome.UNANNOUNCED) {
         runner.tellAfter(then, RETRY, () -> deliverToGateway(node, then));
       } else {
         then.accept(answer);

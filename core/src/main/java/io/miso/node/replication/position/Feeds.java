@@ -441,7 +441,7 @@ public final class Feeds {
     await(new Wait(function, number, Purpose.TOMBSTONES, now, over));
   }
 
-  /** Sends the peer the covered data that it may lack, and waits for it. The local changes must have been flushed. */
+  /** Sends the peer the covered data that it may lack, and waits for it. The grant must include it, and the local changes must have been flushed. */
   public void sync(Covered covered, Consumer<Boolean> over, long now) {
     String function = covered.object().function();
     Feed feed = feeds.get(function);
@@ -452,8 +452,6 @@ public final class Feeds {
             || feed.progress.joins.forward(covered, feed::queueIfPresent))) {
       feed.progress.refused.stream().filter(covered).forEach(feed::queue);
       outbox.whenAcknowledged(covered, over);
-    } else if (!copies.maySend(covered.object(), covered.name())) {
-      over.accept(true);
     } else if (!covered.onlyLocalWrites() || feed == null) {
       syncByNumber(covered, covered(function), over, now);
     } else if (isFull) {

@@ -194,6 +194,21 @@ final class OutboxCoreTest {
   }
 
   @Test
+  void diskCheck_ignoresBatchesFromBeforeTheFault_andFailsIfThePeerRestarts() {
+    List<Boolean> answered = new ArrayList<>();
+    long earlier = ship(A, 1);
+    outbox.acknowledge(ship(B, 1), false, key -> false);
+    outbox.checkDisk(answered::add);
+
+    acknowledge(outbox, earlier);
+    assertThat(outbox.mayLose()).isTrue();
+    assertThat(answered).isEmpty();
+
+    outbox.peerRestarted();
+    assertThat(answered).containsExactly(false);
+  }
+
+  @Test
   void manySmallItemsWithLongNames_stayWithinTheBatch() {
     Outbox small = outbox(9, 10_000, ROOMY);
     for (int i = 0; i < 200; i++) {
