@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules by which a node becomes a function's primary. {@link PrimaryFaultsSimTest} interrupts them. */
 final class PrimaryClusterSimTest {
@@ -156,6 +158,39 @@ final class PrimaryClusterSimTest {
       cluster.network().heal();
       cluster.advance(A_WHILE);
       assertThat(add(cluster, 0)).contains("only node 'node-1'");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void forcedTakeover_waitsForAPeerWithAFullDisk_untilItRecoversOrStops(boolean recovers) {
+    try (RecordedLog log = new RecordedLog();
+        SimulatedCluster cluster = withPrimary(3)) {
+      ClusterCalls.everybodyReads(cluster, COUNTER);
+      add(cluster, 0);
+      cluster.advance(Duration.ofSeconds(1));
+      cluster.crash(1);
+      add(cluster, 0);
+      cluster.advance(Duration.ofSeconds(1));
+      cluster.disk(2).full(true);
+      add(cluster, 0);
+      cluster.advance(Duration.ofSeconds(1));
+      cluster.crash(0);
+      cluster.restart(1);
+      cluster.advance(A_WHILE);
+
+      assertThatThrownBy(() -> set(cluster, 1, "node-1", true))
+          .hasMessageContaining("is now the primary, but waits for 'node-2', which cannot deliver");
+      assertThat(add(cluster, 1)).contains("waits for 'node-2'");
+      assertThat(log.about("waits for 'node-2'")).hasSize(1);
+
+      if (recovers) {
+        cluster.disk(2).full(false);
+      } else {
+        cluster.crash(2);
+      }
+      cluster.advance(A_WHILE);
+      assertThat(add(cluster, 1)).matches(recovers ? "4" : "[23]");
     }
   }
 

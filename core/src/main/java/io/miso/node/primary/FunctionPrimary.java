@@ -277,6 +277,10 @@ final class FunctionPrimary {
       publish();
       LOG.info("this node serves function '{}' as its primary", function);
       finish("");
+    } else {
+      open.deliveryFault()
+          .ifPresent(
+              fault -> finish("'" + assignment.name() + "' is now the primary, but " + fault));
     }
   }
 

@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The wait of a primary before it serves: every reachable peer confirms that it knows the assignment, and has nothing left to deliver. */
 final class Start {
@@ -24,6 +26,11 @@ final class Start {
     OTHER
   }
 
+  private static final Logger LOG = LoggerFactory.getLogger(Primaries.class);
+
+  private static final String CANNOT_DELIVER =
+      "which cannot deliver its data because a disk or the primary's heap is full";
+
   /** A peer does not answer if its delivery fails, so the request is repeated. */
   private static final long REPEAT_MS = 100;
 
@@ -37,6 +44,7 @@ final class Start {
   private final long sinceMs;
   private final Map<NodeId, Long> askedAtMs = new HashMap<>();
   private final Set<NodeId> prepared = new HashSet<>();
+  private final Set<NodeId> unableToDeliver = new HashSet<>();
   private final Runnable progressed;
   private boolean hasAsked;
   private boolean haveClientsMoved;
@@ -81,10 +89,29 @@ final class Start {
     }
   }
 
+  /** A node that takes the function without its previous primary depends on the peers for the confirmed writes, so it keeps asking one that cannot deliver. */
   void prepared(PeerLink link, boolean hasDelivered) {
-    if (hasDelivered || cause != Cause.RECOVERY) {
-      prepared.add(link.identity().id());
+    NodeId peer = link.identity().id();
+    if (hasDelivered || (cause != Cause.FORCE && cause != Cause.RECOVERY)) {
+      prepared.add(peer);
     }
+    if (!hasDelivered && unableToDeliver.add(peer)) {
+      LOG.warn(
+          "the primary of function '{}' {} '{}', {}",
+          assignment.function(),
+          isPrepared(link) ? "starts without any writes that exist only on" : "waits for",
+          link.identity().name(),
+          CANNOT_DELIVER);
+    }
+  }
+
+  /** Returns the obstacle if it is a peer that cannot deliver, which needs an operator. */
+  Optional<String> deliveryFault() {
+    return awaited().stream()
+        .filter(link -> unableToDeliver.contains(link.identity().id()))
+        .findFirst()
+        .map(link -> "waits for '" + link.identity().name() + "', " + CANNOT_DELIVER
+            + "; free some space, or stop that node to continue without its data");
   }
 
   boolean isPrepared(PeerLink link) {
@@ -98,7 +125,9 @@ final class Start {
     }
     List<PeerLink> awaited = awaited();
     if (!awaited.isEmpty()) {
-      return Optional.of("is catching up with '" + awaited.get(0).identity().name() + "'");
+      return deliveryFault()
+          .or(() ->
+              Optional.of("is catching up with '" + awaited.get(0).identity().name() + "'"));
     }
     if (!haveClientsMoved || !host.hasDiscoveredPeers()) {
       return Optional.of("is starting");
