@@ -2,6 +2,8 @@ package io.miso.node;
 
 import io.miso.crdt.Crdt;
 import io.miso.grpc.node.v1.PrimaryStatus;
+import io.miso.grpc.node.v1.SetAsideRequest;
+import io.miso.grpc.node.v1.SetAsideResponse;
 import io.miso.grpc.node.v1.SetPrimaryRequest;
 import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.grpc.node.v1.VerifyResponse;
@@ -241,6 +243,11 @@ final class EmbeddedOperations implements NodeOperations {
   @Override
   public void instanceGone(String function, String pod) {
     node.instanceGone(function, pod);
+  }
+
+  @Override
+  public CompletionStage<SetAsideResponse> setAside(SetAsideRequest request) {
+    return node.setAside(request);
   }
 
   @Override

@@ -2,6 +2,8 @@ package io.miso.node;
 
 import io.miso.crdt.Crdt;
 import io.miso.grpc.node.v1.PrimaryStatus;
+import io.miso.grpc.node.v1.SetAsideRequest;
+import io.miso.grpc.node.v1.SetAsideResponse;
 import io.miso.grpc.node.v1.SetPrimaryRequest;
 import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.grpc.node.v1.VerifyResponse;
@@ -40,6 +42,7 @@ import io.miso.node.operation.UnavailableException;
 import io.miso.node.operation.Update;
 import io.miso.node.operation.Watched;
 import io.miso.node.operation.WatchedNames;
+import io.miso.node.recovery.aside.Restorer;
 import io.miso.node.replication.exchange.Covered;
 import io.miso.node.state.Inventory;
 import java.time.Duration;
@@ -549,6 +552,22 @@ public final class LocalOperations implements NodeOperations {
     if (!switches.leaving) {
       lives.functions().tell(functions -> functions.instanceGone(function, pod));
     }
+  }
+
+  @Override
+  public CompletionStage<SetAsideResponse> setAside(SetAsideRequest request) {
+    if (switches.leaving) {
+      return left();
+    }
+    Restorer restorer = new Restorer(
+        lives.objects(),
+        lives.node().durability(),
+        lives.clock(),
+        (state, joined) -> lives
+            .node()
+            .replication()
+            .importState(lives.objects(), lives.node().durability(), state, joined));
+    return lives.node().setAside().serve(request, restorer);
   }
 
   @Override

@@ -179,6 +179,7 @@ final class NodeLauncher {
     int port = listening.address().getPort();
     transport.bound(listening.peerPort());
     NodeAssembly node = assemble(transport, port, listening.peerPort());
+    node.setAside().load();
     begin(node);
     Lives lives = await(started, "the actors of the node did not start", forFunctions());
     settings.direct().socket().ifPresent(socket -> bind(listening.direct(), socket));

@@ -224,6 +224,18 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
         "1 while the node lacks data that it cannot name, after damage",
         Tags.empty(),
         seen -> seen.status().getStorage().getIncomplete() ? 1 : 0);
+    gauge(
+        into,
+        "miso.recovery.set.aside",
+        "Values that were set aside and wait for 'miso set-aside'",
+        Tags.empty(),
+        seen -> seen.status().getSetAside().getValues());
+    gauge(
+        into,
+        "miso.recovery.kept",
+        "Values that were kept although a peer may have deleted a part of them, up to 1,000",
+        Tags.empty(),
+        seen -> seen.status().getSetAside().getKept());
     fixed.add(FunctionTimer.builder(
             "miso.storage.commits",
             this,

@@ -72,6 +72,7 @@ public final class StatusReport {
           .setOperations(operations)
           .addAllLimits(limits(node))
           .setStorage(storage(node))
+          .setSetAside(node.setAside().status())
           .setHeap(heap(node.heap().seen()))
           .setSecurity(security.get())
           .build();

@@ -12,6 +12,7 @@ import io.miso.app.object.ReadCommand;
 import io.miso.app.object.RightsCommand;
 import io.miso.app.object.SyncCommand;
 import io.miso.app.status.PrimaryCommand;
+import io.miso.app.status.SetAsideCommand;
 import io.miso.app.status.StatusCommand;
 import io.miso.app.status.TopCommand;
 import io.miso.app.status.VerifyCommand;
@@ -77,6 +78,7 @@ final class Commands implements Runnable {
       "export",
       "import",
       "backup",
+      "set-aside",
       "doctor",
       "ca");
 
@@ -150,6 +152,7 @@ final class Commands implements Runnable {
       case "export" -> new ExportCommand();
       case "import" -> new ImportCommand();
       case "backup" -> new BackupCommand();
+      case "set-aside" -> new SetAsideCommand();
       case "doctor" -> new DoctorCommand();
       case "ca" -> new CaCommand();
       default -> null;

@@ -63,6 +63,7 @@ public final class SimulatedActors {
         transport,
         own -> finders,
         new LimitCounts()));
+    actors.node.setAside().load();
     kit.spawn(NodeGuardian.create(actors.node, actors.started), "node");
     return actors;
   }

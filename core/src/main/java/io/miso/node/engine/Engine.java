@@ -255,6 +255,16 @@ public final class Engine {
     return scope.heap().isFull();
   }
 
+  /** Returns the refusal of a local write by the function's primary, the node's certificate or its disk. */
+  public Optional<Refused> writeRefusal(CrdtKey key) {
+    return scope
+        .primaries()
+        .route(key.object().function())
+        .refusal()
+        .or(() -> scope.readOnly().refusal(key))
+        .or(scope.durability()::refusal);
+  }
+
   /** Returns the refusal of a change to all of an object, if the node's certificate makes any part of it read-only. */
   public Optional<Refused> readOnlyRefusal(ObjectKey object) {
     return scope.readOnly().refusal(object);

@@ -2,6 +2,8 @@ package io.miso.node.operation;
 
 import io.miso.crdt.Crdt;
 import io.miso.grpc.node.v1.PrimaryStatus;
+import io.miso.grpc.node.v1.SetAsideRequest;
+import io.miso.grpc.node.v1.SetAsideResponse;
 import io.miso.grpc.node.v1.SetPrimaryRequest;
 import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.grpc.node.v1.VerifyResponse;
@@ -336,5 +338,13 @@ public interface NodeOperations {
   default CompletionStage<PrimaryStatus> setPrimary(SetPrimaryRequest request) {
     return CompletableFuture.failedStage(
         new UnsupportedOperationException("this implementation has no primaries"));
+  }
+
+  /**
+   * Lists, restores or discards one page of the values that this node has set aside (docs/backup.md). Fails with an {@link UnavailableException} while another call is running, or if the node cannot access the files.
+   */
+  default CompletionStage<SetAsideResponse> setAside(SetAsideRequest request) {
+    return CompletableFuture.failedStage(
+        new UnsupportedOperationException("this implementation sets no values aside"));
   }
 }

@@ -2,6 +2,8 @@ package io.miso.node.security;
 
 import io.miso.crdt.Crdt;
 import io.miso.grpc.node.v1.PrimaryStatus;
+import io.miso.grpc.node.v1.SetAsideRequest;
+import io.miso.grpc.node.v1.SetAsideResponse;
 import io.miso.grpc.node.v1.SetPrimaryRequest;
 import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.grpc.node.v1.VerifyResponse;
@@ -317,6 +319,11 @@ final class GuardedOperations implements NodeOperations {
   public void instanceGone(String function, String pod) {
     require(Right.WRITE, function);
     node.instanceGone(function, pod);
+  }
+
+  @Override
+  public CompletionStage<SetAsideResponse> setAside(SetAsideRequest request) {
+    return allowed(Right.OPERATE, "", () -> node.setAside(request));
   }
 
   @Override

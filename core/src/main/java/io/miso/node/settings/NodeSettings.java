@@ -22,7 +22,7 @@ import java.util.function.Function;
  *
  * @param nodeName label of the node, never empty
  * @param advertisedHost address advertised to peers; empty to derive it from the listening address
- * @param exportDirectory where a node that was removed from the cluster exports the data that no peer has
+ * @param exportDirectory the directory for the values that the node sets aside
  */
 public record NodeSettings(
     String nodeName,

@@ -80,8 +80,8 @@ import picocli.CommandLine.Option;
       "                            ~/.local/state/miso/NAME, with the node's name)",
       "  MISO_TAKE_OVER            true: take over the data directory from a running",
       "                            node; false: fail if it is in use (false)",
-      "  MISO_EXPORT_DIR           where a node that was removed from the cluster",
-      "                            exports data that no peer has (the data directory)",
+      "  MISO_EXPORT_DIR           where the node stores the values that it sets",
+      "                            aside during a recovery (the data directory)",
       "  MISO_LOG_LEVEL            ERROR, WARN, INFO, DEBUG or TRACE (INFO)",
       "  MISO_LOG_FORMAT           text or json (text)"
     })

@@ -99,6 +99,7 @@ final class Examination {
     }
     findings.addAll(PeerCheck.of(status));
     findings.addAll(PrimaryCheck.of(status));
+    findings.addAll(SetAsideCheck.of(status.getSetAside()));
     if (status.hasSite()) {
       findings.addAll(SiteCheck.of(status.getSite()));
     }

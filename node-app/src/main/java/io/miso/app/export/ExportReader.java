@@ -47,6 +47,7 @@ public final class ExportReader implements AutoCloseable {
   private final LimitedInput input;
   private final JsonParser json;
   private boolean hasFirstLine;
+  private boolean hasStates;
   private boolean isEmpty = true;
 
   /** Whether the reader is between a start line and its end line. Exports of release 0.2.0 have neither. */
@@ -93,7 +94,7 @@ public final class ExportReader implements AutoCloseable {
         input.nextLine();
         isEmpty = false;
         if (!members.containsKey("format")) {
-          return new LineReading(line, hasFirstLine, awaitsEndLine).value(members);
+          return interpret(line, members);
         }
         requireFormat(line, members);
         readMarker(line, members.get(ExportWriter.MARKER));
@@ -112,6 +113,19 @@ public final class ExportReader implements AutoCloseable {
         throw new Malformed(line, e.getMessage() + "; raise the limit with --max-line-size");
       }
       throw e;
+    }
+  }
+
+  private ExportedValue interpret(long line, Map<String, @Nullable Object> members)
+      throws Malformed {
+    try {
+      return new LineReading(line, hasFirstLine, awaitsEndLine).value(members);
+    } catch (Malformed e) {
+      throw hasStates
+          ? new Malformed(
+              e,
+              "A node has set this value aside; 'miso set-aside --restore' on that node restores every type")
+          : e;
     }
   }
 
@@ -161,6 +175,7 @@ public final class ExportReader implements AutoCloseable {
       json.nextToken();
       if (name.equals(skipped)) {
         json.skipChildren(); // in a node's export; as large as the value
+        hasStates = true;
       } else {
         members.put(name, value(line));
       }

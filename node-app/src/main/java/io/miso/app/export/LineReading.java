@@ -39,6 +39,10 @@ final class LineReading {
     Malformed(long line, String reason) {
       super("line " + line + ": " + reason);
     }
+
+    Malformed(Malformed cause, String advice) {
+      super(cause.getMessage() + ". " + advice, cause);
+    }
   }
 
   static final String STATE = "state";

@@ -35,6 +35,7 @@ record StatusObject(StatusResponse status) {
       all.put("site", new SiteObject(status.getSite()).all());
     }
     all.put("limits", limits());
+    all.put("setAside", new SetAsideLines(status.getSetAside()).members());
     return all;
   }
 

@@ -51,6 +51,7 @@ public record StatusPage(StatusResponse status) {
     lines.add("uptime     " + uptime(Duration.ofMillis(status.getUptimeMs())));
     lines.add("operations " + status.getOperations());
     lines.add("storage    " + storage());
+    lines.addAll(new SetAsideLines(status.getSetAside()).lines());
     if (status.hasRedis()) {
       lines.add("redis      " + redis(status.getRedis()));
     }

@@ -1,9 +1,11 @@
 package io.miso.app.export;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miso.app.export.Content.ExportedCrdt;
 import io.miso.crdt.AppendLog;
+import io.miso.crdt.CountingRegister;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Field;
@@ -74,6 +76,20 @@ final class FileOfANodeTest {
     try (ExportReader reader = new ExportReader(Files.newInputStream(file), 1 << 20)) {
       assertThat(((ExportedCrdt) Objects.requireNonNull(reader.next())).content())
           .isEqualTo(new Content.Log(List.of(new LogEntry<>("1-0", Element.of("opened")))));
+    }
+  }
+
+  @Test
+  void redisString_isRefusedWithTheCommandThatRestoresIt() throws IOException {
+    Path file = directory.resolve("export.jsonl");
+    ExportFile.write(
+        file,
+        Map.of(
+            key(CrdtType.COUNTING_REGISTER),
+            CountingRegister.empty().increment(REPLICA, Value.of(1)).state()));
+
+    try (ExportReader reader = new ExportReader(Files.newInputStream(file), 1 << 20)) {
+      assertThatThrownBy(reader::next).hasMessageContaining("miso set-aside --restore");
     }
   }
 

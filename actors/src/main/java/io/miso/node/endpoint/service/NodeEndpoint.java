@@ -12,6 +12,8 @@ import io.miso.grpc.node.v1.ListResponse;
 import io.miso.grpc.node.v1.NodeService;
 import io.miso.grpc.node.v1.ObjectEntry;
 import io.miso.grpc.node.v1.PrimaryStatus;
+import io.miso.grpc.node.v1.SetAsideRequest;
+import io.miso.grpc.node.v1.SetAsideResponse;
 import io.miso.grpc.node.v1.SetPrimaryRequest;
 import io.miso.grpc.node.v1.SetReplicationIntervalRequest;
 import io.miso.grpc.node.v1.SetReplicationIntervalResponse;
@@ -181,6 +183,11 @@ record NodeEndpoint(
   @Override
   public CompletionStage<StatusResponse> status(StatusRequest request) {
     return operations.status();
+  }
+
+  @Override
+  public CompletionStage<SetAsideResponse> setAside(SetAsideRequest request) {
+    return operations.setAside(request);
   }
 
   @Override

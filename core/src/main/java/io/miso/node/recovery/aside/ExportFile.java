@@ -25,6 +25,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Writes states as JSON lines, readable by people and programs. Each line has one CRDT's value, its
@@ -38,7 +39,14 @@ public final class ExportFile {
   private static final boolean POSIX =
       FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
 
+  private static final Pattern NAME = Pattern.compile("miso-export-[0-9a-f]{32}-.*\\.jsonl");
+
   private ExportFile() {}
+
+  /** Returns true if a file is named like those of {@link #in}. */
+  static boolean matches(Path file) {
+    return NAME.matcher(file.getFileName().toString()).matches();
+  }
 
   /** Returns the path of an export, named after the node id that held the states and the time. */
   public static Path in(Path directory, NodeId node, long atMs) {
@@ -52,32 +60,52 @@ public final class ExportFile {
    * @throws IOException if the directory cannot be created or the file cannot be written
    */
   public static void write(Path file, Map<CrdtKey, Crdt<?>> states) throws IOException {
+    replace(file, out -> lines(states, out));
+  }
+
+  /** Writes the bytes of a file. */
+  interface Content {
+    void writeTo(OutputStream out) throws IOException;
+  }
+
+  /** Creates or replaces a file atomically. */
+  static void replace(Path file, Content content) throws IOException {
     Path directory = file.toAbsolutePath().getParent();
     Files.createDirectories(directory);
     Path unfinished = file.resolveSibling(file.getFileName() + ".unfinished");
     Files.deleteIfExists(unfinished);
     try {
-      writeAll(unfinished, states);
+      writeAll(unfinished, content);
       Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException e) {
       Files.deleteIfExists(unfinished);
       throw e;
     }
+    syncDirectoryOf(file);
+  }
+
+  static void delete(Path file) throws IOException {
+    Files.delete(file);
+    syncDirectoryOf(file);
+  }
+
+  /** A rename or a deletion is durable only once the directory is synced. */
+  private static void syncDirectoryOf(Path file) throws IOException {
+    Path directory = file.toAbsolutePath().getParent();
     if (POSIX) {
-      // The rename is durable only once the directory is synced.
       try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
         names.force(true);
       }
     }
   }
 
-  private static void writeAll(Path file, Map<CrdtKey, Crdt<?>> states) throws IOException {
+  private static void writeAll(Path file, Content content) throws IOException {
     try (FileChannel channel = FileChannel.open(
         file,
         Set.<OpenOption>of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
         OwnerAlone.with("rw-------"))) {
       OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel));
-      lines(states, out);
+      content.writeTo(out);
       out.flush();
       channel.force(true);
     }

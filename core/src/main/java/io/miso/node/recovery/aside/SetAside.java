@@ -1,29 +1,49 @@
 package io.miso.node.recovery.aside;
 
 import io.miso.crdt.Crdt;
+import io.miso.grpc.node.v1.SetAsideRequest;
+import io.miso.grpc.node.v1.SetAsideResponse;
+import io.miso.grpc.node.v1.SetAsideStatus;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.UnavailableException;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The values that a node has set aside, and those that it kept although a peer may have deleted a part of them. Thread-safe. */
 public final class SetAside {
-  private static final int MAX_KEPT = 1_000;
+  private static final Logger LOG = LoggerFactory.getLogger(SetAside.class);
 
   private final Path directory;
   private final NodeClock clock;
-  private final Set<CrdtKey> kept = new LinkedHashSet<>();
-  private long lastFileMs;
+  private final ExportDirectory files;
+  private final KeptValues kept = new KeptValues();
+  private final AtomicBoolean isServing = new AtomicBoolean();
 
   /** Does not access the disk. */
   public SetAside(Path directory, NodeClock clock) {
     this.directory = directory;
     this.clock = clock;
+    this.files = new ExportDirectory(directory);
+  }
+
+  /** Counts the values that were set aside before the node started. Blocks on the disk. */
+  public void load() {
+    try {
+      files.refresh();
+    } catch (IOException e) {
+      LOG.warn(
+          "cannot search {} for values that were set aside: {}. The status omits them; check MISO_EXPORT_DIR.",
+          directory,
+          e.toString());
+    }
   }
 
   /**
@@ -31,24 +51,33 @@ public final class SetAside {
    *
    * @param states whole values, or the parts that some replicas wrote
    */
-  public synchronized void add(NodeId self, Map<CrdtKey, Crdt<?>> states) throws IOException {
-    if (states.isEmpty()) {
-      return;
+  public void add(NodeId self, Map<CrdtKey, Crdt<?>> states) throws IOException {
+    if (!states.isEmpty()) {
+      files.add(self, clock.millis(), states);
     }
-    Path file;
-    do {
-      lastFileMs = Math.max(lastFileMs + 1, clock.millis());
-      file = ExportFile.in(directory, self, lastFileMs);
-    } while (Files.exists(file));
-    ExportFile.write(file, states);
   }
 
   /** Records that a value was kept although a peer may have deleted a part of it. Does not block. */
   public void noteKept(CrdtKey key) {
-    synchronized (kept) {
-      if (kept.size() < MAX_KEPT) {
-        kept.add(key);
-      }
+    kept.add(key);
+  }
+
+  /** Does not block. */
+  public SetAsideStatus status() {
+    return kept.status()
+        .setValues(files.values())
+        .setDirectory(directory.toString())
+        .build();
+  }
+
+  /** See {@link io.miso.node.operation.NodeOperations#setAside}. */
+  public CompletionStage<SetAsideResponse> serve(SetAsideRequest request, Restorer restorer) {
+    if (!isServing.compareAndSet(false, true)) {
+      return CompletableFuture.failedStage(new UnavailableException(
+          "the node is serving another 'miso set-aside'; try again when that has finished"));
     }
+    return new SetAsideCall(request, files, kept, restorer)
+        .run()
+        .whenComplete((response, failure) -> isServing.set(false));
   }
 }

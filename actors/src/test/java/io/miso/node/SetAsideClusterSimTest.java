@@ -1,0 +1,222 @@
+package io.miso.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miso.crdt.Crdt;
+import io.miso.crdt.CrdtType;
+import io.miso.crdt.Value;
+import io.miso.grpc.node.v1.SetAsideRequest;
+import io.miso.grpc.node.v1.SetAsideRequest.Action;
+import io.miso.grpc.node.v1.SetAsideResponse;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.Update;
+import io.miso.node.recovery.aside.ExportFile;
+import io.miso.node.recovery.aside.SampleValues;
+import io.miso.node.simulation.SimulatedCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class SetAsideClusterSimTest {
+  private static final ObjectKey OBJECT = ObjectKey.database("shop", 0);
+  private static final CrdtKey COUNTER = key(CrdtType.GCOUNTER);
+
+  @TempDir
+  private Path directory;
+
+  private SimulatedCluster cluster;
+  private long startMs;
+  private int files;
+
+  @BeforeEach
+  void start() {
+    cluster = SimulatedCluster.of(
+        2,
+        1,
+        Map.of(
+            "miso.storage.mode",
+            "async",
+            "miso.storage.directory",
+            directory.toString(),
+            "miso.functions.primaries",
+            List.of("jobs=node-1")));
+    startMs = cluster.node(0).nowMs();
+    ClusterCalls.everybodyReads(cluster, COUNTER);
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  private static CrdtKey key(CrdtType type) {
+    return new CrdtKey(OBJECT, type.label(), type);
+  }
+
+  private Path setAside(List<CrdtKey> keys) throws IOException {
+    Map<CrdtKey, Crdt<?>> states = new LinkedHashMap<>();
+    keys.forEach(key -> states.put(key, SampleValues.of(key.type(), startMs)));
+    Path file = ExportFile.in(directory, TestNodes.id(1), files++);
+    ExportFile.write(file, states);
+    return file;
+  }
+
+  /** Returns all pages as one. */
+  private SetAsideResponse run(int node, Action action, String... names) {
+    SetAsideRequest.Builder request =
+        SetAsideRequest.newBuilder().setAction(action).addAllNames(List.of(names));
+    SetAsideResponse.Builder all = SetAsideResponse.newBuilder();
+    SetAsideResponse page;
+    do {
+      page = cluster.await(cluster.node(node).operations().setAside(request.build()));
+      int done = all.getDone() + page.getDone();
+      all.mergeFrom(page).setDone(done);
+      request.setCursor(page.getNext());
+    } while (page.hasNext());
+    return all.build();
+  }
+
+  private long count() {
+    return cluster.await(cluster.node(0).operations().status()).getSetAside().getValues();
+  }
+
+  private void assertRestored(int node, CrdtKey key) {
+    assertThat(SampleValues.describe(ClusterCalls.read(cluster, cluster.node(node), key), startMs))
+        .as("%s on node %d", key, node)
+        .isEqualTo(SampleValues.describe(SampleValues.of(key.type(), startMs), startMs));
+  }
+
+  private void assertRefused(String reason) {
+    assertThat(run(0, Action.RESTORE).getValuesList())
+        .singleElement()
+        .satisfies(value -> assertThat(value.getRefusal()).contains(reason));
+    assertThat(count()).isOne();
+  }
+
+  @Test
+  void everyType_replicates_countsOnce_andReturnsAfterEachDeletion() throws IOException {
+    List<CrdtKey> keys =
+        Stream.of(CrdtType.values()).map(SetAsideClusterSimTest::key).toList();
+    for (int round = 0; round < 3; round++) {
+      for (int node = 0; node < 2; node++) {
+        setAside(keys);
+        assertThat(run(node, Action.RESTORE).getValuesList())
+            .as("round %d", round)
+            .isEmpty();
+        cluster.advance(Duration.ofSeconds(1));
+        keys.forEach(key -> assertRestored(0, key));
+        keys.forEach(key -> assertRestored(1, key));
+      }
+      ClusterCalls.done(
+          cluster,
+          cluster.node(round % 2),
+          key(CrdtType.BOUNDED_COUNTER),
+          new Update.CounterSubtract(7));
+      cluster.await(cluster.node(0).operations().deleteObject(OBJECT));
+      cluster.advance(Duration.ofMinutes(2L * round));
+    }
+    assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  void restoredValue_survivesACrash_andSoDoesTheCountOfTheRest() throws IOException {
+    CrdtKey stock = key(CrdtType.BOUNDED_COUNTER);
+    setAside(List.of(COUNTER, stock));
+    cluster.crash(1);
+
+    assertThat(run(0, Action.RESTORE, stock.name()).getDone()).isOne();
+    cluster.crash(0);
+    cluster.restart(0);
+
+    assertRestored(0, stock);
+    assertThat(count()).isOne();
+  }
+
+  @Test
+  void fullHeapOrDisk_keepsTheEntry() throws IOException {
+    setAside(List.of(COUNTER));
+    cluster.node(0).heapIsFull(true);
+    assertRefused("heap");
+    cluster.node(0).heapIsFull(false);
+    cluster.disk(0).full(true);
+    assertRefused("disk");
+    assertRefused("disk");
+    cluster.disk(0).full(false);
+    cluster.advance(Duration.ofSeconds(10));
+
+    assertThat(run(0, Action.RESTORE).getDone()).isOne();
+    assertRestored(0, COUNTER);
+  }
+
+  @Test
+  void otherTypeOrNewerWrite_keepsTheEntry_untilTheNameIsDeleted() throws IOException {
+    CrdtKey register = key(CrdtType.LWW_REGISTER);
+    setAside(List.of(register));
+    cluster.advance(Duration.ofSeconds(1));
+    for (CrdtType type : List.of(CrdtType.MV_REGISTER, CrdtType.LWW_REGISTER)) {
+      ClusterCalls.done(
+          cluster,
+          cluster.node(0),
+          new CrdtKey(OBJECT, register.name(), type),
+          new Update.RegisterAssign(Value.of("new")));
+      assertRefused(type == register.type() ? "a newer write wins" : "the type MVRegister");
+      cluster.await(cluster.node(0).operations().delete(OBJECT, register.name()));
+    }
+
+    assertThat(run(0, Action.RESTORE).getDone()).isOne();
+    assertRestored(0, register);
+  }
+
+  @Test
+  void onlyThePrimaryRestores() throws IOException {
+    setAside(List.of(new CrdtKey(ObjectKey.defaultOf("jobs"), "ids", CrdtType.GCOUNTER)));
+
+    assertRefused("primary");
+    assertThat(run(1, Action.RESTORE).getDone()).isOne();
+  }
+
+  @Test
+  void expiredValue_isDropped() throws IOException {
+    ExportFile.write(
+        ExportFile.in(directory, TestNodes.id(1), 0),
+        Map.of(
+            key(CrdtType.OR_MAP),
+            SampleValues.of(CrdtType.OR_MAP, startMs - Duration.ofDays(2).toMillis())));
+
+    assertThat(run(0, Action.RESTORE).getExpired()).isOne();
+    assertThat(count()).isZero();
+  }
+
+  @Test
+  void pagesCoverEveryValue_andDamagedLinesStay() throws IOException {
+    Path file = setAside(Stream.iterate(0, i -> i + 1)
+        .limit(2_100)
+        .map(i -> new CrdtKey(OBJECT, "k" + i, CrdtType.GCOUNTER))
+        .toList());
+    String first = "{\"state\":\"AAAA\"}\n[1]\n\0\0\0\0\n";
+    String last = "{\"function\":\"sh";
+    Files.writeString(file, first + Files.readString(file) + last);
+    setAside(List.of(COUNTER));
+
+    assertThat(run(0, Action.DISCARD, "k5", "k1500").getDone()).isEqualTo(2);
+    assertThat(run(0, Action.LIST).getValuesCount()).isEqualTo(2_099);
+    SetAsideResponse restored = run(0, Action.RESTORE);
+
+    assertThat(restored.getDone()).isEqualTo(2_099);
+    assertThat(restored.getDamageList())
+        .hasSize(4)
+        .allMatch(each -> each.contains(file + " is damaged"));
+    assertThat(run(0, Action.DISCARD).getDone()).isZero();
+    assertThat(Files.readString(file)).isEqualTo(first + last);
+  }
+}

@@ -1,0 +1,85 @@
+package io.miso.node.recovery.aside;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import io.miso.crdt.Crdt;
+import io.miso.grpc.replication.v1.CrdtState;
+import io.miso.node.codec.MalformedStateException;
+import io.miso.node.codec.StateCodec;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * A decoded line of an {@link ExportFile}.
+ *
+ * @param preview the start of the readable value
+ */
+record ExportLine(CrdtKey key, Crdt<?> state, String preview) {
+  private static final int PREVIEW_BYTES = 60;
+  private static final JsonFactory JSON = JsonFactory.builder()
+      .streamReadConstraints(StreamReadConstraints.builder()
+          .maxStringLength(Integer.MAX_VALUE)
+          .maxNameLength(Integer.MAX_VALUE)
+          .build())
+      .build();
+
+  /** @throws IOException if the line is damaged */
+  static ExportLine parse(byte[] line) throws IOException {
+    try (JsonParser json = JSON.createParser(line)) {
+      return parse(json, line);
+    } catch (JsonProcessingException e) {
+      throw new IOException("it is not valid JSON", e);
+    } catch (MalformedStateException | IllegalArgumentException e) {
+      throw new IOException("its state is not valid: " + e.getMessage(), e);
+    }
+  }
+
+  private static ExportLine parse(JsonParser json, byte[] line)
+      throws IOException, MalformedStateException {
+    Map<String, String> members = new HashMap<>();
+    Crdt<?> state = null;
+    json.nextToken();
+    for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+      json.nextToken();
+      switch (name) {
+        case "state" -> state = StateCodec.decode(CrdtState.parseFrom(json.getBinaryValue()));
+        case "value" -> members.put(name, preview(json, line));
+        default -> members.put(name, json.getValueAsString(""));
+      }
+      json.skipChildren();
+    }
+    if (state == null || json.nextToken() != null) {
+      throw new IOException("it is not one JSON object with a 'state'");
+    }
+    ObjectKey object = new ObjectKey(required(members, "function"), required(members, "object"));
+    return new ExportLine(
+        new CrdtKey(object, required(members, "name"), state.type()),
+        state,
+        required(members, "value"));
+  }
+
+  private static String preview(JsonParser json, byte[] line) throws IOException {
+    int start = (int) json.currentTokenLocation().getByteOffset();
+    if (start < 0) {
+      throw new IOException("it is not UTF-8");
+    }
+    json.skipChildren().finishToken();
+    int length = (int) json.currentLocation().getByteOffset() - start;
+    return new String(line, start, Math.min(length, PREVIEW_BYTES), StandardCharsets.UTF_8)
+        + (length > PREVIEW_BYTES ? "..." : "");
+  }
+
+  private static String required(Map<String, String> members, String name) throws IOException {
+    String text = members.getOrDefault(name, "");
+    if (text.isEmpty()) {
+      throw new IOException("it has no '" + name + "'");
+    }
+    return text;
+  }
+}

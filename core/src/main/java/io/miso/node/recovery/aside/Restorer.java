@@ -1,0 +1,133 @@
+package io.miso.node.recovery.aside;
+
+import io.miso.crdt.BoundedCounter;
+import io.miso.crdt.Crdt;
+import io.miso.crdt.CrdtType;
+import io.miso.crdt.ReplicaId;
+import io.miso.node.engine.Engine;
+import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.table.Durability;
+import io.miso.node.engine.table.Intake.Incoming;
+import io.miso.node.identity.NodeClock;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.Transaction;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+/**
+ * Merges values that were set aside into the node's data. Thread-safe. The computations run on the engine's worker.
+ *
+ * @param importer joins and replicates a state, and then runs the action
+ */
+public record Restorer(
+    Engine engine,
+    Durability durability,
+    NodeClock clock,
+    BiConsumer<Incoming, Runnable> importer) {
+  /** Each attempt gets past one earlier restoration of the value that was deleted within the last minutes. */
+  private static final int MAX_ATTEMPTS = 16;
+
+  /** Restores a value. Returns false if it has expired. Fails with a {@link NotRestoredException} if it must stay set aside. */
+  CompletionStage<Boolean> restore(CrdtKey key, Crdt<?> value) {
+    long nowMs = clock.millis();
+    if (!value.at(nowMs).isLive()) {
+      return CompletableFuture.completedStage(false);
+    }
+    return read(key)
+        .thenCompose(current -> attempt(key, value, current, nowMs, MAX_ATTEMPTS))
+        .thenApply(isVisible -> {
+          if (!isVisible) {
+            throw NotRestoredException.superseded();
+          }
+          return true;
+        });
+  }
+
+  /** Returns true once all restored values are on disk, or false if the disk cannot be written. */
+  CompletionStage<Boolean> save() {
+    CompletableFuture<Boolean> saved = new CompletableFuture<>();
+    durability.whenSafe(saved::complete);
+    return saved;
+  }
+
+  /** Returns true if the whole value is visible afterwards. */
+  private CompletionStage<Boolean> attempt(
+      CrdtKey key, Crdt<?> value, Crdt<?> current, long nowMs, int attempts) {
+    return engine
+        .scan(() -> plan(key, value, current, nowMs))
+        .thenCompose(plan -> join(key, plan.delta()).thenCompose(joined -> {
+          if (!joined.isEmpty() || attempts == 1) {
+            return plan.finish().apply(joined);
+          }
+          // The engine ignores a state if a tombstone that it dropped recently covers it.
+          return engine
+              .scan(() -> Crdt.join(current, plan.delta()).delete().state())
+              .thenCompose(tombstone -> attempt(key, value, tombstone, nowMs, attempts - 1));
+        }));
+  }
+
+  /** @param finish takes the state after the join, and returns true if the whole value is visible */
+  private record Plan(Crdt<?> delta, Function<Crdt<?>, CompletionStage<Boolean>> finish) {}
+
+  private Plan plan(CrdtKey key, Crdt<?> value, Crdt<?> current, long nowMs) {
+    if (value instanceof BoundedCounter counter) {
+      RightsRestoration rights = RightsRestoration.of(counter, (BoundedCounter) current, nowMs);
+      return new Plan(rights.delta(), joined -> takeRights(key, rights, (BoundedCounter) joined));
+    }
+    Restoration restoration = Restoration.of(value, current, nowMs);
+    return new Plan(
+        restoration.delta(), joined -> engine.scan(() -> restoration.isVisibleIn(joined, nowMs)));
+  }
+
+  private CompletionStage<Boolean> takeRights(
+      CrdtKey key, RightsRestoration rights, BoundedCounter current) {
+    CompletableFuture<Optional<ReplicaId>> claimed = new CompletableFuture<>();
+    engine.claimId(key, id -> claimed.complete(Optional.ofNullable(id)));
+    return claimed
+        .thenApply(id -> id.orElseThrow(() ->
+            new NotRestoredException("this node cannot take the counter's rights now. Try again")))
+        .thenCompose(id -> join(key, rights.giftTo(id, current)))
+        .thenApply(joined -> rights.isVisibleIn((BoundedCounter) joined));
+  }
+
+  /** Returns the state after the join. The engine never refuses a join, so this method applies the rules for local writes. */
+  private CompletionStage<Crdt<?>> join(CrdtKey key, Crdt<?> delta) {
+    engine.writeRefusal(key).ifPresent(refused -> {
+      throw new NotRestoredException(refused.message());
+    });
+    if (engine.isHeapFull()) {
+      throw new NotRestoredException(
+          "heap limit exceeded on this node. Delete data or give the node more memory");
+    }
+    CompletableFuture<Void> joined = new CompletableFuture<>();
+    importer.accept(new Incoming(key, delta), () -> joined.complete(null));
+    return joined.thenCompose(done -> read(key));
+  }
+
+  /** Returns the state of a key after its initial fetch, including tombstones. */
+  private CompletionStage<Crdt<?>> read(CrdtKey key) {
+    CompletableFuture<Crdt<?>> state = new CompletableFuture<>();
+    engine.transact(
+        key.object(),
+        List.of(key.name()),
+        false,
+        null,
+        transaction -> read(key, transaction),
+        state);
+    return state;
+  }
+
+  private Crdt<?> read(CrdtKey key, Transaction transaction) {
+    CrdtType owner = transaction.lookup(key.name()).map(Crdt::type).orElse(key.type());
+    if (owner != key.type()) {
+      throw new NotRestoredException("the name now has the type " + owner.label()
+          + ". Delete the present value, and restore again");
+    }
+    CrdtHandle replica = engine.table().here(key);
+    return replica == null ? key.type().empty() : replica.published().state();
+  }
+}

@@ -1,0 +1,153 @@
+package io.miso.node.recovery.aside;
+
+import io.miso.grpc.node.v1.SetAsideRequest;
+import io.miso.grpc.node.v1.SetAsideRequest.Action;
+import io.miso.grpc.node.v1.SetAsideResponse;
+import io.miso.grpc.node.v1.SetAsideValue;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.UnavailableException;
+import io.miso.node.session.frame.Failures;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** One request of {@code miso set-aside}, which lists, restores or discards the selected values of one page. */
+record SetAsideCall(
+    SetAsideRequest request, ExportDirectory files, KeptValues kept, Restorer restorer) {
+  /** Leaves room for clients in the queue of an object. */
+  private static final int CONCURRENT_VALUES = 64;
+
+  private static final String UNSAVED =
+      "it was merged, but the node cannot write to its disk. Repair that, and restore again";
+
+  /** @param refusal why the value stays set aside; empty if it does not */
+  private record Result(long number, ExportLine line, boolean hasExpired, String refusal) {}
+
+  CompletionStage<SetAsideResponse> run() {
+    if (request.getAction() == Action.DISMISS_KEPT) {
+      return CompletableFuture.completedStage(
+          SetAsideResponse.newBuilder().setDone(kept.dismiss(this::selects)).build());
+    }
+    return restorer
+        .engine()
+        .scan(this::read)
+        .thenCompose(page -> page.map(this::handle)
+            .orElseGet(() -> CompletableFuture.completedStage(response().build())));
+  }
+
+  private Optional<FilePage> read() {
+    try {
+      if (!request.hasCursor()) {
+        files.refresh();
+      }
+      return files.page(request.getCursor());
+    } catch (IOException e) {
+      throw unavailable("read", e);
+    }
+  }
+
+  private CompletionStage<SetAsideResponse> handle(FilePage page) {
+    List<Result> selected = page.lines().entrySet().stream()
+        .filter(line -> selects(line.getValue().key()))
+        .map(line -> new Result(line.getKey(), line.getValue(), false, ""))
+        .toList();
+    if (request.getAction() != Action.RESTORE) {
+      return restorer.engine().scan(() -> finish(page, selected, true));
+    }
+    return restoreAll(selected)
+        .thenCompose(results -> restorer
+            .save()
+            .thenCompose(isSaved -> restorer.engine().scan(() -> finish(page, results, isSaved))));
+  }
+
+  private boolean selects(CrdtKey key) {
+    ObjectKey object = key.object();
+    return (request.getFunction().isEmpty() || request.getFunction().equals(object.function()))
+        && (request.getObjectId().isEmpty() || request.getObjectId().equals(object.objectId()))
+        && (request.getNamesCount() == 0 || request.getNamesList().contains(key.name()));
+  }
+
+  private CompletionStage<List<Result>> restoreAll(List<Result> values) {
+    List<CompletableFuture<Result>> results = new ArrayList<>();
+    for (Result value : values) {
+      CompletableFuture<?> earlier = results.size() < CONCURRENT_VALUES
+          ? CompletableFuture.completedFuture(null)
+          : results.get(results.size() - CONCURRENT_VALUES);
+      results.add(earlier
+          .thenCompose(done -> restorer.engine().scan(() -> restore(value)))
+          .thenCompose(result -> result));
+    }
+    return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
+        .thenApply(done -> results.stream().map(CompletableFuture::join).toList());
+  }
+
+  private CompletionStage<Result> restore(Result value) {
+    ExportLine line = value.line();
+    return restorer
+        .restore(line.key(), line.state())
+        .thenApply(isRestored -> new Result(value.number(), line, !isRestored, ""))
+        .exceptionally(failure -> new Result(
+            value.number(),
+            line,
+            false,
+            failure.getCause() instanceof NotRestoredException refusal
+                ? String.valueOf(refusal.getMessage())
+                : Failures.refused(failure).message()));
+  }
+
+  private SetAsideResponse finish(FilePage page, List<Result> results, boolean isSaved) {
+    SetAsideResponse.Builder response = response().addAllDamage(page.damage());
+    boolean removes =
+        request.getAction() == Action.RESTORE || request.getAction() == Action.DISCARD;
+    Set<Long> removed = new HashSet<>();
+    int expired = 0;
+    for (Result result : results) {
+      String refusal = result.refusal().isEmpty() && !isSaved && !result.hasExpired()
+          ? UNSAVED
+          : result.refusal();
+      if (removes && refusal.isEmpty()) {
+        removed.add(result.number());
+        expired += result.hasExpired() ? 1 : 0;
+      } else {
+        response.addValues(describe(result.line().key())
+            .setPreview(result.line().preview())
+            .setFile(page.file().toString())
+            .setRefusal(refusal));
+      }
+    }
+    try {
+      files.finish(page, removed).ifPresent(response::setNext);
+    } catch (IOException e) {
+      throw unavailable("update", e);
+    }
+    return response.setDone(removed.size() - expired).setExpired(expired).build();
+  }
+
+  private SetAsideResponse.Builder response() {
+    SetAsideResponse.Builder response = SetAsideResponse.newBuilder();
+    if (request.getAction() == Action.LIST && !request.hasCursor()) {
+      kept.list(this::selects).forEach(key -> response.addKept(describe(key)));
+    }
+    return response;
+  }
+
+  private static SetAsideValue.Builder describe(CrdtKey key) {
+    return SetAsideValue.newBuilder()
+        .setFunction(key.object().function())
+        .setObjectId(key.object().objectId())
+        .setName(key.name())
+        .setType(key.type().label());
+  }
+
+  private static UnavailableException unavailable(String verb, IOException cause) {
+    return new UnavailableException(
+        "cannot " + verb + " the files of the values that were set aside: " + cause
+            + ". Check MISO_EXPORT_DIR, and repeat the command");
+  }
+}
