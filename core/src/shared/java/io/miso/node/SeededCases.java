@@ -2,9 +2,10 @@ package io.miso.node;
 
 import java.util.Random;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 
 /**
- * Runs a property on many seeds, always the same ones: 0 up to {@code -Dmiso.cases} (default 60). A failure names its seed and the
+ * Runs a property on {@code -Dmiso.cases} {@linkplain #seeds seeds}. A failure names its seed and the
  * command that replays it alone, through {@code -Dmiso.seed}.
  */
 public final class SeededCases {
@@ -12,11 +13,19 @@ public final class SeededCases {
 
   private SeededCases() {}
 
-  public static void forAll(Class<?> test, String method, Consumer<Random> property) {
+  /** Returns the seeds from 0, and as many again from {@code -Dmiso.extra-seeds} if that is set. {@code -Dmiso.seed} replaces them all. */
+  public static LongStream seeds(int cases) {
     Long only = Long.getLong("miso.seed");
-    long first = only == null ? 0 : only;
-    long end = only == null ? CASES : only + 1;
-    for (long seed = first; seed < end; seed++) {
+    if (only != null) {
+      return LongStream.of(only);
+    }
+    Long extra = Long.getLong("miso.extra-seeds");
+    LongStream fixed = LongStream.range(0, cases);
+    return extra == null ? fixed : LongStream.concat(fixed, LongStream.range(extra, extra + cases));
+  }
+
+  public static void forAll(Class<?> test, String method, Consumer<Random> property) {
+    for (long seed : seeds(CASES).toArray()) {
       try {
         property.accept(new Random(seed));
       } catch (RuntimeException | AssertionError failure) {

@@ -2,24 +2,34 @@ package io.miso.crdt;
 
 import java.util.Random;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 
 /**
- * Runs a property on many seeds, always the same ones: 0 up to {@code -Dmiso.cases}. A failure names its seed and
+ * Runs a property on many seeds: 0 up to {@code -Dmiso.cases}, and as many again from {@code -Dmiso.extra-seeds}. A failure names its seed and
  * the command that replays it alone, through {@code -Dmiso.seed}.
  */
 final class Cases {
 
   private static final boolean THOROUGH = Boolean.getBoolean("miso.thorough");
-  private static final int CASES = Integer.getInteger("miso.cases", THOROUGH ? 1_000 : 60);
+  private static final int CASES = Integer.getInteger("miso.cases", THOROUGH ? 1_000 : 100);
 
   /** The length of the histories that tests enumerate. Each further step takes ten times as long. */
   static final int STEPS = Integer.getInteger("miso.steps", THOROUGH ? 4 : 3);
 
   private Cases() {}
 
-  static void forAll(Class<?> test, String method, Consumer<Random> property) {
+  private static LongStream seeds() {
     Long only = Long.getLong("miso.seed");
-    for (long seed = only == null ? 0 : only; seed < (only == null ? CASES : only + 1); seed++) {
+    if (only != null) {
+      return LongStream.of(only);
+    }
+    Long extra = Long.getLong("miso.extra-seeds");
+    LongStream fixed = LongStream.range(0, CASES);
+    return extra == null ? fixed : LongStream.concat(fixed, LongStream.range(extra, extra + CASES));
+  }
+
+  static void forAll(Class<?> test, String method, Consumer<Random> property) {
+    for (long seed : seeds().toArray()) {
       try {
         property.accept(new Random(seed));
       } catch (RuntimeException | AssertionError failure) {
