@@ -54,7 +54,7 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Cores with one mistake each. */
+/** Cores with one defect each, for {@link ScriptedSimTest}, and sound variants for {@link CoreSimTest}. */
 final class BrokenCores {
   private BrokenCores() {}
 
@@ -64,16 +64,15 @@ final class BrokenCores {
     public NodeId afterLoss(NodeId before, Supplier<NodeId> fresh) {
       return before;
     }
+
+    @Override
+    public Births births(Births sound) {
+      return new Births(sound.given().node());
+    }
   }
 
   /** A copy that comes back goes on under its id, whatever is missing of what it wrote. */
   static final class HastyReturn implements CoreVariant {
-    @Override
-    public Set<FaultKind> faults() {
-      return EnumSet.of(
-          FaultKind.UNREGISTRATION, FaultKind.DELAY, FaultKind.CUT, FaultKind.ISOLATION);
-    }
-
     @Override
     public Births births(Births sound) {
       return new Births(sound.given().node()) {
@@ -145,7 +144,7 @@ final class BrokenCores {
   }
 
   /** Clocks differ, one jumps by a year, and only the network fails; nothing is broken. */
-  static class SkewedClocks implements CoreVariant {
+  static final class SkewedClocks implements CoreVariant {
     @Override
     public Set<FaultKind> faults() {
       return EnumSet.of(
@@ -164,7 +163,7 @@ final class BrokenCores {
   }
 
   /** Each node goes by the clock of its machine. */
-  static final class RawClocks extends SkewedClocks {
+  static final class RawClocks implements CoreVariant {
     @Override
     public NodeClock clock(NodeClock sound) {
       return sound.machine();
@@ -172,7 +171,7 @@ final class BrokenCores {
   }
 
   /** More is wanted of stocks than there is; nothing is broken. */
-  static class ScarceStocks implements CoreVariant {
+  static final class ScarceStocks implements CoreVariant {
     @Override
     public long delivery() {
       return 5;
@@ -180,7 +179,7 @@ final class BrokenCores {
   }
 
   /** Functions spread and transfer rights; nothing is broken. */
-  static class SpreadStocks implements CoreVariant {
+  static final class SpreadStocks implements CoreVariant {
     @Override
     public boolean spreadsRights() {
       return true;
@@ -188,7 +187,7 @@ final class BrokenCores {
   }
 
   /** A node never asks for its share of the rights. */
-  static final class NoRefill extends SpreadStocks {
+  static final class NoRefill implements CoreVariant {
     @Override
     public Replication replication(Replication sound) {
       return new Forwarding(sound) {
@@ -201,7 +200,7 @@ final class BrokenCores {
   }
 
   /** Who asked for rights gets twice as many as the giver gave up. */
-  static final class DoubledRights extends ScarceStocks {
+  static final class DoubledRights implements CoreVariant {
     @Override
     public StreamHandler streams(StreamHandler sound) {
       return new StreamHandler() {
@@ -239,7 +238,7 @@ final class BrokenCores {
   }
 
   /** A node starts from an old backup; nothing is broken. It has kept its id since, and no clock was set. */
-  static class OldBackups implements CoreVariant {
+  static final class OldBackups implements CoreVariant {
     @Override
     public Set<FaultKind> faults() {
       return EnumSet.complementOf(EnumSet.of(FaultKind.CRASH_WITHOUT_DISK, FaultKind.CLOCK_JUMP));
@@ -256,11 +255,21 @@ final class BrokenCores {
     }
   }
 
-  /** A node that starts again takes its disk for the latest, and asks nobody. Only the start from the backup shows it. */
-  static final class TrustedBackup extends OldBackups {
+  /** A node that starts again takes its disk for the latest: it keeps its replica ids, and fetches nothing. */
+  static final class TrustedBackup implements CoreVariant {
     @Override
-    public Set<FaultKind> faults() {
-      return EnumSet.of(FaultKind.DELAY, FaultKind.STREAM_BREAK);
+    public boolean startsFromBackup() {
+      return true;
+    }
+
+    @Override
+    public Births births(Births sound) {
+      return new Births(sound.given().node()) {
+        @Override
+        public ReplicaId next() {
+          return sound.next();
+        }
+      };
     }
 
     @Override
@@ -270,7 +279,7 @@ final class BrokenCores {
   }
 
   /** Large states are read where they are not yet; nothing is broken. */
-  static class LargeReads implements CoreVariant {
+  static final class LargeReads implements CoreVariant {
     @Override
     public Set<FaultKind> faults() {
       return EnumSet.of(FaultKind.DELAY, FaultKind.STREAM_BREAK);
@@ -283,7 +292,7 @@ final class BrokenCores {
   }
 
   /** The restore of a large state is over with its first part. */
-  static final class FirstPartOnly extends LargeReads {
+  static final class FirstPartOnly implements CoreVariant {
     @Override
     public StreamHandler answers(StreamHandler sound, Map<CrdtAddress, Long> requests) {
       return new StreamHandler() {
@@ -315,15 +324,6 @@ final class BrokenCores {
 
   /** Others are told of changes before they are on disk, so that a node that comes back writes other ones under the same names. */
   static final class HastyCore implements CoreVariant {
-    @Override
-    public Set<FaultKind> faults() {
-      return EnumSet.of(
-          FaultKind.CRASH_WITH_DISK,
-          FaultKind.STREAM_BREAK,
-          FaultKind.SLOW_LINK,
-          FaultKind.FULL_DISK);
-    }
-
     @Override
     public Durability durability(Durability sound) {
       return new Durability() {
@@ -383,11 +383,6 @@ final class BrokenCores {
   /** A fetch is answered from memory, whether or not that is on disk. */
   static final class UnsavedAnswers implements CoreVariant {
     @Override
-    public Set<FaultKind> faults() {
-      return EnumSet.of(FaultKind.FULL_DISK, FaultKind.CRASH_WITH_DISK, FaultKind.UNREGISTRATION);
-    }
-
-    @Override
     public void responds(NodeLife life, PeerFrame frame, StreamLink link) {
       FetchAnswer.Builder answer =
           FetchAnswer.newBuilder().setFirst(frame.getFetchRequest().getFirst());
@@ -428,12 +423,6 @@ final class BrokenCores {
 
   /** What deletions left goes by age, whoever has not heard of them. */
   static final class GoneByAge implements CoreVariant {
-    /** Only a node that is cut off from all others misses a deletion, because its peers forward the tombstone otherwise. */
-    @Override
-    public Set<FaultKind> faults() {
-      return EnumSet.of(FaultKind.ISOLATION, FaultKind.CRASH_WITH_DISK);
-    }
-
     @Override
     public Replication replication(Replication sound) {
       return new Forwarding(sound) {
@@ -526,7 +515,7 @@ final class BrokenCores {
   }
 
   /** Nodes are full again and again, and little else goes wrong. */
-  static class FullNodes implements CoreVariant {
+  static final class FullNodes implements CoreVariant {
     @Override
     public Set<FaultKind> faults() {
       return EnumSet.of(
@@ -535,7 +524,7 @@ final class BrokenCores {
   }
 
   /** What a full node does not take counts as taken. */
-  static final class HollowAcknowledgement extends FullNodes {
+  static final class HollowAcknowledgement implements CoreVariant {
     @Override
     public StreamHandler streams(StreamHandler sound) {
       return new StreamHandler() {
@@ -557,11 +546,6 @@ final class BrokenCores {
 
   /** What peers send comes without its end, so that it stays. */
   static final class EndlessCopies implements CoreVariant {
-    @Override
-    public Set<FaultKind> faults() {
-      return EnumSet.of(FaultKind.DELAY, FaultKind.STREAM_BREAK, FaultKind.UNREGISTRATION);
-    }
-
     @Override
     public StreamHandler streams(StreamHandler sound) {
       return new StreamHandler() {
@@ -588,7 +572,7 @@ final class BrokenCores {
   }
 
   /** A full node takes whatever peers send. */
-  static final class Insatiable extends FullNodes {
+  static final class Insatiable implements CoreVariant {
     @Override
     public HeapRoom heap(HeapRoom sound) {
       return new HeapRoom();
@@ -596,7 +580,7 @@ final class BrokenCores {
   }
 
   /** No node restarts or stops running a function, so no scan makes up for a mistake in the log; nothing is broken. */
-  static class LinkFaults implements CoreVariant {
+  static final class LinkFaults implements CoreVariant {
     @Override
     public Set<FaultKind> faults() {
       return EnumSet.complementOf(EnumSet.of(
@@ -650,11 +634,6 @@ final class BrokenCores {
   /** A node claims to have everything of third nodes, so their changes are not forwarded. */
   static final class OverstatedOthers extends WrongReports {
     @Override
-    public Set<FaultKind> faults() {
-      return EnumSet.of(FaultKind.CUT, FaultKind.ONE_WAY_CUT, FaultKind.CRASH_WITHOUT_DISK);
-    }
-
-    @Override
     void change(PositionReport.Builder report) {
       report
           .getOthersBuilderList()
@@ -664,11 +643,6 @@ final class BrokenCores {
 
   /** A node keeps its positions although it drops the data for which they vouch. */
   static final class KeptPositions implements CoreVariant {
-    @Override
-    public Set<FaultKind> faults() {
-      return EnumSet.of(FaultKind.UNREGISTRATION);
-    }
-
     @Override
     public Replication replication(Replication sound) {
       return new Forwarding(sound) {
@@ -681,12 +655,6 @@ final class BrokenCores {
   /** A node hands a function over without waiting for the peer's position. */
   static final class UnconfirmedHandover implements CoreVariant {
     @Override
-    public Set<FaultKind> faults() {
-      return EnumSet.of(
-          FaultKind.UNREGISTRATION, FaultKind.CRASH_WITHOUT_DISK, FaultKind.ISOLATION);
-    }
-
-    @Override
     public Replication replication(Replication sound) {
       return new Forwarding(sound) {
         @Override
@@ -698,7 +666,7 @@ final class BrokenCores {
   }
 
   /** The receiver joins only the first log entry of a batch, and acknowledges all. */
-  static class SkippedEntries extends LinkFaults {
+  static class SkippedEntries implements CoreVariant {
     List<EncodedStates> joined(List<EncodedStates> entries) {
       return entries.subList(0, Math.min(1, entries.size()));
     }
@@ -733,7 +701,7 @@ final class BrokenCores {
   }
 
   /** What is unacknowledged when a stream breaks counts as acknowledged, so it does not go out again. */
-  static final class LostResend extends LinkFaults {
+  static final class LostResend implements CoreVariant {
     private static final int MORE_THAN_ANY_WINDOW = 16;
 
     @Override

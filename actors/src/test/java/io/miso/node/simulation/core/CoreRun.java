@@ -15,8 +15,12 @@ final class CoreRun {
   /** Whether a frame may be lost from a stream that goes on, which needs a repair that does not wait for the stream to break. */
   static final boolean STREAMS_MAY_LOSE_FRAMES = true;
 
+  /** The first faults of a run, whose kinds follow from its seed. */
+  static final int SCHEDULED_FAULTS = 3;
+
   private static final int OPERATIONS = 220;
   private static final int STEPS_PER_TRANSACTION = 4;
+  private static final int STEPS_PER_RETRY = 20;
   private static final int LEAST_OPERATIONS = 200;
   private static final int LEAST_CRDTS = 5;
   private static final int LEAST_TYPES = 3;
@@ -42,6 +46,7 @@ final class CoreRun {
 
   CoreRun(long seed, NodeSettings settings, CoreVariant variant, boolean traced) {
     this(new Random(seed), settings, variant, traced);
+    faults.schedule(seed, SCHEDULED_FAULTS);
   }
 
   private CoreRun(Random random, NodeSettings settings, CoreVariant variant, boolean traced) {
@@ -65,7 +70,7 @@ final class CoreRun {
   /** Throws a {@link Violation} where a rule is broken. */
   RunReport run() {
     workload.spread(world.places());
-    WrongClocks clocks = world.variant().hasWrongClocks() ? new WrongClocks(world) : null;
+    WrongClocks clocks = world.variant().hasWrongClocks() ? WrongClocks.atRandom(world) : null;
     world.places().forEach(Place::start);
     world.time().runUntil(MEETING_MS);
     if (world.variant().startsFromBackup()) {
@@ -179,8 +184,11 @@ final class CoreRun {
     while (strikes.size() < count) {
       strikes.add(random.nextInt(OPERATIONS));
     }
-    for (int step = 0; step < OPERATIONS || world.report().operations < LEAST_OPERATIONS; step++) {
-      if (strikes.contains(step)) {
+    for (int step = 0;
+        step < OPERATIONS || world.report().operations < LEAST_OPERATIONS || faults.hasScheduled();
+        step++) {
+      if (strikes.contains(step)
+          || (step >= OPERATIONS && step % STEPS_PER_RETRY == 0 && faults.hasScheduled())) {
         faults.strike();
       }
       workload.step();
@@ -217,9 +225,7 @@ final class CoreRun {
       }
       passes(Math.min(LONGEST_GAP_MS, end - world.time().nowMs()));
     }
-    quiet.left(dueMs).ifPresent(what -> {
-      throw Violation.of("{} long after all was put right", what);
-    });
+    quiet.checkCollected(dueMs);
   }
 
   private void checkItWasARun() {

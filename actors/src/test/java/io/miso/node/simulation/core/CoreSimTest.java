@@ -1,18 +1,13 @@
 package io.miso.node.simulation.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import io.miso.node.Effort;
+import io.miso.node.SeededCases;
 import io.miso.node.TestNodes;
 import io.miso.node.engine.heap.HeapRoom;
-import io.miso.node.engine.replica.ReplicaUpdater;
-import io.miso.node.identity.HybridClock;
-import io.miso.node.runtime.AgreedClock;
 import io.miso.node.settings.NodeSettings;
-import io.miso.node.storage.Committing;
 import java.io.BufferedReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -22,61 +17,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
-import java.util.function.IntPredicate;
 import java.util.function.LongFunction;
-import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 
 /**
  * The cores under random faults, one run for each seed. {@code -Dmiso.cases=N} runs that many, {@code -Dmiso.seed=N} one of them; a failure
  * tells the last {@code -Dmiso.trace=N} events before it.
  */
+@ExtendWith(QuietFaults.class)
 final class CoreSimTest {
-  private static final int CASES = Effort.of("miso.cases", 12, 300);
+  /** Enough to schedule every kind of fault twice. */
+  private static final int MIN_CASES = 2 * FaultKind.values().length / CoreRun.SCHEDULED_FAULTS + 1;
 
-  /** In fewer, something may be missing by chance. */
-  private static final int CASES_THAT_MEET_EVERYTHING = 30;
-
-  /** A mistake has to be seen in so many runs, whatever the number of cases. */
-  private static final int CASES_FOR_A_MISTAKE = Integer.getInteger("miso.search", 300);
-
-  /** The first seed that is tried for a mistake. A seed that no longer shows it only costs time. */
-  private static final Map<String, Integer> KNOWN_SEEDS = Map.ofEntries(
-      Map.entry("bytes wait", 22),
-      Map.entry("DoubledRights", 43),
-      Map.entry("EndlessCopies", 187),
-      Map.entry("ForgetfulDisk", 187),
-      Map.entry("GoneByAge", 14),
-      Map.entry("HastyReturn", 51),
-      Map.entry("HollowAcknowledgement", 10),
-      Map.entry("Insatiable", 22),
-      Map.entry("into a batch", 37),
-      Map.entry("is run or kept by", 20),
-      Map.entry("KeptPositions", 71),
-      Map.entry("LostResend", 20),
-      Map.entry("OverstatedOthers", 75),
-      Map.entry("OverstatedPosition", 44),
-      Map.entry("RawClocks", 40),
-      Map.entry("returns without a renewal", 1),
-      Map.entry("ReusedReplicaId", 262),
-      Map.entry("SkippedEntries", 188),
-      Map.entry("SkippedRanges", 188),
-      Map.entry("StaleIndex", 75),
-      Map.entry("stashes 3 operations", 188),
-      Map.entry("TrustedBackup", 78),
-      Map.entry("UnconfirmedHandover", 37),
-      Map.entry("UnsavedAnswers", 20));
+  private static final int CASES = Math.max(MIN_CASES, Effort.of("miso.cases", 30, 300));
 
   private static final int CASES_IN_OTHER_PROCESSES = Effort.of("miso.repeated", 2, 12);
 
@@ -86,13 +45,13 @@ final class CoreSimTest {
 
   private static final int CASES_OF_DEPARTURES = Effort.of("miso.departures", 6, 50);
 
-  private static final int CASES_WITH_DATABASES = Effort.of("miso.databases", 6, 45);
+  private static final int CASES_WITH_DATABASES = Effort.of("miso.databases", 9, 45);
 
   /** For each of wrong clocks, scarce stocks, spread stocks, old backups and large reads. */
   private static final int CASES_OF_A_VARIANT = Effort.of("miso.variant-cases", 3, 8);
 
   /** Large states come in many parts, and there is time for all of them. */
-  private static final NodeSettings IN_PARTS =
+  static final NodeSettings IN_PARTS =
       TestNodes.settings("replication { window = 1, batch-bytes = 1000 }, restore.timeout = 5 s");
 
   /** So that windows are full, deltas outgrow what may wait, intervals are short and long, and functions are kept. */
@@ -110,11 +69,11 @@ final class CoreSimTest {
       TestNodes.settings("replication { window = 2, batch-bytes = 2000, pending-bytes = 1000 }");
 
   /** Copies go soon, and there are others that have not changed for long. */
-  private static final NodeSettings DEPARTING = TestNodes.settings(
+  static final NodeSettings DEPARTING = TestNodes.settings(
       "functions { drop-after = 1 s, idle-after = 200 ms }, replication.repair-interval = 1 s");
 
   /** What deletions left goes while others are away, and copies lose their actors between two changes. */
-  private static final NodeSettings FORGETFUL = TestNodes.settings(
+  static final NodeSettings FORGETFUL = TestNodes.settings(
       "functions.idle-after = 1 ms, replication { collect-after = 2 s, repair-interval = 1 s }");
 
   /** And so that functions end between two calls. */
@@ -129,41 +88,11 @@ final class CoreSimTest {
                   replication { batch-bytes = 3000, pending-bytes = 5000, window = 2 }""")))
       .toList();
 
-  /** Full disks and wrong clocks are part of what is simulated, and each would be in the log. */
-  @BeforeAll
-  static void keepsFaultsOutOfTheLog() {
-    setLevel(Level.OFF);
-  }
-
-  @AfterAll
-  static void letsOthersLog() {
-    setLevel(null);
-  }
-
-  private static void setLevel(@Nullable Level level) {
-    for (Class<?> told : List.of(Committing.class, AgreedClock.class, HybridClock.class)) {
-      ((Logger) LoggerFactory.getLogger(told)).setLevel(level);
-    }
-  }
-
-  /** A copy warns where peers know more of its events than it does, which some runs bring about on purpose. */
-  private static void whileCopiesWarn(Runnable test) {
-    Logger copies = (Logger) LoggerFactory.getLogger(ReplicaUpdater.class);
-    copies.setLevel(Level.ERROR);
-    try {
-      test.run();
-    } finally {
-      copies.setLevel(null);
-    }
-  }
-
   @Test
   void whateverGoesWrong_nothingAcknowledgedIsLost_andAllAgreeInTheEnd() {
     runs(CASES, seed -> run(seed, CoreVariant.SOUND), report -> {
       System.out.println("core simulation: " + report);
-      if (CASES >= CASES_THAT_MEET_EVERYTHING) {
-        assertMetEverything(report);
-      }
+      assertMetEverything(report);
     });
   }
 
@@ -253,16 +182,6 @@ final class CoreSimTest {
   }
 
   @Test
-  void coreThatLetsOneWrongClock_endWhatOthersShow_isCaught() {
-    assertCaught(new BrokenCores.RawClocks(), null, "vanishes before its end on another node");
-  }
-
-  @Test
-  void coreThatLetsAWrongClock_bringBackWhatIsOver_isCaught() {
-    assertCaught(new BrokenCores.RawClocks(), null, "returns without a renewal");
-  }
-
-  @Test
   void ofAScarceStock_noMoreIsSold_thanThereIs() {
     runs(
         CASES_OF_A_VARIANT,
@@ -279,28 +198,12 @@ final class CoreSimTest {
   }
 
   @Test
-  void coreThatDoesNotSpreadRights_isCaught() {
-    assertCaught(new BrokenCores.NoRefill(), "are not spread");
-  }
-
-  @Test
-  void coreThatSellsMore_thanTheStock_isCaught() {
-    whileCopiesWarn(() -> assertCaught(
-        new BrokenCores.DoubledRights(), null, "more are sold than were ever in stock"));
-  }
-
-  @Test
   void nodeThatStartsFromAnOldBackup_whereItReachesTheOthers_losesNothing() {
-    whileCopiesWarn(() -> runs(
+    runs(
         CASES_OF_A_VARIANT,
         seed -> run(seed, new BrokenCores.OldBackups()),
         report ->
-            assertThat(report.outdated).as("outdated copies").isGreaterThan(CASES_OF_A_VARIANT)));
-  }
-
-  @Test
-  void coreThatTakesAnOldBackup_forTheLatest_isCaught() {
-    whileCopiesWarn(() -> assertCaught(new BrokenCores.TrustedBackup(), null, ", not "));
+            assertThat(report.outdated).as("outdated copies").isGreaterThan(CASES_OF_A_VARIANT));
   }
 
   @Test
@@ -312,71 +215,11 @@ final class CoreSimTest {
   }
 
   @Test
-  void restoreThatIsOver_beforeTheLastPart_isCaught() {
-    assertCaught(new BrokenCores.FirstPartOnly(), IN_PARTS, "went on without what holders have");
-  }
-
-  @Test
-  void coreThatTakesACopyOnDisk_forGone_isCaught() {
-    assertCaught(new BrokenCores.AbsentWhenEvicted(), FORGETFUL, "is lost");
-  }
-
-  @Test
-  void coreThatDoesNotSendAgain_whatWasUnacknowledged_isCaught() {
-    assertCaught(new BrokenCores.LostResend(), "which it has not");
-  }
-
-  @Test
   void scans_replaceDroppedEntries() {
     runs(
         CASES_OF_A_VARIANT,
         seed -> run(seed, SHORT_LOG, new BrokenCores.LinkFaults()),
         report -> assertThat(report.bulkRanges).isPositive());
-  }
-
-  @Test
-  void coreThatSkipsTheRangesOfAScan_isCaught() {
-    assertCaught(new BrokenCores.SkippedRanges(), SHORT_LOG, "which it has not");
-  }
-
-  @Test
-  void coreThatOverstatesItsPosition_isCaught() {
-    assertCaught(new BrokenCores.OverstatedPosition(), "has not caught up");
-  }
-
-  @Test
-  void coreThatOverstatesItsPositionsInOtherLogs_isCaught() {
-    assertCaught(new BrokenCores.OverstatedOthers(), "which it has not");
-  }
-
-  @Test
-  void coreThatKeepsItsPositions_afterItDroppedTheData_isCaught() {
-    assertCaught(new BrokenCores.KeptPositions(), DEPARTING, "lack some of");
-  }
-
-  @Test
-  void coreThatHandsOver_withoutAConfirmation_isCaught() {
-    assertCaught(new BrokenCores.UnconfirmedHandover(), DEPARTING, "nobody else has all of it");
-  }
-
-  @Test
-  void coreThatAcknowledgesAPosition_withoutItsEntry_isCaught() {
-    assertCaught(new BrokenCores.SkippedEntries(), STEADY_SETTINGS.get(0), "which it has not");
-  }
-
-  @Test
-  void coreThatAcknowledges_whatItDoesNotTake_isCaught() {
-    assertCaught(new BrokenCores.HollowAcknowledgement(), "which it has not");
-  }
-
-  @Test
-  void coreThatTakesMore_thanThereIsRoomFor_isCaught() {
-    assertCaught(new BrokenCores.Insatiable(), "is full, and takes");
-  }
-
-  @Test
-  void coreThatGoesOnWithoutARestore_isCaught() {
-    assertCaught(new BrokenCores.MissingRestore(), "went on without what holders have");
   }
 
   /** The other runs have the default mode. Leases end here, so that functions start again and again. */
@@ -390,119 +233,10 @@ final class CoreSimTest {
         report -> assertThat(report.restoresChecked).as("restores checked").isPositive());
   }
 
-  @Test
-  void fullNode_passesOnNoRequestForRights_ofACounterThatItLacks() {
-    assertThat(run(377, inRestoreMode("never"), CoreVariant.SOUND).rightsFrames).isPositive();
-  }
-
   private static NodeSettings inRestoreMode(String mode) {
     return TestNodes.settings(
         "functions { lease = 4 s, check-interval = 1 s, drop-after = 5 s }, restore.mode = "
             + mode);
-  }
-
-  @Test
-  void coreThatAnswersAFetch_withUnsavedChanges_isCaught() {
-    assertCaught(new BrokenCores.UnsavedAnswers(), "answers with unsaved changes");
-  }
-
-  @Test
-  void coreThatConfirmsACatchUp_tooEarly_isCaught() {
-    assertCaught(new BrokenCores.EarlyCatchUp(), "has not caught up");
-  }
-
-  @Test
-  void coreThatDropsByAge_whatADeletionLeft_isCaught() {
-    assertCaught(new BrokenCores.GoneByAge(), FORGETFUL, "was deleted, and is");
-  }
-
-  @Test
-  void coreThatKeepsWhatDeletionsLeft_isCaught() {
-    assertCaught(
-        new BrokenCores.OtherSettings("replication.collect-after = 1 h"),
-        "has what a deletion left");
-  }
-
-  @Test
-  void coreThatLosesTheEndsOfCopies_isCaught() {
-    assertCaught(new BrokenCores.EndlessCopies(), "keeps data that has expired");
-  }
-
-  @Test
-  void coreThatAsksNobodyForRights_isCaught() {
-    assertCaught(new BrokenCores.MissingRights(), "cannot sell");
-  }
-
-  @Test
-  void coreThatReusesAReplicaId_isCaught() {
-    assertCaught(
-        new BrokenCores.ReusedReplicaId(), "under a replica id that another copy wrote under");
-  }
-
-  @Test
-  void copyThatGoesOnUnderItsId_withoutAllThatItWrote_isCaught() {
-    assertCaught(new BrokenCores.HastyReturn(), DEPARTING, ", not ");
-  }
-
-  @Test
-  void diskThatForgets_isCaught() {
-    assertCaught(new BrokenCores.ForgetfulDisk(), "is lost");
-  }
-
-  @Test
-  void indexThatDoesNotSayWhatTheDiskHolds_isCaught() {
-    assertCaught(new BrokenCores.StaleIndex(), FORGETFUL, "is wrong about");
-  }
-
-  @Test
-  void coreThatTellsOthers_whatIsNotOnDisk_isCaught() {
-    CoreVariant hasty = new BrokenCores.HastyCore();
-
-    assertThatThrownBy(() -> new CoreRun(0, settings(0, hasty), hasty, false).run())
-        .hasMessageContaining("is sent before it is on disk");
-  }
-
-  @Test
-  void coreThatLetsMoreWait_thanMay_isCaught() {
-    assertCaught(
-        new BrokenCores.OtherSettings(
-            "replication { window = 1, batch-bytes = 200, pending-bytes = 1000000 }"),
-        "bytes wait");
-  }
-
-  @Test
-  void coreWithAWiderWindow_isCaught() {
-    assertCaught(
-        new BrokenCores.OtherSettings("replication.window = 9"), "batches are unacknowledged");
-  }
-
-  @Test
-  void coreThatPacksLargerBatches_isCaught() {
-    assertCaught(new BrokenCores.OtherSettings("replication.window = 1"), "into a batch");
-  }
-
-  @Test
-  void coreThatStashesMore_isCaught() {
-    assertCaught(
-        new BrokenCores.OtherSettings("limits.stashed-operations = 3"),
-        TestNodes.settings("limits.stashed-operations = 2"),
-        "stashes 3 operations");
-  }
-
-  @Test
-  void coreThatEndsALeaseEarly_isCaught() {
-    assertCaught(
-        new BrokenCores.OtherSettings(
-            "replication { window = 1, batch-bytes = 200, pending-bytes = 300 }, functions { lease = 1 s, check-interval = 1 s }"),
-        "the lease of");
-  }
-
-  @Test
-  void coresWithoutKeepers_areCaught() {
-    assertCaught(
-        new BrokenCores.OtherSettings(
-            "replication { window = 1, batch-bytes = 200, pending-bytes = 300 }"),
-        "is run or kept by");
   }
 
   @Test
@@ -546,7 +280,7 @@ final class CoreSimTest {
 
   /** Prints a line for each seed, which tells whether two runs were the same. */
   public static void main(String[] none) {
-    keepsFaultsOutOfTheLog();
+    QuietFaults.setLevel(Level.OFF);
     for (long seed = 0; seed < CASES_IN_OTHER_PROCESSES; seed++) {
       CoreRun run = new CoreRun(seed, settings(seed, CoreVariant.SOUND), CoreVariant.SOUND, true);
       RunReport report = run.run();
@@ -577,44 +311,6 @@ final class CoreSimTest {
     assertThat(report.valuesChecked).as("values checked").isPositive();
   }
 
-  /** Some run ends with what the mistake leads to; which of several rules it breaks first is chance. */
-  private static void assertCaught(CoreVariant mistake, String broken) {
-    assertCaught(mistake, null, broken);
-  }
-
-  /**
-   * Searches the seeds for a run that reports the mistake, unless the known seed does.
-   *
-   * @param always null if the settings differ from run to run
-   */
-  private static void assertCaught(
-      CoreVariant mistake, @Nullable NodeSettings always, String broken) {
-    String name = mistake instanceof BrokenCores.OtherSettings || KNOWN_SEEDS.containsKey(broken)
-        ? broken
-        : mistake.getClass().getSimpleName();
-    Set<String> others = new ConcurrentSkipListSet<>();
-    IntPredicate shows = seed -> {
-      try {
-        new CoreRun(seed, always == null ? settings(seed, mistake) : always, mistake, false).run();
-        return false;
-      } catch (AssertionError caught) {
-        // A broken core may also trip an assertion of the production code.
-        others.add("seed " + seed + ": " + caught.getMessage());
-        return caught instanceof Violation
-            && String.valueOf(caught.getMessage()).contains(broken);
-      }
-    };
-    if (!shows.test(KNOWN_SEEDS.getOrDefault(name, 0))) {
-      int seed = IntStream.range(0, CASES_FOR_A_MISTAKE)
-          .parallel()
-          .filter(shows)
-          .findAny()
-          .orElseThrow(
-              () -> new AssertionError("not caught as '" + broken + "', only as " + others));
-      System.out.printf("\"%s\" is caught by seed %d: put that into KNOWN_SEEDS%n", name, seed);
-    }
-  }
-
   /**
    * Runs the seeds from 0 on, or the one that is asked for, and fails with the lowest that was seen to fail.
    *
@@ -627,7 +323,7 @@ final class CoreSimTest {
       return;
     }
     Map<Long, AssertionError> failures = new ConcurrentSkipListMap<>();
-    RunReport all = LongStream.range(0, cases)
+    RunReport all = SeededCases.seeds(cases)
         .parallel()
         .filter(seed -> failures.isEmpty())
         .mapToObj(seed -> {

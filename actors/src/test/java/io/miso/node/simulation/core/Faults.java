@@ -3,6 +3,7 @@ package io.miso.node.simulation.core;
 import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.storage.MemoryDisk;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 
@@ -11,6 +12,7 @@ final class Faults {
   private final World world;
   private final Random random;
   private final List<FaultKind> kinds;
+  private final List<FaultKind> scheduled = new ArrayList<>();
 
   /** What is still to be put right. */
   private final List<Runnable> open = new ArrayList<>();
@@ -21,17 +23,32 @@ final class Faults {
     this.kinds = List.copyOf(world.variant().faults());
   }
 
-  /** One more fault of any kind that can strike now. */
+  /** Schedules kinds in rotation, so that consecutive seeds cover all of them. */
+  void schedule(long seed, int count) {
+    for (int i = 0; i < count; i++) {
+      scheduled.add(kinds.get(Math.floorMod(seed * count + i, kinds.size())));
+    }
+    Collections.shuffle(scheduled, random);
+  }
+
+  boolean hasScheduled() {
+    return !scheduled.isEmpty();
+  }
+
+  /** Injects the next scheduled fault if it can strike now, and otherwise a random one. */
   void strike() {
-    while (!tryStrike()) {
-      // There is always a link that can get worse.
+    if (hasScheduled() && tryStrike(scheduled.get(0))) {
+      scheduled.remove(0);
+    } else {
+      while (!tryStrike(kinds.get(random.nextInt(kinds.size())))) {
+        // There is always a link that can get worse.
+      }
     }
     world.report().strikes++;
   }
 
   /** Whether anything went wrong: who is down does not crash. */
-  private boolean tryStrike() {
-    FaultKind kind = kinds.get(random.nextInt(kinds.size()));
+  private boolean tryStrike(FaultKind kind) {
     Place one = world.places().get(random.nextInt(world.places().size()));
     List<Place> others = world.places().stream().filter(place -> place != one).toList();
     Place other = others.get(random.nextInt(others.size()));

@@ -70,6 +70,13 @@ final class Quiet {
     return Optional.empty();
   }
 
+  /** Fails if a tombstone is {@linkplain #left left}. */
+  void checkCollected(long dueMs) {
+    left(dueMs).ifPresent(what -> {
+      throw Violation.of("{} long after all was put right", what);
+    });
+  }
+
   /** Returns the largest difference between the clocks of two nodes. */
   long clockSpreadMs() {
     LongSummaryStatistics times = lives().stream().mapToLong(NodeLife::timeMs).summaryStatistics();

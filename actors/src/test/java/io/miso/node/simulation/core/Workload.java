@@ -176,7 +176,8 @@ final class Workload {
         () -> updates.keySet().forEach(world.ledger()::mayBeApplied));
   }
 
-  private void acknowledged(NodeLife life, CrdtKey key, Update update, Outcome outcome) {
+  /** Enters the outcome of an update into the ledger. */
+  void acknowledged(NodeLife life, CrdtKey key, Update update, Outcome outcome) {
     if (outcome instanceof Outcome.Done done) {
       acknowledged(life, key, update, done.state());
     } else if (outcome == Operation.UNSAVED) {

@@ -20,7 +20,7 @@ import java.util.Set;
  */
 final class WrongClocks {
   private static final ObjectKey OBJECT = new ObjectKey(Workload.FUNCTIONS.get(0), "lasting");
-  private static final long YEAR_MS = Duration.ofDays(365).toMillis();
+  static final long YEAR_MS = Duration.ofDays(365).toMillis();
   private static final int COUNTERS = 12;
 
   /** In this time, which operations and faults take as well, counters begin and are renewed, and the clock jumps. */
@@ -52,13 +52,24 @@ final class WrongClocks {
   private final Place jumping;
   private final List<Counter> counters = new ArrayList<>();
 
-  /** Before the nodes start. No node may crash, and no function end. */
-  WrongClocks(World world) {
+  /** Starts checking. No node may crash, and no function end. */
+  WrongClocks(World world, Place jumping) {
     this.world = world;
     this.random = world.random();
     this.skewMs = (int) world.settings().limits().clockSkew().toMillis();
+    this.jumping = jumping;
+    look();
+  }
+
+  /** Plans random skews, counters and a jump, before the nodes start. */
+  static WrongClocks atRandom(World world) {
+    WrongClocks clocks = new WrongClocks(world, anyRunner(world));
+    clocks.planAll();
+    return clocks;
+  }
+
+  private void planAll() {
     world.places().forEach(place -> place.skewClock(random.nextInt(skewMs + 1)));
-    jumping = anyRunner();
     world.time().after(FIRST_MS + random.nextInt(BUSY_MS), () -> {
       world.trace().note(() -> "FAULT a year at " + jumping);
       jumping.jumpClock(random.nextBoolean() ? YEAR_MS : -YEAR_MS);
@@ -68,7 +79,29 @@ final class WrongClocks {
     for (int number = 0; number < COUNTERS; number++) {
       plan(new Counter(number));
     }
-    look();
+  }
+
+  /** Creates a counter with a TTL. */
+  CrdtKey create(Place place, long ttlMs) {
+    Counter counter = new Counter(counters.size());
+    counters.add(counter);
+    setEnd(counter, place, true, ttlMs);
+    return counter.key;
+  }
+
+  void renew(CrdtKey key, Place place, long ttlMs) {
+    setEnd(counter(key), place, false, ttlMs);
+  }
+
+  /** Checks a counter now, and returns true if the node shows it. */
+  boolean isShown(CrdtKey key, Place place) {
+    Counter counter = counter(key);
+    check(counter, place);
+    return counter.showing.contains(place);
+  }
+
+  private Counter counter(CrdtKey key) {
+    return counters.stream().filter(each -> each.key.equals(key)).findFirst().orElseThrow();
   }
 
   /** Lets time pass until all that expires is over by the slowest clock. */
@@ -79,17 +112,20 @@ final class WrongClocks {
   private void plan(Counter counter) {
     counters.add(counter);
     long beginMs = FIRST_MS + random.nextInt(BUSY_MS);
-    world.time().after(beginMs, () -> setEnd(counter, anyRunner(), true));
+    world.time().after(beginMs, () -> setEnd(counter, anyRunner(world), true));
     if (random.nextBoolean()) {
       world
           .time()
-          .after(beginMs + random.nextInt(BUSY_MS), () -> setEnd(counter, anyRunner(), false));
+          .after(beginMs + random.nextInt(BUSY_MS), () -> setEnd(counter, anyRunner(world), false));
     }
   }
 
   private void setEnd(Counter counter, Place place, boolean begins) {
+    setEnd(counter, place, begins, 1L + random.nextInt(skewMs));
+  }
+
+  private void setEnd(Counter counter, Place place, boolean begins, long lastsMs) {
     NodeLife life = Objects.requireNonNull(place.life());
-    long lastsMs = 1L + random.nextInt(skewMs);
     Update.Expire end = new Update.Expire(lastsMs, true);
     Update update = begins ? new Update.Lasting(new Update.CounterAdd(1), end) : end;
     world.trace().note(() -> life + " does " + update + " on " + counter.key.name());
@@ -103,20 +139,20 @@ final class WrongClocks {
     }));
   }
 
-  private List<Place> runners() {
+  private static List<Place> runners(World world) {
     return world.places().stream()
         .filter(place -> place.functions().contains(OBJECT.function()))
         .toList();
   }
 
-  private Place anyRunner() {
-    List<Place> runners = runners();
-    return runners.get(random.nextInt(runners.size()));
+  private static Place anyRunner(World world) {
+    List<Place> runners = runners(world);
+    return runners.get(world.random().nextInt(runners.size()));
   }
 
   private void look() {
     world.time().after(LOOK_MS, () -> {
-      for (Place place : runners()) {
+      for (Place place : runners(world)) {
         counters.forEach(counter -> check(counter, place));
       }
       look();
