@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Has things go wrong in a simulated cluster, and counts them. */
 final class ClusterFaults {
@@ -43,6 +44,7 @@ final class ClusterFaults {
   private static final Duration UNTIL_ALL_IS_SAVED = Duration.ofMillis(1_100);
 
   private static final String POD = "pod";
+  private static final double FAULT_PROBABILITY = 0.45;
 
   private final SimulatedCluster cluster;
   private final Random random;
@@ -86,42 +88,62 @@ final class ClusterFaults {
     return all;
   }
 
-  /** Mostly nothing; else one more thing goes wrong, or some are put right. */
+  /** Returns the kinds that are possible in this storage mode and have not occurred. */
+  List<Kind> missing() {
+    Map<Kind, Long> occurred = counts();
+    return Stream.of(Kind.values())
+        .filter(kind ->
+            storage != Mode.NONE || (kind != Kind.CRASH_WITH_DISK && kind != Kind.FULL_DISK))
+        .filter(kind -> occurred.getOrDefault(kind, 0L) == 0)
+        .toList();
+  }
+
+  /** May inject a fault, or repair some. The kinds that have not occurred come first. */
   void mayStrike() {
+    if (random.nextDouble() < FAULT_PROBABILITY) {
+      List<Kind> kinds = missing().isEmpty() ? List.of(Kind.values()) : missing();
+      strike(kinds.get(random.nextInt(kinds.size())));
+      return;
+    }
+    switch (random.nextInt(22)) {
+      case 0, 1, 2 -> network().heal();
+      case 3, 4 -> network().frames().clear();
+      case 5, 6 -> network().restore();
+      case 7, 8 -> resumeAll();
+      case 9, 10 -> makeRoom();
+      case 11 -> cluster.advance(upTo(15_000));
+      default -> {
+        // The faults continue.
+      }
+    }
+  }
+
+  private void strike(Kind kind) {
     int index = random.nextInt(cluster.nodes().size());
     SimulatedNode one = cluster.node(index);
     List<SimulatedNode> others =
         cluster.nodes().stream().filter(node -> node != one).toList();
     SimulatedNode other = others.get(random.nextInt(others.size()));
-    switch (random.nextInt(40)) {
-      case 0 -> struck(Kind.CUT, () -> network().cut(one, other));
-      case 1 -> struck(Kind.ONE_WAY_CUT, () -> network().cutOneWay(one, other));
-      case 2 -> struck(Kind.ISOLATION, () -> network().isolate(one));
-      case 3 -> struck(Kind.STREAM_BREAK, () -> network().breakStreams(one, other));
-      case 4 -> breakSilently(one, other);
-      case 5, 6, 7 -> network().heal();
-      case 8 -> befall(FrameFaults.Kind.BREAK, 0.02);
-      case 9 -> befall(FrameFaults.Kind.LOSS, 0.1);
-      case 10 -> befall(FrameFaults.Kind.DUPLICATION, 0.2);
-      case 11 -> befall(FrameFaults.Kind.REORDERING, 0.3);
-      case 12, 13 -> network().frames().clear();
-      case 14 -> struck(Kind.DELAY, () -> network().delay(one, other, upTo(700)));
-      case 15 ->
-        struck(Kind.SLOW_LINK, () -> network().slow(one, other, 500L + random.nextInt(5_000)));
-      case 16, 17 -> network().restore();
-      case 18 -> cluster.advance(upTo(15_000));
-      case 19 -> crash(index);
-      case 20 -> pause(index);
-      case 21, 22 -> resumeAll();
-      case 23 ->
-        struck(Kind.CLOCK_JUMP, () -> cluster.jumpClock(index, upTo(7_200_000).minusHours(1)));
-      case 24 -> unregister(index);
-      case 25, 26 -> crashWithDisk(index);
-      case 27 -> fill(index);
-      case 28, 29 -> makeRoom();
-      default -> {
-        // Most steps go well.
-      }
+    switch (kind) {
+      case CUT -> struck(kind, () -> network().cut(one, other));
+      case ONE_WAY_CUT -> struck(kind, () -> network().cutOneWay(one, other));
+      case ISOLATION -> struck(kind, () -> network().isolate(one));
+      case STREAM_BREAK -> struck(kind, () -> network().breakStreams(one, other));
+      case SILENT_BREAK -> breakSilently(one, other);
+      case BREAK_BY_FRAME -> befall(FrameFaults.Kind.BREAK, 0.02);
+      case LOSS -> befall(FrameFaults.Kind.LOSS, 0.1);
+      case DUPLICATION -> befall(FrameFaults.Kind.DUPLICATION, 0.2);
+      case REORDERING -> befall(FrameFaults.Kind.REORDERING, 0.3);
+      case DELAY -> struck(kind, () -> network().delay(one, other, upTo(700)));
+      case SLOW_LINK ->
+        struck(kind, () -> network().slow(one, other, 500L + random.nextInt(5_000)));
+      case CRASH -> crash(index);
+      case CRASH_WITH_DISK -> crashWithDisk(index);
+      case FULL_DISK -> fill(index);
+      case PAUSE -> pause(index);
+      case CLOCK_JUMP ->
+        struck(kind, () -> cluster.jumpClock(index, upTo(7_200_000).minusHours(1)));
+      case UNREGISTRATION -> unregister(index);
     }
   }
 

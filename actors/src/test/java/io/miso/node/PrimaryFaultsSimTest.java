@@ -11,72 +11,143 @@ import io.miso.node.simulation.SimulatedCluster;
 import io.miso.node.simulation.SimulatedNode;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Moves that a crash, a partition or a broken stream interrupts at a random step, while every node tries to hand out ids. */
+/** Moves that a crash, a network fault or a disk fault interrupts at a random step, while every node tries to hand out ids. */
 final class PrimaryFaultsSimTest {
   private static final int NODES = 3;
-  private static final int MOVES = 12;
-  private static final CrdtKey IDS =
-      new CrdtKey(ObjectKey.defaultOf("jobs"), "ids", CrdtType.PNCOUNTER);
+  private static final int CASES = Effort.of("miso.cases", 6, 30);
+  private static final List<CrdtKey> COUNTERS = List.of(
+      new CrdtKey(ObjectKey.defaultOf("jobs"), "ids", CrdtType.PNCOUNTER),
+      new CrdtKey(new ObjectKey("jobs", "invoices"), "ids", CrdtType.PNCOUNTER),
+      new CrdtKey(new ObjectKey("jobs", "orders"), "ids", CrdtType.GCOUNTER));
 
   /** A move takes about ten one-way delays. */
   private static final Duration DELAY = Duration.ofMillis(5);
 
   private static final int MAX_DELAYS_BEFORE_FAULT = 20;
 
-  private final List<Long> ids = new ArrayList<>();
-
-  static LongStream seeds() {
-    return LongStream.rangeClosed(1, Integer.getInteger("miso.cases", 3));
+  /** Each of these interrupts one move of every run. */
+  private enum Fault {
+    PARTITION,
+    ONE_WAY_PARTITION,
+    BROKEN_STREAM,
+    PRIMARY_CRASHES,
+    SUCCESSOR_CRASHES,
+    PRIMARY_CRASHES_IN_A_PARTITION,
+    SUCCESSOR_CRASHES_IN_A_PARTITION,
+    PRIMARY_DISK_FULL,
+    SUCCESSOR_DISK_FULL,
+    PRIMARY_CRASHES_WITH_A_FULL_DISK,
+    SUCCESSOR_CRASHES_WITH_A_FULL_DISK,
+    THIRD_NODE_LOSES_ITS_DISK
   }
 
-  @ParameterizedTest
+  private final Map<CrdtKey, List<Long>> ids = new HashMap<>();
+
+  static LongStream seeds() {
+    return SeededCases.seeds(CASES);
+  }
+
+  @ParameterizedTest(name = "replay with -Dmiso.seed={0}")
   @MethodSource("seeds")
   void atMostOneNodeServes_andNoIdIsHandedOutTwice(long seed) {
     Random random = new Random(seed);
-    try (SimulatedCluster cluster =
-        PrimaryClusterSimTest.cluster(NODES, seed, List.of("jobs=node-0"))) {
+    List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
+    Collections.shuffle(faults, random);
+    try (RecordedLog log = new RecordedLog();
+        SimulatedCluster cluster =
+            PrimaryClusterSimTest.cluster(NODES, seed, List.of("jobs=node-0"))) {
       cluster
           .nodes()
           .forEach(from -> cluster.nodes().forEach(to -> cluster.network().delay(from, to, DELAY)));
-      for (int move = 0; move < MOVES; move++) {
+      for (Fault fault : faults) {
         int primary = awaitPrimary(cluster);
         int successor = (primary + 1 + random.nextInt(NODES - 1)) % NODES;
         var unused = PrimaryClusterSimTest.request(
             cluster, random.nextInt(NODES), "node-" + successor, false);
         run(cluster, random.nextInt(MAX_DELAYS_BEFORE_FAULT), DELAY);
-        interrupt(cluster, random, primary, successor);
+        interrupt(cluster, fault, primary, successor);
         run(cluster, MAX_DELAYS_BEFORE_FAULT, DELAY);
         run(cluster, random.nextInt(MAX_DELAYS_BEFORE_FAULT), Duration.ofSeconds(1));
         cluster.network().heal();
+        cluster.disk(primary).full(false);
+        cluster.disk(successor).full(false);
       }
-      awaitPrimary(cluster);
-      assertThat(ids).hasSizeGreaterThan(MOVES).isSorted().doesNotHaveDuplicates();
+      replaceDiskOfPrimary(cluster);
+
+      assertThat(ids).containsOnlyKeys(COUNTERS);
+      ids.forEach((counter, issued) -> assertThat(issued)
+          .as("%s after %s", counter, faults)
+          .hasSizeGreaterThan(faults.size())
+          .isSorted()
+          .doesNotHaveDuplicates());
+      assertThat(log.about("ERROR"))
+          .isNotEmpty()
+          .allMatch(line -> line.contains("cannot write to its disk"));
     }
   }
 
-  private static void interrupt(
-      SimulatedCluster cluster, Random random, int primary, int successor) {
+  private void interrupt(SimulatedCluster cluster, Fault fault, int primary, int successor) {
     SimulatedNode from = cluster.node(primary);
     SimulatedNode to = cluster.node(successor);
-    int victim = random.nextBoolean() ? primary : successor;
-    switch (random.nextInt(5)) {
-      case 0 -> cluster.network().partition(from, to);
-      case 1 -> cluster.network().partitionOneWay(to, from);
-      case 2 -> cluster.network().breakStreams(from, to);
-      case 3 -> restart(cluster, victim);
-      default -> {
-        // The third node may not know of the move, and is the only one that the victim can ask.
+    int third = NODES - primary - successor;
+    switch (fault) {
+      case PARTITION -> cluster.network().partition(from, to);
+      case ONE_WAY_PARTITION -> cluster.network().partitionOneWay(to, from);
+      case BROKEN_STREAM -> cluster.network().breakStreams(from, to);
+      case PRIMARY_CRASHES -> restart(cluster, primary);
+      case SUCCESSOR_CRASHES -> restart(cluster, successor);
+      case PRIMARY_CRASHES_IN_A_PARTITION, SUCCESSOR_CRASHES_IN_A_PARTITION -> {
+        // The third node may not know of the move, and is the only one that the primary can ask.
         cluster.network().partition(from, to);
-        cluster.network().partition(to, cluster.node(NODES - primary - successor));
-        restart(cluster, victim);
+        cluster.network().partition(to, cluster.node(third));
+        restart(cluster, fault == Fault.PRIMARY_CRASHES_IN_A_PARTITION ? primary : successor);
       }
+      case PRIMARY_DISK_FULL -> cluster.disk(primary).full(true);
+      case SUCCESSOR_DISK_FULL -> cluster.disk(successor).full(true);
+      case PRIMARY_CRASHES_WITH_A_FULL_DISK -> crashWithFullDisk(cluster, primary);
+      case SUCCESSOR_CRASHES_WITH_A_FULL_DISK -> crashWithFullDisk(cluster, successor);
+      case THIRD_NODE_LOSES_ITS_DISK -> replaceDisk(cluster, third);
     }
+  }
+
+  /** The node loses the steps of the move that it could not save. */
+  private void crashWithFullDisk(SimulatedCluster cluster, int node) {
+    cluster.disk(node).full(true);
+    run(cluster, MAX_DELAYS_BEFORE_FAULT, DELAY);
+    cluster.crash(node);
+    cluster.disk(node).full(false);
+    cluster.restart(node);
+  }
+
+  /** A lost disk takes the unreplicated writes with it, so the clients pause first. */
+  private void replaceDiskOfPrimary(SimulatedCluster cluster) {
+    cluster.advance(Duration.ofMinutes(1));
+    int primary = awaitPrimary(cluster);
+    cluster.advance(Duration.ofSeconds(10));
+    replaceDisk(cluster, primary);
+    int before = issued();
+    run(cluster, MAX_DELAYS_BEFORE_FAULT, DELAY);
+    awaitPrimary(cluster);
+    cluster.awaitTrue("the primary hands out ids again", () -> issued() > before);
+  }
+
+  private int issued() {
+    return ids.values().stream().mapToInt(List::size).sum();
+  }
+
+  private static void replaceDisk(SimulatedCluster cluster, int node) {
+    cluster.crash(node);
+    cluster.replaceDisk(node);
+    cluster.restart(node);
   }
 
   private static void restart(SimulatedCluster cluster, int node) {
@@ -88,14 +159,18 @@ final class PrimaryFaultsSimTest {
     for (int i = 0; i < steps; i++) {
       assertThat(cluster.nodes().stream().filter(PrimaryFaultsSimTest::serves)).hasSizeLessThan(2);
       for (SimulatedNode node : cluster.nodes()) {
-        node.operations().add(IDS, 1).thenAccept(result -> {
-          if (result instanceof StepResult.Count id) {
-            ids.add(id.value());
-          }
-        });
+        COUNTERS.forEach(counter -> requestId(node, counter));
       }
       cluster.advance(step);
     }
+  }
+
+  private void requestId(SimulatedNode node, CrdtKey counter) {
+    node.operations().add(counter, 1).thenAccept(result -> {
+      if (result instanceof StepResult.Count id) {
+        ids.computeIfAbsent(counter, same -> new ArrayList<>()).add(id.value());
+      }
+    });
   }
 
   private static boolean serves(SimulatedNode node) {

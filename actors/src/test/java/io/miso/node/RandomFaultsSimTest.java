@@ -17,21 +17,20 @@ import io.miso.node.simulation.SimulatedCluster;
 import io.miso.node.simulation.SimulatedNode;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterAll;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Random operations on three to nine complete nodes under random faults: whatever happened, once the network is whole all nodes are equal, and
  * every acknowledged increment of a node that lived or kept its disk counts exactly once. {@code -Dmiso.seed=N} replays one seed, {@code -Dmiso.cases=N}
- * runs that many.
+ * runs that many in each storage mode.
  */
 class RandomFaultsSimTest {
   private static final ObjectKey OBJECT = ObjectKey.defaultOf("f");
@@ -44,41 +43,40 @@ class RandomFaultsSimTest {
       new CrdtKey(OBJECT, "register", CrdtType.MV_REGISTER),
       new CrdtKey(OBJECT, "flag", CrdtType.EW_FLAG));
   private static final int STEPS = 150;
-  private static final int CASES = Effort.of("miso.cases", 2, 12);
 
-  /** In fewer, something may be missing by chance. */
-  private static final int CASES_THAT_MEET_EVERYTHING = 12;
+  /** A run goes on until every kind of fault has occurred, but no longer than this. */
+  private static final int MAX_STEPS = 10 * STEPS;
 
-  private static final Map<ClusterFaults.Kind, Long> FAULTS =
-      new EnumMap<>(ClusterFaults.Kind.class);
+  private static final int CASES = Effort.of("miso.cases", 1, 4);
   private static final int FEWEST = 3;
   private static final int MOST = 9;
 
-  static LongStream seeds() {
-    String seed = System.getProperty("miso.seed");
-    return seed != null ? LongStream.of(Long.parseLong(seed)) : LongStream.rangeClosed(1, CASES);
+  static Stream<Arguments> runs() {
+    return Stream.of(Mode.values())
+        .flatMap(mode -> SeededCases.seeds(CASES).mapToObj(seed -> Arguments.of(mode, seed)));
   }
 
-  @ParameterizedTest(name = "seed {0}: replay with -Dmiso.seed={0} -Dtest=RandomFaultsSimTest")
-  @MethodSource("seeds")
-  void nodesThatCanTalkConverge_andNothingAcknowledgedIsLost(long seed) {
-    Random random = new Random(seed);
-    int nodes = FEWEST + (int) (seed % (MOST - FEWEST + 1));
-    Mode storage = List.of(Mode.values()).get((int) (seed % Mode.values().length));
+  @ParameterizedTest(name = "storage {0}: replay with -Dmiso.seed={1} -Dtest=RandomFaultsSimTest")
+  @MethodSource("runs")
+  void nodesThatCanTalkConverge_andNothingAcknowledgedIsLost(Mode storage, long seed) {
+    // Each mode has its own faults and cluster size.
+    long run = seed * Mode.values().length + List.of(Mode.values()).indexOf(storage);
+    Random random = new Random(run);
+    int nodes = FEWEST + (int) (run % (MOST - FEWEST + 1));
     Map<String, String> settings = Map.of(
         "miso.storage.mode",
         storage.name().toLowerCase(Locale.ROOT),
         "miso.storage.directory",
         "simulated",
         "miso.engine.activate-after",
-        seed % 2 == 0 ? "1" : "1000000",
+        run % 2 == 0 ? "1" : "1000000",
         "miso.engine.event-loops",
         "2");
     try (RecordedLog log = new RecordedLog();
         SimulatedCluster cluster = SimulatedCluster.of(nodes, seed, settings)) {
       ClusterFaults faults = new ClusterFaults(cluster, random, OBJECT.function(), storage);
       List<Counted> counted = new ArrayList<>();
-      for (int step = 0; step < STEPS; step++) {
+      for (int step = 0; step < (faults.missing().isEmpty() ? STEPS : MAX_STEPS); step++) {
         int index = random.nextInt(nodes);
         if (faults.isPaused(index)) {
           index = (index + 1) % nodes;
@@ -111,17 +109,7 @@ class RandomFaultsSimTest {
               counted.stream().mapToLong(Counted::least).sum(),
               counted.stream().mapToLong(Counted::most).sum());
       assertThat(log.about("ERROR")).allMatch(line -> line.contains("cannot write to its disk"));
-      faults.counts().forEach((kind, count) -> FAULTS.merge(kind, count, Long::sum));
-    }
-  }
-
-  @AfterAll
-  static void everyKindOfFaultOccurred() {
-    System.out.println("simulated cluster: faults " + FAULTS);
-    if (System.getProperty("miso.seed") == null && CASES >= CASES_THAT_MEET_EVERYTHING) {
-      assertThat(ClusterFaults.Kind.values())
-          .allSatisfy(
-              kind -> assertThat(FAULTS.getOrDefault(kind, 0L)).as("%s", kind).isPositive());
+      assertThat(faults.missing()).as("faults that never occurred").isEmpty();
     }
   }
 

@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 /** Injects faults. Each of them ends by itself. */
 final class Faults {
   private static final int MAX_MS = 20_000;
+  private static final int RETRY_MS = 200;
 
   enum Kind {
     CRASH_WITH_DISK,
@@ -33,6 +34,7 @@ final class Faults {
   private final Random random;
   private final Set<Machine> frozenOrOff = new HashSet<>();
   private long lastEndMs;
+  private int pending;
 
   Faults(Fleet fleet) {
     this.fleet = fleet;
@@ -44,8 +46,23 @@ final class Faults {
     return Math.max(0, lastEndMs - fleet.time.nowMs());
   }
 
-  void strike() {
-    Kind kind = fleet.anyOf(List.of(Kind.values()));
+  /** Injects a fault after a delay, or as soon afterwards as it finds a machine that it can strike. */
+  void schedule(Kind kind, long delayMs) {
+    pending++;
+    fleet.time.after(delayMs, () -> {
+      pending--;
+      if (!strike(kind)) {
+        schedule(kind, RETRY_MS);
+      }
+    });
+  }
+
+  boolean hasPending() {
+    return pending > 0;
+  }
+
+  /** Returns false if the fault cannot strike the machine that was chosen. */
+  boolean strike(Kind kind) {
     Machine machine =
         fleet.anyOf(kind == Kind.HUB_FAILOVER ? fleet.sites.get(0).machines : fleet.machines);
     long ms = 1L + random.nextInt(MAX_MS);
@@ -66,6 +83,7 @@ final class Faults {
     if (hasStruck) {
       fleet.count(kind.name());
     }
+    return hasStruck;
   }
 
   /** A parent site that loses all its disks forgets its children, and what they have yet to delete. */

@@ -104,10 +104,7 @@ final class FleetRun {
     for (int i = 0; i <= fleet.sites.size() / 20; i++) {
       deleteWhileOffline(fleet.anyOf(fleet.sites.subList(1, fleet.sites.size())));
     }
-    for (int i = 0; i < 6 + fleet.machines.size() / 3; i++) {
-      fleet.time.after(random.nextInt((int) FAULTY_MS), faults::strike);
-    }
-    work(FAULTY_MS);
+    workUnderFaults();
     fleet.pass(faults.remainingMs() + RECOVERY_MS);
     settle();
     activities.forEach(Activity::checkAtRest);
@@ -119,6 +116,19 @@ final class FleetRun {
   /** Returns the last events, if the run is traced. */
   String trace() {
     return fleet.trace.toString();
+  }
+
+  /** Injects every kind of fault once, and further ones in a larger fleet. */
+  private void workUnderFaults() {
+    List<Faults.Kind> kinds = List.of(Faults.Kind.values());
+    kinds.forEach(kind -> faults.schedule(kind, random.nextInt((int) FAULTY_MS)));
+    for (int i = 0; i < fleet.machines.size() / 3; i++) {
+      fleet.time.after(random.nextInt((int) FAULTY_MS), () -> faults.strike(fleet.anyOf(kinds)));
+    }
+    work(FAULTY_MS);
+    while (faults.hasPending()) {
+      work(LOOK_MS);
+    }
   }
 
   /** Operates once a second for every four sites, and at least six times. */

@@ -3,6 +3,7 @@ package io.miso.node.simulation.fleet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.node.Effort;
+import io.miso.node.SeededCases;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -15,9 +16,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Fleets of sites under faults; see docs/testing.md. */
 @ExtendWith(QuietLog.class)
 final class FleetSimTest {
-  private static final int CASES = Effort.of("miso.cases", 2, 30);
+  private static final int CASES = Effort.of("miso.cases", 4, 30);
   private static final int MAX_SITES = 5;
-  private static final int CASES_THAT_MEET_EVERYTHING = 30;
 
   private static final int LARGE_SITES = Integer.getInteger("miso.sites", 21);
   private static final int LARGE_NODES = LARGE_SITES * 10 / 3;
@@ -30,7 +30,7 @@ final class FleetSimTest {
         (seed, isTraced) -> FleetRun.small(
             seed, MAX_SITES, seed % 2 == 0 ? Variant.SOUND : Variant.BY_KEYS, isTraced));
 
-    if (CASES >= CASES_THAT_MEET_EVERYTHING && Long.getLong("miso.seed") == null) {
+    if (Long.getLong("miso.seed") == null) {
       assertThat(counts.keySet())
           .containsAll(Stream.of(Faults.Kind.values()).map(Enum::name).toList())
           .contains(
@@ -55,7 +55,7 @@ final class FleetSimTest {
   private static Map<String, Long> run(int cases, BiFunction<Long, Boolean, FleetRun> plan) {
     Long only = Long.getLong("miso.seed");
     Map<String, Long> counts = new TreeMap<>();
-    for (long seed = only == null ? 0 : only; seed < (only == null ? cases : only + 1); seed++) {
+    for (long seed : SeededCases.seeds(cases).toArray()) {
       FleetRun run = plan.apply(seed, only != null);
       try {
         run.run().forEach((event, count) -> counts.merge(event, count, Long::sum));
