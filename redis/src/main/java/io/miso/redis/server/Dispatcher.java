@@ -21,12 +21,26 @@ final class Dispatcher {
       "publish",
       "spublish",
       "config|set",
-      "slowlog|reset",
       "client|kill",
       "client|unblock",
       "script|flush",
       "script|kill",
       "function|kill");
+
+  /** These show what other clients do, or make the node write to its disk. */
+  private static final Set<String> ADMINISTRATIVE = Set.of(
+      "monitor",
+      "client|list",
+      "slowlog|get",
+      "slowlog|len",
+      "slowlog|reset",
+      "latency|latest",
+      "latency|history",
+      "latency|histogram",
+      "latency|reset",
+      "config|rewrite",
+      "save");
+
   private static final Set<String> DURING_SCRIPTS = Set.of(
       "auth",
       "hello",
@@ -155,7 +169,9 @@ final class Dispatcher {
   }
 
   private static boolean needsWriteAccess(Command command) {
-    return command.has(Flag.WRITE) || AFFECT_OTHER_CLIENTS.contains(command.name());
+    return command.has(Flag.WRITE)
+        || AFFECT_OTHER_CLIENTS.contains(command.name())
+        || ADMINISTRATIVE.contains(command.name());
   }
 
   /** A web page can make a browser send commands in the body of an HTTP request, so such a request ends the connection before its body. */

@@ -132,6 +132,10 @@ final class LoginsTest {
     assertThat(redis.call("SET k v")).startsWith("NOPERM");
     assertThat(redis.call("CLIENT KILL TYPE normal")).startsWith("NOPERM");
     assertThat(redis.call("CONFIG SET proto-max-bulk-len 1048576")).startsWith("NOPERM");
+    assertThat(List.of(
+            "SLOWLOG GET", "SLOWLOG RESET", "CLIENT LIST", "LATENCY HISTOGRAM", "SAVE", "MONITOR"))
+        .allSatisfy(command -> assertThat(redis.call(command)).startsWith("NOPERM"));
+    assertThat(redis.call("CLIENT INFO")).contains("id=");
   }
 
   @Test
