@@ -61,9 +61,11 @@ final class Deletion {
 
   /** Deletes all types under a name, or the whole object if the name is empty. Returns the number of CRDTs that had content. */
   CompletionStage<Integer> of(String name, @Nullable RestoreMode mode) {
-    return engine
-        .ensureRestored(object, name, mode)
-        .handle((restored, failure) -> failure == null || isDamage(failure)
+    CompletionStage<Void> fetched = name.isEmpty()
+        ? engine.ensureComplete(object, mode)
+        : engine.ensureRestored(object, name, mode);
+    return fetched
+        .handle((restored, failure) -> failure == null || (!name.isEmpty() && isDamage(failure))
             ? delete(name, failure != null)
             : CompletableFuture.<Void>failedStage(failure))
         .thenCompose(deleted -> deleted)
@@ -71,7 +73,7 @@ final class Deletion {
         .thenApply(done -> withContent);
   }
 
-  /** A fetch is unavailable only if the name is damaged, the node is incomplete, or it stops. */
+  /** The fetch of a name is unavailable only if the name is damaged, the node is incomplete, or it stops. */
   private boolean isDamage(Throwable failure) {
     return failure instanceof UnavailableException
         && !(failure instanceof NodeLeftException)

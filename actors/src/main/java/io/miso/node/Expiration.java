@@ -29,7 +29,7 @@ record Expiration(
   CompletionStage<Integer> ofAll(@Nullable RestoreMode mode) {
     Engine engine = life.objects();
     return engine
-        .ensureRestored(object, "", mode)
+        .ensureComplete(object, mode)
         .thenCompose(restored -> engine.scan(() -> applyToAll(engine)))
         .thenCompose(changed -> changed);
   }

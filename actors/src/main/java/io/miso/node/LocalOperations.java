@@ -274,7 +274,7 @@ public final class LocalOperations implements NodeOperations {
     renew(object.function());
     Engine engine = lives.objects();
     CompletionStage<Void> fetched = cursor.isEmpty()
-        ? engine.ensureRestored(object, "", mode)
+        ? engine.ensureComplete(object, mode)
         : CompletableFuture.completedStage(null);
     return fetched.thenCompose(done -> engine.scan(() ->
         engine.table().names().page(object, prefix, cursor, limit, lives.clock().millis())));
@@ -291,7 +291,10 @@ public final class LocalOperations implements NodeOperations {
     }
     renew(function);
     Engine engine = lives.objects();
-    return engine.scan(() -> engine.table().scans().objectPage(function, prefix, cursor, limit));
+    CompletionStage<Void> arrived =
+        cursor.isEmpty() ? engine.ensureCaughtUp(function) : CompletableFuture.completedStage(null);
+    return arrived.thenCompose(done ->
+        engine.scan(() -> engine.table().scans().objectPage(function, prefix, cursor, limit)));
   }
 
   private static <T> CompletionStage<T> invalidPageSize(int limit) {
@@ -382,7 +385,7 @@ public final class LocalOperations implements NodeOperations {
     }
     renew(object.function());
     Engine engine = lives.objects();
-    return engine.ensureRestored(object, "", mode).thenCompose(restored -> engine.list(object));
+    return engine.ensureComplete(object, mode).thenCompose(restored -> engine.list(object));
   }
 
   @Override

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 
 /** Builds the part of the node's status that shows its place in the tree of sites. */
 final class SiteReport {
@@ -59,23 +60,31 @@ final class SiteReport {
         .addAllUplinks(settings.uplinks().stream().map(Object::toString).toList())
         .setUplinkFault(topology.uplinkFault());
     if (view.hasParent()) {
-      status.setParent(NeighbourSite.newBuilder().setBehind(true).setOfflineMs(uptimeMs));
+      status.setParent(NeighbourSite.newBuilder()
+          .setBehind(true)
+          .setOfflineMs(uptimeMs)
+          .setUnconfirmed(crdtsOf(function -> true)));
     }
     for (var site : view.sites().all()) {
       if (!site.isParent()) {
-        status.addChildren(describe(site.record(), site.absenceId()));
+        status.addChildren(describe(site));
       } else if (view.hasParent() || !site.record().getIsRemoved()) {
-        status.setParent(describe(site.record(), site.absenceId()));
+        status.setParent(describe(site));
       }
     }
     return Optional.of(status.build());
   }
 
-  private NeighbourSite.Builder describe(SiteRecord record, NodeId absenceId) {
+  private NeighbourSite.Builder describe(io.miso.node.function.NeighbourSite site) {
+    SiteRecord record = site.record();
     List<SiteRoute> routes = connections.routesTo(record.getKey());
+    boolean isUnconfirmed = routes.isEmpty()
+        && (topology.lastOnlineMs(site.key()).isEmpty()
+            || (site.isParent() && !linksBySite.containsKey(site.key())));
     return outline(record.getOutline(), !routes.isEmpty())
-        .setOfflineMs(routes.isEmpty() ? offlineMs(record.getKey(), absenceId) : 0)
+        .setOfflineMs(routes.isEmpty() ? offlineMs(record.getKey(), site.absenceId()) : 0)
         .setBehind(routes.stream().allMatch(SiteRoute::getBehind))
+        .setUnconfirmed(isUnconfirmed ? crdtsOf(site::replicates) : 0)
         .setRemoved(record.getIsRemoved())
         .addAllFunctions(record.getFunctionsList())
         .addAllReadable(record.getGrant().getReadableList())
@@ -83,6 +92,13 @@ final class SiteReport {
         .addAllReadableKeys(texts(record.getGrant().getReadableKeysList()))
         .addAllWritableKeys(texts(record.getGrant().getWritableKeysList()))
         .addAllLinks(linksBySite.getOrDefault(record.getKey(), List.of()));
+  }
+
+  private long crdtsOf(Predicate<String> functions) {
+    return node.crdts().functions().stream()
+        .filter(functions)
+        .mapToLong(node.crdts()::count)
+        .sum();
   }
 
   private static List<String> texts(List<KeyPrefix> keys) {

@@ -79,7 +79,7 @@ public final class StatusReport {
     });
   }
 
-  /** Adds the nodes that hold tombstones back, and that have had no stream since this node started. */
+  /** Adds the nodes that may lack changes or tombstones, and that have had no stream since this node started. */
   private static List<PeerStatus> withAbsentHolders(
       NodeAssembly node, List<PeerStatus> statuses, long uptimeMs) {
     Set<String> listed =
@@ -87,20 +87,26 @@ public final class StatusReport {
     FunctionView view = node.directory().view();
     Map<NodeId, PeerStatus.Builder> absent = new TreeMap<>();
     for (String function : new TreeSet<>(node.crdts().functions())) {
-      if (node.crdts().lastNumbers(function).ofTombstones() == ChangeNumbers.NONE) {
-        continue;
-      }
-      for (NodeId holder : view.holdingPeers(function)) {
+      boolean hasTombstones =
+          node.crdts().lastNumbers(function).ofTombstones() != ChangeNumbers.NONE;
+      List<NodeId> interested = view.interestedPeers(function);
+      for (NodeId holder : hasTombstones ? view.holdingPeers(function) : interested) {
         if (!listed.contains(holder.hex()) && !confirmsThroughAPeer(node, holder)) {
-          absent
-              .computeIfAbsent(
-                  holder,
-                  id -> PeerStatus.newBuilder()
-                      .setNode(storedLabel(node, id, view))
-                      .setReachability(PeerStatus.Reachability.UNREACHABLE)
-                      .setSilentMs(uptimeMs))
-              .addPositions(
-                  PeerPosition.newBuilder().setFunction(function).setHoldsTombstones(true));
+          PeerStatus.Builder peer = absent.computeIfAbsent(
+              holder,
+              id -> PeerStatus.newBuilder()
+                  .setNode(storedLabel(node, id, view))
+                  .setReachability(PeerStatus.Reachability.UNREACHABLE)
+                  .setSilentMs(uptimeMs));
+          boolean isInterested = interested.contains(holder);
+          peer.addPositions(PeerPosition.newBuilder()
+              .setFunction(function)
+              .setScans(isInterested)
+              .setHoldsTombstones(hasTombstones));
+          if (isInterested) {
+            peer.setUnacknowledged(peer.getUnacknowledged() + node.crdts().count(function))
+                .setUnacknowledgedIsBound(true);
+          }
         }
       }
     }
@@ -187,6 +193,8 @@ public final class StatusReport {
         .setFunction(name)
         .setInterested(here.getRuns())
         .setKeeps(!here.getRuns() && here.getKeeps())
+        .setCatchingUp(view.wantsHere(name) && node.replication().isCatchingUp(name))
+        .setPartial(node.replication().isPartial(name))
         .setInstances(here.getInstancesCount())
         .setCrdts(node.crdts().count(name))
         .addAllInterestedPeers(

@@ -415,14 +415,18 @@ final class Backlog {
 
       @Override
       public void unanswered() {
-        shard.tell(() -> fetchEnded(name, entry, !shard.scope.durability().isIncomplete()));
+        shard.tell(() -> fetchEnded(name, entry, false));
       }
     });
     return entry;
   }
 
-  /** @param mayServe false if this node's own state may be out of date, and no peer has answered */
-  private void fetchEnded(String name, Name entry, boolean mayServe) {
+  private void fetchEnded(String name, Name entry, boolean isAnswered) {
+    // The state of an incomplete node may be out of date.
+    boolean mayServe = isAnswered || !shard.scope.durability().isIncomplete();
+    if (name.equals(WHOLE_OBJECT)) {
+      object.wasObjectFetchLate = !isAnswered;
+    }
     shard.fetches--;
     entry.fetching = false;
     if (mayServe) {

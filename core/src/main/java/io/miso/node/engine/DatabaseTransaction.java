@@ -249,7 +249,7 @@ public final class DatabaseTransaction {
 
   /** Returns the number of CRDTs in an object. As in Redis, it can include some that have just expired. */
   public int size(ObjectKey key) {
-    UncommittedChanges changes = counted(key);
+    UncommittedChanges changes = complete(key);
     return changes.object.crdts() + changes.created();
   }
 
@@ -261,7 +261,7 @@ public final class DatabaseTransaction {
 
   /** Returns all names of an object that have content, in no particular order. */
   public Set<String> names(ObjectKey key) {
-    UncommittedChanges changes = counted(key);
+    UncommittedChanges changes = complete(key);
     ObjectCore object = changes.object;
     Set<String> names = new LinkedHashSet<>();
     if (object.replicas.evicted() > 0) {
@@ -385,6 +385,16 @@ public final class DatabaseTransaction {
     require(shard.refuseLocalUse(key));
     UncommittedChanges changes = new UncommittedChanges(shard.openForLocalUse(key));
     objects.add(changes);
+    return changes;
+  }
+
+  /** Like {@link #counted}, once the names of the reachable peers have arrived. A database is too large for an initial fetch. */
+  private UncommittedChanges complete(ObjectKey key) {
+    UncommittedChanges changes = counted(key);
+    if (shard.scope.replication().isCatchingUp(key.function())) {
+      waits().awaitCatchUp(key.function());
+      throw new NotReadyException();
+    }
     return changes;
   }
 

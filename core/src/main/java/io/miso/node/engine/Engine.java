@@ -24,11 +24,13 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.LimitException;
 import io.miso.node.operation.NodeLeftException;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.RestoreMode;
 import io.miso.node.operation.SessionId;
 import io.miso.node.operation.SessionRequest;
 import io.miso.node.operation.Transaction;
+import io.miso.node.operation.UnavailableException;
 import io.miso.node.operation.UnsavedException;
 import io.miso.node.operation.WatchedNames;
 import io.miso.node.runtime.Core;
@@ -65,6 +67,12 @@ import org.slf4j.LoggerFactory;
  * <p>Futures complete on an event loop or on the commit thread, so their callbacks must not block.
  */
 public final class Engine {
+  /** The refusal of a request that needs all names of an object or function. */
+  public static final Refused CATCHING_UP = new Refused(
+      Reason.UNAVAILABLE,
+      "",
+      "this node is still receiving the function's data from other nodes, so the result would be incomplete; nothing was applied. Try again, or see 'miso status'");
+
   private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
 
   /** A list may always have this many evicted CRDTs. */
@@ -345,18 +353,58 @@ public final class Engine {
   public CompletableFuture<Void> ensureRestored(
       ObjectKey object, String name, @Nullable RestoreMode mode) {
     CompletableFuture<Void> reply = new CompletableFuture<>();
-    Request done = Request.of(reply, same -> {
-      if (scope.durability().isStrict()) {
-        scope.durability().whenSafe(isSafe -> reply.complete(null));
+    fetch(object, name, mode, reply, same -> completeWhenVisible(reply));
+    return reply;
+  }
+
+  /** Fetches a whole object, for a request that needs all its names. If the peers' answer is late, this continues like {@link #ensureCaughtUp}. */
+  public CompletableFuture<Void> ensureComplete(ObjectKey object, @Nullable RestoreMode mode) {
+    CompletableFuture<Void> reply = new CompletableFuture<>();
+    fetch(object, Backlog.WHOLE_OBJECT, mode, reply, core -> {
+      if (core.wasObjectFetchLate) {
+        whenCaughtUp(object.function(), reply);
       } else {
-        reply.complete(null);
+        completeWhenVisible(reply);
       }
     });
+    return reply;
+  }
+
+  /** Completes once this node has caught up on a function that it runs. Fails with an {@link UnavailableException} if that takes more than a few seconds. */
+  public CompletableFuture<Void> ensureCaughtUp(String function) {
+    CompletableFuture<Void> reply = new CompletableFuture<>();
+    whenCaughtUp(function, reply);
+    return reply;
+  }
+
+  private void whenCaughtUp(String function, CompletableFuture<Void> reply) {
+    scope.replication().awaitCatchUp(function, isCaughtUp -> {
+      if (isCaughtUp) {
+        completeWhenVisible(reply);
+      } else {
+        reply.completeExceptionally(new UnavailableException(CATCHING_UP.message()));
+      }
+    });
+  }
+
+  private void fetch(
+      ObjectKey object,
+      String name,
+      @Nullable RestoreMode mode,
+      CompletableFuture<Void> reply,
+      Consumer<ObjectCore> fetched) {
     shard(object).submit(object, Request.of(reply, core -> {
-      core.backlog().whenAdmitted(List.of(name), done.in(mode), false);
+      core.backlog().whenAdmitted(List.of(name), Request.of(reply, fetched).in(mode), false);
       core.release();
     }));
-    return reply;
+  }
+
+  private void completeWhenVisible(CompletableFuture<Void> reply) {
+    if (scope.durability().isStrict()) {
+      scope.durability().whenSafe(isSafe -> reply.complete(null));
+    } else {
+      reply.complete(null);
+    }
   }
 
   /** Runs the long work of an audit, on a worker that no caller waits for. */

@@ -67,6 +67,9 @@ final class ObjectCore implements CrdtHandle.Owner {
   /** The era in which peers were asked for all names of the object; negative if they were not. */
   private int fetchedInEra = -1;
 
+  /** True if the latest fetch of the whole object ended without an answer. */
+  boolean wasObjectFetchLate;
+
   private @Nullable ObjectActor actor;
   private @Nullable Backlog backlog;
 

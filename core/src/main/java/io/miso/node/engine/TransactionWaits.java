@@ -188,6 +188,22 @@ final class TransactionWaits {
     }
   }
 
+  /** Starts to wait until this node has caught up on a function. */
+  void awaitCatchUp(String function) {
+    pending++;
+    shard
+        .scope
+        .replication()
+        .awaitCatchUp(
+            function,
+            isCaughtUp -> shard.tell(() -> {
+              if (!isCaughtUp) {
+                refused = Engine.CATCHING_UP;
+              }
+              endWait();
+            }));
+  }
+
   void pin(ObjectCore object, String name) {
     unpins.add(object.backlog().pin(name));
   }

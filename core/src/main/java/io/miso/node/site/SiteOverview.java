@@ -71,6 +71,17 @@ public record SiteOverview(String name, List<Entry> sites) {
       return state == State.OFFLINE || state == State.BEHIND;
     }
 
+    /** Returns the number of CRDTs with changes that the site has not acknowledged. */
+    public long unacknowledged() {
+      return Math.max(site.getUnconfirmed(), max(PeerStatus::getUnacknowledged));
+    }
+
+    /** Returns true if {@link #unacknowledged} is only an upper bound. */
+    public boolean isUnacknowledgedABound() {
+      return site.getUnconfirmed() > 0
+          || site.getLinksList().stream().anyMatch(PeerStatus::getUnacknowledgedIsBound);
+    }
+
     /** Returns the sum of a figure over this node's uplinks with the site. */
     public long sum(ToLongFunction<PeerStatus> figure) {
       return site.getLinksList().stream().mapToLong(figure).sum();

@@ -43,7 +43,7 @@ record SiteFigures(SiteStatus status) {
     members.put("nodes", entry.site().getNodesList().stream().limit(MAX_NODES).toList());
     members.put("nodesInAll", entry.site().getNodesCount());
     members.put("links", entry.site().getLinksCount());
-    members.put("waiting", entry.max(PeerStatus::getUnacknowledged));
+    members.put("waiting", entry.unacknowledged());
     members.put("oldestMs", entry.max(PeerStatus::getOldestUnacknowledgedMs));
     members.put("sentBytes", entry.sum(PeerStatus::getFrameBytesSent));
     members.put("receivedBytes", entry.sum(PeerStatus::getFrameBytesReceived));

@@ -58,7 +58,7 @@ public final class SiteLines {
           state(entry),
           figure(entry, entry.sum(PeerStatus::getFrameBytesSent)),
           figure(entry, entry.sum(PeerStatus::getFrameBytesReceived)),
-          figure(entry, entry.max(PeerStatus::getUnacknowledged)),
+          unacknowledged(entry),
           oldest(entry),
           abridged(entry.site().getNodesList()),
           prefixes(entry.site().getReadableList(), entry.site().getReadableKeysList()));
@@ -80,11 +80,7 @@ public final class SiteLines {
     }
     Table table = new Table(">UNACKNOWLEDGED", ">OLDEST", "STATE", "SITE");
     for (Entry entry : first(MAX_TOP_ROWS)) {
-      table.row(
-          figure(entry, entry.max(PeerStatus::getUnacknowledged)),
-          oldest(entry),
-          state(entry),
-          name(entry));
+      table.row(unacknowledged(entry), oldest(entry), state(entry), name(entry));
     }
     List<String> lines = new ArrayList<>(table.lines(""));
     if (overview.sites().size() > MAX_TOP_ROWS) {
@@ -122,6 +118,12 @@ public final class SiteLines {
   /** A node has figures only for its own uplinks. */
   private static String figure(Entry entry, long value) {
     return entry.site().getLinksCount() == 0 ? "-" : Long.toString(value);
+  }
+
+  private static String unacknowledged(Entry entry) {
+    return entry.isUnacknowledgedABound()
+        ? StatusPage.AT_MOST + entry.unacknowledged()
+        : figure(entry, entry.unacknowledged());
   }
 
   private static String oldest(Entry entry) {

@@ -38,6 +38,7 @@ record SiteObject(SiteStatus status) {
       members.put("writable", List.copyOf(site.getWritableList()));
       members.put("readableKeys", List.copyOf(site.getReadableKeysList()));
       members.put("writableKeys", List.copyOf(site.getWritableKeysList()));
+      members.put("unacknowledged", entry.unacknowledged());
       members.put("links", site.getLinksList().stream().map(StatusObject::peer).toList());
     }
     return members;

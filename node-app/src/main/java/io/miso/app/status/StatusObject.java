@@ -79,6 +79,8 @@ record StatusObject(StatusResponse status) {
     members.put("received", exchanged.received());
     members.put("runsHere", function.getInterested());
     members.put("keeps", function.getKeeps());
+    members.put("catchingUp", function.getCatchingUp());
+    members.put("partial", function.getPartial());
     members.put("peers", List.copyOf(function.getInterestedPeersList()));
     return members;
   }

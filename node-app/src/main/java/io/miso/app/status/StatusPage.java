@@ -31,6 +31,8 @@ import java.util.stream.Stream;
 
 /** Lays out the status of a node for reading. */
 public record StatusPage(StatusResponse status) {
+  static final String AT_MOST = "<=";
+
   /** A hub has a position for each site and function. */
   private static final int MAX_POSITIONS = 20;
 
@@ -178,12 +180,18 @@ public record StatusPage(StatusResponse status) {
           function.getCrdts(),
           states.sent(),
           states.received(),
-          here(function),
+          here(function)
+              + (function.getCatchingUp() ? ", catching up" : "")
+              + (function.getPartial() ? ", partial" : ""),
           function.getInterestedPeersCount() == 0
               ? "-"
               : String.join(", ", function.getInterestedPeersList()));
     }
     return table;
+  }
+
+  static String unacknowledged(PeerStatus peer) {
+    return (peer.getUnacknowledgedIsBound() ? AT_MOST : "") + peer.getUnacknowledged();
   }
 
   private static String here(FunctionStatus function) {
@@ -227,7 +235,7 @@ public record StatusPage(StatusResponse status) {
           peer.getStateBytesReceived(),
           lag(peer.getLag()),
           peer.getLag().getCount() == 0 ? "-" : time(peer.getLag().getMaxMs()),
-          peer.getUnacknowledged(),
+          unacknowledged(peer),
           peer.getOldestUnacknowledgedMs() == 0 ? "-" : time(peer.getOldestUnacknowledgedMs()));
     }
     return table;

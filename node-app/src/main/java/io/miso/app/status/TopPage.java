@@ -56,7 +56,7 @@ final class TopPage {
     for (PeerRates peer : peerRates()) {
       table.row(
           peer.lagMs() < 0 ? "-" : "<= " + StatusPage.time(peer.lagMs()),
-          peer.now().getUnacknowledged(),
+          StatusPage.unacknowledged(peer.now()),
           peer.now().getOldestUnacknowledgedMs() == 0
               ? "-"
               : StatusPage.time(peer.now().getOldestUnacknowledgedMs()),

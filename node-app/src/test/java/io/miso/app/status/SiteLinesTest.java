@@ -93,4 +93,13 @@ final class SiteLinesTest {
             FunctionStates.of(status(SiteStatus.newBuilder().setParent(parent).build())))
         .containsEntry("f", new FunctionStates(3, 0, 0));
   }
+
+  @Test
+  void parentThatWasNotReachedSinceTheStart_hasAnUpperBound() {
+    StatusResponse shop = status(SiteStatus.newBuilder()
+        .setParent(NeighbourSite.newBuilder().setName("cloud").setUnconfirmed(2))
+        .build());
+
+    assertThat(squeezed(new TopPage(shop, shop).lines())).contains("<=2 - offline cloud (parent)");
+  }
 }

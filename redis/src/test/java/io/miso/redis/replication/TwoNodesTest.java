@@ -13,6 +13,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Pub/sub, keyspace events, leases and {@code WAIT} between two nodes. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -188,6 +190,39 @@ class TwoNodesTest {
 
       assertThat(ofIdle.call("WAIT 1 0")).isEqualTo("1");
       assertThat(ofPort.call("WAIT 2 0")).as("the second and the third node").isEqualTo("2");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "DBSIZE | 1 | 1",
+        "KEYS * | [k] | 1",
+        "SCAN 0 | [0, [k]] | 1",
+        "RANDOMKEY | k | 1",
+        "FLUSHDB | OK | 0",
+        "FLUSHALL | OK | 0",
+        "SWAPDB 0 1 | OK | 0"
+      })
+  void firstCommandOnAWholeDatabase_waitsForItsKeys(String command, String reply, String left) {
+    String unused = TestNode.newFunction();
+    try (TestClient writer = FIRST.connect(unused)) {
+      writer.call("SET k v");
+      // The membership record with the new function precedes this write on the stream.
+      FIRST
+          .node()
+          .operations()
+          .register(unused, "pod", "node", "address")
+          .toCompletableFuture()
+          .join();
+      here.call("SET marker 1");
+      here.call("WAIT 1 0");
+
+      try (TestClient late = SECOND.connect(unused)) {
+        assertThat(late.call(command)).isEqualTo(reply);
+        assertThat(late.call("EXISTS k")).isEqualTo(left);
+      }
     }
   }
 

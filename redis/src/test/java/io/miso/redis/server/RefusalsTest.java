@@ -2,6 +2,7 @@ package io.miso.redis.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miso.node.engine.Engine;
 import io.miso.node.operation.UnavailableException;
 import io.miso.node.operation.UnsavedException;
 import io.miso.node.security.NotAllowedException;
@@ -23,5 +24,11 @@ class RefusalsTest {
   @Test
   void otherFailure_isNoRefusal() {
     assertThat(Refusals.reply(new IllegalStateException("bug"), false)).isEmpty();
+  }
+
+  @Test
+  void nodeThatIsCatchingUp_isLoading() {
+    assertThat(((Reply.Failure) Refusals.reply(Engine.CATCHING_UP, false)).text())
+        .startsWith("LOADING ");
   }
 }

@@ -69,6 +69,20 @@ public interface Replication {
     return false;
   }
 
+  /** Returns true if a reachable peer or the parent site has yet to confirm that this node has its data of a function. A list of names may then lack old ones. */
+  default boolean isCatchingUp(String function) {
+    return false;
+  }
+
+  /**
+   * Waits a few seconds for the end of {@link #isCatchingUp}.
+   *
+   * @param ended receives false if the node is still catching up; it must only send a message
+   */
+  default void awaitCatchUp(String function, Consumer<Boolean> ended) {
+    ended.accept(true);
+  }
+
   /** Reports that a tombstone which peers had was dropped. */
   default void collected(String function, long number) {}
 

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Establishes on which functions this node has caught up with one peer, and the peer with this node. Only the sender knows what it has
@@ -23,7 +24,22 @@ final class CatchUps {
 
   private static final int ENTRY_CHARS = 8;
 
-  private record Owed(long request, BooleanSupplier hasArrived) {}
+  /** A request of the peer. It also covers the data that this node is still receiving on the peer's behalf. */
+  private final class Owed {
+    private final long request;
+    private @Nullable BooleanSupplier progress;
+
+    private Owed(long request) {
+      this.request = request;
+    }
+
+    private boolean hasArrived(String function) {
+      if (progress == null && !link.isRelayingCatchUp(function)) {
+        progress = link.progress(function);
+      }
+      return progress != null && progress.getAsBoolean();
+    }
+  }
 
   private final PeerFetches.Link link;
   private final Set<String> caughtUp;
@@ -90,8 +106,8 @@ final class CatchUps {
   void requested(CatchUp request) {
     request.getFunctionsMap().forEach((function, number) -> {
       Owed before = owed.get(function);
-      if (link.replicates(function) && (before == null || before.request() < number)) {
-        owed.put(function, new Owed(number, link.progress(function)));
+      if (link.replicates(function) && (before == null || before.request < number)) {
+        owed.put(function, new Owed(number));
       }
     });
     confirm();
@@ -107,8 +123,8 @@ final class CatchUps {
       Map.Entry<String, Owed> each = all.next();
       if (!link.replicates(each.getKey())) {
         all.remove();
-      } else if (each.getValue().hasArrived().getAsBoolean()) {
-        reached.put(each.getKey(), each.getValue().request());
+      } else if (each.getValue().hasArrived(each.getKey())) {
+        reached.put(each.getKey(), each.getValue().request);
         all.remove();
       }
     }

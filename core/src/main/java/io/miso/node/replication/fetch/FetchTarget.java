@@ -12,6 +12,9 @@ public final class FetchTarget {
   /** The functions on which this node has caught up with the peer. */
   final Set<String> caughtUp = ConcurrentHashMap.newKeySet();
 
+  /** The wanted functions of which a scan has arrived only in part. They outlast the stream. */
+  final Set<String> unfinishedScans = ConcurrentHashMap.newKeySet();
+
   volatile boolean connected;
 
   /** True if the peer belongs to another site. It is then never near. */
@@ -19,6 +22,9 @@ public final class FetchTarget {
 
   /** True if the failure detector suspected the peer at the last heartbeat. */
   volatile boolean suspected;
+
+  /** True while the peer cannot write to its disk, which stops its scans. */
+  volatile boolean cannotSave;
 
   volatile boolean near = true;
 

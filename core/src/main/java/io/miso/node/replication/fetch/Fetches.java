@@ -18,11 +18,13 @@ import io.miso.node.site.Grant;
 import io.miso.node.site.SiteNames;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Starts a node's initial fetches: selects the peers and the deadline. Thread-safe; the event loops call it directly. */
@@ -95,7 +97,8 @@ public final class Fetches {
     }
   }
 
-  private CompletableFuture<Void> firstRound(String function) {
+  /** See {@link Scope#firstRound}. */
+  public CompletableFuture<Void> firstRound(String function) {
     return scope.firstRound().apply(function).toCompletableFuture();
   }
 
@@ -134,6 +137,43 @@ public final class Fetches {
     }
     FetchTarget parent = parent(object, name);
     return parent == null || parent.isCaughtUp(object.function()) ? List.of() : List.of(parent);
+  }
+
+  /** See {@link io.miso.node.engine.table.Replication#isCatchingUp}. */
+  public boolean isCatchingUp(String function) {
+    return !firstRound(function).isDone() || awaitsAny(sources(function), function);
+  }
+
+  /**
+   * Returns true if this node is still catching up with nodes whose data another node gets through it.
+   *
+   * @param isForChild true for a child site; a peer catches up with the nodes of this site itself
+   */
+  public boolean isRelayingCatchUp(String function, boolean isForChild) {
+    return awaitsAny(sources(function).filter(peer -> isForChild || peer.isAcrossUplink), function);
+  }
+
+  /** Returns true if this node cannot finish catching up, because its heap or the disks of all senders are full, or because it has lost them during a scan. */
+  public boolean isPartial(String function, Collection<FetchTarget> neighbours) {
+    return sources(function).findAny().isPresent()
+        ? scope.heap().isFull()
+            || sources(function).allMatch(peer -> peer.cannotSave && !peer.isCaughtUp(function))
+        : neighbours.stream().anyMatch(peer -> peer.unfinishedScans.contains(function));
+  }
+
+  /** A full heap here or a full disk there stops the transfer, and clients have to list and delete data to end that. */
+  private boolean awaitsAny(Stream<FetchTarget> peers, String function) {
+    return !scope.heap().isFull()
+        && peers.anyMatch(peer -> !peer.isCaughtUp(function) && !peer.cannotSave);
+  }
+
+  /** Returns the reachable nodes of this site and its parent that may have data of a function. */
+  private Stream<FetchTarget> sources(String function) {
+    return Stream.concat(
+            scope.view().get().holdingPeers(function).stream(),
+            upstreamNodes(function, null, "").stream())
+        .map(scope.peers())
+        .filter(peer -> peer != null && peer.connected && !peer.suspected);
   }
 
   /** Returns the nodes that a fetch from the parent site goes through: the parent's own, or else the peers that have an uplink. */

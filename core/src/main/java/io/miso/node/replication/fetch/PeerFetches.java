@@ -1,6 +1,9 @@
 package io.miso.node.replication.fetch;
 
+import io.miso.grpc.replication.v1.Batch;
+import io.miso.grpc.replication.v1.BulkProgress;
 import io.miso.grpc.replication.v1.CrdtAddress;
+import io.miso.grpc.replication.v1.EncodedStates;
 import io.miso.grpc.replication.v1.FetchAnswer;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.PeerFrame;
@@ -12,6 +15,7 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.settings.NodeSettings;
+import io.miso.node.site.SiteLink;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -47,6 +51,11 @@ public final class PeerFetches {
 
     /** Returns true if this node has to ask others before it answers the peer about a name. */
     default boolean mustRelay(ObjectKey object, String name) {
+      return false;
+    }
+
+    /** See {@link Fetches#isRelayingCatchUp}. */
+    default boolean isRelayingCatchUp(String function) {
       return false;
     }
 
@@ -121,6 +130,7 @@ public final class PeerFetches {
     target.near = !target.isAcrossUplink;
     target.silent = false;
     target.suspected = false;
+    target.cannotSave = false;
     target.connected = true;
     requestCatchUp(nowMs);
     sendUnsent(nowMs);
@@ -151,10 +161,32 @@ public final class PeerFetches {
   /** Takes this node's membership record, after it was sent. */
   public void ownRow(FunctionRow row, long nowMs) {
     wanted = FunctionView.wantedIn(row);
+    target.unfinishedScans.retainAll(wanted);
     requestCatchUp(nowMs);
     if (distance.isUndecided(nowMs)) {
       probe(nowMs);
     }
+  }
+
+  /** Notes the ranges of scans in a batch that has been joined. A child site has only a part of a function, so its scans do not count. */
+  public void received(Batch batch) {
+    for (EncodedStates range : batch.getEncodedList()) {
+      BulkProgress scan = range.getBulk();
+      if (scan.getLast()) {
+        target.unfinishedScans.remove(scan.getFunction());
+      } else if (range.hasBulk() && wanted.contains(scan.getFunction()) && !isChild()) {
+        target.unfinishedScans.add(scan.getFunction());
+      }
+    }
+  }
+
+  private boolean isChild() {
+    SiteLink uplink = peer.uplink();
+    return uplink != null && !uplink.isToParent();
+  }
+
+  public void setCannotSave(boolean cannotSave) {
+    target.cannotSave = cannotSave;
   }
 
   /** Notes that this node has refused states of the peer. */
@@ -207,7 +239,10 @@ public final class PeerFetches {
       }
       case CATCH_UP_REQUEST ->
         link.afterCommit(() -> catchUps.requested(frame.getCatchUpRequest()));
-      case CAUGHT_UP -> catchUps.confirmed(frame.getCaughtUp());
+      case CAUGHT_UP -> {
+        catchUps.confirmed(frame.getCaughtUp());
+        target.unfinishedScans.removeAll(target.caughtUp);
+      }
       default -> throw new IllegalArgumentException("not a fetch frame: " + frame.getFrameCase());
     }
   }

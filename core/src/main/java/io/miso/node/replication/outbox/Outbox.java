@@ -382,6 +382,13 @@ public final class Outbox {
     disk.check(lastSequence, answered);
   }
 
+  /** Like {@link #checkDisk}, without a caller. */
+  public void probeDisk() {
+    if (!disk.isAwaited()) {
+      checkDisk(hasAnswered -> {});
+    }
+  }
+
   /** Cancels a wait without calling its callback. */
   public void stopWaiting(Consumer<Boolean> over) {
     backlog.stopWaiting(over);

@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Tracks whether a peer has saved what it has acknowledged. The peer does not announce that its disk works again. A commit includes all earlier joins, so the
+ * Tracks whether a peer has saved what it has acknowledged. A commit includes all earlier joins, so the
  * acknowledgement of any later batch shows it, even of an empty one. Pure.
  */
 final class PeerDisk {

@@ -137,6 +137,11 @@ public final class Peer {
       return false;
     }
 
+    /** See {@link io.miso.node.replication.fetch.Fetches#isRelayingCatchUp}. */
+    default boolean isRelayingCatchUp(String function) {
+      return false;
+    }
+
     /** Fetches a name on the peer's behalf, and then runs the action in the actor. */
     default void relayFetch(ObjectKey object, String name, Runnable fetched) {
       fetched.run();
@@ -185,6 +190,7 @@ public final class Peer {
   private PeerIdentity identity;
   private long attachedAtMs;
   private boolean announcedFull;
+  private boolean announcedSaved = true;
 
   public Peer(
       NodeSettings settings,
@@ -351,6 +357,11 @@ public final class Peer {
     }
 
     @Override
+    public boolean isRelayingCatchUp(String function) {
+      return effects.isRelayingCatchUp(function);
+    }
+
+    @Override
     public boolean mayOvertake(CrdtAddress address, long nowMs) {
       return Peer.this.mayOvertake(address, nowMs);
     }
@@ -424,10 +435,11 @@ public final class Peer {
     stream.opened(link, nowMs);
     pace.reset();
     announcedFull = false;
+    announcedSaved = true;
     if (uplink != null) {
       theirRow.reset();
     }
-    if (effects.isFull()) {
+    if (hasUnannouncedState()) {
       // Before the membership record, after which the peer starts to send states.
       sendHeartbeat(false);
     }
@@ -638,6 +650,7 @@ public final class Peer {
       fetches.fellBehind();
     }
     incomingBulk.received(batch, nowMs);
+    fetches.received(batch);
     long sequence = batch.getSequence();
     whenSafe(batch.getUnhurried(), isSaved -> {
       feeds.received(functions);
@@ -673,6 +686,10 @@ public final class Peer {
       case SUMMARY_ANSWER -> shipping.answered(frame.getSummaryAnswer(), nowMs);
       case HEARTBEAT -> {
         feeds.setFull(frame.getHeartbeat().getFull());
+        fetches.setCannotSave(frame.getHeartbeat().getCannotSave());
+        if (!frame.getHeartbeat().getCannotSave()) {
+          outbox.probeDisk();
+        }
         rows.heard(frame.getHeartbeat(), nowMs).forEach(this::sendMembership);
         if (frame.getHeartbeat().getWantsReply()) {
           sendHeartbeat(false);
@@ -811,7 +828,7 @@ public final class Peer {
       detached(nowMs);
       open.abandon(new TimeoutException("no frame received for " + stream.silentMs(nowMs) + " ms"));
     } else {
-      if (stream.isHeartbeatDue(nowMs) || announcedFull != effects.isFull()) {
+      if (stream.isHeartbeatDue(nowMs) || hasUnannouncedState()) {
         sendHeartbeat(uplink != null);
       }
       outbox.resendOverdue(nowMs);
@@ -826,13 +843,19 @@ public final class Peer {
     return stream.link() == null ? 0 : nowMs - attachedAtMs;
   }
 
+  private boolean hasUnannouncedState() {
+    return announcedFull != effects.isFull() || announcedSaved != effects.isSaved();
+  }
+
   private void sendHeartbeat(boolean wantsReply) {
     announcedFull = effects.isFull();
+    announcedSaved = effects.isSaved();
     PeerFrame.Builder frame =
         Frames.heartbeat(rows.heartbeat(), announcedFull, effects.timeMs()).toBuilder();
     frame
         .getHeartbeatBuilder()
         .setKnownRoutesVersion(effects.knownRoutesVersion())
+        .setCannotSave(!announcedSaved)
         .setWantsReply(wantsReply);
     send(frame.build());
   }
@@ -857,9 +880,6 @@ public final class Peer {
         .setSilentMs(stream.silentMs(nowMs))
         .setStopped(stream.isStopped())
         .setEncrypted(stream.isEncrypted())
-        .setUnacknowledged((int) Math.min(
-            Integer.MAX_VALUE,
-            outbox.unacknowledged() + outbox.log().gaps().droppedCrdts(copies::count)))
         .setFull(isFull());
     feeds.describe(status);
     incomingBulk.status(nowMs).ifPresent(status::addBulkTransfers);

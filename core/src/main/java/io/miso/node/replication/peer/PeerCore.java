@@ -789,6 +789,14 @@ public final class PeerCore implements Core<PeerCore.Command> {
     }
 
     @Override
+    public boolean isRelayingCatchUp(String function) {
+      Fetches fetches = table.fetches.getNow(null);
+      return fetches != null
+          && (uplink == null || !uplink.isToParent())
+          && fetches.isRelayingCatchUp(function, uplink != null);
+    }
+
+    @Override
     public void relayFetch(ObjectKey object, String name, Runnable fetched) {
       table
           .fetches

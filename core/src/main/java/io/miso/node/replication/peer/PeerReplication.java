@@ -26,9 +26,11 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.RestoreMode;
 import io.miso.node.primary.Primaries;
+import io.miso.node.primary.Route;
 import io.miso.node.replication.broadcast.Broadcasts;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.exchange.RightsExchange;
+import io.miso.node.replication.fetch.CatchUpWaits;
 import io.miso.node.replication.fetch.FetchTarget;
 import io.miso.node.replication.fetch.Fetches;
 import io.miso.node.replication.position.Joined;
@@ -61,6 +63,7 @@ public final class PeerReplication implements Replication {
   private final Fanout fanout;
   private final RelayedTombstones tombstones;
   private final RightsRoutes rights;
+  private final CompletableFuture<CatchUpWaits> catchUps = new CompletableFuture<>();
   private final CompletableFuture<Consumer<String>> held = new CompletableFuture<>();
   private final CompletableFuture<Consumer<String>> released = new CompletableFuture<>();
 
@@ -98,6 +101,11 @@ public final class PeerReplication implements Replication {
             ofPeers.heap(),
             ofPeers.events()),
         (delay, action) -> started.tell(peers -> peers.afterFetchDelay(delay, action))));
+    catchUps.complete(new CatchUpWaits(
+        this::isCatchingUp,
+        ofPeers.clock(),
+        (delay, action) -> started.tell(peers -> peers.afterCatchUpDelay(delay, action)),
+        ofPeers.settings().limits().stashedOperations()));
     tombstones.started(started, ofPeers.clock());
     held.complete(firstHeld);
     released.complete(lastReleased);
@@ -236,6 +244,29 @@ public final class PeerReplication implements Replication {
     } else {
       table.fetches.thenAccept(started -> started.fetch(object, name, mode, proceed));
     }
+  }
+
+  /** A primary has collected the data before it serves. */
+  @Override
+  public boolean isCatchingUp(String function) {
+    return table.primaries().route(function).kind() != Route.Kind.SERVING
+        && (!table.fetches.isDone() || table.fetches.join().isCatchingUp(function));
+  }
+
+  /** The time limit begins after peer discovery, for which all operations wait. */
+  @Override
+  @SuppressWarnings("FutureReturnValueIgnored") // starting a wait does not fail
+  public void awaitCatchUp(String function, Consumer<Boolean> ended) {
+    table
+        .fetches
+        .thenCompose(fetches -> fetches.firstRound(function))
+        .thenAcceptBoth(catchUps, (discovered, waits) -> waits.await(function, ended));
+  }
+
+  /** See {@link Fetches#isPartial}. */
+  public boolean isPartial(String function) {
+    return table.fetches.isDone()
+        && table.fetches.join().isPartial(function, table.fetchTargets.values());
   }
 
   @Override

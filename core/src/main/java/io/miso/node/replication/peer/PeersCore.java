@@ -186,6 +186,10 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
     later("fetches", delay, action);
   }
 
+  void afterCatchUpDelay(Duration delay, Runnable action) {
+    later("catch-up", delay, action);
+  }
+
   /**
    * Fetches an object from all its holders. Once the responses are joined, completes with the
    * number of unreachable holders.

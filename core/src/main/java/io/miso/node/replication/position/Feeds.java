@@ -533,8 +533,30 @@ public final class Feeds {
     return scans.status().isPresent();
   }
 
+  /** The outbox does not have the changes from before a restart, nor those that the peer could not save. All CRDTs of such a function count. */
+  private void countUnacknowledged(PeerStatus.Builder status) {
+    Set<String> unknown = feeds.values().stream()
+        .filter(feed -> outbox.mayLose()
+            || (!feed.progress.hasAdvanced() && feed.last().ofChanges() > feed.progress.covered()))
+        .map(feed -> feed.progress.function)
+        .filter(wanted::contains)
+        .collect(Collectors.toSet());
+    long bound = unknown.stream().mapToLong(copies::count).sum();
+    long queued = outbox.unacknowledgedKeys().stream()
+        .filter(key -> !unknown.contains(key.object().function()))
+        .count();
+    long dropped = outbox
+        .log()
+        .gaps()
+        .droppedCrdts(function -> unknown.contains(function) ? 0 : copies.count(function));
+    status
+        .setUnacknowledged((int) Math.min(Integer.MAX_VALUE, bound + queued + dropped))
+        .setUnacknowledgedIsBound(bound > 0);
+  }
+
   /** Adds how far the peer is behind. */
   public void describe(PeerStatus.Builder status) {
+    countUnacknowledged(status);
     status.setWithheld(refusals);
     scans.status().ifPresent(status::addBulkTransfers);
     for (Feed feed : feeds.values()) {

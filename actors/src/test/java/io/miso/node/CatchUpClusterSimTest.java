@@ -1,0 +1,170 @@
+package io.miso.node;
+
+import static io.miso.node.Sites.FUNCTION;
+import static io.miso.node.Sites.counter;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.miso.grpc.node.v1.FunctionStatus;
+import io.miso.grpc.node.v1.PeerStatus;
+import io.miso.node.operation.Deadline;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.site.SiteOverview;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a node answers while it lacks the data of others, or they lack its own. */
+final class CatchUpClusterSimTest {
+  private static final int CLOUD = 0;
+  private static final int SHOP = 1;
+  private static final int BEHIND_SHOP = 2;
+  private static final int OBJECTS = 1_000;
+
+  private static Sites withSlowUplink() {
+    Sites sites = new Sites(Map.of());
+    sites.start("cloud", "");
+    for (int i = 0; i < OBJECTS; i++) {
+      sites.add(CLOUD, counter("a/" + Long.toHexString(i * 0x9E3779B97F4A7C15L)), 1);
+    }
+    sites.start("a", "cloud", Map.of("miso.site.uplink.bandwidth", "1 KiB"));
+    sites.start("a", "");
+    sites.advance(3);
+    return sites;
+  }
+
+  private static List<String> objectIds(Sites sites, int node) {
+    return sites
+        .cluster
+        .await(sites.at(node).objectIds(FUNCTION, "", "", OBJECTS))
+        .objectIds();
+  }
+
+  private static FunctionStatus function(Sites sites, int node) {
+    return sites.cluster.await(sites.at(node).status()).getFunctions(0);
+  }
+
+  private static SiteOverview.Entry parent(Sites sites) {
+    return SiteOverview.of(sites.status(SHOP)).sites().get(0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {SHOP, BEHIND_SHOP})
+  void listOfObjects_failsDuringALongScan_andIsCompleteAfterIt(int node) {
+    try (Sites sites = withSlowUplink()) {
+      assertThatThrownBy(() -> objectIds(sites, node)).hasMessageContaining("still receiving");
+      assertThat(function(sites, node).getCatchingUp()).isTrue();
+      assertThat(sites.cluster.await(sites.at(node).list(counter("a/0").object())))
+          .as("one object needs only its initial fetch")
+          .hasSize(1);
+
+      sites.advance(60);
+
+      assertThat(objectIds(sites, node)).hasSize(OBJECTS);
+      assertThat(function(sites, node).getCatchingUp()).isFalse();
+    }
+  }
+
+  @Test
+  void siteThatGoesOfflineDuringAScan_serves_andReportsItsDataAsPartial() {
+    try (Sites sites = withSlowUplink()) {
+      sites.run(SHOP);
+      sites.advance(5);
+      sites.cluster.crash(CLOUD);
+      sites.cluster.crash(BEHIND_SHOP);
+      sites.advance(5);
+
+      assertThat(objectIds(sites, SHOP)).hasSizeBetween(1, OBJECTS - 1);
+      assertThat(function(sites, SHOP).getPartial()).isTrue();
+    }
+  }
+
+  @Test
+  void deletionOfAnObject_waitsForTheDataIfItsFetchIsLate() {
+    try (Sites sites = new Sites(Map.of())) {
+      int first = sites.start("s", "");
+      int second = sites.start("s", "");
+      ObjectKey object = counter("o").object();
+      sites.add(first, counter("o"), 1);
+      sites.advance(3);
+      sites
+          .cluster
+          .network()
+          .delay(sites.cluster.node(first), sites.cluster.node(second), Duration.ofMillis(600));
+
+      assertThat(sites.cluster.await(sites.at(second).deleteObject(object, Deadline.NONE)))
+          .isEqualTo(1);
+    }
+  }
+
+  @Test
+  void peerWithAFullDisk_doesNotKeepOthersFromListing() {
+    try (RecordedLog log = new RecordedLog();
+        Sites sites = new Sites(Map.of())) {
+      int healthy = sites.start("s", "");
+      int full = sites.start("s", "");
+      sites.run(healthy, full);
+      sites.add(full, counter("a"), 1);
+      sites.advance(1);
+      sites.cluster.disk(full).full(true);
+      sites.add(healthy, counter("b"), 1);
+      sites.advance(1);
+      sites.cluster.crash(healthy);
+      sites.cluster.restart(healthy);
+      sites.advance(3);
+
+      assertThat(objectIds(sites, healthy)).containsExactly("a", "b");
+      assertThat(log.about("this node cannot write to its disk")).hasSize(1);
+    }
+  }
+
+  @Test
+  void unsentWrites_showAfterARestart_untilTheOthersHaveThem() {
+    try (Sites sites = new Sites(Map.of())) {
+      sites.start("cloud", "");
+      sites.start("a", "cloud", "a/");
+      sites.start("a", "");
+      sites.run(SHOP, BEHIND_SHOP);
+      sites.advance(5);
+      sites.cluster.crash(CLOUD);
+      sites.cluster.crash(BEHIND_SHOP);
+      sites.add(SHOP, counter("a/sales"), 1);
+      sites.advance(5);
+      sites.cluster.crash(SHOP);
+      sites.cluster.restart(SHOP);
+
+      assertThat(parent(sites).unacknowledged()).isEqualTo(1);
+      assertThat(parent(sites).isUnacknowledgedABound()).isTrue();
+      assertThat(sites.cluster.await(sites.at(SHOP).status()).getPeersList())
+          .extracting(PeerStatus::getUnacknowledged)
+          .containsExactly(1);
+
+      sites.cluster.restart(CLOUD);
+      sites.advance(60);
+      assertThat(parent(sites).unacknowledged()).isZero();
+    }
+  }
+
+  @Test
+  void writesThatTheParentCouldNotSave_countAsUnacknowledged() {
+    try (RecordedLog log = new RecordedLog();
+        Sites sites = new Sites(Map.of())) {
+      sites.start("cloud", "");
+      sites.start("a", "cloud", "a/");
+      sites.run(SHOP);
+      sites.advance(5);
+      sites.cluster.disk(CLOUD).full(true);
+      sites.add(SHOP, counter("a/sales"), 1);
+      sites.advance(5);
+      assertThat(parent(sites).unacknowledged()).isEqualTo(1);
+
+      sites.cluster.disk(CLOUD).full(false);
+      sites.advance(10);
+      assertThat(parent(sites).unacknowledged()).isZero();
+      assertThat(log.about("this node cannot write to its disk")).hasSize(1);
+    }
+  }
+}
