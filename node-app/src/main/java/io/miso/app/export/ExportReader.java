@@ -130,7 +130,7 @@ public final class ExportReader implements AutoCloseable {
   }
 
   /** Returns the number of the last line read so far that marks an export as incomplete. */
-  OptionalLong incompleteLine() {
+  public OptionalLong incompleteLine() {
     return incompleteLine;
   }
 

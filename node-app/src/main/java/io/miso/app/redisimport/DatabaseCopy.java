@@ -37,10 +37,10 @@ final class DatabaseCopy {
   private final KeySink writer;
   private final BiConsumer<SourceKey, String> deviations;
   private final int elementsPerPage;
-  private final HashDetails hashes;
+  private final MemberDetails members;
   private final boolean knowsExpiryTimes;
 
-  /** The pages of hashes that wait for the TTLs of their fields. */
+  /** The pages that wait for the TTLs of their fields or members. */
   private final Map<SourceKey, Request> held = new LinkedHashMap<>();
 
   /**
@@ -58,7 +58,7 @@ final class DatabaseCopy {
     this.elementsPerPage = elementsPerPage;
     this.source = source;
     this.writer = writer;
-    this.hashes = new HashDetails(source, server);
+    this.members = new MemberDetails(source, server);
     this.knowsExpiryTimes = source.call(Request.of("PEXPIRETIME", "")) instanceof Reply.Int;
   }
 
@@ -99,7 +99,7 @@ final class DatabaseCopy {
     for (byte[] name : names) {
       plan(name, source.receive(), source.receive(), source.receive()).ifPresent(keys::add);
     }
-    hashes.reportHidden(
+    members.reportHidden(
         keys.stream()
             .filter(each -> each.paging() == Paging.HASH)
             .map(Planned::key)
@@ -140,7 +140,7 @@ final class DatabaseCopy {
   }
 
   private boolean needsTtls(Planned planned) {
-    return planned.paging() == Paging.HASH && hashes.areNeeded();
+    return members.areNeeded(planned.paging());
   }
 
   private void copyPipelined(List<Planned> keys) {
@@ -231,10 +231,10 @@ final class DatabaseCopy {
 
   /** Reads the TTLs for the held pages, and writes them. No other reply may be outstanding. */
   private void writeHeld() {
-    held.values().forEach(hashes::request);
+    held.forEach(members::request);
     held.forEach((key, page) -> {
       try {
-        writer.write(key, hashes.receive(page));
+        writer.write(key, members.receive(key, page, reason -> deviations.accept(key, reason)));
       } catch (UnexpectedReplyException e) {
         writer.fail(key, e.reason());
       }

@@ -77,6 +77,13 @@ final class FileCopy implements FileVisitor {
     target.problem(description + " was not imported");
   }
 
+  @Override
+  public void appendOnlyBase() {
+    target.problem(
+        "the file is only the base of an append-only file, so the later writes and deletions in its *.incr.aof files were not imported."
+            + " Start the server on that directory, run SAVE, and import the new dump.rdb into empty databases");
+  }
+
   /** Completes the keys of the current database. */
   void flush() {
     if (batch != null) {

@@ -36,7 +36,7 @@ final class ImportTarget {
    */
   KeyWriter select(int database, long source) {
     Replies.text(node.connection().call(Request.of("SELECT", database)));
-    return new KeyWriter(node, (key, reason) -> {
+    return new KeyWriter(node, true, (key, reason) -> {
       failed++;
       progress.note("key " + key + " of database " + source + " was not imported: " + reason);
     });

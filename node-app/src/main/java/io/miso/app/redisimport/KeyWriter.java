@@ -3,6 +3,7 @@ package io.miso.app.redisimport;
 import io.miso.app.export.RedisValue;
 import io.miso.app.redisclient.Replies.UnexpectedReplyException;
 import io.miso.app.redisclient.Request;
+import io.miso.redis.hll.SketchFormat;
 import io.miso.redis.resp.Reply;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -32,6 +33,7 @@ final class KeyWriter implements KeySink {
   private record Transaction(SourceKey key, int replies, boolean isRename) {}
 
   private final NodeClient node;
+  private final boolean detectsSketches;
   private final BiConsumer<SourceKey, String> failures;
   private final Deque<Transaction> unanswered = new ArrayDeque<>();
 
@@ -46,8 +48,12 @@ final class KeyWriter implements KeySink {
   private long stagedBytes;
   private long written;
 
-  /** @param failures receives each key that is not imported, with the reason */
-  KeyWriter(NodeClient node, BiConsumer<SourceKey, String> failures) {
+  /**
+   * @param detectsSketches true if the source shows a HyperLogLog as a string, which a {@code PFMERGE} then converts
+   * @param failures receives each key that is not imported, with the reason
+   */
+  KeyWriter(NodeClient node, boolean detectsSketches, BiConsumer<SourceKey, String> failures) {
+    this.detectsSketches = detectsSketches;
     this.node = node;
     this.failures = failures;
   }
@@ -102,6 +108,11 @@ final class KeyWriter implements KeySink {
     }
     for (Request command : page) {
       commands.add(forNode(command, name));
+      if (detectsSketches
+          && key.isPlainString
+          && SketchFormat.isSketch(command.words().get(2))) {
+        commands.add(Request.of("PFMERGE", name));
+      }
       stagedBytes += isStaged ? command.bytes() : 0;
       if (command.name().equals("SET") && command.words().size() > 3) {
         withOwnTtl.add(key);

@@ -46,6 +46,11 @@ public final class RdbExport implements Closeable {
     return node.info().getOrDefault("miso_function", "");
   }
 
+  /** Notes that the node itself lacks data. */
+  public void markIncomplete() {
+    isComplete = false;
+  }
+
   /**
    * Writes the file. It is valid even if it is incomplete.
    *

@@ -89,7 +89,8 @@ public final class RedisImport {
   void copy(Topology topology) {
     topology.replicationProblem().ifPresent(this::problem);
     RedisConnection source = topology.server();
-    Map<String, String> info = topology.info();
+    Map<String, String> info =
+        NodeClient.isNode(topology.info()) ? infoAfterCatchUp(source) : topology.info();
     for (int database : databases(source, info)) {
       try {
         copyDatabase(source, info, database);
@@ -100,6 +101,15 @@ public final class RedisImport {
     if (source.url().database().isEmpty()) {
       copyLibraries(source, info);
     }
+  }
+
+  /** A node lists only the databases that have arrived. Unlike {@code INFO}, {@code DBSIZE} waits for the others. */
+  private static Map<String, String> infoAfterCatchUp(RedisConnection source) {
+    if (source.call(Request.of("DBSIZE")) instanceof Reply.Failure failure
+        && failure.text().startsWith("LOADING")) {
+      throw new UserFailure("cannot import from " + source.url() + ": " + failure.text());
+    }
+    return source.info();
   }
 
   private static List<Integer> databases(RedisConnection source, Map<String, String> info) {
@@ -195,7 +205,9 @@ public final class RedisImport {
   private void copyLibraries(RedisConnection source, Map<String, String> info) {
     Reply libraries = source.call(Request.of("FUNCTION", "LIST", "WITHCODE"));
     if (libraries instanceof Reply.Failure failure) {
-      if (!info.getOrDefault("number_of_libraries", "0").equals("0")) {
+      String count = info.get("number_of_libraries");
+      // A server without libraries rejects the command with a generic error.
+      if (count == null ? !failure.text().startsWith("ERR") : !count.equals("0")) {
         problem("the Lua libraries were not imported: " + failure.text());
       }
       return;

@@ -5,6 +5,7 @@ import io.miso.app.export.RedisValue;
 import io.miso.app.redisclient.Request;
 import io.miso.app.terminal.UserFailure;
 import io.miso.node.operation.ObjectKey;
+import io.miso.redis.hll.SketchFormat;
 import io.miso.redis.keyspace.Key;
 import java.io.Closeable;
 import java.io.IOException;
@@ -127,7 +128,7 @@ public final class RedisValueReader implements Closeable {
     }
 
     private static boolean setsSketch(List<byte[]> command) {
-      return text(command.get(0)).equals("SET") && text(command.get(1)).startsWith("HYLL");
+      return text(command.get(0)).equals("SET") && SketchFormat.isSketch(command.get(1));
     }
 
     private static String text(byte[] word) {

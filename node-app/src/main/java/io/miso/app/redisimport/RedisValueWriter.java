@@ -45,7 +45,9 @@ public final class RedisValueWriter implements Closeable {
   public void write(List<RedisValue> values, BiConsumer<RedisValue, String> failures) {
     Map<SourceKey, RedisValue> written = new LinkedHashMap<>();
     KeyWriter writer = new KeyWriter(
-        port, (key, reason) -> failures.accept(Objects.requireNonNull(written.get(key)), reason));
+        port,
+        false,
+        (key, reason) -> failures.accept(Objects.requireNonNull(written.get(key)), reason));
     for (RedisValue value : values) {
       SourceKey key = new SourceKey(
           new Key(value.name()).bytes(),

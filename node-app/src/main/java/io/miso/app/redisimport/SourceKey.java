@@ -2,6 +2,7 @@ package io.miso.app.redisimport;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.function.Consumer;
 
 /** A key of the source that is being copied. */
 final class SourceKey {
@@ -23,10 +24,21 @@ final class SourceKey {
   /** True once the key was reported as not imported. */
   boolean hasFailed;
 
+  private boolean lacksMemberTtls;
+
   SourceKey(byte[] name, long expiryMs, boolean isPlainString) {
     this.isPlainString = isPlainString;
     this.name = name;
     this.expiryMs = expiryMs;
+  }
+
+  /** Reports, once per key, that a member of a set or sorted set is copied without its TTL. */
+  void loseMemberTtl(Consumer<String> deviations) {
+    if (!lacksMemberTtls) {
+      lacksMemberTtls = true;
+      deviations.accept(
+          "its members lack their TTLs and never expire, because MISO has TTLs only for keys and hash fields");
+    }
   }
 
   /** Returns the name in quotes. If it is not UTF-8, bytes outside ASCII are written as {@code \xNN}. */

@@ -70,6 +70,19 @@ final class ValueCommands implements ValueVisitor {
   }
 
   @Override
+  public void memberExpiry(byte[] member, long expiryMs) {
+    boolean hasExpired = expiryMs <= Stopwatch.now().toEpochMilli();
+    if (type == RedisType.HASH) {
+      page.addAll(fields.take());
+      add(Request.of("HPEXPIREAT", key.name, expiryMs, "FIELDS", 1, member));
+    } else if (hasExpired && (type == RedisType.SET || type == RedisType.ZSET)) {
+      add(Request.of(type == RedisType.SET ? "SREM" : "ZREM", key.name, member));
+    } else {
+      key.loseMemberTtl(deviations);
+    }
+  }
+
+  @Override
   public void entry(StreamValue.Entry entry) {
     hasEntries = true;
     add(Request.of("XADD", key.name, entry.id()).add(entry.fields().toArray()));

@@ -96,6 +96,11 @@ public final class ExportCommand implements Callable<Integer> {
     try (NodeConnection connection = new NodeConnection(address)) {
       // Contact the node first: opening a named pipe blocks until it has a reader.
       NodeInventory inventory = NodeInventory.of(connection);
+      if (inventory.isCutOff()) {
+        progress.note(
+            address
+                + " cannot reach its peers or its parent site, so the export lacks any data that only they have");
+      }
       try (ExportTarget target =
           file == null ? ExportTarget.standardOutput() : ExportTarget.of(file)) {
         Outcome outcome = format.equals(RDB)
@@ -169,6 +174,13 @@ public final class ExportCommand implements Callable<Integer> {
     String named = functions.isEmpty() ? "" : functions.get(0);
     try (RdbExport export = new RdbExport(port, connection, named, progress)) {
       inventory.warning(export.function(), connection.address()).ifPresent(progress::note);
+      Arrival arrival = Arrival.await(connection, export.function(), progress::note);
+      if (arrival == Arrival.IN_PROGRESS) {
+        return new Outcome(Plural.of(0, "key"), true, false);
+      }
+      if (arrival == Arrival.STALLED) {
+        export.markIncomplete();
+      }
       RdbExport.Result result = export.writeTo(
           target.stream(),
           dialect == null ? Dialect.PORTABLE : Objects.requireNonNull(DIALECTS.get(dialect)));

@@ -31,7 +31,7 @@ import java.util.Optional;
 
 /** Exports the data of functions from a node. */
 final class Exporter {
-  /** How long to wait for peers' states, which a node receives when it first runs the function. */
+  /** How long to wait for a function's first state, because release 0.4 does not report that it is catching up. */
   private static final Duration ARRIVAL_LIMIT = Duration.ofSeconds(1);
 
   /** The timeout of one response, which may be a set of a million elements. */
@@ -49,6 +49,7 @@ final class Exporter {
   long untold;
 
   private long alone;
+  private boolean lacksData;
 
   Exporter(
       Address address,
@@ -84,18 +85,23 @@ final class Exporter {
         isComplete = false;
       }
     }
-    return isComplete && untold == 0;
+    return isComplete && !lacksData && untold == 0;
   }
 
   /**
    * Writes all objects of a function.
    *
-   * @return whether the function has any CRDT
+   * @return false if the function has no CRDT, and none is arriving
    */
   boolean export(String function) throws IOException {
     inventory.warning(function, address).ifPresent(progress::note);
     try (Miso miso = open(address, function)) {
       Stopwatch.await(ARRIVAL_LIMIT, () -> node.objects(function).findAny().isPresent());
+      Arrival arrival = Arrival.await(node, function, progress::note);
+      lacksData |= arrival != Arrival.COMPLETE;
+      if (arrival == Arrival.IN_PROGRESS) {
+        return true;
+      }
       long all = node.objects(function).mapToLong(ObjectEntry::getCrdts).sum();
       long before = written;
       long omittedBefore = untold;

@@ -141,6 +141,9 @@ public final class ImportCommand implements Callable<Integer> {
       long all;
       try (ExportReader reader = reader(source)) {
         all = ImportCheck.count(reader, isExact);
+        if (reader.incompleteLine().isPresent()) {
+          progress.note(source.name() + " is an incomplete export, so it cannot restore all data");
+        }
       }
       try (ExportReader reader = reader(source)) {
         Importer importer = new Importer(

@@ -2,6 +2,7 @@ package io.miso.app.transfer;
 
 import io.miso.app.connection.NodeConnection;
 import io.miso.grpc.node.v1.FunctionStatus;
+import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.StatusRequest;
 import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.node.site.SiteOverview;
@@ -15,20 +16,27 @@ import org.jspecify.annotations.Nullable;
 /**
  * The functions of a node. They are listed before the first export, because exporting a function
  * makes the node run it.
+ *
+ * @param isCutOff true if the node cannot reach its parent site, or any of its peers
  */
-record NodeInventory(Map<String, FunctionStatus> functions, boolean hasPeers) {
+record NodeInventory(Map<String, FunctionStatus> functions, boolean hasPeers, boolean isCutOff) {
 
   static NodeInventory of(NodeConnection node) {
     StatusResponse status = node.ask(stub -> stub.status(StatusRequest.getDefaultInstance()));
     Map<String, FunctionStatus> functions = new TreeMap<>();
     status.getFunctionsList().forEach(function -> functions.put(function.getFunction(), function));
-    return new NodeInventory(functions, SiteOverview.hasNeighbours(status));
+    boolean isCutOff = (status.getSite().hasParent()
+            && !status.getSite().getParent().getOnline())
+        || (status.getPeersCount() > 0
+            && status.getPeersList().stream()
+                .noneMatch(peer -> peer.getReachability() == PeerStatus.Reachability.REACHABLE));
+    return new NodeInventory(functions, SiteOverview.hasNeighbours(status), isCutOff);
   }
 
-  /** Returns the functions that have data on the node, sorted. */
+  /** Returns the functions that have data on the node, or may be about to get some, sorted. */
   List<String> names() {
     return functions.values().stream()
-        .filter(function -> function.getCrdts() > 0)
+        .filter(function -> function.getCrdts() > 0 || function.getCatchingUp())
         .map(FunctionStatus::getFunction)
         .toList();
   }

@@ -228,6 +228,46 @@ final class ImportSourcesTest {
   }
 
   @Test
+  void memberTtlsOfKeyDb_areKeptForFields_andNamedForSortedSets() throws IOException {
+    List<?> page = List.of("0", List.of("brief", "1", "plain", "2"));
+    Map<String, ?> script = Map.of(
+        "TYPE",
+        List.of("hash", "zset").iterator(),
+        "HSCAN",
+        page,
+        "ZSCAN",
+        page,
+        "PTTL",
+        -2,
+        "PTTL members",
+        -1,
+        "PTTL members brief",
+        3_600_000,
+        "PTTL members plain",
+        -1);
+    String url = server("members", script).url();
+
+    assertThat(run(url).isComplete()).isTrue();
+    assertThat(node.client("f").call("HPERSIST", "members", "FIELDS", 2, "brief", "plain"))
+        .hasToString("[1, -1]");
+    assertIncomplete(url, "its members lack their TTLs");
+  }
+
+  @Test
+  void librariesThatAreNeitherCountedNorListed_areNamed() throws IOException {
+    assertIncomplete(
+        server("k", Map.of("FUNCTION", DENIED)).url(), "Lua libraries were not imported");
+  }
+
+  @Test
+  void nodeThatIsCatchingUp_isRefusedAsASource() throws IOException {
+    String url = server("k", Map.of("INFO", "miso_max_value_bytes:1", "DBSIZE", "-LOADING wait"))
+        .url();
+
+    assertThatThrownBy(() -> run(url)).hasMessageContaining("LOADING");
+  }
+
+  @Test
   void tls_presentsTheClientCertificate_andChecksTheServer(@TempDir Path directory)
       throws Exception {
     char[] password = "secret".toCharArray();

@@ -1,5 +1,6 @@
 package io.miso.app.redisimport;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -33,6 +34,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -248,5 +250,89 @@ final class RdbTransferTest {
           }
         });
     assertThat(members).containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void emptyKey_doesNotHideTheTtlsOfFields() throws IOException {
+    run(node.client("blank"), "HSETEX h PXAT 4000000000000 FIELDS 1 f v", "SET  x");
+
+    export("blank", false);
+    load(export("blank", Dialect.REDIS, true), "blank-copy");
+
+    assertThat(call(node.client("blank-copy"), "HPEXPIRETIME h FIELDS 1 f"))
+        .hasToString("[4000000000000]");
+    assertThat(node.client("blank-copy").call("GET", "")).isEqualTo("x");
+  }
+
+  @Test
+  void hyperLogLog_keepsItsTypeAndTtl_andALookalikeStaysAString() throws IOException {
+    run(
+        node.client("sketch"),
+        "PFADD p a b",
+        "PEXPIREAT p 4000000000000",
+        "PFADD empty",
+        "SET text HYLL-is-just-some-text");
+    RedisNode.Client to = node.client("sketch-copy");
+
+    assertThat(load(export("sketch", true), "sketch-copy").isComplete()).isTrue();
+    to.call("EVAL", "return redis.call('RESTORE', 'restored', 0, redis.call('DUMP', 'p'))", 0);
+
+    assertThat(node.node()
+            .operations()
+            .list(ObjectKey.database("sketch-copy", 0))
+            .toCompletableFuture()
+            .join())
+        .filteredOn(key -> key.type() == CrdtType.HYPER_LOG_LOG)
+        .extracting(CrdtKey::name)
+        .containsExactlyInAnyOrder("p", "empty", "restored");
+    assertThat(call(to, "PFCOUNT p")).isEqualTo(2L);
+    assertThat(call(to, "PEXPIRETIME p")).isEqualTo(4_000_000_000_000L);
+  }
+
+  @Test
+  void memberTtlsOfKeyDb_areKeptForFields_andNamedForSets() {
+    String later = "4000000000000";
+    byte[] file = rdb(
+        "\4" + strings("h") + "\3" + strings("live", "1", "over", "2", "plain", "3"),
+        memberTtl("live", later),
+        memberTtl("over", "5"),
+        property("mvcc-tstamp", "7"),
+        "\2" + strings("s") + "\3" + strings("a", "b", "over"),
+        memberTtl("a", later),
+        memberTtl("b", later),
+        memberTtl("over", "5"));
+
+    assertThat(load(file, "keydb")).isEqualTo(new RedisImport.Result(2, 0, 1));
+    assertThat(notes.toString(UTF_8)).contains("key 's'", "lack their TTLs");
+    assertThat(call(node.client("keydb"), "HPEXPIRETIME h FIELDS 3 live over plain"))
+        .hasToString("[4000000000000, -2, -1]");
+    assertThat(call(node.client("keydb"), "SMISMEMBER s a b over")).hasToString("[1, 1, 0]");
+    assertThatThrownBy(() -> load(rdb(memberTtl("a", later)), "keydb"))
+        .hasMessageContaining("lacks its key");
+  }
+
+  @Test
+  void baseOfAnAppendOnlyFile_isIncomplete() {
+    assertThat(load(rdb(property("aof-base", "0")), "aof").isComplete()).isTrue();
+    assertThat(load(rdb(property("aof-base", "1")), "aof").isComplete()).isFalse();
+    assertThat(notes.toString(UTF_8)).contains("only the base of an append-only file");
+  }
+
+  /** Returns a file without a checksum. Each character of a record is one byte. */
+  private static byte[] rdb(String... records) {
+    return ("REDIS0009" + String.join("", records) + "\377" + "\0".repeat(Long.BYTES))
+        .getBytes(ISO_8859_1);
+  }
+
+  private static String strings(String... texts) {
+    return Stream.of(texts).map(text -> (char) text.length() + text).collect(Collectors.joining());
+  }
+
+  private static String property(String name, String value) {
+    return "\372" + strings(name, value);
+  }
+
+  private static String memberTtl(String member, String timeMs) {
+    return property("keydb-subexpire-key", member) + property("keydb-subexpire-when", timeMs);
   }
 }

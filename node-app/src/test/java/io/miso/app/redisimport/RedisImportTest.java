@@ -184,7 +184,7 @@ final class RedisImportTest {
     RedisConnection node = target.connect("unfinished");
     List<String> failures = new ArrayList<>();
     KeyWriter writer =
-        new KeyWriter(new NodeClient(node, node.info()), (key, why) -> failures.add(why));
+        new KeyWriter(new NodeClient(node, node.info()), true, (key, why) -> failures.add(why));
     SourceKey expired = new SourceKey(BINARY, 1, false);
 
     writer.begin(List.of(expired));
@@ -248,7 +248,7 @@ final class RedisImportTest {
   @Test
   void firstPageOfAKey_hasTheTtlAlready() {
     RedisConnection node = target.connect("pages");
-    KeyWriter writer = new KeyWriter(new NodeClient(node, node.info()), (key, why) -> {});
+    KeyWriter writer = new KeyWriter(new NodeClient(node, node.info()), true, (key, why) -> {});
     writer.write(
         new SourceKey(BINARY, FAR_MS, false), List.of(Request.of("RPUSH", BINARY, "first")));
     writer.flush();

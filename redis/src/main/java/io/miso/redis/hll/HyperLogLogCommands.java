@@ -58,6 +58,11 @@ public final class HyperLogLogCommands {
     raise(to, key, sketch.registers());
   }
 
+  /** Writes a string that {@linkplain SketchFormat#isSketch is a sketch} under a key that does not exist. */
+  public static void restore(Database to, Key key, byte[] text) {
+    raise(to, key, SketchFormat.parse(text));
+  }
+
   private static Reply add(Call call) {
     Database db = call.db();
     Key key = call.key(1);

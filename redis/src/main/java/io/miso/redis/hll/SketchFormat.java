@@ -106,14 +106,27 @@ public final class SketchFormat {
     return text;
   }
 
+  /** Returns true if a string is an intact sketch. Redis has no other mark for a HyperLogLog. */
+  public static boolean isSketch(byte[] text) {
+    try {
+      return hasHeader(text) && parse(text).length == REGISTERS;
+    } catch (RedisException corrupt) {
+      return false;
+    }
+  }
+
+  private static boolean hasHeader(byte[] text) {
+    return text.length >= HEADER_BYTES
+        && Arrays.equals(text, 0, MAGIC.length, MAGIC, 0, MAGIC.length);
+  }
+
   /**
    * Returns the registers of a string.
    *
    * @throws RedisException if the string is not a sketch, or is corrupt
    */
   static byte[] parse(byte[] text) {
-    if (text.length >= HEADER_BYTES
-        && Arrays.equals(text, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
+    if (hasHeader(text)) {
       if (text[ENCODING_OFFSET] == SPARSE) {
         return parseSparse(text);
       }

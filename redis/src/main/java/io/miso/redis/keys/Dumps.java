@@ -13,6 +13,8 @@ import io.miso.redis.command.ExpiryTimes;
 import io.miso.redis.command.Flag;
 import io.miso.redis.command.KeySpec;
 import io.miso.redis.hashes.HashValue;
+import io.miso.redis.hll.HyperLogLogCommands;
+import io.miso.redis.hll.SketchFormat;
 import io.miso.redis.keyspace.Database;
 import io.miso.redis.keyspace.Key;
 import io.miso.redis.keyspace.RedisType;
@@ -162,7 +164,13 @@ final class Dumps {
   private static void write(Database db, Key key, RdbValue value) {
     List<Value> items = value.items().stream().map(Values::of).toList();
     switch (value.type()) {
-      case STRING -> Strings.create(db, key, items.get(0));
+      case STRING -> {
+        if (SketchFormat.isSketch(value.items().get(0))) {
+          HyperLogLogCommands.restore(db, key, value.items().get(0));
+        } else {
+          Strings.create(db, key, items.get(0));
+        }
+      }
       case LIST -> Snapshot.writeList(db, key, items);
       case SET -> SetValue.create(db, key, items);
       case HASH -> writeHash(db, key, value);

@@ -25,4 +25,7 @@ public interface FileVisitor {
 
   /** Takes the description of skipped data that is not a key's value. */
   default void skipped(String description) {}
+
+  /** Notes that the file is the base of an append-only file, whose later writes are in other files. */
+  default void appendOnlyBase() {}
 }

@@ -1,11 +1,14 @@
 package io.miso.redis.rdb;
 
+import io.miso.redis.resp.Numbers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Decodes an RDB file once. It holds one string of up to {@link RdbValue#MAX_BYTES}, or one consumer group. */
 public final class RdbFileReader {
@@ -24,6 +27,9 @@ public final class RdbFileReader {
 
   private static final Pattern HEXADECIMAL = Pattern.compile("[0-9a-f]*");
 
+  /** Longer than every name and number in the auxiliary fields that matter here. */
+  private static final int MAX_PROPERTY_BYTES = 64;
+
   private final Input in;
   private int version;
   private boolean hasChecksum;
@@ -31,6 +37,10 @@ public final class RdbFileReader {
   // The records before a key that apply to it.
   private long expiryMs = FileVisitor.NO_EXPIRY;
   private boolean hasMetadata;
+
+  // The latest key's value, until the auxiliary fields behind it have been read.
+  private @Nullable ValueVisitor openValue;
+  private byte @Nullable [] expiringMember;
 
   public RdbFileReader(InputStream source) {
     this.in = new Input(source);
@@ -61,8 +71,12 @@ public final class RdbFileReader {
   public void read(FileVisitor visitor) {
     readHeader();
     for (int code = in.next(); code != Format.END; code = in.next()) {
+      if (code != Format.PROPERTY) {
+        endValue();
+      }
       readRecord(code, visitor);
     }
+    endValue();
     readFooter();
   }
 
@@ -96,11 +110,43 @@ public final class RdbFileReader {
   }
 
   private void readProperty(FileVisitor visitor) {
-    byte[] name = RdbStrings.read(in, length -> length == Format.INCOMPLETE.length());
-    RdbStrings.skip(in);
-    if (name != null && text(name).equals(Format.INCOMPLETE)) {
-      visitor.skipped("the file is an incomplete export, so the data that it lacks");
+    switch (text(shortString())) {
+      case Format.INCOMPLETE -> {
+        RdbStrings.skip(in);
+        visitor.skipped("the file is an incomplete export, so the data that it lacks");
+      }
+      case "aof-base" -> {
+        if (!text(shortString()).equals("0")) {
+          visitor.appendOnlyBase();
+        }
+      }
+      case "keydb-subexpire-key" -> expiringMember = RdbStrings.require(in, RdbValue.MAX_BYTES);
+      case "keydb-subexpire-when" -> readMemberExpiry();
+      default -> RdbStrings.skip(in);
     }
+  }
+
+  private void readMemberExpiry() {
+    OptionalLong timeMs = Numbers.parseLong(shortString());
+    if (openValue == null || expiringMember == null || timeMs.isEmpty()) {
+      throw RdbException.damaged("a member's TTL lacks its key, its member or its time");
+    }
+    openValue.memberExpiry(expiringMember, Math.max(0, timeMs.getAsLong()));
+    expiringMember = null;
+  }
+
+  /** Returns an empty string in place of a long one. */
+  private byte[] shortString() {
+    byte[] string = RdbStrings.read(in, length -> length <= MAX_PROPERTY_BYTES);
+    return string == null ? new byte[0] : string;
+  }
+
+  private void endValue() {
+    if (openValue != null) {
+      openValue.end();
+    }
+    openValue = null;
+    expiringMember = null;
   }
 
   /** Reads a record whose code can differ between Redis and Valkey. */
@@ -125,6 +171,7 @@ public final class RdbFileReader {
       value.inexact("MISO does not keep the metadata of modules");
     }
     new RdbReader(in, length -> length <= RdbValue.MAX_BYTES, value).read(encoding);
+    openValue = value;
     expiryMs = FileVisitor.NO_EXPIRY;
     hasMetadata = false;
   }

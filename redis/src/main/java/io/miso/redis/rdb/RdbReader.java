@@ -22,6 +22,7 @@ final class RdbReader {
     this.visitor = visitor;
   }
 
+  /** Does not {@linkplain ValueVisitor#end end} the value, because a file can have further parts behind it. */
   void read(Encoding encoding) {
     switch (encoding) {
       case STRING -> element(string());
@@ -51,7 +52,6 @@ final class RdbReader {
         noSuchType("array");
       }
     }
-    visitor.end();
   }
 
   private void noSuchType(String name) {

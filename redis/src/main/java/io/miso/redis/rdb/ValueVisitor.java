@@ -22,6 +22,9 @@ public interface ValueVisitor {
    */
   default void field(byte[] name, byte[] value, long expiryMs) {}
 
+  /** Takes the expiry time, as Unix time in milliseconds, of an earlier field or member. Only KeyDB's files have these, after all other parts. */
+  default void memberExpiry(byte[] member, long expiryMs) {}
+
   default void entry(StreamValue.Entry entry) {}
 
   default void counters(StreamValue.Counters counters) {}
