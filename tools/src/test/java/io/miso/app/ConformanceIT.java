@@ -25,7 +25,7 @@ final class ConformanceIT {
   @TempDir
   private Path directory;
 
-  /** {@code .ci/long} runs all scenarios with the built launcher. */
+  /** {@code .ci/run} runs all scenarios with the built launcher. */
   @Test
   @Tag("long")
   void overDaemons_theJavaSdkPassesTheScenariosOfOneFile() throws Exception {
