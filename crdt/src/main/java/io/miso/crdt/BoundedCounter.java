@@ -127,6 +127,31 @@ public final class BoundedCounter extends CausalCrdt<BoundedCounter, Escrow> {
   }
 
   /**
+   * Changes the value and a replica's rights by a signed amount, but records the change in the row of a proxy. The replica's own totals stay unchanged, so the
+   * change survives a join with a later version of its row. If that version has spent the same rights, the value can become negative.
+   *
+   * @param proxy an id that no other version of the replica uses; it is left without rights
+   * @return empty if the replica has too few rights
+   * @throws IllegalArgumentException if the amount is 0, or the ids are the same
+   * @throws ArithmeticException if a total would exceed 2^63 - 1
+   */
+  public Optional<Mutation<BoundedCounter>> addByProxy(
+      ReplicaId replica, ReplicaId proxy, long amount) {
+    if (amount > 0) {
+      Mutation<BoundedCounter> added = increment(proxy, amount);
+      return added.state().transfer(proxy, replica, amount).map(moved -> inSequence(added, moved));
+    }
+    return transfer(replica, proxy, -amount)
+        .flatMap(moved ->
+            moved.state().decrement(proxy, -amount).map(spent -> inSequence(moved, spent)));
+  }
+
+  private static Mutation<BoundedCounter> inSequence(
+      Mutation<BoundedCounter> first, Mutation<BoundedCounter> second) {
+    return new Mutation<>(second.state(), first.delta().join(second.delta()));
+  }
+
+  /**
    * Transfers rights between replicas without changing the value.
    *
    * @return empty if {@code from} has too few rights

@@ -1,0 +1,45 @@
+package io.miso.crdt;
+
+import java.util.Set;
+
+/** Separates a state by the replicas that wrote it. */
+public final class WriterParts {
+  private WriterParts() {}
+
+  /** Returns the replicas that have content in a state. In a bounded counter, that includes the holders of rights. */
+  public static Set<ReplicaId> writersOf(Crdt<?> state) {
+    return state instanceof BoundedCounter ? state.replicas() : state.writers();
+  }
+
+  /**
+   * Returns the writes of some replicas, with the state's deadlines.
+   *
+   * @throws IllegalArgumentException for only some writers of a bounded counter, whose rows depend on each other
+   */
+  public static Crdt<?> writtenBy(Crdt<?> state, Set<ReplicaId> writers) {
+    if (isWhole(state, writers)) {
+      return state;
+    }
+    Set<ReplicaId> others = state.replicas();
+    others.removeAll(writers);
+    return ((CausalCrdt<?, ?>) state).without(others);
+  }
+
+  /** Returns the delta that deletes the result of {@link #writtenBy}. If that is all content, it also cancels the deadlines, including those that have passed. */
+  public static Crdt<?> deletionOf(Crdt<?> state, Set<ReplicaId> writers) {
+    return isWhole(state, writers)
+        ? state
+            .delete()
+            .delta()
+            .withMetadata(state.deadlines().map(Lifetime::deleted), state.writeTimes())
+        : ((CausalCrdt<?, ?>) state).deletionOf(writers);
+  }
+
+  private static boolean isWhole(Crdt<?> state, Set<ReplicaId> writers) {
+    boolean isWhole = writers.containsAll(writersOf(state));
+    if (!isWhole && state instanceof BoundedCounter) {
+      throw new IllegalArgumentException("a bounded counter cannot be separated by its writers");
+    }
+    return isWhole;
+  }
+}
