@@ -74,6 +74,7 @@ final class Farewell {
 
   /** Notifies the peers that this node is leaving. */
   CompletionStage<Done> said() {
+    lives.leave();
     CompletableFuture<Done> said = new CompletableFuture<>();
     lives.current().nodes().tell(nodes -> nodes.leave(() -> said.complete(Done.getInstance())));
     return said;

@@ -60,7 +60,6 @@ public final class MisoNode implements AutoCloseable {
    */
   private static final Duration MOVE_TIMEOUT = Duration.ofSeconds(1);
 
-  private static final Duration EXPORT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration UNBIND_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
@@ -234,8 +233,7 @@ public final class MisoNode implements AutoCloseable {
   }
 
   /**
-   * Returns synchronous access to the node's databases, for a server on their event loop. The instance changes if the node rejoins the cluster under
-   * a new id.
+   * Returns synchronous access to the node's databases, for a server on their event loop.
    */
   public Databases databases() {
     return lives.objects().databases();
@@ -269,7 +267,7 @@ public final class MisoNode implements AutoCloseable {
     lives.node().uses().pin(function);
   }
 
-  /** Returns where each function is served. It is internal, and serves the Redis port. The instance changes with {@link #databases}. */
+  /** Returns where each function is served. It is internal, and serves the Redis port. The instance changes with the {@linkplain #nodeId node id}. */
   public Primaries primaries() {
     return lives.node().primaries();
   }
@@ -315,7 +313,7 @@ public final class MisoNode implements AutoCloseable {
 
   /**
    * Returns the node id, 32 hex digits. The id changes if the node is removed from the cluster,
-   * because it was offline for too long or another node took its address.
+   * because it was offline for too long or another node took its address. It also changes on a copy of a running node.
    */
   public String nodeId() {
     return lives.id().hex();
@@ -501,8 +499,8 @@ public final class MisoNode implements AutoCloseable {
   /**
    * Leaves the cluster. Sessions get their outstanding responses before anything is refused. Their
    * clients then wait for the next node at this address, and no call fails if it starts soon. This
-   * takes at most four seconds, usually far less, plus five if the node was removed from the
-   * cluster, and eight if a successor for a primary is behind. Each phase of a coordinated shutdown allows five.
+   * takes at most four seconds, usually far less, plus
+   * eight if a successor for a primary is behind. Each phase of a coordinated shutdown allows five.
    */
   private CompletionStage<Done> leave() {
     if (leaving.compareAndSet(false, true)) {
@@ -529,8 +527,6 @@ public final class MisoNode implements AutoCloseable {
           operations.leave();
           return Farewell.within("replicating pending changes", DRAIN_TIMEOUT, farewell.drained());
         })
-        .thenCompose(done ->
-            Farewell.within("exporting state that no peer has", EXPORT_TIMEOUT, lives.leave()))
         .thenCompose(done -> Farewell.within("notifying peers", LEAVE_TIMEOUT, farewell.said()))
         .thenRun(() -> left.complete(Done.getInstance()));
   }

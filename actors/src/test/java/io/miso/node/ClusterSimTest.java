@@ -33,6 +33,17 @@ class ClusterSimTest {
   private static final Duration TWO_INTERVALS = Duration.ofMillis(2 * 200 + 200);
 
   @Test
+  void nodeWithOneSeed_meetsAllPeersWithoutADelay() {
+    try (SimulatedCluster cluster = SimulatedCluster.of(4)) {
+      for (int peers = 4; peers < 7; peers++) {
+        SimulatedNode node = cluster.startNode();
+        cluster.advance(Duration.ofMillis(100));
+        assertThat(cluster.await(node.operations().status()).getPeersList()).hasSize(peers);
+      }
+    }
+  }
+
+  @Test
   void updatesReachEveryInterestedNodeWithinTwoIntervals() {
     try (SimulatedCluster cluster = SimulatedCluster.of(3)) {
       everybodyReads(cluster, COUNTER);
@@ -148,7 +159,8 @@ class ClusterSimTest {
       cluster.network().delay(one, other, Duration.ofSeconds(3));
       cluster.network().delay(other, one, Duration.ofSeconds(3));
       cluster.network().breakStreams(one, other);
-      cluster.advance(Duration.ofSeconds(15));
+      // The history check takes two more round trips.
+      cluster.advance(Duration.ofSeconds(15 + 12));
       for (int i = 0; i < 10; i++) {
         done(cluster, one, COUNTER, new Update.CounterAdd(1));
         assertThat(cluster

@@ -56,8 +56,7 @@ class ForgottenNodesClusterSimTest {
 
       assertThat(log.await("this node (" + before + ") was removed from the cluster"))
           .startsWith("WARN");
-      assertThat(log.await("recovered the data of previous identity " + before))
-          .contains("merged 1 CRDTs that peers also have, exported 0 that no peer has");
+
       assertThat(away.id()).isNotEqualTo(before);
       assertThat(directory).isEmptyDirectory();
       for (SimulatedNode node : cluster.nodes()) {
@@ -67,13 +66,13 @@ class ForgottenNodesClusterSimTest {
   }
 
   @Test
-  void whatOthersDeleted_andWhatNobodyElseEverHad_isExported_andNeverComesBack() throws Exception {
+  void deletedValue_isSetAside_andAnUndeliveredOneStays() throws Exception {
     try (RecordedLog log = new RecordedLog();
         SimulatedCluster cluster = cluster(3)) {
       SimulatedNode away = cluster.node(2);
       everybodyAdds(cluster);
       done(cluster, away, DELETED, new Update.SetAdd(Value.of("x")));
-      cluster.advance(Duration.ofSeconds(1));
+      cluster.advance(Duration.ofSeconds(2));
       cluster.network().isolate(away);
       done(cluster, away, OWN, new Update.CounterAdd(5));
       cluster.await(cluster.node(0).operations().delete(OBJECT, DELETED.name()));
@@ -87,26 +86,24 @@ class ForgottenNodesClusterSimTest {
       cluster.network().heal();
       cluster.advance(Duration.ofSeconds(60));
 
-      assertThat(log.await("recovered the data"))
-          .contains(
-              "merged 1 CRDTs that peers also have, exported 2 that no peer has to " + directory);
+      assertThat(log.about("set aside 1 values")).singleElement().asString().startsWith("WARN");
       for (SimulatedNode node : cluster.nodes()) {
-        assertThat(cluster.await(node.operations().list(OBJECT))).containsExactly(SHARED);
-        assertThat(node.copies("f")).isOne();
+        assertThat(cluster.await(node.operations().list(OBJECT))).containsExactly(OWN, SHARED);
+        assertThat(counter(cluster, node, OWN)).isEqualTo(5);
       }
       List<String> lines = Files.readAllLines(onlyExport());
-      assertThat(lines).hasSize(2);
+      assertThat(lines).hasSize(1);
       assertThat(lines.get(0))
           .startsWith("{\"function\":\"f\",\"object\":\"" + OBJECT.objectId()
               + "\",\"name\":\"deleted\",\"type\":\"ORSet\",\"value\":[\"x\"],\"state\":\"");
-      assertThat(lines.get(1))
-          .contains("\"name\":\"own\",\"type\":\"PNCounter\",\"value\":5,\"state\":\"");
-      assertThat(((io.miso.crdt.PNCounter) state(lines.get(1))).value()).isEqualTo(5);
+      assertThat(((io.miso.crdt.ORSet) state(lines.get(0))).isLive()).isTrue();
+      assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(onlyExport())))
+          .isEqualTo("rw-------");
     }
   }
 
   @Test
-  void nodeThatStartedOver_worksOn_andItsFunctionsStayRegistered() throws Exception {
+  void nodeWithANewId_keepsWorking_andItsFunctionsStayRegistered() throws Exception {
     try (RecordedLog log = new RecordedLog();
         SimulatedCluster cluster = cluster(3)) {
       SimulatedNode away = cluster.node(2);
@@ -145,24 +142,30 @@ class ForgottenNodesClusterSimTest {
       SimulatedNode third = cluster.startNode();
       cluster.advance(Duration.ofSeconds(5));
       cluster.network().isolate(away);
-      done(cluster, away, OWN, new Update.CounterAdd(5));
+      done(cluster, cluster.node(0), SHARED, new Update.Delete());
       forgets(cluster);
+      cluster.advance(Duration.ofMinutes(1));
       cluster.network().heal();
       cluster.advance(Duration.ofSeconds(30));
-      assertThat(log.await("cannot be exported to " + blocked)).startsWith("ERROR 1 CRDTs");
-      assertThat(log.about("recovered the data")).isEmpty();
+      assertThat(log.about("does not replicate with"))
+          .first()
+          .asString()
+          .startsWith("ERROR")
+          .contains(blocked.toString());
+      assertThat(counter(cluster, away, SHARED)).isEqualTo(2);
+      assertThat(counter(cluster, cluster.node(0), SHARED)).isZero();
 
       Files.delete(blocked);
       cluster.advance(Duration.ofSeconds(60));
 
-      assertThat(log.await("recovered the data")).contains("exported 1 that no peer has");
+      assertThat(counter(cluster, away, SHARED)).isZero();
       assertThat(Files.readAllLines(onlyExport(blocked.resolve("below")))).hasSize(1);
       assertThat(third.functions().rows()).hasSize(3);
     }
   }
 
   @Test
-  void nodeThatLeavesBeforeItKnewWhatOthersHave_exportsAllOfIt() throws Exception {
+  void returningNode_keepsServingItsData() throws Exception {
     try (RecordedLog log = new RecordedLog();
         SimulatedCluster cluster = cluster(3)) {
       SimulatedNode away = cluster.node(2);
@@ -171,13 +174,12 @@ class ForgottenNodesClusterSimTest {
       forgets(cluster);
       cluster.network().heal();
       cluster.awaitTrue(
-          "it starts over", () -> !log.about("was removed from the cluster").isEmpty());
+          "it takes a new id", () -> !log.about("was removed from the cluster").isEmpty());
 
-      cluster.await(away.export());
-
-      assertThat(Files.readAllLines(onlyExport())).hasSize(1).first().asString().contains("3");
-      assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(onlyExport())))
-          .isEqualTo("rw-------");
+      for (int step = 0; step < 100; step++) {
+        assertThat(counter(cluster, away, SHARED)).isEqualTo(3);
+        cluster.advance(Duration.ofMillis(200));
+      }
     }
   }
 
@@ -189,9 +191,7 @@ class ForgottenNodesClusterSimTest {
       partsForgetEachOther(cluster, 3);
 
       assertThat(log.about("was removed from the cluster")).hasSize(2);
-      assertThat(log.about("recovered the data"))
-          .hasSize(2)
-          .allMatch(line -> line.contains("merged 1 CRDTs that peers also have, exported 0 that"));
+      assertThat(directory).isEmptyDirectory();
     }
   }
 

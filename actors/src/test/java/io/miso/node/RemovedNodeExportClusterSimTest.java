@@ -47,17 +47,22 @@ final class RemovedNodeExportClusterSimTest {
       }
       cluster.advance(Duration.ofSeconds(2));
       SimulatedNode away = cluster.node(2);
-      cluster.network().isolate(away);
+
       done(cluster, away, key("counter", CrdtType.PNCOUNTER), LONG_LIVED);
       done(cluster, away, key("expired", CrdtType.PNCOUNTER), SHORT_LIVED);
       done(cluster, away, key("map", CrdtType.OR_MAP), field("live", LONG_LIVED));
       done(cluster, away, key("map", CrdtType.OR_MAP), field("expired", SHORT_LIVED));
+      cluster.advance(Duration.ofSeconds(2));
+      cluster.network().isolate(away);
+      for (String name : List.of("counter", "expired", "map")) {
+        cluster.await(cluster.node(0).operations().delete(ObjectKey.defaultOf("f"), name));
+      }
       cluster.advance(Duration.ofMinutes(2));
 
       cluster.network().heal();
       cluster.advance(Duration.ofSeconds(30));
 
-      assertThat(log.await("recovered the data of previous identity")).contains("exported 2 ");
+      assertThat(log.about("set aside 2 values")).hasSize(1);
       List<String> lines =
           Files.readAllLines(directory.resolve(directory.toFile().list()[0]));
       String value = "\"type\":\"PNCounter\",\"value\":5,\"expiresAt\":\"" + LATER + "\"";

@@ -4,6 +4,7 @@ import static io.miso.node.ClusterCalls.counter;
 import static io.miso.node.ClusterCalls.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miso.crdt.BoundedCounter;
 import io.miso.crdt.CrdtType;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
@@ -11,6 +12,7 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Update;
 import io.miso.node.simulation.SimulatedCluster;
 import io.miso.node.simulation.SimulatedNode;
+import io.miso.node.storage.InterruptedRejoin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,6 +83,79 @@ final class RestoreClusterSimTest {
 
       assertValues(cluster, 0, 100);
       assertThat(cluster.node(1).id()).isEqualTo(id);
+    }
+  }
+
+  @Test
+  void orderlyRestarts_continueTheReplicaIds() {
+    try (SimulatedCluster cluster = clusterWithBackup()) {
+      for (int start = 0; start < 5; start++) {
+        cluster.stop(1);
+        done(cluster, cluster.restart(1), KEPT, new Update.CounterAdd(1));
+        cluster.advance(Duration.ofSeconds(2));
+      }
+
+      assertThat(counter(cluster, cluster.node(0), KEPT)).isEqualTo(105);
+      assertThat(cluster.disk(0).states().get(KEPT).replicas()).hasSize(2);
+    }
+  }
+
+  @Test
+  void twoStartsOnOneStoppedDirectory_doNotBothContinueItsIds() {
+    try (SimulatedCluster cluster = clusterWithBackup()) {
+      cluster.stop(1);
+      cluster.copyDisk(1, BACKUP);
+      cluster.restart(1);
+      cluster.advance(Duration.ofSeconds(2));
+      cluster.network().isolate(cluster.node(1));
+      done(cluster, cluster.node(1), KEPT, new Update.CounterAdd(1));
+      cluster.stop(1);
+      cluster.copyDisk(1, BACKUP + 1);
+      cluster.network().heal();
+
+      cluster.copyDisk(BACKUP, 1);
+      cluster.restart(1);
+      cluster.advance(Duration.ofSeconds(20));
+      done(cluster, cluster.node(1), KEPT, new Update.CounterAdd(10));
+      cluster.advance(Duration.ofSeconds(20));
+      cluster.copyDisk(BACKUP + 1, BACKUP);
+      restore(cluster);
+
+      cluster.nodes().forEach(node -> assertThat(counter(cluster, node, KEPT)).isEqualTo(111));
+    }
+  }
+
+  @Test
+  void rolledBackNode_sellsWhileItIsOffline_andNoSaleIsErased() {
+    CrdtKey stock = new CrdtKey(KEPT.object(), "stock", CrdtType.BOUNDED_COUNTER);
+    try (SimulatedCluster cluster = clusterWithBackup()) {
+      done(cluster, cluster.node(1), stock, new Update.CounterAdd(100));
+      cluster.advance(Duration.ofSeconds(1));
+      cluster.copyDisk(1, BACKUP);
+      done(cluster, cluster.node(1), stock, new Update.CounterSubtract(70));
+      cluster.advance(Duration.ofSeconds(20));
+      cluster.network().isolate(cluster.node(1));
+
+      restore(cluster);
+      done(cluster, cluster.node(1), stock, new Update.CounterAdd(1));
+      done(cluster, cluster.node(1), stock, new Update.CounterSubtract(40));
+      cluster.network().heal();
+      cluster.advance(Duration.ofSeconds(30));
+
+      assertThat(((BoundedCounter) cluster.disk(0).states().get(stock)).value()).isEqualTo(-9);
+    }
+  }
+
+  @Test
+  void dataThatAnEarlierReleaseLeftUnderAFormerId_isMerged() throws IOException {
+    try (SimulatedCluster cluster = clusterWithBackup()) {
+      InterruptedRejoin.leaveOn(cluster.disk(BACKUP).mount(), TestNodes.id(77));
+
+      restore(cluster);
+
+      assertThat(cluster.node(1).id()).isEqualTo(TestNodes.id(77));
+      assertThat(counter(cluster, cluster.node(1), UNSHARED)).isEqualTo(7);
+      assertValues(cluster, 100, 100);
     }
   }
 

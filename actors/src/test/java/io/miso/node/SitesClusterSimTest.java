@@ -279,7 +279,7 @@ final class SitesClusterSimTest {
   }
 
   @Test
-  void removedSite_startsOver_andKeepsWhatItAddedButNotWhatWasDeleted(@TempDir Path exports)
+  void removedSite_takesNewIds_andKeepsItsWritesButNoDeletedValue(@TempDir Path exports)
       throws Exception {
     ExpectedLog.of(
         () -> returnAfterRemoval(exports),

@@ -246,11 +246,7 @@ final class StaleSitesClusterSimTest {
 
   @Test
   void replacedNodeOfARegion_returns_withoutRemovingTheSitesBelow() throws Exception {
-    ExpectedLog.of(
-        this::returnToRegion,
-        "former node node-1",
-        "was removed from the cluster",
-        "recovered the data");
+    ExpectedLog.of(this::returnToRegion, "former node node-1", "was removed from the cluster");
   }
 
   private void returnToRegion() {

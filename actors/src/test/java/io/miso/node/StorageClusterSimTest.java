@@ -86,7 +86,7 @@ class StorageClusterSimTest {
   }
 
   @Test
-  void nodeThatCrashesAgainAndAgain_writesUnderOneName() {
+  void nodeThatCrashesAgainAndAgain_keepsItsNodeId_andTakesFreshReplicaIds() {
     try (SimulatedCluster cluster = cluster(2, "sync")) {
       for (int crash = 1; crash <= 20; crash++) {
         done(cluster, cluster.node(1), COUNTER, new Update.CounterAdd(1));
@@ -100,7 +100,7 @@ class StorageClusterSimTest {
           .hasSize(2);
       assertThat(((io.miso.crdt.PNCounter) ClusterCalls.read(cluster, cluster.node(0), COUNTER))
               .additions())
-          .hasSize(1);
+          .hasSize(20);
     }
   }
 
@@ -265,7 +265,7 @@ class StorageClusterSimTest {
 
   /** Somebody makes a new machine from the image of another one. */
   @Test
-  void nodesOnCopiesOfOneDisk_writeUnderDifferentNames_andAreTwoFromTheirNextStartOn() {
+  void copyOfARunningNode_takesANewId_andKeepsItAfterARestart() {
     try (RecordedLog log = new RecordedLog();
         SimulatedCluster cluster = cluster(2, "async")) {
       everybodyReads(cluster, COUNTER);
@@ -275,7 +275,10 @@ class StorageClusterSimTest {
       cluster.copyDisk(1, 2);
       SimulatedNode copy = cluster.startNode();
       cluster.advance(Duration.ofSeconds(10));
-      assertThat(log.about("duplicate node id")).isNotEmpty();
+      assertThat(log.about("another copy"))
+          .singleElement()
+          .asString()
+          .contains("its id (" + original.id(), "continues as " + copy.id());
 
       done(cluster, original, COUNTER, new Update.CounterAdd(10));
       done(cluster, copy, COUNTER, new Update.CounterAdd(100));
@@ -323,9 +326,8 @@ class StorageClusterSimTest {
     }
   }
 
-  /** Nodes that others forgot keep what they held on disk until it is joined or exported. */
   @Test
-  void forgottenNodeThatCrashes_whileItStartsOver_losesNothing() {
+  void forgottenNodeThatCrashes_afterItHasTakenANewId_losesNothing() {
     try (RecordedLog log = new RecordedLog();
         SimulatedCluster cluster = cluster(
             3, "async", "miso.peers.forget-after", "60 s", "miso.export-dir", exports.toString())) {
@@ -337,7 +339,7 @@ class StorageClusterSimTest {
       done(cluster, cluster.node(0), COUNTER, new Update.CounterAdd(1));
       cluster.advance(Duration.ofSeconds(90));
       cluster.network().heal();
-      cluster.awaitTrue("it starts over", () -> !away.id().equals(before));
+      cluster.awaitTrue("it takes a new id", () -> !away.id().equals(before));
       NodeId after = away.id();
       cluster.advance(UNTIL_SAVED);
 

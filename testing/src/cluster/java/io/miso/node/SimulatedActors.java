@@ -73,7 +73,7 @@ public final class SimulatedActors {
     try {
       return mode == Mode.NONE
           ? Optional.empty()
-          : Optional.of(new Storage(disk.mount(), mode == Mode.SYNC, id, nowMs));
+          : Optional.of(disk.open(mode == Mode.SYNC, id, nowMs));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -103,6 +103,12 @@ public final class SimulatedActors {
     return current().crdts().ofFunction(function).size();
   }
 
+  /** Stops the actors, which ends with a last commit. */
+  public CompletionStage<Void> stop() {
+    started.join().stop();
+    return started.join().over();
+  }
+
   /** Nothing is written to its disk any more. */
   public void crash() {
     node.storage().ifPresent(Storage::close);
@@ -118,14 +124,20 @@ public final class SimulatedActors {
     return current().id();
   }
 
-  /** Has what a forgotten node held exported, as a node does that leaves. */
+  /** Keeps the node from taking a new id, as its shutdown does. */
   public CompletionStage<Void> export() {
-    return started.join().leave();
+    started.join().leave();
+    return CompletableFuture.completedStage(null);
   }
 
   /** Returns the node's databases. Use them only while no actor runs. */
   public Databases databases() {
     return started.join().objects().databases();
+  }
+
+  /** Makes the node replicate a function until the node stops. */
+  public void pin(String function) {
+    current().uses().pin(function);
   }
 
   public Broadcasts broadcasts() {

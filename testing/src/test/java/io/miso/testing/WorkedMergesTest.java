@@ -17,16 +17,19 @@ final class WorkedMergesTest {
 
   @Test
   void counters_addUp() {
-    PNCounter a = object(0).getPNCounter("likes");
-    PNCounter b = object(1).getPNCounter("likes");
+    PNCounter a = nodes.miso(0, "shop").statefulObject().getPNCounter("likes");
+    PNCounter b = nodes.miso(1, "shop").statefulObject().getPNCounter("likes");
     a.add(10);
     nodes.advance(Duration.ofSeconds(1));
     assertThat(b.getValue()).isEqualTo(10);
+
     nodes.partition(0, 1);
     assertThat(a.add(5)).isEqualTo(15);
     assertThat(b.subtract(2)).isEqualTo(8);
 
-    assertMerged(each -> assertThat(each.getPNCounter("likes").getValue()).isEqualTo(13));
+    nodes.heal();
+    nodes.advance(Duration.ofMinutes(1));
+    assertThat(a.getValue()).isEqualTo(b.getValue()).isEqualTo(13);
   }
 
   @Test

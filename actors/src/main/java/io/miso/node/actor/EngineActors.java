@@ -6,8 +6,6 @@ import io.miso.node.runtime.Core;
 import io.miso.node.runtime.EventLoop;
 import io.miso.node.runtime.Mailbox;
 import io.miso.node.runtime.Runner;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +15,6 @@ public final class EngineActors implements Life.Host {
   private final int loops;
   private final @Nullable EventLoops threads;
   private final String suffix;
-  private final List<Mailbox<Runnable>> started = new ArrayList<>();
 
   /**
    * Creates the host for one node identity.
@@ -59,18 +56,11 @@ public final class EngineActors implements Life.Host {
 
   private Mailbox<Runnable> start(
       String name, Function<Runner<Runnable>, Core<Runnable>> core, DispatcherSelector dispatcher) {
-    Mailbox<Runnable> actor = CoreActor.startVital(context, name + suffix, core, dispatcher);
-    started.add(actor);
-    return actor;
+    return CoreActor.startVital(context, name + suffix, core, dispatcher);
   }
 
   @Override
   public <M> Mailbox<M> startVital(String name, Function<Runner<M>, Core<M>> core) {
     return CoreActor.startVital(context, name + suffix, core);
-  }
-
-  @Override
-  public List<Mailbox<Runnable>> started() {
-    return List.copyOf(started);
   }
 }

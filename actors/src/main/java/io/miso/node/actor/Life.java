@@ -1,40 +1,32 @@
 package io.miso.node.actor;
 
 import akka.actor.typed.javadsl.ActorContext;
-import io.miso.crdt.Crdt;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.node.discovery.AkkaDetector;
 import io.miso.node.engine.Engine;
 import io.miso.node.engine.EngineScope;
-import io.miso.node.engine.table.CrdtHandle;
-import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.function.FunctionScope;
 import io.miso.node.function.FunctionsCore;
 import io.miso.node.membership.NodesCore;
 import io.miso.node.membership.OverlayScope;
-import io.miso.node.operation.CrdtKey;
+import io.miso.node.recovery.RecoveryCore;
+import io.miso.node.recovery.RecoveryScope;
 import io.miso.node.replication.peer.PeerCore;
 import io.miso.node.replication.peer.PeersCore;
 import io.miso.node.runtime.Core;
 import io.miso.node.runtime.Mailbox;
 import io.miso.node.runtime.Runner;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/**
- * A node under one id: its components, and its actors for objects, peers, function discovery and
- * node discovery.
- */
+/** A node under one id: its components, and its actors for peers, recovery, function discovery and node discovery. The engine outlives them. */
 public record Life(
     NodeAssembly node,
     Engine objects,
-    List<Mailbox<Runnable>> engineActors,
+    Mailbox<Consumer<RecoveryCore>> recovery,
     Mailbox<Consumer<PeersCore>> peers,
     Mailbox<Consumer<FunctionsCore>> functions,
     Mailbox<Consumer<NodesCore>> nodes) {
@@ -43,9 +35,6 @@ public record Life(
   interface Host extends Engine.Host {
     /** Starts a core whose failure must stop the node. */
     <M> Mailbox<M> startVital(String name, Function<Runner<M>, Core<M>> core);
-
-    /** Returns the engine's actors. */
-    List<Mailbox<Runnable>> started();
   }
 
   /**
@@ -60,6 +49,15 @@ public record Life(
       Function<FunctionRow, CompletionStage<Mailbox<Consumer<FunctionsCore>>>> forgotten) {
     Engine objects = new Engine(scope, node.uses(), host);
     objects.load(node.kept().copies().take());
+    return around(objects, node, host, forgotten);
+  }
+
+  /** Like {@link #begin}, for an engine that is running. */
+  static Life around(
+      Engine objects,
+      NodeAssembly node,
+      Host host,
+      Function<FunctionRow, CompletionStage<Mailbox<Consumer<FunctionsCore>>>> forgotten) {
     CompletableFuture<Mailbox<Consumer<NodesCore>>> discovery = new CompletableFuture<>();
     PeerCore.Scope ofPeers = peerScope(node, objects);
     Mailbox<Consumer<PeersCore>> peers = host.startVital(
@@ -67,8 +65,11 @@ public record Life(
     Mailbox<Consumer<FunctionsCore>> functions = host.startVital(
         "functions",
         FunctionsCore.of(functionScope(node), listeners(node, objects, peers, forgotten)));
+    Mailbox<Consumer<RecoveryCore>> recovery = host.startVital(
+        "recovery",
+        RecoveryCore.of(recoveryScope(node, objects, peers, listeners(discovery), functions)));
     Mailbox<Consumer<NodesCore>> nodes =
-        host.startVital("nodes", NodesCore.of(overlayScope(node, peers, functions)));
+        host.startVital("nodes", NodesCore.of(overlayScope(node, recovery, peers, functions)));
     discovery.complete(nodes);
     node.rows().started(peers);
     node.replication()
@@ -77,33 +78,12 @@ public record Life(
             ofPeers,
             function -> functions.tell(all -> all.held(function)),
             function -> functions.tell(all -> all.released(function)));
-    return new Life(node, objects, host.started(), peers, functions, nodes);
-  }
-
-  /** Returns the latest states of all replicas, by object and name. Evicted ones are read as they are iterated. */
-  Iterable<Map.Entry<CrdtKey, Crdt<?>>> held() {
-    CrdtTable table = node.crdts();
-    return () -> {
-      Iterator<CrdtHandle> replicas = table.scans().replicas(new TreeSet<>(table.functions()));
-      return new Iterator<>() {
-        @Override
-        public boolean hasNext() {
-          return replicas.hasNext();
-        }
-
-        @Override
-        public Map.Entry<CrdtKey, Crdt<?>> next() {
-          CrdtHandle replica = replicas.next();
-          return Map.entry(replica.key(), replica.published().state());
-        }
-      };
-    };
+    return new Life(node, objects, recovery, peers, functions, nodes);
   }
 
   /** Stops the actors. */
   void end(ActorContext<?> context) {
-    List.of(nodes, functions, peers).forEach(actor -> CoreActor.stop(context, actor));
-    engineActors.forEach(actor -> CoreActor.stop(context, actor));
+    List.of(nodes, recovery, functions, peers).forEach(actor -> CoreActor.stop(context, actor));
   }
 
   private static PeerCore.Scope peerScope(NodeAssembly node, Engine objects) {
@@ -154,8 +134,29 @@ public record Life(
         forgotten);
   }
 
+  private static RecoveryScope recoveryScope(
+      NodeAssembly node,
+      Engine objects,
+      Mailbox<Consumer<PeersCore>> peers,
+      PeersCore.Listeners overlay,
+      Mailbox<Consumer<FunctionsCore>> functions) {
+    return new RecoveryScope(
+        node.settings(),
+        node.clock(),
+        node.history(),
+        node.directory(),
+        objects,
+        node.durability(),
+        node.replication(),
+        node.setAside(),
+        peers,
+        overlay,
+        () -> functions.tell(FunctionsCore::changeId));
+  }
+
   private static OverlayScope overlayScope(
       NodeAssembly node,
+      Mailbox<Consumer<RecoveryCore>> recovery,
       Mailbox<Consumer<PeersCore>> peers,
       Mailbox<Consumer<FunctionsCore>> functions) {
     return new OverlayScope(
@@ -166,9 +167,9 @@ public record Life(
         node.finders(),
         node.random(),
         node.firstRound(),
-        node.births(),
         node.kept().peers(),
         node.directory(),
+        recovery,
         peers,
         functions,
         node.limits(),

@@ -11,18 +11,20 @@ import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.engine.table.Durability;
 import io.miso.node.engine.table.Replication;
+import io.miso.node.engine.table.SavedCopies;
 import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.FunctionUses;
-import io.miso.node.function.SiteRemoval;
 import io.miso.node.identity.Births;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
 import io.miso.node.membership.FirstRound;
 import io.miso.node.membership.PeerFinder;
 import io.miso.node.primary.Primaries;
+import io.miso.node.recovery.History;
 import io.miso.node.recovery.aside.SetAside;
 import io.miso.node.replication.broadcast.Broadcasts;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
+import io.miso.node.replication.peer.CurrentReplication;
 import io.miso.node.replication.peer.PeerReplication;
 import io.miso.node.replication.peer.PeerReplication.PeerTable;
 import io.miso.node.replication.peer.StreamedRows;
@@ -39,8 +41,8 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
- * The components that a node's actors share. They are created before the actors start, and again if
- * the node takes a new id. The clock, randomness, transport and finders are injected, so that the
+ * The components that a node's actors share. They are created before the actors start. If
+ * the node takes a new id, only those for membership and replication are replaced. The clock, randomness, transport and finders are injected, so that the
  * simulator runs the same node.
  *
  * @param kept the node's identity and stored data
@@ -65,6 +67,8 @@ public record NodeAssembly(
     CrdtTable crdts,
     ReplicationIntervals intervals,
     PeerReplication replication,
+    CurrentReplication current,
+    History history,
     StreamedRows rows,
     FirstRound firstRound,
     LimitCounts limits,
@@ -87,14 +91,17 @@ public record NodeAssembly(
       Function<NodeId, List<PeerFinder>> finding,
       LimitCounts limits) {
     NodeClock agreed = new AgreedClock(clock, settings.limits().clockSkew());
-    FunctionDirectory directory = directory(kept, kept.known(), storage);
+    FunctionDirectory directory = directory(kept, storage);
     HeapRoom heap = new HeapRoom(limits.clientMemory());
     CrdtTable crdts = new CrdtTable(heap);
-    PeerTable peers = peers(
-        kept,
-        storage,
-        new Broadcasts(),
-        primaries(settings, storage, storage.map(Storage::primaries).orElse(List.of())));
+    Positions positions = new Positions(kept.durability(), kept.incarnation());
+    History history = History.start(settings, kept.durability(), kept.births(), positions, agreed);
+    Primaries primaries =
+        primaries(settings, storage, storage.map(Storage::primaries).orElse(List.of()));
+    history.restrain(primaries);
+    PeerTable peers =
+        remembered(new PeerTable(new Broadcasts(), positions, primaries), kept, storage);
+    PeerReplication replication = new PeerReplication(directory, peers, settings.replication());
     return new NodeAssembly(
         kept,
         storage,
@@ -109,7 +116,9 @@ public record NodeAssembly(
         directory,
         crdts,
         new ReplicationIntervals(settings, limits),
-        new PeerReplication(directory, peers, settings.replication()),
+        replication,
+        new CurrentReplication(replication),
+        history,
         new StreamedRows(),
         new FirstRound(),
         limits,
@@ -119,23 +128,33 @@ public record NodeAssembly(
   }
 
   /**
-   * Returns the components of the same node under a fresh id, without data or known peers. Leases
-   * and replication intervals carry over.
+   * Returns the components of the same node under a fresh id, with all its data.
    *
    * @param row the functions that run here
    */
-  NodeAssembly startedOver(FunctionRow row) {
+  NodeAssembly underNewId(FunctionRow row) {
     Primaries primaries = primaries(settings, storage, primaries().close());
     NodeId fresh = new NodeId(random.nextLong(), random.nextLong());
-    StoredNode next =
-        storage.map(disk -> disk.startOver(fresh)).orElseGet(() -> StoredNode.inMemory(fresh));
-    // Nodes that were removed together with this one must not bring their data to its new id.
-    FunctionTable removed = FunctionTable.newBuilder()
+    history.changeId(fresh);
+    history.restrain(primaries);
+    // Tombstones keep waiting for the known nodes. A disputed removal is learnt again from the
+    // peers.
+    FunctionTable known = directory.others().toBuilder()
+        .clearHasSiteTombstones()
+        .clearGone()
         .addAllGone(directory.view().certainMarks())
-        .addAllSites(SiteRemoval.afterOwnRemoval(directory.view()))
         .build();
-    FunctionDirectory unknown = directory(next, removed, storage);
-    CrdtTable none = new CrdtTable(heap);
+    StoredNode next = new StoredNode(
+        fresh,
+        incarnation(),
+        births(),
+        durability(),
+        known,
+        directory.absentHours(),
+        replication.table().some(kept.peers()),
+        SavedCopies.none());
+    FunctionDirectory members = directory(next, storage);
+    PeerTable peers = remembered(replication.table().successor(primaries), next, storage);
     return new NodeAssembly(
         next,
         storage,
@@ -145,15 +164,14 @@ public record NodeAssembly(
         transport,
         finding,
         finding.apply(fresh),
-        running(row),
+        row,
         uses,
-        unknown,
-        none,
+        members,
+        crdts,
         intervals,
-        new PeerReplication(
-            unknown,
-            peers(next, storage, replication.table().broadcasts(), primaries),
-            settings.replication()),
+        new PeerReplication(members, peers, settings.replication()),
+        current,
+        history,
         new StreamedRows(),
         new FirstRound(),
         limits,
@@ -174,13 +192,8 @@ public record NodeAssembly(
         limits,
         heap,
         new ReadOnlyObjects(transport::ownPermit),
-        primaries(),
+        current::primaries,
         observer);
-  }
-
-  /** See {@link Positions#isOutdated}. */
-  boolean isOutdated() {
-    return replication.table().positions().isOutdated();
   }
 
   public Primaries primaries() {
@@ -216,12 +229,6 @@ public record NodeAssembly(
     return row.build();
   }
 
-  private static FunctionRow running(FunctionRow before) {
-    FunctionRow.Builder row = before.toBuilder();
-    row.getFunctionsBuilderList().forEach(FunctionEntry.Builder::clearHolds);
-    return row.build();
-  }
-
   private static Primaries primaries(
       NodeSettings settings, Optional<Storage> storage, List<PrimaryAssignment> known) {
     return new Primaries(
@@ -231,18 +238,14 @@ public record NodeAssembly(
         assignments -> storage.ifPresent(disk -> disk.storePrimaries(assignments)));
   }
 
-  private static PeerTable peers(
-      StoredNode kept, Optional<Storage> storage, Broadcasts broadcasts, Primaries primaries) {
-    PeerTable peers =
-        new PeerTable(broadcasts, new Positions(kept.durability(), kept.incarnation()), primaries);
+  private static PeerTable remembered(PeerTable peers, StoredNode kept, Optional<Storage> storage) {
     storage.ifPresent(disk -> disk.met(() -> peers.some(kept.peers())));
     return peers;
   }
 
-  private static FunctionDirectory directory(
-      StoredNode kept, FunctionTable known, Optional<Storage> storage) {
+  private static FunctionDirectory directory(StoredNode kept, Optional<Storage> storage) {
     FunctionDirectory directory = new FunctionDirectory(
-        kept.id(), known, kept.absentHours(), () -> storage.ifPresent(Storage::knowsMore));
+        kept.id(), kept.known(), kept.absentHours(), () -> storage.ifPresent(Storage::knowsMore));
     storage.ifPresent(disk -> disk.knows(directory::others, directory::absentHours));
     return directory;
   }

@@ -4,29 +4,20 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.PostStop;
-import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
-import io.miso.crdt.Crdt;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.node.engine.EngineScope;
 import io.miso.node.function.FunctionsCore;
-import io.miso.node.identity.NodeId;
-import io.miso.node.membership.rejoin.ReturnCore;
-import io.miso.node.operation.CrdtKey;
+import io.miso.node.membership.NodesCore;
+import io.miso.node.recovery.EarlierLives;
+import io.miso.node.recovery.RecoveryCore;
 import io.miso.node.runtime.Mailbox;
 import io.miso.node.storage.Committing;
-import io.miso.node.storage.Storage;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -35,17 +26,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The guardian of a node. It starts the node's actors, and restarts them under a new id if the node
- * is removed from the cluster (docs/adr/0015-forgotten-nodes.md). The failure of any of them stops
- * the node.
+ * The guardian of a node. It starts the node's actors, and replaces those that depend on its id if it takes a new one (docs/adr/0015-recovery.md). The failure of
+ * any of them stops the node.
  */
 public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   /** The guardian's messages. */
   sealed interface Command {}
 
-  /** See {@link Lives#leave}. */
-  record Leave(CompletableFuture<Void> exported) implements Command {}
+  /** The node is shutting down, and must not connect under another id. */
+  record Leave() implements Command {}
 
   /** Stops all actors of the node. */
   record Stop() implements Command {}
@@ -57,7 +47,8 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   /** Sent once a previous identity is no longer in use. */
   private record Quiet(Life life) implements Command {}
 
-  private record Returned(ActorRef<Consumer<ReturnCore>> actor, NodeId heldAs) implements Command {}
+  /** Sent once a new identity has had time to meet its peers. */
+  private record Settled(Runnable releaseTombstones) implements Command {}
 
   /** Longer than any caller keeps a {@link Life} between looking it up and sending it a message. */
   private static final Duration QUIET_AFTER = Duration.ofSeconds(10);
@@ -66,13 +57,12 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private static final Logger LOG = LoggerFactory.getLogger("io.miso.node.MisoNode");
 
   private final TimerScheduler<Command> timers;
-  private final Optional<Storage> storage;
+
   private final @Nullable EventLoops loops;
   private final Lives lives;
-  private final List<Life> ending = new ArrayList<>();
-  private final Set<ActorRef<Consumer<ReturnCore>>> returning = new HashSet<>();
+
   private int begun;
-  private @Nullable CompletableFuture<Void> leaving;
+  private boolean isLeaving;
 
   /** Returns the guardian of a simulated node, whose dispatcher has one thread and also runs the engine. */
   public static Behavior<Command> create(NodeAssembly node, CompletableFuture<Lives> started) {
@@ -97,79 +87,76 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     super(context);
     this.timers = timers;
     this.loops = loops;
-    this.storage = node.storage();
-    storage.ifPresent(disk -> context.watch(context.spawn(
-        CoreActor.create(Committing.of(
-            disk, node.settings().storage().interval(), node.clock().machine())),
-        "storage",
-        DispatcherSelector.blocking())));
-    this.lives = new Lives(context.getSelf()::tell, begin(node));
-    storage.stream()
-        .flatMap(disk -> disk.takeLeft().stream())
-        .forEach(left -> giveBack(left.node(), left.isOutdated(), left.states(), node));
+    node.storage()
+        .ifPresent(disk -> context.watch(context.spawn(
+            CoreActor.create(Committing.of(
+                disk, node.settings().storage().interval(), node.clock().machine())),
+            "storage",
+            DispatcherSelector.blocking())));
+    ActorRef<Command> self = context.getSelf();
+    this.lives = new Lives(
+        self::tell,
+        Life.begin(
+            node,
+            node.engineScope(node.current(), EngineScope.Observer.NOBODY),
+            nextHost(node),
+            ran -> forgotten(self, ran)));
+    node.storage()
+        .ifPresent(disk ->
+            new EarlierLives(disk, lives.objects(), () -> lives.node().replication()).merge());
   }
 
   @Override
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
-        .onMessage(Leave.class, this::onLeave)
+        .onMessage(Leave.class, message -> onLeave())
         .onMessage(Stop.class, message -> Behaviors.stopped())
         .onMessage(Forgotten.class, this::onForgotten)
         .onMessage(Quiet.class, this::onQuiet)
-        .onMessage(Returned.class, this::onReturned)
+        .onMessage(Settled.class, this::onSettled)
         .onSignal(PostStop.class, signal -> onPostStop())
         .build();
   }
 
-  private Behavior<Command> onLeave(Leave message) {
-    leaving = message.exported();
-    List.copyOf(ending).forEach(this::giveBack);
-    returning.forEach(actor -> actor.tell(ReturnCore::leave));
-    checkLeft();
+  private Behavior<Command> onLeave() {
+    isLeaving = true;
     return this;
   }
 
-  /**
-   * Switches to a new identity. New operations go to it immediately. Operations in flight to the
-   * old one still complete, and their writes are recovered.
-   */
+  /** Switches to a new identity. The engine keeps running, so the data stays available. */
   private Behavior<Command> onForgotten(Forgotten message) {
-    if (leaving != null) {
+    if (isLeaving) {
       return this;
     }
     Life old = lives.current();
-    NodeAssembly node = old.node().startedOver(message.ran());
-    old.nodes().tell(nodes -> nodes.leave(() -> {}));
-    Life next = begin(node);
+    old.nodes().tell(NodesCore::giveUpId);
+    NodeAssembly node = old.node().underNewId(message.ran());
+    timers.startSingleTimer(
+        new Settled(node.replication().holdTombstones(null)), RecoveryCore.TOMBSTONE_HOLD);
+    node.current().switchTo(node.replication());
+    ActorRef<Command> self = getContext().getSelf();
+    Life next = Life.around(old.objects(), node, nextHost(node), ran -> forgotten(self, ran));
+    // The previous identity may have been told of a function after it had written its last record.
+    node.crdts().functions().forEach(node.replication()::held);
     lives.next(next);
     message.successor().complete(next.functions());
     LOG.warn(
-        old.node().isOutdated()
-            ? "this node ({}) has the data of an old backup, and its peers have deleted data since. It continues as {}, with the data of its peers."
-                + " Of its {} CRDTs, those with content that no peer has are exported to {}."
-            : "this node ({}) was removed from the cluster: it was offline for longer than miso.peers.forget-after, or another node took its address."
-                + " It continues as {}. Of its {} CRDTs, those that a peer also has are merged. The others may have been deleted"
-                + " in the meantime, so they are exported to {} instead.",
+        old.node().directory().view().isGone(old.node().id())
+            ? "this node ({}) was removed from the cluster: it was offline for longer than miso.peers.forget-after, or another node took its address. It continues as {}, and reviews its data with its peers."
+            : "another copy of this node's data directory has used its id ({}). This node continues as {}, and reviews its data with its peers.",
         old.node().id(),
-        node.id(),
-        old.node().crdts().functions().stream()
-            .mapToInt(old.node().crdts()::count)
-            .sum(),
-        node.settings().exportDirectory());
-    ending.add(old);
+        node.id());
     timers.startSingleTimer(old.node().id(), new Quiet(old), QUIET_AFTER);
     return this;
   }
 
-  private Behavior<Command> onQuiet(Quiet message) {
-    giveBack(message.life());
+  private Behavior<Command> onSettled(Settled message) {
+    message.releaseTombstones().run();
     return this;
   }
 
-  private Behavior<Command> onReturned(Returned message) {
-    returning.remove(message.actor());
-    storage.ifPresent(disk -> disk.over(message.heldAs()));
-    checkLeft();
+  private Behavior<Command> onQuiet(Quiet message) {
+    message.life().end(getContext());
     return this;
   }
 
@@ -178,14 +165,12 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     return this;
   }
 
-  private Life begin(NodeAssembly node) {
-    String suffix = begun++ == 0 ? "" : "-" + begun;
-    ActorRef<Command> self = getContext().getSelf();
-    return Life.begin(
-        node,
-        node.engineScope(node.replication(), EngineScope.Observer.NOBODY),
-        new EngineActors(getContext(), node.settings().engine().eventLoops(), loops, suffix),
-        ran -> forgotten(self, ran));
+  private EngineActors nextHost(NodeAssembly node) {
+    return new EngineActors(
+        getContext(),
+        node.settings().engine().eventLoops(),
+        loops,
+        begun++ == 0 ? "" : "-" + begun);
   }
 
   /** Called from the thread of function discovery. */
@@ -194,42 +179,5 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     CompletableFuture<Mailbox<Consumer<FunctionsCore>>> successor = new CompletableFuture<>();
     self.tell(new Forgotten(ran, successor));
     return successor;
-  }
-
-  /** Recovers an old identity's data. Its last published states include all acknowledged writes. */
-  private void giveBack(Life old) {
-    if (!ending.remove(old)) {
-      return;
-    }
-    old.end(getContext());
-    giveBack(old.node().id(), old.node().isOutdated(), old.held(), old.node());
-  }
-
-  private void giveBack(
-      NodeId heldAs,
-      boolean isOutdated,
-      Iterable<Map.Entry<CrdtKey, Crdt<?>>> held,
-      NodeAssembly node) {
-    ActorRef<Consumer<ReturnCore>> actor = getContext()
-        .spawn(
-            Behaviors.supervise(CoreActor.create(ReturnCore.of(
-                    heldAs,
-                    isOutdated,
-                    held,
-                    node.settings().exportDirectory(),
-                    node.clock(),
-                    lives)))
-                .onFailure(SupervisorStrategy.restartWithBackoff(
-                    ReturnCore.LOOK_INTERVAL, ReturnCore.EXPORT_AGAIN, 0.2)),
-            "return-" + heldAs,
-            DispatcherSelector.blocking());
-    getContext().watchWith(actor, new Returned(actor, heldAs));
-    returning.add(actor);
-  }
-
-  private void checkLeft() {
-    if (leaving != null && returning.isEmpty()) {
-      leaving.complete(null);
-    }
   }
 }

@@ -1,6 +1,6 @@
 /**
  * A node's actor system and its life cycle: the actors that run the state machines, and the
- * guardian that restarts them under a new id if the node is removed from the cluster.
+ * guardian that replaces some of them if the node takes a new id.
  */
 @NullMarked
 package io.miso.node.actor;

@@ -2,15 +2,16 @@ package io.miso.node.actor;
 
 import io.miso.node.engine.EngineScope;
 import io.miso.node.engine.table.Replication;
+import io.miso.node.identity.NodeId;
 import io.miso.node.runtime.Core;
 import io.miso.node.runtime.EventLoop;
 import io.miso.node.runtime.Mailbox;
 import io.miso.node.runtime.Runner;
 import io.miso.node.runtime.SimulatedRunner;
-import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Starts all cores of a node with the production wiring, but without actors. The node cannot leave or take a new id. */
+/** Starts all cores of a node with the production wiring, but without actors. The node cannot leave, and a copy uses its new id only after a restart. */
 public final class SimulatedLife implements Life.Host {
   private final SimulatedRunner<Runnable> runner;
 
@@ -26,7 +27,12 @@ public final class SimulatedLife implements Life.Host {
       SimulatedRunner.Later later) {
     Life life =
         Life.begin(node, node.engineScope(replication, observer), new SimulatedLife(later), ran -> {
-          throw new AssertionError(node.settings().nodeName() + " was removed although it runs");
+          if (node.directory().view().isGone(node.id())) {
+            throw new AssertionError(node.settings().nodeName() + " was removed although it runs");
+          }
+          node.history()
+              .changeId(new NodeId(node.random().nextLong(), node.random().nextLong()));
+          return new CompletableFuture<>();
         });
     return new Lives(
         command -> {
@@ -59,10 +65,5 @@ public final class SimulatedLife implements Life.Host {
   @Override
   public <M> Mailbox<M> startVital(String name, Function<Runner<M>, Core<M>> core) {
     return runner.beside(core);
-  }
-
-  @Override
-  public List<Mailbox<Runnable>> started() {
-    return List.of(runner);
   }
 }

@@ -404,7 +404,7 @@ final class CrdtActorTest {
     counter.add(1);
     counter.add(1);
 
-    assertThat(counter.replica()).isEqualTo(new ReplicaId(0, 77, 1));
+    assertThat(counter.replica()).isEqualTo(new ReplicaId(0, 77, 2));
     assertThat(((PNCounter) counter.state())
             .join(other.add(new ReplicaId(0, 78, 1), 4).state())
             .value())

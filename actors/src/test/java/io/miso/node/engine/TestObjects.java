@@ -52,7 +52,7 @@ public final class TestObjects {
         limits,
         new HeapRoom(),
         ReadOnlyObjects.NONE,
-        Primaries.none(),
+        Primaries::none,
         EngineScope.Observer.NOBODY);
     CompletableFuture<Engine> started = new CompletableFuture<>();
     this.guardian = kit.spawn(Behaviors.setup(context -> {

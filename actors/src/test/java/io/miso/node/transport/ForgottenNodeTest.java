@@ -17,8 +17,6 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome.Done;
 import io.miso.node.operation.Update;
-import java.io.File;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.concurrent.CompletionStage;
@@ -35,8 +33,7 @@ final class ForgottenNodeTest {
   Path directory;
 
   @Test
-  void nodeThatIsForgotten_goesOnAtItsAddressUnderANewId_andLosesNothingWhenItLeaves()
-      throws Exception {
+  void nodeThatIsForgotten_goesOnAtItsAddressUnderANewId_withItsData() throws Exception {
     try (RecordedLog log = new RecordedLog()) {
       String before;
       try (MisoNode node = RealNodes.start("export-dir = \"" + directory + "\"")) {
@@ -62,14 +59,10 @@ final class ForgottenNodeTest {
           return null;
         });
         Done after = (Done) await(node.operations().update(COUNTER, new Update.CounterAdd(1)));
-        assertThat(((PNCounter) after.state()).value()).isOne();
+        assertThat(((PNCounter) after.state()).value()).isEqualTo(6);
       }
 
-      File[] exports = directory.toFile().listFiles();
-      assertThat(exports).hasSize(1);
-      assertThat(exports[0].getName()).startsWith("miso-export-" + before);
-      assertThat(Files.readString(exports[0].toPath()))
-          .contains("\"name\":\"counter\",\"type\":\"PNCounter\",\"value\":5,");
+      assertThat(directory).isEmptyDirectory();
     }
   }
 

@@ -13,6 +13,8 @@ import io.miso.grpc.replication.v1.FetchRequest;
 import io.miso.grpc.replication.v1.Goodbye;
 import io.miso.grpc.replication.v1.Heartbeat;
 import io.miso.grpc.replication.v1.Hello;
+import io.miso.grpc.replication.v1.HistoryMessage;
+import io.miso.grpc.replication.v1.Introduction;
 import io.miso.grpc.replication.v1.KnownNodes;
 import io.miso.grpc.replication.v1.NodeAddress;
 import io.miso.grpc.replication.v1.PeerFrame;
@@ -118,6 +120,21 @@ final class HostilePeerTest {
     }
 
     assertToldOnceAndKeptOut(101, "sent a malformed frame");
+  }
+
+  @Test
+  void malformedIntroduction() throws Exception {
+    HistoryMessage.Builder withoutStarts =
+        HistoryMessage.newBuilder().setNumber(1).setIntroduction(Introduction.getDefaultInstance());
+    try (RawPeer peer = new RawPeer(node)) {
+      peer.say(changed(hello(131).getHello().toBuilder().setChecksHistory(true)))
+          .hear();
+      peer.say(PeerFrame.newBuilder().setHistory(withoutStarts).build());
+      assertThat(peer.hear(FrameCase.GOODBYE).getGoodbye().getReason())
+          .isEqualTo(Goodbye.Reason.MALFORMED);
+    }
+
+    assertToldOnceAndKeptOut(131, "sent a malformed frame");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.miso.node.engine;
 
+import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.ReplicaId;
 import io.miso.node.engine.LoadGroup.Purpose;
@@ -267,6 +268,7 @@ public final class Engine {
   public Optional<Refused> writeRefusal(CrdtKey key) {
     return scope
         .primaries()
+        .get()
         .route(key.object().function())
         .refusal()
         .or(() -> scope.readOnly().refusal(key))
@@ -292,6 +294,11 @@ public final class Engine {
   /** Returns the synchronous access to databases. Only their event loop may use it. */
   public Databases databases() {
     return shards[Databases.LOOP].databases;
+  }
+
+  /** Returns a tombstone that this node has dropped recently. It ignores the states that this tombstone covers. */
+  public Optional<Crdt<?>> droppedTombstone(CrdtKey key) {
+    return scope.collected().tombstone(key);
   }
 
   public CrdtTable table() {

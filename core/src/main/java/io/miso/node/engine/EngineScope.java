@@ -26,6 +26,7 @@ import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** What all objects of a node share. Every part is thread-safe. */
 public record EngineScope(
@@ -43,7 +44,7 @@ public record EngineScope(
     LimitCounts limits,
     HeapRoom heap,
     ReadOnlyObjects readOnly,
-    Primaries primaries,
+    Supplier<Primaries> primaries,
     Observer observer) {
 
   public static EngineScope of(
@@ -57,7 +58,7 @@ public record EngineScope(
       LimitCounts limits,
       HeapRoom heap,
       ReadOnlyObjects readOnly,
-      Primaries primaries,
+      Supplier<Primaries> primaries,
       Observer observer) {
     HybridClock stamps =
         new HybridClock(clock, settings.limits().clockSkew(), durability.lastStamp(), durability);
@@ -86,7 +87,8 @@ public record EngineScope(
         births, versions::next, rules, intervals, loopClock, new ReplicaUpdater.Environment() {
           @Override
           public Optional<Refused> writeRefusal(CrdtKey key) {
-            Optional<Refused> refused = primaries.route(key.object().function()).refusal();
+            Optional<Refused> refused =
+                primaries.get().route(key.object().function()).refusal();
             return refused.isPresent() ? refused : giftRefusal(key);
           }
 

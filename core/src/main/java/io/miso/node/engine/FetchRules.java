@@ -26,7 +26,8 @@ final class FetchRules {
       return RestoreMode.ALWAYS;
     }
     boolean isPrimary =
-        object.scope().primaries().route(object.key().function()).kind() == Route.Kind.SERVING;
+        object.scope().primaries().get().route(object.key().function()).kind()
+            == Route.Kind.SERVING;
     if (isPrimary || isReplicated(object, name)) {
       return RestoreMode.NEVER;
     }

@@ -32,7 +32,7 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
    * @param ended reports that the function no longer runs here
    * @param holds returns whether this node has a replica of a function
    * @param gone reports that an absent node was removed
-   * @param forgotten reports once, with this node's record, that the peers have removed this node;
+   * @param forgotten reports once, with this node's record, that the node needs a new id;
    *     returns the mailbox that handles local functions' requests from then on
    */
   public record Listeners(
@@ -54,7 +54,7 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
   private boolean forgotten;
 
   /**
-   * The state machine that continues under a new id after the peers removed this node. This one
+   * The state machine that continues under a new id. This one
    * then only completes the endings in progress, so that every caller gets a response.
    */
   private @Nullable CompletionStage<Mailbox<Consumer<FunctionsCore>>> successor;
@@ -210,10 +210,17 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
     if (successor == null) {
       rows.heard(table, scope.uses().now());
       if (forgotten) {
-        successor = listeners.forgotten().apply(own.toRow());
+        changeId();
       }
     }
     counted.run();
+  }
+
+  /** Has the node continue under a new id, because the peers have removed this one, or another node uses it. */
+  public void changeId() {
+    if (successor == null) {
+      successor = listeners.forgotten().apply(own.toRow());
+    }
   }
 
   private void check() {

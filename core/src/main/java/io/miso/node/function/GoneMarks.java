@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The immutable set of marks for removed nodes. All marks are kept and forwarded, so the result
  * does not depend on the order of arrival. If two sides of a partition removed each other, only the
- * marks of the stronger side count (docs/adr/0015-forgotten-nodes.md).
+ * marks of the stronger side count (docs/adr/0015-recovery.md).
  */
 final class GoneMarks {
   static final GoneMarks NONE = new GoneMarks(Map.of());

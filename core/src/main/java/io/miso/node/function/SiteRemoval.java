@@ -24,9 +24,11 @@ public final class SiteRemoval {
   }
 
   /**
-   * Returns the records with which a removed node starts over. If the parent has removed its whole site, it removes the children too, because they have missed
-   * the same deletions. Otherwise it gets the records from its peers.
+   * Returns the records of the children as removed, if the parent has removed this whole site.
+   *
+   * @deprecated a returning site keeps its children, and passes the missed deletions on to them
    */
+  @Deprecated
   public static List<SiteRecord> afterOwnRemoval(FunctionView view) {
     boolean isWithSite = view.rows().size() <= 1
         && view.certainMarks().stream()

@@ -1,5 +1,7 @@
 package io.miso.node.identity;
 
+import com.dynatrace.hash4j.hashing.Hashing;
+import io.miso.crdt.CrdtType;
 import io.miso.crdt.ReplicaId;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -8,17 +10,23 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Issues a node's replica ids. A replica that starts empty takes a fresh id at its first write, so
- * no two events ever share an id and a sequence number (docs/adr/0001-identity-and-births.md). A
- * dropped replica that comes back with all its own writes reuses its id
- * (same decision record). Thread-safe.
+ * Issues a node's replica ids, and decides which ones may still write. No two events may share an id and a sequence number
+ * (docs/adr/0001-identity-and-births.md). Thread-safe.
+ *
+ * <p>A replica that starts empty takes a fresh id at its first write. So does one from an earlier start, until {@link #confirm} shows that the disk has all
+ * writes under its id. A dropped replica that comes back with all its own writes reuses its id.
  */
 public class Births {
   /** About 8 MB. The oldest entries are discarded, and those replicas take a fresh id. */
   private static final int MOST_DROPPED = 50_000;
 
-  private final NodeId node;
+  /** Lower generations of the node id 0 are reserved for other purposes. */
+  private static final long MIN_PROXY_GENERATION = 1L << 62;
+
+  private final ReplicaId proxy;
   private volatile Writer writer;
+  private volatile long validAbove;
+  private volatile long retiredUpTo;
 
   /** Stores the halves of the id inline, because every write compares them. */
   private record Writer(NodeId id, long high, long low, AtomicLong last) {
@@ -57,7 +65,12 @@ public class Births {
 
   /** Creates the counter of a restarted node, continuing after the last issued generation. */
   public Births(NodeId node, long last) {
-    this.node = node;
+    this.proxy = new ReplicaId(
+        0,
+        0,
+        (Hashing.xxh3_64().hashLongLongLongToLong(node.high(), node.low(), last) >>> 1)
+            | MIN_PROXY_GENERATION);
+    this.validAbove = last;
     this.writer = new Writer(node, last);
   }
 
@@ -110,7 +123,7 @@ public class Births {
 
   /**
    * Returns the id for a replica's first write: its previous id if {@link #again} allows that, and
-   * otherwise a fresh one. A node on an old copy of its disk counts some generations twice.
+   * otherwise a fresh one.
    */
   public ReplicaId next(long copy, ToLongFunction<ReplicaId> events) {
     ReplicaId id = knowsDropped ? again(copy, events) : null;
@@ -141,22 +154,40 @@ public class Births {
     return now.id() == before.node() && now.last().get() == before.last();
   }
 
-  /** Returns whether a replica may still write under this id. If not, it must take a new one. */
+  /** Returns whether a replica may write under this id. If not, it must take a new one. */
   public boolean valid(ReplicaId replica) {
-    Writer now = writer;
-    return replica.nodeHigh() == now.high() && replica.nodeLow() == now.low();
+    return replica.birth() > validAbove && holdsRights(replica);
   }
 
-  /**
-   * Switches all replicas to a fresh node id, because another node uses this node's id and would
-   * issue the same replica ids. No other node has the fresh id, so later calls have no effect; each
-   * switch would enlarge every state that is written.
-   *
-   * @param fresh a random id
-   */
+  /** Like {@link #valid(ReplicaId)}. A bounded counter keeps an unconfirmed id, because the id owns its rights, and counts through the {@link #proxy}. */
+  public boolean valid(ReplicaId replica, CrdtType type) {
+    return type == CrdtType.BOUNDED_COUNTER ? holdsRights(replica) : valid(replica);
+  }
+
+  private boolean holdsRights(ReplicaId replica) {
+    Writer now = writer;
+    return replica.birth() > retiredUpTo
+        && replica.nodeHigh() == now.high()
+        && replica.nodeLow() == now.low();
+  }
+
+  /** Returns the id for {@link io.miso.crdt.BoundedCounter#addByProxy}. It is unique to this start, and belongs to no node. */
+  public ReplicaId proxy() {
+    return proxy;
+  }
+
+  /** Lets the ids above a generation write again, because the disk is known to have all their writes. */
+  public synchronized void confirm(long above) {
+    validAbove = Math.min(validAbove, above);
+  }
+
+  /** Ends the ids up to a generation, and their rights, because another copy of the disk has used them. */
+  public synchronized void retire(long upTo) {
+    retiredUpTo = Math.max(retiredUpTo, upTo);
+  }
+
+  /** Switches all replicas to a new node id. The generations continue, so that they still show in which start an id was issued. */
   public synchronized void renew(NodeId fresh) {
-    if (writer.id().equals(node)) {
-      writer = new Writer(fresh, 0);
-    }
+    writer = new Writer(fresh, fresh.high(), fresh.low(), writer.last());
   }
 }

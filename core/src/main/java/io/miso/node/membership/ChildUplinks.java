@@ -34,7 +34,8 @@ final class ChildUplinks {
   /** Further nodes of a site use another node of the parent, or their peers' uplinks. */
   private static final int MAX_PER_SITE = 64;
 
-  private record Child(PeerIdentity identity, String site, long process, StreamLink link) {
+  private record Child(
+      PeerIdentity identity, String site, long process, StreamLink link, Incumbent incumbent) {
     Claimant claimant() {
       return new Claimant(site, identity.id());
     }
@@ -77,12 +78,17 @@ final class ChildUplinks {
         .judgeChild(hello, link.permit(), scope.node().transport().ownPermit(), parent);
     if (verdict instanceof Verdict.Accepted accepted) {
       SiteLink uplink = Objects.requireNonNull(accepted.identity().uplink());
-      Child child = new Child(accepted.identity(), uplink.site(), accepted.process(), link);
+      Child child = new Child(
+          accepted.identity(), uplink.site(), accepted.process(), link, new Incumbent(link));
       Optional<Obstacle> obstacle =
           readiness.obstacle(child.site(), hello.getHello().getUplink().getIsNew());
       Optional<Verdict.Rejected> refusal = refusal(child, sites);
       if (refusal.isPresent()) {
         refuse(link, refusal.get());
+      } else if (isContested(child)) {
+        // An idle uplink has too few frames to show whether it is alive.
+        scope.node().peers().tell(peers -> peers.probe(child.identity().id()));
+        link.end(Incumbent.undecided());
       } else if (obstacle.isPresent()) {
         scope.notices().notReady(obstacle.get());
         link.end(Frames.goodbye(Goodbye.Reason.NOT_READY, obstacle.get().detail()));
@@ -108,7 +114,8 @@ final class ChildUplinks {
     if (before != null
         && (!before.site().equals(child.site())
             || (before.process() != child.process()
-                && node.incarnation() <= before.identity().incarnation()))) {
+                && (node.incarnation() <= before.identity().incarnation()
+                    || before.incumbent().outlives(child.process()))))) {
       return Optional.of(Handshake.copied(node.toString(), "another node", node.id()));
     }
     if (child.link().permit().isPresent()
@@ -136,6 +143,11 @@ final class ChildUplinks {
           "limit reached: the parent has known too many sites; use the name of a removed one"));
     }
     return Optional.empty();
+  }
+
+  private boolean isContested(Child child) {
+    Child before = byNode.get(child.identity().id());
+    return before != null && before.process() != child.process();
   }
 
   private long uplinksOf(String site) {

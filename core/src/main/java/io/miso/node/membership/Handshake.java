@@ -11,6 +11,7 @@ import io.miso.node.site.Grant;
 import io.miso.node.site.SiteNames;
 import io.miso.node.site.SitePermit;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /** Builds and validates the first frames of a peer stream. Performs no I/O. */
 public final class Handshake {
@@ -51,6 +52,9 @@ public final class Handshake {
 
     record Rejected(Goodbye.Reason reason, String who, String detail) implements Verdict {}
 
+    /** Another node has this node's id, and has run for longer. */
+    record Original() implements Verdict {}
+
     /** The node dialled itself. */
     record Self() implements Verdict {}
 
@@ -61,6 +65,7 @@ public final class Handshake {
   private final NodeId self;
   private final long incarnation;
   private final long process;
+  private final LongSupplier uptimeMs;
   private final NodeSettings settings;
 
   /**
@@ -69,6 +74,13 @@ public final class Handshake {
    * @param process a random number that identifies this process
    */
   public Handshake(NodeId self, long incarnation, long process, NodeSettings settings) {
+    this(self, incarnation, process, settings, () -> 0);
+  }
+
+  /** Like the other constructor, for a node that knows for how long it has run. */
+  Handshake(
+      NodeId self, long incarnation, long process, NodeSettings settings, LongSupplier uptimeMs) {
+    this.uptimeMs = uptimeMs;
     this.self = self;
     this.incarnation = incarnation;
     this.process = process;
@@ -78,6 +90,8 @@ public final class Handshake {
   public PeerFrame hello(Seed own, long stream) {
     return PeerFrame.newBuilder()
         .setHello(CAPABILITIES.toBuilder()
+            .setChecksHistory(true)
+            .setUptimeMs(uptimeMs.getAsLong())
             .setHasRedisPort(settings.redis().port().isPresent())
             .setProtocolVersion(PROTOCOL_VERSION)
             .setCluster(settings.clusterName())
@@ -129,8 +143,7 @@ public final class Handshake {
     return new Verdict.Rejected(
         Goodbye.Reason.COPIED_NODE_ID,
         who,
-        "duplicate node id " + id + ": " + owner
-            + " already uses it; restart one of the two nodes so that it takes a new id");
+        "duplicate node id " + id + ": " + owner + " already uses it, so the copy takes a new one");
   }
 
   /** Judges a node that wants to be a peer. */
@@ -226,8 +239,13 @@ public final class Handshake {
     }
     NodeId id = NodeId.of(hello.getNodeId());
     if (id.equals(self)) {
-      return hello.getProcess() == process
-          ? new Verdict.Self()
+      if (hello.getProcess() == process) {
+        return new Verdict.Self();
+      }
+      // Not the incarnation, because a copy's clock may be wrong.
+      boolean isOlder = hello.getUptimeMs() > uptimeMs.getAsLong();
+      return isOlder && !hello.hasUplink()
+          ? new Verdict.Original()
           : copied(who(hello), "this node", self);
     }
     return new Verdict.Accepted(

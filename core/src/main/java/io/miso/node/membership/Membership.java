@@ -48,7 +48,7 @@ public final class Membership {
     /** Removes a node. {@code forGood} means that it never returns under this id. */
     void remove(NodeId id, boolean forGood);
 
-    /** Reports that another node uses this node's id, so nothing more may be written under it. */
+    /** Reports that another node uses this node's id, so this node needs a new one. */
     void nodeIdIsCopied();
 
     /** Runs the action after the delay. A later call for the same subject replaces it. */
@@ -125,14 +125,19 @@ public final class Membership {
     }
     if (verdict instanceof Verdict.Rejected rejected) {
       refusals.refuse(link, rejected);
-      checkId(rejected.reason());
+
       return;
     }
     streams.refuse(link);
     if (verdict instanceof Verdict.TurnedAway turnedAway) {
       refusals.turnedAway(link, turnedAway.goodbye());
-      checkId(turnedAway.goodbye().getReason());
+      if (turnedAway.goodbye().getReason() == Goodbye.Reason.COPIED_NODE_ID) {
+        effects.nodeIdIsCopied();
+      }
       link.close();
+    } else if (verdict instanceof Verdict.Original) {
+      link.end(Frames.goodbye(Goodbye.Reason.NOT_READY, "the node takes a new id"));
+      effects.nodeIdIsCopied();
     } else {
       refusals.dialledItself(link);
       link.end(Frames.goodbye(Goodbye.Reason.SAME_NODE_ID, ""));
@@ -237,6 +242,11 @@ public final class Membership {
       refusals.refuseCopy(link, peer);
       return;
     }
+    if (admission == Admission.CONTESTED) {
+      streams.refuse(link);
+      refusals.postpone(link);
+      return;
+    }
     if (admission == Admission.DUPLICATE) {
       if (dialled != null && streams.hasRowOf(peer.id())) {
         dialling.settled(dialled);
@@ -317,16 +327,6 @@ public final class Membership {
   private void lost(PeerIdentity peer, String cause) {
     dialling.met(peer.id());
     presence.lost(peer, cause).forEach(this::forget);
-  }
-
-  /**
-   * Handles a duplicate of this node's id, whether this node or a peer detected it. Both nodes
-   * would issue the same replica ids.
-   */
-  private void checkId(Goodbye.Reason reason) {
-    if (reason == Goodbye.Reason.COPIED_NODE_ID) {
-      effects.nodeIdIsCopied();
-    }
   }
 
   private void forget(Presence.Forgotten forgotten) {

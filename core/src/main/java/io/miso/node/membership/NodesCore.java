@@ -2,6 +2,7 @@ package io.miso.node.membership;
 
 import io.miso.grpc.replication.v1.KnownNodes;
 import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.node.function.FunctionsCore;
 import io.miso.node.identity.NodeId;
 import io.miso.node.membership.PeerFinder.Candidate;
 import io.miso.node.replication.stream.PeerIdentity;
@@ -57,8 +58,12 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
     this.runner = runner;
     this.startedMs = scope.clock().steadyMillis();
     NodeSettings settings = scope.settings();
-    this.handshake =
-        new Handshake(scope.self(), scope.incarnation(), scope.random().nextLong(), settings);
+    this.handshake = new Handshake(
+        scope.self(),
+        scope.incarnation(),
+        scope.random().nextLong(),
+        settings,
+        () -> scope.clock().steadyMillis() - startedMs);
     this.streams = new PeerStreams(scope.self(), settings.peers().maxConnected());
     this.notices = new Notices(settings.peers().maxKnown(), scope.clock()::steadyMillis);
     this.book = new AddressBook(settings.peers(), scope.random());
@@ -115,6 +120,10 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
 
   /** Removes a peer that has left permanently. */
   public void departed(PeerIdentity peer) {
+    // A removed node also departs if it takes a new id, and then needs this node's positions.
+    if (!scope.directory().view().isGone(peer.id())) {
+      scope.recovery().tell(recovery -> recovery.departed(peer.id()));
+    }
     membership.departed(peer);
   }
 
@@ -127,6 +136,12 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
       parent.leave();
     }
     scope.leaveFinders().thenRun(left);
+  }
+
+  /** Leaves because the node takes a new id. Operations that wait for the first round continue. */
+  public void giveUpId() {
+    leave(() -> {});
+    scope.firstRound().timeOut();
   }
 
   private void lookAgain() {
@@ -283,12 +298,12 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
         notices.replaced(former, peer);
         remove(former, true);
       });
-      scope.peers().tell(peers -> peers.attach(peer, link, attached));
+      scope.recovery().tell(recovery -> recovery.attach(peer, link, attached));
     }
 
     @Override
     public void introduce(PeerFrame knownNodes) {
-      scope.peers().tell(peers -> peers.tellAll(knownNodes));
+      scope.recovery().tell(recovery -> recovery.introduce(knownNodes));
     }
 
     @Override
@@ -299,7 +314,7 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
 
     @Override
     public void nodeIdIsCopied() {
-      scope.births().renew(new NodeId(scope.random().nextLong(), scope.random().nextLong()));
+      scope.functions().tell(FunctionsCore::changeId);
     }
 
     @Override

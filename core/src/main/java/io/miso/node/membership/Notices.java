@@ -193,8 +193,7 @@ public final class Notices {
           switch (goodbye.getReason()) {
             case TOO_MANY_PEERS -> "retrying";
             case OTHER_SITE -> "check MISO_SITE and the certificates of both nodes";
-            case COPIED_NODE_ID ->
-              "meanwhile this node writes under a new id, so no update is lost";
+            case COPIED_NODE_ID -> "this node takes a new id, and keeps its data";
             default -> "check MISO_CLUSTER_NAME and the releases of both nodes";
           });
     }

@@ -3,10 +3,10 @@ package io.miso.node.membership;
 import io.miso.grpc.replication.v1.KnownNodes;
 import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.FunctionsCore;
-import io.miso.node.identity.Births;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
 import io.miso.node.membership.PeerFinder.Candidate;
+import io.miso.node.recovery.RecoveryCore;
 import io.miso.node.replication.peer.PeersCore;
 import io.miso.node.replication.stream.PeerTransport;
 import io.miso.node.runtime.Mailbox;
@@ -32,9 +32,10 @@ public record OverlayScope(
     List<PeerFinder> finders,
     RandomGenerator random,
     FirstRound firstRound,
-    Births births,
+
     KnownNodes before,
     FunctionDirectory directory,
+    Mailbox<Consumer<RecoveryCore>> recovery,
     Mailbox<Consumer<PeersCore>> peers,
     Mailbox<Consumer<FunctionsCore>> functions,
     LimitCounts limits,

@@ -35,13 +35,7 @@ final class ParentReadiness {
   Optional<Obstacle> obstacle(String site, boolean isNew) {
     FunctionView view = directory.view();
     NeighbourSite known = view.sites().get(site);
-    if (known != null
-        && known.record().getIsRemoved()
-        && view.hasParent()
-        && !view.hasReachedParent()) {
-      // The child would start over, find none of its data here, and export all of it.
-      return Optional.of(new Obstacle("the parent node has not reached its own parent yet", false));
-    }
+
     if (view.ownRow().getHasSiteTombstones()) {
       return Optional.empty();
     }

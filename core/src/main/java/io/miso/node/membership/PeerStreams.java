@@ -44,10 +44,16 @@ public final class PeerStreams {
     REFUSED
   }
 
-  private record Kept(PeerIdentity peer, StreamLink link, StreamRank rank, long process) {
+  private record Kept(
+      PeerIdentity peer, StreamLink link, StreamRank rank, long process, Incumbent incumbent) {
     /** Detects a duplicate id. A node that merely restarted has a higher incarnation. */
     boolean isOtherNodeThan(PeerIdentity claimant, long itsProcess) {
       return process != itsProcess && claimant.incarnation() <= peer.incarnation();
+    }
+
+    /** A process that took over the address has certainly replaced the node. */
+    boolean isContestedBy(PeerIdentity claimant, long itsProcess) {
+      return process != itsProcess && !claimant.address().equals(peer.address());
     }
 
     boolean goesBefore(PeerIdentity claimant, StreamRank itsRank) {
@@ -64,7 +70,9 @@ public final class PeerStreams {
     /** Another stream is kept instead. */
     DUPLICATE,
     /** Another node uses the same id, and that node's stream is kept. */
-    COPIED_ID
+    COPIED_ID,
+    /** Another process with the same id has a stream, which may be dead. */
+    CONTESTED
   }
 
   /**
@@ -138,6 +146,9 @@ public final class PeerStreams {
     if (other != null && other.isOtherNodeThan(peer, process)) {
       return Admission.COPIED_ID;
     }
+    if (other != null && other.isContestedBy(peer, process)) {
+      return other.incumbent().outlives(process) ? Admission.COPIED_ID : Admission.CONTESTED;
+    }
     if (other != null && other.goesBefore(peer, rank)) {
       streams.remove(link);
       return Admission.DUPLICATE;
@@ -145,7 +156,7 @@ public final class PeerStreams {
     if (other != null) {
       streams.remove(other.link());
     }
-    kept.put(peer.id(), new Kept(peer, link, rank, process));
+    kept.put(peer.id(), new Kept(peer, link, rank, process, new Incumbent(link)));
     streams.computeIfPresent(link, (l, opening) -> opening.at(Stage.ADMITTED));
     return other == null ? Admission.FIRST : Admission.REPLACES;
   }

@@ -66,6 +66,19 @@ final class Refusals {
     refuse(link, Handshake.copied(peer.toString(), owner, peer.id()));
   }
 
+  /** Closes the stream of a process whose id has a stream that may be dead. The dialling node tries again. */
+  void postpone(StreamLink link) {
+    dialLater(link);
+    link.end(Incumbent.undecided());
+  }
+
+  private void dialLater(StreamLink link) {
+    streams.dialledAddress(link).ifPresent(dialled -> {
+      streams.drop(link);
+      dialling.later(dialled);
+    });
+  }
+
   /** Blocks a peer that violated the protocol. */
   void bar(NodeId id) {
     barred.add(id);
@@ -102,11 +115,7 @@ final class Refusals {
       }
       case SAME_NODE_ID -> dialledItself(link);
       case DUPLICATE_STREAM -> duplicate(link, goodbye);
-      case SHUTTING_DOWN ->
-        streams.dialledAddress(link).ifPresent(dialled -> {
-          streams.drop(link);
-          dialling.later(dialled);
-        });
+      case SHUTTING_DOWN, NOT_READY -> dialLater(link);
       default -> {
         // A reason from a later release: nothing to log.
       }

@@ -1,7 +1,7 @@
 package io.miso.node.operation;
 
 /**
- * Thrown if the node is shutting down, has stopped, or has taken a new id. Use another node, or
+ * Thrown if the node is shutting down or has stopped. Use another node, or
  * restart this one.
  */
 public final class NodeLeftException extends UnavailableException {
@@ -15,7 +15,11 @@ public final class NodeLeftException extends UnavailableException {
     super(message);
   }
 
-  /** Returns the exception for a request that was abandoned because the node took a new id. */
+  /** Returns the exception for a request that was abandoned because the node took a new id.
+   *
+   * @deprecated a node keeps its data and its watches if it takes a new id
+   */
+  @Deprecated
   public static NodeLeftException startedOver() {
     return new NodeLeftException("this node rejoined the cluster under a new node id; try again");
   }

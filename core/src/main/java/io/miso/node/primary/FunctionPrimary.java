@@ -92,7 +92,7 @@ final class FunctionPrimary {
 
   /** Returns true if this node is about to serve. */
   boolean isArriving() {
-    return (start != null && !start.isIsolated())
+    return (start != null && !start.isIsolated() && doubtObstacle(start).isEmpty())
         || (assignment.equals(offered) && host.nowMs() - offeredAtMs < MAX_WAIT_MS);
   }
 
@@ -271,7 +271,7 @@ final class FunctionPrimary {
 
   private void advanceStart(Start open) {
     open.ask();
-    if (open.obstacle().isEmpty()) {
+    if (startObstacle(open).isEmpty()) {
       start = null;
       state = State.SERVING;
       publish();
@@ -281,6 +281,31 @@ final class FunctionPrimary {
       open.deliveryFault()
           .ifPresent(
               fault -> finish("'" + assignment.name() + "' is now the primary, but " + fault));
+    }
+  }
+
+  private Optional<String> startObstacle(Start open) {
+    return open.obstacle().or(() -> doubtObstacle(open));
+  }
+
+  /** Any one node may know that another copy of this node's directory has named a successor. */
+  private Optional<String> doubtObstacle(Start open) {
+    if (!core.isInDoubt() || open.cause() != Start.Cause.OTHER) {
+      return Optional.empty();
+    }
+    return core
+        .nodesWithout(link -> link.hasListedNodes && open.isPrepared(link), assignment)
+        .stream()
+        .findFirst()
+        .map(peer -> "may run on a restored or copied data directory, and waits for node " + peer
+            + "; if that node is down, use 'miso primary --force'");
+  }
+
+  /** Stops serving, and collects from the peers again. */
+  void restart() {
+    if (state == State.SERVING) {
+      enter(assignment, Start.Cause.OTHER);
+      finish("its primary runs on a restored data directory");
     }
   }
 
@@ -320,6 +345,11 @@ final class FunctionPrimary {
     if (!core.hasHeardAPeer()) {
       return Optional.of(NO_PEER_HEARD);
     }
+    NodeId primary = assignment.node();
+    if (primary != null && primaries.isFormerId(primary) && !host.view().isGone(primary)) {
+      return Optional.of(
+          "shares its name with a copy of its data directory; if the other node is down, use 'miso primary --force'");
+    }
     // Any one peer may have the latest data, or know that the lost disk had named a successor.
     Start open = recovery;
     List<String> unheard = assignment.epoch() == 0
@@ -341,7 +371,7 @@ final class FunctionPrimary {
       return waiting(true, "its primary is changing");
     }
     if (start != null) {
-      String fault = ofPrimary(start.obstacle().orElse("is starting"));
+      String fault = ofPrimary(startObstacle(start).orElse("is starting"));
       return start.isIsolated() ? unavailable(true, fault) : waiting(true, fault);
     }
     if (state == State.SERVING) {

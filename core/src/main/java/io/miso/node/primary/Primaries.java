@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +64,8 @@ public final class Primaries {
 
   private volatile Port port = NO_PORT;
   private volatile Runnable wake = () -> {};
+  private final AtomicReference<@Nullable Runnable> doubt = new AtomicReference<>();
+  private volatile List<NodeId> formerIds = List.of();
   private boolean isClosed;
 
   /**
@@ -106,6 +109,31 @@ public final class Primaries {
       }
     }
     routes = suspended;
+  }
+
+  /**
+   * Reports that another copy of this node's data directory may have served or moved its primaries. They then serve only once all nodes of the site have confirmed them.
+   *
+   * @param resolved runs when that has happened
+   */
+  public void doubt(Runnable resolved) {
+    doubt.set(resolved);
+    wake.run();
+  }
+
+  /** Sets the ids that this node's data directory had before. Another copy may still use them. */
+  public void setFormerIds(List<NodeId> ids) {
+    formerIds = ids;
+  }
+
+  boolean isFormerId(NodeId node) {
+    return formerIds.contains(node);
+  }
+
+  /** Returns the argument of {@link #doubt} once. */
+  @Nullable
+  Runnable takeDoubt() {
+    return doubt.getAndSet(null);
   }
 
   public Route route(String function) {

@@ -38,6 +38,10 @@ public final class PrimaryCore {
   private final Map<NodeId, String> names = new HashMap<>();
 
   private @Nullable Departure departure;
+
+  /** Set while this node needs all nodes to serve; see {@link Primaries#doubt}. */
+  private @Nullable Runnable doubtResolved;
+
   private long lastRequest;
   private boolean hasMetNamesake;
   private boolean isAdvanceDue;
@@ -108,6 +112,7 @@ public final class PrimaryCore {
 
   void advance() {
     isAdvanceDue = false;
+    takeDoubt();
     boolean isBusy = false;
     for (FunctionPrimary role : roles.values()) {
       role.advance();
@@ -119,6 +124,7 @@ public final class PrimaryCore {
         host.replicate(role.assignment().function());
       }
     }
+    resolveDoubt();
     changes.advance();
     isBusy |= !changes.isEmpty();
     if (departure != null) {
@@ -128,6 +134,32 @@ public final class PrimaryCore {
     if (!roles.isEmpty() || !changes.isEmpty()) {
       host.schedule(isBusy ? BUSY_INTERVAL : IDLE_INTERVAL, this::advance);
     }
+  }
+
+  private void takeDoubt() {
+    Runnable resolved = primaries.takeDoubt();
+    if (resolved != null) {
+      doubtResolved = resolved;
+      roles.values().forEach(FunctionPrimary::restart);
+    }
+  }
+
+  /** A node that has begun to serve in spite of the doubt has heard from all nodes, or was chosen by an operator or by the previous primary. */
+  private void resolveDoubt() {
+    if (doubtResolved != null
+        && isAnyRole(FunctionPrimary.State.SERVING)
+        && !isAnyRole(FunctionPrimary.State.STARTING)) {
+      doubtResolved.run();
+      doubtResolved = null;
+    }
+  }
+
+  private boolean isAnyRole(FunctionPrimary.State state) {
+    return roles.values().stream().anyMatch(role -> role.state() == state);
+  }
+
+  boolean isInDoubt() {
+    return doubtResolved != null;
   }
 
   Assignment assignment(String function) {

@@ -46,6 +46,10 @@ final class Start {
   private final Set<NodeId> prepared = new HashSet<>();
   private final Set<NodeId> unableToDeliver = new HashSet<>();
   private final Runnable progressed;
+
+  /** A peer that has lost its disk leaves the view before its successor is connected. */
+  private final boolean knewPeers;
+
   private boolean hasAsked;
   private boolean haveClientsMoved;
 
@@ -62,6 +66,8 @@ final class Start {
     this.cause = cause;
     this.sinceMs = host.nowMs();
     this.progressed = progressed;
+    this.knewPeers = host.view().rows().keySet().stream()
+        .anyMatch(node -> !node.equals(host.view().self()));
   }
 
   /** Sends the requests that are due. The route must have the assignment. */
@@ -114,6 +120,10 @@ final class Start {
             + "; free some space, or stop that node to continue without its data");
   }
 
+  Cause cause() {
+    return cause;
+  }
+
   boolean isPrepared(PeerLink link) {
     return prepared.contains(link.identity().id());
   }
@@ -140,7 +150,7 @@ final class Start {
     return cause == Cause.OTHER
         && prepared.isEmpty()
         && awaited().isEmpty()
-        && host.view().rows().size() > 1
+        && (knewPeers || host.view().rows().size() > 1)
         && host.hasDiscoveredPeers();
   }
 

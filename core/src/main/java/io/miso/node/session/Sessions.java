@@ -81,7 +81,7 @@ public final class Sessions {
   /**
    * Creates an instance without sessions.
    *
-   * @param node returns the node's id, which changes if the node starts over
+   * @param node returns the node's id, which changes if the node is removed or is a copy
    * @param address the address at which the node serves clients
    * @param guard decides which callers may open a session
    * @param ids returns unique random numbers
@@ -296,7 +296,7 @@ public final class Sessions {
    */
   private Optional<Session> resumed(Hello hello, Session.Stream stream) {
     return SessionToken.of(hello.getResume())
-        // A node that started over has no records of its earlier operations.
+        // The former id may belong to another copy of this node.
         .filter(token -> token.node().equals(node.get()))
         .flatMap(token -> token.incarnation() == incarnation
             ? Optional.ofNullable(sessions.get(token.session()))

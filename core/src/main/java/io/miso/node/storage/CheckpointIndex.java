@@ -135,6 +135,7 @@ final class CheckpointIndex implements StoredReplicas {
     long dueMs = checkpoint.entry().dueMs();
     return new SavedCrdt(
         checkpoint.key(),
+        checkpoint.entry().position(),
         stored.state(),
         checkpoint.entry().position() < storage.writersFrom() ? null : stored.writer(),
         storage.isStrict() ? stored.sessions() : List.of(),

@@ -256,8 +256,7 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
   @Override
   public void stopped() {
     timer.cancel(false);
-    // Positions are stored only now and then.
-    storage.knowsMore();
+    storage.markStopped();
     try {
       storage.commit(clock::steadyMillis);
       drain();

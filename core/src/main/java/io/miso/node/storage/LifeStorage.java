@@ -1,6 +1,7 @@
 package io.miso.node.storage;
 
 import io.miso.crdt.Crdt;
+import io.miso.grpc.storage.v1.StoredHistory;
 import io.miso.grpc.storage.v1.StoredPositions;
 import io.miso.node.codec.record.Encodable;
 import io.miso.node.engine.replica.Published;
@@ -25,7 +26,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The storage of one life: the replicas that a node holds under one id. The methods of {@link
+ * The storage of one life: the replicas of a node. Releases up to 0.4 began another life with each node id. The methods of {@link
  * Durability} are thread-safe; the others belong to the thread that commits.
  */
 final class LifeStorage implements Durability {
@@ -226,6 +227,17 @@ final class LifeStorage implements Durability {
   @Override
   public void storePositions(Supplier<StoredPositions> source) {
     positions = source;
+    storage.knowsMore();
+  }
+
+  @Override
+  public StoredHistory history() {
+    return storage.records().history();
+  }
+
+  @Override
+  public void storeHistory(Supplier<StoredHistory> source) {
+    storage.records().setHistory(source);
     storage.knowsMore();
   }
 

@@ -7,6 +7,7 @@ import io.miso.grpc.replication.v1.PrimaryAssignment;
 import io.miso.grpc.storage.v1.AbsentNode;
 import io.miso.grpc.storage.v1.EarlierLife;
 import io.miso.grpc.storage.v1.NodeRecord;
+import io.miso.grpc.storage.v1.StoredHistory;
 import io.miso.node.identity.Births;
 import io.miso.node.identity.NodeId;
 import java.util.HashMap;
@@ -32,7 +33,9 @@ final class NodeRecords {
   private volatile Supplier<Map<NodeId, Integer>> absentHours;
   private volatile Supplier<KnownNodes> peers;
   private volatile List<PrimaryAssignment> primaries;
+  private volatile Supplier<StoredHistory> history;
   private volatile boolean incomplete;
+  private volatile boolean isStopped;
 
   // The records change rarely, so the thread that commits builds them only then.
   private NodeRecord node;
@@ -52,7 +55,37 @@ final class NodeRecords {
     this.absentHours = () -> absentHours(stored.node());
     this.peers = stored.node()::getPeers;
     this.primaries = stored.node().getPrimariesList();
+    StoredHistory before = historyOf(stored);
+    this.history = () -> before;
     stored.node().getRedisParametersList().forEach(this::setRedisParameters);
+  }
+
+  /** Adds to the stored history whether its last start ended with an orderly stop. */
+  private static StoredHistory historyOf(Metadata stored) {
+    StoredHistory.Builder history = stored.node().getHistory().toBuilder();
+    int starts = history.getOwn().getStartsCount();
+    if (stored.node().getStopped()
+        && starts > 0
+        && history.getOwn().getStarts(starts - 1).getIncarnation()
+            == stored.node().getIncarnation()) {
+      history
+          .getOwnBuilder()
+          .getStartsBuilder(starts - 1)
+          .setLastGeneration(stored.head().births());
+    }
+    return history.build();
+  }
+
+  StoredHistory history() {
+    return history.get();
+  }
+
+  void setHistory(Supplier<StoredHistory> source) {
+    history = source;
+  }
+
+  void setStopped() {
+    isStopped = true;
   }
 
   static Map<NodeId, Integer> absentHours(NodeRecord node) {
@@ -70,10 +103,6 @@ final class NodeRecords {
   void setPeers(Supplier<KnownNodes> known) {
     peers = known;
     changed();
-  }
-
-  KnownNodes peers() {
-    return peers.get();
   }
 
   List<PrimaryAssignment> primaries() {
@@ -143,14 +172,14 @@ final class NodeRecords {
         .setIncarnation(incarnation)
         .setLife(lives.get(lives.size() - 1).number)
         .setPositions(lives.get(lives.size() - 1).positions())
+        .setHistory(history.get())
+        .setStopped(isStopped)
         .addAllPrimaries(primaries)
         .addAllRedisParameters(redisParameters.values())
         .setPeers(peers.get());
     for (LifeStorage earlier : lives.subList(0, lives.size() - 1)) {
-      record.addEarlier(EarlierLife.newBuilder()
-          .setLife(earlier.number)
-          .setNodeId(earlier.node.toBytes())
-          .setOutdated(earlier.positions().getOutdated()));
+      record.addEarlier(
+          EarlierLife.newBuilder().setLife(earlier.number).setNodeId(earlier.node.toBytes()));
     }
     new TreeMap<>(absentHours.get())
         .forEach((absent, hours) ->

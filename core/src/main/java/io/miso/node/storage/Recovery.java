@@ -1,7 +1,6 @@
 package io.miso.node.storage;
 
 import io.miso.grpc.storage.v1.NodeRecord;
-import io.miso.grpc.storage.v1.StoredFunctionPositions;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.storage.store.Batch;
@@ -99,12 +98,7 @@ final class Recovery {
             head.stamp(),
             wentBack ? next : head.writersFrom(),
             incomplete),
-        wentBack
-            ? withoutVoidPositions(node, unnamedLoss).toBuilder()
-                .clearStarts()
-                .setSessionsOver(Long.MAX_VALUE)
-                .build()
-            : node,
+        wentBack ? asOldCopy(node, unnamedLoss, next) : node,
         stored.functions());
     Batch batch = new Batch().deleteRange(Keys.entries(0, next));
     recovered.write(null, batch);
@@ -125,13 +119,16 @@ final class Recovery {
     return upgraded;
   }
 
-  /** A position vouches for data, so none is valid after a loss of unknown extent. */
-  private static NodeRecord withoutVoidPositions(NodeRecord node, boolean unnamedLoss) {
-    NodeRecord.Builder kept = node.toBuilder();
+  /** Ends the sessions. A position vouches for data, so none is valid after a loss of unknown extent. */
+  private static NodeRecord asOldCopy(NodeRecord node, boolean unnamedLoss, long nextEntry) {
+    NodeRecord.Builder kept =
+        node.toBuilder().clearStarts().setSessionsOver(Long.MAX_VALUE).setStopped(false);
+    kept.getHistoryBuilder().getOwnBuilder().setIsRestored(true);
     if (unnamedLoss) {
+      kept.getHistoryBuilder().getOwnBuilder().setAllDroppedIn(node.getIncarnation());
       kept.getPositionsBuilder()
           .getFunctionsBuilderList()
-          .forEach(StoredFunctionPositions.Builder::clearPositions);
+          .forEach(function -> function.clearPositions().setDropped(nextEntry));
     }
     return kept.build();
   }

@@ -1,5 +1,6 @@
 package io.miso.node.storage;
 
+import com.dynatrace.hash4j.hashing.Hashing;
 import io.miso.crdt.Crdt;
 import io.miso.grpc.replication.v1.FunctionState;
 import io.miso.grpc.replication.v1.FunctionTable;
@@ -89,14 +90,12 @@ public final class Storage implements AutoCloseable {
   }
 
   /**
-   * The states of an earlier life that are neither merged nor exported yet (docs/adr/0015-forgotten-nodes.md).
+   * The states of an earlier life, which a release up to 0.4 had yet to merge when it stopped.
    *
    * @param node the node's id in that life
-   * @param isOutdated true if the life ended because it was restored from an old backup
    * @param states read from disk as they are iterated
    */
-  public record Left(
-      NodeId node, boolean isOutdated, Iterable<Map.Entry<CrdtKey, Crdt<?>>> states) {}
+  public record Left(NodeId node, Iterable<Map.Entry<CrdtKey, Crdt<?>>> states) {}
 
   /**
    * A store and its surroundings.
@@ -113,6 +112,9 @@ public final class Storage implements AutoCloseable {
       Runnable release) {}
 
   private static final int MAX_REPAIRS = 3;
+
+  /** A start skips fewer than 2^40 replica generations, which leaves room for 16 million starts. */
+  private static final int SKIPPED_BITS = 40;
 
   /** The values of {@link #asked}: the most urgent request to the committer since the last commit began. */
   private static final int SOON = 1;
@@ -150,7 +152,7 @@ public final class Storage implements AutoCloseable {
    * Opens the storage on a disk, and commits a new incarnation. Records of format 1 are migrated.
    *
    * @param strict true if callers may see only durable states
-   * @param fresh the id of a node that has none
+   * @param fresh a random id, which a new node takes
    * @param nowMs Unix time
    * @throws IOException if the disk cannot be read or written
    */
@@ -224,17 +226,22 @@ public final class Storage implements AutoCloseable {
     this.records = new NodeRecords(stored, incarnation, sessions);
     this.writer = new StoreWriter(store(), stored, journal, lives, records);
     for (EarlierLife earlier : before.getEarlierList()) {
-      StoredPositions positions =
-          StoredPositions.newBuilder().setOutdated(earlier.getOutdated()).build();
+
       lives.add(new LifeStorage(
-          this, earlier.getLife(), NodeId.of(earlier.getNodeId()), 0, 0, 0, positions));
+          this,
+          earlier.getLife(),
+          NodeId.of(earlier.getNodeId()),
+          0,
+          0,
+          0,
+          StoredPositions.getDefaultInstance()));
     }
     NodeId id = stored.hasIdentity() ? NodeId.of(before.getNodeId()) : fresh;
     LifeStorage life = new LifeStorage(
         this,
         before.getLife(),
         id,
-        stored.head().births(),
+        stored.head().births() + (stored.hasIdentity() ? skippedGenerations(fresh) : 0),
         stored.head().stamp(),
         journal.next() - 1,
         before.getPositions());
@@ -254,6 +261,13 @@ public final class Storage implements AutoCloseable {
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
+  }
+
+  /** Two copies of a directory skip different numbers, and so issue different replica ids. */
+  private long skippedGenerations(NodeId random) {
+    return 1
+        + (Hashing.xxh3_64().hashLongLongLongToLong(random.high(), random.low(), incarnation)
+            >>> (Long.SIZE - SKIPPED_BITS));
   }
 
   private Metadata recover(NodeId fresh) throws IOException {
@@ -282,7 +296,7 @@ public final class Storage implements AutoCloseable {
       if (!states.iterator().hasNext()) {
         life.end();
       } else {
-        left.add(new Left(life.node, life.positions().getOutdated(), states));
+        left.add(new Left(life.node, states));
       }
     }
   }
@@ -292,32 +306,6 @@ public final class Storage implements AutoCloseable {
     List<Left> taken = List.copyOf(left);
     left.clear();
     return taken;
-  }
-
-  /** Starts a new, empty life under another id. The previous life stays on disk until {@link #over}. */
-  public StoredNode startOver(NodeId fresh) {
-    LifeStorage before = present();
-    LifeStorage life = new LifeStorage(
-        this,
-        before.number + 1,
-        fresh,
-        0,
-        before.stamp(),
-        before.lastNumber(),
-        StoredPositions.getDefaultInstance());
-    KnownNodes peers = records.peers();
-    lives.add(life);
-    records.setComplete();
-    knowsMore();
-    return new StoredNode(
-        fresh,
-        incarnation,
-        life.births,
-        life,
-        FunctionTable.getDefaultInstance(),
-        Map.of(),
-        peers,
-        SavedCopies.none());
   }
 
   /** Deletes the data of an earlier node id. */
@@ -555,6 +543,16 @@ public final class Storage implements AutoCloseable {
   void setComplete() {
     records.setComplete();
     commitSoon();
+  }
+
+  NodeRecords records() {
+    return records;
+  }
+
+  /** Has the next commit record that it is the last one of this start. */
+  void markStopped() {
+    records.setStopped();
+    knowsMore();
   }
 
   KeyValueStore store() {

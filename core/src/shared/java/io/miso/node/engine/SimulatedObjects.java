@@ -115,7 +115,7 @@ public final class SimulatedObjects {
         limits,
         room,
         ReadOnlyObjects.NONE,
-        Primaries.none(),
+        Primaries::none,
         observer);
     this.runner = SimulatedRunner.start(later, own -> Runnable::run);
     this.objects = new Engine(scope, uses, new Host());

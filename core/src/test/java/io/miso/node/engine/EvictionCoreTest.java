@@ -224,7 +224,7 @@ final class EvictionCoreTest {
 
     assertThat(answers.subList(1, 3)).as("limits count it").allMatch(Refused.class::isInstance);
     assertThat(value()).isEqualTo(7);
-    assertThat(counter().additions()).hasSize(1);
+    assertThat(counter().additions()).as("the start is unconfirmed").hasSize(2);
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.miso.node.identity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miso.crdt.CrdtType;
 import io.miso.crdt.ReplicaId;
 import org.junit.jupiter.api.Test;
 
@@ -15,16 +16,15 @@ final class BirthsCoreTest {
   }
 
   @Test
-  void nodeWhoseIdIsCopied_countsUnderAFreshId_andUnderThatOneHoweverOftenItIsTold() {
+  void nodeWhoseIdIsCopied_continuesItsGenerationsUnderAFreshId() {
     ReplicaId shared = births.next();
     assertThat(births.valid(shared)).isTrue();
 
     births.renew(new NodeId(0, 77));
-    births.renew(new NodeId(0, 78));
 
     assertThat(births.valid(shared)).isFalse();
     ReplicaId own = births.next();
-    assertThat(own).isEqualTo(new ReplicaId(0, 77, 1));
+    assertThat(own).isEqualTo(new ReplicaId(0, 77, 2));
     assertThat(births.valid(own)).isTrue();
   }
 
@@ -70,5 +70,22 @@ final class BirthsCoreTest {
     assertThat(births.again(0, id -> 17)).isNull();
     assertThat(births.again(1, id -> 17)).isNotNull();
     assertThat(births.again(most, id -> 17)).isNotNull();
+  }
+
+  @Test
+  void idOfAnEarlierStart_writesOnlyOnceItIsConfirmed_andHoldsItsRightsUntilItIsRetired() {
+    Births restarted = new Births(new NodeId(0, 1), 100);
+    ReplicaId earlier = new ReplicaId(0, 1, 7);
+    assertThat(restarted.valid(earlier, CrdtType.PNCOUNTER)).isFalse();
+    assertThat(restarted.valid(earlier, CrdtType.BOUNDED_COUNTER)).isTrue();
+    assertThat(restarted.proxy()).isNotEqualTo(births.proxy());
+
+    restarted.confirm(6);
+    assertThat(restarted.valid(earlier)).isTrue();
+    assertThat(restarted.valid(new ReplicaId(0, 1, 6))).isFalse();
+
+    restarted.retire(100);
+    assertThat(restarted.valid(earlier, CrdtType.BOUNDED_COUNTER)).isFalse();
+    assertThat(restarted.valid(restarted.next())).isTrue();
   }
 }

@@ -372,7 +372,7 @@ final class MembershipCoreTest {
   }
 
   @Test
-  void nodeUnderTheIdOfThisOne_isRefused_andEachWritesUnderAFreshIdFromNowOn() {
+  void nodeUnderTheIdOfThisOne_isRefused_andOnlyTheRefusedOneTakesANewId() {
     try (RecordedLog log = new RecordedLog()) {
       Stream dials = new Stream(null);
       dials.first(hello(5, 1));
@@ -380,7 +380,7 @@ final class MembershipCoreTest {
 
       Goodbye goodbye = dials.wire.sent.get(0).getGoodbye();
       assertThat(goodbye.getReason()).isEqualTo(Goodbye.Reason.COPIED_NODE_ID);
-      assertThat(effects).containsExactly("renew", "renew");
+      assertThat(effects).isEmpty();
       assertThat(log.onlyWarning()).contains("node-5", "10.0.0.5:5001", SELF.hex());
     }
     effects.clear();
@@ -722,6 +722,17 @@ final class MembershipCoreTest {
     String settings = "storage { mode = async, directory = d }, node-name = " + name;
     return new Handshake(TestNodes.id(node), 1, 9, TestNodes.settings(settings))
         .hello(new Seed("10.0.0.9", 5001), 1);
+  }
+
+  @Test
+  void copyThatMeetsALongerRunningNode_takesANewId_andDoesNotAskThatOneTo() {
+    Stream original = new Stream(null);
+
+    original.first(new Handshake(SELF, 9, 9, SETTINGS, () -> 1_000).hello(SEED, 1));
+
+    assertThat(original.wire.sent.get(0).getGoodbye().getReason())
+        .isEqualTo(Goodbye.Reason.NOT_READY);
+    assertThat(effects).containsExactly("renew");
   }
 
   private static PeerFrame hello(long node, long stream) {

@@ -61,7 +61,8 @@ final class CellRecoveryCoreTest {
   }
 
   private static Map<Dot, Cell> cells(NodeOnStorage node, CrdtKey key) {
-    return ((CellBased) node.state(key)).liveDots();
+    // A state with only resets is a tombstone, which the node drops.
+    return node.state(key).isLive() ? ((CellBased) node.state(key)).liveDots() : Map.of();
   }
 
   private static void run(NodeOnStorage node, CrdtKey key, Edit<Crdt<?>> edit, boolean commits) {

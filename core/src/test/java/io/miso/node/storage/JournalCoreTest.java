@@ -170,8 +170,8 @@ final class JournalCoreTest {
     node.add(COUNTER, 5);
     node.idle();
     node.add(counter("only in the journal"), 1);
-    node.storage.startOver(TestNodes.id(2));
     node.storage.commit();
+    InterruptedRejoin.leaveOn(disk.mount(), TestNodes.id(2));
 
     Storage second = new NodeOnStorage(disk.mount()).storage;
     assertThat(second.takeLeft())

@@ -56,7 +56,7 @@ final class MigrationTest {
 
     try (Storage storage = open()) {
       assertThat(storage.node().id()).isEqualTo(NodeId.of(before.getNodeId()));
-      assertThat(storage.node().births().given().last()).isEqualTo(before.getBirths());
+      assertThat(storage.node().births().given().last()).isGreaterThan(before.getBirths());
       assertThat(storage.node().durability().lastStamp()).isEqualTo(before.getStamp());
       assertThat(storage.node().incarnation()).isEqualTo(before.getIncarnation() + 1);
       assertHasAllStates(storage.store());

@@ -35,7 +35,7 @@ public final class ServerContext {
   private final InfoFigures info = new InfoFigures();
   private final List<Runnable> startActions = new ArrayList<>();
   private final List<Runnable> stopActions = new ArrayList<>();
-  private final List<Runnable> rejoinActions = new ArrayList<>();
+
   private final List<DatabaseListener> databaseListeners = new ArrayList<>();
   private final List<MovableState> movableStates = new ArrayList<>(List.of(config));
   private @Nullable KeyspaceListener keyspaceListener;
@@ -95,12 +95,7 @@ public final class ServerContext {
     stopActions.add(action);
   }
 
-  /** Adds an action that runs within a second after the node has rejoined the cluster under a new id, with a new engine. */
-  public void onRejoin(Runnable action) {
-    rejoinActions.add(action);
-  }
-
-  /** Adds a listener for changes by peers, SDKs and expiry. It stays registered after a rejoin. */
+  /** Adds a listener for changes by peers, SDKs and expiry.  */
   public void addDatabaseListener(DatabaseListener listener) {
     databaseListeners.add(listener);
   }
@@ -181,11 +176,6 @@ public final class ServerContext {
     timers.allowCoreThreadTimeOut(true);
     running = new Running(node, loop, timers, port);
     startActions.forEach(Runnable::run);
-  }
-
-  /** Runs the rejoin actions. Only the server calls this. */
-  public void rejoined() {
-    rejoinActions.forEach(Runnable::run);
   }
 
   /** Cancels the timers and runs the stop actions. Only the server calls this. */

@@ -455,13 +455,6 @@ public final class Connection {
     }
   }
 
-  /** Closes the connection if its replies wait for the disk of an engine that has stopped. */
-  void abortIfAwaitingDisk() {
-    if (diskWait != null) {
-      abort();
-    }
-  }
-
   /** Closes the connection because of a limit on buffers. The handler learns of it after the running command, as the caller may be iterating over clients. */
   public void evict() {
     if (close()) {

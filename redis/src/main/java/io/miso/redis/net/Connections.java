@@ -183,11 +183,6 @@ public final class Connections implements SocketLoop.Handler {
     return drained;
   }
 
-  /** Closes the connections whose replies wait for the disk, after the node has replaced its engine. */
-  public void abortAwaitingDisk() {
-    List.copyOf(open).forEach(Connection::abortIfAwaitingDisk);
-  }
-
   /** Closes all sockets at once. */
   @Override
   public void abort() {

@@ -176,17 +176,6 @@ final class Execution {
     }
   }
 
-  /** Runs the command on the node's new engine, because the old one no longer ends its waits. */
-  void restart() {
-    if (transaction != null && !isOver) {
-      transaction.close();
-      transaction = null;
-      run();
-    } else if (waitsForKeys()) {
-      run();
-    }
-  }
-
   /** Makes a command that has had no effect the client's next request again, because another node may have to run it. */
   void withdraw() {
     if (interruption != null) {

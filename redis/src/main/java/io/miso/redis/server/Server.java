@@ -31,7 +31,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +60,7 @@ public final class Server {
   private final Map<String, Long> maxBulkBytes = new HashMap<>();
   private final Connections connections;
   private final PrimaryPort primaryPort = new PrimaryPort(this);
-  private Databases databases;
+  private final Databases databases;
   private Primaries primaries;
   private long lastId;
   private long seconds;
@@ -204,7 +203,7 @@ public final class Server {
     }
     var unused = context.schedule(TICK_MS, this::tick);
     seconds++;
-    followRejoin();
+    followPrimaries();
     connections.tick();
     statistics.peakHeapBytes.raiseTo(node.liveHeapBytes());
     renewLeases();
@@ -237,32 +236,15 @@ public final class Server {
   }
 
   Databases databases() {
-    followRejoin();
     return databases;
   }
 
-  /** After a rejoin, the node has a new engine, in which any key may differ. */
-  @SuppressWarnings("ReferenceEquality") // each engine has one instance
-  private void followRejoin() {
-    Databases current = node.databases();
-    if (current != databases) {
-      databases.listen(null);
-      databases = current;
-      current.listen(this::changedElsewhere);
-      primaries = node.primaries();
+  /** A node that takes a new id replaces its table of primaries. */
+  private void followPrimaries() {
+    Primaries current = node.primaries();
+    if (!current.equals(primaries)) {
+      primaries = current;
       primaries.listen(primaryPort);
-      watches.allChanged();
-      tracking.invalidateAll();
-      List<Execution> waiting = sessions.values().stream()
-          .map(each -> each.running)
-          .filter(Objects::nonNull)
-          .toList();
-      context.execute(() -> {
-        context.rejoined();
-        connections.abortAwaitingDisk();
-        waiting.forEach(Execution::restart);
-        blocking.serveReadyKeys();
-      });
     }
   }
 

@@ -60,10 +60,6 @@ final class WatchedKeys {
     dirty.addAll(watchers.getOrDefault(key, Set.of()));
   }
 
-  void allChanged() {
-    dirty.addAll(keys.keySet());
-  }
-
   private void updateGauges() {
     statistics.watchingClients.add(keys.size() - statistics.watchingClients.get());
     statistics.watchedKeys.add(watchers.size() - statistics.watchedKeys.get());

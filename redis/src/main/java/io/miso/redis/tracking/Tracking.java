@@ -155,11 +155,6 @@ public final class Tracking {
     }
   }
 
-  /** Makes all clients drop their whole caches. */
-  public void invalidateAll() {
-    functions.keySet().forEach(this::invalidateAll);
-  }
-
   /** Returns the options of a client that moves to another node. Its keys do not move. */
   public static ClientTracking export(Tracker tracker) {
     ClientTracking.Builder state = ClientTracking.newBuilder()

@@ -68,7 +68,7 @@ final class GuideExamplesTest {
     "sessions.md, 0",
     "expiry.md, 1",
     "embedding.md, 1",
-    "crdts.md, 0",
+    "crdts.md, 1",
     "concepts.md, 0"
   })
   void everyExampleOfAPage_isOneOfThese(String page, int minExamples) throws IOException {
@@ -76,6 +76,8 @@ final class GuideExamplesTest {
         + Files.readString(SOURCES.resolve("GuideCollectionExamplesTest.java"))
         + Files.readString(SOURCES.resolve("GuideTogetherExamplesTest.java"))
         + Files.readString(SOURCES.resolve("GuideTransactionExampleTest.java"))
+        + Files.readString(
+            Path.of("../testing/src/test/java/io/miso/testing/WorkedMergesTest.java"))
         + Files.readString(Path.of("../testing/src/test/java/com/example/VisitsTest.java")));
     List<String> examples = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL)
         .matcher(Files.readString(MANUAL.resolve(page)))

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * A deterministic simulation of a cluster of complete nodes in one process. Virtual time passes
@@ -141,6 +142,11 @@ public final class SimulatedCluster implements AutoCloseable {
     disks.remove(index);
   }
 
+  /** Gives a machine another disk, such as an earlier copy. The machine must be down or not yet started. */
+  public void replaceDisk(int index, MemoryDisk disk) {
+    disks.put(index, disk);
+  }
+
   /**
    * Kills a node as {@code kill -9} does. It does not notify its peers and keeps only what is on
    * its disk.
@@ -152,6 +158,12 @@ public final class SimulatedCluster implements AutoCloseable {
     network.crash(crashed.address());
     crashed.crash();
     settle();
+  }
+
+  /** Like {@link #crash}, but the node first commits all its changes and records an orderly stop. */
+  public synchronized void stop(int index) {
+    await(call(nodes.get(index)::stopActors));
+    crash(index);
   }
 
   /**
@@ -166,6 +178,12 @@ public final class SimulatedCluster implements AutoCloseable {
     nodes.set(index, restarted);
     settle();
     return restarted;
+  }
+
+  /** Restarts a crashed node with other {@linkplain #startNode(Map) settings of its own}. */
+  public synchronized SimulatedNode restart(int index, Map<String, ?> settings) {
+    ownSettings.put(index, ConfigFactory.parseMap(settings));
+    return restart(index);
   }
 
   /** Freezes a node's machine. Its actors do not run, and incoming messages are queued. */
@@ -195,6 +213,30 @@ public final class SimulatedCluster implements AutoCloseable {
     settle();
     while (step(endMs)) {}
     time.moveTo(endMs);
+  }
+
+  /**
+   * Advances virtual time until the condition holds or the limit has passed, and returns true in the first case. All steps run on the actors'
+   * thread, which saves several thread switches each, so the condition must not block or advance time.
+   */
+  public synchronized boolean advanceUntil(Duration limit, BooleanSupplier condition) {
+    long endMs = time.millis() + limit.toMillis();
+    return call(() -> {
+      settle();
+      while (!condition.getAsBoolean()) {
+        if (!step(endMs)) {
+          time.moveTo(endMs);
+          return false;
+        }
+      }
+      return true;
+    });
+  }
+
+  /** Runs code on the actors' thread once they are idle, and returns its result. The code must not block. */
+  public <T> T call(Supplier<T> code) {
+    executor.settle();
+    return executor.call(code);
   }
 
   /** Advances virtual time until the stage completes, and returns its result. */
@@ -254,7 +296,8 @@ public final class SimulatedCluster implements AutoCloseable {
     }
   }
 
-  long millis() {
+  /** Returns the virtual time as Unix time in milliseconds. */
+  public long millis() {
     return time.millis();
   }
 

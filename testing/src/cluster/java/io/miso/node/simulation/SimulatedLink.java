@@ -5,9 +5,11 @@ import io.miso.node.replication.stream.PeerStream;
 import io.miso.node.replication.stream.StreamHandler;
 import io.miso.node.settings.NodeSettings.Seed;
 import io.miso.node.simulation.FrameFaults.Kind;
+import io.miso.node.site.SitePermit;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +49,11 @@ final class SimulatedLink {
           queue.add(new InFlight(network.dueAt(from, to, 0), null));
         }
       }
+    }
+
+    @Override
+    public Optional<SitePermit> permit() {
+      return network.permitOf(to);
     }
 
     @Override

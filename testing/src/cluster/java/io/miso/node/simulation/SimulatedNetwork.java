@@ -7,6 +7,7 @@ import io.miso.node.replication.stream.PeerStream;
 import io.miso.node.replication.stream.PeerTransport;
 import io.miso.node.replication.stream.StreamHandler;
 import io.miso.node.settings.NodeSettings.Seed;
+import io.miso.node.site.SitePermit;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Function;
@@ -43,6 +45,7 @@ public final class SimulatedNetwork {
   private final Map<Direction, Long> delivered = new HashMap<>();
   private final Map<Direction, Long> bytesPerSecond = new HashMap<>();
   private final Map<Direction, Long> freeAtMs = new HashMap<>();
+  private final Map<Seed, SitePermit> permits = new HashMap<>();
   private Tap tap = (from, to, frame) -> frame;
 
   SimulatedNetwork(SimulatedTime clock, SimulationExecutor executor, Random random) {
@@ -154,11 +157,25 @@ public final class SimulatedNetwork {
     return delivered.getOrDefault(new Direction(from.address(), to.address()), 0L);
   }
 
+  /** Gives the node at an address a site certificate with these limits. The node must be down or not yet started. */
+  public synchronized void certify(Seed address, SitePermit permit) {
+    permits.put(address, permit);
+  }
+
+  synchronized Optional<SitePermit> permitOf(Seed address) {
+    return Optional.ofNullable(permits.get(address));
+  }
+
   PeerTransport transportOf(Seed address) {
     return new PeerTransport() {
       @Override
       public PeerStream dial(Seed to, Function<Seed, PeerFrame> hello, StreamHandler handler) {
         return SimulatedNetwork.this.dial(address, to, hello.apply(address), handler);
+      }
+
+      @Override
+      public Optional<SitePermit> ownPermit() {
+        return permitOf(address);
       }
 
       @Override

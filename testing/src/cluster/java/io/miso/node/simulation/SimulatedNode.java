@@ -136,7 +136,7 @@ public final class SimulatedNode implements LocalNode {
   }
 
   /**
-   * Exports the state that the node held when it was removed from the cluster, as a shutdown does.
+   * Keeps the node from taking a new id, as a shutdown does. A removed node retains its data, so there is nothing to export.
    */
   public CompletionStage<Void> export() {
     return actors.export();
@@ -162,11 +162,21 @@ public final class SimulatedNode implements LocalNode {
     return actors.storageFailure();
   }
 
-  Databases databases() {
+  /** Makes the node replicate a function until the node stops, as its Redis port would. */
+  public void pin(String function) {
+    actors.pin(function);
+  }
+
+  /** Returns the node's Redis databases. Use them only within {@link SimulatedCluster#call}. */
+  public Databases databases() {
     return actors.databases();
   }
 
   /** As kill -9 does. */
+  CompletionStage<Void> stopActors() {
+    return actors.stop();
+  }
+
   void crash() {
     actors.crash();
     stop();

@@ -19,7 +19,7 @@ final class SimulationExecutor {
   private final ConcurrentHashMap<String, SimulatedMachine> machines = new ConcurrentHashMap<>();
   private final Thread thread;
   private int outstanding;
-  private @Nullable Throwable failure;
+  private volatile @Nullable Throwable failure;
   private volatile boolean stopped;
 
   private SimulationExecutor(String id) {
@@ -48,23 +48,39 @@ final class SimulationExecutor {
   }
 
   /** Waits until nothing is left to do. */
-  synchronized void settle() {
+  void settle() {
     long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-    while (outstanding > 0) {
-      long leftMs = TimeUnit.NANOSECONDS.toMillis(deadlineNs - System.nanoTime());
-      if (leftMs <= 0) {
-        throw new AssertionError("the simulated actors did not settle within 30 s of real time");
+    if (Thread.currentThread() == thread) {
+      for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+        run(task);
+        requireTimeLeft(deadlineNs);
       }
+    } else {
+      awaitIdle(deadlineNs);
+    }
+    if (failure != null) {
+      throw new AssertionError("a simulated actor failed", failure);
+    }
+  }
+
+  private synchronized void awaitIdle(long deadlineNs) {
+    while (outstanding > 0) {
       try {
-        wait(leftMs);
+        wait(requireTimeLeft(deadlineNs));
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new IllegalStateException("interrupted", e);
       }
     }
-    if (failure != null) {
-      throw new AssertionError("a simulated actor failed", failure);
+  }
+
+  /** Returns the milliseconds until the deadline. */
+  private static long requireTimeLeft(long deadlineNs) {
+    long leftMs = TimeUnit.NANOSECONDS.toMillis(deadlineNs - System.nanoTime());
+    if (leftMs <= 0) {
+      throw new AssertionError("the simulated actors did not settle within 30 s of real time");
     }
+    return leftMs;
   }
 
   /** Runs the task between those of actors, not beside them, and answers what it answers. */
@@ -93,16 +109,20 @@ final class SimulationExecutor {
   private void work() {
     while (!stopped) {
       try {
-        tasks.take().run();
+        run(tasks.take());
       } catch (InterruptedException e) {
         return;
-      } catch (RuntimeException | Error e) {
-        synchronized (this) {
-          failure = e;
-        }
-      } finally {
-        done();
       }
+    }
+  }
+
+  private void run(Runnable task) {
+    try {
+      task.run();
+    } catch (RuntimeException | Error e) {
+      failure = e;
+    } finally {
+      done();
     }
   }
 

@@ -1,6 +1,7 @@
 package io.miso.node.storage;
 
 import io.miso.crdt.Crdt;
+import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,11 +21,29 @@ public final class MemoryDisk {
   private int node;
   private long written;
   private long version;
+  private boolean restored;
   private boolean full;
 
   /** Opens the disk for a starting node. Further writes of the previous node are lost, as in a crash. */
   public synchronized Disk mount() {
     return new Mounted(++node);
+  }
+
+  /**
+   * Opens the storage of a starting node, and clears the {@linkplain #markRestored marker}. The parameters are those of {@link Storage}.
+   */
+  public synchronized Storage open(boolean strict, NodeId fresh, long nowMs) throws IOException {
+    if (restored) {
+      // Storage reads the marker only from a data directory, so its recovery step runs here.
+      Recovery.run(Migration.open(mount()), true, fresh);
+      restored = false;
+    }
+    return new Storage(mount(), strict, fresh, nowMs);
+  }
+
+  /** Declares the disk to be an old copy, as the file {@code miso.restored} does. */
+  public synchronized void markRestored() {
+    restored = true;
   }
 
   /** Returns a copy of the disk, for another machine. */
@@ -33,6 +52,7 @@ public final class MemoryDisk {
     other.records.putAll(records);
     other.index.putAll(index);
     other.version = version;
+    other.restored = restored;
     return other;
   }
 

@@ -177,28 +177,6 @@ final class PeerActorTest {
   }
 
   @Test
-  void outdatedNode_marksItselfGone_andAnswersNoFetch() throws Exception {
-    node.add(TestScope.COUNTER, 3);
-    Stream stream = attach();
-
-    stream.frame(TestPeer.frameOf(PositionReport.newBuilder()
-        .setFunction("f")
-        .setVersion(1)
-        .setToken(1)
-        .setReceived(TestPeer.position(77, 9))
-        .setCollected(1)));
-    stream.row(1, "f", true);
-    stream.frame(fetchOfObject(5));
-
-    assertThat(node.heard)
-        .flatExtracting(FunctionTable::getGoneList)
-        .extracting(gone -> gone.getNodeId())
-        .containsExactly(TestNodes.id(1).toBytes());
-    assertThat(stream.wire.frames(FrameCase.RESTORE_ANSWER)).isEmpty();
-    assertThat(stream.wire.frames(FrameCase.BATCH)).isEmpty();
-  }
-
-  @Test
   void whatWasNotAcknowledged_goesOutOnTheNextStream() throws Exception {
     Stream broken = attach();
     broken.row(1, "f", true);
@@ -378,7 +356,7 @@ final class PeerActorTest {
     Stream stream = attach();
     List<String> heard = new ArrayList<>();
     for (int i = 0; i < 2; i++) {
-      peer.tell(new PeerCore.Ask(
+      peer.tell(new Ask(
           TestScope.OBJECT,
           "counter",
           full -> heard.add(full + " " + (node.objects.table().get(TestScope.COUNTER) != null))));
@@ -403,9 +381,9 @@ final class PeerActorTest {
   void brokenStream_answersOpenRestores() throws Exception {
     Stream stream = attach();
     List<Boolean> heard = new ArrayList<>();
-    peer.tell(new PeerCore.Ask(TestScope.OBJECT, "counter", heard::add));
+    peer.tell(new Ask(TestScope.OBJECT, "counter", heard::add));
     stream.link.onClosed(null);
-    peer.tell(new PeerCore.Ask(TestScope.OBJECT, "counter", heard::add));
+    peer.tell(new Ask(TestScope.OBJECT, "counter", heard::add));
     settle();
 
     assertThat(heard).containsExactly(false, false);

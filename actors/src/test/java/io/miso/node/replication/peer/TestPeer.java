@@ -77,11 +77,10 @@ final class TestPeer {
   StreamLink link = new StreamLink(true, new Ends());
   long nowMs;
   int receivers = 1;
-  int startsOver;
+
   boolean isFull;
   boolean isSaved = true;
   boolean missesOthers;
-  boolean isIncomplete;
 
   private final Deque<Runnable> mailbox = new ArrayDeque<>();
   private long lastIndex;
@@ -367,18 +366,8 @@ final class TestPeer {
     }
 
     @Override
-    public boolean isIncomplete() {
-      return isIncomplete;
-    }
-
-    @Override
     public boolean isFull() {
       return isFull;
-    }
-
-    @Override
-    public void startOver() {
-      startsOver++;
     }
 
     @Override

@@ -73,7 +73,13 @@ final class TestReplicas {
     evicted.put(
         key,
         new SavedCrdt(
-            key, saved.published().state(), null, List.of(), saved.isTombstone(), loaded -> {}));
+            key,
+            saved.number(),
+            saved.published().state(),
+            null,
+            List.of(),
+            saved.isTombstone(),
+            loaded -> {}));
     assertThat(table.evict(object, saved, 0)).isTrue();
   }
 

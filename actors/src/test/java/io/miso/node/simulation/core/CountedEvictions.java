@@ -43,6 +43,7 @@ final class CountedEvictions extends ForwardingStoredReplicas {
   private SavedCrdt counted(SavedCrdt saved) {
     return new SavedCrdt(
         saved.key(),
+        saved.number(),
         saved.state(),
         saved.replica(),
         saved.sessions(),

@@ -148,27 +148,15 @@ final class NodeLife {
                 new Rows(rows),
                 new LimitCounts()),
             new FunctionsCore.Listeners(
-                this::handOver,
-                objects.way()::unrestore,
-                copies::has,
-                peers::forget,
-                ran -> startOver(table.positions()))));
+                this::handOver, objects.way()::unrestore, copies::has, peers::forget, ran -> {
+                  throw new AssertionError(this + " was removed although it runs");
+                })));
     rows.started(peers.way());
     replication.started(
         peers.way(),
         ofPeers,
         function -> functions.tell(all -> all.held(function)),
         function -> functions.tell(all -> all.released(function)));
-  }
-
-  /** Only an outdated backup makes a node start over here. The cluster simulation covers its export, so here it loses its disk. */
-  private <T> CompletionStage<T> startOver(Positions positions) {
-    Violation.unless(
-        positions.isOutdated() && world.variant().startsFromBackup(),
-        "{} lives, and was taken for gone",
-        this);
-    later(0, () -> place.crash(false, 0));
-    return new CompletableFuture<>();
   }
 
   /** What a node says of itself is checked on its way. */

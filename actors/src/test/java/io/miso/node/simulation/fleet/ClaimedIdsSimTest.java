@@ -2,11 +2,8 @@ package io.miso.node.simulation.fleet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miso.crdt.CrdtType;
 import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.NeighbourSite;
-import io.miso.node.operation.CrdtKey;
-import io.miso.node.operation.Update;
 import io.miso.node.site.Grant;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
@@ -52,10 +49,7 @@ final class ClaimedIdsSimTest {
 
     assertThat(directory(region).topology().connections().onlineSites()).containsOnly("..", "shop");
 
-    // A node that was moved with its disk stores a new id with its next commit.
-    CrdtKey key = new CrdtKey(Fleet.object("sales"), "count", CrdtType.PNCOUNTER);
-    first(other).running().write(key, new Update.CounterAdd(1), () -> {});
-    fleet.pass(MEETING_MS);
+    // The refused node has stored a new id.
     first(other).crash(true);
     first(other).start();
     fleet.pass(MEETING_MS);

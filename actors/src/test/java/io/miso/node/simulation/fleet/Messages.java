@@ -56,26 +56,29 @@ final class Messages implements Activity {
       return;
     }
     Map<Node, Integer> latest = new HashMap<>();
+    // A restarted node has other subscribers, which may get a message that is still in flight.
+    Set<ByteString> seen = new HashSet<>();
     broadcasts(node).listen((messages, handled) -> {
-      fleet.variant.messages(messages).forEach(message -> received(node.machine, message, latest));
+      fleet
+          .variant
+          .messages(messages)
+          .forEach(message -> received(node.machine, message, seen.add(message.payload()), latest));
       node.later(0, handled);
     });
     subscriptions(node.machine.site)
         .forEach(channel -> broadcasts(node).setSubscribers(topic(channel), 1));
   }
 
-  private void received(Machine machine, Message message, Map<Node, Integer> latest) {
+  private void received(
+      Machine machine, Message message, boolean isFirst, Map<Node, Integer> latest) {
     int index = Integer.parseInt(message.payload().toStringUtf8());
     Sent sent = published.get(index);
     Machine origin = sent.origin().machine;
     Integer before = latest.put(sent.origin(), index);
     fleet.count("messages received");
+    sent.receivers().add(machine);
     fleet.check(
-        sent.receivers().add(machine) && machine != origin,
-        "{} gets message {} of {} twice",
-        machine,
-        index,
-        origin);
+        isFirst && machine != origin, "{} gets message {} of {} twice", machine, index, origin);
     fleet.check(
         before == null || before <= index,
         "{} gets message {} of {} out of order, after {}",

@@ -1,5 +1,6 @@
 package io.miso.node.engine.replica;
 
+import io.miso.crdt.BoundedCounter;
 import io.miso.crdt.CellBased;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
@@ -211,7 +212,7 @@ public final class Changes {
     if (refused == null
         && update instanceof Update.Spread spread
         && spread.mode() != Update.Spread.Mode.STOP) {
-      return CounterRules.rights(visible(), replica);
+      return rights();
     }
     return refused == null
         ? StepResult.after(update, before, visible())
@@ -233,7 +234,7 @@ public final class Changes {
       return inView(wrongType, view -> view.look(step), StepResult::of);
     }
     return step == Step.Look.RIGHTS
-        ? CounterRules.rights(visible(), replica)
+        ? rights()
         : new StepResult.State(SortedIndexes.build(visible()));
   }
 
@@ -361,9 +362,21 @@ public final class Changes {
 
   private Mutation<? extends Crdt<?>> mutation(Update update, ReplicaId writer)
       throws UpdateRules.RefusedException {
-    return update instanceof Update.OfRights rights
-        ? scope.rules().moveRights(visible(), rights, writer, target.recipients())
-        : scope.rules().applyAt(visible(), update, writer, context);
+    if (update instanceof Update.OfRights rights) {
+      return scope.rules().moveRights(visible(), rights, writer, target.recipients());
+    }
+    Mutation<? extends Crdt<?>> direct = scope.rules().applyAt(visible(), update, writer, context);
+    return visible() instanceof BoundedCounter counter
+            && !counter.isEmpty()
+            && !scope.births().valid(writer)
+        ? CounterRules.byProxy(
+            counter, (BoundedCounter) direct.state(), writer, scope.births().proxy())
+        : direct;
+  }
+
+  private StepResult rights() {
+    return CounterRules.rights(
+        visible(), replica != null && scope.births().valid(replica, key.type()) ? replica : null);
   }
 
   private void keep(ReplicaId writer) {
@@ -375,7 +388,7 @@ public final class Changes {
   /** Returns the id for the next write, which is a fresh one if the last has expired. */
   private ReplicaId writer() {
     ReplicaId known = replica;
-    if (known == null || !scope.births().valid(known)) {
+    if (known == null || !scope.births().valid(known, key.type())) {
       known = scope.nextId(key, state());
     }
     return change.mayWriteAs(known) ? known : scope.births().fresh(this::eventsOf);

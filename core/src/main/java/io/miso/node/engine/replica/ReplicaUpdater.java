@@ -277,9 +277,11 @@ public final class ReplicaUpdater {
     Crdt<?> joined = purged(all);
     ReplicaId replica = replicaIdAfterPurge(before.replica(), all, joined);
     if (replica != null && Crdt.exceeds(theirs, before.state(), replica)) {
-      LOG.warn(
-          "a peer has updates to {} under this node's replica id that this node did not write; switching to a new replica id",
-          key());
+      if (scope.births().valid(replica)) {
+        LOG.warn(
+            "a peer has updates to {} under this node's replica id that this node did not write; switching to a new replica id",
+            key());
+      }
       replica = null;
     }
     if (joined.equals(before.state())) {
@@ -342,7 +344,7 @@ public final class ReplicaUpdater {
   /** Returns the id under which the replica writes; null if its next write needs a new one. */
   public @Nullable ReplicaId replica() {
     ReplicaId known = target.published().replica();
-    return known != null && scope.births().valid(known) ? known : null;
+    return known != null && scope.births().valid(known, key().type()) ? known : null;
   }
 
   /** Returns the replica's id, and assigns one if necessary. Peers may learn a new id only after it is on disk. */

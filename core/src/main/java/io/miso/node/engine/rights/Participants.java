@@ -16,14 +16,14 @@ import java.util.TreeSet;
 public record Participants(boolean runsHere, Set<NodeId> runners, Set<NodeId> others) {
   public static final Participants NONE = new Participants(false, Set.of(), Set.of());
 
-  /** The node id in the reserved row that turns on continuous spreading. */
-  private static final NodeId OF_THE_SETTING = new NodeId(0, 0);
+  /** The node id of the rows that belong to no node: the setting for continuous spreading, and proxies. */
+  private static final NodeId NO_NODE = new NodeId(0, 0);
 
   /** Returns the nodes that have added or received rights. */
   public static Set<NodeId> nodesIn(BoundedCounter counter) {
     Set<NodeId> nodes = new TreeSet<>();
     counter.replicas().forEach(id -> nodes.add(new NodeId(id.nodeHigh(), id.nodeLow())));
-    nodes.remove(OF_THE_SETTING);
+    nodes.remove(NO_NODE);
     return nodes;
   }
 

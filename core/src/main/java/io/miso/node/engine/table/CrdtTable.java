@@ -482,11 +482,6 @@ public final class CrdtTable {
     return watches.open(object, watched, ready);
   }
 
-  /** Ends all watches, because this table will not change again. */
-  public void endWatches() {
-    watches.endAll();
-  }
-
   /** The engine loads a watch's replicas before it begins, and does not evict them while it lasts. */
   private Collection<CrdtHandle> watchedBy(Watch watch) {
     String name = watch.names().oneName();

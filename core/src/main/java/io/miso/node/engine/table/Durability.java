@@ -1,5 +1,6 @@
 package io.miso.node.engine.table;
 
+import io.miso.grpc.storage.v1.StoredHistory;
 import io.miso.grpc.storage.v1.StoredPositions;
 import io.miso.node.identity.HybridClock;
 import io.miso.node.operation.Outcome.Refused;
@@ -77,6 +78,14 @@ public interface Durability extends HybridClock.HighWater {
 
   /** Has the next commit read the positions from the source, and store them. */
   default void storePositions(Supplier<StoredPositions> source) {}
+
+  /** Returns the history of the node's starts, and of its neighbours'. */
+  default StoredHistory history() {
+    return StoredHistory.getDefaultInstance();
+  }
+
+  /** Has the next commit read the history from the source, and store it. */
+  default void storeHistory(Supplier<StoredHistory> source) {}
 
   /** Returns the checkpointed replicas. */
   default StoredReplicas stored() {

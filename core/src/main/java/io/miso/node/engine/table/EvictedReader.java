@@ -73,7 +73,9 @@ record EvictedReader(StoredReplicas stored, FunctionReplicas function) {
       boolean fetched = function.evicted.wasFetched(name.digests().get(i), era);
       Published state = new Published(
           saved.state(), fetched, Versions.EVICTED, Versions.EVICTED, saved.replica(), 0);
-      handles.add(new CrdtHandle(saved.key(), Durability.NONE, state));
+      CrdtHandle handle = new CrdtHandle(saved.key(), Durability.NONE, state);
+      handle.setNumber(saved.number(), state);
+      handles.add(handle);
     }
     if (handles.size() > 1) {
       ObjectReplicas.link(handles);

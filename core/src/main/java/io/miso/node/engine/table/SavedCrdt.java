@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A replica that an earlier process left on disk.
  *
+ * @param number see {@link CrdtHandle#number}
  * @param replica the id under which it writes; null before its first write
  * @param sessions the results that clients may request again
  * @param isTombstone true if it is indexed as a tombstone
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record SavedCrdt(
     CrdtKey key,
+    long number,
     Crdt<?> state,
     @Nullable ReplicaId replica,
     List<SessionRecords.Saved> sessions,

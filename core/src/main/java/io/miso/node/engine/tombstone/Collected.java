@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Remembers the latest tombstones that this node has dropped, so that it ignores a late message with the deleted data, or with the tombstone itself. Bounded and
@@ -46,6 +47,11 @@ public final class Collected {
     if (!isLive && last.weight() <= MAX_WEIGHT) {
       dropped.put(key, new Dropped(last, nowMs + rememberedMs));
     }
+  }
+
+  /** Returns the tombstone that was dropped under a key, if it is still remembered. */
+  public synchronized Optional<Crdt<?>> tombstone(CrdtKey key) {
+    return Optional.ofNullable(dropped.get(key)).map(Dropped::state);
   }
 
   /** Returns true if a peer's state, for a CRDT without a local replica, adds nothing to the dropped tombstone. */

@@ -3,7 +3,6 @@ package io.miso.node.engine.watch;
 import io.miso.crdt.CrdtType;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.LimitException;
-import io.miso.node.operation.NodeLeftException;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.TypeViews;
 import io.miso.node.operation.WatchedNames;
@@ -35,7 +34,6 @@ public final class Watches {
   private final Set<Watch> open = ConcurrentHashMap.newKeySet();
   private final ConcurrentHashMap<CrdtKey, Set<Watch>> ofOne = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<ObjectKey, Set<Watch>> ofMany = new ConcurrentHashMap<>();
-  private volatile boolean over;
 
   /**
    * Creates an empty registry.
@@ -70,9 +68,7 @@ public final class Watches {
     String name = names instanceof WatchedNames.Prefix prefix ? prefix.prefix() : names.oneName();
     watch.account((long) Watch.WATCH_BYTES + object.objectId().length() + name.length());
     open.add(watch);
-    if (over) {
-      watch.end(NodeLeftException.startedOver());
-    } else if (!hasRoomFor(0)) {
+    if (!hasRoomFor(0)) {
       watch.end(tooLarge());
     }
     return watch;
@@ -189,14 +185,6 @@ public final class Watches {
     return new LimitException(
         "watch limit reached: the watches of this node would take more than a quarter of its heap, or more than its data and other clients leave. Use fewer watches or longer prefixes,"
             + " read their changes sooner, or give the node more memory");
-  }
-
-  /**
-   * Ends all watches, because the node restarts under a new id and this table no longer changes.
-   */
-  public void endAll() {
-    over = true;
-    open.forEach(watch -> watch.end(NodeLeftException.startedOver()));
   }
 
   /**

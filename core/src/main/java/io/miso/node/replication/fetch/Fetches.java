@@ -177,7 +177,7 @@ public final class Fetches {
   }
 
   /** Returns the nodes that a fetch from the parent site goes through: the parent's own, or else the peers that have an uplink. */
-  public List<NodeId> upstreamNodes(String function, @Nullable ObjectKey object, String name) {
+  private List<NodeId> upstreamNodes(String function, @Nullable ObjectKey object, String name) {
     Connections connections = scope.topology().connections();
     UplinkState uplink = connections.uplinkTo(SiteNames.PARENT);
     if (uplink == null && connections.gateways().isEmpty()) {

@@ -88,14 +88,6 @@ public final class Peer {
       return true;
     }
 
-    /** Returns true if damage has cost this node data that it cannot name. */
-    default boolean isIncomplete() {
-      return false;
-    }
-
-    /** See {@link Reports.Link#startOver}. */
-    void startOver();
-
     /** Returns the number of peers that receive a function's deltas. */
     int receivers(String function);
 
@@ -177,7 +169,7 @@ public final class Peer {
   private final IncomingBulk incomingBulk = new IncomingBulk();
   private final Pacing pace;
   private final StreamInUse stream;
-  private final Positions positions;
+
   private final Feeds feeds;
   private final Reports reports;
   private final Audit audit;
@@ -211,7 +203,7 @@ public final class Peer {
     this.traffic = traffic;
     this.effects = effects;
     this.view = view;
-    this.positions = positions;
+
     long repairMs = replication.repairInterval().toMillis();
     this.feeds = new Feeds(
         replication,
@@ -267,16 +259,6 @@ public final class Peer {
     @Override
     public boolean isSaved() {
       return effects.isSaved();
-    }
-
-    @Override
-    public boolean hasIntact(String function) {
-      return copies.count(function) > 0 && !effects.isIncomplete();
-    }
-
-    @Override
-    public void startOver() {
-      effects.startOver();
     }
   }
 
@@ -509,6 +491,16 @@ public final class Peer {
     }
   }
 
+  /** See {@link Reports#hurry}. */
+  void hurryReport(String function) {
+    reports.hurry(function);
+  }
+
+  /** Asks the peer for a sign of life. */
+  void probe() {
+    sendHeartbeat(true);
+  }
+
   /** Handles a change of this node's membership record. */
   public void ownRow(FunctionRow changed, long nowMs) {
     traffic.ownRow(changed);
@@ -705,6 +697,7 @@ public final class Peer {
           KNOWN_NODES,
           GOODBYE,
           HELLO,
+          HISTORY,
           REDIRECT,
           BROADCAST,
           BROADCAST_HANDLED,
@@ -897,7 +890,7 @@ public final class Peer {
 
   /** Sends nothing before the peer's row arrives, because its functions may have changed since the last stream. */
   private void ship(long nowMs, boolean isUrgent) {
-    boolean isReady = stream.isOpen() && feeds.isPeerKnown() && !positions.isOutdated();
+    boolean isReady = stream.isOpen() && feeds.isPeerKnown();
     boolean continues = feeds.advance(nowMs);
     while (isReady
         && stream.isOpen()

@@ -6,7 +6,6 @@ import io.miso.grpc.replication.v1.Batch;
 import io.miso.grpc.replication.v1.BatchRefusal;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.FunctionTable;
-import io.miso.grpc.replication.v1.GoneNode;
 import io.miso.grpc.replication.v1.Goodbye;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RelayRequest;
@@ -34,7 +33,6 @@ import io.miso.node.replication.exchange.FrameCompression;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.exchange.ReceivedStates;
 import io.miso.node.replication.fetch.Fetches;
-import io.miso.node.replication.fetch.Question;
 import io.miso.node.replication.log.LogEntry;
 import io.miso.node.replication.outbox.PeerTraffic;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
@@ -180,24 +178,6 @@ public final class PeerCore implements Core<PeerCore.Command> {
     @Override
     public void on(PeerCore core) {
       core.relays.ask(request, reply);
-    }
-  }
-
-  /** Asks the peer for its replicas, without a deadline. */
-  record Ask(ObjectKey object, String name, Consumer<Boolean> reply) implements Command, Question {
-    @Override
-    public void answered(boolean complete) {
-      reply.accept(complete);
-    }
-
-    @Override
-    public void unanswered() {
-      reply.accept(false);
-    }
-
-    @Override
-    public void on(PeerCore core) {
-      core.peer.ask(this, core.now());
     }
   }
 
@@ -399,7 +379,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
     return peer;
   }
 
-  private long now() {
+  long now() {
     return scope.clock().steadyMillis();
   }
 
@@ -459,8 +439,8 @@ public final class PeerCore implements Core<PeerCore.Command> {
 
   /**
    * Returns true if the peer was removed from the cluster. Tombstones may have been collected
-   * without it, so its states could resurrect deleted data. It learns of its removal and starts
-   * over (docs/adr/0015-forgotten-nodes.md).
+   * without it, so its states could resurrect deleted data. It learns of its removal and takes
+   * a new id (docs/adr/0015-recovery.md).
    */
   private boolean isGone() {
     return uplink == null
@@ -469,9 +449,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
   }
 
   private boolean isIgnored(PeerFrame frame) {
-    if (table.positions().isOutdated() && !isOfTheOverlay(frame) && !frame.hasPositionReport()) {
-      return true;
-    }
+
     if (uplink == null) {
       return isGone() && !isOfTheOverlay(frame);
     }
@@ -600,6 +578,9 @@ public final class PeerCore implements Core<PeerCore.Command> {
       }
     }
     received.countIn(traffic);
+    if (!received.parts().isEmpty()) {
+      table.positions().noteJoin();
+    }
     return received.parts();
   }
 
@@ -730,26 +711,14 @@ public final class PeerCore implements Core<PeerCore.Command> {
 
     @Override
     public boolean misses(NodeId node) {
-      return topology.connections().missedBy(node).contains(identity.id());
+      // A position in the log of an offline node is needed to review its data when it returns.
+      return !topology.connections().reaches(node)
+          || topology.connections().missedBy(node).contains(identity.id());
     }
 
     @Override
     public boolean isSaved() {
       return scope.durability().refusal().isEmpty();
-    }
-
-    @Override
-    public boolean isIncomplete() {
-      return scope.durability().isIncomplete();
-    }
-
-    @Override
-    public void startOver() {
-      GoneNode mark = GoneNode.newBuilder()
-          .setNodeId(scope.directory().view().self().toBytes())
-          .setGoneAtMs(scope.clock().millis())
-          .build();
-      scope.rows().heard(FunctionTable.newBuilder().addGone(mark).build(), () -> {});
     }
 
     @Override

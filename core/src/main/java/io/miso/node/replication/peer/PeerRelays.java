@@ -138,6 +138,7 @@ final class PeerRelays {
   @SuppressWarnings("FutureReturnValueIgnored") // a relayed wait does not fail
   void serve(RelayRequest request) throws MalformedStateException {
     SyncPlan plan = plan(request);
+    peer.hurryReport(request.getTombstonesOf());
     StreamLink from = stream;
     Mailbox<Consumer<PeersCore>> owner = table.owner;
     if (owner == null || serving >= 2 * WINDOW) {

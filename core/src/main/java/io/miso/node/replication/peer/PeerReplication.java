@@ -38,6 +38,7 @@ import io.miso.node.replication.position.Positions;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.runtime.Mailbox;
 import io.miso.node.settings.NodeSettings;
+import io.miso.node.site.SiteLink;
 import io.miso.node.site.SiteNames;
 import java.util.Collection;
 import java.util.Comparator;
@@ -63,6 +64,7 @@ public final class PeerReplication implements Replication {
   private final Fanout fanout;
   private final RelayedTombstones tombstones;
   private final RightsRoutes rights;
+  private volatile boolean isReviewing;
   private final CompletableFuture<CatchUpWaits> catchUps = new CompletableFuture<>();
   private final CompletableFuture<Consumer<String>> held = new CompletableFuture<>();
   private final CompletableFuture<Consumer<String>> released = new CompletableFuture<>();
@@ -118,8 +120,26 @@ public final class PeerReplication implements Replication {
 
   /** Joins a state that no peer has sent, and passes it on. The action must only send a message. */
   public void importState(Engine engine, Durability durability, Incoming state, Runnable joined) {
+    table.positions().noteJoin();
+    importStates(engine, durability, List.of(state), joined);
+  }
+
+  /** Like {@link #importState}, for several states. If they have content, {@link Positions#noteJoin} must come first. */
+  public void importStates(
+      Engine engine, Durability durability, List<Incoming> states, Runnable joined) {
     new ForwardingJoin(engine, durability, fanout)
-        .join(null, List.of(), List.of(state), damaged -> {}, joined);
+        .join(null, List.of(), states, damaged -> {}, joined);
+  }
+
+  /**
+   * Keeps tombstones for a node that may not count as a holder yet, until the result is run. Its site then has to confirm them again.
+   *
+   * @param uplink null for a node of this site
+   */
+  public Runnable holdTombstones(@Nullable SiteLink uplink) {
+    return uplink == null
+        ? tombstones.hold(SiteNames.OWN, key -> true)
+        : tombstones.hold(uplink.key(), key -> uplink.grant().mayRead(key));
   }
 
   @Override
@@ -250,7 +270,7 @@ public final class PeerReplication implements Replication {
   @Override
   public boolean isCatchingUp(String function) {
     return table.primaries().route(function).kind() != Route.Kind.SERVING
-        && (!table.fetches.isDone() || table.fetches.join().isCatchingUp(function));
+        && (isReviewing || !table.fetches.isDone() || table.fetches.join().isCatchingUp(function));
   }
 
   /** The time limit begins after peer discovery, for which all operations wait. */
@@ -267,6 +287,11 @@ public final class PeerReplication implements Replication {
   public boolean isPartial(String function) {
     return table.fetches.isDone()
         && table.fetches.join().isPartial(function, table.fetchTargets.values());
+  }
+
+  /** Reports whether a review of this node's data delays replication. The node counts as catching up meanwhile. */
+  public void setReviewing(boolean reviewing) {
+    isReviewing = reviewing;
   }
 
   @Override
@@ -363,7 +388,7 @@ public final class PeerReplication implements Replication {
     private final Primaries primaries;
     final ReplicationLog log;
 
-    final OpenStreams streams = new OpenStreams();
+    final OpenStreams streams;
     final RemoteNodes remoteNodes = new RemoteNodes();
     final ChildFunctions childFunctions = new ChildFunctions();
 
@@ -378,12 +403,26 @@ public final class PeerReplication implements Replication {
       this(new Broadcasts(), new Positions(Durability.NONE, 1), Primaries.none());
     }
 
-    /** @param broadcasts those of the node's previous id, if it had one */
     public PeerTable(Broadcasts broadcasts, Positions positions, Primaries primaries) {
+      this(broadcasts, positions, primaries, new OpenStreams(), new ReplicationLog(positions));
+    }
+
+    private PeerTable(
+        Broadcasts broadcasts,
+        Positions positions,
+        Primaries primaries,
+        OpenStreams streams,
+        ReplicationLog log) {
+      this.streams = streams;
       this.primaries = primaries;
       this.broadcasts = broadcasts;
       this.positions = positions;
-      this.log = new ReplicationLog(positions);
+      this.log = log;
+    }
+
+    /** Returns the table for this node's next id. */
+    public PeerTable successor(Primaries next) {
+      return new PeerTable(broadcasts, positions, next, streams, log);
     }
 
     public Primaries primaries() {

@@ -180,14 +180,14 @@ final class PeerUplink {
 
   void heard(Goodbye goodbye) {
     if (link.isToParent() && goodbye.getReason() == Goodbye.Reason.NODE_REMOVED) {
-      // A mark for absence, unlike those of a removed site. See SiteRemoval.
+      // A mark for absence, which the other side of a partition can dispute.
       GoneNode mark =
           UnmetMembers.removalMark(self().toBytes(), other, scope.clock().millis());
       scope.rows().heard(FunctionTable.newBuilder().addGone(mark).build(), () -> {});
     }
   }
 
-  /** Marks nodes of this site as removed, which makes them start over under new ids. */
+  /** Marks nodes of this site as removed, which makes them take new ids. */
   private void remove(List<ByteString> nodes) {
     FunctionTable.Builder marks = FunctionTable.newBuilder();
     Set<ByteString> known =

@@ -1,23 +1,21 @@
 package io.miso.node.replication.peer;
 
 import io.miso.grpc.node.v1.PeerStatus;
-import io.miso.grpc.node.v1.PeerStatus.Reachability;
 import io.miso.grpc.node.v1.VerifyResponse;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.Goodbye;
 import io.miso.grpc.replication.v1.KnownNodes;
 import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.node.function.FunctionView;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.BusyException;
 import io.miso.node.operation.CrdtKey;
-import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.SyncResult;
 import io.miso.node.operation.SyncScope;
 import io.miso.node.operation.UnavailableException;
 import io.miso.node.primary.PrimaryCore;
 import io.miso.node.replication.exchange.Covered;
 import io.miso.node.replication.exchange.Frames;
-import io.miso.node.replication.fetch.Fetches;
 import io.miso.node.replication.peer.PeerReplication.PeerTable;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.replication.stream.StreamLink;
@@ -28,11 +26,9 @@ import io.miso.node.settings.Limit;
 import io.miso.node.site.SiteLink;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -95,11 +91,7 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
    */
   public void attach(PeerIdentity identity, StreamLink link, Runnable attached) {
     PeerIdentity before = table.identity(identity.id());
-    if (identity.uplink() != null && isTaken(identity.id(), identity.uplink())) {
-      link.end(
-          Frames.goodbye(
-              Goodbye.Reason.OTHER_SITE,
-              "the node id is known in the site at the other end; a node that moves to another site needs an empty data directory"));
+    if (refusesClaim(scope.directory().view(), table, identity, link)) {
       attached.run();
       return;
     }
@@ -121,9 +113,24 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
     attached.run();
   }
 
+  /** Ends an uplink whose node has an id that it may not claim, and returns true in that case. Thread-safe. */
+  public static boolean refusesClaim(
+      FunctionView view, PeerTable table, PeerIdentity identity, StreamLink link) {
+    boolean isTaken =
+        identity.uplink() != null && isTaken(view, table, identity.id(), identity.uplink());
+    if (isTaken) {
+      link.end(
+          Frames.goodbye(
+              Goodbye.Reason.OTHER_SITE,
+              "the node id is known in the site at the other end; a node that moves to another site needs an empty data directory"));
+    }
+    return isTaken;
+  }
+
   /** Returns true if an uplink claims the id of a node of this site, or a child that of the parent's node. */
-  private boolean isTaken(NodeId node, SiteLink claimant) {
-    if (scope.directory().view().row(node) != null) {
+  private static boolean isTaken(
+      FunctionView view, PeerTable table, NodeId node, SiteLink claimant) {
+    if (view.row(node) != null) {
       return true;
     }
     PeerIdentity known = table.identity(node);
@@ -151,10 +158,18 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
   /** Removes a peer permanently. */
   public void remove(NodeId node) {
     @Nullable Mailbox<PeerCore.Command> peer = table.remove(node);
-    table.positions().forget(node);
+
     scope.directory().topology().remove(node);
     if (peer != null) {
       peer.tell(new PeerCore.Stop());
+    }
+  }
+
+  /** Asks a peer for a sign of life. */
+  public void probe(NodeId node) {
+    Mailbox<PeerCore.Command> peer = table.get(node);
+    if (peer != null) {
+      peer.tell(core -> core.peer().probe());
     }
   }
 
@@ -188,35 +203,6 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
 
   void afterCatchUpDelay(Duration delay, Runnable action) {
     later("catch-up", delay, action);
-  }
-
-  /**
-   * Fetches an object from all its holders. Once the responses are joined, completes with the
-   * number of unreachable holders.
-   */
-  public void askAll(ObjectKey object, CompletableFuture<Integer> unreached) {
-    List<CompletableFuture<Boolean>> reached = new ArrayList<>();
-    Set<NodeId> holders =
-        new LinkedHashSet<>(scope.directory().view().holdingPeers(object.function()));
-    Fetches fetches = table.fetches.getNow(null);
-    if (fetches != null) {
-      holders.addAll(fetches.upstreamNodes(object.function(), object, ""));
-    }
-    for (NodeId holder : holders) {
-      @Nullable Mailbox<PeerCore.Command> peer = table.get(holder);
-      reached.add(peer == null ? CompletableFuture.completedFuture(false) : ask(peer, object));
-    }
-    whenAll(
-        reached,
-        () ->
-            unreached.complete((int) reached.stream().filter(one -> !one.join()).count()));
-  }
-
-  /** Fetches an object from one peer. Completes with true if the peer was reachable. */
-  private static CompletableFuture<Boolean> ask(Mailbox<PeerCore.Command> peer, ObjectKey object) {
-    CompletableFuture<PeerStatus> status = new CompletableFuture<>();
-    peer.tell(new PeerCore.Ask(object, "", had -> peer.tell(new PeerCore.GetStatus(status))));
-    return status.thenApply(now -> now.getReachability() == Reachability.REACHABLE);
   }
 
   /**

@@ -16,7 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +64,7 @@ final class RelayedTombstones implements TombstoneRule.Relayed {
 
   private final FunctionDirectory directory;
   private final Map<String, OfFunction> functions = new HashMap<>();
+  private final List<Predicate<CrdtKey>> holds = new CopyOnWriteArrayList<>();
   private volatile @Nullable Node node;
 
   RelayedTombstones(FunctionDirectory directory) {
@@ -74,7 +77,24 @@ final class RelayedTombstones implements TombstoneRule.Relayed {
 
   @Override
   public boolean isNeeded() {
-    return !directory.view().sites().isEmpty() || hasStrangers();
+    return !holds.isEmpty() || !directory.view().sites().isEmpty() || hasStrangers();
+  }
+
+  /** See {@link PeerReplication#holdTombstones}. */
+  synchronized Runnable hold(String siteKey, Predicate<CrdtKey> keys) {
+    holds.add(keys);
+    for (OfFunction function : functions.values()) {
+      Site site = function.sites.get(siteKey);
+      if (site != null) {
+        site.confirmed = Long.MIN_VALUE;
+        site.asked = Long.MIN_VALUE;
+      }
+    }
+    return () -> holds.remove(keys);
+  }
+
+  private boolean isHeld(CrdtKey key) {
+    return !holds.isEmpty() && holds.stream().anyMatch(keys -> keys.test(key));
   }
 
   private boolean hasStrangers() {
@@ -84,7 +104,10 @@ final class RelayedTombstones implements TombstoneRule.Relayed {
   @Override
   public boolean haveAll(CrdtKey key, boolean isWithPeers, long number) {
     Node started = node;
-    if (started == null || directory.hasYetToMeetSite() || (!isWithPeers && !hasStrangers())) {
+    if (started == null
+        || isHeld(key)
+        || directory.hasYetToMeetSite()
+        || (!isWithPeers && !hasStrangers())) {
       return false;
     }
     List<String> keys = new ArrayList<>(isWithPeers ? List.of() : List.of(SiteNames.OWN));

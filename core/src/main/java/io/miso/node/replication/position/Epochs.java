@@ -40,9 +40,9 @@ final class Epochs {
     return ChangeNumbers.NONE;
   }
 
-  /** Returns true if the position includes commits that this disk lacks, which proves that the disk is an old copy. */
-  boolean isAhead(Position position) {
-    return position.epoch() >= listedFrom && covered(position) < position.covered();
+  /** Returns the listed starts, oldest first. */
+  List<LogEpoch> all() {
+    return epochs;
   }
 
   void writeTo(StoredPositions.Builder stored) {

@@ -95,6 +95,7 @@ public final class Feeds {
   private final Deque<String> scanned = new ArrayDeque<>();
   private Set<String> wanted = Set.of();
   private Set<String> onlyHeld = Set.of();
+  private Consumer<Progress> whenSaved = progress -> {};
   private boolean isPeerKnown;
   private long knownSinceMs;
   private boolean isFull;
@@ -371,7 +372,15 @@ public final class Feeds {
     advanced(feed);
   }
 
+  /** Sets the action for each advance that is on the peer's disk. */
+  void whenSaved(Consumer<Progress> action) {
+    whenSaved = action;
+  }
+
   void advanced(Feed feed) {
+    if (feed.progress.hasAdvanced() && !outbox.mayLose()) {
+      whenSaved.accept(feed.progress);
+    }
     endWaits(wait -> wait.function().equals(feed.progress.function) && isReached(wait), true);
   }
 

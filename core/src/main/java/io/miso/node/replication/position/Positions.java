@@ -1,10 +1,12 @@
 package io.miso.node.replication.position;
 
 import io.miso.grpc.replication.v1.LogPosition;
+import io.miso.grpc.storage.v1.LogEpoch;
 import io.miso.grpc.storage.v1.StoredFunctionPositions;
 import io.miso.grpc.storage.v1.StoredPositions;
 import io.miso.node.engine.table.Durability;
 import io.miso.node.identity.NodeId;
+import io.miso.node.replication.stream.PeerIdentity;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,6 +27,9 @@ public final class Positions {
 
   /** The limit per function. Beyond it, the position that has not changed for longest is dropped. */
   private static final int MAX_ORIGINS = 10_000;
+
+  /** Likewise for the nodes of this site. The positions of removed ones stay, in case they return. */
+  private static final int MAX_ORIGINS_IN_SITE = 500;
 
   /** Positions are kept for this many functions of which this node has nothing. */
   private static final int MAX_UNUSED_FUNCTIONS = 1_000;
@@ -52,6 +57,23 @@ public final class Positions {
     }
   }
 
+  /** Learns what recovery has to know beside the positions. Any thread calls it. */
+  public interface Listener {
+    Listener NONE = new Listener() {};
+
+    /** A peer has saved this node's changes of a function up to a number, and its own writes up to another. Returns true if that should be stored. */
+    default boolean acknowledged(
+        String function, PeerIdentity peer, long scope, long covered, long ownCovered) {
+      return false;
+    }
+
+    /** This node is about to join states of another node. */
+    default void joining() {}
+
+    /** This node is about to drop data of a function that was not deleted. */
+    default void dropping(String function) {}
+  }
+
   private static final class OfFunction {
     /** By ascending revision. */
     private final Map<Origin, Entry> entries = new LinkedHashMap<>();
@@ -62,6 +84,9 @@ public final class Positions {
     private long discardedAt;
 
     private long collected;
+
+    /** See {@link Position#dropped}. */
+    private long dropped;
   }
 
   private final Durability durability;
@@ -70,16 +95,17 @@ public final class Positions {
   private long lastRevision;
   private boolean isStored = true;
   private long nextStoreMs = Long.MIN_VALUE;
-  private volatile boolean isOutdated;
+  private volatile Listener listener = Listener.NONE;
 
   public Positions(Durability durability, long incarnation) {
     StoredPositions stored = durability.positions();
     this.durability = durability;
     this.epochs = new Epochs(stored, incarnation, durability.lastNumber());
-    this.isOutdated = stored.getOutdated();
+
     for (StoredFunctionPositions each : stored.getFunctionsList()) {
       OfFunction function = obtain(each.getFunction());
       function.collected = each.getCollected();
+      function.dropped = each.getDropped();
       each.getPositionsList()
           .forEach(position -> put(function, originOf(position), Position.of(position), false));
     }
@@ -94,11 +120,34 @@ public final class Positions {
     return epochs;
   }
 
+  /** Returns the latest starts of this node, oldest first. */
+  public List<LogEpoch> starts() {
+    return epochs.all();
+  }
+
+  public void listen(Listener next) {
+    listener = next;
+  }
+
+  /** See {@link Listener#joining}. */
+  public void noteJoin() {
+    listener.joining();
+  }
+
+  void noteAcknowledged(PeerIdentity peer, long scope, Progress progress) {
+    if (listener.acknowledged(
+        progress.function, peer, scope, progress.covered(), progress.ownCovered())) {
+      synchronized (this) {
+        isStored = false;
+      }
+    }
+  }
+
   private OfFunction obtain(String function) {
     return functions.computeIfAbsent(function, same -> new OfFunction());
   }
 
-  synchronized Set<String> functions() {
+  public synchronized Set<String> functions() {
     return new TreeSet<>(functions.keySet());
   }
 
@@ -114,6 +163,21 @@ public final class Positions {
     return known == null ? List.of() : List.copyOf(known.entries.values());
   }
 
+  /** Returns the positions in one node's log, under all grants. */
+  public synchronized List<Entry> in(String function, NodeId node) {
+    OfFunction known = functions.get(function);
+    return known == null
+        ? List.of()
+        : known.entries.values().stream()
+            .filter(each -> each.origin().node().equals(node))
+            .toList();
+  }
+
+  synchronized long dropped(String function) {
+    OfFunction known = functions.get(function);
+    return known == null ? 0 : known.dropped;
+  }
+
   /** Returns a number that grows whenever the function's positions change. */
   public synchronized long revision(String function) {
     OfFunction known = functions.get(function);
@@ -121,7 +185,7 @@ public final class Positions {
   }
 
   /** Returns a number that is above all earlier tokens and revisions. */
-  synchronized long nextToken() {
+  public synchronized long nextToken() {
     return ++lastRevision;
   }
 
@@ -143,6 +207,28 @@ public final class Positions {
     }
   }
 
+  /** Returns true if a function's positions were discarded after a token was issued. */
+  public boolean isDiscardedSince(String function, long token) {
+    return token(function, token) > token;
+  }
+
+  /** Like {@link #advance}, but also lowers the position, because its origin has another history now. */
+  public synchronized void replace(String function, long token, Origin origin, Position position) {
+    if (!isDiscardedSince(function, token)) {
+      put(obtain(function), origin, position, origin.scope() == 0);
+      isStored = false;
+    }
+  }
+
+  /** Drops the positions under some earlier grants. The site may have deleted their objects while it did not share them. */
+  public synchronized void forgetScopes(Set<Long> scopes) {
+    functions
+        .values()
+        .forEach(function ->
+            function.entries.keySet().removeIf(origin -> scopes.contains(origin.scope())));
+    isStored = false;
+  }
+
   private void put(OfFunction function, Origin origin, Position position, boolean isFromSite) {
     function.revision = ++lastRevision;
     function.entries.remove(origin);
@@ -154,14 +240,18 @@ public final class Positions {
 
   /** Ends the positions of a function, no later than in the commit that drops some of its data. */
   public void discard(String function) {
+
     boolean hadAny;
     synchronized (this) {
       OfFunction known = obtain(function);
       hadAny = !known.entries.isEmpty();
       known.entries.clear();
+      known.dropped = durability.lastNumber() + 1;
+      isStored = false;
       known.revision = ++lastRevision;
       known.discardedAt = known.revision;
     }
+    listener.dropping(function);
     if (hadAny) {
       durability.storePositions(this::encode);
     }
@@ -185,16 +275,6 @@ public final class Positions {
     return known == null ? 0 : known.collected;
   }
 
-  /** Returns true if this node's data is from a backup, and may have values whose tombstones peers have dropped. It must not send them. */
-  public boolean isOutdated() {
-    return isOutdated;
-  }
-
-  void setOutdated() {
-    isOutdated = true;
-    durability.storePositions(this::encode);
-  }
-
   /**
    * Has changed positions stored, unless that was done recently.
    *
@@ -214,16 +294,26 @@ public final class Positions {
           .map(Map.Entry::getKey)
           .toList()
           .forEach(functions::remove);
+      functions.values().forEach(Positions::trimOwnSite);
     }
     durability.storePositions(this::encode);
   }
 
+  private static void trimOwnSite(OfFunction function) {
+    List<Origin> inSite =
+        function.entries.keySet().stream().filter(origin -> origin.scope() == 0).toList();
+    inSite
+        .subList(0, Math.max(0, inSite.size() - MAX_ORIGINS_IN_SITE))
+        .forEach(function.entries::remove);
+  }
+
   private synchronized StoredPositions encode() {
-    StoredPositions.Builder stored = StoredPositions.newBuilder().setOutdated(isOutdated);
+    StoredPositions.Builder stored = StoredPositions.newBuilder();
     epochs.writeTo(stored);
     functions.forEach((name, function) -> stored.addFunctions(StoredFunctionPositions.newBuilder()
         .setFunction(name)
         .setCollected(function.collected)
+        .setDropped(function.dropped)
         .addAllPositions(function.entries.values().stream().map(Entry::encode).toList())));
     return stored.build();
   }

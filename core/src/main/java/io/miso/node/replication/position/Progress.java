@@ -34,6 +34,7 @@ final class Progress {
   private long sent;
   private long covered = ChangeNumbers.NONE;
   private volatile long tombstones = ChangeNumbers.NONE;
+  private long ownCovered = ChangeNumbers.NONE;
   private boolean hasAdvanced;
   private boolean overflowedDuringScan;
 
@@ -67,6 +68,11 @@ final class Progress {
 
   long covered() {
     return covered;
+  }
+
+  /** Like {@link #covered}, for only this node's own changes. Deferred ones do not hold it back. */
+  long ownCovered() {
+    return ownCovered;
   }
 
   /** Returns up to which number the peer has this node's tombstones on its disk. Thread-safe. */
@@ -103,6 +109,7 @@ final class Progress {
     sent = 0;
     hasAdvanced = false;
     covered = stored;
+    ownCovered = stored;
     awaited = null;
     inherited = List.of();
     joins.clear();
@@ -146,6 +153,7 @@ final class Progress {
     hasAdvanced = true;
     sent = Math.max(sent, mark.index());
     covered = Math.max(covered, number);
+    ownCovered = Math.max(ownCovered, Math.max(number, mark.logged()));
     if (covered >= mark.number()) {
       inherited = mark.positions();
       awaited = null;

@@ -10,7 +10,6 @@ import io.miso.node.engine.table.ChangeNumbers;
 import io.miso.node.function.FunctionView;
 import io.miso.node.identity.NodeId;
 import io.miso.node.replication.stream.PeerIdentity;
-import io.miso.node.site.SiteLink;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -41,7 +40,7 @@ public final class Reports {
   public interface Link {
     void send(PeerFrame frame);
 
-    /** Returns true if the peer has no stream to another node of this site. */
+    /** Returns true if the peer may have no stream to another node of this site. */
     boolean misses(NodeId node);
 
     /** Returns true if the peer may get an uplink, and so needs the positions of other sites. */
@@ -49,12 +48,6 @@ public final class Reports {
 
     /** Returns true if everything that this node has acknowledged is on its disk. */
     boolean isSaved();
-
-    /** Returns true if this node has data of the function, and knows what it is. */
-    boolean hasIntact(String function);
-
-    /** Has this node start over, because {@link Positions#isOutdated}. */
-    void startOver();
   }
 
   /** A caller that waits until the peer has seen a report. */
@@ -99,6 +92,14 @@ public final class Reports {
     private @Nullable PositionReport early;
 
     private final List<Confirmation> confirmations = new ArrayList<>(0);
+
+    /** The first position that covers this number is reported at once. */
+    private long hurriedNumber = ChangeNumbers.NONE;
+
+    private boolean isHurried(PositionReport next) {
+      return news.getDelivered().getCovered() < hurriedNumber
+          && next.getDelivered().getCovered() >= hurriedNumber;
+    }
   }
 
   private final Positions positions;
@@ -131,10 +132,11 @@ public final class Reports {
     this.scope = scope;
     this.pauseMs = pauseMs;
     this.resendMs = feeds.outbox().bounds().resendMs();
+    feeds.whenSaved(progress -> positions.noteAcknowledged(this.peer, scope, progress));
   }
 
   /**
-   * Starts on a new stream. The reports precede every request of this node, so a restored peer learns that it is outdated before it answers one.
+   * Starts on a new stream.
    *
    * @param lastKnown the peer's record from before the stream, if there is one
    */
@@ -193,6 +195,7 @@ public final class Reports {
     Feed feed = feeds.isPeerKnown() ? feeds.feed(function) : null;
     List<Positions.Entry> inherited = feed == null ? List.of() : inherited(feed.progress, exchange);
     PositionReport news = news(function, exchange, feed, nowMs);
+
     boolean hasInherited =
         scope == 0 && !inherited.isEmpty() && last(inherited) > exchange.sentRevision;
     if (hasInherited || !news.equals(exchange.news)) {
@@ -206,7 +209,7 @@ public final class Reports {
     boolean isDue = exchange.owesReply
         || isOverdue
         || Math.min(exchange.heldSinceMs, exchange.unconfirmedSinceMs) <= nowMs - pauseMs
-        || (hasNews && isPressing(exchange.news, news));
+        || (hasNews && (isPressing(exchange.news, news) || exchange.isHurried(news)));
     if (isDue && hasNews) {
       boolean isNewToken = news.getToken() != exchange.news.getToken();
       exchange.version = ++lastVersion;
@@ -293,7 +296,10 @@ public final class Reports {
         && previous.getForToken() == progress.token()
         && previous.getDelivered().getCovered() >= feed.lastRelevantNumber();
     Position position = new Position(
-        positions.epochs().current(), progress.sent(), Math.max(0, progress.covered()));
+        positions.epochs().current(),
+        progress.sent(),
+        Math.max(0, progress.covered()),
+        positions.dropped(progress.function));
     news.setForToken(progress.token())
         .setDelivered(isUnchanged ? previous.getDelivered() : position.encode().build());
   }
@@ -338,6 +344,15 @@ public final class Reports {
     }
   }
 
+  /** Grants the peer its position without the usual pause. It is about to drop tombstones, and only that position will show a restored copy of this node what it lacks. */
+  public void hurry(String function) {
+    Exchange exchange = exchanges.get(function);
+    Feed feed = feeds.feed(function);
+    if (exchange != null && feed != null) {
+      exchange.hurriedNumber = feed.lastRelevantNumber();
+    }
+  }
+
   private void endConfirmations(Exchange exchange, PositionReport reply) {
     Feed feed = feeds.feed(reply.getFunction());
     boolean isValid = feed != null
@@ -370,11 +385,7 @@ public final class Reports {
         && !exchanges.containsKey(function)) {
       return;
     }
-    if (positions.isOutdated() || showsOutdated(report)) {
-      positions.setOutdated();
-      link.startOver();
-      return;
-    }
+
     Exchange exchange = exchanges.computeIfAbsent(function, same -> new Exchange());
     exchange.seenByPeer = Math.max(exchange.seenByPeer, report.getSeen());
     if (exchange.seenByPeer >= exchange.version) {
@@ -421,17 +432,6 @@ public final class Reports {
     }
   }
 
-  /** Returns true if this node's disk is an old copy, and the peer has dropped tombstones that it lacks. A child site cannot make its parent start over. */
-  private boolean showsOutdated(PositionReport report) {
-    SiteLink uplink = peer.uplink();
-    Position own = positions.get(report.getFunction(), origin());
-    return (uplink == null || uplink.isToParent())
-        && report.hasReceived()
-        && positions.epochs().isAhead(Position.of(report.getReceived()))
-        && report.getCollected() > (own == null ? 0 : own.covered())
-        && link.hasIntact(report.getFunction());
-  }
-
   private void resume(Exchange exchange, PositionReport report, long nowMs) {
     String function = report.getFunction();
     Feed feed = feeds.isPeerKnown() && !feeds.isUnwanted(function) ? feeds.feed(function) : null;
@@ -461,7 +461,8 @@ public final class Reports {
       return;
     }
     if (report.getCollected() > 0 && positions.get(function, origin()) == null) {
-      // This node may never see those tombstones, so it has to refuse an old backup as well.
+      // This node may never see those tombstones, but a restored peer of release 0.4 has to learn
+      // of them.
       positions.noteCollected(
           function, Math.max(1, feeds.copies().lastNumbers(function).ofChanges()));
     }

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,8 @@ public final class StreamLink implements StreamHandler {
   private @Nullable Throwable closedBy;
   private @Nullable PeerStream stream;
   private volatile @Nullable Goodbye farewell;
+  private volatile boolean checksHistory;
+  private final AtomicLong frames = new AtomicLong();
 
   public StreamLink(boolean dialledHere, Receiver opener) {
     this.dialledHere = dialledHere;
@@ -62,6 +65,10 @@ public final class StreamLink implements StreamHandler {
 
   @Override
   public CompletionStage<Void> onFrame(PeerFrame frame) {
+    frames.incrementAndGet();
+    if (frame.hasHello()) {
+      checksHistory = frame.getHello().getChecksHistory();
+    }
     if (frame.hasGoodbye()) {
       farewell = frame.getGoodbye();
     }
@@ -104,6 +111,20 @@ public final class StreamLink implements StreamHandler {
 
   public void close() {
     stream().close();
+  }
+
+  /** Returns true if the peer's Hello has announced the history check. */
+  public boolean checksHistory() {
+    return checksHistory;
+  }
+
+  public synchronized boolean isClosed() {
+    return closed;
+  }
+
+  /** Returns the number of frames that have arrived. */
+  public long framesReceived() {
+    return frames.get();
   }
 
   /** Returns the peer's reason for closing the stream, if it sent one. */

@@ -173,7 +173,7 @@ final class RightsFetchCoreTest {
     births.renew(TestNodes.id(9));
 
     assertThat(fetch.holds(FIVE, Long.MAX_VALUE)).isTrue();
-    assertThat(Objects.requireNonNull(asked.last).asker()).isEqualTo(new ReplicaId(0, 9, 1));
+    assertThat(Objects.requireNonNull(asked.last).asker()).isEqualTo(new ReplicaId(0, 9, 2));
   }
 
   /** Else a crash would take the id back, and the rights with it. */

@@ -201,24 +201,6 @@ final class WatchCoreTest {
   }
 
   @Test
-  void whereTheNodeStartsOver_everyWatchIsOver_andSaysWhy() {
-    put("a", 1);
-    Watch begun = watch(new Everything());
-    Watch waits =
-        table.table().watch(OBJECT, new One("a", CrdtType.PNCOUNTER), told::incrementAndGet);
-    waits.beginAfter(new CompletableFuture<>());
-    taken(begun);
-    told.set(0);
-    table.table().endWatches();
-    Watch late = watch(new Everything());
-
-    assertThat(told).hasValue(3);
-    assertThat(List.of(begun, waits, late))
-        .allSatisfy(watch -> assertThat(watch.failure()).isInstanceOf(NodeLeftException.class))
-        .allSatisfy(watch -> assertThat(taken(watch)).isEmpty());
-  }
-
-  @Test
   void whatCannotBeRestored_endsTheWatch() {
     Watch watch = table.table().watch(OBJECT, new Everything(), told::incrementAndGet);
     watch.beginAfter(CompletableFuture.failedFuture(new NodeLeftException()));

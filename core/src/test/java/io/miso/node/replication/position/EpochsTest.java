@@ -17,33 +17,28 @@ final class EpochsTest {
     assertThat(epochs.current()).isEqualTo(30);
     for (Position position : List.of(at(10, 50), at(20, 60), at(20, 80), at(30, 999))) {
       assertThat(epochs.covered(position)).isEqualTo(position.covered());
-      assertThat(epochs.isAhead(position)).isFalse();
     }
   }
 
   @Test
-  void positionBeyondTheEndOfItsEpoch_showsAnOldCopy_andCountsUpToThatEnd() {
+  void positionBeyondTheEndOfItsEpoch_countsUpToThatEnd() {
     assertThat(epochs.covered(at(10, 51))).isEqualTo(50);
-    assertThat(epochs.isAhead(at(10, 51))).isTrue();
   }
 
   @Test
-  void positionOfAnUnknownStart_showsAnOldCopy_andCoversNothing() {
+  void positionOfAnUnknownStart_coversNothing() {
     assertThat(epochs.covered(at(25, 60))).isEqualTo(ChangeNumbers.NONE);
-    assertThat(epochs.isAhead(at(25, 60))).isTrue();
   }
 
   @Test
-  void positionOfAForgottenStart_coversNothing_andProvesNothing() {
+  void positionOfAForgottenStart_coversNothing() {
     Epochs later = epochs;
     for (int start = 31; start < 129; start++) {
       later = next(later, start, 80);
     }
 
     assertThat(later.covered(at(10, 40))).isEqualTo(ChangeNumbers.NONE);
-    assertThat(later.isAhead(at(10, 40))).isFalse();
     assertThat(later.covered(at(20, 60))).isEqualTo(60);
-    assertThat(later.isAhead(at(25, 60))).isTrue();
   }
 
   private static Epochs next(Epochs before, long incarnation, long lastNumber) {

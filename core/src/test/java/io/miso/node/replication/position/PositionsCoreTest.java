@@ -60,7 +60,6 @@ final class PositionsCoreTest {
     assertThat(positions.collected("f")).isEqualTo(8);
     assertThat(positions.epochs().current()).isGreaterThan(epoch);
     assertThat(positions.epochs().covered(new Position(epoch, 0, 0))).isZero();
-    assertThat(positions.isOutdated()).isFalse();
   }
 
   @Test
@@ -126,24 +125,16 @@ final class PositionsCoreTest {
   }
 
   @Test
-  void outdatedNode_staysOutdatedAfterARestart() throws IOException {
-    positions.setOutdated();
+  void replacement_lowersAPosition_unlessItWasDiscardedMeanwhile() {
+    long token = positions.nextToken();
+    advance("f", PEER, new Position(9, 9, 9));
+    positions.discard("g");
 
-    commitAndRestart();
+    positions.replace("f", token, PEER, FIRST);
+    positions.replace("g", token, PEER, FIRST);
 
-    assertThat(positions.isOutdated()).isTrue();
-  }
-
-  @Test
-  void newLife_hasNoPositions() throws IOException {
-    advance("f", PEER, FIRST);
-    positions.setOutdated();
-    storage.startOver(TestNodes.id(5));
-
-    commitAndRestart();
-
-    assertThat(positions.isOutdated()).isFalse();
-    assertThat(positions.all("f")).isEmpty();
+    assertThat(positions.get("f", PEER)).isEqualTo(FIRST);
+    assertThat(positions.get("g", PEER)).isNull();
   }
 
   @Test

@@ -1,0 +1,134 @@
+package io.miso.node.recovery;
+
+import io.miso.grpc.replication.v1.KnownHistory;
+import io.miso.grpc.replication.v1.KnownPosition;
+import io.miso.grpc.replication.v1.Recollection;
+import io.miso.node.engine.table.ChangeNumbers;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.site.Grant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** How much of this node's data one neighbour has had, according to its {@link Recollection}. Immutable. */
+final class Coverage {
+  /** One position of the neighbour, under the present id and grant or under earlier ones. */
+  private record Claim(
+      Grant grant, long scope, boolean isOfPresentId, long epoch, Lineage.Overlap overlap) {}
+
+  private final Map<String, List<Claim>> claims = new TreeMap<>();
+  private final long scope;
+  private final long forkedIn;
+  private final boolean isSuperseded;
+  private boolean knowsPresentId;
+  private boolean knowsFormerId;
+
+  /**
+   * Interprets a recollection.
+   *
+   * @param scope that of the stream
+   * @param grants the grant of each scope whose positions count
+   */
+  Coverage(Recollection theirs, Lineage lineage, long scope, Map<Long, Grant> grants) {
+    this.scope = scope;
+    long fork = 0;
+    boolean superseded = false;
+    for (KnownHistory history : theirs.getHistoriesList()) {
+      boolean isPresent = history.getNodeId().equals(lineage.id().toBytes());
+      boolean isKnown = history.getStartsCount() + history.getPositionsCount() > 0;
+      knowsPresentId |= isKnown && isPresent;
+      knowsFormerId |= isKnown && !isPresent;
+      if (isPresent) {
+        fork = Math.max(fork, lineage.forkedIn(history.getStartsList()));
+        superseded |= lineage.isSupersededBy(history.getStartsList());
+      }
+      for (KnownPosition position : history.getPositionsList()) {
+        Lineage.Overlap overlap =
+            lineage.overlap(position.getEpoch(), position.getCovered(), history.getStartsList());
+        Grant grant = grants.get(position.getScope());
+
+        if (grant != null) {
+          claims
+              .computeIfAbsent(position.getFunction(), same -> new ArrayList<>())
+              .add(new Claim(
+                  grant,
+                  position.getScope(),
+                  isPresent,
+                  position.getEpoch(),
+                  unlessDropped(overlap, position)));
+        }
+        fork = Math.max(fork, isPresent ? overlap.forkedIn() : 0);
+      }
+    }
+    this.forkedIn = fork;
+    this.isSuperseded = superseded;
+  }
+
+  /** If the other version of the directory dropped data after the two diverged, its later commits did not include that data. */
+  private static Lineage.Overlap unlessDropped(Lineage.Overlap overlap, KnownPosition position) {
+    return overlap.covered() < position.getCovered() && position.getDropped() > overlap.covered()
+        ? new Lineage.Overlap(ChangeNumbers.NONE, true, overlap.forkedIn())
+        : overlap;
+  }
+
+  /** See {@link Lineage.Overlap#forkedIn}. */
+  long forkedIn() {
+    return forkedIn;
+  }
+
+  /** See {@link Lineage#isSupersededBy}. */
+  boolean isSuperseded() {
+    return isSuperseded;
+  }
+
+  boolean knowsPresentId() {
+    return knowsPresentId;
+  }
+
+  boolean knowsFormerId() {
+    return knowsFormerId;
+  }
+
+  Set<String> functions() {
+    return claims.keySet();
+  }
+
+  /** Returns true if the neighbour's position in a function is from this directory as it is now, under its present id and grant. It has then kept every tombstone for it. */
+  boolean isCurrent(String function, long rolledBackIn) {
+    return of(function)
+        .anyMatch(claim -> claim.isOfPresentId()
+            && claim.scope() == scope
+            && claim.epoch() >= rolledBackIn
+            && claim.overlap().forkedIn() == 0);
+  }
+
+  /**
+   * Returns a number such that the neighbour has had the state that a key had at it.
+   *
+   * @param acknowledged an unproven overlap counts only up to this number, so that it never covers an undelivered write
+   */
+  long covered(CrdtKey key, long acknowledged) {
+    List<Claim> granted =
+        of(key.object().function()).filter(claim -> claim.grant().mayRead(key)).toList();
+    return Math.max(
+        highest(granted.stream().filter(claim -> claim.overlap().isProven())),
+        Math.min(acknowledged, highest(granted.stream())));
+  }
+
+  /** Returns the number from which a scan of a function can continue. */
+  long proven(String function) {
+    return highest(
+        of(function).filter(claim -> claim.scope() == scope && claim.overlap().isProven()));
+  }
+
+  private Stream<Claim> of(String function) {
+    return claims.getOrDefault(function, List.of()).stream();
+  }
+
+  private static long highest(Stream<Claim> claims) {
+    return claims.mapToLong(claim -> claim.overlap().covered()).max().orElse(ChangeNumbers.NONE);
+  }
+}

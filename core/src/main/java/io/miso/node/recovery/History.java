@@ -1,0 +1,287 @@
+package io.miso.node.recovery;
+
+import com.google.protobuf.ByteString;
+import io.miso.grpc.storage.v1.Delivery;
+import io.miso.grpc.storage.v1.OwnHistory;
+import io.miso.grpc.storage.v1.OwnStart;
+import io.miso.grpc.storage.v1.StoredHistory;
+import io.miso.grpc.storage.v1.UsedGrant;
+import io.miso.node.engine.table.Durability;
+import io.miso.node.identity.Births;
+import io.miso.node.identity.NodeClock;
+import io.miso.node.identity.NodeId;
+import io.miso.node.primary.Primaries;
+import io.miso.node.replication.position.Positions;
+import io.miso.node.replication.stream.PeerIdentity;
+import io.miso.node.settings.NodeSettings;
+import io.miso.node.site.Grant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * The history of a node's data directory: its starts, ids, sites and grants. It decides which replica ids are safe to continue. Every change is stored no later
+ * than the data that depends on it. Thread-safe.
+ */
+public final class History implements Positions.Listener {
+  static final int MAX_FORMER_IDS = 8;
+  private static final int MAX_GRANTS = 8;
+
+  /** If more functions have dropped data, all count as having done so. */
+  private static final int MAX_DROPPING_FUNCTIONS = 100;
+
+  private final Durability durability;
+  private final Births births;
+  private final Positions positions;
+  private final NodeClock clock;
+  private final Neighbours neighbours;
+  private final OwnHistory.Builder own;
+  private final long incarnation;
+
+  /** The neighbours that have yet to confirm this start. Empty if all have, or if none can. */
+  private final Set<ByteString> awaitedWitnesses = new HashSet<>();
+
+  private final long previouslyValidAbove;
+  private volatile boolean wasConnected;
+
+  private History(Durability durability, Births births, Positions positions, NodeClock clock) {
+    StoredHistory stored = durability.history();
+    this.durability = durability;
+    this.births = births;
+    this.positions = positions;
+    this.clock = clock;
+    this.neighbours = new Neighbours(stored);
+    this.own = stored.getOwn().toBuilder();
+    this.incarnation = positions.starts().get(positions.starts().size() - 1).getIncarnation();
+    this.previouslyValidAbove = own.getValidAbove();
+  }
+
+  /** Loads the history and adds this start. It must precede the first write. */
+  public static History start(
+      NodeSettings settings,
+      Durability durability,
+      Births births,
+      Positions positions,
+      NodeClock clock) {
+    History history = new History(durability, births, positions, clock);
+    history.addStart(settings);
+    positions.listen(history);
+    return history;
+  }
+
+  private synchronized void addStart(NodeSettings settings) {
+    if (own.getStartsCount() > 0 && lastStart().hasLastGeneration() && !own.getIsRestored()) {
+      awaitedWitnesses.addAll(own.getWitnessesList());
+      if (!own.getSiteWitness().isEmpty()) {
+        awaitedWitnesses.add(own.getSiteWitness());
+      }
+    }
+    noteNames(settings.nodeName(), settings.site().name());
+    long generation = births.given().last();
+    own.addStarts(OwnStart.newBuilder().setIncarnation(incarnation).setGenerationsAfter(generation))
+        .setValidAbove(generation)
+        .clearWitnesses()
+        .clearSiteWitness();
+    while (own.getStartsCount() > positions.starts().size()) {
+      own.removeStarts(0);
+    }
+    if (own.getIsRestored()) {
+      own.setIsRestored(false);
+      rolledBackBefore(incarnation);
+    }
+    births.retire(own.getRetiredUpTo());
+    store();
+  }
+
+  private void noteNames(String node, String site) {
+    if (own.getStartsCount() == 0) {
+      own.setInSiteSince(durability.keeps() && positions.starts().size() == 1 ? incarnation : 0);
+    } else if (!own.getSite().equals(site)) {
+      boolean isBack = own.getFormerSite().equals(site);
+      own.setFormerSite(isBack ? "" : own.getSite()).setInSiteSince(incarnation);
+    }
+    // A copy on another machine looks like a renamed node.
+    boolean isRenamed = own.getStartsCount() > 0 && !own.getNodeName().equals(node);
+    own.setDoubtsPrimaries(own.getDoubtsPrimaries() || isRenamed)
+        .setNodeName(node)
+        .setSite(site);
+  }
+
+  private OwnStart.Builder lastStart() {
+    return own.getStartsBuilder(own.getStartsCount() - 1);
+  }
+
+  long incarnation() {
+    return incarnation;
+  }
+
+  Neighbours neighbours() {
+    return neighbours;
+  }
+
+  /** Returns a snapshot. */
+  synchronized Lineage lineage() {
+    return new Lineage(births.given(), positions.starts(), own.build());
+  }
+
+  /** Returns a snapshot for a neighbour. To the parent, a site has merely dropped the objects that it deleted while it did not share them. */
+  synchronized Lineage lineageFor(PeerIdentity neighbour) {
+    long droppedIn = Math.max(
+        own.getAllDroppedIn(), RecoveryScope.isParent(neighbour) ? own.getGrantChangedIn() : 0);
+    return new Lineage(
+        births.given(),
+        positions.starts(),
+        own.clone().setAllDroppedIn(droppedIn).build());
+  }
+
+  /** Has the next commit write the history. */
+  void store() {
+    durability.storeHistory(this::encode);
+  }
+
+  private synchronized StoredHistory encode() {
+    return neighbours.encode().setOwn(own).build();
+  }
+
+  /** Continues under another node id, with all data. */
+  public synchronized void changeId(NodeId fresh) {
+    List<ByteString> ids = new ArrayList<>(own.getFormerIdsList());
+    ids.add(births.given().node().toBytes());
+    own.clearFormerIds()
+        .addAllFormerIds(ids.subList(Math.max(0, ids.size() - MAX_FORMER_IDS), ids.size()))
+        .clearWitnesses()
+        .clearSiteWitness();
+    awaitedWitnesses.clear();
+    births.renew(fresh);
+    store();
+  }
+
+  /** Records that a start began on an old copy of the directory. Returns false if that was known. */
+  synchronized boolean rolledBackBefore(long start) {
+    if (start <= own.getRolledBackIn()) {
+      return false;
+    }
+    own.setRolledBackIn(start)
+        .setRetiredUpTo(Math.max(own.getRetiredUpTo(), lineage().generationsAfter(start)))
+        .setDoubtsPrimaries(true);
+    births.retire(own.getRetiredUpTo());
+    awaitedWitnesses.clear();
+    store();
+    return true;
+  }
+
+  /** Makes this node's primaries wait for all nodes of the site, if another copy of the directory may have served or moved them. */
+  public synchronized void restrain(Primaries primaries) {
+    primaries.setFormerIds(own.getFormerIdsList().stream().map(NodeId::of).toList());
+    if (own.getDoubtsPrimaries()) {
+      primaries.doubt(this::trustPrimaries);
+    }
+  }
+
+  private synchronized void trustPrimaries() {
+    own.setDoubtsPrimaries(false);
+    store();
+  }
+
+  synchronized boolean awaitsConfirmationBy(NodeId neighbour) {
+    return awaitedWitnesses.contains(neighbour.toBytes());
+  }
+
+  /** A witness confirms only one successor of a start, so at most one copy of the directory continues that start's replica ids. */
+  synchronized void confirmedBy(NodeId witness) {
+    if (awaitedWitnesses.remove(witness.toBytes()) && awaitedWitnesses.isEmpty()) {
+      own.setValidAbove(previouslyValidAbove);
+      markConnected();
+      births.confirm(previouslyValidAbove);
+    }
+  }
+
+  /**
+   * Notes that a neighbour has stored this start. The witnesses are the peers with storage, and one node of another site.
+   *
+   * @param isPeer tests whether a node is still a member of this site
+   */
+  synchronized void witnessedBy(PeerIdentity neighbour, Predicate<NodeId> isPeer) {
+    if (!neighbour.durable()) {
+      return;
+    }
+    if (neighbour.uplink() == null) {
+      Set<ByteString> witnesses = new LinkedHashSet<>(own.getWitnessesList());
+      witnesses.removeIf(node -> !isPeer.test(NodeId.of(node)));
+      witnesses.add(neighbour.id().toBytes());
+      own.clearWitnesses().addAllWitnesses(witnesses);
+    } else {
+      own.setSiteWitness(neighbour.id().toBytes());
+    }
+    store();
+  }
+
+  /** Notes the grant of an uplink to the parent. */
+  synchronized void useGrant(long scope, Grant grant) {
+    List<UsedGrant> grants = new ArrayList<>(own.getGrantsList());
+    if (!grants.isEmpty()) {
+      if (grants.get(grants.size() - 1).getScope() == scope) {
+        return;
+      }
+      positions.forgetScopes(grants.stream().map(UsedGrant::getScope).collect(Collectors.toSet()));
+      own.setIsGrantUnreviewed(true).setGrantChangedIn(incarnation);
+    }
+    grants.removeIf(each -> each.getScope() == scope);
+    grants.add(UsedGrant.newBuilder().setScope(scope).setGrant(grant.encode()).build());
+    own.clearGrants()
+        .addAllGrants(grants.subList(Math.max(0, grants.size() - MAX_GRANTS), grants.size()));
+    store();
+  }
+
+  synchronized void grantReviewed() {
+    own.setIsGrantUnreviewed(false);
+    store();
+  }
+
+  @Override
+  public synchronized boolean acknowledged(
+      String function, PeerIdentity peer, long scope, long covered, long ownCovered) {
+    // A child cannot remove its parent, and a hub would have to store this for all its sites.
+    return (peer.uplink() == null || peer.uplink().isToParent())
+        && neighbours.delivered(Delivery.newBuilder()
+            .setFunction(function)
+            .setNodeId(peer.id().toBytes())
+            .setScope(scope)
+            .setIncarnation(peer.incarnation())
+            .setCovered(covered)
+            .setOwnCovered(ownCovered)
+            .setValidAbove(own.getValidAbove())
+            .setGeneration(births.given().last())
+            .setTimeMs(clock.millis())
+            .build());
+  }
+
+  @Override
+  public void joining() {
+    if (!wasConnected) {
+      markConnected();
+    }
+  }
+
+  private synchronized void markConnected() {
+    lastStart().setWasConnected(true);
+    store();
+    wasConnected = true;
+  }
+
+  @Override
+  public synchronized void dropping(String function) {
+    if (own.getDroppedInOrDefault(function, 0) < incarnation
+        && own.getAllDroppedIn() < incarnation) {
+      own.putDroppedIn(function, incarnation);
+      if (own.getDroppedInCount() > MAX_DROPPING_FUNCTIONS) {
+        own.clearDroppedIn().setAllDroppedIn(incarnation);
+      }
+      store();
+    }
+  }
+}

@@ -1,0 +1,298 @@
+package io.miso.node.recovery;
+
+import io.miso.grpc.replication.v1.Conclusion;
+import io.miso.grpc.replication.v1.FunctionRow;
+import io.miso.grpc.replication.v1.Goodbye;
+import io.miso.grpc.replication.v1.HistoryMessage;
+import io.miso.grpc.replication.v1.Introduction;
+import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.grpc.replication.v1.Recollection;
+import io.miso.grpc.replication.v1.ReviewAnswer;
+import io.miso.grpc.replication.v1.ReviewPage;
+import io.miso.grpc.storage.v1.OwnHistory;
+import io.miso.node.codec.MalformedStateException;
+import io.miso.node.replication.exchange.Frames;
+import io.miso.node.replication.stream.PeerIdentity;
+import io.miso.node.replication.stream.StreamLink;
+import io.miso.node.site.Grant;
+import io.miso.node.site.SiteNames;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * The history check on one stream. Both nodes run it at the same time: each introduces its starts, learns what the other has of them, reviews its data if it may
+ * have missed deletions, and concludes. No state crosses the stream before both have concluded. Only the actor of {@link RecoveryCore} calls it.
+ */
+final class HistoryCheck {
+  private static final Logger LOG = LoggerFactory.getLogger(RecoveryCore.class);
+
+  /** This node's progress. The phases follow each other in this order, and only a review is optional. */
+  enum Phase {
+    INTRODUCING,
+    REVIEWING,
+    REVIEWED,
+    CONCLUDING,
+    CONCLUDED
+  }
+
+  final PeerIdentity neighbour;
+  final StreamLink link;
+  private final RecoveryCore core;
+  private final RecoveryScope scope;
+  private final History history;
+  private final Dialogue dialogue;
+  private final Conclusion.Builder conclusion = Conclusion.newBuilder();
+  private Phase phase = Phase.INTRODUCING;
+  private @Nullable Recollection recollection;
+  private @Nullable Responder responder;
+  private @Nullable Conclusion theirConclusion;
+  private @Nullable Consumer<ReviewAnswer> whenAnswered;
+  private @Nullable Runnable releaseTombstones;
+
+  /** True if the review is due to this node's own past, rather than to the neighbour's. */
+  private boolean isStale;
+
+  HistoryCheck(RecoveryCore core, RecoveryScope scope, PeerIdentity neighbour, StreamLink link) {
+    this.core = core;
+    this.scope = scope;
+    this.history = scope.history();
+    this.neighbour = neighbour;
+    this.link = link;
+    this.dialogue = new Dialogue(link, neighbour.uplink(), scope.settings().peers(), now());
+  }
+
+  Phase phase() {
+    return phase;
+  }
+
+  /** Returns true if this check may yet delete data that other neighbours should not get. A child cannot make them wait. */
+  boolean delaysOthers() {
+    return isCatchingUp() && phase == Phase.REVIEWING;
+  }
+
+  /** Returns true if this node is behind a peer or its parent because of its own past. */
+  boolean isCatchingUp() {
+    return isStale && !RecoveryScope.isChild(neighbour);
+  }
+
+  boolean isComplete() {
+    return phase == Phase.CONCLUDED && theirConclusion != null;
+  }
+
+  void begin() {
+    Lineage lineage = history.lineage();
+    dialogue.ask(
+        HistoryMessage.newBuilder()
+            .setIntroduction(Introduction.newBuilder()
+                .addAllStarts(lineage.latestStarts())
+                .addAllFormerIds(lineage.stored().getFormerIdsList())
+                .setAsksConfirmation(history.awaitsConfirmationBy(neighbour.id()))),
+        now());
+  }
+
+  void tick() {
+    dialogue.tick(now());
+  }
+
+  void take(PeerFrame frame) throws MalformedStateException {
+    HistoryMessage message = frame.getHistory();
+    if (!frame.hasHistory()) {
+      // The neighbour replicates only after this node's conclusion, so its response was lost.
+      if (phase == Phase.CONCLUDING && theirConclusion != null && !frame.hasHello()) {
+        phase = Phase.CONCLUDED;
+      }
+    } else if (dialogue.accept(message, now())) {
+      switch (message.getContentCase()) {
+        case INTRODUCTION -> introduced(message.getIntroduction());
+        case RECOLLECTION -> recollection = message.getRecollection();
+        case PAGE -> answer(message.getPage());
+        case PAGE_ANSWER -> Objects.requireNonNull(whenAnswered).accept(message.getPageAnswer());
+        case CONCLUSION -> {
+          theirConclusion = message.getConclusion();
+          dialogue.respond(HistoryMessage.newBuilder().setConcluded(true), now());
+        }
+        case CONCLUDED -> phase = Phase.CONCLUDED;
+        case CONTENT_NOT_SET -> throw new AssertionError("a keepalive was accepted");
+      }
+      if (phase == Phase.INTRODUCING && recollection != null && responder != null) {
+        compare(recollection, responder.isReturning());
+      }
+    }
+  }
+
+  private void introduced(Introduction introduction) throws MalformedStateException {
+    responder = new Responder(scope, neighbour, introduction);
+    Recollection known = responder.recollection();
+    Consumer<Boolean> respond = confirms -> dialogue.respond(
+        HistoryMessage.newBuilder().setRecollection(known.toBuilder().setConfirms(confirms)),
+        now());
+    if (known.getConfirms()) {
+      scope.durability().whenSafe(isSaved -> core.resume(this, () -> respond.accept(isSaved)));
+    } else {
+      respond.accept(false);
+    }
+  }
+
+  private void answer(ReviewPage page) throws MalformedStateException {
+    Responder introduced = responder;
+    if (introduced == null) {
+      throw new MalformedStateException("a review begins without an introduction");
+    }
+    if (releaseTombstones == null) {
+      releaseTombstones = scope.replication().holdTombstones(neighbour.uplink());
+    }
+    core.offload(
+        this,
+        () -> introduced.answer(page),
+        answer -> dialogue.respond(HistoryMessage.newBuilder().setPageAnswer(answer), now()));
+  }
+
+  private void compare(Recollection theirs, boolean isNeighbourReturning) {
+    Lineage lineage = history.lineage();
+    Map<Long, Grant> grants = grants(lineage);
+    Coverage coverage = new Coverage(theirs, lineage, scope.scopeOf(neighbour), grants);
+    if (!RecoveryScope.isChild(neighbour)
+        && (coverage.isSuperseded() || theirs.getRowIncarnation() > history.incarnation())) {
+      core.end(this, Frames.goodbye(Goodbye.Reason.NOT_READY, "the node takes a new id"));
+      scope.changeId().run();
+    } else if (hasMovedHere(lineage.stored(), theirs)) {
+      core.refuse(
+          this,
+          "node '" + scope.settings().nodeName() + "' has the data of "
+              + SiteNames.describe(lineage.stored().getFormerSite())
+              + "; a node that moves to another site needs an empty data directory");
+    } else {
+      noteHistory(coverage, theirs.getConfirms());
+      Set<String> functions = functionsToReview(coverage, isNeighbourReturning);
+      phase = functions.isEmpty() ? Phase.REVIEWED : Phase.REVIEWING;
+      if (phase == Phase.REVIEWING) {
+        LOG.info(
+            "this node may have missed deletions; reviewing the data of {} functions with {} before replication starts",
+            functions.size(),
+            neighbour);
+
+        nextPage(new Review(scope, neighbour, coverage, grants, functions));
+      }
+    }
+  }
+
+  private Map<Long, Grant> grants(Lineage lineage) {
+    Map<Long, Grant> grants = new LinkedHashMap<>();
+    if (RecoveryScope.isParent(neighbour)) {
+      lineage
+          .stored()
+          .getGrantsList()
+          .forEach(used -> grants.put(used.getScope(), Grant.of(used.getGrant())));
+    }
+    grants.put(scope.scopeOf(neighbour), RecoveryScope.grantOf(neighbour));
+    return grants;
+  }
+
+  /** The nodes of a renamed site know each other. A stranger that was in the site first shows that this node has moved. */
+  private boolean hasMovedHere(OwnHistory own, Recollection theirs) {
+    FunctionRow row = scope.directory().view().row(neighbour.id());
+    return neighbour.uplink() == null
+        && neighbour.durable()
+        && !own.getFormerSite().isEmpty()
+        && theirs.getInSiteSince() < own.getInSiteSince()
+        && (row == null || row.getUnmetSinceMs() != 0)
+        && theirs.getHistoriesList().stream()
+            .allMatch(known -> known.getStartsCount() + known.getPositionsCount() == 0)
+        && !scope.engine().table().functions().isEmpty();
+  }
+
+  private void noteHistory(Coverage coverage, boolean isConfirmed) {
+    if (history.rolledBackBefore(coverage.forkedIn())) {
+      LOG.warn(
+          "this node's data directory is an old copy: {} has later changes of it. The node fetches them, and keeps the writes that it has accepted since.",
+          neighbour);
+      history.restrain(scope.replication().table().primaries());
+      if (!RecoveryScope.isChild(neighbour)) {
+        core.suspendReplication();
+      }
+    } else if (isConfirmed) {
+      history.confirmedBy(neighbour.id());
+    }
+  }
+
+  private Set<String> functionsToReview(Coverage coverage, boolean isNeighbourReturning) {
+    OwnHistory own = history.lineage().stored();
+    // Without any position, the neighbour can still vouch for its own writes and its
+    // acknowledgements.
+    boolean needsAll = (RecoveryScope.isParent(neighbour) && own.getIsGrantUnreviewed())
+        || (own.getFormerIdsCount() > 0
+            && !coverage.knowsPresentId()
+            && (RecoveryScope.isParent(neighbour) || coverage.knowsFormerId()));
+    Set<String> functions = new TreeSet<>(coverage.functions());
+    functions.removeIf(function -> coverage.isCurrent(function, own.getRolledBackIn()));
+    functions.forEach(function -> conclusion.putCovered(function, coverage.proven(function)));
+    isStale = needsAll || !functions.isEmpty();
+    Set<String> held = scope.engine().table().functions();
+    if (needsAll || isNeighbourReturning) {
+      functions.addAll(held);
+    }
+    functions.removeIf(function ->
+        !held.contains(function) || !RecoveryScope.grantOf(neighbour).covers(function));
+    return functions;
+  }
+
+  private void nextPage(Review review) {
+    core.offload(this, review::nextPage, next -> {
+      if (next.isEmpty()) {
+        reviewed(review);
+      } else if (next.get().getValuesCount() == 0) {
+        nextPage(review);
+      } else {
+        whenAnswered = answer ->
+            core.deleteMissed(this, () -> review.judge(next.get(), answer), () -> nextPage(review));
+        dialogue.ask(HistoryMessage.newBuilder().setPage(next.get()), now());
+      }
+    });
+  }
+
+  private void reviewed(Review review) {
+    if (delaysOthers()) {
+      core.awaitOtherPeers();
+    }
+    phase = Phase.REVIEWED;
+    LOG.atLevel(review.valuesSetAside() + review.valuesKept() > 0 ? Level.WARN : Level.INFO)
+        .log(
+            "recovered the data with {}: set aside {} values that were deleted meanwhile ('miso set-aside' lists them), and kept {} that may include deleted writes",
+            neighbour,
+            review.valuesSetAside(),
+            review.valuesKept());
+  }
+
+  void conclude() {
+    assert phase == Phase.REVIEWED : "a check concludes in phase " + phase;
+    phase = Phase.CONCLUDING;
+    dialogue.ask(HistoryMessage.newBuilder().setConclusion(conclusion), now());
+  }
+
+  /** Records a complete check. An interrupted one leaves its causes in place, so the next stream repeats it. */
+  void record() {
+    Objects.requireNonNull(responder).adopt(Objects.requireNonNull(theirConclusion));
+    if (RecoveryScope.isParent(neighbour)) {
+      history.grantReviewed();
+    }
+    history.witnessedBy(neighbour, node -> scope.directory().view().row(node) != null);
+  }
+
+  /** Returns the action that releases the tombstones that were kept for the neighbour's review. */
+  Optional<Runnable> tombstoneHold() {
+    return Optional.ofNullable(releaseTombstones);
+  }
+
+  private long now() {
+    return scope.clock().steadyMillis();
+  }
+}

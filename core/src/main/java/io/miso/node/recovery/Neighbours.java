@@ -1,0 +1,115 @@
+package io.miso.node.recovery;
+
+import com.google.protobuf.ByteString;
+import io.miso.grpc.replication.v1.StartMark;
+import io.miso.grpc.storage.v1.Delivery;
+import io.miso.grpc.storage.v1.NeighbourHistory;
+import io.miso.grpc.storage.v1.StoredHistory;
+import io.miso.node.identity.NodeId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The latest starts of the nodes that this one has been connected to, and how much they have acknowledged. Losing an entry loses no data. Thread-safe. */
+final class Neighbours {
+  /** The limit for nodes and for deliveries. Beyond it, the oldest entry is dropped. */
+  private static final int MAX_ENTRIES = 4_000;
+
+  /** The limit for a peer or a parent. A hub has too many children to keep as many for each. */
+  static final int MAX_STARTS = 100;
+
+  private record Recipient(String function, ByteString node, long scope) {}
+
+  private final Map<ByteString, NeighbourHistory> histories = new LinkedHashMap<>();
+  private final Map<Recipient, Delivery> deliveries = new LinkedHashMap<>();
+
+  Neighbours(StoredHistory stored) {
+    stored.getNeighboursList().forEach(each -> histories.put(each.getNodeId(), each));
+    stored.getDeliveriesList().forEach(this::delivered);
+  }
+
+  synchronized StoredHistory.Builder encode() {
+    return StoredHistory.newBuilder()
+        .addAllNeighbours(histories.values())
+        .addAllDeliveries(deliveries.values());
+  }
+
+  synchronized List<StartMark> starts(NodeId node) {
+    return histories
+        .getOrDefault(node.toBytes(), NeighbourHistory.getDefaultInstance())
+        .getStartsList();
+  }
+
+  /** Records a node's latest starts, after the known ones that lead to them. */
+  synchronized void addStarts(NodeId node, List<StartMark> latest, int limit) {
+    List<StartMark> all =
+        new ArrayList<>(starts(node).subList(0, Math.max(0, starts(node).indexOf(latest.get(0)))));
+    all.addAll(latest);
+    List<StartMark> starts = all.subList(Math.max(0, all.size() - limit), all.size());
+    if (!starts.equals(starts(node))) {
+      putLast(
+          histories,
+          node.toBytes(),
+          NeighbourHistory.newBuilder()
+              .setNodeId(node.toBytes())
+              .addAllStarts(starts)
+              .build());
+    }
+  }
+
+  /** Returns true if the last of a node's starts directly follows the latest known one, and no other start has claimed that. */
+  synchronized boolean confirm(NodeId node, List<StartMark> starts) {
+    NeighbourHistory known = histories.get(node.toBytes());
+    if (known == null || starts.size() < 2) {
+      return false;
+    }
+    StartMark claimant = starts.get(starts.size() - 1);
+    boolean isSuccessor =
+        known.getStarts(known.getStartsCount() - 1).equals(starts.get(starts.size() - 2))
+            && (!known.hasSuccessor() || known.getSuccessor().equals(claimant));
+    if (isSuccessor) {
+      histories.put(node.toBytes(), known.toBuilder().setSuccessor(claimant).build());
+    }
+    return isSuccessor;
+  }
+
+  /** Returns false if the delivery is known. */
+  synchronized boolean delivered(Delivery delivery) {
+    Recipient recipient =
+        new Recipient(delivery.getFunction(), delivery.getNodeId(), delivery.getScope());
+    Delivery known = deliveries.get(recipient);
+    boolean isNews = known == null
+        || known.getOwnCovered() != delivery.getOwnCovered()
+        || known.getCovered() != delivery.getCovered()
+        || known.getIncarnation() != delivery.getIncarnation();
+    if (isNews) {
+      putLast(deliveries, recipient, delivery);
+    }
+    return isNews;
+  }
+
+  /** Returns the deliveries of a function, latest first. */
+  synchronized List<Delivery> deliveries(String function) {
+    List<Delivery> found = new ArrayList<>(deliveries.values());
+    found.removeIf(each -> !each.getFunction().equals(function));
+    Collections.reverse(found);
+    return found;
+  }
+
+  /** Drops the entries of a node that will not return. */
+  synchronized void forget(NodeId node) {
+    ByteString id = node.toBytes();
+    histories.remove(id);
+    deliveries.keySet().removeIf(each -> each.node().equals(id));
+  }
+
+  private static <K, V> void putLast(Map<K, V> entries, K key, V value) {
+    entries.remove(key);
+    entries.put(key, value);
+    if (entries.size() > MAX_ENTRIES) {
+      entries.remove(entries.keySet().iterator().next());
+    }
+  }
+}

@@ -1,0 +1,353 @@
+package io.miso.node.recovery;
+
+import io.miso.grpc.replication.v1.Goodbye;
+import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.grpc.storage.v1.OwnHistory;
+import io.miso.node.codec.MalformedStateException;
+import io.miso.node.engine.table.Intake.Incoming;
+import io.miso.node.identity.NodeId;
+import io.miso.node.operation.NodeLeftException;
+import io.miso.node.replication.exchange.FrameCompression;
+import io.miso.node.replication.exchange.Frames;
+import io.miso.node.replication.peer.PeersCore;
+import io.miso.node.replication.stream.PeerFaultException;
+import io.miso.node.replication.stream.PeerIdentity;
+import io.miso.node.replication.stream.StreamLink;
+import io.miso.node.runtime.Core;
+import io.miso.node.runtime.Runner;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a {@link HistoryCheck} on each stream between its handshake and its replication. Until the check ends, the rest of the node sees the neighbour as offline,
+ * and so keeps serving its clients.
+ */
+public final class RecoveryCore implements Core<Consumer<RecoveryCore>> {
+  private static final Logger LOG = LoggerFactory.getLogger(RecoveryCore.class);
+
+  /** A node counts as a holder of tombstones once its membership record has spread. Until then they are kept for this long. */
+  public static final Duration TOMBSTONE_HOLD = Duration.ofSeconds(30);
+
+  /** After a review, the other peers get this long to connect. Each may know of deletions that the first could not prove. */
+  private static final long OTHER_PEERS_MS = 1_000;
+
+  private static final long REFUSAL_NOTICE_MS = 60_000;
+  private static final String TICK = "tick";
+
+  /** Work that may use the disk. */
+  interface Work<T> {
+    T run() throws MalformedStateException, IOException;
+  }
+
+  private final RecoveryScope scope;
+  private final Runner<Consumer<RecoveryCore>> runner;
+  private final Map<NodeId, HistoryCheck> checks = new LinkedHashMap<>();
+
+  /** Pages are judged one at a time, so that two reviews do not set the same value aside. The first one is running. */
+  private final Deque<Runnable> judgements = new ArrayDeque<>();
+
+  /** The streams to peers that have passed their checks. */
+  private final Map<NodeId, StreamLink> replicating = new LinkedHashMap<>();
+
+  private long concludeFromMs = Long.MIN_VALUE;
+  private long nextNoticeMs = Long.MIN_VALUE;
+
+  /** True until the first stream of a start on a backup. */
+  private boolean isRestored;
+
+  private RecoveryCore(RecoveryScope scope, Runner<Consumer<RecoveryCore>> runner) {
+    this.scope = scope;
+    this.runner = runner;
+    this.isRestored =
+        scope.history().lineage().stored().getRolledBackIn() == scope.history().incarnation();
+  }
+
+  public static Function<Runner<Consumer<RecoveryCore>>, Core<Consumer<RecoveryCore>>> of(
+      RecoveryScope scope) {
+    return runner -> new RecoveryCore(scope, runner);
+  }
+
+  @Override
+  public void handle(Consumer<RecoveryCore> message) {
+    message.accept(this);
+    scope.replication().setReviewing(checks.values().stream().anyMatch(HistoryCheck::isCatchingUp));
+    if (scope.clock().steadyMillis() >= concludeFromMs
+        && checks.values().stream().noneMatch(HistoryCheck::delaysOthers)) {
+      checks.values().stream()
+          .filter(check -> check.phase() == HistoryCheck.Phase.REVIEWED)
+          .toList()
+          .forEach(HistoryCheck::conclude);
+    }
+  }
+
+  /**
+   * Takes a stream that has passed the handshake.
+   *
+   * @param readOn requests its next frame
+   */
+  public void attach(PeerIdentity neighbour, StreamLink link, Runnable readOn) {
+    if (PeersCore.refusesClaim(
+        scope.directory().view(), scope.replication().table(), neighbour, link)) {
+      readOn.run();
+      return;
+    }
+    Optional.ofNullable(checks.get(neighbour.id()))
+        .ifPresent(earlier -> end(earlier, Frames.goodbye(Goodbye.Reason.DUPLICATE_STREAM, "")));
+    if (RecoveryScope.isParent(neighbour)) {
+      scope.history().useGrant(scope.scopeOf(neighbour), RecoveryScope.grantOf(neighbour));
+    }
+    if (!link.checksHistory()) {
+      warnIfUnreviewed(neighbour);
+      scope.peers().tell(peers -> peers.attach(neighbour, link, readOn));
+      return;
+    }
+    if (isRestored) {
+      isRestored = false;
+      awaitOtherPeers();
+    }
+    if (checks.isEmpty()) {
+      runner.tellEvery(
+          TICK,
+          scope.settings().peers().heartbeatInterval(),
+          core -> checks.values().forEach(HistoryCheck::tick));
+    }
+    HistoryCheck check = new HistoryCheck(this, scope, neighbour, link);
+    checks.put(neighbour.id(), check);
+    link.handTo(new Receiver(check));
+    check.begin();
+    readOn.run();
+  }
+
+  private void warnIfUnreviewed(PeerIdentity neighbour) {
+    OwnHistory own = scope.history().lineage().stored();
+    if ((own.getRolledBackIn() > 0 || own.getFormerIdsCount() > 0 || own.getIsGrantUnreviewed())
+        && isNoticeDue()) {
+      LOG.warn(
+          "this node may have missed deletions, but {} runs release 0.4 and cannot review its data. The node keeps all values, so deleted ones can return.",
+          neighbour);
+    }
+  }
+
+  /** Announces nodes to all peers, including those whose check is running. */
+  public void introduce(PeerFrame knownNodes) {
+    checks.values().stream()
+        .filter(check -> check.neighbour.uplink() == null)
+        .forEach(check -> check.link.send(knownNodes));
+    scope.peers().tell(peers -> peers.tellAll(knownNodes));
+  }
+
+  /** Forgets a node without storage that has shut down. */
+  public void departed(NodeId node) {
+    scope.positions().forget(node);
+    scope.history().neighbours().forget(node);
+  }
+
+  private final class Receiver implements StreamLink.Receiver {
+    private final HistoryCheck check;
+
+    private Receiver(HistoryCheck check) {
+      this.check = check;
+    }
+
+    @Override
+    public void frame(StreamLink link, PeerFrame frame, Runnable handled) {
+      runner.tell(core -> take(check, frame, handled));
+    }
+
+    @Override
+    public void closed(StreamLink link, @Nullable Throwable cause) {
+      resume(check, () -> remove(check));
+    }
+  }
+
+  /** Only a frame completes a check. The next one is not read before the peer's actor has the stream. */
+  private void take(HistoryCheck check, PeerFrame frame, Runnable handled) {
+    if (isOpen(check) && frame.hasGoodbye()) {
+      refused(check, frame.getGoodbye());
+    } else if (isOpen(check) && frame.hasKnownNodes() && check.neighbour.uplink() == null) {
+      scope.overlay().introduced().accept(frame.getKnownNodes());
+    } else if (isOpen(check)) {
+      try {
+        check.take(
+            FrameCompression.inflate(frame, scope.settings().replication().maxFrameBytes()));
+      } catch (MalformedStateException e) {
+        failed(check, e);
+      }
+    }
+    if (isOpen(check) && check.isComplete()) {
+      remove(check);
+      check.record();
+      replicating.values().removeIf(StreamLink::isClosed);
+      if (check.neighbour.uplink() == null) {
+        replicating.put(check.neighbour.id(), check.link);
+      }
+      scope.peers().tell(peers -> peers.attach(check.neighbour, check.link, handled));
+    } else {
+      handled.run();
+    }
+  }
+
+  private void refused(HistoryCheck check, Goodbye goodbye) {
+    remove(check);
+    check.link.close();
+    if (goodbye.getForGood() && check.neighbour.uplink() == null) {
+      scope.overlay().departed().accept(check.neighbour);
+    }
+    if (goodbye.getReason() == Goodbye.Reason.COPIED_NODE_ID
+        && !RecoveryScope.isChild(check.neighbour)) {
+      scope.changeId().run();
+    }
+  }
+
+  private boolean isOpen(HistoryCheck check) {
+    return check.equals(checks.get(check.neighbour.id()));
+  }
+
+  private void remove(HistoryCheck check) {
+    checks.remove(check.neighbour.id());
+    check
+        .tombstoneHold()
+        .ifPresent(release -> runner.tellAfter(check, TOMBSTONE_HOLD, core -> release.run()));
+    if (checks.isEmpty()) {
+      runner.cancel(TICK);
+    }
+  }
+
+  void end(HistoryCheck check, PeerFrame goodbye) {
+    remove(check);
+    check.link.end(goodbye);
+  }
+
+  /** Ends a check for a reason that an operator has to remove. The next stream tries again. */
+  void refuse(HistoryCheck check, String reason) {
+    if (isNoticeDue()) {
+      LOG.error("this node does not replicate with {}: {}", check.neighbour, reason);
+    }
+    end(check, Frames.goodbye(Goodbye.Reason.NOT_READY, reason));
+  }
+
+  private boolean isNoticeDue() {
+    long nowMs = scope.clock().steadyMillis();
+    boolean isDue = nowMs >= nextNoticeMs;
+    if (isDue) {
+      nextNoticeMs = nowMs + REFUSAL_NOTICE_MS;
+    }
+    return isDue;
+  }
+
+  private void failed(HistoryCheck check, Throwable failure) {
+    Throwable cause = failure instanceof CompletionException && failure.getCause() != null
+        ? failure.getCause()
+        : failure;
+    if (cause instanceof MalformedStateException) {
+      remove(check);
+      check.link.end(
+          Frames.goodbye(Goodbye.Reason.MALFORMED, String.valueOf(cause.getMessage())),
+          new PeerFaultException("sent a malformed frame (" + cause.getMessage() + ")"));
+    } else if (cause instanceof IOException || cause instanceof UncheckedIOException) {
+      if (check.delaysOthers()) {
+        concludeFromMs = scope.clock().steadyMillis()
+            + 2 * scope.settings().peers().redialMax().toMillis();
+      }
+      refuse(
+          check,
+          "the review of its data failed (" + cause + "); check the disk and MISO_EXPORT_DIR");
+    } else {
+      if (!(cause instanceof NodeLeftException)) {
+        LOG.error("the history check with {} failed; this is a bug", check.neighbour, cause);
+      }
+      end(check, Frames.goodbye(Goodbye.Reason.NOT_READY, "the history check was interrupted"));
+    }
+  }
+
+  /** Makes the peers connect again, so that they wait for a review. They would otherwise forward stale data to the peer that could prove its deletion. */
+  void suspendReplication() {
+    replicating
+        .values()
+        .forEach(link ->
+            link.end(Frames.goodbye(Goodbye.Reason.NOT_READY, "the node reviews its data")));
+    replicating.clear();
+    awaitOtherPeers();
+  }
+
+  void awaitOtherPeers() {
+    concludeFromMs = Math.max(concludeFromMs, scope.clock().steadyMillis() + OTHER_PEERS_MS);
+  }
+
+  /** Runs an action in the actor, unless the check has ended. Thread-safe. */
+  void resume(HistoryCheck check, Runnable action) {
+    runner.tell(core -> {
+      if (isOpen(check)) {
+        action.run();
+      }
+    });
+  }
+
+  /** Runs work on a worker, and continues a check with the result. A failure ends the check. */
+  <T> void offload(HistoryCheck check, Work<T> work, Consumer<T> next) {
+    continueWith(check, onWorker(work), next);
+  }
+
+  /** Like {@link #offload}, for work that returns deletions. They are replicated like a client's, and are on disk before the check continues. */
+  void deleteMissed(HistoryCheck check, Work<List<Incoming>> judge, Runnable next) {
+    judgements.add(() -> {
+      CompletableFuture<Void> saved = onWorker(judge)
+          .thenCompose(this::apply)
+          .whenComplete((done, failure) -> runner.tell(RecoveryCore::nextJudgement));
+      continueWith(check, saved, done -> next.run());
+    });
+    if (judgements.size() == 1) {
+      judgements.element().run();
+    }
+  }
+
+  private void nextJudgement() {
+    judgements.remove();
+    Optional.ofNullable(judgements.peek()).ifPresent(Runnable::run);
+  }
+
+  private CompletableFuture<Void> apply(List<Incoming> deletions) {
+    CompletableFuture<Void> saved = new CompletableFuture<>();
+    if (deletions.isEmpty()) {
+      saved.complete(null);
+    } else {
+      scope
+          .replication()
+          .importStates(
+              scope.engine(),
+              scope.durability(),
+              deletions,
+              () -> scope.durability().whenSaved(() -> saved.complete(null)));
+    }
+    return saved;
+  }
+
+  private <T> CompletableFuture<T> onWorker(Work<T> work) {
+    return scope.engine().scan(() -> {
+      try {
+        return work.run();
+      } catch (MalformedStateException | IOException e) {
+        throw new CompletionException(e);
+      }
+    });
+  }
+
+  private <T> void continueWith(HistoryCheck check, CompletableFuture<T> result, Consumer<T> next) {
+    var unused = result.whenComplete((value, failure) ->
+        resume(check, failure == null ? () -> next.accept(value) : () -> failed(check, failure)));
+  }
+}

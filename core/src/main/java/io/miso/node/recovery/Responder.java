@@ -1,0 +1,305 @@
+package io.miso.node.recovery;
+
+import io.miso.crdt.Crdt;
+import io.miso.crdt.ReplicaId;
+import io.miso.grpc.replication.v1.Acknowledger;
+import io.miso.grpc.replication.v1.Conclusion;
+import io.miso.grpc.replication.v1.FunctionRow;
+import io.miso.grpc.replication.v1.Introduction;
+import io.miso.grpc.replication.v1.KnownHistory;
+import io.miso.grpc.replication.v1.KnownPosition;
+import io.miso.grpc.replication.v1.MissingWriters;
+import io.miso.grpc.replication.v1.Recollection;
+import io.miso.grpc.replication.v1.ReviewAnswer;
+import io.miso.grpc.replication.v1.ReviewPage;
+import io.miso.grpc.replication.v1.ReviewedValue;
+import io.miso.grpc.replication.v1.StartMark;
+import io.miso.node.codec.MalformedStateException;
+import io.miso.node.codec.RightsCodec;
+import io.miso.node.codec.StateCodec;
+import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.table.DamagedReplicaException;
+import io.miso.node.function.FunctionView;
+import io.miso.node.identity.NodeId;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.replication.fetch.FetchTarget;
+import io.miso.node.replication.position.Position;
+import io.miso.node.replication.position.Positions;
+import io.miso.node.replication.stream.PeerIdentity;
+import io.miso.node.site.Grant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Answers the requests of one neighbour's history check. It reveals nothing outside the neighbour's grant. */
+final class Responder {
+  /** Allows for the tags around a position. */
+  private static final int POSITION_OVERHEAD = 8;
+
+  /** Keeps an answer within the smallest frame. */
+  private static final long MAX_TOMBSTONE_BYTES = 32 * 1024;
+
+  private static final int NODE_ID_BYTES = 16;
+
+  private final RecoveryScope scope;
+  private final PeerIdentity neighbour;
+  private final Introduction introduction;
+  private final Grant grant;
+
+  /** The recollection holds only for functions whose positions have not been discarded since. */
+  private final long token;
+
+  private final Recollection recollection;
+
+  Responder(RecoveryScope scope, PeerIdentity neighbour, Introduction introduction)
+      throws MalformedStateException {
+    if (introduction.getStartsCount() < 1
+        || introduction.getStartsCount() > Lineage.MAX_TOLD_STARTS
+        || introduction.getFormerIdsCount() > History.MAX_FORMER_IDS
+        || introduction.getFormerIdsList().stream().anyMatch(id -> id.size() != NODE_ID_BYTES)) {
+      throw new MalformedStateException("an introduction has an invalid list of starts or ids");
+    }
+    this.scope = scope;
+    this.neighbour = neighbour;
+    this.introduction = introduction;
+    this.grant = RecoveryScope.grantOf(neighbour);
+    this.token = scope.positions().nextToken();
+    this.recollection = recollect();
+  }
+
+  /** A confirmation may be sent only after the next commit. */
+  Recollection recollection() {
+    return recollection;
+  }
+
+  private Recollection recollect() {
+    Lineage lineage = scope.history().lineageFor(neighbour);
+    FunctionView view = scope.directory().view();
+    FunctionRow row = neighbour.uplink() == null ? view.row(neighbour.id()) : null;
+    Recollection.Builder known = Recollection.newBuilder()
+        .setInSiteSince(lineage.stored().getInSiteSince())
+        .setRowIncarnation(row == null ? 0 : row.getIncarnation());
+    if (introduction.getAsksConfirmation()
+        && !view.isGone(neighbour.id())
+        && scope.history().neighbours().confirm(neighbour.id(), introduction.getStartsList())) {
+      known.setConfirms(true);
+      scope.history().store();
+    }
+    List<NodeId> ids = Stream.concat(
+            Stream.of(neighbour.id()), introduction.getFormerIdsList().stream().map(NodeId::of))
+        .toList();
+    ids.forEach(id -> known
+        .addHistoriesBuilder()
+        .setNodeId(id.toBytes())
+        .addAllStarts(startsOf(id))
+        .addAllPositions(positionsIn(id)));
+    if (neighbour.uplink() == null
+        && known.getHistories(0).getStartsCount() == 0
+        && ids.stream().anyMatch(lineage::hasHad)) {
+      known
+          .addHistoriesBuilder()
+          .addAllStarts(lineage.latestStarts())
+          .addAllPositions(ownPositions(lineage));
+    }
+    return withinFrame(known);
+  }
+
+  /** A neighbour needs the older starts only if it lacks the latest. */
+  private List<StartMark> startsOf(NodeId id) {
+    List<StartMark> known = scope.history().neighbours().starts(id);
+    boolean hasLatest =
+        !known.isEmpty() && introduction.getStartsList().contains(known.get(known.size() - 1));
+    return hasLatest ? known.subList(known.size() - 1, known.size()) : known;
+  }
+
+  /** Without a position, the neighbour keeps its data. */
+  private Recollection withinFrame(Recollection.Builder known) {
+    long room = neighbour.maxFrameBytes() / 2;
+    for (KnownHistory.Builder history : known.getHistoriesBuilderList()) {
+      List<KnownPosition> all = List.copyOf(history.getPositionsList());
+      history.clearPositions();
+      for (KnownPosition position : all) {
+        room -= position.getSerializedSize() + POSITION_OVERHEAD;
+        if (room >= 0) {
+          history.addPositions(position);
+        }
+      }
+    }
+    return known.build();
+  }
+
+  private List<KnownPosition> positionsIn(NodeId id) {
+    List<KnownPosition> found = new ArrayList<>();
+    for (String function : scope.positions().functions()) {
+      for (Positions.Entry entry : scope.positions().in(function, id)) {
+        if (grant.covers(function)) {
+          found.add(KnownPosition.newBuilder()
+              .setFunction(function)
+              .setScope(entry.origin().scope())
+              .setEpoch(entry.position().epoch())
+              .setCovered(entry.position().covered())
+              .setDropped(entry.position().dropped())
+              .build());
+        }
+      }
+    }
+    return found;
+  }
+
+  /** One of the two directories is a copy of the other. This node has had all commits of its own log. */
+  private List<KnownPosition> ownPositions(Lineage lineage) {
+    Set<String> functions = scope.positions().functions();
+    functions.addAll(scope.engine().table().functions());
+    long copiedIn = introduction.getStartsList().stream()
+        .filter(lineage::isShared)
+        .mapToLong(StartMark::getIncarnation)
+        .max()
+        .orElse(1);
+    return functions.stream()
+        .filter(function -> !lineage.hasDroppedSince(function, copiedIn))
+        .map(function -> KnownPosition.newBuilder()
+            .setFunction(function)
+            .setEpoch(scope.history().incarnation())
+            .setCovered(scope.durability().lastNumber())
+            .build())
+        .toList();
+  }
+
+  /** Returns true if this node knows the neighbour only under a former id. The neighbour may then have removed this node too, and dropped tombstones without it. */
+  boolean isReturning() {
+    List<KnownHistory> histories = recollection.getHistoriesList();
+    return histories.get(0).getStartsCount() == 0
+        && histories.stream()
+            .skip(1)
+            .anyMatch(former -> former.getStartsCount() + former.getPositionsCount() > 0);
+  }
+
+  /** Looks up the writers of a page. Runs on a worker, because it reads the disk. */
+  ReviewAnswer answer(ReviewPage page) throws MalformedStateException {
+    if (page.getValuesCount() > Review.MAX_PAGE_VALUES) {
+      throw new MalformedStateException(
+          "a page of a review has more than " + Review.MAX_PAGE_VALUES + " values");
+    }
+    String function = page.getFunction();
+    Lineage lineage = scope.history().lineageFor(neighbour);
+    ReviewAnswer.Builder answer = ReviewAnswer.newBuilder()
+        .setRolledBackIn(lineage.stored().getRolledBackIn())
+        .setInSiteSince(lineage.stored().getInSiteSince());
+    for (int i = 0; i < Math.min(page.getAcknowledgersCount(), Review.MAX_ACKNOWLEDGERS); i++) {
+      if (vouchesFor(page.getAcknowledgers(i), function, lineage)) {
+        answer.addVouched(i);
+      }
+    }
+    long room = MAX_TOMBSTONE_BYTES;
+    for (int i = 0; i < page.getValuesCount(); i++) {
+      MissingWriters.Builder missing = lookUp(function, page.getValues(i), lineage);
+      if (missing.getMissingCount() > 0) {
+        room -= missing.getTombstone().getSerializedSize();
+        answer.addValues((room >= 0 ? missing : missing.clearTombstone()).setValue(i));
+      }
+    }
+    // After the reads, so that no replica that was dropped meanwhile counts as deleted.
+    return scope.positions().isDiscardedSince(function, token)
+            || scope.durability().isIncomplete()
+        ? ReviewAnswer.getDefaultInstance()
+        : answer.build();
+  }
+
+  /** Returns true for a start of this node that has lost nothing, and, to a child, for the running process of a hub with which this node has caught up. */
+  private boolean vouchesFor(Acknowledger acknowledger, String function, Lineage lineage)
+      throws MalformedStateException {
+    if (acknowledger.getNodeId().size() != NODE_ID_BYTES) {
+      throw new MalformedStateException("a review has an invalid node id");
+    }
+    NodeId node = NodeId.of(acknowledger.getNodeId());
+    if (node.equals(lineage.id())) {
+      return lineage.retains(function, acknowledger.getIncarnation());
+    }
+    PeerIdentity peer = scope.replication().table().identity(node);
+    // A peer may have handed the data over, but only to another holder in this site.
+    return RecoveryScope.isChild(neighbour)
+        && peer != null
+        && peer.incarnation() == acknowledger.getIncarnation()
+        && isCaughtUp(node, function)
+        && scope.directory().view().holdingPeers(function).stream()
+            .allMatch(holder -> isCaughtUp(holder, function));
+  }
+
+  private boolean isCaughtUp(NodeId peer, String function) {
+    FetchTarget target = scope.replication().table().fetchTarget(peer);
+    return target != null
+        && target.isCaughtUp(function)
+        && scope.directory().topology().connections().reaches(peer);
+  }
+
+  private MissingWriters.Builder lookUp(String function, ReviewedValue value, Lineage lineage)
+      throws MalformedStateException {
+    CrdtKey key = Review.keyOf(function, value);
+    if (!grant.mayRead(key)) {
+      throw new MalformedStateException("a review covers objects outside the uplink's grant");
+    }
+    CrdtHandle replica;
+    try {
+      replica = scope.engine().table().get(key);
+    } catch (DamagedReplicaException damage) {
+      // The lost state may have had any writer.
+      return MissingWriters.newBuilder();
+    }
+    Crdt<?> state = replica == null ? key.type().empty() : replica.published().state();
+    Set<ReplicaId> known = state.replicas();
+    MissingWriters.Builder result = MissingWriters.newBuilder().setIsLive(state.isLive());
+    for (int i = 0; i < value.getWritersCount(); i++) {
+      ReplicaId writer = RightsCodec.decode(value.getWriters(i));
+      if (!known.contains(writer)) {
+        result.addMissing(i);
+        if (lineage.isAuthor(function, writer)) {
+          result.addAuthored(i);
+        }
+      }
+    }
+    if (result.getMissingCount() > 0
+        && (neighbour.uplink() == null || neighbour.uplink().maySend(key))) {
+      scope.engine().droppedTombstone(key).map(StateCodec::encode).ifPresent(result::setTombstone);
+    }
+    return result;
+  }
+
+  /** Adopts the neighbour's history, once both nodes have finished their reviews. */
+  void adopt(Conclusion conclusion) {
+    Positions.Origin origin = new Positions.Origin(neighbour.id(), scope.scopeOf(neighbour));
+    recollection.getHistoriesList().stream()
+        .flatMap(history -> history.getPositionsList().stream())
+        .map(KnownPosition::getFunction)
+        .filter(conclusion::containsCovered)
+        .distinct()
+        .forEach(function -> scope
+            .positions()
+            .replace(
+                function,
+                token,
+                origin,
+                new Position(
+                    neighbour.incarnation(),
+                    0,
+                    conclusion.getCoveredOrThrow(function),
+                    droppedBy(function))));
+    scope
+        .history()
+        .neighbours()
+        .addStarts(
+            neighbour.id(),
+            introduction.getStartsList(),
+            RecoveryScope.isChild(neighbour) ? Lineage.MAX_TOLD_STARTS : Neighbours.MAX_STARTS);
+    scope.history().store();
+  }
+
+  private long droppedBy(String function) {
+    return recollection.getHistoriesList().stream()
+        .flatMap(history -> history.getPositionsList().stream())
+        .filter(position -> position.getFunction().equals(function))
+        .mapToLong(KnownPosition::getDropped)
+        .max()
+        .orElse(0);
+  }
+}
