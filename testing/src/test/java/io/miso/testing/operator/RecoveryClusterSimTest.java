@@ -1,0 +1,396 @@
+package io.miso.testing.operator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Scripted recoveries. {@code KEYS} shows a node's own replicas, because it causes no initial fetch. */
+final class RecoveryClusterSimTest {
+  private static final Site SHOP = Site.shop("shop", "shared:");
+  private static final Site OTHER_SHOP = Site.shop("other", "shared:");
+  private static final String WRITE_TILL =
+      "SET till:total 250; HSET till:settings printer 2; RPUSH till:receipts r1 r2";
+  private static final String READ_TILL =
+      "GET till:total; HGET till:settings printer; LRANGE till:receipts 0 -1";
+  private static final String TILL = "250; 2; [r1, r2]";
+
+  private final Path directory;
+
+  RecoveryClusterSimTest(@TempDir Path directory) {
+    this.directory = directory;
+  }
+
+  @Test
+  void restoredShop_keepsItsUnsharedKeys() {
+    script(fleet -> {
+      Machine hub = fleet.start(Site.ROOT);
+      Machine shop = fleet.start(SHOP);
+      hub.redis("SET shared:offer 1");
+      shop.redis(WRITE_TILL);
+      fleet.replicate();
+      Machine.Backup backup = shop.backUp();
+      hub.redis("DEL shared:offer");
+      shop.redis("SET shared:sales 1");
+      fleet.outlastTombstones();
+
+      shop.restore(backup).start();
+      fleet.settle();
+
+      expect(READ_TILL, TILL, shop);
+      expect("KEYS shared:*", "[shared:sales]", hub, shop);
+    });
+  }
+
+  @Test
+  void removedShop_keepsItsUnsharedKeys() {
+    script(Fleet.Option.SHORT_FORGET_AFTER, fleet -> {
+      Machine hub = fleet.start(Site.ROOT);
+      Machine other = fleet.start(OTHER_SHOP);
+      Machine shop = fleet.start(SHOP);
+      hub.redis("SET shared:offer 1");
+      shop.redis(WRITE_TILL);
+      fleet.replicate();
+      shop.disconnect();
+      fleet.outlastMembership();
+      hub.redis("SET shared:news 1");
+
+      shop.bringOnline();
+      fleet.settle();
+
+      expect(READ_TILL, TILL, shop);
+      expect("KEYS shared:*", "[shared:news, shared:offer]", hub, other, shop);
+    });
+  }
+
+  @Test
+  void restoredShop_deliversItsWritesSinceTheRestore() {
+    script(fleet -> {
+      Machine hub = fleet.start(Site.ROOT);
+      Machine shop = fleet.start(SHOP);
+      hub.redis("SET shared:offer 1");
+      shop.redis("INCRBY shared:sales 1");
+      fleet.replicate();
+      Machine.Backup backup = shop.backUp();
+      hub.redis("DEL shared:offer");
+      shop.redis("INCRBY shared:sales 10");
+      fleet.outlastTombstones();
+
+      shop.restore(backup).disconnect().start();
+      shop.redis("SET shared:order paid; INCRBY shared:sales 100");
+      shop.bringOnline();
+      fleet.settle();
+
+      expect("MGET shared:order shared:sales shared:offer", "[paid, 111, nil]", hub, shop);
+    });
+  }
+
+  @Test
+  void restoredHub_learnsTheDeletionsOfItsShop() {
+    script(fleet -> {
+      Machine hub = fleet.start(Site.ROOT);
+      Machine shop = fleet.start(SHOP);
+      shop.redis("SET shared:voucher 50; RPUSH shared:orders o1");
+      fleet.replicate();
+      Machine.Backup backup = hub.backUp();
+      shop.redis("DEL shared:voucher; LPOP shared:orders; SET shared:later 1");
+      fleet.outlastTombstones();
+
+      hub.restore(backup).start();
+      fleet.settle();
+
+      expect("KEYS *", "[shared:later]", hub, shop);
+    });
+  }
+
+  @Test
+  void restoredHub_keepsTheKeysOfAnOfflineShop_andLearnsItsDeletionsLater() {
+    script(fleet -> {
+      Machine hub = fleet.start(Site.ROOT);
+      Machine north = fleet.start(Site.shop("north", "north:"));
+      Machine south = fleet.start(Site.shop("south", "south:"));
+      hub.redis("SET cloud:plan 1");
+      north.redis("SET north:voucher 1; INCRBY north:sales 1");
+      south.redis("SET south:voucher 1; INCRBY south:sales 1");
+      fleet.replicate();
+      Machine.Backup backup = hub.backUp();
+      north.redis("DEL north:voucher; INCRBY north:sales 10");
+      south.redis("DEL south:voucher; INCRBY south:sales 10");
+      fleet.outlastTombstones();
+      south.disconnect().redis("INCRBY south:sales 100");
+
+      hub.restore(backup).start();
+      fleet.settle();
+      expect("MGET north:voucher north:sales south:sales", "[nil, 11, 1]", hub);
+      south.bringOnline();
+      fleet.settle();
+
+      expect("KEYS *", "[cloud:plan, north:sales, south:sales]", hub);
+      expect("MGET north:voucher north:sales", "[nil, 11]", hub, north);
+      expect("MGET south:voucher south:sales", "[nil, 111]", hub, south);
+    });
+  }
+
+  @ParameterizedTest(name = "with the marker: {0}")
+  @ValueSource(booleans = {true, false})
+  void oldDisk_erasesNoReplicatedWrite(boolean hasMarker) {
+    script(fleet -> {
+      Machine node = fleet.start(Site.ROOT);
+      Machine peer = fleet.start(Site.ROOT);
+      node.redis("INCRBY c 1; SADD s a; RPUSH l a; HSET h a v");
+      fleet.replicate();
+      Machine.Backup backup = node.backUp();
+      node.redis("INCRBY c 10; SADD s b; RPUSH l b; HSET h b v");
+      fleet.replicate();
+
+      (hasMarker ? node.restore(backup) : node.rollBack(backup)).disconnect().start();
+      node.redis("INCRBY c 100; SADD s c; RPUSH l c; HSET h c v");
+      node.bringOnline();
+      fleet.settle();
+
+      expect("GET c; SMEMBERS s; LLEN l; HKEYS h", "111; [a, b, c]; 3; [a, b, c]", node, peer);
+    });
+  }
+
+  @Test
+  void cloneOfThePrimary_neitherServesNorDisplacesIt() {
+    script(Fleet.Option.PRIMARY, fleet -> {
+      Machine original = fleet.start(Site.ROOT);
+      Machine peer = fleet.start(Site.ROOT);
+      fleet.replicate();
+
+      original.cloned().start();
+      fleet.replicate();
+      original.redis("SET from-original v");
+      fleet.replicate();
+
+      assertThat(fleet.primaries()).containsExactly(original);
+      expect("KEYS *", "[from-original]", peer);
+    });
+  }
+
+  @Test
+  void restoredFormerPrimary_doesNotServe() {
+    script(Fleet.Option.PRIMARY, fleet -> {
+      Machine former = fleet.start(Site.ROOT);
+      Machine successor = fleet.start(Site.ROOT);
+      Machine uninformed = fleet.start(Site.ROOT);
+      fleet.replicate();
+      Machine.Backup backup = former.backUp();
+      uninformed.kill();
+      assertThat(successor.takePrimary(false)).isTrue();
+
+      former.restore(backup);
+      successor.disconnect();
+      uninformed.start();
+      former.start();
+      fleet.settle();
+      successor.bringOnline();
+      fleet.settle();
+
+      assertThat(fleet.primaries()).containsExactly(successor);
+    });
+  }
+
+  @Test
+  void prefixThatIsAddedAgain_revivesNothing() {
+    script(fleet -> {
+      Machine hub = fleet.start(Site.ROOT);
+      Machine shop = fleet.start(SHOP.with("offer:"));
+      hub.redis("SET offer:deleted 1; SET offer:kept 1");
+      fleet.replicate();
+      shop.reconfigure(SHOP).start();
+      fleet.replicate();
+      hub.redis("DEL offer:deleted");
+      shop.redis("SET offer:new 1");
+      fleet.outlastTombstones();
+
+      shop.reconfigure(SHOP.with("offer:")).start();
+      fleet.settle();
+
+      expect("KEYS *", "[offer:kept, offer:new]", hub, shop);
+    });
+  }
+
+  @ParameterizedTest(name = "stopped: {0}")
+  @ValueSource(booleans = {true, false})
+  void removedMeshNode_deliversItsWrites_andRevivesNothing(boolean isStopped) {
+    script(Fleet.Option.SHORT_FORGET_AFTER, fleet -> {
+      Machine first = fleet.start(Site.ROOT);
+      Machine second = fleet.start(Site.ROOT);
+      Machine removed = fleet.start(Site.ROOT);
+      removed.redis("SET voucher 1; INCRBY sales 1");
+      fleet.replicate();
+      removed.disconnect().redis("SET order paid; INCRBY sales 10");
+      if (isStopped) {
+        removed.kill();
+      }
+      first.redis("DEL voucher; INCRBY sales 100");
+      fleet.outlastMembership();
+
+      removed.bringOnline();
+      fleet.settle();
+
+      expect("KEYS *; MGET order sales", "[order, sales]; [paid, 111]", first, second, removed);
+    });
+  }
+
+  @Test
+  void nodeThatMovesToAnotherSite_deliversItsWritesThroughTheParent_andIsRefusedAsAPeer() {
+    script(Fleet.Option.SHORT_FORGET_AFTER, fleet -> {
+      Machine hub = fleet.start(Site.ROOT);
+      Machine other = fleet.start(OTHER_SHOP);
+      Machine moved = fleet.start(SHOP);
+      moved.redis("SET shared:voucher 1; INCRBY shared:sales 1");
+      fleet.replicate();
+      moved.disconnect().redis("SET shared:order paid; INCRBY shared:sales 10");
+      moved.kill();
+      hub.redis("DEL shared:voucher");
+      fleet.outlastMembership();
+
+      moved.reconfigure(OTHER_SHOP).bringOnline();
+      // The hub first waits for the site to pass the writes on by itself.
+      fleet.settle();
+      fleet.settle();
+
+      expect("KEYS *; GET shared:sales", "[shared:order, shared:sales]; 11", hub, other, moved);
+      assertThat(fleet.timeline.toString()).contains("needs an empty data directory");
+    });
+  }
+
+  @Test
+  void restoredShop_separatesItsNewSalesFromACounterThatWasDeleted() {
+    script(fleet -> {
+      Machine hub = fleet.start(Site.ROOT);
+      Machine other = fleet.start(OTHER_SHOP);
+      Machine shop = fleet.start(SHOP);
+      List.of(hub, other, shop).forEach(machine -> machine.redis("INCRBY shared:sales 1"));
+      fleet.replicate();
+      Machine.Backup backup = shop.backUp();
+      hub.redis("DEL shared:sales");
+      fleet.outlastTombstones();
+      hub.kill().start();
+
+      shop.restore(backup).disconnect().start().redis("INCRBY shared:sales 100");
+      shop.kill().start().redis("INCRBY shared:sales 1000");
+      shop.bringOnline();
+      fleet.settle();
+
+      expect("GET shared:sales", "1100", hub, other, shop);
+    });
+  }
+
+  @Test
+  void renamedSite_reconnectsWithoutAnotherRestart() {
+    script(fleet -> {
+      Machine hub = fleet.start(Site.ROOT);
+      Machine shop = fleet.start(new Site("old", List.of("shared:"), List.of("catalog:")));
+      shop.redis("INCRBY shared:sales 1");
+      fleet.replicate();
+
+      shop.reconfigure(new Site("new", List.of("shared:"), List.of("catalog:")))
+          .start()
+          .redis("INCRBY shared:sales 10");
+      fleet.settle();
+
+      expect("GET shared:sales", "11", hub, shop);
+    });
+  }
+
+  @Test
+  void cloneOfAShop_takesANewId_andBothKeepTheirWrites() {
+    script(fleet -> {
+      Machine hub = fleet.start(Site.ROOT);
+      Machine shop = fleet.start(SHOP);
+      shop.redis("INCRBY shared:sales 1");
+      fleet.replicate();
+      String id = shop.node().nodeId();
+
+      Machine clone = shop.cloned();
+      fleet.cluster.network().partition(shop.address(), clone.address());
+      clone.start().redis("INCRBY shared:sales 10");
+      shop.redis("INCRBY shared:sales 100");
+      fleet.settle();
+
+      assertThat(shop.node().nodeId()).isEqualTo(id).isNotEqualTo(clone.node().nodeId());
+      expect("GET shared:sales", "111", hub);
+    });
+  }
+
+  @Test
+  void shop_keepsReadOnlyDataThatItsHubHasLost() {
+    script(fleet -> {
+      Machine hub = fleet.start(Site.ROOT);
+      Machine shop = fleet.start(new Site("shop", List.of("shared:"), List.of("catalog:")));
+      hub.redis("SET catalog:tea 3");
+      fleet.replicate();
+      hub.wipe().start().redis("SET catalog:milk 2");
+      fleet.settle();
+      Machine.Backup backup = shop.backUp();
+      hub.redis("DEL catalog:milk");
+      fleet.outlastTombstones();
+      hub.kill().start();
+
+      shop.restore(backup).start();
+      fleet.settle();
+
+      expect("KEYS *", "[catalog:tea]", shop);
+    });
+  }
+
+  @Test
+  void siteThatIsRolledBackAsAWhole_doesNotConfirmItself() {
+    script(fleet -> {
+      Machine hub = fleet.start(Site.ROOT);
+      Machine till = fleet.start(SHOP);
+      Machine office = fleet.start(SHOP);
+      till.redis("INCRBY shared:sales 1");
+      fleet.replicate();
+      List<Machine.Backup> backups = List.of(till.stop().backUp(), office.stop().backUp());
+      List.of(till, office).forEach(Machine::start);
+      fleet.replicate();
+      till.redis("INCRBY shared:sales 10");
+      fleet.replicate();
+
+      hub.disconnect();
+      List.of(till.rollBack(backups.get(0)), office.rollBack(backups.get(1)))
+          .forEach(Machine::start);
+      fleet.replicate();
+      till.redis("INCRBY shared:sales 100");
+      hub.bringOnline();
+      fleet.settle();
+
+      expect("GET shared:sales", "111", hub, till, office);
+    });
+  }
+
+  private static void expect(String commands, String replies, Machine... machines) {
+    for (Machine machine : machines) {
+      assertThat(machine.redis(commands)).as("%s on %s", commands, machine).isEqualTo(replies);
+    }
+  }
+
+  private void script(Consumer<Fleet> steps) {
+    script(Set.of(), steps);
+  }
+
+  private void script(Fleet.Option option, Consumer<Fleet> steps) {
+    script(Set.of(option), steps);
+  }
+
+  private void script(Set<Fleet.Option> options, Consumer<Fleet> steps) {
+    try (Fleet fleet = new Fleet(1, directory, options)) {
+      try {
+        steps.accept(fleet);
+      } catch (AssertionError | RuntimeException e) {
+        throw new AssertionError("the script fails after these steps:\n" + fleet.timeline, e);
+      }
+    }
+  }
+}
