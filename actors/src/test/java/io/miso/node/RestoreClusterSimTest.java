@@ -96,7 +96,7 @@ final class RestoreClusterSimTest {
       }
 
       assertThat(counter(cluster, cluster.node(0), KEPT)).isEqualTo(105);
-      assertThat(cluster.disk(0).states().get(KEPT).replicas()).hasSize(2);
+      assertThat(ClusterCalls.read(cluster, cluster.node(0), KEPT).replicas()).hasSize(2);
     }
   }
 
@@ -142,7 +142,8 @@ final class RestoreClusterSimTest {
       cluster.network().heal();
       cluster.advance(Duration.ofSeconds(30));
 
-      assertThat(((BoundedCounter) cluster.disk(0).states().get(stock)).value()).isEqualTo(-9);
+      assertThat(((BoundedCounter) ClusterCalls.read(cluster, cluster.node(0), stock)).value())
+          .isEqualTo(-9);
     }
   }
 

@@ -71,7 +71,7 @@ final class Review {
   private @Nullable ChangeCursor cursor;
   private String function = "";
 
-  /** What the neighbour and its peers have acknowledged of the function. */
+  /** The function's acknowledgements by the neighbour and its peers. */
   private List<Delivery> deliveries = List.of();
 
   private long setAside;
