@@ -12,12 +12,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** How much of this node's data one neighbour has had, according to its {@link Recollection}. Immutable. */
 final class Coverage {
   /** One position of the neighbour, under the present id and grant or under earlier ones. */
   private record Claim(
-      Grant grant, long scope, boolean isOfPresentId, long epoch, Lineage.Overlap overlap) {}
+      @Nullable Grant grant,
+      long scope,
+      boolean isOfPresentId,
+      long epoch,
+      Lineage.Overlap overlap) {}
 
   private final Map<String, List<Claim>> claims = new TreeMap<>();
   private final long scope;
@@ -30,7 +35,7 @@ final class Coverage {
    * Interprets a recollection.
    *
    * @param scope that of the stream
-   * @param grants the grant of each scope whose positions count
+   * @param grants the grant of each scope that this node knows
    */
   Coverage(Recollection theirs, Lineage lineage, long scope, Map<Long, Grant> grants) {
     this.scope = scope;
@@ -50,7 +55,11 @@ final class Coverage {
             lineage.overlap(position.getEpoch(), position.getCovered(), history.getStartsList());
         Grant grant = grants.get(position.getScope());
 
-        if (grant != null) {
+        // Only a child knows its earlier grants. Their positions matter if they predate a rollback.
+        if (grant != null
+            || (scope != 0
+                && (overlap.forkedIn() != 0
+                    || position.getEpoch() < lineage.stored().getRolledBackIn()))) {
           claims
               .computeIfAbsent(position.getFunction(), same -> new ArrayList<>())
               .add(new Claim(
@@ -109,10 +118,14 @@ final class Coverage {
    * Returns a number such that the neighbour has had the state that a key had at it.
    *
    * @param acknowledged an unproven overlap counts only up to this number, so that it never covers an undelivered write
+   * @param sharedSince the unknown scopes that the neighbour says include the key
    */
-  long covered(CrdtKey key, long acknowledged) {
-    List<Claim> granted =
-        of(key.object().function()).filter(claim -> claim.grant().mayRead(key)).toList();
+  long covered(CrdtKey key, long acknowledged, List<Long> sharedSince) {
+    List<Claim> granted = of(key.object().function())
+        .filter(claim -> claim.grant() == null
+            ? sharedSince.contains(claim.scope())
+            : claim.grant().mayRead(key))
+        .toList();
     return Math.max(
         highest(granted.stream().filter(claim -> claim.overlap().isProven())),
         Math.min(acknowledged, highest(granted.stream())));

@@ -21,7 +21,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * The history of a node's data directory: its starts, ids, sites and grants. It decides which replica ids are safe to continue. Every change is stored no later
@@ -227,7 +226,7 @@ public final class History implements Positions.Listener {
       if (grants.get(grants.size() - 1).getScope() == scope) {
         return;
       }
-      positions.forgetScopes(grants.stream().map(UsedGrant::getScope).collect(Collectors.toSet()));
+      positions.forgetScope(scope);
       own.setIsGrantUnreviewed(true).setGrantChangedIn(incarnation);
     }
     grants.removeIf(each -> each.getScope() == scope);

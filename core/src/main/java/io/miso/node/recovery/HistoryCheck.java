@@ -101,6 +101,10 @@ final class HistoryCheck {
 
   void tick() {
     dialogue.tick(now());
+    if (phase == Phase.REVIEWING) {
+      // The first operations of a starting node wait for its neighbours, but not for a long review.
+      scope.overlay().rowReceived().accept(neighbour);
+    }
   }
 
   void take(PeerFrame frame) throws MalformedStateException {

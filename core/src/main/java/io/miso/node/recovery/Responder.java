@@ -14,6 +14,7 @@ import io.miso.grpc.replication.v1.ReviewAnswer;
 import io.miso.grpc.replication.v1.ReviewPage;
 import io.miso.grpc.replication.v1.ReviewedValue;
 import io.miso.grpc.replication.v1.StartMark;
+import io.miso.grpc.storage.v1.UsedGrant;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.codec.RightsCodec;
 import io.miso.node.codec.StateCodec;
@@ -28,7 +29,9 @@ import io.miso.node.replication.position.Positions;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.site.Grant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -47,6 +50,9 @@ final class Responder {
   private final Introduction introduction;
   private final Grant grant;
 
+  /** The earlier grants of the uplink to the parent by scope, latest first. */
+  private final Map<Long, Grant> earlierGrants = new LinkedHashMap<>();
+
   /** The recollection holds only for functions whose positions have not been discarded since. */
   private final long token;
 
@@ -64,6 +70,12 @@ final class Responder {
     this.neighbour = neighbour;
     this.introduction = introduction;
     this.grant = RecoveryScope.grantOf(neighbour);
+    List<UsedGrant> used = RecoveryScope.isParent(neighbour)
+        ? scope.history().lineage().stored().getGrantsList()
+        : List.of();
+    for (int i = used.size() - 2; i >= 0; i--) {
+      earlierGrants.put(used.get(i).getScope(), Grant.of(used.get(i).getGrant()));
+    }
     this.token = scope.positions().nextToken();
     this.recollection = recollect();
   }
@@ -262,6 +274,9 @@ final class Responder {
         && (neighbour.uplink() == null || neighbour.uplink().maySend(key))) {
       scope.engine().droppedTombstone(key).map(StateCodec::encode).ifPresent(result::setTombstone);
     }
+    earlierGrants.entrySet().stream()
+        .takeWhile(each -> each.getValue().mayRead(key))
+        .forEach(each -> result.addSharedSince(each.getKey()));
     return result;
   }
 

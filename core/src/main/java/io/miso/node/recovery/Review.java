@@ -38,6 +38,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -191,7 +192,7 @@ final class Review {
       if (WriterParts.writersOf(finding.state().at(scope.clock().millis())).stream()
           .anyMatch(writer -> finding.missing().contains(writer)
               && !deleted.contains(writer)
-              && isOld(writer, finding, lineage, answer.getRolledBackIn()))) {
+              && isOld(key, writer, finding, lineage, answer.getRolledBackIn()))) {
         scope.setAside().noteKept(key);
         kept++;
       }
@@ -233,7 +234,7 @@ final class Review {
             new ReviewRule.Finding(
                 state,
                 replica.number(),
-                coverage.covered(key, acknowledged(key)),
+                coverage.covered(key, acknowledged(key), each.getSharedSinceList()),
                 delivered,
                 writers(value, each.getMissingList()),
                 writers(value, each.getAuthoredList()),
@@ -244,13 +245,14 @@ final class Review {
     return findings;
   }
 
+  private Stream<Delivery> deliveriesOf(CrdtKey key) {
+    return deliveries.stream()
+        .filter(each -> Objects.requireNonNull(grants.get(each.getScope())).mayRead(key));
+  }
+
   /** Returns a number up to which some node has acknowledged a key. */
   private long acknowledged(CrdtKey key) {
-    return deliveries.stream()
-        .filter(each -> Objects.requireNonNull(grants.get(each.getScope())).mayRead(key))
-        .mapToLong(Delivery::getCovered)
-        .max()
-        .orElse(ChangeNumbers.NONE);
+    return deliveriesOf(key).mapToLong(Delivery::getCovered).max().orElse(ChangeNumbers.NONE);
   }
 
   /** A site does not send read-only keys. The parent has had only the writes that came from it, and may have lost those from before its present disk. */
@@ -279,13 +281,17 @@ final class Review {
 
   /** Estimates whether the neighbour has had some writes of a replica. Only the report depends on this. */
   private boolean isOld(
-      ReplicaId writer, ReviewRule.Finding finding, Lineage lineage, long theirRollback) {
+      CrdtKey key,
+      ReplicaId writer,
+      ReviewRule.Finding finding,
+      Lineage lineage,
+      long theirRollback) {
     if (finding.number() <= finding.covered()
         || finding.authored().contains(writer)
         || finding.tombstone().replicas().contains(writer)) {
       return true;
     }
-    List<Delivery> likely = deliveries.stream()
+    List<Delivery> likely = deliveriesOf(key)
         .filter(each -> finding.deliveries().contains(each)
             || (each.getNodeId().equals(neighbour.id().toBytes())
                 && each.getIncarnation() >= theirRollback))

@@ -10,6 +10,7 @@ import io.miso.node.engine.table.ChangeNumbers;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.site.Grant;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -19,15 +20,15 @@ final class CoverageTest {
 
   @Test
   void functionThatTheLostVersionHasDropped_isNotCovered() {
-    assertThat(coverage(20, 150).covered(KEY, 200)).isEqualTo(200);
-    assertThat(coverage(20, 250).covered(KEY, 200)).isEqualTo(ChangeNumbers.NONE);
+    assertThat(coverage(20, 150).covered(KEY, 200, List.of())).isEqualTo(200);
+    assertThat(coverage(20, 250).covered(KEY, 200, List.of())).isEqualTo(ChangeNumbers.NONE);
     assertThat(coverage(20, 250).proven("f")).isEqualTo(ChangeNumbers.NONE);
   }
 
   @Test
   void startOfUnknownDescent_coversOnlyAcknowledgedChanges_andShortensNoScan() {
-    assertThat(coverage(30, 0).covered(KEY, 120)).isEqualTo(120);
-    assertThat(coverage(30, 0).covered(KEY, 999)).isEqualTo(200);
+    assertThat(coverage(30, 0).covered(KEY, 120, List.of())).isEqualTo(120);
+    assertThat(coverage(30, 0).covered(KEY, 999, List.of())).isEqualTo(200);
     assertThat(coverage(30, 0).proven("f")).isEqualTo(ChangeNumbers.NONE);
   }
 

@@ -370,6 +370,27 @@ final class RecoveryClusterSimTest {
     });
   }
 
+  @ParameterizedTest(name = "with the marker: {0}")
+  @ValueSource(booleans = {true, false})
+  void restoredHub_learnsTheDeletionsOfAShopWhosePrefixesHaveChanged(boolean hasMarker) {
+    script(fleet -> {
+      Machine hub = fleet.start(Site.ROOT);
+      Machine shop = fleet.start(SHOP);
+      hub.redis("SET shared:voucher 50; SET offer:tea 3");
+      fleet.replicate();
+      Machine.Backup backup = hub.backUp();
+      shop.redis("DEL shared:voucher");
+      fleet.outlastTombstones();
+
+      shop.reconfigure(SHOP.with("offer:"));
+      (hasMarker ? hub.restore(backup) : hub.rollBack(backup)).start();
+      shop.start();
+      fleet.settle();
+
+      expect("KEYS *", "[offer:tea]", hub, shop);
+    });
+  }
+
   private static void expect(String commands, String replies, Machine... machines) {
     for (Machine machine : machines) {
       assertThat(machine.redis(commands)).as("%s on %s", commands, machine).isEqualTo(replies);

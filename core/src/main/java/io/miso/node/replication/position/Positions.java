@@ -220,12 +220,11 @@ public final class Positions {
     }
   }
 
-  /** Drops the positions under some earlier grants. The site may have deleted their objects while it did not share them. */
-  public synchronized void forgetScopes(Set<Long> scopes) {
+  /** Drops the positions under a grant that applies again. The site may have deleted its objects while it did not share them. */
+  public synchronized void forgetScope(long scope) {
     functions
         .values()
-        .forEach(function ->
-            function.entries.keySet().removeIf(origin -> scopes.contains(origin.scope())));
+        .forEach(function -> function.entries.keySet().removeIf(origin -> origin.scope() == scope));
     isStored = false;
   }
 
