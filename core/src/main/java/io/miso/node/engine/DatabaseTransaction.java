@@ -58,8 +58,8 @@ public final class DatabaseTransaction {
   private boolean writes;
   private boolean isBlind;
 
-  /** True if the next steps neither change nor remove a value. */
-  private boolean keepsValues;
+  /** What the next steps need to know about a name, unless they are blind. */
+  private FetchRules.Need need = FetchRules.Need.WRITES;
 
   private int runs;
   private long repeatableMs;
@@ -91,13 +91,18 @@ public final class DatabaseTransaction {
   public void expect(boolean mayWrite, boolean blind) {
     writes = mayWrite;
     isBlind = blind;
-    keepsValues = !mayWrite;
+    need = mayWrite ? FetchRules.Need.WRITES : FetchRules.Need.VALUE;
     lastAdmitted = null;
   }
 
   /** Notes that the steps that follow only read values, and set TTLs that have not passed. */
   public void expectRenewal() {
-    keepsValues = true;
+    need = FetchRules.Need.VALUE;
+  }
+
+  /** Like {@link #expectRenewal}, for steps that use no value. */
+  public void expectOnlyTtl() {
+    need = FetchRules.Need.EXISTENCE;
   }
 
   /** Returns the time of this run as Unix time in milliseconds. */
@@ -439,10 +444,9 @@ public final class DatabaseTransaction {
   private boolean admit(UncommittedChanges changes, String name, @Nullable CrdtHandle known) {
     ObjectCore object = changes.object;
     boolean defersFetch = isBlind
-        || (keepsValues
-            && known != null
+        || (known != null
             && !known.isFetched()
-            && FetchRules.isAssigned(known, changes));
+            && FetchRules.isMetLocally(need, name, known, changes));
     return (known != null && object.isReady((Replica) known, writes, defersFetch))
         || waits().admit(object, name, writes, defersFetch);
   }

@@ -2,14 +2,27 @@ package io.miso.node.engine;
 
 import io.miso.crdt.CountingRegister;
 import io.miso.crdt.CrdtType;
-import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.operation.RestoreMode;
 import io.miso.node.primary.Route;
 
 /** Decides which peers a request needs for its initial fetch (docs/adr/0035-initial-fetch.md). */
 final class FetchRules {
+  /** What a step of a Redis command has to know about a key. */
+  enum Need {
+    /** Whether the key exists. */
+    EXISTENCE,
+    VALUE,
+    /** All writes to the key, because the step may remove them. */
+    WRITES
+  }
+
   private FetchRules() {}
+
+  /** Returns the mode of the Redis port, which follows the node's mode only if that asks fewer peers. */
+  static RestoreMode ofDatabases(RestoreMode ofNode) {
+    return ofNode == RestoreMode.NEVER ? ofNode : RestoreMode.READS;
+  }
 
   /**
    * Returns the mode of one fetch. {@link RestoreMode#READS} means that the request is a blind write: it asks no peer, and leaves the
@@ -44,13 +57,20 @@ final class FetchRules {
     return false;
   }
 
-  /** Returns true if a Redis string has an assigned value. That overrides what peers had before, so only a removal has to see their writes. */
-  static boolean isAssigned(CrdtHandle replica, UncommittedChanges changes) {
-    Published latest = replica.published();
-    return replica.namesakes().isEmpty()
-        && latest.isLive()
-        && replica.type() == CrdtType.COUNTING_REGISTER
-        && !Backlog.isSlowToUse(latest)
-        && ((CountingRegister) changes.decoded(replica).state()).isAssigned();
+  /** Returns true if this node's own writes meet a need, whatever the peers have. The fetch is then left to a later step. */
+  static boolean isMetLocally(
+      Need need, String name, CrdtHandle replica, UncommittedChanges changes) {
+    if (need == Need.WRITES
+        || !replica.namesakes().isEmpty()
+        || Backlog.isSlowToUse(replica.published())) {
+      return false;
+    }
+    return need == Need.EXISTENCE ? changes.hasContent(name) : isAssigned(replica, changes);
+  }
+
+  /** Returns true if a Redis string has an assigned value, which overrides what peers had before. */
+  private static boolean isAssigned(CrdtHandle replica, UncommittedChanges changes) {
+    return replica.type() == CrdtType.COUNTING_REGISTER
+        && ((CountingRegister) changes.visible(replica)).isAssigned();
   }
 }

@@ -179,7 +179,7 @@ final class TransactionWaits {
 
     @Override
     public RestoreMode restoreMode() {
-      return RestoreMode.READS;
+      return FetchRules.ofDatabases(shard.scope.settings().restore().mode());
     }
 
     @Override

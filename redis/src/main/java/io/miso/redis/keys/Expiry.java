@@ -89,7 +89,7 @@ final class Expiry {
     ExpiryConditions conditions = ExpiryConditions.of(call, 3, call.size());
     long timeMs = ExpiryTimes.of(call, call.integer(2), isMilliseconds, isAbsolute);
     if (conditions.isEmpty() && timeMs > call.db().nowMs()) {
-      call.db().expectRenewal();
+      call.db().expectOnlyTtl();
     }
     Key key = call.key(1);
     Crdt<?> state = call.db().find(key);

@@ -106,6 +106,11 @@ public final class Database {
     transaction.expectRenewal();
   }
 
+  /** Like {@link #expectRenewal}, for a command that returns no value, so that no key that exists here needs a fetch. */
+  public void expectOnlyTtl() {
+    transaction.expectOnlyTtl();
+  }
+
   /** Loads or fetches several keys at the same time. Use this before a loop over keys that are not arguments of the command. */
   public void prepare(List<Key> keys) {
     transaction.prepare(object, validNames(keys));

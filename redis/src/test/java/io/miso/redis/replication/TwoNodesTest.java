@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miso.redis.TestClient;
 import io.miso.redis.TestNode;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -154,6 +155,32 @@ class TwoNodesTest {
     assertThat(here.call("WAIT 1 0")).isEqualTo("1");
     assertThat(Stream.of("GET b", "SELECT 0", "GET a").map(there::call))
         .containsExactly("2", "OK", "1");
+  }
+
+  @Test
+  void login_isKnownOnTheNextNode_beforeItIsReplicated() {
+    postponeReplication();
+
+    here.call("SET read in EX 100");
+    assertThat(there.call("GET read")).isEqualTo("in");
+    here.call("SET renewed in EX 100");
+    assertThat(there.call("EXPIRE renewed 200")).isEqualTo("1");
+    here.call("HSET touched user ada");
+    Stream.of("HSET touched seen now", "EXPIRE touched 200").forEach(there::call);
+    assertThat(there.call("HGET touched user")).isEqualTo("ada");
+  }
+
+  @Test
+  void countersOfARateLimiter_addUp_andKeepTheLaterTtl() {
+    postponeReplication();
+    Stream.of("INCR hits", "EXPIREAT hits 9000000000").forEach(here::call);
+    Stream.of("INCR hits", "EXPIREAT hits 9000000001").forEach(there::call);
+    awaitPeers();
+
+    for (TestClient each : List.of(here, there)) {
+      assertThat(each.call("GET hits")).isEqualTo("2");
+      assertThat(each.call("EXPIRETIME hits")).isEqualTo("9000000001");
+    }
   }
 
   @Test
