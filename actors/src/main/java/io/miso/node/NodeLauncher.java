@@ -154,7 +154,12 @@ final class NodeLauncher {
     try {
       bind(direct);
       if (settings.direct().port().isPresent()) {
-        transport.use(new DirectPeers(direct, settings.replication(), NodeClock.system(), limits));
+        transport.use(new DirectPeers(
+            direct,
+            EventLoops.of(system.system())::ofPeers,
+            settings.replication(),
+            NodeClock.system(),
+            limits));
       }
       if (tls != null) {
         ConnectionGuard peers = ConnectionGuard.tls(

@@ -1,6 +1,7 @@
 package io.miso.node.actor;
 
 import akka.actor.Cancellable;
+import akka.actor.DeadLetterSuppression;
 import akka.actor.LightArrayRevolverScheduler;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
@@ -14,12 +15,14 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.miso.node.runtime.Core;
 import io.miso.node.runtime.Mailbox;
+import io.miso.node.runtime.Routine;
 import io.miso.node.runtime.Runner;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -32,14 +35,34 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<M> {
 
-  /** Messages to a stopped actor are dropped silently: a dead letter would only name a lambda. */
-  private record ActorMailbox<M>(ActorRef<M> actor, AtomicBoolean stopped) implements Mailbox<M> {
+  /**
+   * Messages to a stopped actor are dropped silently: a dead letter would only name a lambda.
+   *
+   * @param inbox null unless the actor shares its work with an event loop
+   */
+  private record ActorMailbox<M>(
+      ActorRef<M> actor, AtomicBoolean stopped, @Nullable LoopInbox inbox) implements Mailbox<M> {
     @Override
     public void tell(M message) {
-      if (!stopped.get()) {
-        actor.tell(message);
+      send(message);
+    }
+
+    /** Sends a message or a timer. */
+    private void send(Object message) {
+      if (stopped.get()) {
+        return;
+      }
+      if (inbox == null) {
+        actor.unsafeUpcast().tell(message);
+      } else {
+        inbox.add(message, contentOf(message) instanceof Routine);
       }
     }
+  }
+
+  /** Tells an actor that its {@link LoopInbox} needs it. */
+  private enum Turn implements DeadLetterSuppression {
+    TURN
   }
 
   /**
@@ -68,42 +91,61 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
   /** The timers by name. Null if there are none, as for most actors. */
   private @Nullable Map<Object, Timer<M>> timers;
 
+  /** The loop for {@link #startOnLoop}. Null if there is none, so that such a child runs like any other. */
+  private final @Nullable Executor loop;
+
   private final Core<M> core;
   private long started;
 
   private boolean stopping;
 
   private CoreActor(
-      ActorContext<M> context, Function<Runner<M>, Core<M>> start, AtomicBoolean stopped) {
+      ActorContext<M> context,
+      Function<Runner<M>, Core<M>> start,
+      ActorMailbox<M> self,
+      @Nullable Executor loop) {
     this.context = context;
-    this.self = new ActorMailbox<>(context.getSelf(), stopped);
+    this.self = self;
+    this.loop = loop;
     this.core = start.apply(this);
   }
 
   /** Returns an actor that stops if its core fails. */
   public static <M> Behavior<M> create(Function<Runner<M>, Core<M>> start) {
-    return create(start, new AtomicBoolean());
+    return create(start, new AtomicBoolean(), null, null);
   }
 
-  private static <M> Behavior<M> create(Function<Runner<M>, Core<M>> start, AtomicBoolean stopped) {
-    return Behaviors.setup(context -> new CoreActor<>(context, start, stopped));
+  private static <M> Behavior<M> create(
+      Function<Runner<M>, Core<M>> start,
+      AtomicBoolean stopped,
+      @Nullable LoopInbox inbox,
+      @Nullable Executor loop) {
+    return Behaviors.setup(context -> {
+      CoreActor<M> actor = new CoreActor<>(
+          context, start, new ActorMailbox<>(context.getSelf(), stopped, inbox), loop);
+      if (inbox != null) {
+        inbox.open(actor.new InboxOwner());
+      }
+      return actor;
+    });
   }
 
   /** Starts the actor of a core whose failure also fails the parent. */
   public static <M> Mailbox<M> startVital(
       ActorContext<?> parent, String name, Function<Runner<M>, Core<M>> start) {
-    return startVital(parent, name, start, DispatcherSelector.sameAsParent());
+    return startVital(parent, name, start, DispatcherSelector.sameAsParent(), null);
   }
 
   static <M> Mailbox<M> startVital(
       ActorContext<?> parent,
       String name,
       Function<Runner<M>, Core<M>> start,
-      DispatcherSelector dispatcher) {
+      DispatcherSelector dispatcher,
+      @Nullable Executor loop) {
     AtomicBoolean stopped = new AtomicBoolean();
-    ActorRef<M> actor = parent.spawn(create(start, stopped), name, dispatcher);
+    ActorRef<M> actor = parent.spawn(create(start, stopped, null, loop), name, dispatcher);
     parent.watch(actor);
-    return new ActorMailbox<>(actor, stopped);
+    return new ActorMailbox<>(actor, stopped, null);
   }
 
   /** Stops a child actor without failing the parent. */
@@ -115,17 +157,57 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
 
   /** Wraps an actor as a mailbox. */
   public static <M> Mailbox<M> mailbox(ActorRef<M> actor) {
-    return new ActorMailbox<>(actor, new AtomicBoolean());
+    return new ActorMailbox<>(actor, new AtomicBoolean(), null);
   }
 
   @Override
   public Behavior<M> receive(TypedActorContext<M> same, M message) {
-    if ((Object) message instanceof Timer<?> timer) {
+    LoopInbox inbox = self.inbox();
+    if (inbox == null) {
+      return dispatch(message) ? this : Behaviors.stopped();
+    }
+    if (message instanceof Turn) {
+      return inbox.runInActor() ? this : Behaviors.stopped();
+    }
+    inbox.add(message, false);
+    return this;
+  }
+
+  /** Handles a message or a timer. Returns false if the core has asked to stop. */
+  private boolean dispatch(Object message) {
+    if (message instanceof Timer<?> timer) {
       ranOut(timer);
     } else {
-      core.handle(message);
+      core.handle(typed(message));
     }
-    return stopping ? Behaviors.stopped() : this;
+    return !stopping;
+  }
+
+  private static Object contentOf(Object message) {
+    return message instanceof Timer<?> timer ? timer.message : message;
+  }
+
+  @SuppressWarnings("unchecked") // the mailbox takes nothing else, apart from timers
+  private M typed(Object message) {
+    return (M) message;
+  }
+
+  private final class InboxOwner implements LoopInbox.Owner {
+    @Override
+    public boolean isBrief(Object message) {
+      Object content = contentOf(message);
+      return content instanceof Routine && core.isBrief(typed(content));
+    }
+
+    @Override
+    public boolean handle(Object message) {
+      return dispatch(message);
+    }
+
+    @Override
+    public void wake() {
+      self.actor().unsafeUpcast().tell(Turn.TURN);
+    }
   }
 
   private void ranOut(Timer<?> timer) {
@@ -148,8 +230,11 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
       return this;
     }
     if (signal instanceof PostStop) {
-      cancelAll();
       self.stopped().set(true);
+      if (self.inbox() != null) {
+        self.inbox().close();
+      }
+      cancelAll();
       core.stopped();
       return this;
     }
@@ -199,9 +284,10 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
       return;
     }
     register(timer);
-    Mailbox<Object> own = new ActorMailbox<>(self.actor().unsafeUpcast(), self.stopped());
+    // The callback must not keep a stopped core in memory.
+    ActorMailbox<M> own = self;
     CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
-        .execute(() -> own.tell(timer));
+        .execute(() -> own.send(timer));
   }
 
   @Override
@@ -231,8 +317,17 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
 
   @Override
   public <N> Mailbox<N> start(String name, Function<Runner<N>, Core<N>> other) {
-    AtomicBoolean stopped = new AtomicBoolean();
-    return new ActorMailbox<>(spawn(name, create(other, stopped)), stopped);
+    return spawn(name, other, null);
+  }
+
+  @Override
+  public <N> Mailbox<N> startOnLoop(String name, Function<Runner<N>, Core<N>> other) {
+    return spawn(name, other, loop == null ? null : new LoopInbox(loop));
+  }
+
+  @Override
+  public boolean isOnLoop() {
+    return self.inbox() != null && self.inbox().isOnLoop();
   }
 
   @Override
@@ -250,8 +345,12 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
     context.watchWith(((ActorMailbox<?>) other).actor(), message);
   }
 
-  private <N> ActorRef<N> spawn(String name, Behavior<N> behavior) {
-    return context.spawn(behavior, numbered(name), DispatcherSelector.sameAsParent());
+  private <N> Mailbox<N> spawn(
+      String name, Function<Runner<N>, Core<N>> other, @Nullable LoopInbox inbox) {
+    AtomicBoolean stopped = new AtomicBoolean();
+    ActorRef<N> actor = context.spawn(
+        create(other, stopped, inbox, loop), numbered(name), DispatcherSelector.sameAsParent());
+    return new ActorMailbox<>(actor, stopped, inbox);
   }
 
   private String numbered(String name) {

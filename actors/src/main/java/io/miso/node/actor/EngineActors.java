@@ -6,6 +6,7 @@ import io.miso.node.runtime.Core;
 import io.miso.node.runtime.EventLoop;
 import io.miso.node.runtime.Mailbox;
 import io.miso.node.runtime.Runner;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -56,11 +57,14 @@ public final class EngineActors implements Life.Host {
 
   private Mailbox<Runnable> start(
       String name, Function<Runner<Runnable>, Core<Runnable>> core, DispatcherSelector dispatcher) {
-    return CoreActor.startVital(context, name + suffix, core, dispatcher);
+    return CoreActor.startVital(context, name + suffix, core, dispatcher, null);
   }
 
   @Override
   public <M> Mailbox<M> startVital(String name, Function<Runner<M>, Core<M>> core) {
-    return CoreActor.startVital(context, name + suffix, core);
+    // A loop refuses tasks only after the node's actors have been told to stop.
+    Executor loop = threads == null ? null : task -> threads.ofPeers().tryExecute(task);
+    return CoreActor.startVital(
+        context, name + suffix, core, DispatcherSelector.sameAsParent(), loop);
   }
 }

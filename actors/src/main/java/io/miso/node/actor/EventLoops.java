@@ -60,6 +60,11 @@ public final class EventLoops implements Extension {
     return requireNonNull(get(index).sockets, "the loop has no actors");
   }
 
+  /** Returns the loop that serves peers. It has the Redis databases, so their fetches and joins stay on one thread. */
+  public SocketLoop ofPeers() {
+    return sockets(0);
+  }
+
   /** Returns the thread that runs or has borrowed a loop; empty if the loop is idle. */
   public Optional<Thread> holder(int index) {
     return get(index).lock.holder();

@@ -121,11 +121,6 @@ public final class DirectServer {
     loop.execute(() -> acceptor.listen(server));
   }
 
-  /** Returns the loop that accepts connections. It suits endpoints that only pass frames on. */
-  public SocketLoop loop() {
-    return loop;
-  }
-
   /**
    * Issues a ticket. Returns nothing if the client should stay on gRPC.
    *
@@ -144,8 +139,10 @@ public final class DirectServer {
 
   /** Serves a connection that this node has dialled. */
   public void adopt(
-      SocketChannel socket, Function<FramedChannel, FramedChannel.Endpoint> endpoint) {
-    serve(socket, loop, endpoint);
+      SocketChannel socket,
+      SocketLoop host,
+      Function<FramedChannel, FramedChannel.Endpoint> endpoint) {
+    serve(socket, host, endpoint);
   }
 
   private boolean isFull() {
@@ -160,10 +157,7 @@ public final class DirectServer {
       return;
     }
     SocketLoop host = grant.loop().get();
-    // A selector refuses a channel whose key it has just cancelled, so this loop reuses the key.
-    if (!host.equals(loop)) {
-      key.cancel();
-    }
+    key.cancel();
     serve((SocketChannel) key.channel(), host, grant.endpoint());
   }
 

@@ -10,6 +10,7 @@ import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.NodeSettings.Seed;
 import io.miso.node.socket.DirectServer;
+import io.miso.node.socket.SocketLoop;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.Map;
@@ -18,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,14 +33,21 @@ public final class DirectPeers {
   private static final long RETRY_AFTER_MS = 60_000;
 
   private final DirectServer server;
+  private final Supplier<SocketLoop> loop;
   private final NodeSettings.Replication settings;
   private final NodeClock clock;
   private final LimitCounts limits;
   private final Map<Seed, Long> failedAtMs = new ConcurrentHashMap<>();
 
+  /** @param loop returns the event loop for a connection */
   public DirectPeers(
-      DirectServer server, NodeSettings.Replication settings, NodeClock clock, LimitCounts limits) {
+      DirectServer server,
+      Supplier<SocketLoop> loop,
+      NodeSettings.Replication settings,
+      NodeClock clock,
+      LimitCounts limits) {
     this.server = server;
+    this.loop = loop;
     this.settings = settings;
     this.clock = clock;
     this.limits = limits;
@@ -54,6 +63,7 @@ public final class DirectPeers {
     try {
       server.adopt(
           DirectDialer.connect(InetAddress.getByName(address.host()), redirect),
+          loop.get(),
           channel -> new DirectPeerStream(channel, address.toString(), settings, limits, handlers));
       return true;
     } catch (IOException e) {
@@ -75,7 +85,7 @@ public final class DirectPeers {
         if (isFirst && frame.hasHello()) {
           Optional<Redirect> redirect = server.redirect(
               frame.getHello().getDialledPort(),
-              server::loop,
+              loop,
               channel ->
                   new DirectPeerStream(channel, accepted.remote(), settings, limits, handlers));
           isRedirected = redirect.isPresent();

@@ -132,7 +132,7 @@ final class EventLoopsTest {
     CompletableFuture<Mailbox<Runnable>> child = new CompletableFuture<>();
     ActorRef<Void> parent = KIT.spawn(Behaviors.setup(context -> {
       child.complete(CoreActor.<Runnable>startVital(
-          context, "tasks", runner -> Runnable::run, loop.dispatcher()));
+          context, "tasks", runner -> Runnable::run, loop.dispatcher(), null));
       return Behaviors.empty();
     }));
     return new Started(parent, child.orTimeout(20, TimeUnit.SECONDS).join());

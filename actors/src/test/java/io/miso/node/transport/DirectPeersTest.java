@@ -11,6 +11,7 @@ import io.miso.grpc.session.v1.Redirect;
 import io.miso.node.MisoNode;
 import io.miso.node.RealNodes;
 import io.miso.node.TestNodes;
+import io.miso.node.actor.EventLoops;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.membership.Handshake;
 import io.miso.node.replication.stream.StreamHandler;
@@ -34,8 +35,12 @@ final class DirectPeersTest {
       new DirectServer(SETTINGS, 1, 10, NodeClock.system(), () -> true);
   private static final Seed ADDRESS = new Seed("127.0.0.1", NODE.port());
 
-  private final DirectPeers direct =
-      new DirectPeers(DIALLER, SETTINGS.replication(), NodeClock.system(), new LimitCounts());
+  private final DirectPeers direct = new DirectPeers(
+      DIALLER,
+      EventLoops.of(NODE.system())::ofPeers,
+      SETTINGS.replication(),
+      NodeClock.system(),
+      new LimitCounts());
   private final Recorder events = new Recorder();
 
   @AfterAll

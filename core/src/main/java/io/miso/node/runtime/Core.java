@@ -8,6 +8,11 @@ package io.miso.node.runtime;
 public interface Core<M> {
   void handle(M message);
 
+  /** Returns true if handling a {@link Routine} message now would neither read the disk nor take long. Has no effect. */
+  default boolean isBrief(M message) {
+    return false;
+  }
+
   /** Called after the last message. */
   default void stopped() {}
 }

@@ -31,6 +31,15 @@ public interface Runner<M> extends Mailbox<M> {
   /** Starts another core, which may stop or fail independently of this one. */
   <N> Mailbox<N> start(String name, Function<Runner<N>, Core<N>> other);
 
+  /**
+   * Like {@link #start}, for a core that handles its {@linkplain Core#isBrief brief} messages on the event loop of the peers' sockets, and the others on a worker. All messages
+   * keep their order, and never overlap. The core must not use the loop's state, and a brief message must not start or watch other cores.
+   */
+  <N> Mailbox<N> startOnLoop(String name, Function<Runner<N>, Core<N>> other);
+
+  /** Returns true while a core from {@link #startOnLoop} handles a message on the event loop. */
+  boolean isOnLoop();
+
   /** Starts another core whose failure also fails this one. */
   <N> Mailbox<N> startVital(String name, Function<Runner<N>, Core<N>> other);
 

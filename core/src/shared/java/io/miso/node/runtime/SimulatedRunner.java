@@ -66,6 +66,8 @@ public final class SimulatedRunner<M> implements Runner<M> {
   private final Map<Object, Long> timers = new HashMap<>();
   private long timersStarted;
   private boolean stopped;
+  private boolean usesLoop;
+  private boolean isOnLoop;
   private @Nullable Core<M> core;
 
   private SimulatedRunner(Loop loop, LongSupplier wayMs, Function<Runner<M>, Core<M>> start) {
@@ -120,7 +122,9 @@ public final class SimulatedRunner<M> implements Runner<M> {
   private void hear(M message) {
     loop.add(() -> {
       if (core != null && !stopped) {
+        isOnLoop = usesLoop && message instanceof Routine && core.isBrief(message);
         core.handle(message);
+        isOnLoop = false;
       }
     });
   }
@@ -160,6 +164,18 @@ public final class SimulatedRunner<M> implements Runner<M> {
   @Override
   public <N> Mailbox<N> start(String name, Function<Runner<N>, Core<N>> other) {
     return beside(other);
+  }
+
+  @Override
+  public <N> Mailbox<N> startOnLoop(String name, Function<Runner<N>, Core<N>> other) {
+    SimulatedRunner<N> started = beside(other);
+    started.usesLoop = true;
+    return started;
+  }
+
+  @Override
+  public boolean isOnLoop() {
+    return isOnLoop;
   }
 
   /** Nothing fails in a simulation but by a bug, which ends it. */

@@ -81,6 +81,7 @@ final class TestPeer {
   boolean isFull;
   boolean isSaved = true;
   boolean missesOthers;
+  boolean isOnLoop;
 
   private final Deque<Runnable> mailbox = new ArrayDeque<>();
   private long lastIndex;
@@ -348,6 +349,11 @@ final class TestPeer {
     @Override
     public void wakeAfter(long ms) {
       wakes.add(ms);
+    }
+
+    @Override
+    public boolean isOnLoop() {
+      return isOnLoop;
     }
 
     @Override

@@ -141,6 +141,11 @@ public final class Verification {
     }
   }
 
+  /** Returns true if neither node has started a round. */
+  public boolean isIdle() {
+    return own == null && served == null;
+  }
+
   public void streamEnded() {
     if (own != null) {
       own.report(Result.OFFLINE);

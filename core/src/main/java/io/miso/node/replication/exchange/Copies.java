@@ -43,6 +43,11 @@ public interface Copies extends LogReview.Replicas {
         .toList();
   }
 
+  /** Returns true if {@link #asked} would not read the disk, and would return only small states of one name. */
+  default boolean isCheapToRead(ObjectKey object, String name) {
+    return false;
+  }
+
   /** Returns true if the replica is in memory. No per-peer state is kept for other replicas. */
   @Override
   default boolean isHere(CrdtKey key) {

@@ -9,6 +9,7 @@ import io.miso.node.engine.table.DamagedReplicaException;
 import io.miso.node.engine.table.LastNumbers;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.replication.outbox.DueStates;
 import io.miso.node.site.Prefixes;
 import java.util.List;
 import java.util.Optional;
@@ -63,6 +64,22 @@ sealed class TableCopies implements Copies permits UplinkCopies {
     } catch (DamagedReplicaException damage) {
       return List.of();
     }
+  }
+
+  @Override
+  public boolean isCheapToRead(ObjectKey object, String name) {
+    if (name.isEmpty()) {
+      return false;
+    }
+    List<CrdtHandle> replicas = table.here(object, name);
+    for (CrdtHandle replica : replicas) {
+      if (replica.durable().weight() > DueStates.DIRECT_BYTES) {
+        return false;
+      }
+    }
+    return !replicas.isEmpty()
+        || !table.mayHaveStored(object)
+        || !table.stored().mayContain(object, name);
   }
 
   @Override

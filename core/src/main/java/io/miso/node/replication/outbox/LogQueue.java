@@ -86,6 +86,19 @@ public final class LogQueue {
     return unsentBytes;
   }
 
+  /** Returns true if the unsent entries have at most a size, and can be sent as they are encoded. */
+  boolean isReadyToSend(long maxBytes, long nowMs) {
+    if (compacts || unsentBytes > maxBytes) {
+      return false;
+    }
+    for (Queued.Entry each : unsent) {
+      if (review.isNeeded(each.entry, nowMs)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /** Queues an entry of local changes. It is split if this peer takes smaller batches than others. */
   public void append(LogEntry entry) {
     long position = backlog.nextPosition();

@@ -43,14 +43,22 @@ public final class LogReview {
     this.recentMs = Math.min(MAX_RECENT_MS, tombstoneRetention.toMillis() / 8);
   }
 
+  /** Returns false if no record can be outdated. A deletion of a recent change is younger than the change, but a bulk state may be much older. */
+  boolean isNeeded(LogEntry entry, long nowMs) {
+    return entry.isBulk() || !isRecent(entry, nowMs);
+  }
+
+  private boolean isRecent(LogEntry entry, long nowMs) {
+    return nowMs - entry.oldestMs() < recentMs;
+  }
+
   /** Returns the indexes of the records whose replicas may have been deleted since, here or on the peer. */
   BitSet outdated(LogEntry entry, long nowMs) {
     BitSet outdated = new BitSet(0);
-    boolean isRecent = nowMs - entry.oldestMs() < recentMs;
-    // A deletion of a recent change is younger than the change. A bulk state may be much older.
-    if (isRecent && !entry.isBulk()) {
+    if (!isNeeded(entry, nowMs)) {
       return outdated;
     }
+    boolean isRecent = isRecent(entry, nowMs);
     for (int i = 0; i < entry.size(); i++) {
       CrdtKey key = entry.key(i);
       if (entry.kind(i) != LogRecord.Kind.TOMBSTONE

@@ -174,6 +174,11 @@ public final class Outbox {
     return states.size();
   }
 
+  /** Returns true if {@link #next} would read no replica, and only pass on encoded entries of at most a size. */
+  public boolean hasOnlyEntries(long maxBytes, long nowMs) {
+    return states.size() == 0 && states.transfers() == 0 && log.isReadyToSend(maxBytes, nowMs);
+  }
+
   /** Leaves the due states beyond the bound to a scan, unless a caller waits for them. A slow peer would otherwise cost memory for every CRDT. */
   public void limitStates() {
     Set<String> functions = new TreeSet<>();

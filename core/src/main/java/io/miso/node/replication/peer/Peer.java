@@ -69,6 +69,9 @@ public final class Peer {
     /** Schedules a call of {@link Peer#wake} after the delay. */
     void wakeAfter(long ms);
 
+    /** Returns true if the current call runs on an event loop, and so must not read replicas to send them. */
+    boolean isOnLoop();
+
     /** Schedules a prompt call of {@link Peer#flushFetches}. Thread-safe. */
     default void wakeForFetches() {}
 
@@ -94,7 +97,7 @@ public final class Peer {
     /**
      * Runs the action once all earlier joins and writes are as durable as this node can make them.
      *
-     * @param isUnhurried true if it can wait some milliseconds to share a commit
+     * @param isUnhurried true if it can wait some milliseconds to share a commit. Such an action may run on an event loop.
      * @param action receives true if they are as durable as the settings require
      */
     void whenSafe(boolean isUnhurried, Consumer<Boolean> action);
@@ -884,12 +887,24 @@ public final class Peer {
     return feeds.isUnwanted(function);
   }
 
+  /** Returns true if the peer needs only a few recent log entries: no scan, no audit and no whole state. Sending is then brief. */
+  boolean onlyFollowsLog(long nowMs) {
+    return !feeds.hasCursors()
+        && verification.isIdle()
+        && outbox.hasOnlyEntries(2L * BriefWork.MAX_BYTES, nowMs);
+  }
+
   private void ship(long nowMs) {
     ship(nowMs, false);
   }
 
   /** Sends nothing before the peer's row arrives, because its functions may have changed since the last stream. */
   private void ship(long nowMs, boolean isUrgent) {
+    if (effects.isOnLoop() && !onlyFollowsLog(nowMs)) {
+      // A worker continues.
+      effects.wakeAfter(0);
+      return;
+    }
     boolean isReady = stream.isOpen() && feeds.isPeerKnown();
     boolean continues = feeds.advance(nowMs);
     while (isReady

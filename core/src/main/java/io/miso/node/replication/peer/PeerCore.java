@@ -45,6 +45,7 @@ import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.replication.stream.StreamLink;
 import io.miso.node.runtime.Core;
 import io.miso.node.runtime.Mailbox;
+import io.miso.node.runtime.Routine;
 import io.miso.node.runtime.Runner;
 import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings;
@@ -70,6 +71,8 @@ import org.jspecify.annotations.Nullable;
  * The actor logic around one {@link Peer}. It forwards local commands and the peer's frames, and
  * merges or joins a frame's contents before the frame takes effect. Lives as long as the peer is
  * known.
+ *
+ * <p>The event loop handles the routine commands of a peer that follows the log. A worker handles all others, because they may read the disk, compress, or take long.
  */
 public final class PeerCore implements Core<PeerCore.Command> {
   /** A message to this actor. */
@@ -78,8 +81,50 @@ public final class PeerCore implements Core<PeerCore.Command> {
     void on(PeerCore core);
   }
 
+  /** A command that the event loop may handle. */
+  @FunctionalInterface
+  interface RoutineCommand extends Command, Routine {
+
+    /** Returns false if this command needs a worker, even for a peer that follows the log. */
+    default boolean isBrief(PeerCore core) {
+      return true;
+    }
+  }
+
+  private record Received(StreamLink link, PeerFrame frame, Runnable handled)
+      implements RoutineCommand {
+    @Override
+    public boolean isBrief(PeerCore core) {
+      return BriefWork.includes(frame, core.copies);
+    }
+
+    @Override
+    public void on(PeerCore core) {
+      core.take(link, frame, handled);
+    }
+  }
+
+  /** Runs an action that reads the replicas under a name. */
+  private record ReadName(ObjectKey object, String name, Runnable action)
+      implements RoutineCommand {
+    @Override
+    public boolean isBrief(PeerCore core) {
+      return core.copies.isCheapToRead(object, name);
+    }
+
+    @Override
+    public void on(PeerCore core) {
+      action.run();
+    }
+  }
+
   /** See {@link Peer#append}. */
-  record Append(List<LogEntry> entries, long index, boolean isRelayed) implements Command {
+  record Append(List<LogEntry> entries, long index, boolean isRelayed) implements RoutineCommand {
+    @Override
+    public boolean isBrief(PeerCore core) {
+      return BriefWork.includes(entries);
+    }
+
     @Override
     public void on(PeerCore core) {
       core.peer.append(entries, index, isRelayed, core.now());
@@ -364,6 +409,19 @@ public final class PeerCore implements Core<PeerCore.Command> {
     releaseIfEnded();
   }
 
+  /** With a full heap, {@link Intake} compares the peer's states with those on disk. */
+  @Override
+  public boolean isBrief(Command command) {
+    return command instanceof RoutineCommand routine
+        && !scope.heap().isFull()
+        && peer.onlyFollowsLog(now())
+        && routine.isBrief(this);
+  }
+
+  private void tellRoutine(RoutineCommand command) {
+    runner.tell(command);
+  }
+
   /** Releases what depends on the stream, if that has ended. */
   private void releaseIfEnded() {
     broadcasts.closeIfEnded();
@@ -402,7 +460,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
     return new StreamLink.Receiver() {
       @Override
       public void frame(StreamLink link, PeerFrame frame, Runnable handled) {
-        peer.tell(core -> core.take(link, frame, handled));
+        peer.tell(new Received(link, frame, handled));
       }
 
       @Override
@@ -500,12 +558,15 @@ public final class PeerCore implements Core<PeerCore.Command> {
             state -> scope.heap().isFull() && scope.objects().table().here(state.key()) == null);
         join(frame, states, counted);
       }
-      case RESTORE_ANSWER, RIGHTS_ANSWER -> join(frame, flatten(decode(frame)), counted);
-      case FETCH_ANSWER -> {
-        if (frame.getFetchAnswer().getStatesCount() == 0) {
+      case RIGHTS_ANSWER -> join(frame, flatten(decode(frame)), counted);
+      case FETCH_ANSWER, RESTORE_ANSWER -> {
+        if (Frames.states(frame).isEmpty()) {
           count(link, frame, handled);
         } else {
-          join(frame, flatten(decode(frame)), counted);
+          join(
+              frame,
+              flatten(decode(frame)),
+              () -> tellRoutine(core -> core.count(link, frame, handled)));
         }
       }
       default -> count(link, frame, handled);
@@ -542,7 +603,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
     PeerIdentity origin = peer.identity();
     BatchJoin.Step step = (states, damaged, next) ->
         joins.join(origin, frame.getSourcesList(), states, damaged, next);
-    new BatchJoin(step, intake, peer, task -> runner.tell(core -> task.run()), parts, joined)
+    new BatchJoin(step, intake, peer, task -> tellRoutine(core -> task.run()), parts, joined)
         .next();
   }
 
@@ -669,12 +730,18 @@ public final class PeerCore implements Core<PeerCore.Command> {
 
     @Override
     public void wakeAfter(long ms) {
-      runner.tellAfterExactly("wake", Duration.ofMillis(ms), core -> core.peer.wake(core.now()));
+      RoutineCommand wake = core -> core.peer.wake(core.now());
+      runner.tellAfterExactly("wake", Duration.ofMillis(ms), wake);
+    }
+
+    @Override
+    public boolean isOnLoop() {
+      return runner.isOnLoop();
     }
 
     @Override
     public void wakeForFetches() {
-      runner.tell(core -> core.peer.flushFetches(core.now()));
+      tellRoutine(core -> core.peer.flushFetches(core.now()));
     }
 
     @Override
@@ -775,13 +842,13 @@ public final class PeerCore implements Core<PeerCore.Command> {
 
     @Override
     public void whenSafe(boolean isUnhurried, Consumer<Boolean> action) {
-      Consumer<Boolean> inActor = isSafe -> runner.tell(core -> action.accept(isSafe));
+
       if (!scope.durability().keeps()) {
         action.accept(true);
       } else if (isUnhurried) {
-        scope.durability().whenSafeShortly(inActor);
+        scope.durability().whenSafeShortly(isSafe -> tellRoutine(core -> action.accept(isSafe)));
       } else {
-        scope.durability().whenSafe(inActor);
+        scope.durability().whenSafe(isSafe -> runner.tell(core -> action.accept(isSafe)));
       }
     }
 
@@ -792,7 +859,10 @@ public final class PeerCore implements Core<PeerCore.Command> {
       if (canSave) {
         scope
             .objects()
-            .flushName(object, name, states -> runner.tell(core -> flushed.accept(states)));
+            .flushName(
+                object,
+                name,
+                states -> runner.tell(new ReadName(object, name, () -> flushed.accept(states))));
       }
       return canSave;
     }

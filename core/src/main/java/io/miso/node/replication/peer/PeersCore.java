@@ -139,8 +139,10 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
   }
 
   private Mailbox<PeerCore.Command> start(PeerIdentity identity) {
+    var core = PeerCore.of(scope, table, identity, listeners);
+    // An uplink compresses and compacts what it sends, and a hub has hundreds of them.
     Mailbox<PeerCore.Command> peer =
-        runner.start("peer", PeerCore.of(scope, table, identity, listeners));
+        identity.uplink() == null ? runner.startOnLoop("peer", core) : runner.start("peer", core);
     runner.whenOver(peer, peers -> {
       if (peer.equals(table.get(identity.id()))) {
         table.remove(identity.id());

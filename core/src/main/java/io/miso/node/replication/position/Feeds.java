@@ -342,6 +342,11 @@ public final class Feeds {
     }
   }
 
+  /** Returns true if {@link #advance} may read replicas. */
+  public boolean hasCursors() {
+    return !scans.isEmpty() || !objects.isEmpty();
+  }
+
   /** Queues the next ranges and pages. Returns true if it should be called again soon. */
   public boolean advance(long now) {
     nowMs = now;

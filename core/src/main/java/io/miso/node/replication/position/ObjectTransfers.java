@@ -64,6 +64,10 @@ public final class ObjectTransfers {
     transfer.sendPage();
   }
 
+  boolean isEmpty() {
+    return transfers.isEmpty();
+  }
+
   /** Queues the next page of each transfer that can continue. Returns true if it should be called again soon. */
   boolean advance() {
     if (transfers.isEmpty()) {

@@ -165,6 +165,10 @@ final class Scans {
     return scan;
   }
 
+  boolean isEmpty() {
+    return scans.isEmpty();
+  }
+
   void cancel(Scan scan) {
     scans.remove(scan);
   }
