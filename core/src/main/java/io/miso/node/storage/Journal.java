@@ -159,7 +159,8 @@ public final class Journal {
   /** Adds the deletion of the entries before a position to a batch. */
   void deleteBefore(long position, Batch batch) {
     if (position - first >= MIN_RANGE_DELETION) {
-      batch.deleteRange(Keys.entries(first, position));
+      // From 0, so that the store also drops the tombstones of earlier deletions.
+      batch.deleteRange(Keys.entries(0, position));
     } else {
       for (long entry = first; entry < position; entry++) {
         batch.delete(Keys.entry(entry));

@@ -10,6 +10,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.storage.store.KeyRange;
+import io.miso.node.storage.store.KeyValueStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -80,7 +81,7 @@ final class Keys {
   /** Sorts the records of format 1 during a migration. */
   static final int MIGRATION = 0x70;
 
-  private static final int JOURNAL = 0x01;
+  private static final int JOURNAL = KeyValueStore.QUEUE.from()[0];
   private static final int USUAL_BYTES = 128;
 
   private final long life;

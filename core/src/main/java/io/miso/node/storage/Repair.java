@@ -134,16 +134,9 @@ final class Repair {
       } else if (family != Family.STATE && family != Family.PART) {
         loss.ranges().stream()
             .filter(all::overlaps)
-            .forEach(lost -> batch.deleteRange(intersection(all, lost)));
+            .forEach(lost -> batch.deleteRange(all.intersection(lost)));
       }
     }
-  }
-
-  private static KeyRange intersection(KeyRange bounded, KeyRange other) {
-    byte[] end = other.to();
-    return KeyRange.of(
-        bounded.contains(other.from()) ? other.from() : bounded.from(),
-        end != null && bounded.contains(end) ? end : bounded.to());
   }
 
   /** Writes the index entries of a checkpoint that may be missing, and counts the checkpoint. */

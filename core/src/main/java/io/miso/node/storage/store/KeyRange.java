@@ -73,6 +73,13 @@ public final class KeyRange {
     return !isEmpty() && !other.isEmpty() && endsAfter(other.from) && other.endsAfter(from);
   }
 
+  /** Returns the keys that are in both ranges. */
+  public KeyRange intersection(KeyRange other) {
+    return new KeyRange(
+        Arrays.compareUnsigned(from, other.from) >= 0 ? from : other.from,
+        to != null && other.endsAfter(to) ? to : other.to);
+  }
+
   /** Returns the least range that contains both ranges. */
   KeyRange span(KeyRange other) {
     return new KeyRange(

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  */
 public interface KeyValueStore extends AutoCloseable {
 
+  /** The keys for short-lived entries. They behave like all others, but cost fewer disk writes if they are added and deleted in ascending order. */
+  KeyRange QUEUE = KeyRange.prefix(new byte[] {0x01});
+
   /** Receives the entries of a scan. It may read from the store, but must not write to it, salvage it or close it. */
   @FunctionalInterface
   interface Visitor {

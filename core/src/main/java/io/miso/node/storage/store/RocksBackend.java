@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.rocksdb.Options;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /** Databases in RocksDB. {@link RocksLibrary} must have loaded the native library. */
@@ -34,15 +33,15 @@ final class RocksBackend implements Backend {
   }
 
   private static Database open(Path directory, Options options) throws IOException {
-    RocksDB db;
+    RocksFamilies families;
     try {
-      db = RocksDB.open(options, directory.toString());
+      families = RocksFamilies.open(directory, options);
     } catch (RocksDBException e) {
       options.close();
       throw RocksDatabase.writeFailure(e);
     }
     ManifestCopy manifestCopy = new ManifestCopy(directory);
-    Database database = new RocksDatabase(db, options, manifestCopy);
+    Database database = new RocksDatabase(families, options, manifestCopy);
     try {
       manifestCopy.update();
       return database;
@@ -65,7 +64,7 @@ final class RocksBackend implements Backend {
         .setSkipStatsUpdateOnDbOpen(true)
         .setMaxOpenFiles(READ_ONLY_OPEN_FILES);
     try {
-      return new RocksDatabase(RocksDB.openReadOnly(options, directory.toString()), options, null);
+      return new RocksDatabase(RocksFamilies.openReadOnly(directory, options), options, null);
     } catch (RocksDBException e) {
       options.close();
       throw RocksDatabase.readFailure(e);

@@ -3,8 +3,11 @@ package io.miso.node.storage.store;
 import io.miso.node.storage.store.KeyValueStore.Visitor;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.FlushOptions;
+import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -17,11 +20,15 @@ import org.rocksdb.WriteOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An open RocksDB with one column family. */
+/** An open RocksDB, whose {@link RocksFamilies} appear as one key space. */
 final class RocksDatabase implements Database {
   private static final Logger LOG = LoggerFactory.getLogger(RocksDatabase.class);
 
+  /** Rewriting a shorter queue costs less than the flushes that avoid it. */
+  private static final long LONG_QUEUE_BYTES = 1 << 20;
+
   private final RocksDB db;
+  private final RocksFamilies families;
   private final Options options;
   private final RocksReclaimer reclaimer;
   private final WriteOptions synced = new WriteOptions().setSync(true);
@@ -30,8 +37,9 @@ final class RocksDatabase implements Database {
   private final @Nullable ManifestCopy manifestCopy;
 
   /** Takes ownership of the database and its options. */
-  RocksDatabase(RocksDB db, Options options, @Nullable ManifestCopy manifestCopy) {
-    this.db = db;
+  RocksDatabase(RocksFamilies families, Options options, @Nullable ManifestCopy manifestCopy) {
+    this.db = families.db();
+    this.families = families;
     this.options = options;
     this.reclaimer = new RocksReclaimer(db, options);
     this.manifestCopy = manifestCopy;
@@ -41,10 +49,14 @@ final class RocksDatabase implements Database {
     return db;
   }
 
+  RocksFamilies families() {
+    return families;
+  }
+
   @Override
   public byte @Nullable [] get(byte[] key) throws IOException {
     try {
-      return db.get(key);
+      return db.get(families.of(key), key);
     } catch (RocksDBException e) {
       throw readFailure(e);
     }
@@ -52,7 +64,7 @@ final class RocksDatabase implements Database {
 
   @Override
   public boolean mayContain(byte[] key) {
-    return db.keyMayExist(key, null);
+    return db.keyMayExist(families.of(key), key, null);
   }
 
   @Override
@@ -63,29 +75,67 @@ final class RocksDatabase implements Database {
       if (bound != null) {
         bounded.setIterateUpperBound(bound);
       }
-      try (RocksIterator entries = db.newIterator(bounded)) {
-        entries.seek(range.from());
-        while (entries.isValid() && visitor.visit(entries.key(), entries.value())) {
-          entries.next();
-        }
-        entries.status();
-      }
+      scanParts(RocksFamilies.split(range), bounded, visitor);
     } catch (RocksDBException e) {
       throw readFailure(e);
     }
   }
 
+  private void scanParts(List<KeyRange> parts, ReadOptions bounded, Visitor visitor)
+      throws IOException, RocksDBException {
+    List<ColumnFamilyHandle> handles = new ArrayList<>(parts.size());
+    parts.forEach(part -> handles.add(families.of(part.from())));
+    // Iterators that are created together see the same batches.
+    List<RocksIterator> iterators = db.newIterators(handles, bounded);
+    try {
+      boolean more = true;
+      for (int i = 0; more && i < parts.size(); i++) {
+        more = scanPart(parts.get(i), iterators.get(i), visitor);
+      }
+    } finally {
+      iterators.forEach(RocksIterator::close);
+    }
+  }
+
+  /** Returns false if the visitor has ended the scan. */
+  private static boolean scanPart(KeyRange part, RocksIterator entries, Visitor visitor)
+      throws IOException, RocksDBException {
+    for (entries.seek(part.from()); entries.isValid(); entries.next()) {
+      byte[] key = entries.key();
+      if (!part.endsAfter(key)) {
+        return true;
+      }
+      if (!visitor.visit(key, entries.value())) {
+        return false;
+      }
+    }
+    entries.status();
+    return true;
+  }
+
   @Override
   public void write(Batch batch) throws IOException {
     try (WriteBatch changes = new WriteBatch()) {
-      batch.applyInKeyOrder(new BatchTarget(changes));
-      db.write(synced, changes);
+      BatchTarget target = new BatchTarget(changes);
+      batch.applyInKeyOrder(target);
+      if (target.deletesFromQueue && families.queueTableBytes() >= LONG_QUEUE_BYTES) {
+        writeToOwnTable(changes);
+      } else {
+        db.write(synced, changes);
+      }
     } catch (RocksDBException e) {
       throw writeFailure(e);
     }
     if (manifestCopy != null) {
       manifestCopy.update();
     }
+  }
+
+  /** A table with both the queue's newest entries and deletions of its oldest would overlap all others, and its compaction would rewrite them. */
+  private void writeToOwnTable(WriteBatch changes) throws RocksDBException {
+    families.startFlush();
+    db.write(synced, changes);
+    families.startFlush();
   }
 
   @Override
@@ -137,8 +187,8 @@ final class RocksDatabase implements Database {
   @Override
   public void close() {
     if (manifestCopy != null) {
-      try (FlushOptions now = new FlushOptions().setAllowWriteStall(true)) {
-        db.flush(now);
+      try {
+        families.flush();
       } catch (RocksDBException e) {
         LOG.debug("cannot flush {}; the write-ahead log has the data", db.getName(), e);
       }
@@ -172,11 +222,18 @@ final class RocksDatabase implements Database {
     return String.valueOf(failure.getMessage()).lines().findFirst().orElse("");
   }
 
-  private record BatchTarget(WriteBatch changes) implements Batch.Target {
+  private final class BatchTarget implements Batch.Target {
+    private final WriteBatch changes;
+    boolean deletesFromQueue;
+
+    BatchTarget(WriteBatch changes) {
+      this.changes = changes;
+    }
+
     @Override
     public void put(byte[] key, byte[] value) throws IOException {
       try {
-        changes.put(key, value);
+        changes.put(families.of(key), key, value);
       } catch (RocksDBException e) {
         throw writeFailure(e);
       }
@@ -185,7 +242,8 @@ final class RocksDatabase implements Database {
     @Override
     public void delete(byte[] key) throws IOException {
       try {
-        changes.delete(key);
+        changes.delete(families.of(key), key);
+        deletesFromQueue |= KeyValueStore.QUEUE.contains(key);
       } catch (RocksDBException e) {
         throw writeFailure(e);
       }
@@ -194,7 +252,11 @@ final class RocksDatabase implements Database {
     @Override
     public void deleteRange(byte[] from, byte[] to) throws IOException {
       try {
-        changes.deleteRange(from, to);
+        for (KeyRange part : RocksFamilies.split(KeyRange.of(from, to))) {
+          changes.deleteRange(
+              families.of(part.from()), part.from(), Objects.requireNonNull(part.to()));
+          deletesFromQueue |= KeyValueStore.QUEUE.overlaps(part);
+        }
       } catch (RocksDBException e) {
         throw writeFailure(e);
       }

@@ -26,7 +26,7 @@ final class RocksOptions implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RocksOptions.class);
   private static final long MIB = 1 << 20;
 
-  /** Recovery replays at most two write buffers, so larger ones would slow down a start after a crash. */
+  /** Recovery replays the write buffers that were not flushed, so larger ones would slow down a start after a crash. */
   private static final long MAX_WRITE_BUFFER_BYTES = 32 * MIB;
 
   private final Deque<AbstractNativeReference> owned = new ArrayDeque<>();
@@ -40,7 +40,8 @@ final class RocksOptions implements AutoCloseable {
     options
         .setWriteBufferManager(own(new WriteBufferManager(3 * writeBufferBytes, cache)))
         .setWriteBufferSize(writeBufferBytes)
-        .setMaxWriteBufferNumber(2)
+        // A deletion from the queue starts two flushes, for which writes must not wait.
+        .setMaxWriteBufferNumber(3)
         .setMemtablePrefixBloomSizeRatio(0.02)
         .setMemtableWholeKeyFiltering(true)
         .setMemtableMaxRangeDeletions(100)

@@ -3,6 +3,7 @@ package io.miso.node.storage.store;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +14,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Compacts a RocksDB if a third of it is deleted data. RocksDB compacts in proportion to the bytes that are written, and a deletion writes few. It
+ * Compacts the default column family if a third of it is deleted data. RocksDB compacts in proportion to the bytes that are written, and a deletion writes few. It
  * does not know how much a deletion frees either, so this class estimates that from samples of the tables.
  */
 final class RocksReclaimer {
@@ -48,6 +49,9 @@ final class RocksReclaimer {
     try {
       if (!stopped && isWorthCompacting()) {
         db.compactRange();
+      }
+      if (!stopped) {
+        // RocksDB may also have dropped tables of the queue since the last write.
         manifestCopy.update();
       }
     } catch (RocksDBException e) {
@@ -58,7 +62,9 @@ final class RocksReclaimer {
   }
 
   private boolean isWorthCompacting() throws RocksDBException, IOException {
-    List<LiveFileMetaData> tables = db.getLiveFilesMetaData();
+    List<LiveFileMetaData> tables = db.getLiveFilesMetaData().stream()
+        .filter(table -> Arrays.equals(table.columnFamilyName(), RocksDB.DEFAULT_COLUMN_FAMILY))
+        .toList();
     samples
         .keySet()
         .retainAll(tables.stream().map(LiveFileMetaData::fileName).collect(Collectors.toSet()));

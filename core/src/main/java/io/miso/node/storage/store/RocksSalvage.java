@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
@@ -73,7 +74,9 @@ final class RocksSalvage {
       }
       soundFiles.removeAll(unlisted);
     }
-    readLog(database);
+    for (ColumnFamilyHandle family : database.families().both()) {
+      readLog(database, family);
+    }
     return new Backend.Extracted(
         new Loss(missing, outdated, false), database.sequence(), soundFiles);
   }
@@ -176,9 +179,9 @@ final class RocksSalvage {
   }
 
   /** Reads the entries that recovery replayed from the write-ahead log, which are newer than every table. */
-  private void readLog(RocksDatabase database) throws IOException {
+  private void readLog(RocksDatabase database, ColumnFamilyHandle family) throws IOException {
     try (ReadOptions inMemory = new ReadOptions().setReadTier(ReadTier.MEMTABLE_TIER);
-        RocksIterator entries = database.db().newIterator(inMemory)) {
+        RocksIterator entries = database.db().newIterator(family, inMemory)) {
       for (entries.seekToFirst(); entries.isValid(); entries.next()) {
         sink.put(entries.key(), entries.value());
       }
@@ -202,15 +205,24 @@ final class RocksSalvage {
     public void put(byte[] key, byte[] valueInTable) throws IOException {
       byte @Nullable [] value;
       try {
-        value = database.get(key);
+        value = currentValue(key);
         inRun = false;
-      } catch (DamageException e) {
+      } catch (RocksDBException damaged) {
         value = valueInTable;
         noteFailure(key);
       }
       if (value != null) {
         sink.put(key, value);
       }
+    }
+
+    private byte @Nullable [] currentValue(byte[] key) throws RocksDBException {
+      RocksFamilies families = database.families();
+      byte[] value = families.db().get(families.of(key), key);
+      // The damage may have interrupted the move of the queue into its own family.
+      return value == null && KeyValueStore.QUEUE.contains(key)
+          ? families.db().get(families.main(), key)
+          : value;
     }
 
     private void noteFailure(byte[] key) {

@@ -66,6 +66,9 @@ final class DamageTrial {
     Random random = new Random(3);
     Model model = new Model();
     for (int start = 0; start < 4; start++) {
+      if (kind == StoreKind.ROCKS && start > 0) {
+        compactQueue(live.resolve("miso.db"));
+      }
       try (KeyValueStore store = kind.open(live)) {
         for (int batch = 0; batch < 4; batch++) {
           model.write(
@@ -78,6 +81,14 @@ final class DamageTrial {
           copy(live.resolve("miso.db"), original);
         }
       }
+    }
+  }
+
+  /** RocksDB would otherwise do this after the next start, while the files are copied. */
+  private static void compactQueue(Path store) throws IOException {
+    try (RocksBackend backend = new RocksBackend(StoreKind.MEMORY_BYTES);
+        RocksDatabase database = (RocksDatabase) backend.open(store)) {
+      StoreKind.finishBackgroundWork(database);
     }
   }
 

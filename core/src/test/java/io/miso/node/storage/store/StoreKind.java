@@ -5,6 +5,7 @@ import io.miso.node.storage.ForwardingDisk;
 import io.miso.node.storage.MemoryDisk;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.rocksdb.RocksDBException;
 
 /** The implementations of {@link KeyValueStore}. */
 enum StoreKind {
@@ -51,5 +52,19 @@ enum StoreKind {
           }
         });
     };
+  }
+
+  /** Waits for the flushes and compactions that the last write or the start has caused. */
+  static void finishBackgroundWork(RocksDatabase database) {
+    try {
+      // Pausing waits for the running jobs. Two flushes and their compactions can follow each
+      // other.
+      for (int job = 0; job < 8; job++) {
+        database.db().pauseBackgroundWork();
+        database.db().continueBackgroundWork();
+      }
+    } catch (RocksDBException e) {
+      throw new AssertionError(e);
+    }
   }
 }

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.rocksdb.FlushOptions;
 import org.rocksdb.RocksDBException;
 
 /** A torn tail of RocksDB's log or manifest is no damage, but the same bytes in synced data are. {@link FileSystemFaultsTest} tears all files. */
@@ -164,12 +163,9 @@ final class TornTailTest {
   }
 
   private void flush() throws RocksDBException {
-    try (FlushOptions waiting = new FlushOptions()) {
-      database.db().flush(waiting);
-    }
+    database.families().flush();
     // RocksDB would delete obsolete files in the background while a test copies them.
-    database.db().pauseBackgroundWork();
-    database.db().continueBackgroundWork();
+    StoreKind.finishBackgroundWork(database);
     database.db().disableFileDeletions();
   }
 
