@@ -65,16 +65,17 @@ final class Deletion {
         ? engine.ensureComplete(object, mode)
         : engine.ensureRestored(object, name, mode);
     return fetched
-        .handle((restored, failure) -> failure == null || (!name.isEmpty() && isDamage(failure))
-            ? delete(name, failure != null)
-            : CompletableFuture.<Void>failedStage(failure))
+        .handle(
+            (restored, failure) -> failure == null || (!name.isEmpty() && isDamage(failure, life))
+                ? delete(name, failure != null)
+                : CompletableFuture.<Void>failedStage(failure))
         .thenCompose(deleted -> deleted)
         .thenCompose(done -> CompletableFuture.allOf(damaged.toArray(CompletableFuture[]::new)))
         .thenApply(done -> withContent);
   }
 
   /** The fetch of a name is unavailable only if the name is damaged, the node is incomplete, or it stops. */
-  private boolean isDamage(Throwable failure) {
+  static boolean isDamage(Throwable failure, Life life) {
     return failure instanceof UnavailableException
         && !(failure instanceof NodeLeftException)
         && !life.node().durability().isIncomplete();

@@ -107,6 +107,11 @@ final class EmbeddedOperations implements NodeOperations {
   }
 
   @Override
+  public CompletionStage<Optional<CrdtKey>> find(ObjectKey object, String name) {
+    return callbacks.relay(node.find(object, name));
+  }
+
+  @Override
   public CompletionStage<NamePage> names(
       ObjectKey object, String prefix, String cursor, int limit) {
     return callbacks.relay(node.names(object, prefix, cursor, limit));

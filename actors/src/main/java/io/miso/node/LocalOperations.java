@@ -263,6 +263,25 @@ public final class LocalOperations implements NodeOperations {
   }
 
   @Override
+  public CompletionStage<Optional<CrdtKey>> find(ObjectKey object, String name) {
+    if (switches.leaving) {
+      return left();
+    }
+    renew(object.function());
+    Engine engine = lives.objects();
+    return engine
+        .ensureRestored(object, name, mode)
+        .exceptionallyCompose(failure -> Deletion.isDamage(failure, lives.current())
+            ? CompletableFuture.completedStage(null)
+            : CompletableFuture.failedStage(failure))
+        .thenCompose(fetched -> engine.scan(() -> engine
+            .table()
+            .names()
+            .page(object, name, "", 1, lives.clock().millis())
+            .find(name)));
+  }
+
+  @Override
   public CompletionStage<NamePage> names(
       ObjectKey object, String prefix, String cursor, int limit) {
     if (limit < 1 || limit > NamePage.MAX_SIZE) {

@@ -1,5 +1,6 @@
 package io.miso.node;
 
+import io.miso.node.operation.CrdtKey;
 import static io.miso.node.Sites.FUNCTION;
 import static io.miso.node.Sites.counter;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -69,6 +70,25 @@ final class CatchUpClusterSimTest {
   }
 
   @Test
+void oneName_isFound_whileItsObjectCannotBeListed() {
+try (Sites sites = new Sites(Map.of())) {
+sites.start("cloud", "");
+CrdtKey key = counter("a/large");
+for (int i = 0; i < OBJECTS; i++) {
+sites.add(CLOUD, new CrdtKey(key.object(), Long.toHexString(i * 0x9E3779B97F4A7C15L), key.type()), 1);
+}
+sites.start("a", "cloud", Map.of("miso.site.uplink.bandwidth", "1 KiB"));
+sites.advance(3);
+sites.cluster.network().delay(sites.cluster.node(CLOUD), sites.cluster.node(SHOP), Duration.ofMillis(600));
+sites.add(SHOP, key, 1);
+
+assertThat(sites.cluster.await(sites.at(SHOP).find(key.object(), key.name()))).contains(key);
+assertThat(sites.cluster.await(sites.at(SHOP).find(key.object(), "absent"))).isEmpty();
+assertThatThrownBy(() -> sites.cluster.await(sites.at(SHOP).list(key.object()))).hasMessageContaining("still receiving");
+}
+}
+
+@Test
   void siteThatGoesOfflineDuringAScan_serves_andReportsItsDataAsPartial() {
     try (Sites sites = withSlowUplink()) {
       sites.run(SHOP);

@@ -23,4 +23,9 @@ public record NamePage(List<CrdtKey> crdts, Optional<String> next, List<CrdtKey>
   public NamePage(List<CrdtKey> crdts, Optional<String> next) {
     this(crdts, next, List.of());
   }
+
+  /** Returns the CRDT of this page that has a name. */
+  public Optional<CrdtKey> find(String name) {
+    return crdts.stream().filter(key -> key.name().equals(name)).findFirst();
+  }
 }

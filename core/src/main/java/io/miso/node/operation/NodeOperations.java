@@ -138,6 +138,11 @@ public interface NodeOperations {
         new UnsupportedOperationException("this implementation has no cursor over names"));
   }
 
+  /** Returns the key under which a name is listed, even if it is damaged. Unlike a listing, it waits only for the initial fetch of that name. */
+  default CompletionStage<Optional<CrdtKey>> find(ObjectKey object, String name) {
+    return names(object, name, "", 1).thenApply(page -> page.find(name));
+  }
+
   /** Returns a value that stays the same while the CRDT has its own actor; null while it has none. The order of operations does not depend on it. */
   @Nullable
   Object way(CrdtKey key);

@@ -169,6 +169,11 @@ final class GuardedOperations implements NodeOperations {
   }
 
   @Override
+  public CompletionStage<Optional<CrdtKey>> find(ObjectKey object, String name) {
+    return allowed(Right.READ, object.function(), () -> node.find(object, name));
+  }
+
+  @Override
   public CompletionStage<NamePage> names(
       ObjectKey object, String prefix, String cursor, int limit) {
     return allowed(Right.READ, object.function(), () -> node.names(object, prefix, cursor, limit));

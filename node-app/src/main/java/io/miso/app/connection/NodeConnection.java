@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -92,12 +93,23 @@ public record NodeConnection(Address address, ManagedChannel channel) implements
    * because the command may have only a function's token, which cannot read the status.
    */
   public static boolean mayHavePeers(Address address) {
+    return statusMayShow(address, SiteOverview::hasNeighbours);
+  }
+
+  /** Like {@link #mayHavePeers}, for whether the node is still receiving a function's data. */
+  public static boolean mayBeCatchingUp(Address address, String function) {
+    return statusMayShow(
+        address,
+        status -> status.getFunctionsList().stream()
+            .anyMatch(each -> each.getFunction().equals(function) && each.getCatchingUp()));
+  }
+
+  private static boolean statusMayShow(Address address, Predicate<StatusResponse> condition) {
     if (!Variables.text(System.getenv(), TokenFile.VARIABLE).isEmpty()) {
       return true;
     }
     try (NodeConnection connection = new NodeConnection(address)) {
-      return SiteOverview.hasNeighbours(
-          connection.stub().status(StatusRequest.getDefaultInstance()));
+      return condition.test(connection.stub().status(StatusRequest.getDefaultInstance()));
     } catch (StatusRuntimeException e) {
       return e.getStatus().getCode() == Status.Code.PERMISSION_DENIED;
     }

@@ -44,7 +44,12 @@ public record ObjectNames(NodeConnection node, StatefulObject object) {
     return page("", 1).getCrdtsCount() == 0;
   }
 
-  /** Returns the CRDTs that have one of these names, which must be at most 10,000. */
+  /** Returns the CRDT with a name. Unlike the other methods, it also works while the node is catching up. */
+public Optional<CrdtEntry> lookUp(String name) {
+return entries(list(ListRequest.newBuilder().addNames(name).setFetchesOnlyNames(true))).filter(entry -> entry.name().equals(name)).findFirst();
+}
+
+/** Returns the CRDTs that have one of these names, which must be at most 10,000. */
   public List<CrdtEntry> find(Set<String> names) {
     return names.isEmpty()
         ? List.of()

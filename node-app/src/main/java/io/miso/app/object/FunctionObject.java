@@ -126,8 +126,10 @@ record FunctionObject(Address address, StatefulObject object, ObjectNames names)
 
   /** Returns the place for a write, whether or not a value exists there. */
   Place<?> toWrite(String name, PathOptions path) {
-    if (path.type().isEmpty() && names.isEmpty()) {
-      await(() -> entry(name).isPresent());
+    if (path.type().isEmpty()
+        && entry(name).isEmpty()
+        && NodeConnection.mayBeCatchingUp(address, object.function())) {
+      Stopwatch.await(ARRIVAL_LIMIT, () -> entry(name).isPresent());
     }
     return place(name, path);
   }
@@ -191,7 +193,7 @@ record FunctionObject(Address address, StatefulObject object, ObjectNames names)
   }
 
   private Optional<CrdtEntry> entry(String name) {
-    return names.find(Set.of(name)).stream().findFirst();
+    return names.lookUp(name);
   }
 
   /** Waits briefly for states from peers, unless the node has none. */

@@ -96,7 +96,7 @@ record NodeEndpoint(
     }
     return (request.getNamesCount() == 0
             ? permitted.list(object)
-            : find(permitted, object, request.getNamesList()))
+            : find(permitted, object, request))
         .thenCompose(keys -> listed(permitted, request, keys))
         .thenApply(ListResponse.Builder::build);
   }
@@ -115,13 +115,15 @@ record NodeEndpoint(
 
   /** Looks up one name after the other. A name is the first of all that start with it. */
   private CompletionStage<List<CrdtKey>> find(
-      NodeOperations permitted, ObjectKey object, List<String> names) {
+      NodeOperations permitted, ObjectKey object, ListRequest request) {
     List<CrdtKey> found = new ArrayList<>();
     CompletionStage<Void> done = CompletableFuture.completedFuture(null);
-    for (String name : names.stream().filter(requests::isValidName).toList()) {
-      done = done.thenCompose(previous -> permitted.names(object, name, "", 1))
-          .thenAccept(page ->
-              page.crdts().stream().filter(key -> key.name().equals(name)).forEach(found::add));
+    for (String name :
+        request.getNamesList().stream().filter(requests::isValidName).toList()) {
+      done = done.thenCompose(previous -> request.getFetchesOnlyNames()
+              ? permitted.find(object, name)
+              : permitted.names(object, name, "", 1).thenApply(page -> page.find(name)))
+          .thenAccept(key -> key.ifPresent(found::add));
     }
     return done.thenApply(all -> found);
   }
