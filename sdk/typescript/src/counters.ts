@@ -64,7 +64,8 @@ export class PNCounter extends GCounter {
 }
 
 /**
- * A counter that never becomes negative on any node, even during a network partition.
+ * A counter that refuses to become negative, even during a network partition.
+ * The bound can fail if a node runs on a rolled-back or cloned data directory.
  *
  * Adding an amount gives this node that many *rights*, and subtracting spends them. A node with too few rights requests more from
  * other nodes. If the reachable nodes do not have enough either, the subtraction fails with `InsufficientRights`.

@@ -105,7 +105,7 @@ export class ObjectCrdts extends Crdts<string> implements Record<`get${TypeName}
     super();
   }
 
-  /** Returns a counter that never becomes negative. */
+  /** Returns a counter that refuses to become negative. */
   getBoundedCounter(name: string): BoundedCounter {
     return new BoundedCounter(this.place(name, Type.BOUNDED_COUNTER));
   }

@@ -139,7 +139,7 @@ class PNCounter(_Counter):
 
 
 class BoundedCounter(PNCounter):
-    """A counter that never goes below 0, even during a network partition."""
+    """A counter that refuses to go below 0, even during a network partition."""
 
     __slots__ = ()
 

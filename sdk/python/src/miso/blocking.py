@@ -149,11 +149,12 @@ class PNCounter(_Counter):
 
 
 class BoundedCounter(PNCounter):
-    """A counter that never goes below 0, even during a network partition.
+    """A counter that refuses to go below 0, even during a network partition.
 
     Each node may subtract as much as it holds rights for, and asks other nodes for more rights if
     necessary. ``subtract`` raises :class:`InsufficientRights` if they have too few or are
     unreachable. A BoundedCounter cannot expire: setting a TTL raises :class:`InvalidRequest`.
+    The bound can fail if a node runs on a rolled-back or cloned data directory.
     """
 
     __slots__ = ()

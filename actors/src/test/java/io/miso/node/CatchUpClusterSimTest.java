@@ -1,6 +1,5 @@
 package io.miso.node;
 
-import io.miso.node.operation.CrdtKey;
 import static io.miso.node.Sites.FUNCTION;
 import static io.miso.node.Sites.counter;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miso.grpc.node.v1.FunctionStatus;
 import io.miso.grpc.node.v1.PeerStatus;
+import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Deadline;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.site.SiteOverview;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a node answers while it lacks the data of others, or they lack its own. */
+/** A node's responses while it lacks the data of other nodes, or they lack its data. */
 final class CatchUpClusterSimTest {
   private static final int CLOUD = 0;
   private static final int SHOP = 1;
@@ -70,25 +70,34 @@ final class CatchUpClusterSimTest {
   }
 
   @Test
-void oneName_isFound_whileItsObjectCannotBeListed() {
-try (Sites sites = new Sites(Map.of())) {
-sites.start("cloud", "");
-CrdtKey key = counter("a/large");
-for (int i = 0; i < OBJECTS; i++) {
-sites.add(CLOUD, new CrdtKey(key.object(), Long.toHexString(i * 0x9E3779B97F4A7C15L), key.type()), 1);
-}
-sites.start("a", "cloud", Map.of("miso.site.uplink.bandwidth", "1 KiB"));
-sites.advance(3);
-sites.cluster.network().delay(sites.cluster.node(CLOUD), sites.cluster.node(SHOP), Duration.ofMillis(600));
-sites.add(SHOP, key, 1);
+  void oneName_isFound_whileItsObjectCannotBeListed() {
+    try (Sites sites = new Sites(Map.of())) {
+      sites.start("cloud", "");
+      CrdtKey key = counter("a/large");
+      for (int i = 0; i < OBJECTS; i++) {
+        sites.add(
+            CLOUD,
+            new CrdtKey(key.object(), Long.toHexString(i * 0x9E3779B97F4A7C15L), key.type()),
+            1);
+      }
+      sites.start("a", "cloud", Map.of("miso.site.uplink.bandwidth", "1 KiB"));
+      sites.advance(3);
+      sites
+          .cluster
+          .network()
+          .delay(sites.cluster.node(CLOUD), sites.cluster.node(SHOP), Duration.ofMillis(600));
+      sites.add(SHOP, key, 1);
 
-assertThat(sites.cluster.await(sites.at(SHOP).find(key.object(), key.name()))).contains(key);
-assertThat(sites.cluster.await(sites.at(SHOP).find(key.object(), "absent"))).isEmpty();
-assertThatThrownBy(() -> sites.cluster.await(sites.at(SHOP).list(key.object()))).hasMessageContaining("still receiving");
-}
-}
+      assertThat(sites.cluster.await(sites.at(SHOP).find(key.object(), key.name())))
+          .contains(key);
+      assertThat(sites.cluster.await(sites.at(SHOP).find(key.object(), "absent")))
+          .isEmpty();
+      assertThatThrownBy(() -> sites.cluster.await(sites.at(SHOP).list(key.object())))
+          .hasMessageContaining("still receiving");
+    }
+  }
 
-@Test
+  @Test
   void siteThatGoesOfflineDuringAScan_serves_andReportsItsDataAsPartial() {
     try (Sites sites = withSlowUplink()) {
       sites.run(SHOP);

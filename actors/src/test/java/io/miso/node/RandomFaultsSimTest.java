@@ -44,7 +44,7 @@ class RandomFaultsSimTest {
       new CrdtKey(OBJECT, "flag", CrdtType.EW_FLAG));
   private static final int STEPS = 150;
 
-  /** A run goes on until every kind of fault has occurred, but no longer than this. */
+  /** A run continues until every kind of fault has occurred, but no longer than this. */
   private static final int MAX_STEPS = 10 * STEPS;
 
   private static final int CASES = Effort.of("miso.cases", 1, 4);

@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
 /**
- * A counter that never drops below 0 on any replica, even during a network partition. It is the
+ * A counter that refuses to drop below 0, even during a network partition. It is the
  * escrow counter of Balegas et al. 2015, "Extending eventually consistent cloud databases for
  * enforcing numeric invariants".
  *

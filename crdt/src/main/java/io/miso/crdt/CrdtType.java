@@ -32,7 +32,7 @@ public enum CrdtType {
   MIN_REGISTER(10, "MinRegister", MinRegister.empty()),
   /** A set in which a remove wins over a concurrent add. */
   RW_SET(11, "RWSet", RWSet.empty()),
-  /** A counter that never falls below 0. */
+  /** A counter that refuses to fall below 0. */
   BOUNDED_COUNTER(12, "BoundedCounter", BoundedCounter.empty()),
   /** A register whose concurrent increments add up. */
   COUNTING_REGISTER(13, "CountingRegister", CountingRegister.empty()),

@@ -5,7 +5,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A counter that never drops below 0 on any node, even during a network partition.
+ * A counter that refuses to drop below 0, even during a network partition.
+ * The bound can fail if a node runs on a rolled-back or cloned data directory.
  *
  * <p>Adding an amount gives the local node that many <i>rights</i>, and subtracting spends them. A
  * node with too few rights requests more from its peers; a busy node does so before it runs out. If

@@ -8,7 +8,7 @@ import java.time.Duration;
  */
 public interface ObjectCrdts extends Crdts<String> {
 
-  /** Returns a handle to a counter that never drops below 0. A map cannot hold this type. */
+  /** Returns a handle to a counter that refuses to drop below 0. A map cannot hold this type. */
   BoundedCounter getBoundedCounter(String name);
 
   /** Returns a handle to a set that is ordered by scores. */

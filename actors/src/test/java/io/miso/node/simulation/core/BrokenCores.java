@@ -71,7 +71,7 @@ final class BrokenCores {
     }
   }
 
-  /** A copy that comes back goes on under its id, whatever is missing of what it wrote. */
+  /** A dropped replica reuses its id, even if some of its writes are missing. */
   static final class HastyReturn implements CoreVariant {
     @Override
     public Births births(Births sound) {

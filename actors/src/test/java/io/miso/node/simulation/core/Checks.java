@@ -138,7 +138,7 @@ final class Checks {
           Violation.unless(
               !last.asOf(life.timeMs()).isLive()
                   || contains(world.heldJustNow(key, confirmedWithinMs()), last.state()),
-              "{} drops {}, and nobody else has all of it",
+              "{} drops {}, and no other node has all of it",
               life,
               key);
           world.ledger().copyLost();

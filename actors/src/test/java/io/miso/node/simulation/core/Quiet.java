@@ -62,7 +62,7 @@ final class Quiet {
         for (CrdtHandle copy : life.table().ofFunction(function)) {
           if (copy.isTombstone()
               && !copy.published().state().at(life.timeMs() - dueMs).isLive()) {
-            return Optional.of(life + " has what a deletion left of " + copy.key());
+            return Optional.of(life + " keeps the tombstone of " + copy.key());
           }
         }
       }

@@ -42,16 +42,15 @@ final class ScriptedSimTest {
 
   @Test
   void wrongClockThatExpiresDataOnOtherNodes_isCaught() {
-    assertCaught(
-        new BrokenCores.RawClocks(), DEFAULTS, "vanishes before its end on another node", run -> {
-          run.start(run.a, run.b, run.c);
-          WrongClocks clocks = new WrongClocks(run.world, run.a);
-          CrdtKey counter = clocks.create(run.b, 10_000);
-          run.await("the counter arrives", () -> clocks.isShown(counter, run.a));
-          run.a.jumpClock(-WrongClocks.YEAR_MS);
-          clocks.renew(counter, run.a, 10_000);
-          run.await("the counter expires", () -> !clocks.isShown(counter, run.b));
-        });
+    assertCaught(new BrokenCores.RawClocks(), DEFAULTS, "expires early on another node", run -> {
+      run.start(run.a, run.b, run.c);
+      WrongClocks clocks = new WrongClocks(run.world, run.a);
+      CrdtKey counter = clocks.create(run.b, 10_000);
+      run.await("the counter arrives", () -> clocks.isShown(counter, run.a));
+      run.a.jumpClock(-WrongClocks.YEAR_MS);
+      clocks.renew(counter, run.a, 10_000);
+      run.await("the counter expires", () -> !clocks.isShown(counter, run.b));
+    });
   }
 
   @Test
@@ -327,7 +326,7 @@ final class ScriptedSimTest {
   @Test
   void unconfirmedHandover_isCaught() {
     assertCaught(
-        new BrokenCores.UnconfirmedHandover(), DEPARTING, "nobody else has all of it", run -> {
+        new BrokenCores.UnconfirmedHandover(), DEPARTING, "no other node has all of it", run -> {
           run.start(run.a, run.b);
           run.add(run.a, TOTAL, 1);
           run.settle();
@@ -378,7 +377,7 @@ final class ScriptedSimTest {
     assertCaught(
         new BrokenCores.OtherSettings("replication.collect-after = 1 h"),
         FORGETFUL,
-        "has what a deletion left",
+        "keeps the tombstone",
         run -> {
           run.start(run.a, run.b);
           run.add(run.a, ERASED, 1);

@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The counter that never falls below 0. A node can subtract only as much as it has rights. */
+/** The counter that refuses to fall below 0. A node can subtract only as much as it has rights. */
 final class BoundedCounterType extends CounterType<BoundedCounter> {
 
   private static final String TO_ITSELF = "a node cannot transfer rights to itself";
