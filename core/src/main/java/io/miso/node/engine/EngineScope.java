@@ -128,7 +128,7 @@ public record EngineScope(
     ReplicaId id = last.replica();
     // An id that only set a deadline is not continued: its later writes would expire with it.
     if (id != null && last.isLive() && (!state.expires() || state.replicas().contains(id))) {
-      births.dropped(KeyHash.of(key), id, state.digestOf(id));
+      births.dropped(KeyHash.of(key), id, births.digest(id, key.type(), state::digestOf));
     }
     if (replica.isShared()) {
       collected.dropped(key, state, last.isLive());

@@ -84,7 +84,7 @@ public class Births {
    * Records a dropped replica, which writes nothing more under its id.
    *
    * @param copy the hash of the CRDT's key
-   * @param events the digest of all the replica's writes
+   * @param events see {@link #digest}
    */
   public synchronized void dropped(long copy, ReplicaId replica, long events) {
     dropped.remove(copy);
@@ -110,11 +110,12 @@ public class Births {
    * @param copy the hash of the CRDT's key
    * @param events returns the digest of an id's writes in the current state
    */
-  public synchronized @Nullable ReplicaId again(long copy, ToLongFunction<ReplicaId> events) {
+  public synchronized @Nullable ReplicaId again(
+      long copy, CrdtType type, ToLongFunction<ReplicaId> events) {
     Dropped last = dropped.get(copy);
     if (last == null
-        || !valid(last.replica())
-        || events.applyAsLong(last.replica()) != last.events()) {
+        || !valid(last.replica(), type)
+        || digest(last.replica(), type, events) != last.events()) {
       return null;
     }
     dropped.remove(copy);
@@ -125,9 +126,15 @@ public class Births {
    * Returns the id for a replica's first write: its previous id if {@link #again} allows that, and
    * otherwise a fresh one.
    */
-  public ReplicaId next(long copy, ToLongFunction<ReplicaId> events) {
-    ReplicaId id = knowsDropped ? again(copy, events) : null;
+  public ReplicaId next(long copy, CrdtType type, ToLongFunction<ReplicaId> events) {
+    ReplicaId id = knowsDropped ? again(copy, type, events) : null;
     return id == null ? fresh(events) : id;
+  }
+
+  /** Returns the digest of all writes of a replica, including those that it has made through the {@link #proxy}. */
+  public long digest(ReplicaId replica, CrdtType type, ToLongFunction<ReplicaId> events) {
+    return events.applyAsLong(replica)
+        + (type == CrdtType.BOUNDED_COUNTER ? events.applyAsLong(proxy) : 0);
   }
 
   /** Returns a new id, skipping those under which the state already has writes. */

@@ -33,10 +33,11 @@ final class BirthsCoreTest {
     ReplicaId own = births.next();
     births.dropped(5, own, 17);
 
-    assertThat(births.again(6, id -> 17)).isNull();
-    assertThat(births.again(5, id -> 16)).isNull();
-    assertThat(births.again(5, id -> id.equals(own) ? 17 : 0)).isEqualTo(own);
-    assertThat(births.again(5, id -> 17)).isNull();
+    assertThat(births.again(6, CrdtType.PNCOUNTER, id -> 17)).isNull();
+    assertThat(births.again(5, CrdtType.PNCOUNTER, id -> 16)).isNull();
+    assertThat(births.again(5, CrdtType.PNCOUNTER, id -> id.equals(own) ? 17 : 0))
+        .isEqualTo(own);
+    assertThat(births.again(5, CrdtType.PNCOUNTER, id -> 17)).isNull();
   }
 
   @Test
@@ -44,21 +45,22 @@ final class BirthsCoreTest {
     births.dropped(5, births.next(), 17);
     ReplicaId last = births.next();
     births.dropped(5, last, 18);
-    assertThat(births.again(5, id -> 17)).isNull();
-    assertThat(births.again(5, id -> 18)).isEqualTo(last);
+    assertThat(births.again(5, CrdtType.PNCOUNTER, id -> 17)).isNull();
+    assertThat(births.again(5, CrdtType.PNCOUNTER, id -> 18)).isEqualTo(last);
   }
 
   /** As after the start of a node on an old copy of its disk. */
   @Test
   void birthThatIsCountedAgain_isNotThatOfACopyThatShowsEventsOfIt() {
-    assertThat(births.next(5, id -> id.birth() < 3 ? 17 : 0)).isEqualTo(new ReplicaId(0, 1, 3));
+    assertThat(births.next(5, CrdtType.PNCOUNTER, id -> id.birth() < 3 ? 17 : 0))
+        .isEqualTo(new ReplicaId(0, 1, 3));
   }
 
   @Test
   void idOfANodeThatIsCopied_doesNotComeBack() {
     births.dropped(5, births.next(), 17);
     births.renew(new NodeId(0, 77));
-    assertThat(births.again(5, id -> 17)).isNull();
+    assertThat(births.again(5, CrdtType.PNCOUNTER, id -> 17)).isNull();
   }
 
   @Test
@@ -67,9 +69,9 @@ final class BirthsCoreTest {
     for (int copy = 0; copy <= most; copy++) {
       births.dropped(copy, births.next(), 17);
     }
-    assertThat(births.again(0, id -> 17)).isNull();
-    assertThat(births.again(1, id -> 17)).isNotNull();
-    assertThat(births.again(most, id -> 17)).isNotNull();
+    assertThat(births.again(0, CrdtType.PNCOUNTER, id -> 17)).isNull();
+    assertThat(births.again(1, CrdtType.PNCOUNTER, id -> 17)).isNotNull();
+    assertThat(births.again(most, CrdtType.PNCOUNTER, id -> 17)).isNotNull();
   }
 
   @Test
@@ -87,5 +89,18 @@ final class BirthsCoreTest {
     restarted.retire(100);
     assertThat(restarted.valid(earlier, CrdtType.BOUNDED_COUNTER)).isFalse();
     assertThat(restarted.valid(restarted.next())).isTrue();
+  }
+
+  @Test
+  void unconfirmedId_returnsOnlyToABoundedCounter_withTheWritesOfItsProxy() {
+    ReplicaId earlier = births.next();
+    Births restarted = new Births(births.given().node(), 10);
+    CrdtType bounded = CrdtType.BOUNDED_COUNTER;
+    restarted.dropped(5, earlier, 17);
+    restarted.dropped(6, earlier, restarted.digest(earlier, bounded, id -> 17));
+
+    assertThat(restarted.again(5, CrdtType.PNCOUNTER, id -> 17)).isNull();
+    assertThat(restarted.again(6, bounded, id -> id.equals(earlier) ? 17 : 16)).isNull();
+    assertThat(restarted.again(6, bounded, id -> 17)).isEqualTo(earlier);
   }
 }

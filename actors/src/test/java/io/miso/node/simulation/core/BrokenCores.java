@@ -1,5 +1,6 @@
 package io.miso.node.simulation.core;
 
+import io.miso.crdt.CrdtType;
 import io.miso.crdt.ReplicaId;
 import io.miso.grpc.replication.v1.BatchAcknowledgement;
 import io.miso.grpc.replication.v1.CrdtAddress;
@@ -87,8 +88,9 @@ final class BrokenCores {
         }
 
         @Override
-        public @Nullable ReplicaId again(long copy, ToLongFunction<ReplicaId> events) {
-          return super.again(copy, replica -> 0);
+        public @Nullable ReplicaId again(
+            long copy, CrdtType type, ToLongFunction<ReplicaId> events) {
+          return super.again(copy, type, replica -> 0);
         }
       };
     }

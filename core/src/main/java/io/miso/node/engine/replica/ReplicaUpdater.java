@@ -109,7 +109,7 @@ public final class ReplicaUpdater {
     /** Returns an id for a replica that has none. The key's hash matters only once replicas have been dropped. */
     ReplicaId nextId(CrdtKey key, Crdt<?> state) {
       return births.knowsDropped()
-          ? births.next(KeyHash.of(key), state::digestOf)
+          ? births.next(KeyHash.of(key), key.type(), state::digestOf)
           : births.fresh(state::digestOf);
     }
   }
@@ -288,7 +288,7 @@ public final class ReplicaUpdater {
       return;
     }
     if (before.replica() == null && scope.births().knowsDropped()) {
-      replica = scope.births().again(KeyHash.of(key()), joined::digestOf);
+      replica = scope.births().again(KeyHash.of(key()), key().type(), joined::digestOf);
     } else if (replica != null && restoresPurgedWrites(before.state(), theirs, joined, replica)) {
       replica = null;
     }
