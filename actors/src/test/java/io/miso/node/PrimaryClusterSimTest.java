@@ -184,6 +184,11 @@ final class PrimaryClusterSimTest {
       assertThat(add(cluster, 1)).contains("waits for 'node-2'");
       assertThat(log.about("waits for 'node-2'")).hasSize(1);
 
+      cluster.crash(1);
+      cluster.restart(1);
+      cluster.advance(A_WHILE);
+      assertThat(add(cluster, 1)).as("after a restart").contains("waits for 'node-2'");
+
       if (recovers) {
         cluster.disk(2).full(false);
       } else {

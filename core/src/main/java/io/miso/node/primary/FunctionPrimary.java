@@ -104,7 +104,7 @@ final class FunctionPrimary {
   void heard(Assignment theirs, PeerLink from) {
     if (theirs.epoch() > 0 && theirs.supersedes(unstored == null ? assignment : unstored)) {
       boolean isHandover = assignment.equals(offered) && theirs.epoch() == assignment.epoch() + 1;
-      primaries.store(theirs);
+      primaries.store(theirs, false);
       enter(theirs, isHandover ? Start.Cause.HANDOVER : Start.Cause.OTHER);
       announce();
       finish("another change came first");
@@ -192,7 +192,7 @@ final class FunctionPrimary {
     unstored = next;
     waitingSinceMs = host.nowMs();
     publish();
-    primaries.store(next);
+    primaries.store(next, next.isForced() && next.hasPrimary());
     host.whenStored(() -> {
       if (next.equals(unstored)) {
         enter(next, next.isForced() ? Start.Cause.FORCE : Start.Cause.OTHER);
@@ -272,6 +272,9 @@ final class FunctionPrimary {
   private void advanceStart(Start open) {
     open.ask();
     if (startObstacle(open).isEmpty()) {
+      if (primaries.isCollecting(function)) {
+        primaries.store(assignment, false);
+      }
       start = null;
       state = State.SERVING;
       publish();

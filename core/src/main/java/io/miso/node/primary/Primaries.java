@@ -8,8 +8,10 @@ import io.miso.node.replication.stream.PeerIdentity;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -56,6 +58,9 @@ public final class Primaries {
   private final Consumer<List<PrimaryAssignment>> store;
   private final Map<String, Assignment> assignments = new TreeMap<>();
 
+  /** The functions that this node has taken by force, and has not served since. */
+  private final Set<String> collecting = new HashSet<>();
+
   /** Sorted, so that a simulation is repeatable. */
   private final Map<NodeId, PeerLink> links = new ConcurrentSkipListMap<>();
 
@@ -84,6 +89,9 @@ public final class Primaries {
     configured.forEach(
         (function, name) -> assignments.put(function, Assignment.initial(function, name)));
     stored.forEach(each -> assignments.put(each.getFunction(), Assignment.decode(each)));
+    stored.stream()
+        .filter(PrimaryAssignment::getIsCollecting)
+        .forEach(each -> collecting.add(each.getFunction()));
     suspendAll(Route.Kind.WAITING, "this node is starting");
   }
 
@@ -183,8 +191,17 @@ public final class Primaries {
     return List.copyOf(assignments.values());
   }
 
-  synchronized void store(Assignment assignment) {
+  synchronized boolean isCollecting(String function) {
+    return collecting.contains(function);
+  }
+
+  synchronized void store(Assignment assignment, boolean isCollecting) {
     if (!isClosed) {
+      if (isCollecting) {
+        collecting.add(assignment.function());
+      } else {
+        collecting.remove(assignment.function());
+      }
       assignments.put(assignment.function(), assignment);
       store.accept(encode());
     }
@@ -193,7 +210,9 @@ public final class Primaries {
   private List<PrimaryAssignment> encode() {
     return assignments.values().stream()
         .filter(each -> each.epoch() > 0)
-        .map(Assignment::encode)
+        .map(each -> each.encode().toBuilder()
+            .setIsCollecting(isCollecting(each.function()))
+            .build())
         .toList();
   }
 

@@ -98,7 +98,8 @@ final class Start {
   /** A node that takes the function without its previous primary depends on the peers for the confirmed writes, so it keeps asking one that cannot deliver. */
   void prepared(PeerLink link, boolean hasDelivered) {
     NodeId peer = link.identity().id();
-    if (hasDelivered || (cause != Cause.FORCE && cause != Cause.RECOVERY)) {
+    if (hasDelivered
+        || (cause != Cause.RECOVERY && !primaries.isCollecting(assignment.function()))) {
       prepared.add(peer);
     }
     if (!hasDelivered && unableToDeliver.add(peer)) {
@@ -149,6 +150,7 @@ final class Start {
   boolean isIsolated() {
     return cause == Cause.OTHER
         && prepared.isEmpty()
+        && unableToDeliver.isEmpty()
         && awaited().isEmpty()
         && (knewPeers || host.view().rows().size() > 1)
         && host.hasDiscoveredPeers();
