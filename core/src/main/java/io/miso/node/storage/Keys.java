@@ -55,7 +55,8 @@ final class Keys {
   enum Meta {
     HEAD(1),
     NODE(2),
-    FUNCTIONS(3);
+    FUNCTIONS(3),
+    HISTORY(4);
 
     private final byte id;
 

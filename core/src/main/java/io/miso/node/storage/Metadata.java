@@ -3,6 +3,7 @@ package io.miso.node.storage;
 import com.google.protobuf.CodedInputStream;
 import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.storage.v1.NodeRecord;
+import io.miso.grpc.storage.v1.StoredHistory;
 import io.miso.node.codec.record.RecordBuffer;
 import io.miso.node.storage.store.Batch;
 import io.miso.node.storage.store.KeyValueStore;
@@ -24,6 +25,12 @@ record Metadata(Head head, NodeRecord node, FunctionTable functions) {
     NodeRecord identity =
         node == null ? NodeRecord.getDefaultInstance() : NodeRecord.parseFrom(node);
     requireFormat(identity, FORMAT);
+    // Release 0.4 does not maintain the history, and removes it from the node's record.
+    byte[] history = identity.hasHistory() ? read(store, Keys.Meta.HISTORY) : null;
+    if (history != null) {
+      identity =
+          identity.toBuilder().mergeHistory(StoredHistory.parseFrom(history)).build();
+    }
     byte[] head = read(store, Keys.Meta.HEAD);
     byte[] functions = read(store, Keys.Meta.FUNCTIONS);
     return new Metadata(
@@ -48,7 +55,7 @@ record Metadata(Head head, NodeRecord node, FunctionTable functions) {
       for (byte[] key : record.keys()) {
         intact |= !loss.covers(key) || (!loss.mayBeOutdated(key) && store.get(key) != null);
       }
-      if (!intact) {
+      if (!intact && (record != Keys.Meta.HISTORY || read(store).node.hasHistory())) {
         return true;
       }
     }
@@ -81,11 +88,31 @@ record Metadata(Head head, NodeRecord node, FunctionTable functions) {
   void write(@Nullable Metadata stored, Batch batch) {
     put(Keys.Meta.HEAD, head.encode(), batch);
     if (stored == null || !node.equals(stored.node)) {
-      put(Keys.Meta.NODE, node.toByteArray(), batch);
+      writeNode(stored == null ? NodeRecord.getDefaultInstance() : stored.node, batch);
     }
     if (stored == null || !stored.hasIdentity() || !functions.equals(stored.functions)) {
       put(Keys.Meta.FUNCTIONS, functions.toByteArray(), batch);
     }
+  }
+
+  /** A hub's history is large and changes rarely, so it has its own key. Only its deliveries, which change as often as the positions, stay beside them. */
+  private void writeNode(NodeRecord stored, Batch batch) {
+    NodeRecord.Builder rest = node.toBuilder();
+    if (node.hasHistory()) {
+      rest.setHistory(
+          StoredHistory.newBuilder().addAllDeliveries(node.getHistory().getDeliveriesList()));
+      StoredHistory history = historyWithoutDeliveries(node);
+      if (!stored.hasHistory()
+          || stored.getIncarnation() != node.getIncarnation()
+          || !history.equals(historyWithoutDeliveries(stored))) {
+        put(Keys.Meta.HISTORY, history.toByteArray(), batch);
+      }
+    }
+    put(Keys.Meta.NODE, rest.build().toByteArray(), batch);
+  }
+
+  private static StoredHistory historyWithoutDeliveries(NodeRecord node) {
+    return node.getHistory().toBuilder().clearDeliveries().build();
   }
 
   private void put(Keys.Meta record, byte[] content, Batch batch) {
