@@ -73,6 +73,7 @@ public final class StatusReport {
           .addAllLimits(limits(node))
           .setStorage(storage(node))
           .setSetAside(node.setAside().status())
+          .addAllReviews(node.setAside().reviews())
           .setHeap(heap(node.heap().seen()))
           .setSecurity(security.get())
           .build();

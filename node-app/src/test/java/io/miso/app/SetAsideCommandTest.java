@@ -63,6 +63,11 @@ final class SetAsideCommandTest {
           .hasLineCount(1)
           .contains("\"preview\":\"100\"");
       assertThat(run(node, 2, "set-aside --restore --discard")).contains("only one");
+      assertThat(run(node, 1, "set-aside kept sales typo"))
+          .contains("1 value set aside", "no value named 'typo';");
+      assertThat(run(node, 1, "set-aside --discard other taken"))
+          .contains("no value named 'taken'");
+      assertThat(run(node, 1, "set-aside --restore sales")).contains("no value of that function");
 
       assertThat(run(node, 1, "set-aside --restore kept"))
           .contains("not restored: PNCounter 'taken'", "restored 1 value; 1 value still set aside");

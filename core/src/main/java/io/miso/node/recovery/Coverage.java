@@ -105,11 +105,11 @@ final class Coverage {
     return claims.keySet();
   }
 
-  /** Returns true if the neighbour's position in a function is from this directory as it is now, under its present id and grant. It has then kept every tombstone for it. */
-  boolean isCurrent(String function, long rolledBackIn) {
+  /** Returns true if the neighbour's position in a function is from this directory as it is now, under its present id, and under the present grant or one that was only narrowed since. It has then kept every tombstone for it. */
+  boolean isCurrent(String function, long rolledBackIn, Set<Long> narrowedScopes) {
     return of(function)
         .anyMatch(claim -> claim.isOfPresentId()
-            && claim.scope() == scope
+            && (claim.scope() == scope || narrowedScopes.contains(claim.scope()))
             && claim.epoch() >= rolledBackIn
             && claim.overlap().forkedIn() == 0);
   }

@@ -1,5 +1,6 @@
 package io.miso.node.recovery;
 
+import io.miso.grpc.node.v1.ReviewStatus;
 import io.miso.grpc.replication.v1.Conclusion;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.Goodbye;
@@ -61,6 +62,8 @@ final class HistoryCheck {
   /** True if the review is due to this node's own past, rather than to the neighbour's. */
   private boolean isStale;
 
+private long valuesCompared;
+
   HistoryCheck(RecoveryCore core, RecoveryScope scope, PeerIdentity neighbour, StreamLink link) {
     this.core = core;
     this.scope = scope;
@@ -84,7 +87,12 @@ final class HistoryCheck {
     return isStale && !RecoveryScope.isChild(neighbour);
   }
 
-  boolean isComplete() {
+  /** Returns the progress of the review, if one is running. */
+Optional<ReviewStatus> reviewStatus() {
+return phase == Phase.REVIEWING ? Optional.of(ReviewStatus.newBuilder().setNeighbour(neighbour.label()).setCompared(valuesCompared).build()) : Optional.empty();
+}
+
+boolean isComplete() {
     return phase == Phase.CONCLUDED && theirConclusion != null;
   }
 
@@ -237,7 +245,8 @@ final class HistoryCheck {
             && !coverage.knowsPresentId()
             && (RecoveryScope.isParent(neighbour) || coverage.knowsFormerId()));
     Set<String> functions = new TreeSet<>(coverage.functions());
-    functions.removeIf(function -> coverage.isCurrent(function, own.getRolledBackIn()));
+    Set<Long> narrowed = RecoveryScope.isParent(neighbour) ? history.narrowedScopes(Objects.requireNonNull(neighbour.uplink())) : Set.of();
+functions.removeIf(function -> coverage.isCurrent(function, own.getRolledBackIn(), narrowed));
     functions.forEach(function -> conclusion.putCovered(function, coverage.proven(function)));
     isStale = needsAll || !functions.isEmpty();
     Set<String> held = scope.engine().table().functions();
@@ -257,7 +266,7 @@ final class HistoryCheck {
         nextPage(review);
       } else {
         whenAnswered = answer ->
-            core.deleteMissed(this, () -> review.judge(next.get(), answer), () -> nextPage(review));
+            core.deleteMissed(this, () -> review.judge(next.get(), answer), () -> { valuesCompared += next.get().getValuesCount(); nextPage(review); });
         dialogue.ask(HistoryMessage.newBuilder().setPage(next.get()), now());
       }
     });
@@ -274,7 +283,11 @@ final class HistoryCheck {
             neighbour,
             review.valuesSetAside(),
             review.valuesKept());
-  }
+Grant grant = RecoveryScope.grantOf(neighbour);
+if (isStale && RecoveryScope.isChild(neighbour) && !grant.readable().equals(grant.writable())) {
+LOG.warn("this node does not recover read-only data from {}, whose certificate forbids it to change that data. Unless another node of this site has them, repeat the writes and deletions since the backup here: 'miso verify' shows the differences, and 'miso set-aside' lists the deleted values as kept.", neighbour);
+}
+}
 
   void conclude() {
     assert phase == Phase.REVIEWED : "a check concludes in phase " + phase;

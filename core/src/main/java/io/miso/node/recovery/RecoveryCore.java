@@ -72,6 +72,7 @@ public final class RecoveryCore implements Core<Consumer<RecoveryCore>> {
   private RecoveryCore(RecoveryScope scope, Runner<Consumer<RecoveryCore>> runner) {
     this.scope = scope;
     this.runner = runner;
+scope.setAside().setReviews(List.of());
     this.isRestored =
         scope.history().lineage().stored().getRolledBackIn() == scope.history().incarnation();
   }
@@ -85,6 +86,7 @@ public final class RecoveryCore implements Core<Consumer<RecoveryCore>> {
   public void handle(Consumer<RecoveryCore> message) {
     message.accept(this);
     scope.replication().setReviewing(checks.values().stream().anyMatch(HistoryCheck::isCatchingUp));
+scope.setAside().setReviews(checks.values().stream().flatMap(check -> check.reviewStatus().stream()).toList());
     if (scope.clock().steadyMillis() >= concludeFromMs
         && checks.values().stream().noneMatch(HistoryCheck::delaysOthers)) {
       checks.values().stream()
@@ -108,7 +110,7 @@ public final class RecoveryCore implements Core<Consumer<RecoveryCore>> {
     Optional.ofNullable(checks.get(neighbour.id()))
         .ifPresent(earlier -> end(earlier, Frames.goodbye(Goodbye.Reason.DUPLICATE_STREAM, "")));
     if (RecoveryScope.isParent(neighbour)) {
-      scope.history().useGrant(scope.scopeOf(neighbour), RecoveryScope.grantOf(neighbour));
+      scope.history().useGrant(Objects.requireNonNull(neighbour.uplink()));
     }
     if (!link.checksHistory()) {
       warnIfUnreviewed(neighbour);

@@ -49,6 +49,14 @@ public record Grant(Set<String> functions, Prefixes readable, Prefixes writable)
     return new Grant(functions, readable.intersection(prefixes), writable.intersection(prefixes));
   }
 
+  /** Returns true if this grant allows everything that another one does. */
+  public boolean includes(Grant other) {
+    return (functions.isEmpty()
+            || (!other.functions.isEmpty() && functions.containsAll(other.functions)))
+        && other.readable.list().stream().allMatch(readable::matches)
+        && other.writable.list().stream().allMatch(writable::matches);
+  }
+
   public boolean covers(String function) {
     return functions.isEmpty() || functions.contains(function);
   }

@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
     name = "set-aside",
     description = {
       "List, restore or discard the values that a node has set aside because a peer may have deleted them.",
-      "Exits with 1 if a value was not restored or a file is damaged. It is safe to repeat."
+      "Exits with 1 if a NAME is not found, a value was not restored, or a file is damaged. It is safe to repeat."
     })
 public final class SetAsideCommand implements Callable<Integer> {
   /** Each value of a page may have to wait for its initial fetch. */
@@ -73,7 +73,9 @@ public final class SetAsideCommand implements Callable<Integer> {
   @Mixin
   private Output output = new Output();
 
-  private long done;
+  private final Set<String> found = new HashSet<>();
+private boolean hasReadAll;
+private long done;
   private long expired;
   private long remaining;
   private long damaged;
@@ -99,8 +101,19 @@ public final class SetAsideCommand implements Callable<Integer> {
     output.print(
         () -> List.of(summary(action)),
         () -> action == Action.LIST ? List.of() : List.of(totals()));
-    return damaged > 0 || (restores && remaining > 0) ? 1 : 0;
+    requireMatches(action);
+return damaged > 0 || (restores && remaining > 0) ? 1 : 0;
   }
+
+private void requireMatches(Action action) {
+List<String> unknown = names.stream().filter(name -> !found.contains(name)).toList();
+if (hasReadAll && !unknown.isEmpty()) { throw noMatch("named '" + String.join("', '", unknown) + "'"); }
+if (action != Action.LIST && done + expired + remaining == 0 && !(function.isEmpty() && object.isEmpty())) { throw noMatch("of that function or object"); }
+}
+
+private UserFailure noMatch(String selection) {
+return new UserFailure("the node has " + (dismisses ? "kept" : "set aside") + " no value " + Printable.of(selection) + "; '" + Launcher.command() + " set-aside' lists the values");
+}
 
   private Action action() {
     if (Stream.of(restores, discards, dismisses).filter(isGiven -> isGiven).count() > 1) {
@@ -114,7 +127,9 @@ public final class SetAsideCommand implements Callable<Integer> {
 
   /** Returns false if the reader has closed the output. */
   private boolean report(SetAsideResponse page) {
-    done += page.getDone();
+    found.addAll(page.getFoundNamesList());
+hasReadAll = !page.hasNext();
+done += page.getDone();
     expired += page.getExpired();
     remaining += page.getValuesCount();
     damaged += page.getDamageCount();

@@ -5,6 +5,7 @@ import io.miso.grpc.node.v1.FunctionStatus;
 import io.miso.grpc.node.v1.NodeLabel;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.RedisStatus;
+import io.miso.grpc.node.v1.ReviewStatus;
 import io.miso.grpc.node.v1.StatusResponse;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,6 +37,8 @@ record StatusObject(StatusResponse status) {
     }
     all.put("limits", limits());
     all.put("setAside", new SetAsideLines(status.getSetAside()).members());
+    all.put(
+        "reviews", status.getReviewsList().stream().map(StatusObject::review).toList());
     return all;
   }
 
@@ -47,6 +50,12 @@ record StatusObject(StatusResponse status) {
     members.put(
         "unsafeUses",
         redis.getUnsafeUsesList().stream().map(PrimaryLines::members).toList());
+    return members;
+  }
+
+  private static Map<String, @Nullable Object> review(ReviewStatus review) {
+    Map<String, @Nullable Object> members = node(review.getNeighbour());
+    members.put("compared", review.getCompared());
     return members;
   }
 

@@ -53,7 +53,8 @@ public record StatusPage(StatusResponse status) {
     lines.add("uptime     " + uptime(Duration.ofMillis(status.getUptimeMs())));
     lines.add("operations " + status.getOperations());
     lines.add("storage    " + storage());
-    lines.addAll(new SetAsideLines(status.getSetAside()).lines());
+    status.getReviewsList().forEach(review -> lines.add("review     with " + review.getNeighbour().getName() + ", for missed deletions: " + Plural.of(review.getCompared(), "value") + " compared; replication starts afterwards"));
+lines.addAll(new SetAsideLines(status.getSetAside()).lines());
     if (status.hasRedis()) {
       lines.add("redis      " + redis(status.getRedis()));
     }

@@ -162,7 +162,9 @@ final class Machine {
     return replies;
   }
 
-  boolean isRunning() {
+  StatusResponse status() { return fleet.request(() -> node().operations().status()).orElseThrow(); }
+
+boolean isRunning() {
     return state == State.RUNNING;
   }
 

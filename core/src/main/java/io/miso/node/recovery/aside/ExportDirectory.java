@@ -63,14 +63,15 @@ final class ExportDirectory {
   }
 
   /** Returns the page at a cursor, or empty after the last file. If another command has changed the cursor's file, the file is read from its start. */
-  synchronized Optional<FilePage> page(SetAsideCursor cursor) {
+  synchronized Optional<FilePage> page(SetAsideCursor cursor, Selection selection) {
     if (files.containsKey(cursor.getFile())) {
       record(cursor.getFile(), measure(cursor.getFile()));
     }
     return Optional.ofNullable(files.ceilingEntry(cursor.getFile())).map(file -> {
       boolean continues = file.getKey().equals(cursor.getFile())
           && file.getValue().bytes() == cursor.getSizeBytes();
-      return FilePage.read(directory.resolve(file.getKey()), continues ? cursor.getLines() : 0);
+      return FilePage.read(
+          directory.resolve(file.getKey()), continues ? cursor.getLines() : 0, selection);
     });
   }
 

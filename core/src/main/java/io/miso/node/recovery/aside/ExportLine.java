@@ -13,7 +13,9 @@ import io.miso.node.operation.ObjectKey;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A decoded line of an {@link ExportFile}.
@@ -22,6 +24,7 @@ import java.util.Map;
  */
 record ExportLine(CrdtKey key, Crdt<?> state, String preview) {
   private static final int PREVIEW_BYTES = 60;
+  private static final List<String> ADDRESS = List.of("function", "object", "name");
   private static final JsonFactory JSON = JsonFactory.builder()
       .streamReadConstraints(StreamReadConstraints.builder()
           .maxStringLength(Integer.MAX_VALUE)
@@ -29,10 +32,14 @@ record ExportLine(CrdtKey key, Crdt<?> state, String preview) {
           .build())
       .build();
 
-  /** @throws IOException if the line is damaged */
-  static ExportLine parse(byte[] line) throws IOException {
+  /**
+   * Returns a line if it is selected. Only then is its state decoded, which is the expensive part.
+   *
+   * @throws IOException if the line is damaged
+   */
+  static Optional<ExportLine> parse(byte[] line, Selection selection) throws IOException {
     try (JsonParser json = JSON.createParser(line)) {
-      return parse(json, line);
+      return parse(json, line, selection);
     } catch (JsonProcessingException e) {
       throw new IOException("it is not valid JSON", e);
     } catch (MalformedStateException | IllegalArgumentException e) {
@@ -40,7 +47,7 @@ record ExportLine(CrdtKey key, Crdt<?> state, String preview) {
     }
   }
 
-  private static ExportLine parse(JsonParser json, byte[] line)
+  private static Optional<ExportLine> parse(JsonParser json, byte[] line, Selection selection)
       throws IOException, MalformedStateException {
     Map<String, String> members = new HashMap<>();
     Crdt<?> state = null;
@@ -53,15 +60,22 @@ record ExportLine(CrdtKey key, Crdt<?> state, String preview) {
         default -> members.put(name, json.getValueAsString(""));
       }
       json.skipChildren();
+      if (members.keySet().containsAll(ADDRESS)
+          && !selection.includes(
+              required(members, "function"),
+              required(members, "object"),
+              required(members, "name"))) {
+        return Optional.empty();
+      }
     }
     if (state == null || json.nextToken() != null) {
       throw new IOException("it is not one JSON object with a 'state'");
     }
     ObjectKey object = new ObjectKey(required(members, "function"), required(members, "object"));
-    return new ExportLine(
+    return Optional.of(new ExportLine(
         new CrdtKey(object, required(members, "name"), state.type()),
         state,
-        required(members, "value"));
+        required(members, "value")));
   }
 
   private static String preview(JsonParser json, byte[] line) throws IOException {

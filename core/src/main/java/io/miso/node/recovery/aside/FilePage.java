@@ -15,8 +15,8 @@ import java.util.Set;
  * Consecutive lines of an {@link ExportFile}.
  *
  * @param fileBytes the size of the file when it was read
- * @param lines the intact lines by their numbers, which start at 1
- * @param damage a message for each other line
+ * @param lines the selected, intact lines by their numbers, which start at 1
+ * @param damage a message for each damaged line
  * @param last the number of the page's last line
  * @param hasMore true if the file has further lines
  */
@@ -31,9 +31,9 @@ record FilePage(
   private static final int MAX_BYTES = 2 << 20;
 
   /** Reads the page after a line. A file that cannot be read counts as damage, so that it does not block the other files. */
-  static FilePage read(Path file, long after) {
+  static FilePage read(Path file, long after, Selection selection) {
     try (RawLines raw = new RawLines(file)) {
-      return read(file, raw, raw.skip(after));
+      return read(file, raw, raw.skip(after), selection);
     } catch (IOException e) {
       return new FilePage(
           file,
@@ -45,7 +45,8 @@ record FilePage(
     }
   }
 
-  private static FilePage read(Path file, RawLines raw, long after) throws IOException {
+  private static FilePage read(Path file, RawLines raw, long after, Selection selection)
+      throws IOException {
     long fileBytes = Files.size(file);
     Map<Long, ExportLine> lines = new LinkedHashMap<>();
     List<String> damage = new ArrayList<>();
@@ -56,7 +57,9 @@ record FilePage(
       number++;
       bytes += line.size();
       try {
-        lines.put(number, ExportLine.parse(line.toByteArray()));
+        long current = number;
+        ExportLine.parse(line.toByteArray(), selection)
+            .ifPresent(parsed -> lines.put(current, parsed));
       } catch (IOException e) {
         damage.add("line " + number + " of " + file + " is damaged: " + e.getMessage()
             + ". It stays in the file; repair or delete it there");
@@ -64,6 +67,10 @@ record FilePage(
       line.reset();
     }
     return new FilePage(file, fileBytes, lines, damage, number, raw.skip(1) > 0);
+  }
+
+  boolean isEmpty() {
+    return lines.isEmpty() && damage.isEmpty();
   }
 
   /** Removes some of these lines from the file atomically, and deletes the file with its last line. */

@@ -1,5 +1,6 @@
 package io.miso.node.recovery.aside;
 
+import io.miso.grpc.node.v1.ReviewStatus;
 import io.miso.crdt.Crdt;
 import io.miso.grpc.node.v1.SetAsideRequest;
 import io.miso.grpc.node.v1.SetAsideResponse;
@@ -26,6 +27,7 @@ public final class SetAside {
   private final ExportDirectory files;
   private final KeptValues kept = new KeptValues();
   private final AtomicBoolean isServing = new AtomicBoolean();
+private volatile List<ReviewStatus> reviews = List.of();
 
   /** Does not access the disk. */
   public SetAside(Path directory, NodeClock clock) {
@@ -62,7 +64,12 @@ public final class SetAside {
     kept.add(key);
   }
 
-  /** Does not block. */
+  /** Returns the running reviews, which may set further values aside. */
+public List<ReviewStatus> reviews() { return reviews; }
+
+public void setReviews(List<ReviewStatus> running) { reviews = running; }
+
+/** Does not block. */
   public SetAsideStatus status() {
     return kept.status()
         .setValues(files.values())
@@ -76,7 +83,7 @@ public final class SetAside {
       return CompletableFuture.failedStage(new UnavailableException(
           "the node is serving another 'miso set-aside'; try again when that has finished"));
     }
-    return new SetAsideCall(request, files, kept, restorer)
+    return new SetAsideCall(request, Selection.of(request), files, kept, restorer)
         .run()
         .whenComplete((response, failure) -> isServing.set(false));
   }

@@ -5,7 +5,6 @@ import io.miso.grpc.node.v1.SetAsideRequest.Action;
 import io.miso.grpc.node.v1.SetAsideResponse;
 import io.miso.grpc.node.v1.SetAsideValue;
 import io.miso.node.operation.CrdtKey;
-import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.UnavailableException;
 import io.miso.node.session.frame.Failures;
 import java.io.IOException;
@@ -19,9 +18,16 @@ import java.util.concurrent.CompletionStage;
 
 /** One request of {@code miso set-aside}, which lists, restores or discards the selected values of one page. */
 record SetAsideCall(
-    SetAsideRequest request, ExportDirectory files, KeptValues kept, Restorer restorer) {
+    SetAsideRequest request,
+    Selection selection,
+    ExportDirectory files,
+    KeptValues kept,
+    Restorer restorer) {
   /** Leaves room for clients in the queue of an object. */
   private static final int CONCURRENT_VALUES = 64;
+
+  /** A request passes this many pages without a selected value before it responds. */
+  private static final int MAX_SKIPPED_PAGES = 100;
 
   private static final String UNSAVED =
       "it was merged, but the node cannot write to its disk. Repair that, and restore again";
@@ -31,8 +37,10 @@ record SetAsideCall(
 
   CompletionStage<SetAsideResponse> run() {
     if (request.getAction() == Action.DISMISS_KEPT) {
-      return CompletableFuture.completedStage(
-          SetAsideResponse.newBuilder().setDone(kept.dismiss(this::selects)).build());
+      return CompletableFuture.completedStage(SetAsideResponse.newBuilder()
+          .addAllFoundNames(selection.namesAmong(kept.list(selection::includes).stream()))
+          .setDone(kept.dismiss(selection::includes))
+          .build());
     }
     return restorer
         .engine()
@@ -46,7 +54,13 @@ record SetAsideCall(
       if (!request.hasCursor()) {
         files.refresh();
       }
-      return files.page(request.getCursor());
+      Optional<FilePage> page = files.page(request.getCursor(), selection);
+      for (int skipped = 0;
+          skipped < MAX_SKIPPED_PAGES && page.isPresent() && page.get().isEmpty();
+          skipped++) {
+        page = files.finish(page.get(), Set.of()).flatMap(next -> files.page(next, selection));
+      }
+      return page;
     } catch (IOException e) {
       throw unavailable("read", e);
     }
@@ -54,7 +68,6 @@ record SetAsideCall(
 
   private CompletionStage<SetAsideResponse> handle(FilePage page) {
     List<Result> selected = page.lines().entrySet().stream()
-        .filter(line -> selects(line.getValue().key()))
         .map(line -> new Result(line.getKey(), line.getValue(), false, ""))
         .toList();
     if (request.getAction() != Action.RESTORE) {
@@ -64,13 +77,6 @@ record SetAsideCall(
         .thenCompose(results -> restorer
             .save()
             .thenCompose(isSaved -> restorer.engine().scan(() -> finish(page, results, isSaved))));
-  }
-
-  private boolean selects(CrdtKey key) {
-    ObjectKey object = key.object();
-    return (request.getFunction().isEmpty() || request.getFunction().equals(object.function()))
-        && (request.getObjectId().isEmpty() || request.getObjectId().equals(object.objectId()))
-        && (request.getNamesCount() == 0 || request.getNamesList().contains(key.name()));
   }
 
   private CompletionStage<List<Result>> restoreAll(List<Result> values) {
@@ -102,7 +108,10 @@ record SetAsideCall(
   }
 
   private SetAsideResponse finish(FilePage page, List<Result> results, boolean isSaved) {
-    SetAsideResponse.Builder response = response().addAllDamage(page.damage());
+    SetAsideResponse.Builder response = response()
+        .addAllDamage(page.damage())
+        .addAllFoundNames(
+            selection.namesAmong(page.lines().values().stream().map(ExportLine::key)));
     boolean removes =
         request.getAction() == Action.RESTORE || request.getAction() == Action.DISCARD;
     Set<Long> removed = new HashSet<>();
@@ -132,7 +141,9 @@ record SetAsideCall(
   private SetAsideResponse.Builder response() {
     SetAsideResponse.Builder response = SetAsideResponse.newBuilder();
     if (request.getAction() == Action.LIST && !request.hasCursor()) {
-      kept.list(this::selects).forEach(key -> response.addKept(describe(key)));
+      List<CrdtKey> keys = kept.list(selection::includes);
+      response.addAllFoundNames(selection.namesAmong(keys.stream()));
+      keys.forEach(key -> response.addKept(describe(key)));
     }
     return response;
   }
