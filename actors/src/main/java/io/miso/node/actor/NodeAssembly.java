@@ -94,7 +94,8 @@ public record NodeAssembly(
     FunctionDirectory directory = directory(kept, storage);
     HeapRoom heap = new HeapRoom(limits.clientMemory());
     CrdtTable crdts = new CrdtTable(heap);
-    Positions positions = new Positions(kept.durability(), kept.incarnation());
+    Positions positions = new Positions(
+        kept.durability(), kept.incarnation(), kept.births().given().last());
     History history = History.start(settings, kept.durability(), kept.births(), positions, agreed);
     Primaries primaries =
         primaries(settings, storage, storage.map(Storage::primaries).orElse(List.of()));

@@ -257,7 +257,7 @@ public final class Handshake {
             hello.getMaxFrameBytes(),
             hello.getDurable(),
             hello.getHasRedisPort(),
-            null),
+            null, 0),
         hello.getStream(),
         hello.getProcess());
   }

@@ -51,8 +51,8 @@ final class Coverage {
         superseded |= lineage.isSupersededBy(history.getStartsList());
       }
       for (KnownPosition position : history.getPositionsList()) {
-        Lineage.Overlap overlap =
-            lineage.overlap(position.getEpoch(), position.getCovered(), history.getStartsList());
+        Lineage.Overlap overlap = lineage.overlap(position, history.getStartsList());
+        superseded |= isPresent && lineage.isSupersededBy(position);
         Grant grant = grants.get(position.getScope());
 
         // Only a child knows its earlier grants. Their positions matter if they predate a rollback.

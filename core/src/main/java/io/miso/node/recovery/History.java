@@ -15,6 +15,7 @@ import io.miso.node.replication.position.Positions;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.site.Grant;
+import io.miso.node.site.SiteLink;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -221,37 +222,43 @@ public final class History implements Positions.Listener {
 
   /** Notes the grant of an uplink to the parent. */
   synchronized void useGrant(SiteLink uplink) {
-long scope = uplink.scope(own.getSite());
+    long scope = uplink.scope(own.getSite());
     List<UsedGrant> grants = new ArrayList<>(own.getGrantsList());
     if (!grants.isEmpty()) {
       UsedGrant previous = grants.get(grants.size() - 1);
-if (previous.getScope() == scope) {
+      if (previous.getScope() == scope) {
         return;
       }
       positions.forgetScope(scope);
-      own.setIsGrantUnreviewed(own.getIsGrantUnreviewed() || !narrows(uplink, previous)).setGrantChangedIn(incarnation);
+      own.setIsGrantUnreviewed(own.getIsGrantUnreviewed() || !narrows(uplink, previous))
+          .setGrantChangedIn(incarnation);
     }
     grants.removeIf(each -> each.getScope() == scope);
-    grants.add(UsedGrant.newBuilder().setScope(scope).setGrant(uplink.grant().encode()).build());
+    grants.add(
+        UsedGrant.newBuilder().setScope(scope).setGrant(uplink.grant().encode()).build());
     own.clearGrants()
         .addAllGrants(grants.subList(Math.max(0, grants.size() - MAX_GRANTS), grants.size()));
     store();
   }
 
   /** Returns the scopes of the latest grants that this site has only narrowed since. The parent has kept the tombstones of the remaining objects throughout. */
-synchronized Set<Long> narrowedScopes(SiteLink uplink) {
-Set<Long> scopes = new HashSet<>();
-for (int i = own.getGrantsCount() - 1; i >= 0 && narrows(uplink, own.getGrants(i)); i--) { scopes.add(own.getGrants(i).getScope()); }
-return scopes;
-}
+  synchronized Set<Long> narrowedScopes(SiteLink uplink) {
+    Set<Long> scopes = new HashSet<>();
+    for (int i = own.getGrantsCount() - 1; i >= 0 && narrows(uplink, own.getGrants(i)); i--) {
+      scopes.add(own.getGrants(i).getScope());
+    }
+    return scopes;
+  }
 
-/** A scope also depends on the site's name, and the parent keeps tombstones by that name. */
-private boolean narrows(SiteLink uplink, UsedGrant earlier) {
-Grant grant = Grant.of(earlier.getGrant());
-return grant.includes(uplink.grant()) && new SiteLink(true, uplink.site(), grant, uplink.terms()).scope(own.getSite()) == earlier.getScope();
-}
+  /** A scope also depends on the site's name, and the parent keeps tombstones by that name. */
+  private boolean narrows(SiteLink uplink, UsedGrant earlier) {
+    Grant grant = Grant.of(earlier.getGrant());
+    return grant.includes(uplink.grant())
+        && new SiteLink(true, uplink.site(), grant, uplink.terms()).scope(own.getSite())
+            == earlier.getScope();
+  }
 
-synchronized void grantReviewed() {
+  synchronized void grantReviewed() {
     own.setIsGrantUnreviewed(false);
     store();
   }

@@ -62,7 +62,7 @@ final class HistoryCheck {
   /** True if the review is due to this node's own past, rather than to the neighbour's. */
   private boolean isStale;
 
-private long valuesCompared;
+  private long valuesCompared;
 
   HistoryCheck(RecoveryCore core, RecoveryScope scope, PeerIdentity neighbour, StreamLink link) {
     this.core = core;
@@ -88,11 +88,16 @@ private long valuesCompared;
   }
 
   /** Returns the progress of the review, if one is running. */
-Optional<ReviewStatus> reviewStatus() {
-return phase == Phase.REVIEWING ? Optional.of(ReviewStatus.newBuilder().setNeighbour(neighbour.label()).setCompared(valuesCompared).build()) : Optional.empty();
-}
+  Optional<ReviewStatus> reviewStatus() {
+    return phase == Phase.REVIEWING
+        ? Optional.of(ReviewStatus.newBuilder()
+            .setNeighbour(neighbour.label())
+            .setCompared(valuesCompared)
+            .build())
+        : Optional.empty();
+  }
 
-boolean isComplete() {
+  boolean isComplete() {
     return phase == Phase.CONCLUDED && theirConclusion != null;
   }
 
@@ -245,8 +250,10 @@ boolean isComplete() {
             && !coverage.knowsPresentId()
             && (RecoveryScope.isParent(neighbour) || coverage.knowsFormerId()));
     Set<String> functions = new TreeSet<>(coverage.functions());
-    Set<Long> narrowed = RecoveryScope.isParent(neighbour) ? history.narrowedScopes(Objects.requireNonNull(neighbour.uplink())) : Set.of();
-functions.removeIf(function -> coverage.isCurrent(function, own.getRolledBackIn(), narrowed));
+    Set<Long> narrowed = RecoveryScope.isParent(neighbour)
+        ? history.narrowedScopes(Objects.requireNonNull(neighbour.uplink()))
+        : Set.of();
+    functions.removeIf(function -> coverage.isCurrent(function, own.getRolledBackIn(), narrowed));
     functions.forEach(function -> conclusion.putCovered(function, coverage.proven(function)));
     isStale = needsAll || !functions.isEmpty();
     Set<String> held = scope.engine().table().functions();
@@ -265,8 +272,11 @@ functions.removeIf(function -> coverage.isCurrent(function, own.getRolledBackIn(
       } else if (next.get().getValuesCount() == 0) {
         nextPage(review);
       } else {
-        whenAnswered = answer ->
-            core.deleteMissed(this, () -> review.judge(next.get(), answer), () -> { valuesCompared += next.get().getValuesCount(); nextPage(review); });
+        whenAnswered =
+            answer -> core.deleteMissed(this, () -> review.judge(next.get(), answer), () -> {
+              valuesCompared += next.get().getValuesCount();
+              nextPage(review);
+            });
         dialogue.ask(HistoryMessage.newBuilder().setPage(next.get()), now());
       }
     });
@@ -283,11 +293,13 @@ functions.removeIf(function -> coverage.isCurrent(function, own.getRolledBackIn(
             neighbour,
             review.valuesSetAside(),
             review.valuesKept());
-Grant grant = RecoveryScope.grantOf(neighbour);
-if (isStale && RecoveryScope.isChild(neighbour) && !grant.readable().equals(grant.writable())) {
-LOG.warn("this node does not recover read-only data from {}, whose certificate forbids it to change that data. Unless another node of this site has them, repeat the writes and deletions since the backup here: 'miso verify' shows the differences, and 'miso set-aside' lists the deleted values as kept.", neighbour);
-}
-}
+    Grant grant = RecoveryScope.grantOf(neighbour);
+    if (isStale && RecoveryScope.isChild(neighbour) && !grant.readable().equals(grant.writable())) {
+      LOG.warn(
+          "this node does not recover read-only data from {}, whose certificate forbids it to change that data. Unless another node of this site has them, repeat the writes and deletions since the backup here: 'miso verify' shows the differences, and 'miso set-aside' lists the deleted values as kept.",
+          neighbour);
+    }
+  }
 
   void conclude() {
     assert phase == Phase.REVIEWED : "a check concludes in phase " + phase;
@@ -302,6 +314,11 @@ LOG.warn("this node does not recover read-only data from {}, whose certificate f
       history.grantReviewed();
     }
     history.witnessedBy(neighbour, node -> scope.directory().view().row(node) != null);
+  }
+
+  /** Returns the neighbour's identity with the nonce that it has introduced. */
+  PeerIdentity checkedNeighbour() {
+    return neighbour.withNonce(Objects.requireNonNull(responder).nonce());
   }
 
   /** Returns the action that releases the tombstones that were kept for the neighbour's review. */

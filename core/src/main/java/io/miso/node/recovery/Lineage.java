@@ -135,7 +135,10 @@ final class Lineage {
         .anyMatch(start -> start.getIncarnation() >= starts.lastKey() && !isShared(start));
   }
 
-  /** Like {@link Overlap#forkedIn}, for the starts that a neighbour knows. */
+  /** Returns true if a position shows that a twin of the present start replicates through another node. */
+boolean isSupersededBy(KnownPosition position) { return position.getEpoch() == starts.lastKey() && isOfTwin(position); }
+
+/** Like {@link Overlap#forkedIn}, for the starts that a neighbour knows. */
   long forkedIn(List<StartMark> known) {
     return known.isEmpty()
         ? 0
@@ -170,7 +173,21 @@ final class Lineage {
     return assumedOverlap(epoch, covered, known);
   }
 
-  /** Without a common start, an unknown one counts as the successor of this directory's last start before it. */
+  /** Like the other form, but also recognizes an inherited position in the log of a twin. */
+Overlap overlap(KnownPosition position, List<StartMark> known) {
+long epoch = position.getEpoch();
+if (!isOfTwin(position)) { return overlap(epoch, position.getCovered(), known); }
+List<StartMark> others = known.stream().filter(start -> start.getIncarnation() != epoch || start.getNonce() == position.getNonce()).toList();
+return others.stream().anyMatch(start -> start.getIncarnation() == epoch) ? overlap(epoch, position.getCovered(), others) : assumedOverlap(epoch, position.getCovered(), others);
+}
+
+/** A twin is another copy of the directory that started with the same incarnation. */
+private boolean isOfTwin(KnownPosition position) {
+StartMark start = starts.get(position.getEpoch());
+return start != null && position.getNonce() != 0 && position.getNonce() != start.getNonce();
+}
+
+/** Without a common start, an unknown one counts as the successor of this directory's last start before it. */
   private Overlap assumedOverlap(long epoch, long covered, List<StartMark> known) {
     long forkedIn = startAfter(epoch - 1);
     boolean isOfAbandonedCopy =

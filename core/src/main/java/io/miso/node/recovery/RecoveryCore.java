@@ -23,6 +23,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -72,7 +73,7 @@ public final class RecoveryCore implements Core<Consumer<RecoveryCore>> {
   private RecoveryCore(RecoveryScope scope, Runner<Consumer<RecoveryCore>> runner) {
     this.scope = scope;
     this.runner = runner;
-scope.setAside().setReviews(List.of());
+    scope.setAside().setReviews(List.of());
     this.isRestored =
         scope.history().lineage().stored().getRolledBackIn() == scope.history().incarnation();
   }
@@ -86,7 +87,11 @@ scope.setAside().setReviews(List.of());
   public void handle(Consumer<RecoveryCore> message) {
     message.accept(this);
     scope.replication().setReviewing(checks.values().stream().anyMatch(HistoryCheck::isCatchingUp));
-scope.setAside().setReviews(checks.values().stream().flatMap(check -> check.reviewStatus().stream()).toList());
+    scope
+        .setAside()
+        .setReviews(checks.values().stream()
+            .flatMap(check -> check.reviewStatus().stream())
+            .toList());
     if (scope.clock().steadyMillis() >= concludeFromMs
         && checks.values().stream().noneMatch(HistoryCheck::delaysOthers)) {
       checks.values().stream()
@@ -197,7 +202,8 @@ scope.setAside().setReviews(checks.values().stream().flatMap(check -> check.revi
       if (check.neighbour.uplink() == null) {
         replicating.put(check.neighbour.id(), check.link);
       }
-      scope.peers().tell(peers -> peers.attach(check.neighbour, check.link, handled));
+      PeerIdentity checked = check.checkedNeighbour();
+      scope.peers().tell(peers -> peers.attach(checked, check.link, handled));
     } else {
       handled.run();
     }

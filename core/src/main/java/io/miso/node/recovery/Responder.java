@@ -85,6 +85,11 @@ final class Responder {
     return recollection;
   }
 
+  /** Returns the nonce of the neighbour's present start. */
+  long nonce() {
+    return introduction.getStarts(introduction.getStartsCount() - 1).getNonce();
+  }
+
   private Recollection recollect() {
     Lineage lineage = scope.history().lineageFor(neighbour);
     FunctionView view = scope.directory().view();
@@ -152,6 +157,7 @@ final class Responder {
               .setEpoch(entry.position().epoch())
               .setCovered(entry.position().covered())
               .setDropped(entry.position().dropped())
+              .setNonce(entry.position().nonce())
               .build());
         }
       }
@@ -298,7 +304,8 @@ final class Responder {
                     neighbour.incarnation(),
                     0,
                     conclusion.getCoveredOrThrow(function),
-                    droppedBy(function))));
+                    droppedBy(function),
+                    nonce())));
     scope
         .history()
         .neighbours()

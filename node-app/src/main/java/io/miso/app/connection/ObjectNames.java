@@ -7,6 +7,7 @@ import io.miso.sdk.CrdtEntry;
 import io.miso.sdk.StatefulObject;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -45,11 +46,13 @@ public record ObjectNames(NodeConnection node, StatefulObject object) {
   }
 
   /** Returns the CRDT with a name. Unlike the other methods, it also works while the node is catching up. */
-public Optional<CrdtEntry> lookUp(String name) {
-return entries(list(ListRequest.newBuilder().addNames(name).setFetchesOnlyNames(true))).filter(entry -> entry.name().equals(name)).findFirst();
-}
+  public Optional<CrdtEntry> lookUp(String name) {
+    return entries(list(ListRequest.newBuilder().addNames(name).setFetchesOnlyNames(true)))
+        .filter(entry -> entry.name().equals(name))
+        .findFirst();
+  }
 
-/** Returns the CRDTs that have one of these names, which must be at most 10,000. */
+  /** Returns the CRDTs that have one of these names, which must be at most 10,000. */
   public List<CrdtEntry> find(Set<String> names) {
     return names.isEmpty()
         ? List.of()

@@ -2,9 +2,11 @@ package io.miso.app.status;
 
 import io.miso.app.connection.NodeConnection;
 import io.miso.app.connection.NodeOption;
+import io.miso.app.terminal.Launcher;
 import io.miso.app.terminal.Output;
 import io.miso.app.terminal.Plural;
 import io.miso.app.terminal.Printable;
+import io.miso.app.terminal.UserFailure;
 import io.miso.app.terminal.UserFailure.Misuse;
 import io.miso.grpc.node.v1.SetAsideRequest;
 import io.miso.grpc.node.v1.SetAsideRequest.Action;
@@ -12,9 +14,11 @@ import io.miso.grpc.node.v1.SetAsideResponse;
 import io.miso.grpc.node.v1.SetAsideValue;
 import io.miso.node.operation.ObjectKey;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -74,8 +78,8 @@ public final class SetAsideCommand implements Callable<Integer> {
   private Output output = new Output();
 
   private final Set<String> found = new HashSet<>();
-private boolean hasReadAll;
-private long done;
+  private boolean hasReadAll;
+  private long done;
   private long expired;
   private long remaining;
   private long damaged;
@@ -102,18 +106,25 @@ private long done;
         () -> List.of(summary(action)),
         () -> action == Action.LIST ? List.of() : List.of(totals()));
     requireMatches(action);
-return damaged > 0 || (restores && remaining > 0) ? 1 : 0;
+    return damaged > 0 || (restores && remaining > 0) ? 1 : 0;
   }
 
-private void requireMatches(Action action) {
-List<String> unknown = names.stream().filter(name -> !found.contains(name)).toList();
-if (hasReadAll && !unknown.isEmpty()) { throw noMatch("named '" + String.join("', '", unknown) + "'"); }
-if (action != Action.LIST && done + expired + remaining == 0 && !(function.isEmpty() && object.isEmpty())) { throw noMatch("of that function or object"); }
-}
+  private void requireMatches(Action action) {
+    List<String> unknown = names.stream().filter(name -> !found.contains(name)).toList();
+    if (hasReadAll && !unknown.isEmpty()) {
+      throw noMatch("named '" + String.join("', '", unknown) + "'");
+    }
+    if (action != Action.LIST
+        && done + expired + remaining == 0
+        && !(function.isEmpty() && object.isEmpty())) {
+      throw noMatch("of that function or object");
+    }
+  }
 
-private UserFailure noMatch(String selection) {
-return new UserFailure("the node has " + (dismisses ? "kept" : "set aside") + " no value " + Printable.of(selection) + "; '" + Launcher.command() + " set-aside' lists the values");
-}
+  private UserFailure noMatch(String selection) {
+    return new UserFailure("the node has " + (dismisses ? "kept" : "set aside") + " no value "
+        + Printable.of(selection) + "; '" + Launcher.command() + " set-aside' lists the values");
+  }
 
   private Action action() {
     if (Stream.of(restores, discards, dismisses).filter(isGiven -> isGiven).count() > 1) {
@@ -128,8 +139,8 @@ return new UserFailure("the node has " + (dismisses ? "kept" : "set aside") + " 
   /** Returns false if the reader has closed the output. */
   private boolean report(SetAsideResponse page) {
     found.addAll(page.getFoundNamesList());
-hasReadAll = !page.hasNext();
-done += page.getDone();
+    hasReadAll = !page.hasNext();
+    done += page.getDone();
     expired += page.getExpired();
     remaining += page.getValuesCount();
     damaged += page.getDamageCount();

@@ -1,5 +1,6 @@
 package io.miso.app.status;
 
+import io.miso.app.terminal.Plural;
 import io.miso.app.terminal.Printable;
 import io.miso.app.terminal.Table;
 import io.miso.grpc.node.v1.BulkTransfer;
@@ -53,8 +54,12 @@ public record StatusPage(StatusResponse status) {
     lines.add("uptime     " + uptime(Duration.ofMillis(status.getUptimeMs())));
     lines.add("operations " + status.getOperations());
     lines.add("storage    " + storage());
-    status.getReviewsList().forEach(review -> lines.add("review     with " + review.getNeighbour().getName() + ", for missed deletions: " + Plural.of(review.getCompared(), "value") + " compared; replication starts afterwards"));
-lines.addAll(new SetAsideLines(status.getSetAside()).lines());
+    status
+        .getReviewsList()
+        .forEach(review -> lines.add("review     with " + review.getNeighbour().getName()
+            + ", for missed deletions: " + Plural.of(review.getCompared(), "value")
+            + " compared; replication starts afterwards"));
+    lines.addAll(new SetAsideLines(status.getSetAside()).lines());
     if (status.hasRedis()) {
       lines.add("redis      " + redis(status.getRedis()));
     }

@@ -1,6 +1,7 @@
 package io.miso.testing.operator;
 
 import io.miso.grpc.node.v1.SetPrimaryRequest;
+import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.node.primary.Route;
 import io.miso.node.settings.NodeSettings.Seed;
 import io.miso.node.simulation.SimulatedCluster;
@@ -38,6 +39,10 @@ final class Machine {
 
   Machine start() {
     fleet.advance(Duration.ofSeconds(1));
+    return startAtOnce();
+  }
+
+  Machine startAtOnce() {
     log("starts");
     site.permit().ifPresent(permit -> cluster.network().certify(address(), permit));
     SimulatedNode node = index < cluster.nodes().size()
@@ -162,9 +167,11 @@ final class Machine {
     return replies;
   }
 
-  StatusResponse status() { return fleet.request(() -> node().operations().status()).orElseThrow(); }
+  StatusResponse status() {
+    return fleet.request(() -> node().operations().status()).orElseThrow();
+  }
 
-boolean isRunning() {
+  boolean isRunning() {
     return state == State.RUNNING;
   }
 

@@ -1,5 +1,8 @@
 package io.miso.testing.operator;
 
+import java.util.stream.IntStream;
+import java.util.stream.Collectors;
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -474,6 +477,34 @@ shop.reconfigure(SHOP.with("offer:")).start();
 fleet.settle();
 
 expect("KEYS *", "[]", hub, other, shop);
+});
+}
+
+@ParameterizedTest(name = "{0} s apart")
+@ValueSource(ints = {0, 1})
+void clonesThatDialDifferentHubs_deliverAllTheirWrites(int seconds) {
+script(fleet -> {
+Machine hub = fleet.start(Site.ROOT);
+Machine otherHub = fleet.start(Site.ROOT);
+Machine shop = fleet.start(SHOP);
+shop.redis("SET shared:old 1");
+fleet.replicate();
+Machine clone = shop.kill().cloned().disconnect();
+fleet.cluster.network().partition(shop.address(), otherHub.address());
+clone.start();
+fleet.advance(Duration.ofSeconds(seconds));
+shop.startAtOnce();
+clone.redis("SET shared:order paid");
+IntStream.range(0, 20).forEach(sale -> shop.redis("INCR shared:sales"));
+fleet.outlastTombstones();
+
+clone.bringOnline();
+fleet.cluster.network().partition(shop.address(), otherHub.address());
+fleet.cluster.network().partition(clone.address(), hub.address());
+fleet.cluster.network().partition(clone.address(), shop.address());
+fleet.settle();
+
+expect("KEYS *", "[shared:old, shared:order, shared:sales]", hub, otherHub);
 });
 }
 

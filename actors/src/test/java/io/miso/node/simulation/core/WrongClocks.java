@@ -176,7 +176,7 @@ final class WrongClocks {
       world.report().endsChecked++;
       Violation.unless(
           place.unjumpedMs() >= counter.earliestEndMs,
-          "{} vanishes before its end on {} node: {}",
+          "{} expires early on {} node: {}",
           counter.key,
           place == jumping ? "the jumping" : "another",
           life);

@@ -1,7 +1,7 @@
 package io.miso.node.recovery.aside;
 
-import io.miso.grpc.node.v1.ReviewStatus;
 import io.miso.crdt.Crdt;
+import io.miso.grpc.node.v1.ReviewStatus;
 import io.miso.grpc.node.v1.SetAsideRequest;
 import io.miso.grpc.node.v1.SetAsideResponse;
 import io.miso.grpc.node.v1.SetAsideStatus;
@@ -11,6 +11,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.UnavailableException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -27,7 +28,7 @@ public final class SetAside {
   private final ExportDirectory files;
   private final KeptValues kept = new KeptValues();
   private final AtomicBoolean isServing = new AtomicBoolean();
-private volatile List<ReviewStatus> reviews = List.of();
+  private volatile List<ReviewStatus> reviews = List.of();
 
   /** Does not access the disk. */
   public SetAside(Path directory, NodeClock clock) {
@@ -65,11 +66,15 @@ private volatile List<ReviewStatus> reviews = List.of();
   }
 
   /** Returns the running reviews, which may set further values aside. */
-public List<ReviewStatus> reviews() { return reviews; }
+  public List<ReviewStatus> reviews() {
+    return reviews;
+  }
 
-public void setReviews(List<ReviewStatus> running) { reviews = running; }
+  public void setReviews(List<ReviewStatus> running) {
+    reviews = running;
+  }
 
-/** Does not block. */
+  /** Does not block. */
   public SetAsideStatus status() {
     return kept.status()
         .setValues(files.values())

@@ -159,7 +159,8 @@ final class Fanout {
       String function, PeerIdentity origin, List<Source> sources) {
     return sources.stream()
         .filter(source -> source.getFunction().isEmpty() || source.getFunction().equals(function))
-        .map(source -> new Position(origin.incarnation(), source.getSent(), source.getCovered()))
+        .map(source -> new Position(origin.incarnation(), source.getSent(), source.getCovered())
+            .withNonce(origin.nonce()))
         .findFirst()
         .orElse(null);
   }

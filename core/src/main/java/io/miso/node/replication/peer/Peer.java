@@ -411,7 +411,7 @@ public final class Peer {
       replaced();
       before.end(Frames.goodbye(Goodbye.Reason.DUPLICATE_STREAM, ""));
     }
-    if (who.incarnation() != identity.incarnation()) {
+    if (who.incarnation() != identity.incarnation() || who.nonce() != identity.nonce()) {
       feeds.peerRestarted();
     }
     identity = who;

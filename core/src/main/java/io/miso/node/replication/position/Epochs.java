@@ -12,27 +12,31 @@ final class Epochs {
   private static final int MAX_EPOCHS = 100;
 
   private final List<LogEpoch> epochs;
-  private final long listedFrom;
 
   /** @param lastNumber the number of the last commit before this start */
-  Epochs(StoredPositions stored, long incarnation, long lastNumber) {
+  Epochs(StoredPositions stored, long incarnation, long nonce, long lastNumber) {
     List<LogEpoch> all = new ArrayList<>(stored.getEpochsList());
-    all.add(
-        LogEpoch.newBuilder().setIncarnation(incarnation).setAfter(lastNumber).build());
+    all.add(LogEpoch.newBuilder()
+        .setIncarnation(incarnation)
+        .setNonce(nonce)
+        .setAfter(lastNumber)
+        .build());
     this.epochs = List.copyOf(all.subList(Math.max(0, all.size() - MAX_EPOCHS), all.size()));
-    this.listedFrom =
-        all.size() > MAX_EPOCHS ? epochs.get(0).getIncarnation() : stored.getEpochsFrom();
   }
 
   long current() {
     return epochs.get(epochs.size() - 1).getIncarnation();
   }
 
+  long currentNonce() {
+    return epochs.get(epochs.size() - 1).getNonce();
+  }
+
   /** Returns up to which number a peer with this position has the changes that this node has now. */
   long covered(Position position) {
     long last = Long.MAX_VALUE;
     for (int i = epochs.size() - 1; i >= 0; i--) {
-      if (epochs.get(i).getIncarnation() == position.epoch()) {
+      if (position.isIn(epochs.get(i).getIncarnation(), epochs.get(i).getNonce())) {
         return Math.min(position.covered(), last);
       }
       last = epochs.get(i).getAfter();
@@ -46,6 +50,6 @@ final class Epochs {
   }
 
   void writeTo(StoredPositions.Builder stored) {
-    stored.addAllEpochs(epochs).setEpochsFrom(listedFrom);
+    stored.addAllEpochs(epochs);
   }
 }

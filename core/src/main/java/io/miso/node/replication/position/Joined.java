@@ -56,7 +56,9 @@ public record Joined(
 
   /** Returns these and later changes of the same origin as one, without their keys. */
   Joined and(Joined later) {
-    Position both = source != null && later.source != null && source.epoch() == later.source.epoch()
+    Position both = source != null
+            && later.source != null
+            && source.isIn(later.source.epoch(), later.source.nonce())
         ? source.max(later.source)
         : null;
     return new Joined(function, origin, both, Math.min(after, later.after), null, List.of());

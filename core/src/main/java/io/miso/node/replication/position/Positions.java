@@ -97,10 +97,16 @@ public final class Positions {
   private long nextStoreMs = Long.MIN_VALUE;
   private volatile Listener listener = Listener.NONE;
 
+  /** Loads the positions of a node whose start needs no nonce. */
   public Positions(Durability durability, long incarnation) {
+    this(durability, incarnation, 0);
+  }
+
+  /** Loads the positions, and opens an epoch; see {@link Position#nonce}. */
+  public Positions(Durability durability, long incarnation, long nonce) {
     StoredPositions stored = durability.positions();
     this.durability = durability;
-    this.epochs = new Epochs(stored, incarnation, durability.lastNumber());
+    this.epochs = new Epochs(stored, incarnation, nonce, durability.lastNumber());
 
     for (StoredFunctionPositions each : stored.getFunctionsList()) {
       OfFunction function = obtain(each.getFunction());

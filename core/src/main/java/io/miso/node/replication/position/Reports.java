@@ -299,7 +299,8 @@ public final class Reports {
         positions.epochs().current(),
         progress.sent(),
         Math.max(0, progress.covered()),
-        positions.dropped(progress.function));
+        positions.dropped(progress.function),
+        positions.epochs().currentNonce());
     news.setForToken(progress.token())
         .setDelivered(isUnchanged ? previous.getDelivered() : position.encode().build());
   }

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxFrameBytes the largest frame it accepts
  * @param durable true if it keeps its id wherever it restarts
  * @param uplink null if the peer is a node of this site
+ * @param nonce that of its start, from the history check; 0 without one
  */
 public record PeerIdentity(
     NodeId id,
@@ -25,18 +26,24 @@ public record PeerIdentity(
     long maxFrameBytes,
     boolean durable,
     boolean hasRedisPort,
-    @Nullable SiteLink uplink) {
+    @Nullable SiteLink uplink,
+    long nonce) {
 
   /** Creates the identity of a node of this site. */
   public PeerIdentity(
       NodeId id, long incarnation, String name, Seed address, long maxFrameBytes, boolean durable) {
-    this(id, incarnation, name, address, maxFrameBytes, durable, false, null);
+    this(id, incarnation, name, address, maxFrameBytes, durable, false, null, 0);
   }
 
   /** Returns this identity for a node of a neighbouring site. */
   public PeerIdentity across(SiteLink link) {
     return new PeerIdentity(
-        id, incarnation, name, address, maxFrameBytes, durable, hasRedisPort, link);
+        id, incarnation, name, address, maxFrameBytes, durable, hasRedisPort, link, nonce);
+  }
+
+  public PeerIdentity withNonce(long ofStart) {
+    return new PeerIdentity(
+        id, incarnation, name, address, maxFrameBytes, durable, hasRedisPort, uplink, ofStart);
   }
 
   public NodeInfo info() {

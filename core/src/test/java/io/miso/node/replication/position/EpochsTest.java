@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 final class EpochsTest {
   /** Start 10 made the commits up to 50, and start 20 those up to 80. */
   private final Epochs epochs =
-      next(next(new Epochs(StoredPositions.getDefaultInstance(), 10, 0), 20, 50), 30, 80);
+      next(next(new Epochs(StoredPositions.getDefaultInstance(), 10, 7, 0), 20, 50), 30, 80);
 
   @Test
   void positionWithinItsEpoch_isValid() {
@@ -41,10 +41,22 @@ final class EpochsTest {
     assertThat(later.covered(at(20, 60))).isEqualTo(60);
   }
 
+  @Test
+  void positionInTheLogOfACloneWithTheSameIncarnation_coversNothing() {
+    Epochs own = new Epochs(StoredPositions.getDefaultInstance(), 10, 7, 0);
+    Position here = new Position(10, 5, 5).withNonce(7);
+    Position ofClone = new Position(10, 90, 90).withNonce(6);
+
+    assertThat(own.covered(here)).isEqualTo(5);
+    assertThat(own.covered(ofClone)).isEqualTo(ChangeNumbers.NONE);
+    assertThat(ofClone.includes(here)).isFalse();
+    assertThat(ofClone.max(here)).isEqualTo(here);
+  }
+
   private static Epochs next(Epochs before, long incarnation, long lastNumber) {
     StoredPositions.Builder stored = StoredPositions.newBuilder();
     before.writeTo(stored);
-    return new Epochs(stored.build(), incarnation, lastNumber);
+    return new Epochs(stored.build(), incarnation, 7, lastNumber);
   }
 
   private static Position at(long epoch, long covered) {
