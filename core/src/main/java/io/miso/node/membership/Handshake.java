@@ -73,11 +73,6 @@ public final class Handshake {
    *
    * @param process a random number that identifies this process
    */
-  public Handshake(NodeId self, long incarnation, long process, NodeSettings settings) {
-    this(self, incarnation, process, settings, () -> 0);
-  }
-
-  /** Like the other constructor, for a node that knows for how long it has run. */
   Handshake(
       NodeId self, long incarnation, long process, NodeSettings settings, LongSupplier uptimeMs) {
     this.uptimeMs = uptimeMs;
@@ -257,7 +252,8 @@ public final class Handshake {
             hello.getMaxFrameBytes(),
             hello.getDurable(),
             hello.getHasRedisPort(),
-            null, 0),
+            null,
+            0),
         hello.getStream(),
         hello.getProcess());
   }

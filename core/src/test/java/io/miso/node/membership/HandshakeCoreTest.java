@@ -30,8 +30,8 @@ final class HandshakeCoreTest {
   private static final NodeId OTHER = TestNodes.id(2);
   private static final NodeSettings SETTINGS = TestNodes.settings("node-name = edge-1");
 
-  private final Handshake one = new Handshake(ONE, 7, 11, SETTINGS);
-  private final Handshake other = new Handshake(OTHER, 1, 12, SETTINGS);
+  private final Handshake one = new Handshake(ONE, 7, 11, SETTINGS, () -> 0);
+  private final Handshake other = new Handshake(OTHER, 1, 12, SETTINGS, () -> 0);
 
   @Test
   void helloOfAnotherNode_isAccepted_withAllItSays() {
@@ -50,8 +50,8 @@ final class HandshakeCoreTest {
 
   @Test
   void peerWithLimits_isAcceptedOnlyByANodeWithASiteCertificate() {
-    Handshake hub = new Handshake(ONE, 1, 1, TestNodes.settings("site.name = eu"));
-    PeerFrame hello = new Handshake(OTHER, 1, 2, TestNodes.settings("site.name = eu"))
+    Handshake hub = new Handshake(ONE, 1, 1, TestNodes.settings("site.name = eu"), () -> 0);
+    PeerFrame hello = new Handshake(OTHER, 1, 2, TestNodes.settings("site.name = eu"), () -> 0)
         .hello(new Seed("10.0.0.1", 5001), 1);
     Optional<SitePermit> limited =
         Optional.of(new SitePermit("eu", "", Grant.of(new Prefixes(List.of("eu/")))));
@@ -82,7 +82,7 @@ final class HandshakeCoreTest {
   @Test
   void prefixDb1_excludesDb10_andTheHelloSaysSoForRelease04() {
     NodeSettings shop = TestNodes.settings("site { name = shop, prefixes = [db1] }");
-    PeerFrame current = new UplinkHandshake(new Handshake(OTHER, 1, 2, shop), shop.site())
+    PeerFrame current = new UplinkHandshake(new Handshake(OTHER, 1, 2, shop, () -> 0), shop.site())
         .request(new Seed("10.0.0.1", 5001), true);
     Prefixes db1 = Prefixes.of("db1");
 
@@ -105,7 +105,8 @@ final class HandshakeCoreTest {
   @Test
   void childThatLacksACapability_isRejected() {
     NodeSettings shop = TestNodes.settings("site.name = shop");
-    PeerFrame.Builder hello = new UplinkHandshake(new Handshake(OTHER, 1, 2, shop), shop.site())
+    PeerFrame.Builder hello = new UplinkHandshake(
+            new Handshake(OTHER, 1, 2, shop, () -> 0), shop.site())
         .request(new Seed("10.0.0.1", 5001), true).toBuilder();
     UplinkHandshake parent = new UplinkHandshake(one, SETTINGS.site());
     Verdict complete =
@@ -125,7 +126,7 @@ final class HandshakeCoreTest {
 
   @Test
   void nodeThatLivesUnderTheSameId_isToldFromOneself() {
-    Handshake copy = new Handshake(ONE, 7, 99, SETTINGS);
+    Handshake copy = new Handshake(ONE, 7, 99, SETTINGS, () -> 0);
 
     assertThat(one.judge(copy.hello(new Seed("10.0.0.7", 5001), 1)))
         .isInstanceOfSatisfying(Verdict.Rejected.class, rejected -> {

@@ -49,7 +49,7 @@ final class MembershipCoreTest {
       new RecordedDials());
   private long nowMs;
   private final Membership membership = new Membership(
-      new Handshake(SELF, 1, 5, SETTINGS),
+      new Handshake(SELF, 1, 5, SETTINGS, () -> 0),
       SETTINGS,
       streams,
       dialling,
@@ -149,7 +149,7 @@ final class MembershipCoreTest {
 
   @Test
   void refusalAsADuplicate_isBelieved_onlyWhereThereIsAnotherStream() {
-    PeerFrame duplicate = new Handshake(TestNodes.id(9), 1, 9, SETTINGS).duplicate();
+    PeerFrame duplicate = new Handshake(TestNodes.id(9), 1, 9, SETTINGS, () -> 0).duplicate();
     seed();
     Stream first = new Stream(SEED);
     first.first(duplicate);
@@ -282,7 +282,7 @@ final class MembershipCoreTest {
   void secondHelloOnAStreamThatWasRefused_isNotHeard() throws Exception {
     Stream refused = new Stream(null);
     PeerFrame other = new Handshake(
-            TestNodes.id(9), 1, 9, TestNodes.settings("cluster-name = other"))
+            TestNodes.id(9), 1, 9, TestNodes.settings("cluster-name = other"), () -> 0)
         .hello(TestNodes.peer(9).address(), 1);
     ExpectedLog.of(() -> refused.first(other), "it belongs to cluster 'other'");
     Stream left = new Stream(SEED);
@@ -318,7 +318,7 @@ final class MembershipCoreTest {
     firstRound.looked();
     Stream stream = new Stream(SEED);
     stream.first(hello(9, 0));
-    stream.link.onFrame(new Handshake(TestNodes.id(9), 1, 9, SETTINGS).duplicate());
+    stream.link.onFrame(new Handshake(TestNodes.id(9), 1, 9, SETTINGS, () -> 0).duplicate());
 
     membership.ended(stream.link, null);
     assertThat(firstRound.isOver()).isFalse();
@@ -363,7 +363,7 @@ final class MembershipCoreTest {
     Stream stream = new Stream(SEED);
     effects.clear();
 
-    stream.first(new Handshake(SELF, 1, 5, SETTINGS).hello(OWN, 0));
+    stream.first(new Handshake(SELF, 1, 5, SETTINGS, () -> 0).hello(OWN, 0));
     membership.ended(stream.link, null);
 
     assertThat(stream.wire.sent.get(0).getGoodbye().getReason())
@@ -400,7 +400,8 @@ final class MembershipCoreTest {
   void twoNodesUnderOneId_theFirstOneStays_andTheOtherIsRefused() {
     Stream first = new Stream(null);
     first.first(hello(9, 1));
-    PeerFrame copys = new Handshake(TestNodes.id(9), 1, 10, TestNodes.settings("node-name = copy"))
+    PeerFrame copys = new Handshake(
+            TestNodes.id(9), 1, 10, TestNodes.settings("node-name = copy"), () -> 0)
         .hello(new Seed("10.0.0.7", 5001), 2);
     effects.clear();
     try (RecordedLog log = new RecordedLog()) {
@@ -421,7 +422,7 @@ final class MembershipCoreTest {
   @Test
   void nodesOfOneName_areBothTaken_andOneLineNamesThem() {
     PeerFrame namesake = new Handshake(
-            TestNodes.id(8), 1, 8, TestNodes.settings("node-name = node-9"))
+            TestNodes.id(8), 1, 8, TestNodes.settings("node-name = node-9"), () -> 0)
         .hello(new Seed("10.0.0.8", 5001), 1);
     try (RecordedLog log = new RecordedLog()) {
       new Stream(null).first(hello(9, 1));
@@ -720,7 +721,7 @@ final class MembershipCoreTest {
 
   private static PeerFrame durableHello(long node, String name) {
     String settings = "storage { mode = async, directory = d }, node-name = " + name;
-    return new Handshake(TestNodes.id(node), 1, 9, TestNodes.settings(settings))
+    return new Handshake(TestNodes.id(node), 1, 9, TestNodes.settings(settings), () -> 0)
         .hello(new Seed("10.0.0.9", 5001), 1);
   }
 
@@ -740,7 +741,8 @@ final class MembershipCoreTest {
   }
 
   private static PeerFrame hello(long node, String host, long stream) {
-    return new Handshake(TestNodes.id(node), 1, 9, TestNodes.settings("node-name = node-" + node))
+    return new Handshake(
+            TestNodes.id(node), 1, 9, TestNodes.settings("node-name = node-" + node), () -> 0)
         .hello(new Seed(host, 5001), stream);
   }
 

@@ -39,7 +39,7 @@ final class PeerCoreTest {
   @Test
   void peerWithoutAStream_isWaitedForByNobody() {
     peer.sync(Covered.all(OBJECT), had -> ran.add("synced " + had), 0);
-    peer.ask(new Ask(OBJECT, "counter", full -> ran.add("asked " + full)), 0);
+    ask(new Ask(OBJECT, "counter", full -> ran.add("asked " + full)), 0);
     peer.drain(key -> true, () -> ran.add("drained"), 0);
 
     assertThat(ran).containsExactly("synced FAILED", "asked false", "drained");
@@ -51,7 +51,7 @@ final class PeerCoreTest {
     RecordedStream wire = attach(0);
     peer.sync(Covered.all(OBJECT), had -> ran.add("synced " + had), 8_000);
     peer.drain(key -> true, () -> ran.add("drained"), 8_000);
-    peer.ask(new Ask(OBJECT, "counter", full -> ran.add("asked " + full)), 8_000);
+    ask(new Ask(OBJECT, "counter", full -> ran.add("asked " + full)), 8_000);
     assertThat(ran).containsExactly("synced FAILED", "drained", "asked false");
     assertThat(askedNames(wire)).as("what it holds is joined when it comes").hasSize(1);
     assertThat(peer.status(8_000).getReachability()).isEqualTo(Reachability.SUSPECTED);
@@ -183,10 +183,10 @@ final class PeerCoreTest {
   void questionsAndSyncs_goOn_whereTheStreamEndsBeforeTheOtherOneIsThere() throws Exception {
     node.replicas.put(COUNTER, counted(5));
     RecordedStream before = attach(0);
-    peer.ask(new Ask(OBJECT, "early", full -> ran.add("asked early " + full)), 0);
+    ask(new Ask(OBJECT, "early", full -> ran.add("asked early " + full)), 0);
 
     endInFavourOfAnother(1_000);
-    peer.ask(new Ask(OBJECT, "late", full -> ran.add("asked late " + full)), 1_999);
+    ask(new Ask(OBJECT, "late", full -> ran.add("asked late " + full)), 1_999);
     peer.sync(Covered.all(OBJECT), had -> ran.add("synced " + had), 1_999);
     peer.tick(1_999);
     assertThat(ran).isEmpty();
@@ -206,7 +206,7 @@ final class PeerCoreTest {
     node.replicas.put(COUNTER, counted(5));
     attach(0);
     peer.sync(Covered.all(OBJECT), had -> ran.add("synced " + had), 0);
-    peer.ask(new Ask(OBJECT, "counter", full -> ran.add("asked " + full)), 0);
+    ask(new Ask(OBJECT, "counter", full -> ran.add("asked " + full)), 0);
 
     endInFavourOfAnother(1_000);
     peer.tick(2_000);
@@ -481,5 +481,10 @@ final class PeerCoreTest {
   private RecordedStream attach(long nowMs) {
     node.nowMs = nowMs;
     return node.attach();
+  }
+
+  private void ask(Ask question, long nowMs) {
+    peer.fetchTarget().add(question);
+    peer.flushFetches(nowMs);
   }
 }

@@ -54,7 +54,7 @@ public final class FetchTarget {
   }
 
   /** Queues a question, which is sent at the next {@link #flush}. */
-  void add(Question question) {
+  public void add(Question question) {
     submitted.add(question);
   }
 

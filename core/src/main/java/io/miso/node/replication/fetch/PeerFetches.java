@@ -203,11 +203,6 @@ public final class PeerFetches {
     sendUnsent(nowMs);
   }
 
-  public void ask(Question question, long nowMs) {
-    accept(question, nowMs);
-    sendUnsent(nowMs);
-  }
-
   private void accept(Question question, long nowMs) {
     if (link.isReachable(nowMs)) {
       unsent.add(question);

@@ -29,7 +29,6 @@ import io.miso.node.replication.exchange.RightsExchange;
 import io.miso.node.replication.exchange.SummaryExchange;
 import io.miso.node.replication.fetch.FetchTarget;
 import io.miso.node.replication.fetch.PeerFetches;
-import io.miso.node.replication.fetch.Question;
 import io.miso.node.replication.log.LogEntry;
 import io.miso.node.replication.outbox.Outbox;
 import io.miso.node.replication.outbox.PeerTraffic;
@@ -623,11 +622,6 @@ public final class Peer {
     } else {
       drained.run();
     }
-  }
-
-  /** Asks the peer for its replicas. A suspected peer is asked too, but the question does not wait for it. */
-  public void ask(Question question, long nowMs) {
-    fetches.ask(question, nowMs);
   }
 
   /** Returns the open requests for rights. They are sent again on a stream that replaces the current one. */
