@@ -36,8 +36,17 @@ public final class TestNodes {
 
   /** Returns the same settings with another {@code miso.engine.activate-after}. */
   public static NodeSettings activatingAfter(int operations, NodeSettings base) {
+    return copy(
+        base, base.nodeName(), new NodeSettings.Engine(base.engine().eventLoops(), operations));
+  }
+
+  public static NodeSettings named(String name, NodeSettings base) {
+    return copy(base, name, base.engine());
+  }
+
+  private static NodeSettings copy(NodeSettings base, String name, NodeSettings.Engine engine) {
     return new NodeSettings(
-        base.nodeName(),
+        name,
         base.clusterName(),
         base.grpcHost(),
         base.grpcPort(),
@@ -58,7 +67,7 @@ public final class TestNodes {
         base.connections(),
         base.console(),
         base.security(),
-        new NodeSettings.Engine(base.engine().eventLoops(), operations),
+        engine,
         base.direct());
   }
 }

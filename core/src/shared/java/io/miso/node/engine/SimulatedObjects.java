@@ -82,7 +82,8 @@ public final class SimulatedObjects {
         durability,
         later,
         observer,
-        new HeapRoom());
+        new HeapRoom(),
+        Primaries.none());
   }
 
   /**
@@ -100,7 +101,8 @@ public final class SimulatedObjects {
       Durability durability,
       SimulatedRunner.Later later,
       EngineScope.Observer observer,
-      HeapRoom room) {
+      HeapRoom room,
+      Primaries primaries) {
     LimitCounts limits = new LimitCounts();
     this.durability = durability;
     this.intervals = new ReplicationIntervals(settings, limits);
@@ -115,7 +117,7 @@ public final class SimulatedObjects {
         limits,
         room,
         ReadOnlyObjects.NONE,
-        Primaries::none,
+        () -> primaries,
         observer);
     this.runner = SimulatedRunner.start(later, own -> Runnable::run);
     this.objects = new Engine(scope, uses, new Host());

@@ -1,14 +1,14 @@
 package io.miso.testing.operator;
 
-import java.util.stream.IntStream;
-import java.util.stream.Collectors;
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -395,130 +395,137 @@ final class RecoveryClusterSimTest {
   }
 
   @Test
-void removedPrefix_needsNoReview_andTheOthersGetTheirDeletions() {
-script(fleet -> {
-Machine hub = fleet.start(Site.ROOT);
-Machine shop = fleet.start(SHOP.with("offer:"));
-shop.redis("SET shared:voucher 1; SET shared:sales 1");
-fleet.replicate();
-shop.reconfigure(SHOP);
-hub.redis("DEL shared:voucher");
-fleet.outlastTombstones();
-delayReplies(fleet, hub, shop);
+  void removedPrefix_needsNoReview_andTheOthersGetTheirDeletions() {
+    script(fleet -> {
+      Machine hub = fleet.start(Site.ROOT);
+      Machine shop = fleet.start(SHOP.with("offer:"));
+      shop.redis("SET shared:voucher 1; SET shared:sales 1");
+      fleet.replicate();
+      shop.reconfigure(SHOP);
+      hub.redis("DEL shared:voucher");
+      fleet.outlastTombstones();
+      delayReplies(fleet, hub, shop);
 
-shop.start();
+      shop.start();
 
-assertThat(awaitReview(fleet, shop)).isFalse();
-expect("KEYS *", "[shared:sales]", hub, shop);
-});
-}
+      assertThat(awaitReview(fleet, shop)).isFalse();
+      expect("KEYS *", "[shared:sales]", hub, shop);
+    });
+  }
 
-@Test
-void longReview_showsInTheStatus_andDoesNotStallTheFirstWrite() {
-script(fleet -> {
-Machine node = fleet.start(Site.ROOT);
-Machine peer = fleet.start(Site.ROOT);
-// Long names fill many pages.
-node.redis(IntStream.range(0, 2_000).mapToObj("SET %0200d 1"::formatted).collect(Collectors.joining("; ")));
-fleet.replicate();
-delayReplies(fleet, peer, node);
-node.restore(node.backUp()).start();
-assertThat(awaitReview(fleet, node)).isTrue();
-long startMs = fleet.cluster.millis();
+  @Test
+  void longReview_showsInTheStatus_andDoesNotStallTheFirstWrite() {
+    script(fleet -> {
+      Machine node = fleet.start(Site.ROOT);
+      Machine peer = fleet.start(Site.ROOT);
+      // Long names fill many pages.
+      node.redis(IntStream.range(0, 2_000)
+          .mapToObj("SET %0200d 1"::formatted)
+          .collect(Collectors.joining("; ")));
+      fleet.replicate();
+      delayReplies(fleet, peer, node);
+      node.restore(node.backUp()).start();
+      assertThat(awaitReview(fleet, node)).isTrue();
+      long startMs = fleet.cluster.millis();
 
-node.redis("SET first 1");
+      node.redis("SET first 1");
 
-assertThat(fleet.cluster.millis() - startMs).isLessThan(2_000);
-assertThat(node.status().getReviews(0).getNeighbour().getName()).isEqualTo(peer.toString());
-fleet.replicate();
-assertThat(node.status().getReviewsList()).isEmpty();
-});
-}
+      assertThat(fleet.cluster.millis() - startMs).isLessThan(2_000);
+      assertThat(node.status().getReviews(0).getNeighbour().getName()).isEqualTo(peer.toString());
+      fleet.settle();
+      assertThat(node.status().getReviewsList()).isEmpty();
+    });
+  }
 
-@Test
-void restoredHub_namesTheReadOnlyValuesThatAShopNoLongerHas() {
-script(fleet -> {
-Machine hub = fleet.start(Site.ROOT);
-fleet.start(new Site("shop", List.of("shared:"), List.of("catalog:")));
-hub.redis("SET catalog:tea 3; SET catalog:milk 2");
-fleet.replicate();
-Machine.Backup backup = hub.backUp();
-hub.redis("DEL catalog:milk");
-fleet.outlastTombstones();
+  @Test
+  void restoredHub_namesTheReadOnlyValuesThatAShopNoLongerHas() {
+    script(fleet -> {
+      Machine hub = fleet.start(Site.ROOT);
+      fleet.start(new Site("shop", List.of("shared:"), List.of("catalog:")));
+      hub.redis("SET catalog:tea 3; SET catalog:milk 2");
+      fleet.replicate();
+      Machine.Backup backup = hub.backUp();
+      hub.redis("DEL catalog:milk");
+      fleet.outlastTombstones();
 
-hub.restore(backup).start();
-fleet.settle();
+      hub.restore(backup).start();
+      fleet.settle();
 
-expect("KEYS *", "[catalog:milk, catalog:tea]", hub);
-assertThat(hub.status().getSetAside().getKeptExamplesList()).singleElement().asString().contains("catalog:milk");
-assertThat(fleet.timeline.toString()).contains("does not recover read-only data");
-});
-}
+      expect("KEYS *", "[catalog:milk, catalog:tea]", hub);
+      assertThat(hub.status().getSetAside().getKeptExamplesList())
+          .singleElement()
+          .asString()
+          .contains("catalog:milk");
+      assertThat(fleet.timeline.toString()).contains("does not recover read-only data");
+    });
+  }
 
-@Test
-void prefixThatIsRemovedJustAfterAWrite_revivesNothing() {
-script(fleet -> {
-Machine hub = fleet.start(Site.ROOT);
-Machine other = fleet.start(OTHER_SHOP.with("offer:"));
-Machine shop = fleet.start(SHOP.with("offer:"));
-fleet.replicate();
-hub.redis("SET offer:hub 1");
-other.redis("SET offer:other 1");
-shop.redis("SET offer:own 1");
-fleet.advance(Duration.ofSeconds(1));
-expect("DBSIZE", "3", hub, shop);
-shop.stop().reconfigure(SHOP).start();
-fleet.replicate();
-hub.redis("DEL offer:hub offer:other offer:own");
-fleet.outlastTombstones();
-hub.stop().start();
+  @Test
+  void prefixThatIsRemovedJustAfterAWrite_revivesNothing() {
+    script(fleet -> {
+      Machine hub = fleet.start(Site.ROOT);
+      Machine other = fleet.start(OTHER_SHOP.with("offer:"));
+      Machine shop = fleet.start(SHOP.with("offer:"));
+      fleet.replicate();
+      hub.redis("SET offer:hub 1");
+      other.redis("SET offer:other 1");
+      shop.redis("SET offer:own 1");
+      fleet.advance(Duration.ofSeconds(1));
+      expect("DBSIZE", "3", hub, shop);
+      shop.stop().reconfigure(SHOP).start();
+      fleet.replicate();
+      hub.redis("DEL offer:hub offer:other offer:own");
+      fleet.outlastTombstones();
+      hub.stop().start();
 
-shop.reconfigure(SHOP.with("offer:")).start();
-fleet.settle();
+      shop.reconfigure(SHOP.with("offer:")).start();
+      fleet.settle();
 
-expect("KEYS *", "[]", hub, other, shop);
-});
-}
+      expect("KEYS *", "[]", hub, other, shop);
+    });
+  }
 
-@ParameterizedTest(name = "{0} s apart")
-@ValueSource(ints = {0, 1})
-void clonesThatDialDifferentHubs_deliverAllTheirWrites(int seconds) {
-script(fleet -> {
-Machine hub = fleet.start(Site.ROOT);
-Machine otherHub = fleet.start(Site.ROOT);
-Machine shop = fleet.start(SHOP);
-shop.redis("SET shared:old 1");
-fleet.replicate();
-Machine clone = shop.kill().cloned().disconnect();
-fleet.cluster.network().partition(shop.address(), otherHub.address());
-clone.start();
-fleet.advance(Duration.ofSeconds(seconds));
-shop.startAtOnce();
-clone.redis("SET shared:order paid");
-IntStream.range(0, 20).forEach(sale -> shop.redis("INCR shared:sales"));
-fleet.outlastTombstones();
+  @ParameterizedTest(name = "{0} s apart")
+  @ValueSource(ints = {0, 1})
+  void clonesThatDialDifferentHubs_deliverAllTheirWrites(int seconds) {
+    script(fleet -> {
+      Machine hub = fleet.start(Site.ROOT);
+      Machine otherHub = fleet.start(Site.ROOT);
+      Machine shop = fleet.start(SHOP);
+      shop.redis("SET shared:old 1");
+      fleet.replicate();
+      Machine clone = shop.kill().cloned().disconnect();
+      fleet.cluster.network().partition(shop.address(), otherHub.address());
+      clone.start();
+      fleet.advance(Duration.ofSeconds(seconds));
+      shop.startAtOnce();
+      clone.redis("SET shared:order paid");
+      IntStream.range(0, 20).forEach(sale -> shop.redis("INCR shared:sales"));
+      fleet.outlastTombstones();
 
-clone.bringOnline();
-fleet.cluster.network().partition(shop.address(), otherHub.address());
-fleet.cluster.network().partition(clone.address(), hub.address());
-fleet.cluster.network().partition(clone.address(), shop.address());
-fleet.settle();
+      clone.bringOnline();
+      fleet.cluster.network().partition(shop.address(), otherHub.address());
+      fleet.cluster.network().partition(clone.address(), hub.address());
+      fleet.cluster.network().partition(clone.address(), shop.address());
+      fleet.settle();
 
-expect("KEYS *", "[shared:old, shared:order, shared:sales]", hub, otherHub);
-});
-}
+      expect("KEYS *", "[shared:old, shared:order, shared:sales]", hub, otherHub);
+    });
+  }
 
-private static void delayReplies(Fleet fleet, Machine from, Machine to) {
-fleet.cluster.network().delay(from.node(), to.node(), Duration.ofMillis(400));
-}
+  private static void delayReplies(Fleet fleet, Machine from, Machine to) {
+    fleet.cluster.network().delay(from.node(), to.node(), Duration.ofMillis(400));
+  }
 
-/** Returns false if a node's status shows no review for ten seconds. */
-private static boolean awaitReview(Fleet fleet, Machine machine) {
-for (int step = 0; step < 100 && machine.status().getReviewsCount() == 0; step++) { fleet.advance(Duration.ofMillis(100)); }
-return machine.status().getReviewsCount() > 0;
-}
+  /** Returns false if a node's status shows no review for ten seconds. */
+  private static boolean awaitReview(Fleet fleet, Machine machine) {
+    for (int step = 0; step < 100 && machine.status().getReviewsCount() == 0; step++) {
+      fleet.advance(Duration.ofMillis(100));
+    }
+    return machine.status().getReviewsCount() > 0;
+  }
 
-private static void expect(String commands, String replies, Machine... machines) {
+  private static void expect(String commands, String replies, Machine... machines) {
     for (Machine machine : machines) {
       assertThat(machine.redis(commands)).as("%s on %s", commands, machine).isEqualTo(replies);
     }

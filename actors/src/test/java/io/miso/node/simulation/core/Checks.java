@@ -223,8 +223,9 @@ final class Checks {
     return Crdt.join(state, part).equals(state);
   }
 
-  /** What a node keeps stays within its bounds. */
+  /** What a node keeps stays within its bounds, and no other node serves its primary. */
   void after(NodeLife life) {
+    PrimaryWorkload.checkSinglePrimary(world, life);
     life.peers().beyond(world.settings()).ifPresent(what -> {
       throw Violation.of("{} keeps more than it may for {}", life, what);
     });

@@ -40,6 +40,7 @@ final class CoreRun {
   private final World world;
   private final Workload workload;
   private final @Nullable DatabaseWorkload databases;
+  private final @Nullable PrimaryWorkload primary;
   private final Faults faults;
   private final Quiet quiet;
   private final Random random;
@@ -60,6 +61,7 @@ final class CoreRun {
     workload = new Workload(world);
     faults = new Faults(world);
     databases = variant.usesDatabases() ? new DatabaseWorkload(world) : null;
+    primary = variant.hasPrimary() ? new PrimaryWorkload(world) : null;
     List<CrdtKey> keys = new ArrayList<>(workload.keys());
     if (databases != null) {
       keys.addAll(Order.KEYS);
@@ -73,6 +75,9 @@ final class CoreRun {
     WrongClocks clocks = world.variant().hasWrongClocks() ? WrongClocks.atRandom(world) : null;
     world.places().forEach(Place::start);
     world.time().runUntil(MEETING_MS);
+    if (primary != null) {
+      primary.assign();
+    }
     if (world.variant().startsFromBackup()) {
       operateAndStartFromBackup();
     } else {
@@ -80,6 +85,9 @@ final class CoreRun {
       faults.heal();
     }
     settle();
+    if (primary != null) {
+      primary.checkAvailable(workload::keepCalling);
+    }
     if (clocks != null) {
       clocks.outlast();
     }
@@ -194,6 +202,9 @@ final class CoreRun {
       workload.step();
       if (databases != null && random.nextInt(STEPS_PER_TRANSACTION) == 0) {
         databases.step();
+      }
+      if (primary != null) {
+        primary.step();
       }
       passes(random.nextInt((int) LONGEST_STEP_MS));
     }

@@ -1,6 +1,7 @@
 package io.miso.node.simulation.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import io.miso.node.Effort;
@@ -46,6 +47,7 @@ final class CoreSimTest {
   private static final int CASES_OF_DEPARTURES = Effort.of("miso.departures", 6, 50);
 
   private static final int CASES_WITH_DATABASES = Effort.of("miso.databases", 9, 45);
+  private static final int CASES_WITH_A_PRIMARY = Effort.of("miso.primaries", 2, 50);
 
   /** For each of wrong clocks, scarce stocks, spread stocks, old backups and large reads. */
   private static final int CASES_OF_A_VARIANT = Effort.of("miso.variant-cases", 3, 8);
@@ -109,6 +111,35 @@ final class CoreSimTest {
       assertThat(report.retriedTransactions).isPositive();
       assertThat(report.cameBack).isPositive();
     });
+  }
+
+  @Test
+  void primaryThatMoves_servesAlone_andIssuesNoIdTwice() {
+    CoreVariant withPrimary = new CoreVariant() {
+      @Override
+      public boolean hasPrimary() {
+        return true;
+      }
+    };
+    runs(
+        CASES_WITH_A_PRIMARY,
+        seed -> run(seed, withPrimary),
+        report -> assertThat(report.idsAfterMoves).isGreaterThan(CASES_WITH_A_PRIMARY));
+  }
+
+  @Test
+  void takeoverThatIsForcedInAPartition_failsTheCheckOfPrimaries() {
+    Scenario run = new Scenario(1, TestNodes.settings(""), CoreVariant.SOUND);
+    PrimaryWorkload primary = new PrimaryWorkload(run.world);
+    run.start(run.a);
+    primary.assign();
+    run.isolate(run.a);
+    primary.request(run.b, run.b, false);
+    run.pass(10_000);
+
+    primary.request(run.b, run.b, true);
+
+    assertThatThrownBy(() -> run.pass(10_000)).hasMessageContaining("serve as the primary at once");
   }
 
   /** Functions end, copies are handed over, and those who took them end without a disk. */

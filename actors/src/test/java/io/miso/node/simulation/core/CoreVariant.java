@@ -56,6 +56,11 @@ interface CoreVariant {
     return false;
   }
 
+  /** Returns true if the run includes a {@link PrimaryWorkload}. */
+  default boolean hasPrimary() {
+    return false;
+  }
+
   /** Returns true if functions spread and transfer the rights of their stocks. */
   default boolean spreadsRights() {
     return false;

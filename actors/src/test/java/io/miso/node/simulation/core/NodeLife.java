@@ -84,6 +84,7 @@ final class NodeLife {
   private final Acquaintances acquaintances = new Acquaintances();
   private final FirstRoundGate firstRound;
   private final Leases leases;
+private final Primaries primaries;
   private boolean over;
   private boolean unregistering;
 
@@ -96,7 +97,7 @@ final class NodeLife {
         .variant()
         .durability(CountedEvictions.in(storage.node().durability(), world.report()));
     this.incarnation = storage.node().incarnation();
-    NodeSettings settings = world.coreSettings();
+    NodeSettings settings = TestNodes.named(place.toString(), world.coreSettings());
     clock =
         world.variant().clock(new AgreedClock(place.clock(), settings.limits().clockSkew()));
     this.directory = new FunctionDirectory(
@@ -105,8 +106,9 @@ final class NodeLife {
     this.uses = new FunctionUses(clock, settings.limits().functions());
     this.leases = new Leases(this, clock, world.settings().functions().lease(), world.report());
     CrdtTable copies = new CrdtTable();
-    PeerTable table =
-        new PeerTable(new Broadcasts(), new Positions(durability, incarnation), Primaries.none());
+    this.primaries = new Primaries(settings.nodeName(), Map.of(), storage.primaries(), storage::storePrimaries);
+PeerTable table =
+        new PeerTable(new Broadcasts(), new Positions(durability, incarnation), primaries);
     PeerReplication replication = new PeerReplication(directory, table, settings.replication());
     this.firstRound = new FirstRoundGate(this, replication);
     Replication ofObjects = world.variant().replication(firstRound);
@@ -120,7 +122,7 @@ final class NodeLife {
         durability,
         this::later,
         world.checks().of(this),
-        place.heap());
+        place.heap(), primaries);
     StreamedRows rows = new StreamedRows();
     PeerCore.Scope ofPeers = new PeerCore.Scope(
         settings,
@@ -275,7 +277,9 @@ final class NodeLife {
     return view().wantedBy(identity.id()).contains(function);
   }
 
-  SimulatedPeers peers() {
+  Primaries primaries() { return primaries; }
+
+SimulatedPeers peers() {
     return peers;
   }
 
@@ -409,7 +413,7 @@ final class NodeLife {
     });
     peers.attach(
         new PeerIdentity(
-            id, other.incarnation, other.toString(), other.place.address(), MAX_FRAME_BYTES, true),
+            id, other.incarnation, other.place.toString(), other.place.address(), MAX_FRAME_BYTES, true),
         link);
   }
 

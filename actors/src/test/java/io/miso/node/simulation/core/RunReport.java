@@ -53,6 +53,9 @@ final class RunReport {
   /** Database transactions whose effects were found in the final values. */
   long transactionsChecked;
 
+  /** Ids that came from another node than the previous id. */
+  long idsAfterMoves;
+
   long summaries;
 
   /** Key ranges of scans. */
@@ -91,6 +94,7 @@ final class RunReport {
     cameBack += other.cameBack;
     retriedTransactions += other.retriedTransactions;
     transactionsChecked += other.transactionsChecked;
+    idsAfterMoves += other.idsAfterMoves;
     endsChecked += other.endsChecked;
     outdated += other.outdated;
     readsInParts += other.readsInParts;
