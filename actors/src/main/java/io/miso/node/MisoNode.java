@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
  * directory, the node stores its id and its CRDTs there. Otherwise it keeps them only in memory and
  * gets a new id at every start. This class is thread-safe.
  */
-public final class MisoNode implements AutoCloseable {
+public final class MisoNode implements AutoCloseable, DatabaseHost {
   private static final Logger log = LoggerFactory.getLogger(MisoNode.class);
 
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
@@ -175,21 +175,25 @@ public final class MisoNode implements AutoCloseable {
    * Returns true if the heap limit is exceeded. The node then rejects writes that need more memory;
    * reads and removals continue.
    */
+  @Override
   public boolean isFull() {
     return lives.heap().isFull();
   }
 
   /** Returns an estimate of the heap that this process uses, without garbage. */
+  @Override
   public long liveHeapBytes() {
     return lives.heap().liveBytes();
   }
 
   /** Returns an estimate of the heap that the CRDTs in memory take. */
+  @Override
   public long dataHeapBytes() {
     return lives.heap().replicaBytes();
   }
 
   /** Returns the budget for the memory that clients hold. It is internal, and serves the Redis port. */
+  @Override
   public ClientMemory clientMemory() {
     return lives.heap().clients();
   }
@@ -228,6 +232,7 @@ public final class MisoNode implements AutoCloseable {
   }
 
   /** Returns the operations that the node offers to local functions. */
+  @Override
   public NodeOperations operations() {
     return embedded;
   }
@@ -235,11 +240,13 @@ public final class MisoNode implements AutoCloseable {
   /**
    * Returns synchronous access to the node's databases, for a server on their event loop.
    */
+  @Override
   public Databases databases() {
     return lives.objects().databases();
   }
 
   /** Returns the authentication and authorization of clients, for a server on the databases. */
+  @Override
   public Guard guard() {
     return guard;
   }
@@ -253,41 +260,49 @@ public final class MisoNode implements AutoCloseable {
   }
 
   /** Returns true if another connection would take a file descriptor that the node needs. */
+  @Override
   public boolean isShortOfDescriptors() {
     return descriptors.areShort();
   }
 
   /** Returns the rules for the names of functions and CRDTs. */
+  @Override
   public Names names() {
     return new Names(settings().limits().nameBytes(), lives.node().limits());
   }
 
   /** Makes this node replicate a function until the node stops, without a lease. */
+  @Override
   public void pin(String function) {
     lives.node().uses().pin(function);
   }
 
   /** Returns where each function is served. It is internal, and serves the Redis port. The instance changes with the {@linkplain #nodeId node id}. */
+  @Override
   public Primaries primaries() {
     return lives.node().primaries();
   }
 
   /** Returns true if a function runs on this node or has data here. It is internal, and serves the Redis port. */
+  @Override
   public boolean hasFunction(String function) {
     return lives.node().uses().isKnown(function) || lives.table().has(function);
   }
 
   /** Returns the stored values of {@code CONFIG SET}. It is internal, and serves the Redis port. */
+  @Override
   public List<FunctionState> redisParameters() {
     return lives.node().storage().map(Storage::redisParameters).orElse(List.of());
   }
 
   /** Replaces a function's entry in {@link #redisParameters}, if the node has storage. */
+  @Override
   public void storeRedisParameters(FunctionState parameters) {
     lives.node().storage().ifPresent(disk -> disk.storeRedisParameters(parameters));
   }
 
   /** Returns the exchange of pub/sub messages with peers. */
+  @Override
   public Broadcasts broadcasts() {
     return lives.node().replication().table().broadcasts();
   }
@@ -296,6 +311,7 @@ public final class MisoNode implements AutoCloseable {
    * Like {@link NodeOperations#deliver}, for all writes that this node has made to some objects of one function. Unlike {@link NodeOperations#sync},
    * it does not visit their CRDTs if the peers have caught up.
    */
+  @Override
   public CompletionStage<SyncResult> deliverWrites(
       List<ObjectKey> objects, int nodes, Duration timeout) {
     return operations.deliverWrites(objects, nodes, timeout);
@@ -315,10 +331,12 @@ public final class MisoNode implements AutoCloseable {
    * Returns the node id, 32 hex digits. The id changes if the node is removed from the cluster,
    * because it was offline for too long or another node took its address. It also changes on a copy of a running node.
    */
+  @Override
   public String nodeId() {
     return lives.id().hex();
   }
 
+  @Override
   public NodeSettings settings() {
     return lives.settings();
   }

@@ -76,7 +76,9 @@ public final class RedisPort {
   private static Server serve(
       MisoNode node, SocketLoop loop, ServerSocketChannel socket, @Nullable SSLContext tls) {
     try {
-      return new Server(node, loop, socket, tls);
+      Server server = new Server(node, SystemLoop.of(loop), socket.socket().getLocalPort());
+      server.connections().listen(loop, socket, tls);
+      return server;
     } catch (IOException e) {
       throw new UncheckedIOException("cannot serve the Redis port", e);
     }

@@ -16,6 +16,7 @@ import io.miso.node.operation.NodeOperations;
 import io.miso.node.primary.Primaries;
 import io.miso.node.replication.broadcast.Broadcasts;
 import io.miso.node.replication.stream.PeerTransport;
+import io.miso.node.security.Guard;
 import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.NodeSettings.Storage.Mode;
@@ -81,6 +82,14 @@ public final class SimulatedActors {
 
   /** What a function on this node can do. */
   public NodeOperations operations() {
+    return localOperations();
+  }
+
+  public DatabaseHost databaseHost() {
+    return new SimulatedDatabaseHost(started.join(), localOperations(), Guard.open());
+  }
+
+  private LocalOperations localOperations() {
     String address =
         node.transport().ownAddressTowards(new NodeSettings.Seed("peer", 1)).toString();
     return new LocalOperations(

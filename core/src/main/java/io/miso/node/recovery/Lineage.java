@@ -1,6 +1,7 @@
 package io.miso.node.recovery;
 
 import io.miso.crdt.ReplicaId;
+import io.miso.grpc.replication.v1.KnownPosition;
 import io.miso.grpc.replication.v1.StartMark;
 import io.miso.grpc.storage.v1.LogEpoch;
 import io.miso.grpc.storage.v1.OwnHistory;
@@ -136,9 +137,11 @@ final class Lineage {
   }
 
   /** Returns true if a position shows that a twin of the present start replicates through another node. */
-boolean isSupersededBy(KnownPosition position) { return position.getEpoch() == starts.lastKey() && isOfTwin(position); }
+  boolean isSupersededBy(KnownPosition position) {
+    return position.getEpoch() == starts.lastKey() && isOfTwin(position);
+  }
 
-/** Like {@link Overlap#forkedIn}, for the starts that a neighbour knows. */
+  /** Like {@link Overlap#forkedIn}, for the starts that a neighbour knows. */
   long forkedIn(List<StartMark> known) {
     return known.isEmpty()
         ? 0
@@ -174,20 +177,26 @@ boolean isSupersededBy(KnownPosition position) { return position.getEpoch() == s
   }
 
   /** Like the other form, but also recognizes an inherited position in the log of a twin. */
-Overlap overlap(KnownPosition position, List<StartMark> known) {
-long epoch = position.getEpoch();
-if (!isOfTwin(position)) { return overlap(epoch, position.getCovered(), known); }
-List<StartMark> others = known.stream().filter(start -> start.getIncarnation() != epoch || start.getNonce() == position.getNonce()).toList();
-return others.stream().anyMatch(start -> start.getIncarnation() == epoch) ? overlap(epoch, position.getCovered(), others) : assumedOverlap(epoch, position.getCovered(), others);
-}
+  Overlap overlap(KnownPosition position, List<StartMark> known) {
+    long epoch = position.getEpoch();
+    if (!isOfTwin(position)) {
+      return overlap(epoch, position.getCovered(), known);
+    }
+    List<StartMark> others = known.stream()
+        .filter(start -> start.getIncarnation() != epoch || start.getNonce() == position.getNonce())
+        .toList();
+    return others.stream().anyMatch(start -> start.getIncarnation() == epoch)
+        ? overlap(epoch, position.getCovered(), others)
+        : assumedOverlap(epoch, position.getCovered(), others);
+  }
 
-/** A twin is another copy of the directory that started with the same incarnation. */
-private boolean isOfTwin(KnownPosition position) {
-StartMark start = starts.get(position.getEpoch());
-return start != null && position.getNonce() != 0 && position.getNonce() != start.getNonce();
-}
+  /** A twin is another copy of the directory that started with the same incarnation. */
+  private boolean isOfTwin(KnownPosition position) {
+    StartMark start = starts.get(position.getEpoch());
+    return start != null && position.getNonce() != 0 && position.getNonce() != start.getNonce();
+  }
 
-/** Without a common start, an unknown one counts as the successor of this directory's last start before it. */
+  /** Without a common start, an unknown one counts as the successor of this directory's last start before it. */
   private Overlap assumedOverlap(long epoch, long covered, List<StartMark> known) {
     long forkedIn = startAfter(epoch - 1);
     boolean isOfAbandonedCopy =

@@ -1,19 +1,15 @@
 package io.miso.redis.context;
 
 import io.miso.grpc.replication.v1.FunctionState;
-import io.miso.node.MisoNode;
+import io.miso.node.DatabaseHost;
 import io.miso.node.engine.DatabaseListener;
 import io.miso.node.settings.NodeSettings;
-import io.miso.node.socket.SocketLoop;
 import io.miso.redis.command.Client;
 import io.miso.redis.command.CommandTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +22,7 @@ public final class ServerContext {
   /** The release of Redis that the port reports to clients, as Valkey 8 does. */
   public static final String REDIS_VERSION = "7.2.4";
 
-  private record Running(
-      MisoNode node, SocketLoop loop, ScheduledThreadPoolExecutor timers, int port) {}
+  private record Running(DatabaseHost node, ServerLoop loop, int port) {}
 
   private final CommandTable table = new CommandTable();
   private final Statistics statistics = new Statistics();
@@ -62,7 +57,7 @@ public final class ServerContext {
   }
 
   /** Returns the node. Any thread may call this, once the server has started. */
-  public MisoNode node() {
+  public DatabaseHost node() {
     return running().node;
   }
 
@@ -77,12 +72,12 @@ public final class ServerContext {
 
   /** Runs a task on the event loop, unless the loop has stopped. Any thread may call this. */
   public void execute(Runnable task) {
-    running().loop.tryExecute(task);
+    running().loop.execute(task);
   }
 
   /** Runs a task on the event loop after a delay. The task can still run shortly after it was cancelled. */
   public Future<?> schedule(long delayMs, Runnable task) {
-    return running().timers.schedule(() -> execute(task), delayMs, TimeUnit.MILLISECONDS);
+    return running().loop.schedule(delayMs, task);
   }
 
   /** Adds an action that runs on the loop before the first command. */
@@ -161,26 +156,15 @@ public final class ServerContext {
   }
 
   /** Attaches the node and runs the start actions. Only the server calls this. */
-  public void start(MisoNode node, SocketLoop loop, int port) {
-    ScheduledThreadPoolExecutor timers = new ScheduledThreadPoolExecutor(
-        1,
-        task -> {
-          Thread thread = new Thread(task, "miso-redis-timer");
-          thread.setDaemon(true);
-          return thread;
-        },
-        new ThreadPoolExecutor.DiscardPolicy());
-    timers.setRemoveOnCancelPolicy(true);
-    // If the actor system ends first, nothing calls stop.
-    timers.setKeepAliveTime(1, TimeUnit.MINUTES);
-    timers.allowCoreThreadTimeOut(true);
-    running = new Running(node, loop, timers, port);
+  public void start(DatabaseHost node, ServerLoop loop, int port) {
+
+    running = new Running(node, loop, port);
     startActions.forEach(Runnable::run);
   }
 
   /** Cancels the timers and runs the stop actions. Only the server calls this. */
   public void stop() {
-    running().timers.shutdownNow();
+    running().loop.cancelTimers();
     stopActions.forEach(Runnable::run);
   }
 

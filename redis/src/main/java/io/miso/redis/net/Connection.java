@@ -197,7 +197,7 @@ public final class Connection {
   public void resume() {
     if (!isScheduled) {
       isScheduled = true;
-      owner.loop().tryExecute(() -> {
+      owner.context().execute(() -> {
         isScheduled = false;
         serve(false);
       });

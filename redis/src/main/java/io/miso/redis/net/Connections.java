@@ -3,18 +3,13 @@ package io.miso.redis.net;
 import io.miso.node.security.RejectionLog;
 import io.miso.node.settings.ClientMemory;
 import io.miso.node.settings.NodeSettings;
-import io.miso.node.socket.KeepAlive;
 import io.miso.node.socket.SocketLoop;
 import io.miso.redis.context.ServerContext;
 import io.miso.redis.context.Statistics;
 import java.io.IOException;
-import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channel;
-import java.nio.channels.SelectionKey;
 import java.nio.channels.ServerSocketChannel;
-import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -32,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The listening socket and its connections, with the limits that they share. All methods run on the event loop. */
-public final class Connections implements SocketLoop.Handler {
+/** The clients' connections, with the limits that they share. All methods run on the event loop. */
+public final class Connections {
   private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
 
   static final int READ_BYTES = 64 * 1024;
@@ -41,19 +36,15 @@ public final class Connections implements SocketLoop.Handler {
   /** The limit for one request or one client's replies on a full heap. It fits into the reserve of {@link ClientMemory}. */
   private static final long MAX_BYTES_ON_FULL_HEAP = Runtime.getRuntime().maxMemory() / 16;
 
-  private static final int ACCEPTS_PER_TURN = 64;
   /** The reply to a client beyond the limit. */
   public static final String TOO_MANY = "-ERR max number of clients reached\r\n";
 
   private final ServerContext context;
-  private final SocketLoop loop;
-  private final ServerSocketChannel server;
-  private final SelectionKey key;
+
   private final Function<Connection, RequestHandler> handlers;
   private final NodeSettings.Redis settings;
   private final ClientMemory.Account memory;
-  private final @Nullable SSLContext tls;
-  private final ByteBuffer tlsScratch = ByteBuffer.allocate(READ_BYTES);
+
   private final boolean isStrict;
   private final Set<Connection> open = new LinkedHashSet<>();
   private final ByteBuffer readBuffer = ByteBuffer.allocate(READ_BYTES);
@@ -68,54 +59,31 @@ public final class Connections implements SocketLoop.Handler {
   /** The handlers of evicted connections whose memory no longer counts, but is not yet free. */
   private final Queue<RequestHandler> evicted = new ArrayDeque<>();
 
+  private @Nullable Acceptor acceptor;
+  private boolean isListening = true;
   private boolean isPolling;
 
-  /** Starts to accept connections on a bound socket. */
-  public Connections(
-      ServerContext context,
-      SocketLoop loop,
-      ServerSocketChannel server,
-      @Nullable SSLContext tls,
-      Function<Connection, RequestHandler> handlers)
-      throws IOException {
+  public Connections(ServerContext context, Function<Connection, RequestHandler> handlers) {
     this.context = context;
-    this.loop = loop;
 
-    this.server = server;
-    this.tls = tls;
     this.handlers = handlers;
     this.settings = context.settings();
     this.memory = context.node().clientMemory().open(settings.totalBufferBytes());
     this.isStrict = context.node().databases().isStrict();
-    server.configureBlocking(false);
-    this.key = loop.register(server, SelectionKey.OP_ACCEPT, this);
   }
 
-  @Override
-  public void ready(SelectionKey selected) {
-    try {
-      for (int left = ACCEPTS_PER_TURN; left > 0; left--) {
-        SocketChannel channel = server.accept();
-        if (channel == null) {
-          return;
-        }
-        admit(channel);
-      }
-    } catch (IOException e) {
-      LOG.debug("cannot accept a Redis connection: {}", e.toString());
-      // Without a free descriptor, the loop would spin.
-      if (key.isValid()) {
-        key.interestOps(0);
-      }
-    }
+  /** Starts to accept connections on a bound socket. */
+  public void listen(SocketLoop loop, ServerSocketChannel socket, @Nullable SSLContext tls)
+      throws IOException {
+    acceptor = new Acceptor(this, loop, socket, tls);
   }
 
   /** Accepts connections and gives each a turn, while the command of one connection occupies the event loop. */
   public void poll(Connection interrupted) {
     isPolling = true;
     try {
-      if (key.isValid()) {
-        ready(key);
+      if (acceptor != null) {
+        acceptor.poll();
       }
       List<Connection> others = new ArrayList<>(open);
       others.remove(interrupted);
@@ -129,30 +97,8 @@ public final class Connections implements SocketLoop.Handler {
   /** Ends stalled pipelines, and accepts connections again after a failure. Must run once per second. */
   public void tick() {
     List.copyOf(open).forEach(Connection::checkProgress);
-    if (key.isValid()) {
-      key.interestOps(SelectionKey.OP_ACCEPT);
-    }
-  }
-
-  private void admit(SocketChannel channel) {
-    try {
-      channel.configureBlocking(false);
-      if (isFull() || context.node().isShortOfDescriptors()) {
-        statistics().rejectedConnections.add(1);
-        if (tls == null) {
-          channel.write(StandardCharsets.US_ASCII.encode(TOO_MANY));
-        }
-        close(channel);
-        return;
-      }
-      channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
-      KeepAlive.enable(channel);
-      Transport transport =
-          tls == null ? new Transport.Plain(channel) : new TlsTransport(channel, tls, tlsScratch);
-      add(new SocketEndpoint(loop, channel, transport)).enforceMemoryLimit();
-    } catch (IOException e) {
-      LOG.debug("a new Redis connection failed: {}", e.toString());
-      close(channel);
+    if (acceptor != null) {
+      acceptor.resume();
     }
   }
 
@@ -163,7 +109,7 @@ public final class Connections implements SocketLoop.Handler {
 
   /** Returns false once the port is shutting down. */
   public boolean isListening() {
-    return server.isOpen();
+    return isListening;
   }
 
   /** Starts to serve a client. */
@@ -177,17 +123,23 @@ public final class Connections implements SocketLoop.Handler {
 
   /** Stops listening, and closes each connection after the replies to the requests that have arrived. The stage completes when all are closed. */
   public CompletionStage<Void> drain() {
-    close(server);
+    stopListening();
     List.copyOf(open).forEach(Connection::drain);
     completeIfDrained();
     return drained;
   }
 
   /** Closes all sockets at once. */
-  @Override
   public void abort() {
-    close(server);
+    stopListening();
     List.copyOf(open).forEach(Connection::abort);
+  }
+
+  private void stopListening() {
+    isListening = false;
+    if (acceptor != null) {
+      acceptor.close();
+    }
   }
 
   void closed(Connection connection) {
@@ -197,7 +149,7 @@ public final class Connections implements SocketLoop.Handler {
   }
 
   private void completeIfDrained() {
-    if (open.isEmpty() && !server.isOpen()) {
+    if (open.isEmpty() && !isListening) {
       drained.complete(null);
     }
   }
@@ -225,7 +177,7 @@ public final class Connections implements SocketLoop.Handler {
 
   void evicted(RequestHandler handler) {
     evicted.add(handler);
-    loop.tryExecute(this::releaseEvicted);
+    context.execute(this::releaseEvicted);
     statistics().evictedClients.add(1);
     evictions.warn(
         "it does not read its replies, sends too much, or waits for too many keys or channels (settings miso.redis.client-buffer and miso.redis.total-buffer;"
@@ -236,8 +188,8 @@ public final class Connections implements SocketLoop.Handler {
     return handlers.apply(connection);
   }
 
-  SocketLoop loop() {
-    return loop;
+  ServerContext context() {
+    return context;
   }
 
   Statistics statistics() {

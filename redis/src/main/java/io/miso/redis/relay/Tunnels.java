@@ -10,7 +10,7 @@ import io.miso.node.primary.PeerLink;
 import io.miso.redis.context.ServerContext;
 import io.miso.redis.net.Connection;
 import java.util.Collection;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -29,7 +29,7 @@ public final class Tunnels {
 
   final ServerContext context;
   final Host host;
-  private final Map<PeerLink, TunnelLink> links = new HashMap<>();
+  private final Map<PeerLink, TunnelLink> links = new LinkedHashMap<>();
   private boolean isFlushDue;
 
   public Tunnels(ServerContext context, Host host) {

@@ -4,7 +4,7 @@ import io.miso.crdt.CountingMap;
 import io.miso.crdt.CrdtType;
 import io.miso.grpc.node.v1.UnsafeUse;
 import io.miso.grpc.replication.v1.UnsafeSample;
-import io.miso.node.MisoNode;
+import io.miso.node.DatabaseHost;
 import io.miso.node.engine.DatabaseListener;
 import io.miso.node.engine.Databases;
 import io.miso.node.engine.replica.Published;
@@ -13,10 +13,10 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.primary.PeerLink;
 import io.miso.node.primary.Primaries;
 import io.miso.node.settings.Names;
-import io.miso.node.socket.SocketLoop;
 import io.miso.redis.command.Client;
 import io.miso.redis.context.Activity;
 import io.miso.redis.context.ServerContext;
+import io.miso.redis.context.ServerLoop;
 import io.miso.redis.context.Statistics;
 import io.miso.redis.keyspace.Key;
 import io.miso.redis.net.Connection;
@@ -25,14 +25,11 @@ import io.miso.redis.relay.Guest;
 import io.miso.redis.relay.Tunnels;
 import io.miso.redis.tracking.Tracking;
 import io.miso.redis.unsafe.UnsafeUses;
-import java.io.IOException;
-import java.nio.channels.ServerSocketChannel;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** The Redis server of one node. It is single-threaded: all methods run on the databases' event loop. */
@@ -44,7 +41,7 @@ public final class Server {
 
   final ServerContext context;
   final Statistics statistics;
-  final NodeClock clock = NodeClock.system();
+  final NodeClock clock;
   final Names names;
   final Logins logins;
   final WatchedKeys watches;
@@ -55,7 +52,7 @@ public final class Server {
   final Routing routing = new Routing(this);
   final Tunnels tunnels;
   final UnsafeUses unsafeUses;
-  private final MisoNode node;
+  private final DatabaseHost node;
   private final Map<Long, Session> sessions = new LinkedHashMap<>();
   private final Map<String, Long> maxBulkBytes = new HashMap<>();
   private final Connections connections;
@@ -66,10 +63,9 @@ public final class Server {
   private long seconds;
   private boolean isStopped;
 
-  /** Starts to serve a bound socket. */
-  public Server(
-      MisoNode node, SocketLoop loop, ServerSocketChannel socket, @Nullable SSLContext tls)
-      throws IOException {
+  /** Starts a server. Its clients come from peers, and through {@link #connections}. */
+  public Server(DatabaseHost node, ServerLoop loop, int port) {
+    this.clock = loop.clock();
     this.node = node;
     this.context = AllCommands.register();
     this.statistics = context.statistics();
@@ -89,8 +85,8 @@ public final class Server {
             "proto-max-bulk-len",
             (function, value) -> maxBulkBytes.put(function, Long.parseLong(value)));
     node.pin(node.settings().redis().function());
-    context.start(node, loop, socket.socket().getLocalPort());
-    this.connections = new Connections(context, loop, socket, tls, this::open);
+    context.start(node, loop, port);
+    this.connections = new Connections(context, this::open);
     context.setPoller(this::poll);
     databases.listen(this::changedElsewhere);
     primaries.listen(primaryPort);
@@ -139,6 +135,10 @@ public final class Server {
             .map(each -> ClientListing.summary(this, each))
             .toList(),
         context.commandListener().slowCommands(function, maxSlowCommands));
+  }
+
+  public Connections connections() {
+    return connections;
   }
 
   public ServerContext context() {

@@ -3,6 +3,7 @@ package io.miso.node.simulation;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.miso.node.DatabaseHost;
 import io.miso.node.LocalNode;
 import io.miso.node.SimulatedActors;
 import io.miso.node.engine.Databases;
@@ -170,6 +171,16 @@ public final class SimulatedNode implements LocalNode {
   /** Returns the node's Redis databases. Use them only within {@link SimulatedCluster#call}. */
   public Databases databases() {
     return actors.databases();
+  }
+
+  /** Returns the node for a Redis server. Use it only within {@link SimulatedCluster#call} and the timers of {@link #clock}. */
+  public DatabaseHost databaseHost() {
+    return actors.databaseHost();
+  }
+
+  /** Returns the machine's clock. Its timers run on the actors' thread. */
+  public NodeClock clock() {
+    return clock;
   }
 
   /** As kill -9 does. */

@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Runs the production handlers of Redis commands on database 0 of a simulated node. The Redis port itself needs sockets and real time. Call the
+ * Runs the production handlers of Redis commands on database 0 of a simulated node.  Call the
  * methods within {@link Fleet#request}.
  */
 final class RedisClient {

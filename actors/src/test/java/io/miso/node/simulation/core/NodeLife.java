@@ -5,6 +5,7 @@ import io.miso.grpc.replication.v1.CrdtAddress;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.GoneNode;
 import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.node.TestNodes;
 import io.miso.node.discovery.AkkaDetector;
 import io.miso.node.engine.SimulatedObjects;
 import io.miso.node.engine.table.CrdtTable;
@@ -84,7 +85,7 @@ final class NodeLife {
   private final Acquaintances acquaintances = new Acquaintances();
   private final FirstRoundGate firstRound;
   private final Leases leases;
-private final Primaries primaries;
+  private final Primaries primaries;
   private boolean over;
   private boolean unregistering;
 
@@ -106,8 +107,9 @@ private final Primaries primaries;
     this.uses = new FunctionUses(clock, settings.limits().functions());
     this.leases = new Leases(this, clock, world.settings().functions().lease(), world.report());
     CrdtTable copies = new CrdtTable();
-    this.primaries = new Primaries(settings.nodeName(), Map.of(), storage.primaries(), storage::storePrimaries);
-PeerTable table =
+    this.primaries =
+        new Primaries(settings.nodeName(), Map.of(), storage.primaries(), storage::storePrimaries);
+    PeerTable table =
         new PeerTable(new Broadcasts(), new Positions(durability, incarnation), primaries);
     PeerReplication replication = new PeerReplication(directory, table, settings.replication());
     this.firstRound = new FirstRoundGate(this, replication);
@@ -122,7 +124,8 @@ PeerTable table =
         durability,
         this::later,
         world.checks().of(this),
-        place.heap(), primaries);
+        place.heap(),
+        primaries);
     StreamedRows rows = new StreamedRows();
     PeerCore.Scope ofPeers = new PeerCore.Scope(
         settings,
@@ -277,9 +280,11 @@ PeerTable table =
     return view().wantedBy(identity.id()).contains(function);
   }
 
-  Primaries primaries() { return primaries; }
+  Primaries primaries() {
+    return primaries;
+  }
 
-SimulatedPeers peers() {
+  SimulatedPeers peers() {
     return peers;
   }
 
@@ -413,7 +418,12 @@ SimulatedPeers peers() {
     });
     peers.attach(
         new PeerIdentity(
-            id, other.incarnation, other.place.toString(), other.place.address(), MAX_FRAME_BYTES, true),
+            id,
+            other.incarnation,
+            other.place.toString(),
+            other.place.address(),
+            MAX_FRAME_BYTES,
+            true),
         link);
   }
 
