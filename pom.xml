@@ -99,6 +99,8 @@
     <simulated.disk>${project.basedir}/../testing/src/disk/java</simulated.disk>
     <!-- Set by JaCoCo where it runs; empty where it does not. -->
     <jacoco.args/>
+    <!-- Huge pages save about a tenth of the CPU time. Only Linux knows that option, and the JVM would log a warning if the kernel has them turned off. -->
+    <test.memory.args>-Xmx1g -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.memory.args>
     <!-- Test JVMs are too short-lived to win back what the optimizing compiler takes of two cores. -->
     <surefire.jvm.args>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</surefire.jvm.args>
     <!-- Failsafe has a switch of its own and does not know this one. -->
@@ -373,7 +375,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>@{jacoco.args} -Xmx1g -Djava.util.concurrent.ForkJoinPool.common.parallelism=2 ${surefire.jvm.args}</argLine>
+            <argLine>@{jacoco.args} ${test.memory.args} -Djava.util.concurrent.ForkJoinPool.common.parallelism=2 ${surefire.jvm.args}</argLine>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excluded.groups}</excludedGroups>
             <forkCount>${test.processes}</forkCount>
@@ -387,7 +389,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>@{jacoco.args} -Xmx1g -Djava.util.concurrent.ForkJoinPool.common.parallelism=2 ${surefire.jvm.args}</argLine>
+            <argLine>@{jacoco.args} ${test.memory.args} -Djava.util.concurrent.ForkJoinPool.common.parallelism=2 ${surefire.jvm.args}</argLine>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excluded.groups}</excludedGroups>
             <!-- More than the cores of a small machine, because these tests often wait. -->
