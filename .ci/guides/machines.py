@@ -43,6 +43,7 @@ class Machine:
         self._entrance = ["ip", "netns", "exec", name]
         self._environment = {
             **{key: os.environ[key] for key in ("PATH", "JAVA_HOME") if key in os.environ},
+            "MISO_WARM_UP": "off",
             "HOME": str(work / name),
         }
         output_of("ip", "netns", "add", name)

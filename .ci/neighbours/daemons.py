@@ -11,6 +11,8 @@ from typing import Any
 
 PATIENCE_SECONDS = 180  # an uplink may forward a change only after two minutes
 JVM_OPTIONS = ["-ea", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"]
+# Not MISO_WARM_UP, because the released commit warns of variables that it does not know.
+JVM_OPTIONS.append("-Dmiso.engine.warm-up=off")
 ENVIRONMENT = {name: value for name, value in os.environ.items() if not name.startswith("MISO_")}
 
 

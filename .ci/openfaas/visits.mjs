@@ -35,7 +35,7 @@ const ended = once(platform, 'exit');
 while ((await status('/_/health')) !== 200) await pause(20);
 passed('cold start');
 
-const daemon = spawn(miso, ['node'], { stdio: ['ignore', 'ignore', 'inherit'] });
+const daemon = spawn(miso, ['node'], { env: { ...process.env, MISO_WARM_UP: 'off' }, stdio: ['ignore', 'ignore', 'inherit'] });
 // That is open before functions are let in.
 while ((await status('/alive', 8558)) !== 200) await pause(20);
 await many(20, () => visit());

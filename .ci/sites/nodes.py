@@ -37,6 +37,7 @@ class Node:
         self._command = ["ip", "netns", "exec", name, str(work / "node/bin/miso")]
         self._environment = {
             **{key: os.environ[key] for key in ("PATH", "JAVA_HOME") if key in os.environ},
+            "MISO_WARM_UP": "off",
             "HOME": str(self.home),
             "MISO_NODE_NAME": name,
             "MISO_REDIS_PORT": REDIS_PORT,

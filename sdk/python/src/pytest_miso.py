@@ -43,6 +43,7 @@ class Daemon:
             "MISO_GRPC_PORT": "0",
             "MISO_MANAGEMENT_PORT": "0",
             "MISO_STORAGE_MODE": "none",
+            "MISO_WARM_UP": "off",
             "MISO_OVERLAY_DISCOVERY_NODE_TYPE": "config",
         }
         self._log = tempfile.TemporaryFile()  # noqa: SIM115 - closed by stop()

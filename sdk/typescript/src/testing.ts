@@ -118,6 +118,7 @@ export class TestNode implements AsyncDisposable {
       MISO_SOCKET: "",
       MISO_MANAGEMENT_PORT: "0",
       MISO_STORAGE_MODE: "none",
+      MISO_WARM_UP: "off",
       MISO_DATA_DIR: this.directory,
       MISO_OVERLAY_DISCOVERY_NODE_TYPE: "config",
     };

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.helpers.NOPLogger;
 
 /** The steps in which a leaving node hands its primaries, changes and rights to its peers. */
 final class Farewell {
@@ -88,16 +89,19 @@ final class Farewell {
 
   /** Returns a stage that completes when the given one succeeds, fails or times out. */
   static CompletionStage<Done> within(String what, Duration timeout, CompletionStage<?> stage) {
+    // Asked on the node's thread, because a daemon mutes its scratch nodes by thread, and the
+    // timer's thread is shared.
+    Logger logger = log.isWarnEnabled() ? log : NOPLogger.NOP_LOGGER;
     return stage
         .thenApply(done -> Done.getInstance())
         .toCompletableFuture()
         .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
         .exceptionally(failure -> {
           if (failure instanceof TimeoutException) {
-            log.warn(
+            logger.warn(
                 "shutdown step '{}' timed out after {} ms; continuing", what, timeout.toMillis());
           } else {
-            log.warn("shutdown step '{}' failed", what, failure);
+            logger.warn("shutdown step '{}' failed", what, failure);
           }
           return Done.getInstance();
         });

@@ -83,6 +83,7 @@ final class MisoProcess implements AutoCloseable {
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().keySet().removeIf(name -> name.startsWith("MISO_"));
     builder.environment().put("XDG_STATE_HOME", directory.resolve("state").toString());
+    builder.environment().put("MISO_WARM_UP", "off");
     builder.environment().putAll(variables);
     return builder;
   }

@@ -344,6 +344,8 @@ public final class MillionBenchmark {
     if (heap > 0) {
       command.environment().merge("MISO_JAVA_OPTS", " -Xmx" + heap + "m", String::concat);
     }
+    // A restart counts until the node serves, which it does during a warm-up too.
+    command.environment().put("MISO_WARM_UP", "off");
     return Daemon.start(command, data, machine.node(first, Machine.PORT));
   }
 

@@ -62,7 +62,8 @@ public final class WearBenchmark {
       ProcessBuilder command = new ProcessBuilder(Daemon.command());
       // Or the JVM's statistics file in the temporary directory would count as writes.
       command.environment().merge("MISO_JAVA_OPTS", " -XX:-UsePerfData", String::concat);
-      try (MeasuredProcess daemon = Daemon.start(command, Daemon.directory(), Map.of());
+      try (MeasuredProcess daemon =
+              Daemon.start(command, Daemon.directory(), Map.of("MISO_WARM_UP", "off"));
           Miso miso = Daemon.connect("127.0.0.1", daemon.port())) {
         AtomicInteger next = new AtomicInteger();
         var unused = new Outstanding(

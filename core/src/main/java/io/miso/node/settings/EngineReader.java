@@ -2,12 +2,14 @@ package io.miso.node.settings;
 
 import com.typesafe.config.Config;
 import io.miso.node.settings.NodeSettings.Engine;
+import java.time.Duration;
 
 /** Reads and checks the section {@code miso.engine}. */
 final class EngineReader extends SectionReader {
   private static final String EVENT_LOOPS = "engine.event-loops";
   private static final String ACTIVATE_AFTER = "engine.activate-after";
 
+  private static final String WARM_UP = "engine.warm-up";
   private static final int MAX_EVENT_LOOPS = 64;
   private static final int MAX_AUTOMATIC_EVENT_LOOPS = 8;
   private static final int MAX_ACTIVATE_AFTER = 1_000_000;
@@ -20,7 +22,18 @@ final class EngineReader extends SectionReader {
     int eventLoops = miso.getString(EVENT_LOOPS).strip().equals("auto")
         ? eventLoopsFor(Runtime.getRuntime().availableProcessors())
         : upTo(MAX_EVENT_LOOPS, EVENT_LOOPS, "auto or a whole number");
-    return new Engine(eventLoops, upTo(MAX_ACTIVATE_AFTER, ACTIVATE_AFTER, "a whole number"));
+    return new Engine(
+        eventLoops, upTo(MAX_ACTIVATE_AFTER, ACTIVATE_AFTER, "a whole number"), warmUp());
+  }
+
+  private Duration warmUp() {
+    String text = miso.getString(WARM_UP).strip();
+    Duration limit = text.equals("off") ? Duration.ZERO : positive(WARM_UP);
+    if (limit.compareTo(Duration.ofMinutes(1)) > 0) {
+      throw new InvalidSettingsException(
+          named(WARM_UP) + " must be off or at most 1 minute, not '" + text + "'");
+    }
+    return limit;
   }
 
   /** Returns the value of {@code auto}, which leaves half of the cores to I/O and to functions. */

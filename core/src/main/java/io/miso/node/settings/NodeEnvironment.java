@@ -77,6 +77,7 @@ public record NodeEnvironment(Config overrides, List<String> unknown) {
       Map.entry("MISO_RESTORE_MODE", new Key("miso.restore.mode", Kind.TEXT)),
       Map.entry("MISO_RESTORE_NEAR", new Key("miso.restore.near", Kind.TEXT)),
       Map.entry("MISO_EVENT_LOOPS", new Key("miso.engine.event-loops", Kind.TEXT)),
+      Map.entry("MISO_WARM_UP", new Key("miso.engine.warm-up", Kind.TEXT)),
       Map.entry("MISO_MEMORY", new Key("miso.memory", Kind.TEXT)),
       Map.entry("MISO_TAKE_OVER", new Key("miso.storage.take-over", Kind.TEXT)),
       Map.entry("MISO_LOG_LEVEL", new Key("miso.log-level", Kind.TEXT)),

@@ -391,8 +391,14 @@ public record NodeSettings(
    * @param eventLoops number of threads that apply operations; each object belongs to one of them
    * @param activateAfter number of operations within about a second after which an object or a CRDT
    *     gets its own actor
+   * @param warmUp longest warm-up of a daemon; zero for none
    */
-  public record Engine(int eventLoops, int activateAfter) {
+  public record Engine(int eventLoops, int activateAfter, Duration warmUp) {
+
+    /** With the default warm-up. */
+    public Engine(int eventLoops, int activateAfter) {
+      this(eventLoops, activateAfter, defaults().warmUp());
+    }
 
     /** Returns the defaults of {@code reference.conf}. */
     public static Engine defaults() {

@@ -79,6 +79,7 @@ final class NodeSettingsTest {
         Map.entry("MISO_STORAGE_MODE", "sync"),
         Map.entry("MISO_TAKE_OVER", "false"),
         Map.entry("MISO_EVENT_LOOPS", "64"),
+        Map.entry("MISO_WARM_UP", "off"),
         Map.entry("MISO_LOG_LEVEL", "debug"),
         Map.entry("MISO_LOG_FORMAT", "JSON"));
     NodeEnvironment environment = NodeEnvironment.of(values);
@@ -101,6 +102,7 @@ final class NodeSettingsTest {
     assertThat(settings.grpcHost()).isEqualTo("0.0.0.0");
     assertThat(settings.grpcPort()).isZero();
     assertThat(settings.managementPort()).isEqualTo(9000);
+    assertThat(settings.engine().warmUp()).isZero();
     assertThat(settings.console())
         .isEqualTo(new Console(Console.Access.NETWORK, List.of("edge-7.example", "edge-7.lan")));
     assertThat(settings.exportDirectory()).isEqualTo(Path.of("/tmp/e"));
@@ -141,6 +143,8 @@ final class NodeSettingsTest {
     "MISO_GRPC_PORT, -1",
     "MISO_GRPC_PORT, 99999999999",
     "MISO_MANAGEMENT_PORT, 65536",
+    "MISO_WARM_UP, 61s",
+    "MISO_WARM_UP, soon",
     "MISO_MIDDLEWARE_REPLICATION_DELAY_MS, -1",
     "MISO_MIDDLEWARE_REPLICATION_DELAY_MS, 3600001",
     "MISO_MIDDLEWARE_REPLICATION_DELAY_MS, 1.5",

@@ -46,6 +46,8 @@ import org.slf4j.LoggerFactory;
 public final class Daemon {
   private static final Logger LOG = LoggerFactory.getLogger(Daemon.class);
   private static final String LOG_QUEUE = "miso.log-queue";
+  private static final Optional<String> WARMING_UP =
+      Optional.of("the node is warming up (MISO_WARM_UP)");
 
   private Daemon() {}
 
@@ -62,6 +64,7 @@ public final class Daemon {
     Metrics metrics = new Metrics(settings.security().isOpenTo(OpenTo.METRICS));
     NodePage page = new NodePage(settings);
     CompletableFuture<Void> withheld = new CompletableFuture<>();
+    Rehearsal rehearsal = new Rehearsal(settings);
     MisoNode node = startNode(
         settings,
         (system, connections) -> {
@@ -70,18 +73,25 @@ public final class Daemon {
           // Kubernetes stops the old node once the new one is ready, and some nodes do not hand
           // over before that.
           var unused = withheld.thenRun(NodeHealth.of(system.classicSystem())::reportReady);
-          Rehearsal.beforeTakingOver(settings.storage(), system);
+          rehearsal.beforeTakingOver();
         },
         () -> withheld.complete(null));
     Optional<RedisPort> redis = startRedis(node);
     tellWhereDataIs(settings.storage());
+    CompletableFuture<Void> warm = rehearsal.beside(node);
     NodeHealth.of(node.system().classicSystem())
-        .follow(node::livenessFailure, node::readinessFailure, node::isFull);
+        .follow(
+            node::livenessFailure,
+            () -> node.readinessFailure().or(() -> warm.isDone() ? Optional.empty() : WARMING_UP),
+            node::isFull);
     redis.ifPresent(metrics::include);
     metrics.areOf(node);
     redis.ifPresent(page::include);
     page.shows(node);
-    node.firstRound().thenRun(() -> {
+    node.firstRound().runAfterBoth(warm, () -> {
+      if (Exit.isLeaving()) {
+        return;
+      }
       String grpc = new Address(node.host(), node.port()).toString();
       LOG.info(
           "{} is ready: gRPC {}{}{}, management http://{} (/alive, /ready, /console)",
@@ -101,8 +111,8 @@ public final class Daemon {
         redis.ifPresent(port -> addresses.put("redis", port.address().toString()));
         supervision.ready(addresses);
       }
-      traceIfAsked(node);
     });
+    node.firstRound().thenRun(() -> traceIfAsked(node));
     return node;
   }
 

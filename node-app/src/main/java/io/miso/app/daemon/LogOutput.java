@@ -6,16 +6,19 @@ import ch.qos.logback.classic.PatternLayout;
 import ch.qos.logback.classic.encoder.JsonEncoder;
 import ch.qos.logback.classic.pattern.ClassicConverter;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
+import ch.qos.logback.core.spi.FilterReply;
 import io.miso.app.process.Exit;
 import io.miso.app.terminal.Printable;
 import io.miso.node.settings.NodeSettings.LogFormat;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.Marker;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
 /**
@@ -58,6 +61,28 @@ public final class LogOutput {
     Exit.onExit(() -> lines.finish(LAST_LINES));
     reset(context, ofLibraries(level), lines);
     context.getLogger("io.miso").setLevel(level);
+  }
+
+  /** Drops all lines of the threads whose names start with a prefix. */
+  static void mute(String threadPrefix) {
+    TurboFilter filter = new TurboFilter() {
+      @Override
+      public FilterReply decide(
+          Marker marker,
+          ch.qos.logback.classic.Logger logger,
+          Level level,
+          String format,
+          Object[] arguments,
+          Throwable failure) {
+        return Thread.currentThread().getName().startsWith(threadPrefix)
+            ? FilterReply.DENY
+            : FilterReply.NEUTRAL;
+      }
+    };
+    filter.start();
+    if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
+      context.addTurboFilter(filter);
+    }
   }
 
   static Level ofLibraries(Level level) {

@@ -4,6 +4,8 @@ import io.miso.app.process.Exit;
 import io.miso.app.process.Supervision;
 import io.miso.app.terminal.UserFailure;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -75,6 +77,8 @@ import picocli.CommandLine.Option;
       "                            disk: a size or a percentage (auto)",
       "  MISO_EVENT_LOOPS          threads that apply operations, 1 to 64 (auto: half",
       "                            of the cores, at most 8)",
+      "  MISO_WARM_UP              longest warm-up before the node reports ready, or",
+      "                            off (10 s)",
       "  MISO_DATA_DIR             data directory, for one node only",
       "                            ($XDG_STATE_HOME/miso/NAME or",
       "                            ~/.local/state/miso/NAME, with the node's name)",
@@ -93,9 +97,10 @@ public final class NodeCommand implements Callable<Integer> {
   public Integer call() {
     Exit.cleanlyOnSignal();
     Supervision supervision = supervised == null ? null : Supervision.watchParent(supervised);
-    boolean isItsTurn = true;
-    while (isItsTurn) {
-      isItsTurn = Turn.untilOver(Daemon.start(System.getenv(), supervision));
+    Map<String, String> variables = new HashMap<>(System.getenv());
+    while (Turn.untilOver(Daemon.start(variables, supervision))) {
+      // This JVM has served before, and clients are waiting.
+      variables.put("MISO_WARM_UP", "off");
     }
     if (Exit.isLeaving()) {
       return 0;

@@ -10,11 +10,18 @@ import java.util.Map;
  */
 public final class WarmUp {
   private static final Map<String, String> VARIABLES = Map.of(
-      "MISO_GRPC_HOST", "127.0.0.1",
-      "MISO_GRPC_PORT", "0",
-      "MISO_MANAGEMENT_PORT", "0",
-      "MISO_OVERLAY_DISCOVERY_NODE_TYPE", "config",
-      "MISO_STORAGE_MODE", "none");
+      "MISO_GRPC_HOST",
+      "127.0.0.1",
+      "MISO_GRPC_PORT",
+      "0",
+      "MISO_MANAGEMENT_PORT",
+      "0",
+      "MISO_OVERLAY_DISCOVERY_NODE_TYPE",
+      "config",
+      "MISO_WARM_UP",
+      "off",
+      "MISO_STORAGE_MODE",
+      "none");
 
   private WarmUp() {}
 
@@ -24,7 +31,7 @@ public final class WarmUp {
     Exit.cleanlyOnSignal();
     try {
       MisoNode daemon = Daemon.start(VARIABLES, null);
-      Rehearsal.perform(daemon.system());
+      new Rehearsal(daemon.settings()).train();
     } catch (RuntimeException e) {
       e.printStackTrace();
       Exit.now(1);

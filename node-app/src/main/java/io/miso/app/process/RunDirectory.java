@@ -2,10 +2,13 @@ package io.miso.app.process;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.util.stream.Stream;
 
 /** Temporary directory for the output and the data of the children of one run. */
@@ -40,6 +43,25 @@ public record RunDirectory(Path path) {
       removeTree(path);
     } catch (IOException e) {
       System.err.println("miso: cannot remove " + path + ": " + e.getMessage());
+    }
+  }
+
+  /** Removes what killed processes of this user have left: the directories with a prefix that are older than this one by more than an age. */
+  public void removeAbandoned(String prefix, Duration age) throws IOException {
+    FileTime limit = FileTime.from(Files.getLastModifiedTime(path).toInstant().minus(age));
+    try (DirectoryStream<Path> siblings =
+        Files.newDirectoryStream(path.resolve(".."), prefix + "[0-9]*")) {
+      for (Path sibling : siblings) {
+        try {
+          if (Files.getOwner(sibling, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(path))
+              && Files.getLastModifiedTime(sibling, LinkOption.NOFOLLOW_LINKS).compareTo(limit)
+                  < 0) {
+            removeTree(sibling);
+          }
+        } catch (NoSuchFileException e) {
+          // Its process has just removed it.
+        }
+      }
     }
   }
 

@@ -150,6 +150,15 @@ public final class RedisConnection implements Closeable {
     }
   }
 
+  /** Sends the queued requests without waiting for a reply. */
+  public void flush() {
+    try {
+      jedis.getMany(0);
+    } catch (JedisConnectionException e) {
+      throw lost(e);
+    }
+  }
+
   /** Returns the reply to the oldest unanswered request. */
   public Reply receive() {
     try {

@@ -23,6 +23,7 @@ public final class NodeVariables {
     variables.put("MISO_CLUSTER_NAME", directory.path().getFileName().toString());
     variables.put("MISO_OVERLAY_DISCOVERY_NODE_TYPE", "config");
     variables.put("MISO_SEEDS", seed);
+    variables.put("MISO_WARM_UP", "off");
     return variables;
   }
 }
