@@ -45,7 +45,7 @@ public final class Daemon {
 
   /** The command for one of this checkout. */
   public static List<String> command() {
-    return List.of(Path.of(System.getenv("BENCH_ROOT"), "miso").toString(), "node");
+    return Checkout.workingTree().nodeCommand();
   }
 
   /** An empty directory, which {@code bench/prepare} removes at the end. */

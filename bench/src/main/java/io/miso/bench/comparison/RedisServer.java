@@ -6,8 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** A Redis or Valkey server on the loopback interface, with a temporary directory and without snapshots. */
+/** A Redis, Valkey or Kvrocks server on the loopback interface, with a temporary directory and without snapshots. */
 public final class RedisServer implements AutoCloseable {
+  public static final String KVROCKS = "kvrocks";
+
   private static final Pattern READY = Pattern.compile("Ready to accept connections");
 
   private final MeasuredProcess process;
@@ -22,13 +24,24 @@ public final class RedisServer implements AutoCloseable {
   public static RedisServer start(String program, List<String> options) throws IOException {
     // To Redis, port 0 means "do not listen".
     int port = Ports.free();
-    List<String> command = new ArrayList<>(List.of(program, "--bind", "127.0.0.1", "--save", ""));
+    List<String> command = new ArrayList<>(List.of(program, "--bind", "127.0.0.1"));
+    command.addAll(
+        program.equals(KVROCKS) ? List.of("--log-dir", "stdout") : List.of("--save", ""));
     command.addAll(List.of("--port", Integer.toString(port)));
     command.addAll(List.of("--dir", Daemon.directory().toString()));
     command.addAll(options);
     return new RedisServer(
         MeasuredProcess.start(program, new ProcessBuilder(command), READY).telling(line -> {}),
         port);
+  }
+
+  /** Returns the name of the product that a program belongs to. */
+  public static String product(String program) {
+    return switch (program) {
+      case KVROCKS -> "Kvrocks";
+      case "valkey-server" -> "Valkey";
+      default -> "Redis";
+    };
   }
 
   public static String version(String program) throws IOException, InterruptedException {

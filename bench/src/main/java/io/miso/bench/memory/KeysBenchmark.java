@@ -11,11 +11,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import redis.clients.jedis.Jedis;
-import redis.clients.jedis.params.ScanParams;
-import redis.clients.jedis.resps.ScanResult;
 
 /** What many keys cost: their memory beside Valkey's, and how long commands over all of them delay another client. */
 public final class KeysBenchmark {
@@ -27,12 +24,10 @@ public final class KeysBenchmark {
 
   private static final int LARGER = 10;
 
-  private record Waits(double scanMs, double flushMs) {}
-
   private final Report report;
   private final int keys;
   private final String program = Objects.requireNonNull(System.getenv("BENCH_BASELINE"));
-  private final String versus = program.startsWith("valkey") ? "MISO / Valkey" : "MISO / Redis";
+  private final String versus = "MISO / " + RedisServer.product(program);
 
   private KeysBenchmark(Report report, String... args) {
     this.report = report;
@@ -127,33 +122,6 @@ public final class KeysBenchmark {
   private Waits waits(Jedis client, Jedis other, int count) {
     report.progress("waits with " + Table.text(count) + " keys");
     KeyShape.STRING.write(client, 0, count);
-    double scanMs = longestWaitMs(other, () -> Report.require("scanned keys", scan(client), count));
-    double flushMs = longestWaitMs(other, client::flushAll);
-    Report.require("keys after FLUSHALL", client.dbSize(), 0);
-    return new Waits(scanMs, flushMs);
-  }
-
-  private static long scan(Jedis client) {
-    long found = 0;
-    String cursor = ScanParams.SCAN_POINTER_START;
-    do {
-      ScanResult<String> page = client.scan(cursor, new ScanParams().count(1_000));
-      found += page.getResult().size();
-      cursor = page.getCursor();
-    } while (!cursor.equals(ScanParams.SCAN_POINTER_START));
-    return found;
-  }
-
-  /** Reads a key again and again while the work runs. */
-  private static double longestWaitMs(Jedis other, Runnable work) {
-    CompletableFuture<Void> running = CompletableFuture.runAsync(work);
-    double longestMs = 0;
-    do {
-      long start = System.nanoTime();
-      other.get("probe");
-      longestMs = Math.max(longestMs, Wait.millisSince(start));
-    } while (!running.isDone());
-    running.join();
-    return longestMs;
+    return Waits.of(client, new WaitProbe(other, Duration.ZERO), count);
   }
 }

@@ -1,5 +1,6 @@
 package io.miso.bench.memory;
 
+import io.miso.bench.comparison.Checkout;
 import io.miso.bench.comparison.Daemon;
 import io.miso.bench.comparison.MeasuredProcess;
 import io.miso.bench.comparison.Ports;
@@ -9,15 +10,20 @@ import redis.clients.jedis.Jedis;
 
 /** A daemon with the default settings and a Redis port. */
 record RedisDaemon(MeasuredProcess process, int redisPort) implements AutoCloseable {
-  private static final int TIMEOUT_MS = 600_000;
+  static final int TIMEOUT_MS = 600_000;
 
   /** @param seeds empty for the first node */
   static RedisDaemon start(String seeds) throws IOException {
+    return start(Checkout.workingTree(), seeds);
+  }
+
+  static RedisDaemon start(Checkout checkout, String seeds) throws IOException {
     int port = Ports.free();
     Map<String, String> variables =
         Map.of("MISO_REDIS_PORT", Integer.toString(port), "MISO_SEEDS", seeds);
     return new RedisDaemon(
-        Daemon.start(new ProcessBuilder(Daemon.command()), Daemon.directory(), variables), port);
+        Daemon.start(new ProcessBuilder(checkout.nodeCommand()), Daemon.directory(), variables),
+        port);
   }
 
   Jedis connect() {

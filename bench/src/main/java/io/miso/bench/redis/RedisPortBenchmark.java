@@ -28,17 +28,20 @@ public final class RedisPortBenchmark {
   private final Report report;
   private final int warmup;
   private final int rounds;
+  private final List<String> commands;
   private final Map<Integer, Long> incrementsByPort = new HashMap<>();
 
   private RedisPortBenchmark(Report report, Arguments arguments) {
     this.report = report;
     this.warmup = report.setting("warmup", arguments.number("--warmup", 0, 2));
     this.rounds = report.setting("rounds", arguments.number("--rounds", 1, 5));
+    this.commands = arguments.choose("--command", COMMANDS, COMMANDS);
   }
 
   public static void main(String[] args) {
-    Report.of(report ->
-        new RedisPortBenchmark(report, new Arguments(Set.of("--rounds", "--warmup"), args)).run());
+    Report.of(report -> new RedisPortBenchmark(
+            report, new Arguments(Set.of("--rounds", "--warmup", "--command"), args))
+        .run());
   }
 
   private void run() throws Exception {
@@ -53,7 +56,7 @@ public final class RedisPortBenchmark {
       report.progress("started " + daemon.name());
       // redis-benchmark would wait for ever if the port were closed.
       checkCounters(port);
-      for (String command : COMMANDS) {
+      for (String command : commands) {
         for (Load load : LOADS) {
           compare(command, load, port, redis.port());
         }

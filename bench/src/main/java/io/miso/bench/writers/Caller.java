@@ -2,7 +2,7 @@ package io.miso.bench.writers;
 
 import java.time.Duration;
 
-/** The requests that both the Redis protocol and the SDK run. Each is one blocking round trip. */
+/** The requests that both the Redis protocol and the SDK run. Each is one blocking round trip, unless the caller pipelines them. */
 interface Caller {
   void increment(String key);
 

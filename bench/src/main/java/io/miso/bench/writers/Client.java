@@ -4,6 +4,7 @@ import java.time.Duration;
 
 /** The access to one node, through the Redis protocol or the SDK. */
 interface Client extends Contents, AutoCloseable {
+  String FUNCTION = "writers";
   Duration TIMEOUT = Duration.ofMinutes(2);
 
   /** Returns an action that sends the next request. Each thread needs its own. */

@@ -9,8 +9,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Fresh servers for one run: daemons that all take writes, or a primary with its replicas. */
 final class Cluster implements AutoCloseable {
@@ -21,10 +23,14 @@ final class Cluster implements AutoCloseable {
   private final Workload workload;
   private final List<Server> servers = new ArrayList<>();
   private final List<Path> directories = new ArrayList<>();
+  private final Optional<Certificates> certificates;
 
-  Cluster(Product product, Workload workload) {
+  Cluster(Product product, Workload workload) throws IOException {
     this.product = product;
     this.workload = workload;
+    this.certificates = product instanceof Product.Daemons daemons && daemons.hasCertificates()
+        ? Optional.of(Certificates.create())
+        : Optional.empty();
   }
 
   /** Starts or restarts servers until this many run, and waits until each has the writes of all. */
@@ -40,40 +46,48 @@ final class Cluster implements AutoCloseable {
 
   private Server startNext() throws IOException {
     return product instanceof Product.Daemons daemons
-        ? startDaemon(daemons.api())
-        : startBaseline(((Product.Baseline) product).program());
+        ? startDaemon(daemons)
+        : startBaseline((Product.Baseline) product);
   }
 
-  private Server startDaemon(Api api) throws IOException {
+  private Server startDaemon(Product.Daemons daemons) throws IOException {
     int index = servers.size();
     if (index == directories.size()) {
       directories.add(Daemon.directory());
     }
     int redisPort = Ports.free();
+    int tlsPort = Ports.free();
+    Map<String, String> variables = new HashMap<>();
+    variables.put("MISO_NODE_NAME", "writer-" + index);
+    variables.put(
+        "MISO_REDIS_PORT", daemons.api() == Api.SDK ? "off" : Integer.toString(redisPort));
+    variables.put("MISO_SEEDS", index == 0 ? "" : "127.0.0.1:" + servers.get(0).port());
+    variables.put(
+        "MISO_JAVA_OPTS",
+        System.getenv().getOrDefault("MISO_JAVA_OPTS", "") + " " + gcLog(index).javaOption());
+    certificates.ifPresent(files -> variables.putAll(files.nodeVariables(tlsPort)));
     MeasuredProcess daemon = Daemon.start(
-        new ProcessBuilder(Daemon.command()),
-        directories.get(index),
-        Map.ofEntries(
-            Map.entry("MISO_NODE_NAME", "writer-" + index),
-            Map.entry("MISO_REDIS_PORT", Integer.toString(redisPort)),
-            Map.entry(
-                "MISO_SEEDS", index == 0 ? "" : "127.0.0.1:" + servers.get(0).port())));
-    Client client = api == Api.SDK
-        ? new SdkClient(daemon.port(), workload)
-        : new RedisClient(redisPort, workload);
+        new ProcessBuilder(daemons.checkout().nodeCommand()),
+        directories.get(index).resolve("data"),
+        variables);
+    Optional<Path> token = certificates.map(Certificates::token);
+    Client client = daemons.api() == Api.SDK
+        ? new SdkClient(daemon.port(), workload, token)
+        : new RedisClient(redisPort, workload, token);
     client.touch();
-    return new Server(daemon, daemon.port(), client);
+    return new Server(daemon, certificates.isPresent() ? tlsPort : daemon.port(), client);
   }
 
-  private Server startBaseline(String program) throws IOException {
-    List<String> options =
-        new ArrayList<>(List.of("--appendonly", "yes", "--repl-diskless-sync-delay", "0"));
-    if (!servers.isEmpty()) {
-      options.addAll(
-          List.of("--replicaof", "127.0.0.1", Integer.toString(servers.get(0).port())));
-    }
-    RedisServer server = RedisServer.start(program, options);
-    return new Server(server.process(), server.port(), new RedisClient(server.port(), workload));
+  private Server startBaseline(Product.Baseline baseline) throws IOException {
+    RedisServer server = RedisServer.start(
+        baseline.program(),
+        servers.isEmpty()
+            ? baseline.primaryOptions()
+            : baseline.replicaOptions(servers.get(0).port()));
+    return new Server(
+        server.process(),
+        server.port(),
+        new RedisClient(server.port(), workload, Optional.empty()));
   }
 
   /** Kills the last server, so that the others expect it back. */
@@ -92,8 +106,16 @@ final class Cluster implements AutoCloseable {
     return product instanceof Product.Daemons ? clients() : clients().subList(0, 1);
   }
 
+  List<Long> pids() {
+    return servers.stream().map(server -> server.process().pid()).toList();
+  }
+
   Usage usage() throws IOException {
-    return Usage.of(servers.stream().map(server -> server.process().pid()).toList());
+    return Usage.of(pids());
+  }
+
+  GcLog gcLog(int daemon) {
+    return new GcLog(directories.get(daemon).resolve("gc.log"));
   }
 
   @Override

@@ -9,14 +9,14 @@ import java.util.stream.Stream;
 record Options(
     List<Workload> workloads,
     List<Workload> paced,
+    List<Workload> certificates,
+    List<Workload> kvrocks,
     List<Api> clients,
     boolean isPeerOffline,
     int warmup,
     int seconds,
     int rate,
-    int ttl,
-    int keys,
-    int size,
+    DataShape data,
     int callers,
     int nodes) {
 
@@ -25,6 +25,8 @@ record Options(
         Set.of(
             "--workload",
             "--paced",
+            "--certificates",
+            "--kvrocks",
             "--client",
             "--peer",
             "--warmup",
@@ -44,14 +46,17 @@ record Options(
     Options options = new Options(
         workloads,
         given.subset("--paced", all, sessions),
+        given.subset("--certificates", workloads, List.of(Workload.SESSIONS, Workload.LIMITER)),
+        given.subset(
+            "--kvrocks",
+            workloads,
+            List.of(Workload.SESSIONS, Workload.LIMITER, Workload.COUNTERS)),
         given.subset("--client", List.of(Api.values()), List.of(Api.values())),
         given.subset("--peer", List.of("online", "offline"), List.of()).contains("offline"),
         given.number("--warmup", 0, 40),
         given.number("--seconds", 1, 20),
         given.number("--rate", 1, 2_000),
-        given.number("--ttl", 1, 30),
-        given.number("--keys", Traffic.KEYS_PER_CART, 1_000_000),
-        given.number("--size", 1, 300),
+        DataShape.of(given),
         given.number("--callers", nodes, Math.max(nodes, 32)),
         nodes);
     if (Stream.concat(workloads.stream(), options.paced.stream())

@@ -10,10 +10,18 @@ import redis.clients.jedis.exceptions.JedisDataException;
 /** Sends requests on one connection of the Redis protocol. */
 final class RedisCaller implements Caller {
   private final Connection connection;
+  private final int depth;
   private int queued;
+  private long requests;
 
   RedisCaller(Connection connection) {
+    this(connection, 1);
+  }
+
+  /** @param depth how many of the requests of {@link Caller} share a round trip */
+  RedisCaller(Connection connection, int depth) {
     this.connection = connection;
+    this.depth = depth;
   }
 
   /** Adds a command to the next round trip. Arguments other than byte arrays are sent as text. */
@@ -41,28 +49,34 @@ final class RedisCaller implements Caller {
     return replies;
   }
 
+  private void endRequest() {
+    if (++requests % depth == 0) {
+      send();
+    }
+  }
+
   @Override
   public void increment(String key) {
-    add(Command.INCR, key).send();
+    add(Command.INCR, key).endRequest();
   }
 
   @Override
   public void increment(String key, Duration ttl) {
-    add(Command.INCR, key).add(Command.EXPIRE, key, ttl.toSeconds()).send();
+    add(Command.INCR, key).add(Command.EXPIRE, key, ttl.toSeconds()).endRequest();
   }
 
   @Override
   public void put(String key, byte[] value, Duration ttl) {
-    add(Command.SET, key, value, "EX", ttl.toSeconds()).send();
+    add(Command.SET, key, value, "EX", ttl.toSeconds()).endRequest();
   }
 
   @Override
   public void getAndRenew(String key, Duration ttl) {
-    add(Command.GET, key).add(Command.EXPIRE, key, ttl.toSeconds()).send();
+    add(Command.GET, key).add(Command.EXPIRE, key, ttl.toSeconds()).endRequest();
   }
 
   @Override
   public void delete(String key) {
-    add(Command.DEL, key).send();
+    add(Command.DEL, key).endRequest();
   }
 }

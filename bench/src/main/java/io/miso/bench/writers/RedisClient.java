@@ -1,11 +1,15 @@
 package io.miso.bench.writers;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -21,12 +25,14 @@ final class RedisClient implements Client {
 
   private final int port;
   private final Workload workload;
+  private final String password;
   private final List<Jedis> connections = new ArrayList<>();
   private final Jedis control;
 
-  RedisClient(int port, Workload workload) {
+  RedisClient(int port, Workload workload, Optional<Path> token) throws IOException {
     this.port = port;
     this.workload = workload;
+    this.password = token.isPresent() ? Files.readString(token.get()) : "";
     this.control = connect();
   }
 
@@ -34,6 +40,9 @@ final class RedisClient implements Client {
   Jedis connect() {
     Jedis connection = new Jedis("127.0.0.1", port, (int) TIMEOUT.toMillis());
     connections.add(connection);
+    if (!password.isEmpty()) {
+      connection.auth(FUNCTION, password);
+    }
     return connection;
   }
 
@@ -41,6 +50,16 @@ final class RedisClient implements Client {
   public Runnable caller(Traffic traffic) {
     RedisCaller caller = new RedisCaller(connect().getConnection());
     return () -> traffic.sendRedis(caller);
+  }
+
+  /** Like {@link #caller}, but the action sends several requests in one round trip. */
+  Runnable pipeliningCaller(Traffic traffic, int depth) {
+    Caller caller = new RedisCaller(connect().getConnection(), depth);
+    return () -> {
+      for (int i = 0; i < depth; i++) {
+        traffic.send(caller);
+      }
+    };
   }
 
   @Override

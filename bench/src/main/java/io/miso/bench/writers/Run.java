@@ -9,7 +9,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 import redis.clients.jedis.exceptions.JedisDataException;
@@ -23,20 +22,6 @@ import redis.clients.jedis.exceptions.JedisDataException;
 record Run(Schedule schedule, Tally tally, Usage usage, double syncSeconds, int equalKeys) {
   private static final int LONG_LIVED_REQUESTS = 2_000;
 
-  private record SystemTimer(long start) implements Schedule.Timer {
-    @Override
-    public long now() {
-      return System.nanoTime() - start;
-    }
-
-    @Override
-    public void sleepUntil(long nanos) {
-      for (long left = nanos - now(); left > 0; left = nanos - now()) {
-        LockSupport.parkNanos(left);
-      }
-    }
-  }
-
   static Run of(Product product, Workload workload, Options options, Schedule schedule)
       throws Exception {
     try (Cluster cluster = new Cluster(product, workload)) {
@@ -46,24 +31,31 @@ record Run(Schedule schedule, Tally tally, Usage usage, double syncSeconds, int 
       }
       List<Client> writers = cluster.writers();
       List<Runnable> callers = IntStream.range(0, schedule.callers())
-          .mapToObj(i -> writers.get(i % writers.size()).caller(new Traffic(workload, options, i)))
+          .mapToObj(
+              i -> writers.get(i % writers.size()).caller(new Traffic(workload, options.data(), i)))
           .toList();
       Tally tally = new Tally();
       Usage usage = load(cluster, callers, schedule, tally);
       if (workload.hasShortTtls()) {
         for (int i = 0; i < writers.size(); i++) {
-          writeLongLived(writers.get(i).caller(Traffic.longLived(workload, options, i)), tally);
+          writeLongLived(
+              writers.get(i).caller(Traffic.longLived(workload, options.data(), i)), tally);
         }
       }
       long end = System.nanoTime();
       cluster.synchronize(options.nodes());
       double syncSeconds = Wait.millisSince(end) / 1_000;
-      List<String> values = Equality.check(cluster.clients(), System::currentTimeMillis);
-      if (workload == Workload.COUNTERS) {
-        checkSum(values, tally);
-      }
-      return new Run(schedule, tally, usage, syncSeconds, values.size());
+      return new Run(schedule, tally, usage, syncSeconds, check(cluster, workload, tally));
     }
+  }
+
+  /** Checks the data of synchronized servers, and returns the number of keys that were compared. */
+  static int check(Cluster cluster, Workload workload, Tally tally) {
+    List<String> values = Equality.check(cluster.clients(), System::currentTimeMillis);
+    if (workload == Workload.COUNTERS) {
+      checkSum(values, tally);
+    }
+    return values.size();
   }
 
   private static Usage load(Cluster cluster, List<Runnable> callers, Schedule schedule, Tally total)

@@ -35,7 +35,7 @@ record Schedule(int callers, int rate, int coldSeconds, int warmupSeconds, int t
   Tally run(int caller, Runnable request, Timer timer) {
     Tally tally = new Tally();
     for (long number = caller; ; number += callers) {
-      long due = rate == 0 ? timer.now() : number * SECOND / rate;
+      long due = due(number, timer);
       if (due >= totalSeconds * SECOND) {
         return tally;
       }
@@ -48,5 +48,21 @@ record Schedule(int callers, int rate, int coldSeconds, int warmupSeconds, int t
         tally.failed(e);
       }
     }
+  }
+
+  /** Runs one caller, but drops the requests that are overdue at the end, and throws at the first error. Returns the number of requests sent. */
+  long runUntilEnd(int caller, Runnable request, Timer timer) {
+    for (long sent = 0; ; sent++) {
+      long due = due(caller + sent * callers, timer);
+      if (Math.max(due, timer.now()) >= totalSeconds * SECOND) {
+        return sent;
+      }
+      timer.sleepUntil(due);
+      request.run();
+    }
+  }
+
+  private long due(long number, Timer timer) {
+    return rate == 0 ? timer.now() : number * SECOND / rate;
   }
 }

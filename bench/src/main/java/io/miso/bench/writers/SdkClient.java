@@ -7,6 +7,7 @@ import io.miso.sdk.LWWRegister;
 import io.miso.sdk.Miso;
 import io.miso.sdk.PNCounter;
 import io.miso.sdk.StatefulObject;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -23,12 +24,13 @@ final class SdkClient implements Client {
   private final StatefulObject object;
   private final Workload workload;
 
-  SdkClient(int port, Workload workload) {
+  SdkClient(int port, Workload workload, Optional<Path> token) {
     this.miso = Miso.builder()
-        .environment(Map.of())
+        .environment(
+            token.map(file -> Map.of("MISO_TOKEN_FILE", file.toString())).orElse(Map.of()))
         .host("127.0.0.1")
         .port(port)
-        .function("writers")
+        .function(FUNCTION)
         .connectTimeout(TIMEOUT)
         .callTimeout(TIMEOUT)
         .connect();

@@ -20,7 +20,7 @@ final class Traffic {
   private static final Duration LONG_TTL = Duration.ofHours(1);
 
   private final Workload workload;
-  private final Options options;
+  private final DataShape data;
   private final boolean isLongLived;
   private final Duration ttl;
   private final SplittableRandom random;
@@ -28,21 +28,21 @@ final class Traffic {
   private int logins;
   private @Nullable String missedKey;
 
-  Traffic(Workload workload, Options options, long seed) {
-    this(workload, options, seed, false);
+  Traffic(Workload workload, DataShape data, long seed) {
+    this(workload, data, seed, false);
   }
 
-  private Traffic(Workload workload, Options options, long seed, boolean isLongLived) {
+  private Traffic(Workload workload, DataShape data, long seed, boolean isLongLived) {
     this.workload = workload;
-    this.options = options;
+    this.data = data;
     this.isLongLived = isLongLived;
-    this.ttl = isLongLived ? LONG_TTL : Duration.ofSeconds(options.ttl());
+    this.ttl = isLongLived ? LONG_TTL : Duration.ofSeconds(data.ttl());
     this.random = new SplittableRandom(seed);
   }
 
   /** Returns the requests of a workload that {@linkplain Workload#hasShortTtls has short TTLs}, on separate keys that outlive the run. */
-  static Traffic longLived(Workload workload, Options options, long seed) {
-    return new Traffic(workload, options, seed, true);
+  static Traffic longLived(Workload workload, DataShape data, long seed) {
+    return new Traffic(workload, data, seed, true);
   }
 
   private String expiringKey(String name) {
@@ -68,7 +68,7 @@ final class Traffic {
         caller.increment(
             expiringKey("l:" + popularKey() + ":" + System.currentTimeMillis() / WINDOW.toMillis()),
             isLongLived ? ttl : WINDOW.multipliedBy(2));
-      case COUNTERS -> caller.increment("n:" + random.nextInt(options.keys()));
+      case COUNTERS -> caller.increment("n:" + random.nextInt(data.keys()));
       default -> throw new IllegalStateException(workload + " needs the Redis protocol");
     }
   }
@@ -106,7 +106,7 @@ final class Traffic {
   }
 
   private void cart(RedisCaller redis) {
-    String key = "h:" + random.nextInt(options.keys() / KEYS_PER_CART);
+    String key = "h:" + random.nextInt(data.keys() / KEYS_PER_CART);
     int percent = random.nextInt(100);
     if (percent < 45) {
       redis.add(Command.HINCRBY, key, "item" + random.nextInt(ITEMS), 1);
@@ -120,7 +120,7 @@ final class Traffic {
 
   private void leaderboard(RedisCaller redis) {
     if (random.nextInt(100) < 80) {
-      String player = "p" + random.nextInt(options.keys());
+      String player = "p" + random.nextInt(data.keys());
       redis.add(Command.ZINCRBY, "board", random.nextInt(100), player).send();
     } else {
       redis.add(Command.ZREVRANGE, "board", 0, 9, "WITHSCORES").send();
@@ -140,13 +140,13 @@ final class Traffic {
   private long popularKey() {
     double power = 1 - ZIPF_EXPONENT;
     double first = Math.pow(ZIPF_OFFSET, power);
-    double last = Math.pow((double) ZIPF_OFFSET + options.keys(), power);
+    double last = Math.pow((double) ZIPF_OFFSET + data.keys(), power);
     return (long) Math.pow(random.nextDouble(last, first), 1 / power) - ZIPF_OFFSET;
   }
 
   /** Returns random bytes, which no store can compress. */
   private byte[] value() {
-    byte[] value = new byte[options.size()];
+    byte[] value = new byte[data.size()];
     random.nextBytes(value);
     return value;
   }

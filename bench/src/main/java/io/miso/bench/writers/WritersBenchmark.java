@@ -1,5 +1,6 @@
 package io.miso.bench.writers;
 
+import io.miso.bench.comparison.Checkout;
 import io.miso.bench.comparison.RedisServer;
 import io.miso.bench.comparison.Series;
 import io.miso.bench.report.Plot;
@@ -32,12 +33,16 @@ public final class WritersBenchmark {
   private final Report report;
   private final Options options;
   private final String program = Objects.requireNonNull(System.getenv("BENCH_BASELINE"));
-  private final String versus = program.startsWith("valkey") ? "MISO / Valkey" : "MISO / Redis";
+  private final String versus = "MISO / " + RedisServer.product(program);
+  private final boolean hasKvrocks = Boolean.parseBoolean(System.getenv("BENCH_KVROCKS"));
   private final Table throughput;
   private final Table latency;
   private final Table lag;
   private final Table resources;
+  private final Table kvrocks;
+  private final Table certificates;
   private final Plot chart;
+  private final List<Double> redisPortRatios = new ArrayList<>();
   private long errors;
 
   private WritersBenchmark(Report report, Options options) {
@@ -64,8 +69,28 @@ public final class WritersBenchmark {
         "errors",
         "final sync, s",
         "equal keys");
+    this.kvrocks = briefTable(report, "MISO / Kvrocks");
+    this.certificates = briefTable(report, "with certificates / without");
     this.chart = report.plot(
         "throughput", new Plot("Two nodes that both take writes: requests/s", "workload"));
+  }
+
+  private static Table briefTable(Report report, String sides) {
+    return report.table(
+        sides,
+        "requests/s, warm",
+        "p99, warm, ms",
+        "server CPU per request, µs",
+        "disk bytes per request");
+  }
+
+  private static void briefRow(Table table, Pair pair) {
+    table.row(
+        pair.name(),
+        pair.both(Run::warmPerSecond),
+        pair.both(run -> run.warmMs(99)),
+        pair.both(Run::cpuMicros),
+        pair.both(Run::diskBytes));
   }
 
   public static void main(String[] args) {
@@ -74,6 +99,12 @@ public final class WritersBenchmark {
 
   private void run() throws Exception {
     report.setting("baseline", RedisServer.version(program));
+    report.progress("second baseline: "
+        + report.setting(
+            "second baseline",
+            hasKvrocks
+                ? RedisServer.version(RedisServer.KVROCKS)
+                : "none, because kvrocks is not on the PATH"));
     report.setting("MISO_JAVA_OPTS", System.getenv().getOrDefault("MISO_JAVA_OPTS", ""));
     report.progress("warming up the load generator");
     Run.of(
@@ -82,8 +113,15 @@ public final class WritersBenchmark {
         options,
         new Schedule(options.callers(), 0, 1, 1, CLIENT_WARMUP_SECONDS));
     for (Workload workload : options.workloads()) {
-      compare(workload, false).forEach(pair -> reportThroughput(workload, pair));
+      for (Pair pair : compare(workload, false)) {
+        reportThroughput(workload, pair);
+        if (pair.client() == Api.REDIS) {
+          compareWithKvrocks(workload, pair);
+          compareWithCertificates(workload, pair);
+        }
+      }
     }
+    reportMean();
     for (Workload workload : options.paced()) {
       compare(workload, true).forEach(pair -> reportLatency(workload, pair));
     }
@@ -100,7 +138,11 @@ public final class WritersBenchmark {
     for (Api client : options.clientsOf(workload)) {
       String name = load + ", " + client.label;
       Pair pair = new Pair(
-          name, client, measure(name, new Product.Daemons(client), workload, isPaced), baseline);
+          name,
+          client,
+          measure(
+              name, new Product.Daemons(Checkout.workingTree(), client, false), workload, isPaced),
+          baseline);
       resources.row(
           name,
           pair.both(Run::cpuMicros),
@@ -113,6 +155,38 @@ public final class WritersBenchmark {
       pairs.add(pair);
     }
     return pairs;
+  }
+
+  private void compareWithKvrocks(Workload workload, Pair plain) throws Exception {
+    if (hasKvrocks && options.kvrocks().contains(workload)) {
+      Run baseline = measure(
+          workload + ", kvrocks", new Product.Baseline(RedisServer.KVROCKS), workload, false);
+      Pair pair = new Pair(plain.name(), plain.client(), plain.miso(), baseline);
+      briefRow(kvrocks, pair);
+      report.atLeast(
+          pair.name() + ", throughput: MISO / Kvrocks",
+          pair.ratio(Run::warmPerSecond).orElseThrow(),
+          1);
+    }
+  }
+
+  private void compareWithCertificates(Workload workload, Pair plain) throws Exception {
+    if (options.certificates().contains(workload)) {
+      Product secured = new Product.Daemons(Checkout.workingTree(), plain.client(), true);
+      Run run = measure(plain.name() + ", certificates", secured, workload, false);
+      briefRow(certificates, new Pair(plain.name(), plain.client(), run, plain.miso()));
+    }
+  }
+
+  private void reportMean() {
+    if (redisPortRatios.size() == Workload.values().length) {
+      double mean =
+          Math.exp(redisPortRatios.stream().mapToDouble(Math::log).average().orElseThrow());
+      report.atLeast(
+          "geometric mean of all workloads, Redis port, throughput: " + versus,
+          Series.of(mean),
+          0.6);
+    }
   }
 
   private Run measure(String name, Product product, Workload workload, boolean isPaced)
@@ -135,10 +209,11 @@ public final class WritersBenchmark {
         pair.both(Run::coldPerSecond),
         pair.both(run -> run.warmMs(99)));
     if (pair.client() == Api.REDIS) {
+      redisPortRatios.add(pair.ratio(Run::warmPerSecond).orElseThrow().median());
       chart
           .add("MISO, Redis port", workload.toString(), pair.miso().warmPerSecond())
           .add(
-              versus.substring("MISO / ".length()) + " with a replica",
+              RedisServer.product(program) + " with a replica",
               workload.toString(),
               pair.baseline().warmPerSecond());
     }
@@ -169,7 +244,7 @@ public final class WritersBenchmark {
     }
     if (workload == Workload.SESSIONS) {
       report.atMost(label(pair, "p99"), pair.ratio(p99).orElseThrow(), 5);
-      report.atMost(label(pair, "p99 after a start"), pair.ratio(Run::coldP99Ms).orElseThrow(), 50);
+      report.atMost(label(pair, "p99 after a start"), pair.ratio(Run::coldP99Ms).orElseThrow(), 15);
       pair.ratio(Run::diskBytes)
           .ifPresent(ratio -> report.atMost(label(pair, "disk bytes"), ratio, 4));
       report.atMost(

@@ -46,10 +46,10 @@ final class TrafficTest {
 
   @Test
   void longLivedTraffic_writesSeparateKeysThatOutliveTheRun() {
-    Options options = Options.parse();
+    DataShape data = Options.parse().data();
     Map.of(Workload.SESSIONS, 30L, Workload.LIMITER, 20L).forEach((workload, seconds) -> {
-      Map<String, Duration> measured = written(new Traffic(workload, options, 0));
-      Map<String, Duration> kept = written(Traffic.longLived(workload, options, 0));
+      Map<String, Duration> measured = written(new Traffic(workload, data, 0));
+      Map<String, Duration> kept = written(Traffic.longLived(workload, data, 0));
 
       assertThat(Set.copyOf(measured.values())).containsExactly(Duration.ofSeconds(seconds));
       assertThat(Set.copyOf(kept.values())).containsExactly(Duration.ofHours(1));
