@@ -28,6 +28,7 @@ import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Steps;
 import io.miso.node.operation.Update;
+import io.miso.node.primary.Primaries;
 import io.miso.node.site.Prefixes;
 import io.miso.node.storage.MemoryDisk;
 import io.miso.node.storage.Storage;
@@ -289,7 +290,8 @@ final class EvictionCoreTest {
         storage.node().durability(),
         (delayMs, action) -> due.add(new Due(nowMs + delayMs, scheduled++, action)),
         EngineScope.Observer.NOBODY,
-        heap);
+        heap,
+        Primaries.none());
     objects.load(storage.node().copies().take());
   }
 

@@ -8,6 +8,7 @@ import io.miso.node.engine.table.RecordedReplication;
 import io.miso.node.function.FunctionUses;
 import io.miso.node.identity.Births;
 import io.miso.node.identity.NodeId;
+import io.miso.node.primary.Primaries;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.Queue;
@@ -44,7 +45,8 @@ final class TimedObjects {
         durability,
         (delayMs, action) -> due.add(new Due(nowMs + delayMs, scheduled++, action)),
         EngineScope.Observer.NOBODY,
-        heap);
+        heap,
+        Primaries.none());
   }
 
   void passes(long ms) {

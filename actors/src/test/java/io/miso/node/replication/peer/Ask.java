@@ -19,6 +19,7 @@ record Ask(ObjectKey object, String name, Consumer<Boolean> reply)
 
   @Override
   public void on(PeerCore core) {
-    core.peer().ask(this, core.now());
+    core.peer().fetchTarget().add(this);
+    core.peer().flushFetches(core.now());
   }
 }
