@@ -1,6 +1,5 @@
 package io.miso.crdt;
 
-import com.dynatrace.hash4j.hashing.HashStream64;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -51,10 +50,13 @@ public final class CausalContext {
     this.runs = runs;
   }
 
-  /** Returns the context of the first entries of the arrays. Equal contexts always get the same form. */
+  /** Returns the context of the first entries of the arrays, which the caller must not use again. Equal contexts always get the same form. */
   private static CausalContext of(ReplicaId[] replicas, long[][] runs, int size) {
     if (size == 1 && runs[0].length == 2) {
       return new CausalContext(replicas[0], runs[0][0], runs[0][1]);
+    }
+    if (size > 0 && size == replicas.length) {
+      return new CausalContext(replicas, runs);
     }
     return size == 0
         ? EMPTY
@@ -124,28 +126,31 @@ public final class CausalContext {
    */
   public static CausalContext ofRanges(Collection<DotRange> ranges) {
     if (ranges.size() == 1) {
-      return of(ranges.iterator().next());
+      return of(
+          ranges instanceof List<DotRange> list
+              ? list.get(0)
+              : ranges.iterator().next());
     }
     ReplicaId only = onlyReplicaOf(ranges);
     if (only != null) {
       return of(new ReplicaId[] {only}, new long[][] {Runs.ofUnordered(ranges)}, 1);
     }
-    List<DotRange> ordered = new ArrayList<>(ranges);
-    ordered.sort((one, other) -> {
+    DotRange[] ordered = ranges.toArray(new DotRange[ranges.size()]);
+    Arrays.sort(ordered, (one, other) -> {
       int order = one.replica().compareTo(other.replica());
       return order != 0 ? order : Long.compare(one.first(), other.first());
     });
-    List<ReplicaId> replicas = new ArrayList<>();
-    List<long[]> runs = new ArrayList<>();
-    for (int from = 0, to = 0; from < ordered.size(); from = to) {
-      ReplicaId replica = ordered.get(from).replica();
-      while (to < ordered.size() && ordered.get(to).replica().equals(replica)) {
+    ReplicaId[] replicas = new ReplicaId[ordered.length];
+    long[][] runs = new long[ordered.length][];
+    int size = 0;
+    for (int from = 0, to = 0; from < ordered.length; from = to) {
+      replicas[size] = ordered[from].replica();
+      while (to < ordered.length && ordered[to].replica().equals(replicas[size])) {
         to++;
       }
-      replicas.add(replica);
-      runs.add(Runs.ofOrdered(ordered.subList(from, to)));
+      runs[size++] = Runs.ofOrdered(ordered, from, to);
     }
-    return of(replicas.toArray(new ReplicaId[0]), runs.toArray(new long[0][]), runs.size());
+    return of(replicas, runs, size);
   }
 
   /** Returns null unless there are ranges, and all are of one replica. */
@@ -208,8 +213,11 @@ public final class CausalContext {
       return contains(other.onlyReplica, other.onlyFirst, other.onlyLast);
     }
     for (int i = 0; i < other.size(); i++) {
-      if (!Runs.containsAll(runsOf(other.replica(i)), other.runs(i))) {
-        return false;
+      long[] theirs = other.runs[i];
+      for (int run = 0; run < theirs.length; run += 2) {
+        if (!contains(other.replicas[i], theirs[run], theirs[run + 1])) {
+          return false;
+        }
       }
     }
     return true;
@@ -297,9 +305,16 @@ public final class CausalContext {
     if (onlyReplica != null) {
       return gone.contains(onlyReplica) ? EMPTY : this;
     }
-    List<DotRange> rest = ranges();
-    rest.removeIf(range -> gone.contains(range.replica()));
-    return ofRanges(rest);
+    ReplicaId[] names = new ReplicaId[size()];
+    long[][] kept = new long[size()][];
+    int size = 0;
+    for (int i = 0; i < replicas.length; i++) {
+      if (!gone.contains(replicas[i])) {
+        names[size] = replicas[i];
+        kept[size++] = runs[i];
+      }
+    }
+    return of(names, kept, size);
   }
 
   /** Returns the intersection. */
@@ -344,12 +359,7 @@ public final class CausalContext {
   }
 
   private long digest(int index) {
-    HashStream64 stream = Hash.stream();
-    stream.putLong(Hash.of(replica(index)));
-    for (long end : runs(index)) {
-      stream.putLong(end);
-    }
-    return stream.getAsLong();
+    return Hash.of(Hash.of(replica(index)), runs(index));
   }
 
   private int order(CausalContext other, int mine, int theirs) {

@@ -24,7 +24,7 @@ sealed class Cells extends Store<Cells> permits ListedCells {
   private static final long DOT_WEIGHT = 6;
   private static final int MAX_UNINDEXED = 8;
 
-  static final Comparator<Live<Cell>> BY_DOT = Comparator.comparing(Live::dot);
+  static final Comparator<Live<Cell>> BY_DOT = (one, other) -> one.dot().compareTo(other.dot());
 
   private final Dots<Live<Cell>> dots;
   private final long weight;
@@ -213,11 +213,11 @@ sealed class Cells extends Store<Cells> permits ListedCells {
       return only.write().key().equals(key) ? Slot.of(0, only) : null;
     }
     List<Live<Cell>> cells = new ArrayList<>(size());
-    for (Live<Cell> cell : dots()) {
+    forEach(cell -> {
       if (cell.write().key().equals(key)) {
         cells.add(cell);
       }
-    }
+    });
     return cells.isEmpty() ? null : Slot.of(0, key, cells);
   }
 
@@ -409,6 +409,9 @@ sealed class Cells extends Store<Cells> permits ListedCells {
 
   @Override
   Cells without(Set<ReplicaId> replicas, CausalContext rest) {
+    if (rest.isEmpty()) {
+      return EMPTY;
+    }
     return Collections.disjoint(replicas, dots().replicas()) ? this : within(rest);
   }
 

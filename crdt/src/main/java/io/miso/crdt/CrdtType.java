@@ -47,7 +47,14 @@ public enum CrdtType {
   /** A sketch that estimates the number of distinct elements. */
   HYPER_LOG_LOG(18, "HyperLogLog", HyperLogLog.empty());
 
-  private static final CrdtType[] ALL = values();
+  private static final CrdtType[] BY_NUMBER = new CrdtType[Byte.MAX_VALUE];
+
+  static {
+    for (CrdtType type : values()) {
+      BY_NUMBER[type.number] = type;
+    }
+  }
+
   private static final List<CrdtType> MAP_VALUES =
       Arrays.stream(values()).filter(CrdtType::isMapValue).toList();
 
@@ -116,11 +123,9 @@ public enum CrdtType {
    * @throws IllegalArgumentException if no type has that number
    */
   public static CrdtType ofNumber(int number) {
-    for (CrdtType type : ALL) {
-      if (type.number == number) {
-        return type;
-      }
+    if (number < 0 || number >= BY_NUMBER.length || BY_NUMBER[number] == null) {
+      throw new IllegalArgumentException("no CRDT type has the number " + number);
     }
-    throw new IllegalArgumentException("no CRDT type has the number " + number);
+    return BY_NUMBER[number];
   }
 }

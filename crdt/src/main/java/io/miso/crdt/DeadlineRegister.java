@@ -35,7 +35,7 @@ record DeadlineRegister(
       latestMs = Math.max(
           latestMs, live.write() instanceof Value.Whole whole ? whole.value() : Deadlines.NEVER);
     }
-    if (last != null) {
+    if (last != null && register.context().rangeCount() == 1) {
       DeadlineRegister compact =
           new DeadlineRegister(last.replica(), last.sequence(), latestMs, null);
       if (compact.toRegister().equals(register)) {

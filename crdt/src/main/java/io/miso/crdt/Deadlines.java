@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +40,11 @@ public final class Deadlines {
     this.observed = observed;
     if (lifetimes.size() > 1) {
       this.effectiveMs = effectiveDeadlines(lifetimes);
-      this.firstMs = Arrays.stream(effectiveMs).min().orElseThrow();
+      long earliestMs = NEVER;
+      for (long each : effectiveMs) {
+        earliestMs = Math.min(earliestMs, each);
+      }
+      this.firstMs = earliestMs;
     } else {
       this.effectiveMs = null;
       this.firstMs = lifetimes.isEmpty() ? NEVER : lifetimes.get(0).deadlineMs();
@@ -79,19 +82,16 @@ public final class Deadlines {
    * @throws IllegalArgumentException if two lifetimes have the same id
    */
   public static Deadlines of(Collection<Lifetime> lifetimes, @Nullable Crdt<?> observed) {
-    if (lifetimes.size() == 1) {
-      return of(lifetimes.iterator().next()).withObserved(observed);
-    }
-    TreeMap<ReplicaId, Lifetime> sorted = new TreeMap<>();
-    for (Lifetime each : lifetimes) {
-      if (sorted.put(each.id(), each) != null) {
-        throw new IllegalArgumentException("duplicate expiry record " + each.id());
+    Lifetime[] sorted = lifetimes.toArray(new Lifetime[lifetimes.size()]);
+    Arrays.sort(sorted, (one, other) -> one.id().compareTo(other.id()));
+    for (int i = 1; i < sorted.length; i++) {
+      if (sorted[i].id().equals(sorted[i - 1].id())) {
+        throw new IllegalArgumentException("duplicate expiry record " + sorted[i].id());
       }
     }
-    return sorted.isEmpty()
+    return sorted.length == 0
         ? NONE
-        : new Deadlines(
-            List.copyOf(sorted.values()), observed == null || observed.isEmpty() ? null : observed);
+        : new Deadlines(List.of(sorted), observed == null || observed.isEmpty() ? null : observed);
   }
 
   public static Deadlines of(Lifetime only) {
@@ -260,11 +260,21 @@ public final class Deadlines {
       Lifetime joined = ours.join(theirs);
       return joined == ours ? lifetimes : joined == theirs ? others : List.of(joined);
     }
-    TreeMap<ReplicaId, Lifetime> byId = new TreeMap<>();
-    lifetimes.forEach(each -> byId.put(each.id(), each));
-    others.forEach(each -> byId.merge(each.id(), each, Lifetime::join));
-    List<Lifetime> joined = List.copyOf(byId.values());
-    return joined.equals(lifetimes) ? lifetimes : joined;
+    List<Lifetime> joined = new ArrayList<>(Math.max(lifetimes.size(), others.size()));
+    for (int i = 0, j = 0; i < lifetimes.size() || j < others.size(); ) {
+      int order = i == lifetimes.size()
+          ? 1
+          : j == others.size()
+              ? -1
+              : lifetimes.get(i).id().compareTo(others.get(j).id());
+      joined.add(
+          order < 0
+              ? lifetimes.get(i++)
+              : order > 0 ? others.get(j++) : lifetimes.get(i++).join(others.get(j++)));
+    }
+    return joined.equals(lifetimes)
+        ? lifetimes
+        : joined.equals(others) ? others : List.copyOf(joined);
   }
 
   long digest() {

@@ -78,18 +78,21 @@ final class Dots<E extends Dots.Entry> implements Iterable<E> {
     if (entries.size() < 2) {
       return entries.isEmpty() ? empty() : of(entries.get(0));
     }
-    List<ReplicaId> replicas = new ArrayList<>();
-    List<Trie<E>> tries = new ArrayList<>();
-    for (int from = 0, to = 0; from < entries.size(); from = to) {
-      ReplicaId replica = entries.get(from).dot().replica();
-      while (to < entries.size() && entries.get(to).dot().replica().equals(replica)) {
+    int count = 1;
+    for (int i = 1; i < entries.size(); i++) {
+      count += entries.get(i).dot().replica().equals(entries.get(i - 1).dot().replica()) ? 0 : 1;
+    }
+    ReplicaId[] replicas = new ReplicaId[count];
+    Trie<?>[] tries = new Trie<?>[count];
+    for (int i = 0, to = 0; i < count; i++) {
+      int from = to;
+      replicas[i] = entries.get(from).dot().replica();
+      while (to < entries.size() && entries.get(to).dot().replica().equals(replicas[i])) {
         to++;
       }
-      replicas.add(replica);
-      tries.add(Trie.ofAscending(entries.subList(from, to)));
+      tries[i] = Trie.ofAscending(entries, from, to);
     }
-    return new Dots<>(
-        replicas.toArray(new ReplicaId[0]), tries.toArray(new Trie<?>[0]), entries.size());
+    return new Dots<>(replicas, tries, entries.size());
   }
 
   int size() {
@@ -232,6 +235,9 @@ final class Dots<E extends Dots.Entry> implements Iterable<E> {
     if (size != other.size) {
       return false;
     }
+    if (only != null) {
+      return only.equals(other.only);
+    }
     Iterator<?> theirs = other.iterator();
     for (E entry : this) {
       if (!entry.equals(theirs.next())) {
@@ -277,6 +283,16 @@ final class Dots<E extends Dots.Entry> implements Iterable<E> {
         return current.next();
       }
     };
+  }
+
+  @Override
+  public void forEach(Consumer<? super E> action) {
+    if (only != null) {
+      action.accept(only);
+    }
+    for (int i = 0; i < tries.length; i++) {
+      trie(i).forEach(action);
+    }
   }
 
   private int indexOf(ReplicaId replica) {

@@ -1,6 +1,5 @@
 package io.miso.crdt;
 
-import com.dynatrace.hash4j.hashing.HashStream64;
 import com.dynatrace.hash4j.hashing.Hasher64;
 import com.dynatrace.hash4j.hashing.Hashing;
 
@@ -27,6 +26,13 @@ final class Hash {
     return XXH3.hashLongLongLongToLong(first, second, third);
   }
 
+  static long of(long first, long[] rest) {
+    // A stream has the same result, but allocates a buffer of several hundred bytes.
+    return rest.length == 2
+        ? of(first, rest[0], rest[1])
+        : XXH3.hashStream().putLong(first).putLongs(rest).getAsLong();
+  }
+
   static long of(ReplicaId replica) {
     return of(replica.nodeHigh(), replica.nodeLow(), replica.birth());
   }
@@ -34,9 +40,5 @@ final class Hash {
   /** Returns a number that practically no other dot has. */
   static long of(Dot dot) {
     return of(of(dot.replica()), dot.sequence());
-  }
-
-  static HashStream64 stream() {
-    return XXH3.hashStream();
   }
 }

@@ -178,6 +178,9 @@ public final class Lifetime {
 
   /** Returns this instance if the other adds nothing, and the other if it is a later version of this one. */
   Lifetime join(Lifetime other) {
+    if (equals(other)) {
+      return this;
+    }
     Lifetime joined = new Lifetime(
         id,
         union(other.members),

@@ -90,9 +90,9 @@ final class Purge<S extends CausalCrdt<S, T>, T extends Store<T>> {
   }
 
   private @Nullable Group groupOf(long deadlineMs) {
-    for (Group group : groups) {
-      if (group.deadlineMs() == deadlineMs) {
-        return group;
+    for (int i = 0; i < groups.size(); i++) {
+      if (groups.get(i).deadlineMs() == deadlineMs) {
+        return groups.get(i);
       }
     }
     return null;

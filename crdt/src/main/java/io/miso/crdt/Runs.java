@@ -2,7 +2,6 @@ package io.miso.crdt;
 
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.List;
 
 /**
  * Sets of sequence numbers as ascending, inclusive runs: {@code {first, last, first, last, ...}}.
@@ -16,13 +15,13 @@ final class Runs {
   private Runs() {}
 
   /** Builds runs from ranges that are sorted by their first sequence number. */
-  static long[] ofOrdered(List<DotRange> ranges) {
-    long[] runs = new long[2 * ranges.size()];
+  static long[] ofOrdered(DotRange[] ranges, int from, int to) {
+    long[] runs = new long[2 * (to - from)];
     int size = 0;
-    for (DotRange range : ranges) {
-      size = append(runs, size, range.first(), range.last());
+    for (int i = from; i < to; i++) {
+      size = append(runs, size, ranges[i].first(), ranges[i].last());
     }
-    return Arrays.copyOf(runs, size);
+    return trim(runs, size);
   }
 
   /** Builds the union of ranges. Pairing the sorted starts with the sorted ends keeps the union, and is faster than sorting objects. */
@@ -41,7 +40,7 @@ final class Runs {
     for (int i = 0; i < count; i++) {
       size = append(runs, size, firsts[i], lasts[i]);
     }
-    return Arrays.copyOf(runs, size);
+    return trim(runs, size);
   }
 
   static boolean containsAll(long[] runs, long[] others) {
@@ -93,7 +92,7 @@ final class Runs {
         j += 2;
       }
     }
-    return Arrays.copyOf(union, size);
+    return trim(union, size);
   }
 
   /** Returns the numbers in {@code some} that are not in {@code others}. */
@@ -113,7 +112,7 @@ final class Runs {
         size = append(difference, size, first, last);
       }
     }
-    return Arrays.copyOf(difference, size);
+    return trim(difference, size);
   }
 
   /** Returns the numbers that are in both sets. */
@@ -134,7 +133,7 @@ final class Runs {
         j += 2;
       }
     }
-    return Arrays.copyOf(intersection, size);
+    return trim(intersection, size);
   }
 
   /** Adds a run that starts no earlier than the last one, and returns the size after it. */
@@ -146,5 +145,9 @@ final class Runs {
     runs[size] = first;
     runs[size + 1] = last;
     return size + 2;
+  }
+
+  private static long[] trim(long[] runs, int size) {
+    return size == runs.length ? runs : Arrays.copyOf(runs, size);
   }
 }

@@ -193,7 +193,13 @@ public final class TimedChange<S extends Crdt<S>> {
         ? WriteTimes.NONE.with(setter, context.nowMs())
         : WriteTimes.NONE;
     S change = cast(expiredWritesOf(newMembers).withMetadata(renewed, times));
-    commit(change, visible.join(change));
+    // Each renewed lifetime is a later version of a pending one, so the two need no join.
+    commit(
+        change,
+        visible
+            .withMetadata(
+                renewed.withObserved(pending.observed().orElse(null)), visible.writeTimes())
+            .join(change));
   }
 
   /** Returns those of the replicas and the setter that are in no pending lifetime. */

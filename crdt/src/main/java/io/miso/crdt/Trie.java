@@ -1,5 +1,6 @@
 package io.miso.crdt;
 
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
@@ -51,7 +52,14 @@ public final class Trie<E extends Trie.Entry> implements Iterable<E> {
    * Builds a trie from entries with strictly ascending keys, faster than adding them one by one.
    */
   public static <E extends Entry> Trie<E> ofAscending(List<E> entries) {
-    return entries.isEmpty() ? empty() : new Trie<>(TrieNode.ofAscending(entries));
+    return entries.isEmpty()
+        ? empty()
+        : new Trie<>(TrieNode.ofAscending(entries, 0, entries.size()));
+  }
+
+  /** Like {@link #ofAscending(List)}, for a range of indexes that is not empty. */
+  static <E extends Entry> Trie<E> ofAscending(List<E> entries, int from, int to) {
+    return new Trie<>(TrieNode.ofAscending(entries, from, to));
   }
 
   /** Returns true if the trie has no entries. */
@@ -92,13 +100,20 @@ public final class Trie<E extends Trie.Entry> implements Iterable<E> {
 
   /** Iterates in order over the entries in the inclusive key range. */
   public Iterator<E> iterator(long first, long last) {
-    return new TrieWalk<>(root, first, last);
+    return root == null ? Collections.emptyIterator() : new TrieWalk<>(root, first, last);
   }
 
   /** Iterates over all entries in order. */
   @Override
   public Iterator<E> iterator() {
     return iterator(0, -1);
+  }
+
+  @Override
+  public void forEach(Consumer<? super E> action) {
+    if (root != null) {
+      TrieNode.<E>forEachEntry(root, action);
+    }
   }
 
   /** Returns the sum of the entries in the inclusive key range. */

@@ -1,5 +1,6 @@
 package io.miso.crdt;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -13,9 +14,6 @@ final class TrieNode {
 
   private static final int BITS = 5;
   private static final int MASK = (1 << BITS) - 1;
-
-  /** The longest path through nodes. */
-  static final int MAX_DEPTH = (Long.SIZE + BITS - 1) / BITS;
 
   /**
    * The prefix, with {@code shift / 5} packed into its five lowest bits, which a prefix never uses.
@@ -58,30 +56,29 @@ final class TrieNode {
   }
 
   /** Builds a part from at least one entry, with strictly ascending keys. */
-  static Object ofAscending(List<? extends Trie.Entry> entries) {
-    Trie.Entry first = entries.get(0);
-    if (entries.size() == 1) {
+  static Object ofAscending(List<? extends Trie.Entry> entries, int start, int end) {
+    Trie.Entry first = entries.get(start);
+    if (end - start == 1) {
       return first;
     }
-    int shift = shiftBetween(first.key(), entries.get(entries.size() - 1).key());
-    Object[] slots = new Object[1 << BITS];
+    int shift = shiftBetween(first.key(), entries.get(end - 1).key());
+    Object[] slots = new Object[Math.min(end - start, 1 << BITS)];
     int used = 0;
     int bitmap = 0;
     int counted = 0;
     long summed = 0;
-    for (int from = 0, to = 0; from < entries.size(); from = to) {
+    for (int from = start, to = start; from < end; from = to) {
       int bit = bit(entries.get(from).key(), shift);
-      while (to < entries.size() && bit(entries.get(to).key(), shift) == bit) {
+      while (to < end && bit(entries.get(to).key(), shift) == bit) {
         to++;
       }
-      Object part = ofAscending(entries.subList(from, to));
+      Object part = ofAscending(entries, from, to);
       slots[used++] = part;
       bitmap |= bit;
       counted += count(part);
       summed += sum(part);
     }
-    Object[] exact = new Object[used];
-    System.arraycopy(slots, 0, exact, 0, used);
+    Object[] exact = used == slots.length ? slots : Arrays.copyOf(slots, used);
     return new TrieNode(place(first.key(), shift), bitmap, exact, counted, summed);
   }
 
@@ -312,5 +309,22 @@ final class TrieNode {
   /** Returns the mask of the key bits that are not in the prefix of a node with this shift. */
   private static long span(int shift) {
     return shift + BITS >= Long.SIZE ? -1 : (1L << (shift + BITS)) - 1;
+  }
+
+  /** Visits the entries of a part in order. */
+  @SuppressWarnings("unchecked") // only entries of this type are added
+  static <E> void forEachEntry(Object at, Consumer<? super E> action) {
+    if (at instanceof TrieNode node) {
+      for (Object slot : node.slots) {
+        TrieNode.<E>forEachEntry(slot, action);
+      }
+    } else {
+      action.accept((E) at);
+    }
+  }
+
+  /** Returns the most nodes that a path from this one can have. */
+  int maxDepth() {
+    return shift() / BITS + 1;
   }
 }

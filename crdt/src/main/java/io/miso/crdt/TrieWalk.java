@@ -22,11 +22,11 @@ final class TrieWalk<E extends Trie.Entry> implements Iterator<E> {
   private @Nullable E ahead;
 
   TrieWalk(@Nullable Object root, long first, long last) {
-    boolean deep = root instanceof TrieNode;
+    int maxDepth = root instanceof TrieNode node ? node.maxDepth() : 0;
     this.first = first;
     this.last = last;
-    this.path = deep ? new TrieNode[TrieNode.MAX_DEPTH] : NO_PATH;
-    this.slot = deep ? new int[TrieNode.MAX_DEPTH] : NO_SLOTS;
+    this.path = maxDepth > 0 ? new TrieNode[maxDepth] : NO_PATH;
+    this.slot = maxDepth > 0 ? new int[maxDepth] : NO_SLOTS;
     if (root instanceof TrieNode node) {
       enter(node);
       advance();

@@ -41,12 +41,15 @@ public final class WriteTimes {
     this.times = times;
   }
 
-  /** Returns the first entries of the arrays. */
+  /** Returns the first entries of the arrays, which the caller must not use again. */
   private static WriteTimes of(ReplicaId[] replicas, long[] times, int count) {
     return switch (count) {
       case 0 -> NONE;
       case 1 -> new WriteTimes(replicas[0], times[0]);
-      default -> new WriteTimes(Arrays.copyOf(replicas, count), Arrays.copyOf(times, count));
+      default ->
+        count == replicas.length
+            ? new WriteTimes(replicas, times)
+            : new WriteTimes(Arrays.copyOf(replicas, count), Arrays.copyOf(times, count));
     };
   }
 
@@ -68,7 +71,10 @@ public final class WriteTimes {
     }
     return replicas.size() == 1
         ? new WriteTimes(replicas.get(0), times[0])
-        : of(replicas.toArray(new ReplicaId[0]), times, replicas.size());
+        : of(
+            replicas.toArray(new ReplicaId[replicas.size()]),
+            Arrays.copyOf(times, replicas.size()),
+            replicas.size());
   }
 
   /** Rebuilds the times from {@link #toMap()}. Ignores times that are not positive. */
@@ -209,6 +215,9 @@ public final class WriteTimes {
 
   /** Returns the times of the replicas that pass the test. */
   WriteTimes filter(Predicate<ReplicaId> test) {
+    if (onlyReplica != null) {
+      return test.test(onlyReplica) ? this : NONE;
+    }
     ReplicaId[] keptReplicas = new ReplicaId[size()];
     long[] keptTimes = new long[size()];
     int count = 0;

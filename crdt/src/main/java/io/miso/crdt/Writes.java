@@ -4,7 +4,6 @@ import io.miso.crdt.Store.Changes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
@@ -83,7 +82,7 @@ final class Writes<W extends Write<W>> extends Store<Writes<W>> {
   static <W extends Write<W>> Writes<W> of(Map<Dot, W> writes) {
     List<Live<W>> live = new ArrayList<>(writes.size());
     writes.forEach((dot, write) -> live.add(Live.of(dot, write)));
-    live.sort(Comparator.comparing(Live::dot));
+    live.sort((one, other) -> one.dot().compareTo(other.dot()));
     return ofAscending(live);
   }
 

@@ -23,7 +23,7 @@ abstract sealed class WritesCrdt<S extends WritesCrdt<S, W>, W extends Write<W>>
 
   /** Returns an instance of this type with decoded content. */
   final S rebuilt(Map<Dot, W> liveDots, CausalContext context) {
-    liveDots.values().forEach(write -> requireNotNull(write.term()));
+    liveDots.forEach((dot, write) -> requireNotNull(write.term()));
     return validated(Writes.of(liveDots), context);
   }
 
@@ -69,9 +69,7 @@ abstract sealed class WritesCrdt<S extends WritesCrdt<S, W>, W extends Write<W>>
 
   @Override
   public final void forEachLive(BiConsumer<Dot, W> action) {
-    for (Live<W> each : store().dots()) {
-      action.accept(each.dot(), each.write());
-    }
+    store().dots().forEach(each -> action.accept(each.dot(), each.write()));
   }
 
   /**
