@@ -24,6 +24,8 @@ public final class Connection {
   /** The JDK copies a whole heap buffer for each write, even if the socket takes only a part. */
   private static final int WRITE_BYTES = 256 * 1024;
 
+  private static final int MAX_READ_AHEAD_BYTES = 256 * 1024;
+
   /** The estimated heap usage of an idle client: its socket, parser, session and login. */
   private static final int BASE_BYTES = 2048;
 
@@ -367,7 +369,13 @@ public final class Connection {
     return !isClosed
         && !isInputOver
         && (isClosing || protocolError == null)
-        && (isClosing || !hasBacklog || (!acceptsRequests() && input.size() < maxQueuedBytes()));
+        && (isClosing || !hasBacklog || (!acceptsRequests() && input.size() < maxInputBytes()));
+  }
+
+  /** A wait for the disk or a peer ends by itself, so the rest of a long pipeline stays with the client instead of filling the heap. */
+  private int maxInputBytes() {
+    boolean waitsForNode = !handler.isBlocked() && !handler.isRelayed() && hasRoomForReplies();
+    return waitsForNode ? Math.min(MAX_READ_AHEAD_BYTES, maxQueuedBytes()) : maxQueuedBytes();
   }
 
   private int maxQueuedBytes() {
