@@ -13,6 +13,7 @@ import akka.actor.typed.Signal;
 import akka.actor.typed.TypedActorContext;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import io.miso.node.identity.ExactTimers;
 import io.miso.node.runtime.Core;
 import io.miso.node.runtime.Mailbox;
 import io.miso.node.runtime.Routine;
@@ -74,6 +75,7 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
     private final M message;
     private final @Nullable Duration interval;
     private @Nullable Cancellable next;
+    private @Nullable CompletableFuture<Void> exact;
 
     private Timer(Object name, M message, @Nullable Duration interval) {
       this.name = name;
@@ -82,7 +84,7 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
     }
   }
 
-  /** An exact timer cannot be cancelled, only ignored, so a long one would keep its message in memory. */
+  /** For a longer delay, the error of Akka's scheduler does not matter. */
   private static final Duration MAX_EXACT = Duration.ofMillis(500);
 
   private final ActorContext<M> context;
@@ -286,8 +288,7 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
     register(timer);
     // The callback must not keep a stopped core in memory.
     ActorMailbox<M> own = self;
-    CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
-        .execute(() -> own.send(timer));
+    timer.exact = ExactTimers.after(delay.toNanos(), TimeUnit.NANOSECONDS, () -> own.send(timer));
   }
 
   @Override
@@ -295,6 +296,9 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
     @Nullable Timer<M> running = forget(timer);
     if (running != null && running.next != null) {
       running.next.cancel();
+    }
+    if (running != null && running.exact != null) {
+      running.exact.complete(null);
     }
   }
 

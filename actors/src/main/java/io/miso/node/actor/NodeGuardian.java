@@ -9,6 +9,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
+import com.typesafe.config.Config;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.node.engine.EngineScope;
 import io.miso.node.function.FunctionsCore;
@@ -92,7 +93,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
             CoreActor.create(Committing.of(
                 disk, node.settings().storage().interval(), node.clock().machine())),
             "storage",
-            DispatcherSelector.blocking())));
+            storageDispatcher(context.getSystem().settings().config()))));
     ActorRef<Command> self = context.getSelf();
     this.lives = new Lives(
         self::tell,
@@ -179,5 +180,14 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     CompletableFuture<Mailbox<Consumer<FunctionsCore>>> successor = new CompletableFuture<>();
     self.tell(new Forgotten(ran, successor));
     return successor;
+  }
+
+  /** Commits have a thread of their own, because a pool would run each on another one, with cold caches. A simulation's executor takes precedence. */
+  private static DispatcherSelector storageDispatcher(Config config) {
+    return config
+            .getString("akka.actor.default-blocking-io-dispatcher.executor")
+            .equals("thread-pool-executor")
+        ? DispatcherSelector.fromConfig("akka.io.pinned-dispatcher")
+        : DispatcherSelector.blocking();
   }
 }

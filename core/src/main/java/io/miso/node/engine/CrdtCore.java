@@ -58,7 +58,7 @@ final class CrdtCore implements RightsFetch.Effects, SpreadEffects {
 
   /** Returns the core of a bounded counter that may need rights from peers; null for any other replica. */
   static @Nullable CrdtCore withRights(Replica replica) {
-    if (replica.key().type() != CrdtType.BOUNDED_COUNTER) {
+    if (replica.type() != CrdtType.BOUNDED_COUNTER) {
       return null;
     }
     return replica.actor() == null && replica.hasContent()
@@ -99,7 +99,7 @@ final class CrdtCore implements RightsFetch.Effects, SpreadEffects {
       actor = replica.object().activate().startChild(this);
       replica.on(Event.ACTIVATE);
       replica.setActor(this);
-      replica.published().unpack();
+      replica.unpack();
       replica.usage = Usage.plus(replica.usage, 0, shard.clock.steadyMillis());
     }
     return actor;
@@ -116,7 +116,7 @@ final class CrdtCore implements RightsFetch.Effects, SpreadEffects {
     replica.setActor(null);
     replica.on(Event.PASSIVATE);
     replica.packIfSmall();
-    shard.compactor.add(replica);
+
     if (!replica.hasContent()) {
       replica.on(Event.EMPTY);
     }

@@ -119,19 +119,20 @@ public record EngineScope(
   }
 
   /** Removes a dropped replica from disk, and remembers what is needed in case a peer sends it again. */
-  void dropped(CrdtHandle replica) {
-    CrdtKey key = replica.key();
+  void dropped(CrdtKey key, CrdtHandle replica) {
     Published last = replica.published();
     durability.dropped(replica);
     versions.dropped(last.version());
-    Crdt<?> state = last.state();
-    ReplicaId id = last.replica();
-    // An id that only set a deadline is not continued: its later writes would expire with it.
-    if (id != null && last.isLive() && (!state.expires() || state.replicas().contains(id))) {
-      births.dropped(KeyHash.of(key), id, births.digest(id, key.type(), state::digestOf));
+    ReplicaId id = last.isLive() ? last.replica() : null;
+    if (id != null) {
+      Crdt<?> state = last.state();
+      // An id that only set a deadline is not continued: its later writes would expire with it.
+      if (!state.expires() || state.replicas().contains(id)) {
+        births.dropped(KeyHash.of(key), id, births.digest(id, key.type(), state::digestOf));
+      }
     }
     if (replica.isShared()) {
-      collected.dropped(key, state, last.isLive());
+      collected.dropped(key, last);
       if (!last.isLive()) {
         replication.collected(key.object().function(), replica.number());
       }

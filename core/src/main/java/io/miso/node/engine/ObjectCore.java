@@ -14,7 +14,6 @@ import io.miso.node.engine.table.HeapEstimate;
 import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.engine.table.LocalChange;
 import io.miso.node.engine.table.ObjectReplicas;
-import io.miso.node.engine.table.RecordViews;
 import io.miso.node.engine.table.SavedCrdt;
 import io.miso.node.engine.table.StoredName;
 import io.miso.node.engine.table.StoredReplicas.Digest;
@@ -86,16 +85,6 @@ final class ObjectCore implements CrdtHandle.Owner {
   @Override
   public Durability durability() {
     return scope().durability();
-  }
-
-  @Override
-  public RecordViews views() {
-    return shard().views;
-  }
-
-  @Override
-  public void expanded(CrdtHandle replica) {
-    shard().compactor.add((Replica) replica);
   }
 
   Shard shard() {
@@ -183,7 +172,7 @@ final class ObjectCore implements CrdtHandle.Owner {
       return;
     }
     HiddenValues.expireOwnerIfDue(replica);
-    if (replica.key().type() == CrdtType.BOUNDED_COUNTER && !replica.hasContent()) {
+    if (replica.type() == CrdtType.BOUNDED_COUNTER && !replica.hasContent()) {
       CrdtCore.createForPeers(replica, request.operation().updates());
     }
     CrdtCore withRights = CrdtCore.withRights(replica);
@@ -453,10 +442,8 @@ final class ObjectCore implements CrdtHandle.Owner {
         // The clock was set back.
         countContent(1);
       }
-      saved.loaded().accept(replica);
-      replica.packIfSmall();
+      replica.loadedFrom(saved);
       loaded.add(replica);
-      expanded(replica);
 
       shard().evictor.entered();
     }
@@ -482,7 +469,7 @@ final class ObjectCore implements CrdtHandle.Owner {
   /** The disk does not say what peers have sent or received, so the state counts as joined from a peer unless it is {@linkplain UnseenReplicas unseen}. */
   private Published withNewVersion(SavedCrdt saved, boolean isFetched, boolean isUnseen) {
     long version = scope().versions().next();
-    return new Published(
+    return Published.of(
         saved.state(),
         isFetched,
         version,
@@ -516,8 +503,7 @@ final class ObjectCore implements CrdtHandle.Owner {
     Published state = withNewVersion(saved, false, false).asOf(shard().clock.millis());
     Replica replica = new Replica(this, saved.key(), state, LifeCycle.ABSENT);
     replica.on(state.isLive() ? Event.FILL : Event.EMPTY);
-    saved.loaded().accept(replica);
-    replica.packIfSmall();
+    replica.loadedFrom(saved);
     shard().sessions.load(replica, saved.sessions());
     replicas.add(replica);
     contentChanged(replica, Published.empty(saved.key().type(), false));
@@ -648,11 +634,6 @@ final class ObjectCore implements CrdtHandle.Owner {
     return states;
   }
 
-  /** Returns true if the object has no tombstones and no absent replicas. A name with two live types can hide one. */
-  boolean hasOnlyLiveReplicas() {
-    return replicas.names() == crdts - Math.max(0, replicas.evicted());
-  }
-
   /** Returns the number of CRDTs with content. */
   int crdts() {
     return crdts;
@@ -700,7 +681,7 @@ final class ObjectCore implements CrdtHandle.Owner {
   void contentChanged(Replica replica, Published before) {
     countContent((replica.hasContent() ? 1 : 0) - (before.isLive() ? 1 : 0));
     if (before.version() == 0) {
-      expanded(replica);
+
       shard().absent.remove(replica);
       shard().evictor.entered();
       shard().unseen.refresh();
@@ -728,6 +709,9 @@ final class ObjectCore implements CrdtHandle.Owner {
   /** Returns false if the replica has left memory. */
   @SuppressWarnings("ReferenceEquality") // a later replica may have the same key
   boolean holds(Replica replica) {
+    if (replica.state() != LifeCycle.ABSENT) {
+      return replica.state() != LifeCycle.EVICTED;
+    }
     CrdtKey crdt = replica.key();
     return replicas.get(crdt.name(), crdt.type(), replica.hashCode()) == replica;
   }
@@ -751,6 +735,7 @@ final class ObjectCore implements CrdtHandle.Owner {
     if (!isPinned(replica) && !replica.hasUnconfirmedResults()) {
       shard().sessions.forget(replica);
       replicas.remove(replica);
+      function.collectable.remove(replica);
     }
   }
 
@@ -781,7 +766,7 @@ final class ObjectCore implements CrdtHandle.Owner {
     } else {
       shard().sessions.forget(replica);
     }
-    scope().dropped(replica);
+    scope().dropped(crdt, replica);
     if (mayBeStored) {
       shard().dropped.add(this, crdt);
     }

@@ -11,6 +11,7 @@ import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.ReplicaUpdater;
 import io.miso.node.engine.replica.SessionRecords;
 import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.table.SavedCrdt;
 import io.miso.node.engine.types.NameFields;
 import io.miso.node.engine.types.Recipients;
 import io.miso.node.engine.types.Views;
@@ -94,7 +95,13 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
 
   @SuppressWarnings("EnumOrdinal") // never stored or sent
   void on(Event event) {
-    state = (byte) state().after(event).ordinal();
+    LifeCycle before = state();
+    state = (byte) before.after(event).ordinal();
+    if (state() == LifeCycle.TOMBSTONE) {
+      object().function.collectable.add(this);
+    } else if (before == LifeCycle.TOMBSTONE || before == LifeCycle.ABSENT) {
+      object().function.collectable.remove(this);
+    }
   }
 
   boolean isConsistent() {
@@ -113,7 +120,7 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
   }
 
   @Override
-  public void publish(Published next, @Nullable Crdt<?> delta) {
+  public void publish(CrdtKey key, Published next, @Nullable Crdt<?> delta) {
     Published before = published();
     if (before.isLive() && !next.isLive()) {
       HiddenValues.beforeEmptied(this, next);
@@ -122,16 +129,13 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
     if (isChange && !object().scope().durability().keeps()) {
       setNumber(object().scope().table().numbers().open(), next);
     }
-    super.publish(next, delta);
+    Shard shard = object().shard();
+    super.publish(key, actor() == null ? shard.records.encode(key, hashCode(), next) : next, delta);
     if (next.version() == 0) {
       return;
     }
-    Shard shard = object().shard();
     if (before.version() > 0) {
       shard.scope.table().changed(before, next);
-      if (next.isSmall() && !before.isSmall()) {
-        shard.compactor.add(this);
-      }
     }
     if (!shard.largeJoins.isEmpty() && next.version() != before.version()) {
       shard.largeJoins.forEach(join -> join.published(this, delta));
@@ -155,16 +159,29 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
       shard.balancer.changed(this);
     }
     shard.databases.published(this, before, next);
-    shard.scope.observer().published(key(), before, next);
+    shard.scope.observer().published(key, before, next);
+  }
+
+  /** Completes a replica whose initial state was read from disk. */
+  void loadedFrom(SavedCrdt saved) {
+    saved.loaded().accept(this);
+    setNumber(saved.number(), durable());
     packIfSmall();
   }
 
-  /** Encodes a small state, unless the replica is busy. The journal and the record copy those bytes. */
+  /** Keeps a small state as a record. The replica must not be active. */
   void packIfSmall() {
-    Published latest = published();
-    if (latest.isSmall() && actor() == null) {
-      latest.pack();
-    }
+    represent(object().shard().records.encode(key(), hashCode(), published()));
+  }
+
+  /** Keeps the state decoded, because the replica has become active. */
+  void unpack() {
+    represent(decoded());
+  }
+
+  @Override
+  public Published decoded() {
+    return object().shard().records.decode(hashCode(), published());
   }
 
   @Override
@@ -219,7 +236,7 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
   private void setFetched(boolean fetched) {
     Published latest = published();
     if (latest.restored() != fetched) {
-      super.publish(latest.restored(fetched), null);
+      super.publish(key(), latest.restored(fetched), null);
     }
   }
 
@@ -261,7 +278,9 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
 
   @Override
   public @Nullable Refused refuseType() {
-    for (CrdtHandle each : namesakes()) {
+    List<CrdtHandle> all = namesakes();
+    for (int i = 0; i < all.size(); i++) {
+      CrdtHandle each = all.get(i);
       if (each.published().asOf(object().shard().clock.millis()).isLive()) {
         return refuseUnlessOwner(each.type());
       }

@@ -128,8 +128,8 @@ final class SessionIndex {
     int change = (records == null ? 0 : 1) - (replica.sessions() == null ? 0 : 1);
     table.addHeapBytes(change * HeapEstimate.SESSION_BYTES);
     replica.setSessions(records);
-    if (records == null) {
-      replica.object().expanded(replica);
+    if (records != null && replica.state() == LifeCycle.ABSENT) {
+      replica.object().function.collectable.add(replica);
     }
   }
 

@@ -1,9 +1,10 @@
 package io.miso.node.engine;
 
+import io.miso.node.engine.replica.RecordCodec;
 import io.miso.node.engine.replica.ReplicaUpdater;
 import io.miso.node.engine.table.ChangeNumbers;
 import io.miso.node.engine.table.CrdtTable;
-import io.miso.node.engine.table.RecordViews;
+import io.miso.node.engine.table.ReplicaSet;
 import io.miso.node.engine.types.NameFields;
 import io.miso.node.function.FunctionUse;
 import io.miso.node.function.FunctionUses;
@@ -53,6 +54,9 @@ final class Shard {
     final FunctionUse use;
     final UnsentNumbers unsent = new UnsentNumbers();
 
+    /** The tombstones, and the absent replicas that hold a session's results. A sweep finds them without walking all names. */
+    final ReplicaSet collectable = new ReplicaSet();
+
     /** Concurrent only because a sweep iterates over it across messages. */
     final Map<String, ObjectCore> objects = new ConcurrentHashMap<>();
 
@@ -80,12 +84,11 @@ final class Shard {
   final Sweeper sweeper;
   final Evictor evictor;
   final UnseenReplicas unseen;
-  final Compactor compactor = new Compactor(this);
+
   final Balancer balancer = new Balancer(this);
   final DroppedReplicas dropped = new DroppedReplicas(this);
   final AbsentNames absent = new AbsentNames();
-  final RecordViews views = new RecordViews();
-  final LastDecoded lastDecoded = new LastDecoded();
+  final RecordCodec records = new RecordCodec();
   final Databases databases = new Databases(this);
   final SessionIndex sessions;
   final Set<ObjectActor> active = new LinkedHashSet<>();

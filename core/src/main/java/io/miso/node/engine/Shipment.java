@@ -47,7 +47,7 @@ final class Shipment {
   private void take(PendingDelta delta, boolean isQueuing) {
     Replica replica = delta.replica;
     replica.setPending(null);
-    shard.compactor.add(replica);
+
     replica.object().function.unsent.remove(delta.group);
     Published after = replica.published();
     if (after.isTombstone()) {

@@ -40,6 +40,8 @@ final class Sweeper {
   private Iterator<Shard.Function> functions = Collections.emptyIterator();
   private Iterator<ObjectCore> objects = Collections.emptyIterator();
   private Iterator<CrdtHandle> names = Collections.emptyIterator();
+  private Iterator<CrdtHandle> collectable = Collections.emptyIterator();
+  private boolean walksNames;
   private @Nullable ObjectCore object;
   private String functionName = "";
   private Holders holders = new Holders(true, List.of(), List.of());
@@ -49,7 +51,7 @@ final class Sweeper {
 
   private int visitsLeft;
 
-  /** True if this pass leaves idle replicas alone, and so needs to visit few objects. */
+  /** True if this pass leaves idle replicas alone, and so need not walk all names. */
   private boolean skipsIdle;
 
   private long lastFullPassMs;
@@ -161,20 +163,22 @@ final class Sweeper {
       if (shard.evictor.isSaturated()) {
         paused = true;
         return;
+      } else if (collectable.hasNext()) {
+        visitCollectable((Replica) collectable.next());
       } else if (current != null && names.hasNext()) {
-        visitName(current, (Replica) names.next());
+        visitName((Replica) names.next());
         current.release();
       } else if (objects.hasNext()) {
         object = objects.next();
         object.forgetObjectFetch();
-        names = skipsIdle && !isOffered(holders) && object.hasOnlyLiveReplicas()
-            ? Collections.emptyIterator()
-            : object.replicas.onePerName();
+        names = walksNames ? object.replicas.onePerName() : Collections.emptyIterator();
       } else if (functions.hasNext()) {
         Shard.Function function = functions.next();
         functionName = function.name;
         holders = scope.replication().holders(functionName);
         objects = function.objects.values().iterator();
+        collectable = function.collectable.iterator();
+        walksNames = !skipsIdle || isOffered(holders);
 
       } else {
         object = null;
@@ -204,21 +208,24 @@ final class Sweeper {
     });
   }
 
-  /** The iterator may return a replica that has left memory. A passivated one has not, which saves most lookups. */
-  private void visitName(ObjectCore owner, Replica any) {
-    if (any.state() == LifeCycle.PASSIVATED && any.namesakes().isEmpty()) {
-      visitPassivated(any);
-    } else {
-      owner.replicas.ofName(any.key().name()).forEach(replica -> visit((Replica) replica));
+  /** The iterator may return a replica that has left memory, but that one is not passivated. */
+  private void visitName(Replica any) {
+    for (CrdtHandle each : any.namesakes().isEmpty() ? List.of(any) : any.namesakes()) {
+      Replica replica = (Replica) each;
+      if (replica.state() == LifeCycle.PASSIVATED) {
+        visitPassivated(replica);
+      } else if (replica.state() == LifeCycle.ABSENT) {
+        replica.object().reconsider(replica);
+      }
     }
   }
 
-  private void visit(Replica replica) {
-    switch (replica.state()) {
-      case PASSIVATED -> visitPassivated(replica);
-      case TOMBSTONE -> visitTombstone(replica);
-      case ABSENT -> replica.object().settle(replica);
-      case ACTIVE, EVICTED -> {}
+  private void visitCollectable(Replica replica) {
+    if (replica.state() == LifeCycle.TOMBSTONE) {
+      visitTombstone(replica);
+      replica.object().release();
+    } else {
+      replica.object().reconsider(replica);
     }
   }
 

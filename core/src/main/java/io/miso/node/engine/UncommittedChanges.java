@@ -4,6 +4,7 @@ import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.node.engine.replica.Changes;
 import io.miso.node.engine.replica.Published;
+import io.miso.node.engine.replica.ReplicaUpdater;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Outcome.Refused;
@@ -25,12 +26,14 @@ final class UncommittedChanges {
   final class Part implements Changes.Admission {
     final Replica replica;
     final Changes changes;
+    private final ReplicaUpdater updater;
     private final boolean wasVisible;
     private final boolean wasHidden;
 
     private Part(Replica replica) {
       this.replica = replica;
-      this.changes = replica.updater().begin(this, decoded(replica));
+      this.updater = replica.updater();
+      this.changes = updater.begin(this);
       this.wasVisible = changes.visible().isLive();
       this.wasHidden = wasVisible && !replica.ownsName();
     }
@@ -141,7 +144,7 @@ final class UncommittedChanges {
 
   /** Returns the latest published version of a replica; see {@link Published#decoded}. */
   Published decoded(CrdtHandle replica) {
-    return object.shard().lastDecoded.of(replica.published());
+    return ((Replica) replica).decoded();
   }
 
   private long nowMs() {
@@ -219,7 +222,7 @@ final class UncommittedChanges {
   /** Publishes the changes, and makes them reach peers in one frame. */
   void publish() {
     if (parts.size() == 1) {
-      parts.get(0).replica.updater().commit(parts.get(0).changes);
+      parts.get(0).updater.commit(parts.get(0).changes);
       return;
     }
     List<Replica> changed = new ArrayList<>(parts.size());
@@ -236,7 +239,7 @@ final class UncommittedChanges {
   private void publish(Predicate<Part> selected, List<Replica> changed) {
     for (Part part : parts) {
       if (part.changes.delta() != null && selected.test(part)) {
-        part.replica.updater().commit(part.changes);
+        part.updater.commit(part.changes);
         changed.add(part.replica);
       }
     }

@@ -33,11 +33,10 @@ public interface NodeClock {
   }
 
   /**
-   * Runs a short action after a precise delay. Akka's timers fire two or more ticks (20 ms) late.
+   * Runs a short action after a precise delay. Akka's timers fire two or more ticks (20 ms) late. Completing or cancelling the result prevents the action.
    */
   default CompletableFuture<Void> after(long delayMs, Runnable action) {
-    return CompletableFuture.runAsync(
-        action, CompletableFuture.delayedExecutor(delayMs, TimeUnit.MILLISECONDS, Runnable::run));
+    return ExactTimers.after(delayMs, TimeUnit.MILLISECONDS, action);
   }
 
   /** Like {@link #after}, in microseconds if this clock has that resolution. */
@@ -65,8 +64,7 @@ public interface NodeClock {
 
       @Override
       public CompletableFuture<Void> afterMicros(long delay, Runnable action) {
-        return CompletableFuture.runAsync(
-            action, CompletableFuture.delayedExecutor(delay, TimeUnit.MICROSECONDS, Runnable::run));
+        return ExactTimers.after(delay, TimeUnit.MICROSECONDS, action);
       }
     };
   }

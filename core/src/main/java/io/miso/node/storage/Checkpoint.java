@@ -47,6 +47,8 @@ record Checkpoint(CrdtKey key, Status status, CatalogEntry entry, Parts parts, B
     static final Parts NONE = new Parts(List.of(), 0, 0);
   }
 
+  private static final int USUAL_HEADER_BYTES = 32;
+
   private static final List<Status> STATUSES =
       List.of(Status.INDEXED, Status.RESIDENT, Status.DAMAGED, Status.TOMBSTONE);
 
@@ -63,19 +65,16 @@ record Checkpoint(CrdtKey key, Status status, CatalogEntry entry, Parts parts, B
   }
 
   /** Returns what a replacement needs to know of an indexed checkpoint without parts. */
-  static Checkpoint summary(CrdtKey key, long digest, long dueMs) {
+  static Checkpoint summary(CrdtKey key, long dueMs) {
     return new Checkpoint(
-        key, Status.INDEXED, new CatalogEntry(0, digest, dueMs), Parts.NONE, ByteString.EMPTY);
+        key, Status.INDEXED, new CatalogEntry(0, 0, dueMs), Parts.NONE, ByteString.EMPTY);
   }
 
-  /** Returns the digest if a {@link #summary} can stand for all checkpoints of a name, and otherwise 0. */
-  static long plainDigest(List<Checkpoint> ofName) {
-    Checkpoint only = ofName.size() == 1 ? ofName.get(0) : null;
-    return only != null
-            && only.status == Status.INDEXED
-            && only.parts.positions().isEmpty()
-        ? only.entry.digest()
-        : 0;
+  /** Returns true if a {@link #summary} can stand for all checkpoints of a name. */
+  static boolean isPlain(List<Checkpoint> ofName) {
+    return ofName.size() == 1
+        && ofName.get(0).status == Status.INDEXED
+        && ofName.get(0).parts.positions().isEmpty();
   }
 
   boolean isIndexed() {
@@ -111,7 +110,7 @@ record Checkpoint(CrdtKey key, Status status, CatalogEntry entry, Parts parts, B
   }
 
   static byte[] encode(List<Checkpoint> ofName) {
-    RecordBuffer out = new RecordBuffer(128);
+    RecordBuffer out = new RecordBuffer(USUAL_HEADER_BYTES + ofName.get(0).body.size());
     for (Checkpoint each : ofName) {
       each.entry.writeTo(out.putByte(each.key.type().number()).putByte(each.status.code));
       out.putVarint(each.parts.positions().size());
@@ -119,7 +118,7 @@ record Checkpoint(CrdtKey key, Status status, CatalogEntry entry, Parts parts, B
         each.parts.positions().forEach(out::putVarint);
         out.putVarint(each.parts.deltaWeight()).putVarint(each.parts.lastWeight());
       }
-      out.putBytes(each.body.toByteArray());
+      out.putBytes(each.body);
     }
     return out.toArray();
   }

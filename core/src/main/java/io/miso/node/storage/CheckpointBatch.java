@@ -30,6 +30,7 @@ final class CheckpointBatch {
 
   private final Checkpoints checkpoints;
   private final Batch batch;
+  private final RecordBuffer body = new RecordBuffer(0);
   private final Map<Keys.Name, List<Checkpoint>> names = new HashMap<>();
   private final Map<ObjectKey, ObjectCount> countChanges = new LinkedHashMap<>();
   private final Map<String, FunctionTotals> totalsChanges = new LinkedHashMap<>();
@@ -46,8 +47,15 @@ final class CheckpointBatch {
     return Checkpoint.find(ofName(Keys.Name.of(key)), key.type());
   }
 
-  /** Saves the read of a name whose checkpoints the caller knows. {@link #put} of the same replica must follow. */
-  void assume(CrdtKey key, List<Checkpoint> summaries) throws IOException {
+  /**
+   * Saves the read of a name whose checkpoints the caller knows. {@link #put} or {@link #remove} of the same replica must follow.
+   *
+   * @param summaries null if they are unknown
+   */
+  void assume(CrdtKey key, @Nullable List<Checkpoint> summaries) throws IOException {
+    if (summaries == null) {
+      return;
+    }
     Keys.Name name = Keys.Name.of(key);
     assert names.containsKey(name) || areStored(name, summaries) : "wrong summary of " + key;
     names.putIfAbsent(name, summaries);
@@ -55,16 +63,16 @@ final class CheckpointBatch {
 
   private boolean areStored(Keys.Name name, List<Checkpoint> summaries) throws IOException {
     List<Checkpoint> stored = checkpoints.mayHave(name) ? checkpoints.ofName(name) : List.of();
-    return stored.stream()
-        .map(each -> Checkpoint.summary(
-            each.key(), Checkpoint.plainDigest(stored), each.entry().dueMs()))
-        .toList()
-        .equals(summaries);
+    return (stored.isEmpty() || Checkpoint.isPlain(stored))
+        && stored.stream()
+            .map(each -> Checkpoint.summary(each.key(), each.entry().dueMs()))
+            .toList()
+            .equals(summaries);
   }
 
-  /** See {@link Checkpoint#plainDigest}. */
-  long plainDigest(CrdtKey key) throws IOException {
-    return Checkpoint.plainDigest(ofName(Keys.Name.of(key)));
+  /** See {@link Checkpoint#isPlain}. */
+  boolean isPlain(CrdtKey key) throws IOException {
+    return Checkpoint.isPlain(ofName(Keys.Name.of(key)));
   }
 
   /**
@@ -83,9 +91,13 @@ final class CheckpointBatch {
     Crdt<?> state = published.transientState();
     Checkpoint before = find(key);
     Checkpoint.Parts parts = putParts(key, before, state, delta, position);
-    RecordBuffer body = new RecordBuffer(128);
+
     new ReplicaCodec()
-        .write(body, parts.positions().isEmpty() ? published : null, published.replica(), sessions);
+        .write(
+            body.clear(),
+            parts.positions().isEmpty() ? published : null,
+            published.replica(),
+            sessions);
 
     Checkpoint after = new Checkpoint(
         key,

@@ -1,6 +1,5 @@
 package io.miso.node.storage;
 
-import io.miso.node.engine.table.CheckpointState;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.DamagedReplicaException;
 import io.miso.node.engine.table.SavedCrdt;
@@ -104,7 +103,7 @@ final class CheckpointIndex implements StoredReplicas {
         throw new DamagedReplicaException(each.key().object(), each.key().name(), null);
       }
       if (each.isIndexed()) {
-        loaded.add(load(each, Checkpoint.plainDigest(ofName)));
+        loaded.add(load(each, Checkpoint.isPlain(ofName)));
       }
     }
     return loaded;
@@ -124,14 +123,14 @@ final class CheckpointIndex implements StoredReplicas {
   /** Reads the replicas that have to be in memory from the start. */
   List<SavedCrdt> loadResident() throws IOException {
     List<SavedCrdt> loaded = new ArrayList<>();
-    checkpoints.forEachResident(checkpoint -> loaded.add(load(checkpoint, 0)));
+    checkpoints.forEachResident(checkpoint -> loaded.add(load(checkpoint, false)));
     return loaded;
   }
 
-  private SavedCrdt load(Checkpoint checkpoint, long plainDigest) throws IOException {
+  private SavedCrdt load(Checkpoint checkpoint, boolean isPlain) throws IOException {
     StoredState stored = checkpoints.load(checkpoint);
     boolean indexed = checkpoint.isIndexed();
-    int epoch = repairEpoch();
+    int epoch = epochOfDamage();
     long dueMs = checkpoint.entry().dueMs();
     return new SavedCrdt(
         checkpoint.key(),
@@ -141,10 +140,8 @@ final class CheckpointIndex implements StoredReplicas {
         storage.isStrict() ? stored.sessions() : List.of(),
         checkpoint.isTombstone(),
         replica -> {
-          replica
-              .checkpointState()
-              .loaded(indexed ? replica.durable().version() : 0, dueMs, epoch, plainDigest);
-          replica.setNumber(checkpoint.entry().position(), replica.durable());
+          replica.setRepairEpoch(epoch);
+          replica.checkpointed(indexed, isPlain, dueMs);
         });
   }
 
@@ -242,7 +239,7 @@ final class CheckpointIndex implements StoredReplicas {
   public boolean release(CrdtHandle replica) {
     boolean released = !life.hasEnded() && isCurrent(replica);
     if (released) {
-      replica.pinCheckpointState().release();
+      replica.release();
     }
     return released;
   }
@@ -252,11 +249,11 @@ final class CheckpointIndex implements StoredReplicas {
    * damaged ones. Otherwise the replica in memory may be the only intact copy.
    */
   boolean isCurrent(CrdtHandle replica) {
-    CheckpointState state = replica.checkpointState();
+
     int epoch = repairEpoch();
-    return state.isCurrent(replica.durable())
+    return replica.hasCurrentCheckpoint()
         && epoch % 2 == 0
-        && (damagedCount == 0 || state.repairEpoch() == epoch);
+        && (damagedCount == 0 || replica.repairEpoch() == epoch);
   }
 
   /**
@@ -264,20 +261,25 @@ final class CheckpointIndex implements StoredReplicas {
    * replica of another type, or a repair, can change them without this replica's knowledge.
    */
   @Nullable
-  List<Checkpoint> summaries(CrdtHandle replica) {
-    CheckpointState state = replica.checkpointState();
+  List<Checkpoint> summaries(CrdtHandle replica, CrdtKey key) {
+
     if (repairEpoch() != 0 || damagedCount > 0 || replica.hasEverHadNamesakes()) {
       return null;
     }
-    if (!state.exists()) {
+    if (!replica.mayHaveCheckpoint()) {
       return List.of();
     }
-    return state.plainDigest() == 0
-        ? null
-        : List.of(Checkpoint.summary(replica.key(), state.plainDigest(), state.dueMs()));
+    return replica.hasPlainCheckpoint()
+        ? List.of(Checkpoint.summary(key, replica.checkpointDueMs()))
+        : null;
   }
 
-  int repairEpoch() {
+  /** Returns the repair epoch while a replica is damaged, and otherwise 0, which costs a replica no memory. */
+  int epochOfDamage() {
+    return damagedCount == 0 ? 0 : repairEpoch();
+  }
+
+  private int repairEpoch() {
     return storage.repairEpoch();
   }
 

@@ -1,9 +1,9 @@
 package io.miso.node.storage;
 
 import io.miso.node.engine.replica.Published;
-import io.miso.node.engine.table.CheckpointState;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.StoredReplicas;
+import io.miso.node.operation.CrdtKey;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -85,7 +85,7 @@ final class Checkpointer {
           return;
         }
         CrdtHandle replica = request.replicas().next();
-        if (!replica.checkpointState().isReleased()
+        if (!replica.isReleased()
             && replica.durable().version() > 0
             && !life.index.isCurrent(replica)) {
           step.add(replica);
@@ -104,30 +104,19 @@ final class Checkpointer {
 
   private void stage(CrdtHandle replica, CheckpointBatch batch, PendingWrite write)
       throws IOException {
-    CheckpointState state = replica.pinCheckpointState();
+    CrdtKey key = replica.key();
     Published durable = replica.durable();
-    List<Checkpoint> summaries = life.index.summaries(replica);
-    if (summaries != null) {
-      batch.assume(replica.key(), summaries);
-    }
-    state.beginCheckpoint();
+    batch.assume(key, life.index.summaries(replica, key));
+    replica.beginCheckpoint();
     Checkpoint written = batch.put(
-        replica.key(),
-        durable,
-        life.sessionsOf(replica, durable),
-        state.delta(replica.key().type().empty()),
-        replica.number());
-    long plainDigest = batch.plainDigest(replica.key());
+        key, durable, life.sessionsOf(replica, durable), dirty.delta(replica), replica.number());
+    boolean isIndexed = written.isIndexed();
+    boolean isPlain = batch.isPlain(key);
+    long dueMs = written.entry().dueMs();
     write.whenWritten(() -> {
-      if (state.isDirty()) {
-        dirty.remove(replica);
-      }
-      state.checkpointed(
-          written.isIndexed() ? durable.version() : 0,
-          written.entry().dueMs(),
-          life.index.repairEpoch(),
-          plainDigest);
-      replica.unpinCheckpointState();
+      dirty.remove(replica);
+      replica.setRepairEpoch(life.index.epochOfDamage());
+      replica.checkpointed(isIndexed, isPlain, dueMs);
     });
   }
 

@@ -171,7 +171,7 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
       return false;
     }
     long until = patientUntilMicros;
-    timer.cancel(false);
+    stopTimer();
     timerDueMs = clock.steadyMillis() + (until - nowMicros) / 1_000;
     timer = clock.afterMicros(until - nowMicros, () -> runner.tell(own -> own.waitedUntil(until)));
     return true;
@@ -189,10 +189,15 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
   private void commitAfter(long delayMs) {
     long dueMs = clock.steadyMillis() + delayMs;
     if (timer.isDone() || dueMs < timerDueMs) {
-      timer.cancel(false);
+      stopTimer();
       timerDueMs = dueMs;
       timer = clock.after(delayMs, () -> runner.tell(Committing::commit));
     }
+  }
+
+  /** Cancelling the future would create an exception with a stack trace for each commit. */
+  private void stopTimer() {
+    timer.complete(null);
   }
 
   private void commit() {
@@ -207,7 +212,7 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
   }
 
   private void write() {
-    timer.cancel(false);
+    stopTimer();
     begunMs = clock.steadyMillis();
     if (storage.hasChanges()) {
       spendBudget();
@@ -255,7 +260,7 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
 
   @Override
   public void stopped() {
-    timer.cancel(false);
+    stopTimer();
     storage.markStopped();
     try {
       storage.commit(clock::steadyMillis);

@@ -1,13 +1,19 @@
 package io.miso.node.storage;
 
+import io.miso.crdt.Crdt;
+import io.miso.crdt.DeltaSeries;
+import io.miso.node.engine.table.CheckpointState;
 import io.miso.node.engine.table.CrdtHandle;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** The replicas whose checkpoints lack journal entries. Adding and removing take constant time. Not thread-safe. */
 final class DirtyReplicas {
-  private static final int MIN_TRIMMED = 1_024;
+  private static final int MIN_CAPACITY = 16;
 
   /** Grouping fewer replicas saves nothing, and grouping more at once would delay a commit. */
   private static final int MIN_GROUPED = 4_096;
@@ -15,12 +21,21 @@ final class DirtyReplicas {
   private static final int MAX_GROUPED = 65_536;
 
   private static final int MAX_SAMPLED = 64;
+  private static final int SAMPLES_PER_TURNOVER = 16;
 
   /** The keys and index entries of a checkpoint. */
   private static final int CHECKPOINT_OVERHEAD_BYTES = 128;
 
   private final ArrayList<CrdtHandle> replicas = new ArrayList<>();
-  private int peak;
+
+  /** For each replica, the oldest journal entry that recovery needs. */
+  private long[] neededEntries = new long[MIN_CAPACITY];
+
+  /** The changes since their checkpoints, for the large replicas that know them as a delta. */
+  private final Map<CrdtHandle, DeltaSeries> deltas = new HashMap<>();
+
+  private long sampledBytes;
+  private long changesSinceSample;
   private int cursor;
 
   /** The replicas from the cursor to this index are grouped by object. */
@@ -32,6 +47,14 @@ final class DirtyReplicas {
 
   /** Estimates the size of the replicas' checkpoints from a sample, in constant time. */
   long checkpointBytes() {
+    if (changesSinceSample > replicas.size() / SAMPLES_PER_TURNOVER) {
+      sampledBytes = sample();
+      changesSinceSample = 0;
+    }
+    return sampledBytes;
+  }
+
+  private long sample() {
     int step = replicas.size() / MAX_SAMPLED + 1;
     long bytes = 0;
     for (int i = 0; i < replicas.size(); i += step) {
@@ -40,22 +63,78 @@ final class DirtyReplicas {
     return bytes * step;
   }
 
-  void add(CrdtHandle replica) {
-    replica.setDirtyIndex(replicas.size());
-    replicas.add(replica);
-    peak = Math.max(peak, replicas.size());
+  boolean contains(CrdtHandle replica) {
+    return replica.dirtyIndex() != CheckpointState.CLEAN;
   }
 
-  void remove(CrdtHandle replica) {
-    int index = replica.dirtyIndex();
-    CrdtHandle last = replicas.remove(replicas.size() - 1);
-    if (index < replicas.size()) {
-      replicas.set(index, last);
-      last.setDirtyIndex(index);
+  /** Returns the oldest journal entry that recovery needs; 0 if the checkpoint includes all of them. */
+  long neededEntry(CrdtHandle replica) {
+    return contains(replica) ? neededEntries[replica.dirtyIndex()] : 0;
+  }
+
+  /** Returns the changes since the checkpoint, or null if they are not known as a delta. */
+  @Nullable
+  Crdt<?> delta(CrdtHandle replica) {
+    if (!contains(replica)) {
+      return replica.type().empty();
     }
-    if (peak > MIN_TRIMMED && replicas.size() < peak / 4) {
+    DeltaSeries known = deltas.get(replica);
+    return known == null ? null : known.join();
+  }
+
+  /** Notes a journal record with the whole state, which makes earlier records unnecessary. */
+  void journaledState(CrdtHandle replica, long entry) {
+    addIfAbsent(replica, entry);
+    neededEntries[replica.dirtyIndex()] = entry;
+    deltas.remove(replica);
+  }
+
+  /** Notes a journal record with a delta, which leads to a state of the given weight. */
+  void journaledDelta(CrdtHandle replica, long entry, Crdt<?> delta, long stateWeight) {
+    DeltaSeries earlier = deltas.remove(replica);
+    if (stateWeight > CheckpointBatch.PART_WEIGHT && (earlier != null || !contains(replica))) {
+      DeltaSeries all = DeltaSeries.plus(earlier, delta);
+      // Joining more deltas would cost more than writing the state.
+      if (all.weight() <= stateWeight / 2) {
+        deltas.put(replica, all);
+      }
+    }
+    addIfAbsent(replica, entry);
+  }
+
+  private void addIfAbsent(CrdtHandle replica, long entry) {
+    changesSinceSample++;
+    if (contains(replica)) {
+      return;
+    }
+    int index = replicas.size();
+    if (index == neededEntries.length) {
+      neededEntries = Arrays.copyOf(neededEntries, index + index / 2);
+    }
+    replicas.add(replica);
+    place(replica, entry, index);
+  }
+
+  private void place(CrdtHandle replica, long neededEntry, int index) {
+    replicas.set(index, replica);
+    neededEntries[index] = neededEntry;
+    replica.setDirtyIndex(index);
+  }
+
+  /** Does nothing if the replica is not dirty. */
+  void remove(CrdtHandle replica) {
+    if (!contains(replica)) {
+      return;
+    }
+    changesSinceSample++;
+    int last = replicas.size() - 1;
+    place(replicas.get(last), neededEntries[last], replica.dirtyIndex());
+    replicas.remove(last);
+    replica.setDirtyIndex(CheckpointState.CLEAN);
+    deltas.remove(replica);
+    if (MIN_CAPACITY + last < neededEntries.length / 4) {
       replicas.trimToSize();
-      peak = replicas.size();
+      neededEntries = Arrays.copyOf(neededEntries, MIN_CAPACITY + 2 * last);
     }
   }
 
@@ -70,25 +149,21 @@ final class DirtyReplicas {
         cursor = 0;
         groupedUntil = 0;
       }
-      if (cursor >= groupedUntil && needsEntryBefore(replicas.get(cursor), position)) {
+      if (cursor >= groupedUntil && neededEntries[cursor] < position) {
         // Grouping may move this replica beyond the steps that are left, and then the next call
         // finds it.
         any = true;
         groupByObject();
       }
-      CrdtHandle replica = replicas.get(cursor++);
-      if (needsEntryBefore(replica, position)) {
+      int index = cursor++;
+      if (neededEntries[index] < position) {
         any = true;
-        if (!visitor.test(replica)) {
+        if (!visitor.test(replicas.get(index))) {
           break;
         }
       }
     }
     return any;
-  }
-
-  private static boolean needsEntryBefore(CrdtHandle replica, long position) {
-    return replica.neededEntry() < position;
   }
 
   /** Reorders the next replicas. Checkpoints of one object share the update of its count, and are neighbours in the store. */
@@ -99,15 +174,14 @@ final class DirtyReplicas {
       return;
     }
     CrdtHandle[] before = replicas.subList(cursor, groupedUntil).toArray(new CrdtHandle[0]);
+    long[] entries = Arrays.copyOfRange(neededEntries, cursor, groupedUntil);
     long[] order = new long[count];
     for (int i = 0; i < count; i++) {
       order[i] = (long) before[i].objectKey().objectId().hashCode() << Integer.SIZE | i;
     }
     Arrays.sort(order);
     for (int i = 0; i < count; i++) {
-      CrdtHandle replica = before[(int) order[i]];
-      replicas.set(cursor + i, replica);
-      replica.setDirtyIndex(cursor + i);
+      place(before[(int) order[i]], entries[(int) order[i]], cursor + i);
     }
   }
 }

@@ -8,26 +8,19 @@ import io.miso.node.codec.record.RecordBuffer;
 import io.miso.node.engine.table.StoredReplicas;
 import io.miso.node.operation.KeyHash;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The counts and digest sums of a function's indexed replicas, or a change to them. Not thread-safe. */
+/** The counts of a function's indexed replicas, or a change to them. Not thread-safe. */
 final class FunctionTotals {
   /** Added to the number of a type in a count of tombstones. */
   private static final int TOMBSTONES = 0x40;
 
-  private static final class Range {
-    private int count;
-    private long sum;
-  }
-
   private final Map<CrdtType, Integer> types = new EnumMap<>(CrdtType.class);
   private final Map<CrdtType, Integer> tombstones = new EnumMap<>(CrdtType.class);
-  private final Map<Integer, Range> ranges = new HashMap<>();
+  private final Map<Integer, Integer> ranges = new HashMap<>();
   private int objects;
 
   /** @param sign 1 to add the replica, -1 to remove it */
@@ -38,10 +31,7 @@ final class FunctionTotals {
     }
     long hash = KeyHash.of(checkpoint.key());
     types.merge(checkpoint.key().type(), sign, Integer::sum);
-    addRange(
-        StoredReplicas.rangeOf(hash),
-        sign,
-        sign * KeyHash.with(hash, checkpoint.entry().digest()));
+    addRange(StoredReplicas.rangeOf(hash), sign);
   }
 
   void addObjects(int count) {
@@ -59,15 +49,13 @@ final class FunctionTotals {
     }
     for (int range = 0; !in.isAtEnd(); ) {
       range += in.readRawVarint32();
-      addRange(range, in.readSInt32(), in.readRawLittleEndian64());
+      addRange(range, in.readSInt32());
+      in.skipRawBytes(Long.BYTES);
     }
   }
 
-  private void addRange(int number, int count, long sum) {
-    Range range = ranges.computeIfAbsent(number, same -> new Range());
-    range.count += count;
-    range.sum += sum;
-    if (range.count == 0 && range.sum == 0) {
+  private void addRange(int number, int count) {
+    if (ranges.merge(number, count, Integer::sum) == 0) {
       ranges.remove(number);
     }
   }
@@ -89,8 +77,10 @@ final class FunctionTotals {
     tombstones.forEach((type, count) -> out.putByte(type.number() | TOMBSTONES).putSigned(count));
     int previous = 0;
     for (int number : rangeNumbers()) {
-      Range range = requireNonNull(ranges.get(number));
-      out.putVarint((long) number - previous).putSigned(range.count).putFixed(range.sum);
+      // The format has eight bytes per range that no release since 0.4 uses.
+      out.putVarint((long) number - previous)
+          .putSigned(requireNonNull(ranges.get(number)))
+          .putFixed(0);
       previous = number;
     }
     return out.toArray();
@@ -98,12 +88,8 @@ final class FunctionTotals {
 
   StoredReplicas.Totals toTotals() {
 
-    List<StoredReplicas.RangeSum> sums = new ArrayList<>(ranges.size());
-    for (int number : rangeNumbers()) {
-      Range range = requireNonNull(ranges.get(number));
-      sums.add(new StoredReplicas.RangeSum(number, range.count, range.sum));
-    }
-    return new StoredReplicas.Totals(objects, present(types), present(tombstones), sums);
+    return new StoredReplicas.Totals(
+        objects, present(types), present(tombstones), Map.copyOf(ranges));
   }
 
   private static Map<CrdtType, Integer> present(Map<CrdtType, Integer> counts) {

@@ -43,8 +43,14 @@ public final class Journal {
   /** Charged per delta, because recovery keeps and joins each of them. */
   private static final long DELTA_BYTES = 200;
 
-  /** If a half has room for this many states of each replica, few replicas are without a record in it. */
-  private static final double STATES_PER_REPLICA = 2.5;
+  /**
+   * A half grows until it has room for this many states of each replica. Short-lived replicas are then deleted before they need a checkpoint. Recovery reads that many
+   * records in less time than it needs for the replica's checkpoint, so the growth at most doubles its time.
+   */
+  private static final int STATES_PER_REPLICA = 8;
+
+  /** A half stops growing at this many records for each replica of its limit, because small records take longer to read than their size suggests. */
+  private static final int RECORDS_PER_REPLICA = 3;
 
   /** Shortening the journal early must free this many times the bytes of the checkpoints that it needs. */
   private static final int FREED_PER_CHECKPOINTED = 4;
@@ -59,6 +65,7 @@ public final class Journal {
   private long oldBytes;
   private long youngBytes;
   private int youngReplicas;
+  private long youngRecords;
   private long youngStateBytes;
   private long oldDeletedBytes;
   private long youngDeletedBytes;
@@ -102,7 +109,8 @@ public final class Journal {
     youngDeletedBytes += bytes;
   }
 
-  void appended(long bytes, int deltas) {
+  void appended(long bytes, int records, int deltas) {
+    youngRecords += records;
     next++;
     youngBytes += bytes + DELTA_BYTES * deltas;
     overdue = fill(limits.burstReplicas()) > 1.25;
@@ -145,15 +153,19 @@ public final class Journal {
    */
   boolean isWasteful(LongSupplier checkpointBytes) {
     long grown = Math.max(0, oldBytes + youngBytes - 2 * limits.bytes());
-    long waste = oldDeletedBytes + youngDeletedBytes + grown;
-    return waste > limits.bytes() / 4
-        && waste > FREED_PER_CHECKPOINTED * checkpointBytes.getAsLong();
+    long deleted = oldDeletedBytes + youngDeletedBytes;
+    return deleted + grown > limits.bytes() / 4
+        && deleted / FREED_PER_CHECKPOINTED + grown / (2 * STATES_PER_REPLICA)
+            > checkpointBytes.getAsLong();
   }
 
   private double fill(int replicas) {
-    long grown = Math.min(limits.maxBytes(), (long) (STATES_PER_REPLICA * youngStateBytes));
-    return Math.max(
-        (double) youngBytes / Math.max(limits.bytes(), grown), (double) youngReplicas / replicas);
+    long grown = Math.min(limits.maxBytes(), STATES_PER_REPLICA * youngStateBytes);
+    double ofUsual = (double) youngBytes / limits.bytes();
+    double ofGrown = Math.max(
+        (double) youngBytes / Math.max(1, grown),
+        (double) youngRecords / RECORDS_PER_REPLICA / replicas);
+    return Math.max(Math.min(ofUsual, ofGrown), (double) youngReplicas / replicas);
   }
 
   /** Adds the deletion of the entries before a position to a batch. */
@@ -177,6 +189,7 @@ public final class Journal {
     youngBytes = 0;
     youngDeletedBytes = 0;
     youngReplicas = 0;
+    youngRecords = 0;
     youngStateBytes = 0;
     overdue = false;
   }

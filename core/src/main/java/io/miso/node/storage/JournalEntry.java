@@ -65,11 +65,12 @@ public final class JournalEntry {
 
   private static final class Section {
     private final SectionId id;
-    private final RecordBuffer records = new RecordBuffer(0);
+    private final RecordBuffer records;
     private final ReplicaCodec codec = new ReplicaCodec();
     private final Map<String, Integer> objects = new HashMap<>();
 
-    private Section(SectionId id) {
+    private Section(SectionId id, RecordBuffer records) {
+      this.records = records;
       this.id = id;
     }
   }
@@ -79,6 +80,21 @@ public final class JournalEntry {
   private int deltas;
   private int expectedBytes;
   private boolean isNeeded;
+  private int records;
+  private final RecordBuffer buffer;
+
+  public JournalEntry() {
+    this(new RecordBuffer(0));
+  }
+
+  /** @param buffer is overwritten, and may be reused after {@link #encode} */
+  JournalEntry(RecordBuffer buffer) {
+    this.buffer = buffer;
+  }
+
+  int records() {
+    return records;
+  }
 
   boolean isEmpty() {
     return sections.isEmpty() && !isNeeded;
@@ -124,10 +140,13 @@ public final class JournalEntry {
   }
 
   private Section begin(long life, CrdtKey key, Kind kind) {
+    records++;
     String function = key.object().function();
     Section section = current;
     if (section == null || section.id.life() != life || !section.id.function().equals(function)) {
-      section = sections.computeIfAbsent(new SectionId(life, function), Section::new);
+      section = sections.computeIfAbsent(
+          new SectionId(life, function),
+          id -> new Section(id, sections.isEmpty() ? buffer.clear() : new RecordBuffer(0)));
       current = section;
       section.records.reserve(expectedBytes);
       expectedBytes = 0;
@@ -156,12 +175,18 @@ public final class JournalEntry {
     return RecordBuffer.concat(parts);
   }
 
+  /** The bodies are copies, so a visitor that keeps some does not keep the entry. */
   static void decode(byte[] entry, Visitor visitor) throws IOException {
+    decode(entry, null, visitor);
+  }
+
+  private static void decode(byte[] entry, byte @Nullable [] shared, Visitor visitor)
+      throws IOException {
     CodedInputStream in = CodedInputStream.newInstance(entry);
     while (!in.isAtEnd()) {
       SectionId id = readSectionId(in);
       int outerLimit = in.pushLimit(in.readRawVarint32());
-      decodeSection(id, in, visitor);
+      decodeSection(id, in, shared, visitor);
       in.popLimit(outerLimit);
     }
   }
@@ -178,7 +203,7 @@ public final class JournalEntry {
   /** Decodes an entry from a peer, which no checksum vouches for. */
   public static void decodeForPeers(byte[] entry, PeerVisitor visitor) throws IOException {
     try {
-      decode(entry, (life, key, kind, body) -> {
+      decode(entry, entry, (life, key, kind, body) -> {
         if (body == null || body.state() == null) {
           throw new IOException("a record has no state");
         }
@@ -196,7 +221,8 @@ public final class JournalEntry {
     }
   }
 
-  private static void decodeSection(SectionId id, CodedInputStream in, Visitor visitor)
+  private static void decodeSection(
+      SectionId id, CodedInputStream in, byte @Nullable [] shared, Visitor visitor)
       throws IOException {
     ReplicaCodec codec = new ReplicaCodec();
     List<ObjectKey> objects = new ArrayList<>();
@@ -210,7 +236,7 @@ public final class JournalEntry {
       CrdtKey key = new CrdtKey(
           objects.get(index), in.readString(), CrdtType.ofNumber(typeAndKind >>> KIND_BITS));
       visitor.record(
-          id.life(), key, kind, kind == Kind.REMOVAL ? null : codec.read(in, key.type()));
+          id.life(), key, kind, kind == Kind.REMOVAL ? null : codec.read(in, key.type(), shared));
     }
   }
 }

@@ -85,6 +85,10 @@ final class Keys {
   private static final int JOURNAL = KeyValueStore.QUEUE.from()[0];
   private static final int USUAL_BYTES = 128;
 
+  /** Each key is complete before the next one starts. */
+  private static final ThreadLocal<RecordBuffer> BUFFER =
+      ThreadLocal.withInitial(() -> new RecordBuffer(USUAL_BYTES));
+
   private final long life;
 
   Keys(long life) {
@@ -250,7 +254,7 @@ final class Keys {
   }
 
   private RecordBuffer start(Family family) {
-    return new RecordBuffer(USUAL_BYTES).putByte(family.prefix).putVarint(life);
+    return BUFFER.get().clear().putByte(family.prefix).putVarint(life);
   }
 
   private static RecordBuffer put(RecordBuffer out, ObjectKey object) {

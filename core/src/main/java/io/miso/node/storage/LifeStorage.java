@@ -6,12 +6,10 @@ import io.miso.grpc.storage.v1.StoredPositions;
 import io.miso.node.codec.record.Encodable;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.SessionRecords;
-import io.miso.node.engine.table.CheckpointState;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.Durability;
 import io.miso.node.engine.table.QueuedChange;
 import io.miso.node.engine.table.StoredReplicas;
-import io.miso.node.engine.table.Unsaved;
 import io.miso.node.identity.Births;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
@@ -33,7 +31,7 @@ final class LifeStorage implements Durability {
   /** Reported by {@link #unsaved} to delay writes while the journal is too long. */
   private static final int BACKPRESSURE = Integer.MAX_VALUE / 2;
 
-  /** A commit with this many replicas starts early, so that they become records again before the garbage collector copies them. */
+  /** A commit with this many replicas starts early, so that their previous versions are released before the garbage collector copies them. */
   private static final int FULL_COMMIT = 1_000;
 
   /** The replicas that change or leave in one commit. */
@@ -74,9 +72,6 @@ final class LifeStorage implements Durability {
   private volatile Supplier<StoredPositions> positions;
 
   private Queued taken = new Queued();
-
-  /** The changes of the replicas in {@code taken.changed}. */
-  private List<Unsaved.Change> changes = List.of();
 
   LifeStorage(
       Storage storage,
@@ -298,20 +293,17 @@ final class LifeStorage implements Durability {
 
   /** Takes the changes of the closed commit. */
   void take() {
-    changes = new ArrayList<>(taken.changed.size());
-    for (QueuedChange change : taken.changed) {
-      changes.add(change.take());
-    }
+    taken.changed.forEach(QueuedChange::take);
   }
 
   /** Adds the taken changes to a journal entry. May be repeated until the write has succeeded. */
   void stage(JournalEntry entry, PendingWrite write) throws IOException {
-    entry.expect(expectedBytes());
+
     // Removals come first, because a new replica may have the same key.
     stageRemovals(entry, write);
-    for (Unsaved.Change change : changes) {
+    for (QueuedChange change : taken.changed) {
       CrdtHandle replica = change.replica();
-      Published published = change.published();
+      Published published = change.latest();
       if (isRecorded(change)) {
         Crdt<?> delta = change.delta();
         entry.add(
@@ -329,32 +321,20 @@ final class LifeStorage implements Durability {
     write.whenWritten(() -> committed(position));
   }
 
-  private long expectedBytes() {
-    long bytes = 0;
-    for (Unsaved.Change change : changes) {
-      if (change.isNewVersion()) {
-        bytes += change.replica().key().name().length()
-            + (change.delta() == null
-                ? change.published().weight()
-                : change.delta().weight());
-      }
-    }
-    return bytes;
-  }
-
   private void stageRemovals(JournalEntry entry, PendingWrite write) throws IOException {
     if (taken.dropped.isEmpty() && taken.discarded.isEmpty()) {
       return;
     }
     CheckpointBatch removals = new CheckpointBatch(checkpoints, write.batch);
     for (CrdtHandle replica : taken.dropped) {
-      CheckpointState state = replica.pinCheckpointState();
-      state.release();
-      if (state.exists() || state.isDirty()) {
-        entry.addRemoval(number, replica.key());
-      }
-      if (state.exists()) {
-        removals.remove(replica.key());
+      replica.release();
+      if (replica.mayHaveCheckpoint() || dirty.contains(replica)) {
+        CrdtKey key = replica.key();
+        entry.addRemoval(number, key);
+        if (replica.mayHaveCheckpoint()) {
+          removals.assume(key, index.summaries(replica, key));
+          removals.remove(key);
+        }
       }
     }
     for (CrdtKey key : taken.discarded) {
@@ -369,15 +349,15 @@ final class LifeStorage implements Durability {
     write.whenWritten(() -> index.repaired(changed.repaired()));
   }
 
-  private static boolean isRecorded(Unsaved.Change change) {
-    return change.isNewVersion() && !change.replica().checkpointState().isReleased();
+  private static boolean isRecorded(QueuedChange change) {
+    return change.isNewVersion() && !change.replica().isReleased();
   }
 
   /** An expiry needs no record, but its tombstone needs a number of its own. */
-  private static boolean hasExpired(Unsaved.Change change) {
-    return change.published().isTombstone()
+  private static boolean hasExpired(QueuedChange change) {
+    return change.latest().isTombstone()
         && change.replica().durable().isLive()
-        && !change.replica().checkpointState().isReleased();
+        && !change.replica().isReleased();
   }
 
   /** Sessions survive a restart only in mode {@code sync}. */
@@ -388,27 +368,25 @@ final class LifeStorage implements Durability {
 
   private void committed(long position) {
     for (CrdtHandle replica : taken.dropped) {
-      CheckpointState state = replica.checkpointState();
-      if (state.isDirty()) {
+      if (dirty.contains(replica)) {
         dirty.remove(replica);
-        if (replica.durable().weight() > Unsaved.MAX_SMALL_WEIGHT) {
+        if (replica.durable().weight() > QueuedChange.MAX_SMALL_WEIGHT) {
           journal.countDeleted(replica.durable().weight());
         }
-      } else if (state.exists()) {
+      } else if (replica.mayHaveCheckpoint()) {
         journal.countReplica(0);
       }
-      state.checkpointed(0, 0, 0, 0);
     }
     boolean isNumbered = false;
-    for (Unsaved.Change change : changes) {
+    for (QueuedChange change : taken.changed) {
       if (isRecorded(change)) {
         journaled(change, position);
       }
       if (isRecorded(change) || hasExpired(change)) {
-        change.replica().setNumber(position, change.published());
+        change.replica().setNumber(position, change.latest());
         isNumbered = true;
       }
-      change.replica().saved(change.published());
+      change.replica().saved(change);
     }
     if (isNumbered) {
       lastNumber = position;
@@ -416,42 +394,39 @@ final class LifeStorage implements Durability {
     forgetTaken();
   }
 
-  private void journaled(Unsaved.Change change, long position) {
-    CheckpointState state = change.replica().checkpointState();
-    if (!state.isDirty()) {
-      dirty.add(change.replica());
+  private void journaled(QueuedChange change, long position) {
+    CrdtHandle replica = change.replica();
+    Crdt<?> delta = change.delta();
+    noteShrinking(replica, change.latest());
+    // An expiry raises the number without a record.
+    long lastEntry = replica.durable().isLive() ? replica.number() : dirty.neededEntry(replica);
+    if (lastEntry < journal.youngStart()) {
+      journal.countReplica(delta == null ? change.latest().weight() : 0);
     }
-    noteShrinking(change.replica(), change.published());
-    if (state.lastEntry() < journal.youngStart()) {
-      journal.countReplica(change.delta() == null ? change.published().weight() : 0);
-    }
-    if (change.delta() == null) {
-      state.journaledState(position);
+    if (delta == null) {
+      dirty.journaledState(replica, position);
     } else {
-      boolean hasParts = change.published().weight() > CheckpointBatch.PART_WEIGHT;
-      state.journaledDelta(position, hasParts ? change.delta() : null);
-      // Joining that many deltas would cost more than writing the state.
-      state.dropDeltasAbove(change.published().weight() / 2);
+      dirty.journaledDelta(replica, position, delta, change.latest().weight());
     }
   }
 
   /** Has the space freed that a large state gives up. Must precede {@link CrdtHandle#saved}. */
   private void noteShrinking(CrdtHandle replica, Published next) {
     Published before = replica.durable();
-    if (before.weight() <= Unsaved.MAX_SMALL_WEIGHT) {
+    if (before.weight() <= QueuedChange.MAX_SMALL_WEIGHT) {
       return;
     }
     journal.countDeleted(Math.max(0, before.weight() - next.weight()));
     // A small state that keeps changing would keep its large checkpoint forever.
     if (before.weight() > Math.max(CheckpointBatch.PART_WEIGHT, 2 * next.weight())
-        && replica.checkpointState().exists()) {
+        && replica.mayHaveCheckpoint()) {
       checkpointer.request(List.of(replica), () -> {});
     }
   }
 
   private void forgetTaken() {
     taken = new Queued();
-    changes = List.of();
+
     takenChanges = 0;
     takenBytes = 0;
   }

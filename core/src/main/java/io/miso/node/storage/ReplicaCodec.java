@@ -72,11 +72,16 @@ final class ReplicaCodec {
   }
 
   Body read(CodedInputStream in, CrdtType type) throws IOException {
+    return read(in, type, null);
+  }
+
+  /** @param source the array that the stream reads from its start, if the result may keep it; otherwise null */
+  Body read(CodedInputStream in, CrdtType type, byte @Nullable [] source) throws IOException {
     int flags = in.readRawByte();
     ReplicaId writer = (flags & WRITER) == 0 ? null : sequence.readReplica(in);
     LazyState state = (flags & STATE) == 0
         ? readFormatTwo(in, flags)
-        : new EncodedState(in, type, sequence)::decode;
+        : new EncodedState(in, type, sequence, source)::decode;
     return new Body(state, writer, (flags & SESSIONS) == 0 ? List.of() : readSessions(in));
   }
 
@@ -106,7 +111,7 @@ final class ReplicaCodec {
   static Crdt<?> decodePart(byte[] part, CrdtType type) throws IOException {
     CodedInputStream in = CodedInputStream.newInstance(part);
     return in.readRawByte() == PART
-        ? new EncodedState(in, type, new RecordSequence()).decode()
+        ? new EncodedState(in, type, new RecordSequence(), part).decode()
         : decodeState(CrdtState.parseFrom(part));
   }
 

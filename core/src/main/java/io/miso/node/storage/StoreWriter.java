@@ -1,5 +1,6 @@
 package io.miso.node.storage;
 
+import io.miso.node.codec.record.RecordBuffer;
 import io.miso.node.storage.store.DamageException;
 import io.miso.node.storage.store.KeyValueStore;
 import io.miso.node.storage.store.Loss;
@@ -21,6 +22,8 @@ final class StoreWriter {
   /** A second salvage finds damage that appeared during the first. */
   private static final int MAX_REPAIRS = 3;
 
+  private static final int MAX_REUSED_BYTES = 1 << 20;
+
   /** A step that may meet damage, and is then repeated. */
   interface Step<T> {
     T run() throws IOException;
@@ -31,6 +34,7 @@ final class StoreWriter {
   private final List<LifeStorage> lives;
   private final NodeRecords records;
 
+  private RecordBuffer entryBuffer = new RecordBuffer(0);
   private Metadata stored;
   private @Nullable PendingWrite unwritten;
 
@@ -97,7 +101,7 @@ final class StoreWriter {
 
   private boolean append(long minNumber) throws IOException {
     PendingWrite write = new PendingWrite();
-    JournalEntry entry = new JournalEntry();
+    JournalEntry entry = new JournalEntry(entryBuffer);
     List<LifeStorage> remaining = new ArrayList<>(lives.size());
     List<LifeStorage> snapshot = List.copyOf(lives);
     for (LifeStorage life : snapshot) {
@@ -117,8 +121,12 @@ final class StoreWriter {
     if (!entry.isEmpty()) {
       byte[] encoded = entry.encode();
       int deltas = entry.deltas();
+      int count = entry.records();
+      if (encoded.length > MAX_REUSED_BYTES) {
+        entryBuffer = new RecordBuffer(0);
+      }
       write.batch.put(Keys.entry(next++), encoded);
-      write.whenWritten(() -> journal.appended(encoded.length, deltas));
+      write.whenWritten(() -> journal.appended(encoded.length, count, deltas));
     }
     stageMetadata(remaining, journal.first(), next, minNumber, write);
     hasTaken = false;

@@ -17,6 +17,6 @@ record StoredState(Crdt<?> state, @Nullable ReplicaId writer, List<SessionRecord
 
   /** Returns the state as the engine would publish it before it checks for expired data. */
   Published published() {
-    return new Published(state, false, 1, 0, writer, 0);
+    return Published.of(state, false, 1, 0, writer, 0);
   }
 }

@@ -103,7 +103,7 @@ final class ExpiryQueueTest {
     TimedChange<PNCounter> change =
         TimedChange.of(PNCounter.empty(), TimedChange.Context.at(nowMs));
     change.write(PNCounter.empty().add(PEER, 5), PEER, deadlineMs);
-    Published state = new Published(change.state(), true, 1, 0, null, 0).asOf(nowMs);
+    Published state = Published.of(change.state(), true, 1, 0, null, 0).asOf(nowMs);
     return new Replica(object, counter(name), state, PASSIVATED);
   }
 }

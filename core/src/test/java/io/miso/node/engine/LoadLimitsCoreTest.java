@@ -73,7 +73,7 @@ final class LoadLimitsCoreTest {
     List<CompletableFuture<Long>> reads = IntStream.range(0, COUNTERS)
         .mapToObj(number -> node.read(numbered(number)))
         .toList();
-    node.time.passes(2_000);
+    node.time.passes(3_000);
 
     assertThat(reads).allMatch(read -> done(read) == 1);
     assertThat(takenOfPeer()).hasSize(1);

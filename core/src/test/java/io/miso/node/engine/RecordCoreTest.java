@@ -12,6 +12,7 @@ import io.miso.crdt.ORSet;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.Value;
 import io.miso.node.engine.replica.Published;
+import io.miso.node.engine.replica.ReplicaRecord;
 import io.miso.node.engine.table.CheckpointState;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.watch.Watch;
@@ -19,6 +20,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Update;
 import io.miso.node.operation.WatchedNames;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A small passivated CRDT is one record. */
@@ -135,30 +137,11 @@ final class RecordCoreTest {
 
     assertThat(replica.isRecord()).isTrue();
     assertThat(replica.number()).isPositive().isEqualTo(number);
-    assertThat(replica.checkpointState())
-        .matches(CheckpointState::isDirty)
-        .returns(number, CheckpointState::neededEntry);
-    assertThat(replica.neededEntry()).isEqualTo(number);
+    assertThat(replica.dirtyIndex()).isNotEqualTo(CheckpointState.CLEAN);
 
     node.increment(COUNTER);
     assertThat(replica.isSaved()).isFalse();
     assertThat(((PNCounter) replica.durable().state()).value()).isEqualTo(1);
-  }
-
-  @Test
-  void savedReplicas_becomeRecords_behindManyThatStorageHolds() throws IOException {
-    TestEngine node = TestEngine.withDisk("");
-    for (int i = 0; i < 200; i++) {
-      node.increment(counter("pinned" + i));
-      node.replica(counter("pinned" + i)).pinCheckpointState();
-    }
-    node.increment(COUNTER);
-    node.commit();
-
-    node.time.passes(1_000);
-
-    assertThat(node.replica(COUNTER).isRecord()).isTrue();
-    assertThat(node.replica(counter("pinned0")).isRecord()).isFalse();
   }
 
   @Test
@@ -177,20 +160,23 @@ final class RecordCoreTest {
   }
 
   @Test
-  void replicaThatIsBeingCheckpointed_becomesARecordAfterwards() throws IOException {
+  void commitAndCheckpoint_keepTheRecordOfTheWrite() throws IOException {
     TestEngine node = TestEngine.withDisk("");
     node.increment(COUNTER);
-    node.commit();
-    node.time.passes(1_000);
     CrdtHandle replica = node.replica(COUNTER);
-
-    CheckpointState state = replica.pinCheckpointState();
+    byte[] written = ((ReplicaRecord) replica.published()).bytes();
     node.time.passes(1_000);
-    assertThat(replica.checkpointState()).isSameAs(state);
 
-    replica.unpinCheckpointState();
-    node.time.passes(1_000);
-    assertThat(replica.isRecord()).isTrue();
+    node.commit();
+    node.engine.table().stored().checkpoint(List.of(replica), () -> {});
+    node.commit();
+
+    assertThat(replica).matches(CrdtHandle::isRecord).matches(CrdtHandle::hasCurrentCheckpoint);
+    assertThat(((ReplicaRecord) replica.durable()).bytes()).isSameAs(written);
+
+    node.increment(COUNTER);
+    node.commit();
+    assertThat(replica.hasCurrentCheckpoint()).isFalse();
   }
 
   @Test

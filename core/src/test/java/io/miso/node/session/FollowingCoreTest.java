@@ -171,7 +171,7 @@ final class FollowingCoreTest {
 
     void change(Step step) {
       map = step.of(map).state();
-      handle.publish(new Published(map, true, ++version, 0, REPLICA, 0), null);
+      handle.publish(Published.of(map, true, ++version, 0, REPLICA, 0), null);
     }
 
     private Step some() {

@@ -149,7 +149,7 @@ final class CommittingCoreTest {
     Published empty = Published.empty(CrdtType.PNCOUNTER, true);
     PNCounter one = PNCounter.empty().add(new ReplicaId(0, 7, 1), 1).state();
     new CrdtHandle(NodeOnStorage.counter(name), storage.node().durability(), empty)
-        .publish(new Published(one, true, 1, 0, null, 0), one);
+        .publish(Published.of(one, true, 1, 0, null, 0), one);
   }
 
   private static void runAll(List<Runnable> told) {

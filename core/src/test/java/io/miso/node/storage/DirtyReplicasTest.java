@@ -26,8 +26,8 @@ final class DirtyReplicasTest {
     for (int i = 0; i < 21_000; i++) {
       CrdtKey key = new CrdtKey(new ObjectKey("f", "o" + i % OBJECTS), "n" + i, CrdtType.PNCOUNTER);
       CrdtHandle replica = new CrdtHandle(key, disk, Published.empty(key.type(), true));
-      replica.checkpointState().journaledState(i % 3 == 0 ? 9 : 1);
-      dirty.add(replica);
+      dirty.journaledState(replica, i % 3 == 0 ? 9 : 1);
+
       if (i % 3 != 0) {
         due.add(replica);
       }
@@ -60,8 +60,8 @@ final class DirtyReplicasTest {
       CrdtKey key =
           new CrdtKey(new ObjectKey("f", i == 0 ? "z" : "a"), "n" + i, CrdtType.PNCOUNTER);
       CrdtHandle replica = new CrdtHandle(key, disk, Published.empty(key.type(), true));
-      replica.checkpointState().journaledState(i == 0 ? 5 : 9);
-      dirty.add(replica);
+      dirty.journaledState(replica, i == 0 ? 5 : 9);
+
       if (i == 9) {
         // Leaves the cursor at 10.
         assertThat(dirty.visitNeedingEntriesBefore(1, each -> true)).isFalse();

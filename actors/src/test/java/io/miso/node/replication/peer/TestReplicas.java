@@ -47,7 +47,7 @@ final class TestReplicas {
       object.add(replica);
     }
     long before = replica.published().version();
-    Published after = new Published(state, true, before + 1, 0, null, 0);
+    Published after = Published.of(state, true, before + 1, 0, null, 0);
     object.function().lastNumbers.noteChange(++lastNumber, after.isTombstone());
     replica.setNumber(lastNumber, after);
     replica.publish(after, null);

@@ -17,10 +17,11 @@ public final class EncodedState {
   private final List<ReplicaId> replicas = new ArrayList<>(2);
   private final WriteTimes times;
   private final long baseMs;
-  /** The body is the end of this array. */
+  /** Has the body between two indexes. */
   private final byte[] bytes;
 
   private final int bodyStart;
+  private final int bodyLength;
 
   /** Reads the next state of a sequence. */
   public EncodedState(CodedInputStream in, CrdtType type, RecordSequence sequence)
@@ -28,9 +29,9 @@ public final class EncodedState {
     this(in, type, sequence, null);
   }
 
-  /** @param record the array that the stream reads, if the state ends with it; null to copy the body */
-  private EncodedState(
-      CodedInputStream in, CrdtType type, RecordSequence sequence, byte @Nullable [] record)
+  /** @param source the array that the stream reads from its start, which this instance then keeps; null to copy the body */
+  public EncodedState(
+      CodedInputStream in, CrdtType type, RecordSequence sequence, byte @Nullable [] source)
       throws IOException {
     this.type = type;
     long timed = in.readRawVarint64();
@@ -39,8 +40,12 @@ public final class EncodedState {
       replicas.add(sequence.readReplica(in));
     }
     this.baseMs = sequence.lastTimeMs();
-    this.bytes = record == null ? in.readByteArray() : record;
-    this.bodyStart = record == null ? 0 : record.length - in.readRawVarint32();
+    this.bodyLength = in.readRawVarint32();
+    this.bodyStart = source == null ? 0 : in.getTotalBytesRead();
+    this.bytes = source == null ? in.readRawBytes(bodyLength) : source;
+    if (source != null) {
+      in.skipRawBytes(bodyLength);
+    }
   }
 
   private WriteTimes readTimes(CodedInputStream in, long count, RecordSequence sequence)
@@ -58,34 +63,11 @@ public final class EncodedState {
     }
   }
 
-  /** Reads the header of a {@link PackedState}, at whose start the stream is. */
-  static EncodedState ofPacked(CodedInputStream in, byte[] packed) throws IOException {
-    CrdtType type = CrdtType.ofNumber(in.readRawByte());
-    return new EncodedState(in, type, new RecordSequence(NodeIndexes.OF_PROCESS), packed);
-  }
-
-  WriteTimes times() {
-    return times;
-  }
-
-  /** Returns the replicas to which the body refers, beginning with those of the {@link #times}. */
-  List<ReplicaId> replicas() {
-    return replicas;
-  }
-
-  /** Appends the body with its length. */
-  void writeBodyTo(RecordBuffer out) {
-    out.putVarint(bytes.length - bodyStart).putRaw(bytes, bodyStart);
-  }
-
   /** Decodes the state. The bytes may come from a peer, so every invariant is checked. */
   public Crdt<?> decode() throws IOException {
-    CodedInputStream body = CodedInputStream.newInstance(bytes);
+    CodedInputStream body = CodedInputStream.newInstance(bytes, 0, bodyStart + bodyLength);
     body.skipRawBytes(bodyStart);
-    return decode(body);
-  }
 
-  Crdt<?> decode(CodedInputStream body) throws IOException {
     try {
       return new StateDecoder(body, bytes, replicas, baseMs).read(type, times);
     } catch (IllegalArgumentException e) {

@@ -1,11 +1,10 @@
 package io.miso.node.codec.record;
 
-import com.google.protobuf.CodedInputStream;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.miso.crdt.ReplicaId;
 import io.miso.node.identity.NodeId;
-import java.io.IOException;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Names nodes by small indexes in bytes that stay in this process. An index is never reused. Once the table is full, further nodes are written with their
@@ -20,33 +19,59 @@ public final class NodeIndexes {
 
   public static final NodeIndexes OF_PROCESS = new NodeIndexes();
 
-  private final Map<NodeId, Integer> indexes = new ConcurrentHashMap<>();
+  private record Entry(NodeId node, int index) {}
+
+  /** A hash table with linear probing, which is at most half full. Unlike a map, it needs no object for a key. */
+  private final AtomicReferenceArray<@Nullable Entry> entries =
+      new AtomicReferenceArray<>(2 * LIMIT);
+
   private final AtomicReferenceArray<NodeId> nodes = new AtomicReferenceArray<>(LIMIT);
+
+  @GuardedBy("this")
+  private int lastIndex;
 
   NodeIndexes() {}
 
-  public void write(RecordBuffer out, NodeId node) {
-    Integer known = indexes.get(node);
-    int index = known == null ? add(node) : known;
+  public void write(RecordBuffer out, ReplicaId replica) {
+    Entry known = entries.get(slotOf(replica));
+    // Another thread may just have taken an empty slot for another node.
+    int index = known != null && isOf(replica, known) ? known.index() : add(replica);
     out.putVarint(index);
     if (index == NO_INDEX) {
-      out.putFixed(node.high()).putFixed(node.low());
+      out.putFixed(replica.nodeHigh()).putFixed(replica.nodeLow());
+    }
+    out.putVarint(replica.birth());
+  }
+
+  public ReplicaId read(RecordReader in) {
+    int index = (int) in.readVarint();
+    NodeId node = index == NO_INDEX ? new NodeId(in.readFixed(), in.readFixed()) : nodes.get(index);
+    return new ReplicaId(node.high(), node.low(), in.readVarint());
+  }
+
+  private static boolean isOf(ReplicaId replica, Entry entry) {
+    return entry.node().high() == replica.nodeHigh() && entry.node().low() == replica.nodeLow();
+  }
+
+  /** Returns the slot that has the replica's node, or else an empty one. */
+  private int slotOf(ReplicaId replica) {
+    for (int slot = Long.hashCode(31 * replica.nodeHigh() + replica.nodeLow()); ; slot++) {
+      slot &= 2 * LIMIT - 1;
+      Entry entry = entries.get(slot);
+      if (entry == null || isOf(replica, entry)) {
+        return slot;
+      }
     }
   }
 
-  public NodeId read(CodedInputStream in) throws IOException {
-    int index = in.readRawVarint32();
-    return index == NO_INDEX
-        ? new NodeId(in.readRawLittleEndian64(), in.readRawLittleEndian64())
-        : nodes.get(index);
-  }
-
-  private synchronized int add(NodeId node) {
-    int next = indexes.size() + 1;
-    if (next < LIMIT && !indexes.containsKey(node)) {
-      nodes.set(next, node);
-      indexes.put(node, next);
+  private synchronized int add(ReplicaId replica) {
+    int slot = slotOf(replica);
+    Entry entry = entries.get(slot);
+    if (entry == null && lastIndex + 1 < LIMIT) {
+      entry = new Entry(new NodeId(replica.nodeHigh(), replica.nodeLow()), ++lastIndex);
+      nodes.set(entry.index(), entry.node());
+      entries.set(slot, entry);
     }
-    return indexes.getOrDefault(node, NO_INDEX);
+    return entry == null ? NO_INDEX : entry.index();
   }
 }

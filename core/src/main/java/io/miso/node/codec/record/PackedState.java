@@ -2,49 +2,96 @@ package io.miso.node.codec.record;
 
 import com.google.protobuf.CodedInputStream;
 import io.miso.crdt.Crdt;
+import io.miso.crdt.CrdtType;
+import io.miso.crdt.ReplicaId;
+import io.miso.crdt.WriteTimes;
 import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
 
-/** A state with its type, as {@link StateEncoder} encodes it for this process alone. It is the end of an array, and immutable. */
-public final class PackedState {
+/**
+ * A state in a form that stays in this process. It is the end of an array, and immutable. Its body is that of {@link StateEncoder}, so the journal copies it.
+ *
+ * <pre>
+ * type, number of replicas, number of those with a write time, (replica, [write time minus the previous one])*, body
+ * </pre>
+ */
+public final class PackedState implements Encodable {
   private final byte[] bytes;
   private final int start;
 
-  /** Refers to a state that {@link #appendTo} has written. */
+  /** Refers to a state that {@link StateEncoder#pack} has written. */
   public PackedState(byte[] bytes, int start) {
     this.bytes = bytes;
     this.start = start;
   }
 
   public static PackedState of(Crdt<?> state) {
-    return new PackedState(StateEncoder.encode(state), 0);
+    RecordBuffer out = new RecordBuffer(0);
+    new StateEncoder(new RecordSequence()).pack(out, state);
+    return new PackedState(out.toArray(), 0);
+  }
+
+  /** @param replicas begins with those of the write times */
+  static void writeHeader(RecordBuffer out, Crdt<?> state, List<ReplicaId> replicas) {
+    WriteTimes times = state.writeTimes();
+    out.putVarint(state.type().number()).putVarint(replicas.size()).putVarint(times.size());
+    for (int i = 0; i < replicas.size(); i++) {
+      NodeIndexes.OF_PROCESS.write(out, replicas.get(i));
+      if (i < times.size()) {
+        out.putSigned(times.timeMs(i) - (i == 0 ? 0 : times.timeMs(i - 1)));
+      }
+    }
   }
 
   public Crdt<?> decode() {
+    RecordReader in = new RecordReader(bytes, start);
+    CrdtType type = CrdtType.ofNumber((int) in.readVarint());
+    ReplicaId[] replicas = new ReplicaId[(int) in.readVarint()];
+    long[] timesMs = new long[(int) in.readVarint()];
+    long lastMs = 0;
+    for (int i = 0; i < replicas.length; i++) {
+      replicas[i] = NodeIndexes.OF_PROCESS.read(in);
+      if (i < timesMs.length) {
+        lastMs += in.readSigned();
+        timesMs[i] = lastMs;
+      }
+    }
+    List<ReplicaId> all = Arrays.asList(replicas);
+    WriteTimes times = WriteTimes.ofAscending(
+        timesMs.length == replicas.length ? all : all.subList(0, timesMs.length), timesMs);
     try {
-      CodedInputStream in = open();
-      return EncodedState.ofPacked(in, bytes).decode(in);
+      CodedInputStream body = CodedInputStream.newInstance(bytes);
+      body.skipRawBytes(in.position());
+      return new StateDecoder(body, bytes, all, lastMs).read(type, times);
     } catch (IOException e) {
       throw new AssertionError("cannot decode a state that this node encoded", e);
     }
   }
 
-  /** Reads only the header. */
-  EncodedState header() {
-    try {
-      return EncodedState.ofPacked(open(), bytes);
-    } catch (IOException e) {
-      throw new AssertionError("cannot read a header that this node encoded", e);
+  /** Writes what {@link StateEncoder#write} would write. Only the header depends on the sequence. */
+  @Override
+  public void writeTo(RecordBuffer out, StateEncoder encoder) {
+    RecordReader in = new RecordReader(bytes, start + 1);
+    long replicas = in.readVarint();
+    long timed = in.readVarint();
+    // Without a write time of its own, a state's deadlines refer to the last time in the sequence.
+    if (timed == 0) {
+      encoder.write(out, decode());
+      return;
     }
-  }
-
-  private CodedInputStream open() throws IOException {
-    CodedInputStream in = CodedInputStream.newInstance(bytes);
-    in.skipRawBytes(start);
-    return in;
-  }
-
-  /** Copies the bytes, which must be the last ones in the buffer. */
-  public void appendTo(RecordBuffer out) {
-    out.putRaw(bytes, start);
+    out.putVarint(StateEncoder.flagged(timed, replicas > timed));
+    long timeMs = 0;
+    for (int i = 0; i < replicas; i++) {
+      if (i == timed) {
+        out.putVarint(replicas - timed);
+      }
+      encoder.sequence.writeReplica(out, NodeIndexes.OF_PROCESS.read(in));
+      if (i < timed) {
+        timeMs += in.readSigned();
+        encoder.sequence.writeTime(out, timeMs);
+      }
+    }
+    out.putVarint(bytes.length - in.position()).putRaw(bytes, in.position(), bytes.length);
   }
 }

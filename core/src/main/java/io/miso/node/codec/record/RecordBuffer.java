@@ -2,12 +2,14 @@ package io.miso.node.codec.record;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
 import io.miso.crdt.ByteValue;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * A growing byte array with the primitives of the protobuf wire format, but without field tags.
@@ -15,6 +17,10 @@ import java.util.List;
  */
 public final class RecordBuffer {
   private static final int MAX_VARINT_BYTES = 10;
+  private static final int MAX_ASCII = 0x7F;
+
+  /** For a longer string, the JDK's encoder is faster, although it allocates. */
+  private static final int MAX_COPIED_BY_LOOP = 40;
 
   /** A larger buffer grows by half, to waste less memory. */
   private static final int DOUBLING_BYTES = 1 << 20;
@@ -43,12 +49,15 @@ public final class RecordBuffer {
 
   public RecordBuffer putVarint(long value) {
     reserve(MAX_VARINT_BYTES);
+    byte[] target = bytes;
+    int end = size;
     long rest = value;
     while ((rest & ~0x7FL) != 0) {
-      bytes[size++] = (byte) (rest | 0x80);
+      target[end++] = (byte) (rest | 0x80);
       rest >>>= 7;
     }
-    bytes[size++] = (byte) rest;
+    target[end] = (byte) rest;
+    size = end + 1;
     return this;
   }
 
@@ -59,9 +68,8 @@ public final class RecordBuffer {
   /** Appends eight bytes, little-endian. */
   public RecordBuffer putFixed(long value) {
     reserve(Long.BYTES);
-    for (int shift = 0; shift < Long.SIZE; shift += Byte.SIZE) {
-      bytes[size++] = (byte) (value >>> shift);
-    }
+    RecordReader.FIXED.set(bytes, size, value);
+    size += Long.BYTES;
     return this;
   }
 
@@ -71,15 +79,14 @@ public final class RecordBuffer {
   }
 
   public RecordBuffer putRaw(byte[] raw) {
-    return putRaw(raw, 0);
+    return putRaw(raw, 0, raw.length);
   }
 
-  /** Appends the bytes of an array, starting at index {@code from}. */
-  RecordBuffer putRaw(byte[] raw, int from) {
-    int length = raw.length - from;
-    reserve(length);
-    System.arraycopy(raw, from, bytes, size, length);
-    size += length;
+  /** Appends the bytes of an array from one index up to, but not including, another. */
+  public RecordBuffer putRaw(byte[] raw, int from, int to) {
+    reserve(to - from);
+    System.arraycopy(raw, from, bytes, size, to - from);
+    size += to - from;
     return this;
   }
 
@@ -103,8 +110,37 @@ public final class RecordBuffer {
     return this;
   }
 
+  /** Appends the length and the UTF-8 bytes. */
   public RecordBuffer putString(String text) {
-    return putBytes(text.getBytes(UTF_8));
+    int start = size;
+    return text.length() <= MAX_COPIED_BY_LOOP
+            && putVarint(text.length()).tryPutChars(text, MAX_ASCII)
+        ? this
+        : truncate(start).putBytes(text.getBytes(UTF_8));
+  }
+
+  /** Appends one byte per character. Returns false, and appends nothing, if a character exceeds the maximum. */
+  public boolean tryPutChars(String text, int maxChar) {
+    reserve(text.length());
+    for (int i = 0; i < text.length(); i++) {
+      char each = text.charAt(i);
+      if (each > maxChar) {
+        return false;
+      }
+      bytes[size + i] = (byte) each;
+    }
+    size += text.length();
+    return true;
+  }
+
+  private RecordBuffer truncate(int length) {
+    size = length;
+    return this;
+  }
+
+  /** Replaces a byte that was appended. */
+  public void setByte(int index, int value) {
+    bytes[Objects.checkIndex(index, size)] = (byte) value;
   }
 
   public RecordBuffer putMessage(MessageLite message) {
@@ -118,13 +154,6 @@ public final class RecordBuffer {
     }
     size += length;
     return this;
-  }
-
-  /** Returns the contents of this buffer and another one. */
-  byte[] toArrayWith(RecordBuffer next) {
-    byte[] both = Arrays.copyOf(bytes, Math.addExact(size, next.size));
-    System.arraycopy(next.bytes, 0, both, size, next.size);
-    return both;
   }
 
   public byte[] toArray() {
@@ -145,11 +174,21 @@ public final class RecordBuffer {
   /** Makes room for further bytes. */
   public void reserve(int more) {
     if (bytes.length - size < more) {
-      bytes = Arrays.copyOf(
-          bytes,
-          Math.max(
-              Math.addExact(size, more),
-              32 + (size < DOUBLING_BYTES ? 2 * size : size + size / 2)));
+      grow(more);
     }
+  }
+
+  private void grow(int more) {
+    bytes = Arrays.copyOf(
+        bytes,
+        Math.max(
+            Math.addExact(size, more), 32 + (size < DOUBLING_BYTES ? 2 * size : size + size / 2)));
+  }
+
+  public RecordBuffer putBytes(ByteString raw) {
+    putVarint(raw.size()).reserve(raw.size());
+    raw.copyTo(bytes, size);
+    size += raw.size();
+    return this;
   }
 }

@@ -18,26 +18,6 @@ public final class RecordSequence {
   private @Nullable ReplicaId lastReplica;
   private int lastNodeIndex;
   private long lastTimeMs;
-  private final @Nullable NodeIndexes indexes;
-
-  /** Creates a sequence for the disk or a peer. */
-  public RecordSequence() {
-    this(null);
-  }
-
-  /** @param indexes stand for the ids of nodes; null to write the ids */
-  RecordSequence(@Nullable NodeIndexes indexes) {
-    this.indexes = indexes;
-  }
-
-  /** Forgets what was written. */
-  void restart() {
-    if (writtenNodes != null) {
-      writtenNodes.clear();
-    }
-    lastReplica = null;
-    lastTimeMs = 0;
-  }
 
   /** Writes the node's index plus one, its id if the index is new, and the generation. */
   public void writeReplica(RecordBuffer out, ReplicaId replica) {
@@ -61,13 +41,8 @@ public final class RecordSequence {
     int known = writtenNodes.ids().size();
     lastNodeIndex = writtenNodes.indexOf(node);
     out.putVarint(lastNodeIndex + 1L);
-    if (lastNodeIndex < known) {
-      return;
-    }
-    if (indexes == null) {
+    if (lastNodeIndex == known) {
       out.putFixed(node.high()).putFixed(node.low());
-    } else {
-      indexes.write(out, node);
     }
   }
 
@@ -75,10 +50,7 @@ public final class RecordSequence {
     int reference = in.readRawVarint32();
     if (reference != SAME_REPLICA) {
       if (reference == readNodes.size() + 1) {
-        readNodes.add(
-            indexes == null
-                ? new NodeId(in.readRawLittleEndian64(), in.readRawLittleEndian64())
-                : indexes.read(in));
+        readNodes.add(new NodeId(in.readRawLittleEndian64(), in.readRawLittleEndian64()));
       }
       long birth = in.readRawVarint64();
       if (reference < 0 || reference > readNodes.size() || birth < 1) {

@@ -32,8 +32,8 @@ import io.miso.node.codec.parts.CausalCodec;
 import io.miso.node.codec.parts.ReplicaTable;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -151,14 +151,24 @@ final class StateDecoder {
   }
 
   private CausalContext readContext() throws IOException {
-    List<DotRange> runs = new ArrayList<>(1);
-    Dot end = null;
-    for (int left = in.readRawVarint32(); left > 0; left--) {
-      Dot first = readStep(in.readRawVarint64(), end);
-      end = new Dot(first.replica(), CausalCodec.above(first.sequence(), in.readRawVarint64()));
-      runs.add(new DotRange(first.replica(), first.sequence(), end.sequence()));
+    DotRange[] runs = new DotRange[checkedCount(in.readRawVarint32())];
+    for (int i = 0; i < runs.length; i++) {
+      Dot first = readStep(
+          in.readRawVarint64(), i == 0 ? null : new Dot(runs[i - 1].replica(), runs[i - 1].last()));
+      runs[i] = new DotRange(
+          first.replica(),
+          first.sequence(),
+          CausalCodec.above(first.sequence(), in.readRawVarint64()));
     }
-    return CausalContext.ofRanges(runs);
+    return CausalContext.ofRanges(Arrays.asList(runs));
+  }
+
+  /** Each element takes at least a byte, so a false count allocates little. */
+  private int checkedCount(long count) {
+    require(
+        count >= 0 && count <= source.length - in.getTotalBytesRead(),
+        "a count exceeds the state's size");
+    return (int) count;
   }
 
   /** Returns a dot that is greater than the previous one. */
@@ -171,19 +181,21 @@ final class StateDecoder {
   }
 
   private <W> Map<Dot, W> readLive(Payload<W> payload) throws IOException {
-    Map<Dot, W> live = Map.of();
     lastStamp = 0;
-    Dot dot = null;
-    for (long step = in.readRawVarint64(); step != 0; step = in.readRawVarint64()) {
+    long step = in.readRawVarint64();
+    if (step == 0) {
+      return Map.of();
+    }
+    Dot dot = readStep(step, null);
+    W first = payload.read(Byte.toUnsignedInt(in.readRawByte()));
+    step = in.readRawVarint64();
+    if (step == 0) {
+      return Map.of(dot, first);
+    }
+    AscendingDots<W> live = new AscendingDots<>(dot, first);
+    for (; step != 0; step = in.readRawVarint64()) {
       dot = readStep(step, dot);
-      W write = payload.read(Byte.toUnsignedInt(in.readRawByte()));
-      // Most states have one write, which needs no hash table.
-      if (live.isEmpty()) {
-        live = Map.of(dot, write);
-      } else {
-        live = live.size() == 1 ? new LinkedHashMap<>(live) : live;
-        live.put(dot, write);
-      }
+      live.append(dot, payload.read(Byte.toUnsignedInt(in.readRawByte())));
     }
     return live;
   }
@@ -219,7 +231,10 @@ final class StateDecoder {
   private Deadlines readDeadlines(CrdtType type) throws IOException {
     long count = in.readRawVarint64();
     require(count >>> 1 > 0, "the list of lifetimes is empty");
-    List<Lifetime> lifetimes = new ArrayList<>(1);
+    if (count == StateEncoder.flagged(1, false)) {
+      return Deadlines.of(readLifetime());
+    }
+    List<Lifetime> lifetimes = new ArrayList<>(2);
     while (lifetimes.size() < count >>> 1) {
       lifetimes.add(readLifetime());
     }

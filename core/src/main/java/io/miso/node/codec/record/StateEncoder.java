@@ -45,14 +45,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StateEncoder {
 
-  /** A thread reuses its buffers for states up to this weight. */
-  private static final int MAX_REUSED_WEIGHT = 4_096;
+  final RecordSequence sequence;
 
-  private static final ThreadLocal<StateEncoder> REUSED =
-      ThreadLocal.withInitial(StateEncoder::forPacking);
-
-  private final RecordSequence sequence;
-  private final RecordBuffer header = new RecordBuffer(0);
   private final RecordBuffer body = new RecordBuffer(0);
   private final IdTable<ReplicaId> replicas = new IdTable<>();
   private @Nullable Dot lastDot;
@@ -66,42 +60,26 @@ public final class StateEncoder {
     this.sequence = sequence;
   }
 
-  private static StateEncoder forPacking() {
-    return new StateEncoder(new RecordSequence(NodeIndexes.OF_PROCESS));
-  }
-
-  /** Returns the bytes of a {@link PackedState}. */
-  static byte[] encode(Crdt<?> state) {
-    StateEncoder encoder = state.weight() <= MAX_REUSED_WEIGHT ? REUSED.get() : forPacking();
-    encoder.sequence.restart();
-    encoder.encodeBody(encoder.header.clear().putByte(state.type().number()), state);
-    return encoder.header.toArrayWith(encoder.body);
-  }
-
-  public void write(RecordBuffer out, Crdt<?> state) {
-    encodeBody(out, state);
+  /** Writes the bytes of a {@link PackedState}, which do not belong to the sequence. */
+  public void pack(RecordBuffer out, Crdt<?> state) {
+    encodeBody(state, 0);
+    PackedState.writeHeader(out, state, replicas.ids());
     out.putRaw(body);
   }
 
-  /** Writes a packed state as {@link #write} would write it. Only the header depends on the sequence. */
-  public void copy(RecordBuffer out, PackedState packed) {
-    EncodedState state = packed.header();
-    // Without a write time of its own, a state's deadlines refer to the last time in the sequence.
-    if (state.times().isEmpty()) {
-      write(out, packed.decode());
-    } else {
-      writeHeader(out, state.times(), state.replicas());
-      state.writeBodyTo(out);
-    }
+  public void write(RecordBuffer out, Crdt<?> state) {
+    encodeBody(state, sequence.lastTimeMs());
+    writeHeader(out, state.writeTimes(), replicas.ids());
+    out.putVarint(body.size()).putRaw(body);
   }
 
-  /** Fills the body, and writes everything that precedes it. */
-  private void encodeBody(RecordBuffer out, Crdt<?> state) {
+  /** @param defaultBaseMs the base of the times in a state without write times */
+  private void encodeBody(Crdt<?> state, long defaultBaseMs) {
     body.clear();
 
     replicas.clear();
     WriteTimes times = state.writeTimes();
-    baseMs = sequence.lastTimeMs();
+    baseMs = defaultBaseMs;
     for (int i = 0; i < times.size(); i++) {
       var unused = replicas.indexOf(times.replica(i));
       baseMs = times.timeMs(i);
@@ -110,8 +88,6 @@ public final class StateEncoder {
     if (!state.deadlines().isEmpty()) {
       writeDeadlines(state.deadlines());
     }
-    writeHeader(out, times, replicas.ids());
-    out.putVarint(body.size());
   }
 
   private void writeHeader(RecordBuffer out, WriteTimes times, List<ReplicaId> mentioned) {
@@ -129,7 +105,7 @@ public final class StateEncoder {
     }
   }
 
-  private static long flagged(long number, boolean flag) {
+  static long flagged(long number, boolean flag) {
     return number << 1 | (flag ? 1 : 0);
   }
 
@@ -206,7 +182,8 @@ public final class StateEncoder {
   }
 
   private void writeContext(CausalContext context) {
-    List<DotRange> runs = context.ranges();
+    DotRange only = context.onlyRange();
+    List<DotRange> runs = only == null ? context.ranges() : List.of(only);
     body.putVarint(runs.size());
     DotRange last = null;
     for (int i = 0; i < runs.size(); i++) {
@@ -281,7 +258,9 @@ public final class StateEncoder {
     for (int i = 0; i < lifetimes.size(); i++) {
       writeLifetime(lifetimes.get(i));
     }
-    deadlines.observed().ifPresent(this::writeContent);
+    if (deadlines.observed().isPresent()) {
+      writeContent(deadlines.observed().get());
+    }
   }
 
   private void writeLifetime(Lifetime lifetime) {

@@ -69,12 +69,13 @@ public final class Changes {
 
   Changes(
       ReplicaUpdater.Target target,
+      CrdtKey key,
       Admission admission,
       ReplicaUpdater.Scope scope,
       Published before,
       TimedChange.Context context) {
     this.target = target;
-    this.key = target.key();
+    this.key = key;
     this.admission = admission;
     this.scope = scope;
     this.context = context;

@@ -26,7 +26,7 @@ public final class ExpiryTimer {
 
   /** Returns the state after any purge that is due. */
   public static Crdt<?> purged(Crdt<?> state, long nowMs, BooleanSupplier peersInSync) {
-    return state.expires() && !isPending(state, nowMs) && state.purgeDueMs(true) <= nowMs
+    return state.expires() && !isRetained(state, nowMs) && state.purgeDueMs(true) <= nowMs
         ? state.purged(nowMs, peersInSync.getAsBoolean())
         : state;
   }
@@ -34,5 +34,11 @@ public final class ExpiryTimer {
   /** Returns true if no deadline has passed, so that no purge is due before the next one. Map fields have their own deadlines. */
   private static boolean isPending(Crdt<?> state, long timeMs) {
     return state.type() != CrdtType.OR_MAP && state.nextMs(Long.MIN_VALUE) > timeMs;
+  }
+
+  /** Returns true if it is plain that no purge is due: nothing has expired, or few lifetimes have, and recently. */
+  private static boolean isRetained(Crdt<?> state, long nowMs) {
+    boolean hasFewLifetimes = state.deadlines().lifetimes().size() <= Deadlines.RETAINED_LIFETIMES;
+    return isPending(state, hasFewLifetimes ? nowMs - Deadlines.RETENTION_MS : nowMs);
   }
 }

@@ -44,12 +44,18 @@ public final class ReplicaUpdater {
 
     Published published();
 
+    /** Returns the latest version for a caller that reads its state; see {@link Published#decoded}. */
+    default Published decoded() {
+      return published().decoded();
+    }
+
     /**
      * Makes a state visible.
      *
+     * @param key the result of {@link #key}, which a record would have to decode again
      * @param delta the change; null if there is none, or if only the whole state describes it
      */
-    void publish(Published next, @Nullable Crdt<?> delta);
+    void publish(CrdtKey key, Published next, @Nullable Crdt<?> delta);
 
     /** Queues a local delta for the peers. */
     void replicate(Crdt<?> delta, Versions versions);
@@ -115,19 +121,21 @@ public final class ReplicaUpdater {
   }
 
   private final Target target;
+  private final CrdtKey key;
   private final Scope scope;
 
   public ReplicaUpdater(Target target, Scope scope) {
     this.target = target;
+    this.key = target.key();
     this.scope = scope;
   }
 
   public CrdtKey key() {
-    return target.key();
+    return key;
   }
 
   public Crdt<?> state() {
-    return target.published().state();
+    return target.decoded().state();
   }
 
   /** Returns true if the node's certificate or the function's primary forbids writes to this replica, so that it could not use or return rights. */
@@ -140,7 +148,7 @@ public final class ReplicaUpdater {
   public Outcome read() {
     Refused wrongType = target.refuseType();
     if (wrongType == null) {
-      return new Done(SortedIndexes.build(target.published().at(scope.clock().millis())));
+      return new Done(SortedIndexes.build(target.decoded().at(scope.clock().millis())));
     }
     Outcome viewed =
         target.onViewed(owner -> new Done(new ViewChanges(key().type(), owner, scope).visible()));
@@ -218,18 +226,10 @@ public final class ReplicaUpdater {
 
   /** Begins changes that stay invisible until {@link #commit}. To discard them, do not commit. */
   public Changes begin(Changes.Admission admission) {
-    return begin(admission, target.published().decoded());
-  }
 
-  /**
-   * Like the method above.
-   *
-   * @param latest the result of {@link Published#decoded} for the latest version
-   */
-  public Changes begin(Changes.Admission admission, Published latest) {
     TimedChange.Context context =
         new TimedChange.Context(scope.clock().millis(), target.isShared(), false);
-    return new Changes(target, admission, scope, latest, context);
+    return new Changes(target, key, admission, scope, target.decoded(), context);
   }
 
   /** Records a request's results with changes that are about to be committed. */
@@ -272,7 +272,7 @@ public final class ReplicaUpdater {
 
   /** Like {@link #join(Crdt)}, for a caller that computes the join with the latest state. */
   public void join(Crdt<?> theirs, UnaryOperator<Crdt<?>> withTheirs) {
-    Published before = target.published().decoded();
+    Published before = target.decoded();
     Crdt<?> all = withTheirs.apply(before.state());
     Crdt<?> joined = purged(all);
     ReplicaId replica = replicaIdAfterPurge(before.replica(), all, joined);
@@ -313,7 +313,7 @@ public final class ReplicaUpdater {
 
   /** Hides data whose deadline has passed, and purges data that is no longer retained. */
   public void expire() {
-    Published before = target.published().decoded();
+    Published before = target.decoded();
     Crdt<?> purged = purged(before.state());
     if (!purged.equals(before.state())) {
       publish(
@@ -328,7 +328,7 @@ public final class ReplicaUpdater {
       sendPurgedFields(before.state());
     } else if (before.nextMs() <= scope.clock().millis()
         || !before.isCurrent(scope.clock().millis())) {
-      publish(before.asOf(scope.clock().millis()).packedLike(target.published()), null);
+      publish(before.asOf(scope.clock().millis()), null);
     }
   }
 
@@ -336,7 +336,7 @@ public final class ReplicaUpdater {
   public void resend() {
     Published latest = target.published();
     if (latest.version() > 0) {
-      target.publish(latest, null);
+      target.publish(key, latest, null);
       target.replicate(latest.state(), Versions.upTo(latest.version()));
     }
   }
@@ -424,6 +424,6 @@ public final class ReplicaUpdater {
   }
 
   private void publish(Published next, @Nullable Crdt<?> delta) {
-    target.publish(next.asOf(scope.clock().millis()), delta);
+    target.publish(key, next.asOf(scope.clock().millis()), delta);
   }
 }

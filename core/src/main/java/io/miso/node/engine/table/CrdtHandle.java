@@ -1,12 +1,11 @@
 package io.miso.node.engine.table;
 
-import static java.util.Objects.requireNonNull;
-
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
-import io.miso.node.codec.record.RecordBuffer;
 import io.miso.node.engine.replica.Published;
+import io.miso.node.engine.replica.ReplicaRecord;
 import io.miso.node.engine.replica.SessionRecords;
 import io.miso.node.engine.table.ExpandedReplica.Extras;
 import io.miso.node.engine.tombstone.TombstoneRule;
@@ -21,48 +20,46 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replica as other threads see it: its latest state, and the latest state on disk. States are immutable, so every reader has a consistent snapshot. Only the
- * replica's event loop publishes.
+ * A replica as other threads see it: its latest state, and the latest state on disk. States are immutable, so every reader has a consistent snapshot.
  *
- * <p>A node may hold millions of these. A small replica that is not changing is therefore one {@link ReplicaRecord}, which readers decode, and the handle only gives it
- * an identity. Any thread expands the record before it changes a field. Only the event loop compacts it again, and not while storage has work on it.
+ * <p><b>Forms.</b> A node may hold millions of replicas, so a small one at rest is this handle and the array of one {@link ReplicaRecord}. A write brings a new record.
+ * Until that is saved and sent, an {@link ExpandedReplica} refers to it and to the previous one. The thread that ends the last use of that object discards it; no
+ * record is rebuilt, because commits and checkpoints change only primitive fields.
+ *
+ * <p><b>Threads.</b> Only the replica's event loop publishes. Readers take no lock. Every change of the form holds this handle's monitor.
+ *
+ * <p><b>Invariant.</b> A commit has a prefix of each loop's history. A change never goes into a commit that was closed before the change began, even if that commit
+ * has not read the replica yet.
  */
-public class CrdtHandle implements Watchable, TombstoneRule.Copy {
+public class CrdtHandle extends CheckpointState implements Watchable, TombstoneRule.Copy {
 
   /** The object of a replica. Thread-safe. */
   public interface Owner {
     ObjectKey key();
 
     Durability durability();
-
-    RecordViews views();
-
-    /** Reports that a replica is expanded, and may be ready to be {@linkplain CrdtHandle#compact compacted} soon. */
-    default void expanded(CrdtHandle replica) {}
   }
 
-  private record Detached(ObjectKey key, Durability durability, RecordViews views)
-      implements Owner {}
+  private record Detached(ObjectKey key, Durability durability) implements Owner {}
 
   private final Owner owner;
   private final int hash;
 
-  /** A {@link ReplicaRecord} or an {@link ExpandedReplica}. It changes under this handle's monitor. */
+  /** The array of a {@link ReplicaRecord}, or an {@link ExpandedReplica}. */
   private volatile Object form;
 
   private volatile boolean shared;
-  private int dirtyIndex;
+  private volatile long number;
 
   /** @param saved the state on disk, or {@link Published#empty} */
   public CrdtHandle(CrdtKey key, Durability durability, Published saved) {
-    this(new Detached(key.object(), durability, new RecordViews()), key, saved);
+    this(new Detached(key.object(), durability), key, saved);
   }
 
   protected CrdtHandle(Owner owner, CrdtKey key, Published saved) {
     this.owner = owner;
     this.hash = NameTable.hash(key.object(), key.name());
-    this.form =
-        new ExpandedReplica(key, owner.durability().keeps() ? new Unsaved(saved) : null, saved);
+    this.form = new ExpandedReplica(key, saved);
   }
 
   public final ObjectKey objectKey() {
@@ -89,6 +86,13 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
         : ReplicaRecord.type((byte[]) now);
   }
 
+  final int nameLength() {
+    Object now = form;
+    return now instanceof ExpandedReplica expanded
+        ? expanded.key.name().length()
+        : ReplicaRecord.nameLength((byte[]) now);
+  }
+
   final boolean hasName(String name) {
     Object now = form;
     return now instanceof ExpandedReplica expanded
@@ -100,35 +104,32 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
     return form instanceof byte[];
   }
 
-  /**
-   * Turns the replica into a record if it fits into one. Only its event loop calls this.
-   *
-   * @param buffer is overwritten
-   * @return false if storage has work on the replica, so that a later call may succeed
-   */
-  public final synchronized boolean compact(RecordBuffer buffer) {
+  /** Replaces the latest version by another representation of it. Only the event loop calls this. */
+  protected final synchronized void represent(Published same) {
+    assert same.version() == published().version() : key() + " changes without a commit";
+    expanded().replace(same);
+    collapse();
+  }
+
+  /** Keeps only the record, if the replica needs nothing else. */
+  @GuardedBy("this")
+  private void collapse() {
     if (form instanceof ExpandedReplica expanded
-        && expanded.attachment == null
-        && expanded.fitsRecord()) {
-      if (expanded.isWithStorage()) {
-        return false;
-      }
-      assert isSaved() : expanded.key + " has changes that no commit will save";
-      form = ReplicaRecord.of(expanded, buffer);
+        && expanded.published instanceof ReplicaRecord record
+        && expanded.isSettled()) {
+      form = record.bytes();
     }
-    return true;
   }
 
-  /** A thread other than the event loop must hold the monitor while it uses the result, unless storage has work on the replica. */
+  @GuardedBy("this")
   private ExpandedReplica expanded() {
-    return form instanceof ExpandedReplica expanded ? expanded : expand();
+    return expanded(key());
   }
 
-  private synchronized ExpandedReplica expand() {
+  @GuardedBy("this")
+  private ExpandedReplica expanded(CrdtKey key) {
     if (form instanceof byte[] record) {
-      form = ReplicaRecord.expand(
-          record, owner.views().of(record), owner.key(), durability().keeps());
-      owner.expanded(this);
+      form = new ExpandedReplica(key, new ReplicaRecord(record));
     }
     return (ExpandedReplica) form;
   }
@@ -138,8 +139,9 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
     return form instanceof ExpandedReplica expanded ? expanded.attachment : null;
   }
 
-  protected final void attach(@Nullable Object attachment) {
+  protected final synchronized void attach(@Nullable Object attachment) {
     expanded().attachment = attachment;
+    collapse();
   }
 
   /** Depends only on the object and the name, so that a simulation visits a set of replicas in the same order in every run. */
@@ -158,28 +160,25 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
     Object now = form;
     return now instanceof ExpandedReplica expanded
         ? expanded.published
-        : owner.views().of((byte[]) now);
+        : new ReplicaRecord((byte[]) now);
   }
 
-  /** Returns the latest state on disk, the only one that peers may see. */
+  @Override
   public final Published durable() {
     Object now = form;
     return now instanceof ExpandedReplica expanded
-        ? expanded.durable()
-        : owner.views().of((byte[]) now);
+        ? expanded.durable
+        : new ReplicaRecord((byte[]) now);
   }
 
   /** Returns the number of the commit with the last change or the expiry of the {@link #durable} state. */
   public final long number() {
-    Object now = form;
-    return now instanceof ExpandedReplica expanded
-        ? expanded.number
-        : ReplicaRecord.number((byte[]) now);
+    return number;
   }
 
   /** Sets the number of a state, before that becomes the {@link #durable} one. */
   public void setNumber(long next, Published state) {
-    expanded().number = next;
+    number = next;
   }
 
   /** Returns the latest version that lists and watches may show. */
@@ -193,7 +192,10 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
   }
 
   public final boolean hasContent() {
-    return published().isLive();
+    Object now = form;
+    return now instanceof byte[] record
+        ? new ReplicaRecord(record).isLive()
+        : ((ExpandedReplica) now).published.isLive();
   }
 
   public final boolean isTombstone() {
@@ -227,34 +229,46 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
    *
    * @param delta the change; null if the content is unchanged, or if the new state is not a join of the old one
    */
-  public void publish(Published latest, @Nullable Crdt<?> delta) {
+  public final void publish(Published latest, @Nullable Crdt<?> delta) {
+    publish(key(), latest, delta);
+  }
+
+  /** Like the method above, for a caller that has decoded the {@link #key}. */
+  public void publish(CrdtKey key, Published latest, @Nullable Crdt<?> delta) {
     if (isWatched() && SortedIndexes.appliesTo(type())) {
       SortedIndexes.build(latest.shown());
     }
-    ExpandedReplica replica = expanded();
-    Unsaved unsaved = replica.unsaved;
+    if (!store(key, latest, delta) || !durability().isStrict()) {
+      notifyWatches();
+    }
+  }
+
+  /** Returns true if the version waits for a commit. */
+  private synchronized boolean store(CrdtKey key, Published latest, @Nullable Crdt<?> delta) {
+    ExpandedReplica replica = expanded(key);
     Published previous = replica.published;
-    long before = previous.version();
-    assert latest.version() >= before : replica.key + " returns to an earlier version";
+    QueuedChange queued = replica.queued;
+    assert latest.version() >= previous.version() : key + " returns to an earlier version";
+    // A replica that was only read has nothing to write, and can be evicted even if commits fail.
+    if (!durability().keeps()
+        || (delta == null && queued == null && hasSameContent(latest, previous))) {
+      replica.replace(latest);
+      collapse();
+      return false;
+    }
     replica.published = latest;
-    if (unsaved == null) {
-      notifyWatches();
-      return;
-    }
-    if (delta == null && unsaved.isSettled() && hasSameContent(latest, replica.durable())) {
-      // There is nothing to write. A replica that was only read can thus be evicted even if commits
-      // fail.
-      replica.durable = latest;
-      notifyWatches();
-      return;
-    }
-    if (delta != null && delta.weight() > Unsaved.MAX_SMALL_WEIGHT) {
+    if (delta != null && delta.weight() > QueuedChange.MAX_SMALL_WEIGHT) {
       durability().addUnsavedBytes(addedBytes(previous, latest, delta.weight()));
     }
-    unsaved.add(this, delta, before, latest);
-    if (!durability().isStrict()) {
-      notifyWatches();
+    if (queued != null && queued.isOpen()) {
+      // If the commit closes meanwhile, it still gets this change, because it needs the monitor.
+      queued.add(delta, previous.version(), latest);
+    } else {
+      QueuedChange change = new QueuedChange(this, delta, previous, latest);
+      replica.queued = change;
+      durability().changed(change);
     }
+    return true;
   }
 
   private static boolean hasSameContent(Published one, Published other) {
@@ -262,64 +276,54 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
   }
 
   /** A delta that replaces most of a queued state takes that state's place in the commit. */
+  @GuardedBy("this")
   private long addedBytes(Published before, Published after, long deltaWeight) {
     return isQueued() && 2 * deltaWeight >= after.weight()
         ? Math.max(0, after.weight() - before.weight())
         : deltaWeight;
   }
 
-  final Unsaved unsaved() {
-    return requireNonNull(expanded().unsaved);
-  }
-
   /** Returns true if the next commit will include this replica. */
-  public final boolean isQueued() {
-    return form instanceof ExpandedReplica expanded
-        && expanded.unsaved != null
-        && expanded.unsaved.isQueued();
+  @GuardedBy("this")
+  private boolean isQueued() {
+    QueuedChange queued = expanded().queued;
+    return queued != null && queued.isOpen();
   }
 
-  /** Returns a copy if the replica is a record. The caller may change the result only while the replica's commit is running, or after {@link #pinCheckpointState}. */
-  public final CheckpointState checkpointState() {
-    Object now = form;
-    return now instanceof byte[] record
-        ? ReplicaRecord.unsaved(record, owner.views().of(record))
-        : requireNonNull(((ExpandedReplica) now).unsaved);
-  }
-
-  /** Returns {@link CheckpointState#neededEntry} without copying the state. */
-  public final long neededEntry() {
-    Object now = form;
-    return now instanceof byte[] record
-        ? ReplicaRecord.neededEntry(record)
-        : requireNonNull(((ExpandedReplica) now).unsaved).neededEntry();
-  }
-
-  /** Returns the state for a caller that changes it. The replica stays expanded until {@link #unpinCheckpointState}. */
-  public final synchronized CheckpointState pinCheckpointState() {
-    expanded().isPinned = true;
-    return unsaved();
-  }
-
-  public final void unpinCheckpointState() {
-    expanded().isPinned = false;
-  }
-
-  /** Returns the position in storage's list of the replicas that need journal entries. Only the thread that commits uses it. */
-  public final int dirtyIndex() {
-    return dirtyIndex;
-  }
-
-  public final void setDirtyIndex(int index) {
-    dirtyIndex = index;
-  }
-
-  public final void saved(Published latest) {
-    assert latest.version() >= durable().version() : "a commit undoes a saved change of " + key();
-    expanded().durable = latest;
-    unsaved().saved(latest);
+  /** Makes the last version of a change the durable one, because its commit is on disk. */
+  public final void saved(QueuedChange change) {
+    setDurable(change);
     if (durability().isStrict()) {
       notifyWatches();
+    }
+  }
+
+  private synchronized void setDurable(QueuedChange change) {
+    ExpandedReplica replica = expanded();
+    assert change.latest().version() >= replica.durable.version()
+        : "a commit undoes a saved change of " + key();
+    if (change.isNewVersion()) {
+      outdateCheckpoint();
+    }
+    if (change.equals(replica.queued)) {
+      replica.durable = replica.published;
+      replica.queued = null;
+      collapse();
+    } else {
+      replica.durable = change.latest();
+    }
+  }
+
+  /** Returns what storage has set; 0 by default. */
+  public final int repairEpoch() {
+    return extras().repairEpoch;
+  }
+
+  /** Notes how many repairs of the store preceded the last read or write of the checkpoint. */
+  public final synchronized void setRepairEpoch(int epoch) {
+    if (epoch != repairEpoch()) {
+      ownExtras().repairEpoch = epoch;
+      collapse();
     }
   }
 
@@ -329,13 +333,13 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
       return true;
     }
     Published latest = expanded.published;
-    Published saved = expanded.durable();
+    Published saved = expanded.durable;
     return latest.version() == saved.version() && latest.restored() == saved.restored();
   }
 
   @SuppressWarnings("ReferenceEquality") // a commit makes the published instance the durable one
   private boolean isDurable() {
-    return !(form instanceof ExpandedReplica expanded) || expanded.published == expanded.durable();
+    return !(form instanceof ExpandedReplica expanded) || expanded.published == expanded.durable;
   }
 
   /** Returns true if the disk has everything, and neither a session nor a watch needs the replica in memory. */
@@ -365,7 +369,7 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
     return extras().hadNamesakes;
   }
 
-  final void setNamesakes(List<CrdtHandle> all) {
+  final synchronized void setNamesakes(List<CrdtHandle> all) {
     ownExtras().hadNamesakes = true;
     ownExtras().namesakes = all.size() > 1 ? all : List.of();
   }
@@ -375,7 +379,9 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
    * created concurrently; the lower type number then owns the name on every node.
    */
   public final boolean ownsName() {
-    for (CrdtHandle each : extras().namesakes) {
+    List<CrdtHandle> all = extras().namesakes;
+    for (int i = 0; i < all.size(); i++) {
+      CrdtHandle each = all.get(i);
       if (each.hasContent()) {
         return each.type() == type();
       }
@@ -388,8 +394,9 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
     return extras().sessions;
   }
 
-  public final void setSessions(@Nullable SessionRecords records) {
+  public final synchronized void setSessions(@Nullable SessionRecords records) {
     ownExtras().sessions = records;
+    collapse();
   }
 
   public final boolean hasUnconfirmedResults() {
@@ -424,12 +431,12 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
   }
 
   /** Returns true, once, after {@link #withhold}. */
-  public final boolean endsWithholding() {
+  public final synchronized boolean endsWithholding() {
     if (!extras().withheld) {
       return false;
     }
     ownExtras().withheld = false;
-    owner.expanded(this);
+    collapse();
     return true;
   }
 
@@ -456,7 +463,7 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
     // Without an id or deadlines, an empty state is the result of a purge.
     boolean mayBeEmpty = latest.expires()
         ? latest.mayNeedPurge(nowMs)
-        : latest.replica() == null && latest.weight() <= type().empty().weight();
+        : latest.weight() <= type().empty().weight() && latest.replica() == null;
     return latest.isTombstone()
         && mayBeEmpty
         && latest.state().cleared(nowMs - Deadlines.RETENTION_MS).isEmpty();
@@ -473,8 +480,8 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
   }
 
   @Override
-  public final void unwatched() {
-    owner.expanded(this);
+  public final synchronized void unwatched() {
+    collapse();
   }
 
   final Durability durability() {
@@ -497,9 +504,9 @@ public class CrdtHandle implements Watchable, TombstoneRule.Copy {
     return form instanceof ExpandedReplica expanded ? expanded.extras : ExpandedReplica.NO_EXTRAS;
   }
 
-  /** A thread other than the event loop must hold the monitor while it changes the result. */
+  @GuardedBy("this")
   @SuppressWarnings("ReferenceEquality") // the shared instance
-  private synchronized Extras ownExtras() {
+  private Extras ownExtras() {
     ExpandedReplica replica = expanded();
     if (replica.extras == ExpandedReplica.NO_EXTRAS) {
       replica.extras = new Extras();

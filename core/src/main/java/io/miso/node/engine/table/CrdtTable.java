@@ -75,8 +75,7 @@ public final class CrdtTable {
 
   /** @param sign 1 if the replica enters memory, and -1 if it leaves */
   private void countBytes(CrdtHandle replica, int sign) {
-    bytes.add(
-        sign * (HeapEstimate.of(replica.published()) + replica.key().name().length()));
+    bytes.add(sign * (HeapEstimate.of(replica.published()) + replica.nameLength()));
   }
 
   /** Returns the replica if it is in memory. It may be one that was only read. */
@@ -404,7 +403,9 @@ public final class CrdtTable {
     object.remove(replica);
     countBytes(replica, -1);
     watches.dropped(replica);
-    if (replica.namesakes().stream().noneMatch(each -> !each.equals(replica) && isWritten(each))) {
+    if (replica.namesakes().isEmpty()
+        || replica.namesakes().stream()
+            .noneMatch(each -> !each.equals(replica) && isWritten(each))) {
       names.remove(replica.key());
     }
     return object.function().count.decrementAndGet() == 0;

@@ -36,9 +36,12 @@ record EvictedReader(StoredReplicas stored, FunctionReplicas function) {
   }
 
   private static Digest digest(SavedCrdt saved) {
-    long digest = saved.state().digest();
+
     return new Digest(
-        saved.key(), KeyHash.of(saved.key()), digest == 0 ? 1 : digest, saved.isTombstone());
+        saved.key(),
+        KeyHash.of(saved.key()),
+        StoredReplicas.digestOf(saved.state()),
+        saved.isTombstone());
   }
 
   /** Returns the digests under a name without reading its states. */
@@ -71,7 +74,7 @@ record EvictedReader(StoredReplicas stored, FunctionReplicas function) {
     for (int i = 0; i < name.replicas().size(); i++) {
       SavedCrdt saved = name.replicas().get(i);
       boolean fetched = function.evicted.wasFetched(name.digests().get(i), era);
-      Published state = new Published(
+      Published state = Published.of(
           saved.state(), fetched, Versions.EVICTED, Versions.EVICTED, saved.replica(), 0);
       CrdtHandle handle = new CrdtHandle(saved.key(), Durability.NONE, state);
       handle.setNumber(saved.number(), state);

@@ -33,7 +33,7 @@ final class EvictedReplicas {
   synchronized void addAll(Totals totals) {
     totals.types().forEach((type, replicas) -> count(type, false, replicas));
     totals.tombstones().forEach((type, replicas) -> count(type, true, replicas));
-    totals.ranges().forEach(each -> range(each.range()).count = each.count());
+    totals.ranges().forEach((number, replicas) -> range(number).count = replicas);
   }
 
   /** @param fetchedInEra the {@link CrdtTable#era} of the replica's last initial fetch */

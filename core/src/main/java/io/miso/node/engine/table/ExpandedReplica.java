@@ -7,7 +7,7 @@ import io.miso.node.operation.CrdtKey;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The fields of a replica that is not a {@link ReplicaRecord}, because it is changing, large, or in special use. See {@link CrdtHandle} for who changes them. */
+/** What a replica needs beside one record, because it is changing, large, or in special use. Changes hold the monitor of its {@link CrdtHandle}. */
 final class ExpandedReplica {
 
   /** The fields that few replicas need. A record has no room for them. */
@@ -19,13 +19,15 @@ final class ExpandedReplica {
     volatile @Nullable Marks marks;
     volatile boolean hadNamesakes;
     volatile boolean withheld;
+    volatile int repairEpoch;
 
     boolean areUnused() {
       Marks watches = marks;
       return sessions == null
           && (watches == null || watches.isEmpty())
           && !hadNamesakes
-          && !withheld;
+          && !withheld
+          && repairEpoch == 0;
     }
   }
 
@@ -33,47 +35,36 @@ final class ExpandedReplica {
   static final Extras NO_EXTRAS = new Extras();
 
   final CrdtKey key;
-
-  /** Null if the node has no storage. */
-  final @Nullable Unsaved unsaved;
-
   volatile Published published;
 
-  /** Null if the node has no storage. */
-  volatile @Nullable Published durable;
+  /** The same instance as {@link #published}, unless a change is {@link #queued}. */
+  volatile Published durable;
 
-  volatile long number;
+  /** The replica's part of its latest commit, until that is on disk. */
+  volatile @Nullable QueuedChange queued;
+
   volatile Extras extras = NO_EXTRAS;
-
-  /** See {@link CrdtHandle#pinCheckpointState}. */
-  volatile boolean isPinned;
 
   /** See {@link CrdtHandle#attachment}. */
   @Nullable
   Object attachment;
 
-  ExpandedReplica(CrdtKey key, @Nullable Unsaved unsaved, Published saved) {
+  ExpandedReplica(CrdtKey key, Published saved) {
     this.key = key;
-    this.unsaved = unsaved;
     this.published = saved;
-    this.durable = unsaved == null ? null : saved;
+    this.durable = saved;
   }
 
-  Published durable() {
-    Published saved = durable;
-    return saved == null ? published : saved;
+  /** Replaces the latest version by one that needs no commit of its own. */
+  void replace(Published latest) {
+    published = latest;
+    if (queued == null) {
+      durable = latest;
+    }
   }
 
-  /** Returns true if a commit or a checkpoint has yet to update this replica. */
-  boolean isWithStorage() {
-    return isPinned || (unsaved != null && !unsaved.isSettled());
-  }
-
-  /** Returns true if a record can hold everything, once storage is done. */
-  boolean fitsRecord() {
-    return published.version() > 0
-        && published.isSmall()
-        && extras.areUnused()
-        && key.name().length() <= ReplicaRecord.MAX_NAME_LENGTH;
+  /** Returns true if only the key and the latest version are in use. */
+  boolean isSettled() {
+    return queued == null && attachment == null && extras.areUnused();
   }
 }

@@ -10,7 +10,7 @@ public final class HeapEstimate {
   public static final long SESSION_BYTES = 750;
 
   /** The handle of a record, its metadata, and its place in the table. */
-  private static final long RECORD_BYTES = 64;
+  private static final long RECORD_BYTES = 76;
 
   /** The same for a large replica, whose fields are objects. */
   private static final long EXPANDED_BYTES = 400;

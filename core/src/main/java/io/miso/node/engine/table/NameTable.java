@@ -80,7 +80,7 @@ final class NameTable {
     }
   }
 
-  /** Adds a replica whose name is not present. */
+  /** Adds a replica that is not present. If several have one name, {@link #get} finds any of them. */
   void add(CrdtHandle replica) {
     add(replica, 0);
   }

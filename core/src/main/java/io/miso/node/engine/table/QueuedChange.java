@@ -12,9 +12,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The changes of one replica in one commit: its last state, and the deltas if that state is large.
  * Their versions show whether they are all changes since the previous commit; if not, the whole
- * state is written. Only the replica's event loop adds changes.
+ * state is written. The replica's event loop adds changes under the handle's monitor. After {@link #take}, the instance belongs to the thread that commits.
  */
 public final class QueuedChange {
+  /** The {@link Crdt#weight} above which deltas are collected. A smaller state stands in for its delta. */
+  public static final long MAX_SMALL_WEIGHT = 512;
+
   /** Two deltas above this weight are joined by the thread that commits, not by the event loop. */
   private static final long MAX_JOINED_ON_LOOP = 32 * 1024;
 
@@ -71,19 +74,18 @@ public final class QueuedChange {
   }
 
   private final CrdtHandle replica;
-  private volatile Published latest;
-  private volatile @Nullable Collected collected;
+  private final boolean collects;
+  private Published latest;
+  private @Nullable Collected collected;
   private @Nullable Commit commit;
+  private @Nullable Crdt<?> takenDelta;
+  private boolean isNewVersion;
 
-  /** Only the thread that commits uses this. */
-  boolean isTaken;
-
-  QueuedChange(CrdtHandle replica, @Nullable Crdt<?> delta, long from, Published latest) {
+  QueuedChange(CrdtHandle replica, @Nullable Crdt<?> delta, Published previous, Published latest) {
     this.replica = replica;
+    this.collects = previous.weight() > MAX_SMALL_WEIGHT;
     this.latest = latest;
-    if (delta != null) {
-      this.collected = Collected.of(delta, from, latest);
-    }
+    add(delta, previous.version(), latest);
   }
 
   /** Assigns the changes to a commit. {@link Durability#changed} calls this. */
@@ -95,9 +97,9 @@ public final class QueuedChange {
     return commit != null && commit.isOpen();
   }
 
-  /** @param delta null if it is not collected */
+  /** @param delta null if the content is unchanged, or changed by something other than a join */
   void add(@Nullable Crdt<?> delta, long from, Published next) {
-    if (delta != null) {
+    if (delta != null && collects) {
       Collected before = collected;
       Collected added = Collected.of(delta, from, next);
       collected = before == null ? added : before.and(added);
@@ -113,23 +115,28 @@ public final class QueuedChange {
     return latest;
   }
 
-  /** Returns what the closed commit has to write. Storage calls {@link CrdtHandle#saved} once that is on disk. */
-  public Unsaved.Change take() {
-    assert !isOpen() : "an open commit takes the changes of " + replica.key();
-    Unsaved unsaved = replica.unsaved();
-    Collected changes = collected;
-    Published last = latest;
-    isTaken = true;
-    unsaved.taken(last);
-    boolean isNewVersion = last.version() != unsaved.savedVersion;
-    if (isNewVersion
-        && changes != null
-        && changes.leadsFromTo(unsaved.savedVersion, last.version())) {
-      Crdt<?> delta = changes.joined(replica.durable());
-      if (2 * delta.weight() < last.weight()) {
-        return new Unsaved.Change(replica, last, delta, true);
-      }
+  /** Works out what the closed commit has to write. All earlier commits must be on disk. Storage calls {@link CrdtHandle#saved} once this one is. */
+  public void take() {
+    Collected changes;
+    synchronized (replica) {
+      assert !isOpen() : "an open commit takes the changes of " + replica.key();
+      changes = collected;
     }
-    return new Unsaved.Change(replica, last, null, isNewVersion);
+    Published saved = replica.durable();
+    isNewVersion = latest.version() != saved.version();
+    if (isNewVersion && changes != null && changes.leadsFromTo(saved.version(), latest.version())) {
+      Crdt<?> joined = changes.joined(saved);
+      takenDelta = 2 * joined.weight() < latest.weight() ? joined : null;
+    }
+  }
+
+  /** Returns the delta from the durable state to the {@link #latest}; null if the whole state is written. */
+  public @Nullable Crdt<?> delta() {
+    return takenDelta;
+  }
+
+  /** Returns false if there is nothing to write. */
+  public boolean isNewVersion() {
+    return isNewVersion;
   }
 }

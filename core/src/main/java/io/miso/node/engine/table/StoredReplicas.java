@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * not, with any digest if that is lost too. Only {@link #read} fails for it, until {@link #discard}.
  */
 public interface StoredReplicas {
-  /** Digests are summed per range of key hashes. The hashes of a range share this many leading bits. */
+  /** Replicas are counted per range of key hashes. The hashes of a range share this many leading bits. */
   int RANGE_BITS = 12;
 
   /** A state up to this weight is evicted on any heap. A larger one takes so long to unpack that its caller would notice. */
@@ -64,21 +64,13 @@ public interface StoredReplicas {
    *
    * @param objects the number of objects that have at least one with content
    * @param types the numbers of those with content
-   * @param ranges the ranges that are not empty, in any order
+   * @param ranges the numbers of those with content by {@link #rangeOf}
    */
   record Totals(
       int objects,
       Map<CrdtType, Integer> types,
       Map<CrdtType, Integer> tombstones,
-      List<RangeSum> ranges) {}
-
-  /**
-   * The indexed replicas of a function in one range of key hashes.
-   *
-   * @param range see {@link #rangeOf}
-   * @param sum of {@code KeyHash.with(hash, digest)} of each {@link Digest}, with overflow
-   */
-  record RangeSum(int range, int count, long sum) {}
+      Map<Integer, Integer> ranges) {}
 
   /**
    * One indexed replica, as the audit compares it.

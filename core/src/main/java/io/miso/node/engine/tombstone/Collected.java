@@ -1,6 +1,7 @@
 package io.miso.node.engine.tombstone;
 
 import io.miso.crdt.Crdt;
+import io.miso.node.engine.replica.Published;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.operation.CrdtKey;
 import java.time.Duration;
@@ -20,7 +21,7 @@ public final class Collected {
   /** How long tombstones are remembered, in multiples of the collection time. Peers have dropped them by then. */
   private static final int RETENTIONS = 10;
 
-  private record Dropped(Crdt<?> state, long untilMs) {}
+  private record Dropped(Published version, long untilMs) {}
 
   private final NodeClock clock;
   private final long rememberedMs;
@@ -32,33 +33,31 @@ public final class Collected {
     this.rememberedMs = RETENTIONS * collectAfter.toMillis();
   }
 
-  /**
-   * Records that a replica was dropped in this state.
-   *
-   * @param isLive whether it had content, and was not merely deleted or expired
-   */
-  public synchronized void dropped(CrdtKey key, Crdt<?> last, boolean isLive) {
+  /** Records that a replica was dropped in this version. */
+  public synchronized void dropped(CrdtKey key, Published last) {
     long nowMs = clock.steadyMillis();
     Iterator<Dropped> oldest = dropped.values().iterator();
     while (oldest.hasNext() && (oldest.next().untilMs() <= nowMs || dropped.size() >= MAX_STATES)) {
       oldest.remove();
     }
     dropped.remove(key);
-    if (!isLive && last.weight() <= MAX_WEIGHT) {
+    if (!last.isLive() && last.weight() <= MAX_WEIGHT) {
       dropped.put(key, new Dropped(last, nowMs + rememberedMs));
     }
   }
 
   /** Returns the tombstone that was dropped under a key, if it is still remembered. */
   public synchronized Optional<Crdt<?>> tombstone(CrdtKey key) {
-    return Optional.ofNullable(dropped.get(key)).map(Dropped::state);
+    return Optional.ofNullable(dropped.get(key)).map(last -> last.version().transientState());
   }
 
   /** Returns true if a peer's state, for a CRDT without a local replica, adds nothing to the dropped tombstone. */
   public synchronized boolean isNoNews(CrdtKey key, Crdt<?> theirs) {
     Dropped last = dropped.isEmpty() ? null : dropped.get(key);
-    return last != null
-        && clock.steadyMillis() < last.untilMs()
-        && Crdt.join(last.state(), theirs).equals(last.state());
+    if (last == null || clock.steadyMillis() >= last.untilMs()) {
+      return false;
+    }
+    Crdt<?> tombstone = last.version().transientState();
+    return Crdt.join(tombstone, theirs).equals(tombstone);
   }
 }

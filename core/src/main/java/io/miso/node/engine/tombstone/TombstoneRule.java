@@ -121,7 +121,9 @@ public final class TombstoneRule {
   public boolean mayGo(Copy copy, Holders holders) {
     return copy.isOnlyHere()
         || copy.isOver(clock.millis())
-        || (copy.isLeft() && mayGo(copy.key(), copy.tombstoneNumber(), holders));
+        || (copy.isLeft()
+            && copy.tombstoneNumber() <= bound(holders)
+            && mayGo(copy.key(), copy.tombstoneNumber(), holders));
   }
 
   /** Returns true if all holders of a CRDT have this node's tombstones up to a number, and those have rested. */

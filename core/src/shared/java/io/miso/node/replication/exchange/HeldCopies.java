@@ -25,12 +25,12 @@ public final class HeldCopies implements Copies {
     Copy before = copies.get(key);
     long version = before == null ? 1 : before.latest().version() + 1;
     copies.put(
-        key, new Copy(key, new Published(state, restored, version, version, null, quietAtMs)));
+        key, new Copy(key, Published.of(state, restored, version, version, null, quietAtMs)));
   }
 
   /** Its first change, made here: nothing of it came from others. */
   public void written(CrdtKey key, Crdt<?> state) {
-    copies.put(key, new Copy(key, new Published(state, true, 1, 0, null, 0)));
+    copies.put(key, new Copy(key, Published.of(state, true, 1, 0, null, 0)));
   }
 
   public void remove(CrdtKey key) {
@@ -43,8 +43,7 @@ public final class HeldCopies implements Copies {
     copies.put(
         key,
         new Copy(
-            key,
-            new Published(state, true, before.version() + 1, before.joinedVersion(), null, 0)));
+            key, Published.of(state, true, before.version() + 1, before.joinedVersion(), null, 0)));
   }
 
   @Override

@@ -2,14 +2,13 @@ package io.miso.node.codec.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.CodedInputStream;
+import io.miso.crdt.ReplicaId;
 import io.miso.node.identity.NodeId;
-import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 final class NodeIndexesTest {
   @Test
-  void nodesBeyondTheLimit_areWrittenWithTheirId_andEarlierOnesKeepTheirIndex() throws IOException {
+  void nodesBeyondTheLimit_areWrittenWithTheirId_andEarlierOnesKeepTheirIndex() {
     NodeIndexes indexes = new NodeIndexes();
     for (int node = 1; node < NodeIndexes.LIMIT; node++) {
       assertThat(roundTrip(indexes, new NodeId(node, -node))).isBetween(1, 2);
@@ -19,11 +18,12 @@ final class NodeIndexesTest {
     assertThat(roundTrip(indexes, new NodeId(1, -1))).isOne();
   }
 
-  /** Returns the number of bytes. */
-  private static int roundTrip(NodeIndexes indexes, NodeId node) throws IOException {
+  /** Returns the number of bytes without the generation. */
+  private static int roundTrip(NodeIndexes indexes, NodeId node) {
     RecordBuffer out = new RecordBuffer(0);
-    indexes.write(out, node);
-    assertThat(indexes.read(CodedInputStream.newInstance(out.toArray()))).isEqualTo(node);
-    return out.size();
+    ReplicaId replica = new ReplicaId(node.high(), node.low(), 1);
+    indexes.write(out, replica);
+    assertThat(indexes.read(new RecordReader(out.toArray(), 0))).isEqualTo(replica);
+    return out.size() - 1;
   }
 }

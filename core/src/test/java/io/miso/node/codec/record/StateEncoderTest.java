@@ -64,7 +64,7 @@ final class StateEncoderTest {
       StateEncoder copier = new StateEncoder(new RecordSequence());
       for (Crdt<?> state : samples(type, new Random(seed))) {
         writer.write(written, state);
-        copier.copy(copied, PackedState.of(state));
+        PackedState.of(state).writeTo(copied, copier);
       }
 
       assertThat(copied.toArray()).as("seed %d", seed).isEqualTo(written.toArray());

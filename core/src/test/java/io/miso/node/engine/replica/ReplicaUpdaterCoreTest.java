@@ -64,8 +64,8 @@ final class ReplicaUpdaterCoreTest {
           : PNCounter.empty()
               .subtract(new ReplicaId(9, 9, 1), amounts[kinds - 1])
               .state();
-      ReplicaUpdater together = copy(new Published(theirs, true, 1, 1, null, 0));
-      ReplicaUpdater apart = copy(new Published(theirs, true, 1, 1, null, 0));
+      ReplicaUpdater together = copy(Published.of(theirs, true, 1, 1, null, 0));
+      ReplicaUpdater apart = copy(Published.of(theirs, true, 1, 1, null, 0));
       List<StepResult> oneByOne = new ArrayList<>();
       for (Step step : steps) {
         oneByOne.addAll(apart.perform(new Steps(session, oneByOne.size() + 1, 0, List.of(step))));
@@ -188,7 +188,7 @@ final class ReplicaUpdaterCoreTest {
     CountingMap hash = CountingMap.empty().put(peer, 1, Value.of("stays"), one).state();
     hash = hash.put(peer, 1, one, one).state().expire(peer, 1, one, 100).state();
     CrdtKey key = new CrdtKey(KEY.object(), "hash", CrdtType.COUNTING_MAP);
-    target = new RecordedTarget(key, Durability.NONE, new Published(hash, true, 1, 1, null, 0));
+    target = new RecordedTarget(key, Durability.NONE, Published.of(hash, true, 1, 1, null, 0));
     ReplicaUpdater replica = target.updater(births, () -> 100 + Deadlines.RETENTION_MS);
 
     replica.expire();

@@ -10,6 +10,7 @@ import io.miso.node.TestNodes;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.RecordedTarget;
 import io.miso.node.engine.replica.ReplicaUpdater;
+import io.miso.node.engine.table.QueuedChange;
 import io.miso.node.engine.table.WrittenDisk;
 import io.miso.node.identity.Births;
 import io.miso.node.identity.NodeId;
@@ -37,7 +38,7 @@ final class RightsFetchCoreTest {
   private final RecordedTarget handle = new RecordedTarget(
       KEY,
       disk,
-      new Published(
+      Published.of(
           BoundedCounter.empty()
               .increment(RICH, 1_000)
               .state()
@@ -184,11 +185,13 @@ final class RightsFetchCoreTest {
       large = large.increment(new ReplicaId(6, 6, birth), 1).state();
     }
     copy.join(large);
-    handle.saved(disk.closeCommit().get(0).take().published());
+    QueuedChange change = disk.closeCommit().get(0);
+    change.take();
+    handle.saved(change);
     copy.join(large.increment(RICH, 2_000).state());
     ReplicaId claimed = copy.claim();
 
-    assertThat(disk.closeCommit().get(0).take().published().replica()).isEqualTo(claimed);
+    assertThat(disk.closeCommit().get(0).latest().replica()).isEqualTo(claimed);
   }
 
   /** Resumes a subtraction without a deadline after each timeout, as the engine does. */

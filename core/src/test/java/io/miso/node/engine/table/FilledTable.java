@@ -19,9 +19,9 @@ public final class FilledTable {
     }
 
     @Override
-    public void publish(Published latest, @Nullable Crdt<?> delta) {
+    public void publish(CrdtKey key, Published latest, @Nullable Crdt<?> delta) {
       boolean isFirst = published().version() == 0;
-      super.publish(latest, delta);
+      super.publish(key, latest, delta);
       if (isFirst) {
         created.run();
       }

@@ -89,7 +89,7 @@ final class FullHeapCoreTest {
   void peersChangeThatNeedsNoMemory_isTaken_evenWithoutSpareReplicas() throws Exception {
     CrdtKey key = new CrdtKey(ObjectKey.defaultOf("f"), "counter", CrdtType.PNCOUNTER);
     Crdt<?> counter = after(CrdtType.PNCOUNTER, new Update.CounterAdd(1));
-    Published saved = new Published(counter, true, 1, 0, HERE, 0);
+    Published saved = Published.of(counter, true, 1, 0, HERE, 0);
     FilledTable table = new FilledTable();
     table.put(FilledTable.replica(key, Durability.NONE, saved));
     Crdt<?> theirs = rules.apply(counter, new Update.CounterAdd(1), THERE).delta();

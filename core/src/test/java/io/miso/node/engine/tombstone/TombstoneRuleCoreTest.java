@@ -150,7 +150,7 @@ final class TombstoneRuleCoreTest {
   }
 
   private static void publish(CrdtHandle copy, Crdt<?> state, long version) {
-    Published next = new Published(state, true, version, 0, REPLICA, 0);
+    Published next = Published.of(state, true, version, 0, REPLICA, 0);
     copy.setNumber(version, next);
     copy.publish(next, state);
   }

@@ -124,7 +124,7 @@ final class WatchCoreTest {
     Value one = Value.of(1);
     CountingMap hash = CountingMap.empty().put(REPLICA, 1, Value.of(2), one).state();
     hash = hash.put(REPLICA, 1, one, one).state().expire(REPLICA, 1, one, 100).state();
-    Published published = new Published(hash, true, 1, 0, REPLICA, 0);
+    Published published = Published.of(hash, true, 1, 0, REPLICA, 0);
     CrdtHandle handle = handle(new CrdtKey(OBJECT, "hash", CrdtType.COUNTING_MAP));
     handle.publish(published.asOf(50), null);
     table.put(handle);
@@ -410,12 +410,12 @@ final class WatchCoreTest {
   }
 
   private static Published counter(int amount) {
-    return new Published(
+    return Published.of(
         PNCounter.empty().add(REPLICA, amount).state(), true, amount, 0, REPLICA, 0);
   }
 
   private static Published deleted(int amount) {
     PNCounter counter = PNCounter.empty().add(REPLICA, amount).state();
-    return new Published(counter.delete().state(), true, amount, 0, REPLICA, 0);
+    return Published.of(counter.delete().state(), true, amount, 0, REPLICA, 0);
   }
 }

@@ -283,7 +283,7 @@ final class ReconciliationCoreTest {
   private static CrdtTable inMemory(Map<CrdtKey, Long> values) {
     FilledTable filled = new FilledTable();
     values.forEach((key, value) -> filled.put(FilledTable.replica(
-        key, Durability.NONE, new Published(state(value), true, 1, 1, null, 0))));
+        key, Durability.NONE, Published.of(state(value), true, 1, 1, null, 0))));
     return filled.table();
   }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-final class UnsavedTest {
+final class QueuedChangeTest {
   private static final ReplicaId WRITER = new ReplicaId(1, 1, 1);
   private static final int LARGE = 200;
 
@@ -33,8 +33,8 @@ final class UnsavedTest {
 
     add(set, "second");
 
-    assertThat(save(closed).published()).isSameAs(atClose);
-    assertThat(save(disk.closeCommit()).published()).isSameAs(set.published());
+    assertThat(save(closed).latest()).isSameAs(atClose);
+    assertThat(save(disk.closeCommit()).latest()).isSameAs(set.published());
     assertThat(disk.closeCommit()).isEmpty();
   }
 
@@ -76,13 +76,14 @@ final class UnsavedTest {
   }
 
   private static Published version(Crdt<?> state, long version) {
-    return new Published(state, true, version, 0, WRITER, 0);
+    return Published.of(state, true, version, 0, WRITER, 0);
   }
 
-  private static Unsaved.Change save(List<QueuedChange> commit) {
+  private static QueuedChange save(List<QueuedChange> commit) {
     assertThat(commit).hasSize(1);
-    Unsaved.Change change = commit.get(0).take();
-    change.replica().saved(change.published());
+    QueuedChange change = commit.get(0);
+    change.take();
+    change.replica().saved(change);
     return change;
   }
 }

@@ -1,0 +1,49 @@
+package io.miso.node.codec.record;
+
+import com.google.protobuf.CodedInputStream;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+
+/** Reads what a {@link RecordBuffer} of this process has written. It validates nothing, so it is not for bytes from a disk or a peer. Not thread-safe. */
+public final class RecordReader {
+  static final VarHandle FIXED =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
+  private final byte[] bytes;
+  private int position;
+
+  public RecordReader(byte[] bytes, int position) {
+    this.bytes = bytes;
+    this.position = position;
+  }
+
+  /** Returns the result of {@link RecordBuffer#putFixed} at an index. */
+  public static long fixedAt(byte[] bytes, int index) {
+    return (long) FIXED.get(bytes, index);
+  }
+
+  public int position() {
+    return position;
+  }
+
+  public long readVarint() {
+    long value = 0;
+    for (int shift = 0; ; shift += 7) {
+      byte next = bytes[position++];
+      value |= (next & 0x7FL) << shift;
+      if (next >= 0) {
+        return value;
+      }
+    }
+  }
+
+  long readSigned() {
+    return CodedInputStream.decodeZigZag64(readVarint());
+  }
+
+  long readFixed() {
+    position += Long.BYTES;
+    return fixedAt(bytes, position - Long.BYTES);
+  }
+}
