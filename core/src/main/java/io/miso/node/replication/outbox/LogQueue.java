@@ -320,19 +320,23 @@ public final class LogQueue {
     isInRound = false;
   }
 
+  public boolean isOverfull() {
+    return unsentBytes > bounds.pendingBytes();
+  }
+
   /** Brings the queue back within its bound: by a compaction, or else by dropping the unsent entries of the functions that have most. */
   public void trim() {
     if (compacts && isCompactionDue()) {
       compact();
     }
-    if (unsentBytes > bounds.pendingBytes()) {
+    if (isOverfull()) {
       // One large change must not cost the other changes their order.
       unsentChanges()
           .filter(each -> each.entry.isPart() || each.entry.isOversized())
           .toList()
           .forEach(this::replaceByStates);
     }
-    if (unsentBytes <= bounds.pendingBytes()) {
+    if (!isOverfull()) {
       return;
     }
     Map<String, Long> bytes = new TreeMap<>();

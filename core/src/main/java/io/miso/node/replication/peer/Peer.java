@@ -895,7 +895,10 @@ public final class Peer {
   /** Sends nothing before the peer's row arrives, because its functions may have changed since the last stream. */
   private void ship(long nowMs, boolean isUrgent) {
     if (effects.isOnLoop() && !onlyFollowsLog(nowMs)) {
-      // A worker continues.
+      // A worker continues, but the queue must not outgrow its bound until then.
+      if (outbox.log().isOverfull()) {
+        outbox.log().trim();
+      }
       effects.wakeAfter(0);
       return;
     }
