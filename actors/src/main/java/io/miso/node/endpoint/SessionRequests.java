@@ -117,10 +117,12 @@ record SessionRequests(
   }
 
   private Optional<Redirect> redirect(Hello hello, Caller caller) {
-    return direct.redirect(
-        hello.getDialledPort(),
-        loops,
-        channel -> new DirectSession(channel, sessions, caller, maxFrameBytes, limits));
+    return hello.getDialledPort() != direct.grpcPort()
+        ? Optional.empty()
+        : direct.redirect(new DirectServer.Service(
+            null,
+            loops,
+            channel -> new DirectSession(channel, sessions, caller, maxFrameBytes, limits)));
   }
 
   /** Like the generated handler, but with a higher recursion limit for frames. */

@@ -24,31 +24,43 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The direct port and Unix socket of a node, and their connections. A connection needs a ticket from
- * the gRPC port, so only clients that may use that port can use these. Thread-safe.
+ * the gRPC port or the peer port, so only clients that may use those can use these. Thread-safe.
  */
 public final class DirectServer {
 
   private static final Logger LOG = LoggerFactory.getLogger(DirectServer.class);
 
-  private record Grant(
-      Supplier<SocketLoop> loop, Function<FramedChannel, FramedChannel.Endpoint> endpoint) {}
+  /**
+   * How to serve a connection.
+   *
+   * @param tls creates the engine for its handshake; null if it is not encrypted
+   * @param loop returns its event loop
+   */
+  public record Service(
+      @Nullable Supplier<SSLEngine> tls,
+      Supplier<SocketLoop> loop,
+      Function<FramedChannel, FramedChannel.Endpoint> endpoint) {}
 
   private final NodeSettings settings;
   private final int grpcPort;
   private final int maxConnections;
-  private final Tickets<Grant> tickets;
+  private final Tickets<Service> tickets;
   private final Redirect.Builder address = Redirect.newBuilder();
   private final FrameBudget clientFrames;
   private final FrameBudget peerFrames;
   private final SocketLoop loop;
   private final Acceptor acceptor;
+  private final TlsHandshakes handshakes;
   private final Set<FramedChannel> open = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean isBound = new AtomicBoolean();
+  private volatile boolean isOnLoopback;
 
   /**
    * Creates a server that does not listen yet.
@@ -84,6 +96,7 @@ public final class DirectServer {
     // Peers have a separate budget, so that clients cannot interrupt replication.
     this.peerFrames = new FrameBudget(new ClientMemory(), maxBytes);
     this.loop = SocketLoop.start(DirectServer::newThread, SocketLoop.Gate.NONE);
+    this.handshakes = new TlsHandshakes(loop);
     this.acceptor = new Acceptor(
         loop,
         address
@@ -109,6 +122,7 @@ public final class DirectServer {
       throw e;
     }
     address.setPort(server.socket().getLocalPort());
+    isOnLoopback = server.socket().getInetAddress().isLoopbackAddress();
     isBound.set(true);
     loop.execute(() -> acceptor.listen(server));
   }
@@ -121,28 +135,40 @@ public final class DirectServer {
     loop.execute(() -> acceptor.listen(server));
   }
 
-  /**
-   * Issues a ticket. Returns nothing if the client should stay on gRPC.
-   *
-   * @param dialledPort if this is not the gRPC port, the client came through a tunnel or proxy
-   * @param host returns the loop for the connection
-   */
-  public synchronized Optional<Redirect> redirect(
-      int dialledPort,
-      Supplier<SocketLoop> host,
-      Function<FramedChannel, FramedChannel.Endpoint> endpoint) {
-    return dialledPort != grpcPort || !isBound.get() || isFull()
-        ? Optional.empty()
-        : Optional.of(
-            address.clone().setTicket(tickets.issue(new Grant(host, endpoint))).build());
+  /** Returns true if other machines cannot reach the port. */
+  public boolean isOnLoopback() {
+    return isOnLoopback;
   }
 
-  /** Serves a connection that this node has dialled. */
-  public void adopt(
-      SocketChannel socket,
-      SocketLoop host,
-      Function<FramedChannel, FramedChannel.Endpoint> endpoint) {
-    serve(socket, host, endpoint);
+  /** Returns the gRPC port. A client that has dialled another one came through a tunnel or proxy, which a redirect must not bypass. */
+  public int grpcPort() {
+    return grpcPort;
+  }
+
+  /** Issues a ticket. Returns nothing if the client should stay on gRPC. */
+  public synchronized Optional<Redirect> redirect(Service service) {
+    return !isBound.get() || isFull()
+        ? Optional.empty()
+        : Optional.of(address.clone().setTicket(tickets.issue(service)).build());
+  }
+
+  /** Serves a connection whose ticket was presented. If the result fails, the socket is closed and has no endpoint. */
+  public CompletionStage<Void> serve(SocketChannel socket, Service service) {
+    Supplier<SSLEngine> engine = service.tls();
+    if (engine == null) {
+      start(socket, null, service);
+      return CompletableFuture.completedStage(null);
+    }
+    CompletableFuture<TlsChannel> secured = new CompletableFuture<>();
+    if (!loop.tryExecute(() -> handshakes.start(socket, engine, secured))) {
+      secured.completeExceptionally(new IOException("the node has stopped"));
+    }
+    return secured.thenAccept(tls -> start(socket, tls, service)).whenComplete((done, failure) -> {
+      if (failure != null) {
+        LOG.debug("the TLS handshake of a direct connection failed: {}", failure.toString());
+        Acceptor.close(socket);
+      }
+    });
   }
 
   private boolean isFull() {
@@ -150,32 +176,34 @@ public final class DirectServer {
   }
 
   private void redeem(SelectionKey key, ByteString ticket) {
-    Grant grant = tickets.redeem(ticket);
-    if (grant == null) {
+    Service service = tickets.redeem(ticket);
+    if (service == null) {
       LOG.debug("closed a direct connection without a valid ticket");
       Acceptor.close(key.channel());
       return;
     }
-    SocketLoop host = grant.loop().get();
-    key.cancel();
-    serve((SocketChannel) key.channel(), host, grant.endpoint());
+    // A selector refuses a channel whose key it has just cancelled, so a handshake reuses the key.
+    if (service.tls() == null) {
+      key.cancel();
+    }
+    var unused = serve((SocketChannel) key.channel(), service);
   }
 
-  private void serve(
-      SocketChannel socket,
-      SocketLoop host,
-      Function<FramedChannel, FramedChannel.Endpoint> endpoint) {
-    FramedChannel channel = new FramedChannel(socket, host);
+  private void start(SocketChannel socket, @Nullable TlsChannel tls, Service service) {
+    FramedChannel channel = new FramedChannel(socket, tls, service.loop().get());
+    FramedChannel.Endpoint served = service.endpoint().apply(channel);
     open.add(channel);
     var unused = channel.whenClosed().thenRun(() -> open.remove(channel));
-    FramedChannel.Endpoint served = endpoint.apply(channel);
     channel.start(served, served.isPeer() ? peerFrames : clientFrames);
   }
 
   /** Enforces the timeouts. Call this every second. */
   public void tick() {
     tickets.removeExpired();
-    var unused = loop.tryExecute(acceptor::tick);
+    var unused = loop.tryExecute(() -> {
+      acceptor.tick();
+      handshakes.tick();
+    });
     long maxIdleSeconds = Math.max(1, settings.connections().idleTime().toSeconds());
     open.forEach(channel -> channel.tick(maxIdleSeconds));
   }

@@ -5,13 +5,16 @@ import com.google.protobuf.MessageLite;
 import io.miso.direct.FrameReader;
 import io.miso.direct.FrameWriter;
 import java.io.IOException;
+import java.nio.channels.ByteChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,6 +74,10 @@ public final class FramedChannel {
   }
 
   private final SocketChannel channel;
+
+  /** Null if the connection is not encrypted. */
+  private final @Nullable TlsChannel tls;
+
   private final SocketLoop loop;
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean isWoken = new AtomicBoolean();
@@ -87,9 +94,15 @@ public final class FramedChannel {
   /** Held by the loop during a turn, and by {@link #sendNow}. */
   private final ReentrantLock lock = new ReentrantLock();
 
-  FramedChannel(SocketChannel channel, SocketLoop loop) {
+  FramedChannel(SocketChannel channel, @Nullable TlsChannel tls, SocketLoop loop) {
     this.channel = channel;
+    this.tls = tls;
     this.loop = loop;
+  }
+
+  /** Returns the session of a connection with TLS, whose handshake is complete. */
+  public Optional<SSLSession> session() {
+    return Optional.ofNullable(tls).map(TlsChannel::session);
   }
 
   /** Starts to serve an endpoint. Thread-safe. */
@@ -147,7 +160,7 @@ public final class FramedChannel {
     });
   }
 
-  CompletableFuture<Void> whenClosed() {
+  public CompletableFuture<Void> whenClosed() {
     return closed;
   }
 
@@ -195,8 +208,10 @@ public final class FramedChannel {
     private final FrameBudget budget;
     private final FrameReader reader = new FrameReader(loop.readScratch());
     private final FrameWriter writer = new FrameWriter();
+    private final ByteChannel bytes = tls == null ? channel : tls;
     private final SelectionKey key;
     private int chargedBytes;
+    private boolean reads = true;
     private boolean isAtEnd;
     private boolean reportedEnd;
     private boolean isRejected;
@@ -226,8 +241,8 @@ public final class FramedChannel {
       }
       lock.lock();
       try {
-        if (isReadable) {
-          isAtEnd = reader.readFrom(channel) < 0;
+        if (isReadable || hasBufferedInput()) {
+          isAtEnd = reader.readFrom(bytes) < 0;
           idleTicks = 0;
         }
         for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
@@ -259,7 +274,7 @@ public final class FramedChannel {
       } catch (IOException e) {
         LOG.debug("cannot write to a direct connection: {}", e.toString());
       }
-      if (writer.size() > 0) {
+      if (hasUnsentOutput()) {
         wake();
       }
     }
@@ -305,7 +320,7 @@ public final class FramedChannel {
     }
 
     private void send() throws IOException {
-      if (isOutputShut || !writer.flush(channel)) {
+      if (isOutputShut || (tls != null && !tls.flush()) || !writer.flush(bytes)) {
         return;
       }
       if (owesPing) {
@@ -318,14 +333,14 @@ public final class FramedChannel {
         idleTicks = 0;
       }
       boolean mayHaveMore = writer.size() >= TURN_BYTES;
-      if (writer.flush(channel) && mayHaveMore) {
+      if (writer.flush(bytes) && mayHaveMore) {
         wake();
       }
     }
 
     private void awaitNext() throws IOException {
-      boolean isFinished = !isLingering && writer.size() == 0 && endpoint.isFinished();
-      if (!isOutputShut && writer.size() == 0 && (isFinished || endpoint.hasSentAll())) {
+      boolean isFinished = !isLingering && !hasUnsentOutput() && endpoint.isFinished();
+      if (!isOutputShut && !hasUnsentOutput() && (isFinished || endpoint.hasSentAll())) {
         isOutputShut = true;
         channel.shutdownOutput();
       }
@@ -340,14 +355,23 @@ public final class FramedChannel {
         return;
       }
       boolean wants = !isLingering && (reader.nextLength() < 0 || endpoint.wantsFrame());
-      if (wants && reader.hasFrame()) {
+
+      // A small read ahead keeps the interest set unchanged while a frame is being handled.
+      reads = !isAtEnd && (isLingering || chargedBytes == 0 || (wants && !reader.hasFrame()));
+      if ((wants && reader.hasFrame()) || hasBufferedInput()) {
         wake();
       }
-      // A small read ahead keeps the interest set unchanged while a frame is being handled.
-      boolean reads =
-          !isAtEnd && (isLingering || chargedBytes == 0 || (wants && !reader.hasFrame()));
       key.interestOps(
-          (reads ? SelectionKey.OP_READ : 0) | (writer.size() > 0 ? SelectionKey.OP_WRITE : 0));
+          (reads ? SelectionKey.OP_READ : 0) | (hasUnsentOutput() ? SelectionKey.OP_WRITE : 0));
+    }
+
+    /** Returns true if the next turn should read input of which the selector knows nothing. */
+    private boolean hasBufferedInput() {
+      return reads && tls != null && tls.hasBufferedInput();
+    }
+
+    private boolean hasUnsentOutput() {
+      return writer.size() > 0 || (tls != null && !isOutputShut && tls.hasUnsentOutput());
     }
 
     private void close(@Nullable Throwable cause) {

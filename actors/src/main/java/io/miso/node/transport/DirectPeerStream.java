@@ -6,11 +6,14 @@ import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.node.replication.stream.PeerFaultException;
 import io.miso.node.replication.stream.PeerStream;
 import io.miso.node.replication.stream.StreamHandler;
+import io.miso.node.security.NodeTls;
 import io.miso.node.settings.Limit;
 import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings;
+import io.miso.node.site.SitePermit;
 import io.miso.node.socket.FramedChannel;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -31,6 +34,8 @@ final class DirectPeerStream implements PeerStream, FramedChannel.Endpoint {
   private final String remote;
   private final NodeSettings.Replication settings;
   private final LimitCounts limits;
+  private final boolean isEncrypted;
+  private final Optional<SitePermit> permit;
   private final StreamHandler handler;
   private final Queue<PeerFrame> queue = new ConcurrentLinkedQueue<>();
   private final AtomicLong queuedBytes = new AtomicLong();
@@ -50,6 +55,8 @@ final class DirectPeerStream implements PeerStream, FramedChannel.Endpoint {
     this.remote = remote;
     this.settings = settings;
     this.limits = limits;
+    this.isEncrypted = channel.session().isPresent();
+    this.permit = channel.session().flatMap(NodeTls::permitOf);
     this.handler = handlers.apply(this);
   }
 
@@ -79,6 +86,22 @@ final class DirectPeerStream implements PeerStream, FramedChannel.Endpoint {
   @Override
   public String remote() {
     return remote;
+  }
+
+  @Override
+  public boolean isEncrypted() {
+    return isEncrypted;
+  }
+
+  @Override
+  public Optional<SitePermit> permit() {
+    return permit;
+  }
+
+  /** Closes a stream that has not started, without reading a frame. */
+  void refuse(IOException cause) {
+    failure = cause;
+    close();
   }
 
   private void fail(Throwable cause) {

@@ -6,6 +6,7 @@ import io.miso.grpc.session.v1.Redirect;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.replication.stream.PeerStream;
 import io.miso.node.replication.stream.StreamHandler;
+import io.miso.node.security.NodeTls;
 import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.NodeSettings.Seed;
@@ -15,16 +16,19 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Moves unencrypted streams between nodes from gRPC to direct connections, before the handshake. Thread-safe. */
+/** Moves streams between nodes from gRPC to direct connections, before their Hellos are handled. A stream with TLS authenticates again there. Thread-safe. */
 public final class DirectPeers {
 
   private static final Logger LOG = LoggerFactory.getLogger(DirectPeers.class);
@@ -38,6 +42,10 @@ public final class DirectPeers {
   private final NodeClock clock;
   private final LimitCounts limits;
   private final Map<Seed, Long> failedAtMs = new ConcurrentHashMap<>();
+  private final Set<DirectPeerStream> encrypted = ConcurrentHashMap.newKeySet();
+
+  /** Counts the calls of {@link #closeEncrypted}. */
+  private final AtomicLong trustVersion = new AtomicLong();
 
   /** @param loop returns the event loop for a connection */
   public DirectPeers(
@@ -58,23 +66,77 @@ public final class DirectPeers {
     return !failedAtMs.containsKey(address);
   }
 
-  /** Follows a redirect. Blocks. Returns false if the stream has to stay on gRPC. */
-  boolean follow(Seed address, Redirect redirect, Function<PeerStream, StreamHandler> handlers) {
+  /**
+   * Follows a redirect. Blocks until it is connected. The result is false if the stream has to stay on gRPC.
+   *
+   * @param tls null if the redirect came without TLS
+   */
+  CompletionStage<Boolean> follow(
+      Seed address,
+      Redirect redirect,
+      @Nullable NodeTls tls,
+      Function<PeerStream, StreamHandler> handlers) {
+    CompletionStage<Void> served;
     try {
-      server.adopt(
+      served = server.serve(
           DirectDialer.connect(InetAddress.getByName(address.host()), redirect),
-          loop.get(),
-          channel -> new DirectPeerStream(channel, address.toString(), settings, limits, handlers));
-      return true;
+          service(tls == null ? null : tls::forDialling, address.toString(), handlers));
     } catch (IOException e) {
-      LOG.debug("no direct connection to {}; using gRPC: {}", address, e.toString());
-      failedAtMs.put(address, clock.steadyMillis());
-      return false;
+      served = CompletableFuture.failedStage(e);
     }
+    return served.handle((done, failure) -> {
+      if (failure != null) {
+        LOG.debug("no direct connection to {}; using gRPC: {}", address, failure.toString());
+        failedAtMs.put(address, clock.steadyMillis());
+      }
+      return failure == null;
+    });
   }
 
-  /** Returns the handler of an accepted gRPC stream. It answers a Hello with a redirect if the peer accepts one. */
-  StreamHandler offering(PeerStream accepted, Function<PeerStream, StreamHandler> handlers) {
+  private DirectServer.Service service(
+      @Nullable Supplier<SSLEngine> tls,
+      String remote,
+      Function<PeerStream, StreamHandler> handlers) {
+    long version = trustVersion.get();
+    return new DirectServer.Service(tls, loop, channel -> {
+      DirectPeerStream stream = new DirectPeerStream(channel, remote, settings, limits, handlers);
+      if (stream.isEncrypted()) {
+        encrypted.add(stream);
+        var unused = channel.whenClosed().thenRun(() -> encrypted.remove(stream));
+        if (version != trustVersion.get()) {
+          stream.refuse(new IOException("the security files changed during the TLS handshake"));
+        }
+      }
+      return stream;
+    });
+  }
+
+  /** Closes the streams with TLS, including those whose handshake may still use the previous security files. */
+  void closeEncrypted() {
+    trustVersion.incrementAndGet();
+    encrypted.forEach(DirectPeerStream::close);
+  }
+
+  /** Returns false if a peer cannot reach the direct port. That is common with certificates, because the peer port has an address of its own. */
+  boolean isWorthOffering(Dialler peer) {
+    return peer.isOnLoopback() || !server.isOnLoopback();
+  }
+
+  int grpcPort() {
+    return server.grpcPort();
+  }
+
+  /**
+   * Returns the handler of an accepted gRPC stream. It answers a Hello with a redirect if the peer accepts one.
+   *
+   * @param port the port of the stream. A peer that has dialled another one came through a tunnel or proxy.
+   * @param tls null if the stream is not encrypted
+   */
+  StreamHandler offering(
+      PeerStream accepted,
+      int port,
+      @Nullable NodeTls tls,
+      Function<PeerStream, StreamHandler> handlers) {
     StreamHandler overGrpc = handlers.apply(accepted);
     return new StreamHandler() {
       private boolean isFirst = true;
@@ -82,12 +144,9 @@ public final class DirectPeers {
 
       @Override
       public CompletionStage<?> onFrame(PeerFrame frame) {
-        if (isFirst && frame.hasHello()) {
+        if (isFirst && frame.hasHello() && frame.getHello().getDialledPort() == port) {
           Optional<Redirect> redirect = server.redirect(
-              frame.getHello().getDialledPort(),
-              loop,
-              channel ->
-                  new DirectPeerStream(channel, accepted.remote(), settings, limits, handlers));
+              service(tls == null ? null : tls::ofCaller, accepted.remote(), handlers));
           isRedirected = redirect.isPresent();
           redirect.ifPresent(offer -> {
             accepted.send(PeerFrame.newBuilder().setRedirect(offer).build());

@@ -1,5 +1,7 @@
 package io.miso.node.transport;
 
+import static java.util.Objects.requireNonNull;
+
 import akka.Done;
 import akka.NotUsed;
 import akka.dispatch.Dispatchers;
@@ -149,36 +151,33 @@ public final class GrpcPeerTransport implements PeerTransport {
   /**
    * Accepts a peer's stream. A stream that arrives before node discovery has started waits for it,
    * because a rejection would delay the peer for longer.
-   *
-   * @param remote the peer's address
-   * @param session null if the peer has not authenticated
    */
-  Source<PeerFrame, NotUsed> exchange(
-      Source<PeerFrame, NotUsed> in, String remote, @Nullable SSLSession session) {
+  Source<PeerFrame, NotUsed> exchange(Source<PeerFrame, NotUsed> in, Dialler peer) {
     @Nullable Function<PeerStream, StreamHandler> ready = acceptor.getNow(null);
     return ready == null
-        ? Source.completionStageSource(
-                acceptor.thenApply(later -> accept(in, remote, session, later)))
+        ? Source.completionStageSource(acceptor.thenApply(later -> accept(in, peer, later)))
             .mapMaterializedValue(source -> NotUsed.getInstance())
-        : accept(in, remote, session, ready);
+        : accept(in, peer, ready);
   }
 
   private Source<PeerFrame, NotUsed> accept(
-      Source<PeerFrame, NotUsed> in,
-      String remote,
-      @Nullable SSLSession session,
-      Function<PeerStream, StreamHandler> handlers) {
-    FrameQueue queue = newQueue(remote);
+      Source<PeerFrame, NotUsed> in, Dialler peer, Function<PeerStream, StreamHandler> handlers) {
+    FrameQueue queue = newQueue(peer.address());
+    SSLSession session = peer.session();
     boolean isEncrypted = session != null;
     if (session != null) {
       queue.limitTo(NodeTls.permitOf(session));
     }
-    DirectPeers offers = isEncrypted ? null : direct;
-    consume(
-        in,
-        offers == null ? handlers.apply(queue) : offers.offering(queue, handlers),
-        queue,
-        isEncrypted);
+    DirectPeers offers = direct;
+    StreamHandler handler;
+    if (offers == null || !offers.isWorthOffering(peer)) {
+      handler = handlers.apply(queue);
+    } else if (isEncrypted) {
+      handler = offers.offering(queue, boundPort.join(), requireNonNull(tls), handlers);
+    } else {
+      handler = offers.offering(queue, offers.grpcPort(), null, handlers);
+    }
+    consume(in, handler, queue, isEncrypted);
     return queue.frames();
   }
 
@@ -189,6 +188,7 @@ public final class GrpcPeerTransport implements PeerTransport {
   /** Closes all authenticated streams, so that their peers must authenticate again. */
   public void askAnew() {
     encrypted.forEach(FrameQueue::close);
+    Optional.ofNullable(direct).ifPresent(DirectPeers::closeEncrypted);
   }
 
   private void open(
@@ -200,7 +200,7 @@ public final class GrpcPeerTransport implements PeerTransport {
     Seed own = ownAddressTowards(address);
     Door door = door(address, own);
     PeerFrame hello = hellos.apply(own);
-    DirectPeers offers = door.isEncrypted() ? null : direct;
+    DirectPeers offers = direct;
     if (offers == null || !offers.isWorthTrying(door.address())) {
       queue.send(hello);
       call(door, handler, queue);
@@ -223,15 +223,22 @@ public final class GrpcPeerTransport implements PeerTransport {
       PeerFrame hello,
       StreamHandler handler,
       DialledStream stream) {
-    boolean isDirect = offers.follow(door.address(), redirect, opened -> {
-      stream.moveTo(opened, hello);
-      return handler;
-    });
-    if (!isDirect) {
+    Runnable fallBack = () -> {
       FrameQueue again = newQueue(stream.remote());
       stream.moveTo(again, hello);
       call(door, handler, again);
-    }
+    };
+    offers
+        .follow(
+            door.address(), redirect, door.isEncrypted() ? requireNonNull(tls) : null, opened -> {
+              stream.moveTo(opened, hello);
+              return handler;
+            })
+        .thenAccept(isDirect -> {
+          if (!isDirect) {
+            runBlocking(fallBack, handler);
+          }
+        });
   }
 
   private void call(Door door, StreamHandler handler, FrameQueue queue) {

@@ -15,6 +15,8 @@ import io.miso.node.replication.stream.PeerFaultException;
 import io.miso.node.settings.Limit;
 import io.miso.node.settings.LimitCounts;
 import io.miso.surroundings.Address;
+import java.net.InetAddress;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import javax.net.ssl.SSLSession;
@@ -63,15 +65,19 @@ public final class PeerRequests implements Function<HttpRequest, CompletionStage
    */
   @Override
   public CompletionStage<HttpResponse> apply(HttpRequest request) throws Exception {
-    String remote = request
-        .getAttribute(AttributeKeys.remoteAddress)
-        .map(PeerRequests::text)
-        .orElse("a peer");
+    Optional<RemoteAddress> remote = request.getAttribute(AttributeKeys.remoteAddress);
     @Nullable
     SSLSession session = isEncrypted
         ? request.getAttribute(AttributeKeys.sslSession).orElseThrow().getSession()
         : null;
-    ReplicationService service = in -> transport.exchange(in, remote, session);
+    Dialler peer = new Dialler(
+        remote.map(PeerRequests::text).orElse("a peer"),
+        remote
+            .flatMap(RemoteAddress::getAddress)
+            .filter(InetAddress::isLoopbackAddress)
+            .isPresent(),
+        session);
+    ReplicationService service = in -> transport.exchange(in, peer);
     return ReplicationServiceHandlerFactory.partial(
             service,
             ReplicationService.name,

@@ -9,6 +9,7 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
+import java.time.InstantSource;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
@@ -47,6 +48,17 @@ public final class TestAuthority {
         files.resolve("functions.pem"),
         StandardCopyOption.REPLACE_EXISTING);
     return files;
+  }
+
+  /** Writes the security directory of a site. The permit is the end of its URI, such as {@code shop?write=a/}. */
+  public Path site(String name, String permit) throws IOException, GeneralSecurityException {
+    return root.site(directory.resolve(name), permit);
+  }
+
+  /** Returns the TLS of a node with a security directory. */
+  public static NodeTls tls(Path files) {
+    return new NodeTls(
+        new SecurityFiles(files, false, InstantSource.system()), InstantSource.system());
   }
 
   /** Returns the context for a TLS server with this host name. */

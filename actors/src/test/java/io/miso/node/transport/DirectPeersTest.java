@@ -15,16 +15,22 @@ import io.miso.node.actor.EventLoops;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.membership.Handshake;
 import io.miso.node.replication.stream.StreamHandler;
+import io.miso.node.security.NodeTls;
+import io.miso.node.security.TestAuthority;
 import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.NodeSettings.Seed;
 import io.miso.node.socket.DirectServer;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A transport dials a real node, which answers its Hello with a Goodbye, because the cluster names differ. */
 final class DirectPeersTest {
@@ -61,7 +67,10 @@ final class DirectPeersTest {
 
   @Test
   void afterAFailedRedirect_theNextStreamStaysOnGrpc() throws Exception {
-    assertThat(direct.follow(ADDRESS, Redirect.getDefaultInstance(), opened -> events))
+    assertThat(direct
+            .follow(ADDRESS, Redirect.getDefaultInstance(), null, opened -> events)
+            .toCompletableFuture()
+            .get(20, SECONDS))
         .isFalse();
 
     DialledStream stream = dial();
@@ -71,11 +80,35 @@ final class DirectPeersTest {
     assertThat(stream.isDirect()).isFalse();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void streamWithCertificates_isEncrypted_withOrWithoutADirectPort(
+      boolean hasPort, @TempDir Path directory) throws Exception {
+    Path files = new TestAuthority(directory).node("node");
+    try (MisoNode node = RealNodes.start(String.join(
+        "\n",
+        "security.directory = \"" + files + "\"",
+        "security.peer-host = 127.0.0.1",
+        "security.peer-port = 0",
+        "direct.port = " + (hasPort ? "0" : "\"off\"")))) {
+      DialledStream stream = dial(new Seed("127.0.0.1", node.peerPort()), TestAuthority.tls(files));
+
+      assertThat(events.first.get(60, SECONDS).getGoodbye().getReason())
+          .isEqualTo(Goodbye.Reason.OTHER_CLUSTER);
+      assertThat(stream.isDirect()).isEqualTo(hasPort);
+      assertThat(stream.isEncrypted()).isTrue();
+    }
+  }
+
   private DialledStream dial() {
+    return dial(ADDRESS, null);
+  }
+
+  private DialledStream dial(Seed address, @Nullable NodeTls tls) {
     GrpcPeerTransport transport =
-        new GrpcPeerTransport(Materializer.matFromSystem(NODE.system()), SETTINGS);
+        new GrpcPeerTransport(Materializer.matFromSystem(NODE.system()), SETTINGS, tls);
     transport.use(direct);
-    transport.bound(1);
+    transport.bound(address.port());
     Hello.Builder hello = Handshake.CAPABILITIES.toBuilder()
         .setProtocolVersion(1)
         .setCluster("another")
@@ -86,7 +119,7 @@ final class DirectPeersTest {
         .setPort(1)
         .setMaxFrameBytes(1 << 20);
     return (DialledStream)
-        transport.dial(ADDRESS, own -> PeerFrame.newBuilder().setHello(hello).build(), events);
+        transport.dial(address, own -> PeerFrame.newBuilder().setHello(hello).build(), events);
   }
 
   private static final class Recorder implements StreamHandler {

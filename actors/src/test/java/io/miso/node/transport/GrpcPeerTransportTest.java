@@ -66,8 +66,7 @@ final class GrpcPeerTransportTest {
     accept(CompletableFuture.completedFuture(Done.getInstance()));
     assertThat(transport.exchange(
             Source.<PeerFrame>maybe().mapMaterializedValue(value -> akka.NotUsed.getInstance()),
-            "a peer",
-            null))
+            new Dialler("a peer", true, null)))
         .isNotNull();
     for (int i = 0; i < 20_000; i++) {
       opened.join().send(PeerFrame.getDefaultInstance());
@@ -97,7 +96,9 @@ final class GrpcPeerTransportTest {
 
   private CompletableFuture<Done> run(Source<PeerFrame, ?> in) {
     return transport
-        .exchange(in.mapMaterializedValue(value -> akka.NotUsed.getInstance()), "a peer", null)
+        .exchange(
+            in.mapMaterializedValue(value -> akka.NotUsed.getInstance()),
+            new Dialler("a peer", true, null))
         .runWith(Sink.ignore(), KIT.system())
         .toCompletableFuture();
   }

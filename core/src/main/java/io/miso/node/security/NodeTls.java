@@ -50,6 +50,14 @@ public final class NodeTls {
     return engine;
   }
 
+  /** Returns the engine for an outgoing connection. */
+  public SSLEngine forDialling() {
+    SSLEngine engine = context().createSSLEngine();
+    engine.setUseClientMode(true);
+    engine.setEnabledProtocols(new String[] {VERSION});
+    return engine;
+  }
+
   /** Returns the key manager for outgoing connections. */
   public X509ExtendedKeyManager keys() {
     return new NodeKey(files.credentials());
