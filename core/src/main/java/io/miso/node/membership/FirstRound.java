@@ -13,6 +13,8 @@ import java.util.concurrent.CompletionStage;
  * it.
  */
 public final class FirstRound {
+  private static final CompletionStage<Void> AT_ONCE = CompletableFuture.completedFuture(null);
+
   private final CompletableFuture<Void> over = new CompletableFuture<>();
   private final Set<Seed> unsettled = new HashSet<>();
   private int looks;
@@ -28,7 +30,7 @@ public final class FirstRound {
    * up-to-date functions.
    */
   public CompletionStage<Void> ready() {
-    return upToDate.isEmpty() ? over() : CompletableFuture.completedStage(null);
+    return upToDate.isEmpty() ? over() : AT_ONCE;
   }
 
   /**
@@ -36,7 +38,7 @@ public final class FirstRound {
    * function is up to date.
    */
   public CompletionStage<Void> overFor(String function) {
-    return upToDate.contains(function) ? CompletableFuture.completedStage(null) : over();
+    return isOver() || upToDate.contains(function) ? AT_ONCE : over();
   }
 
   /**

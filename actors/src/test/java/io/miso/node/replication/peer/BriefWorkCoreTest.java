@@ -32,6 +32,18 @@ final class BriefWorkCoreTest {
   }
 
   @Test
+  void lastBatch_startsNoTimer() {
+    test.connect();
+    test.acknowledgeAll();
+    test.wakes.clear();
+
+    test.write(0, 1);
+    assertThat(test.wakes).isEmpty();
+    test.write(1, 2);
+    assertThat(test.wakes).containsExactly(1L);
+  }
+
+  @Test
   void scan_isLeftToAWorker() {
     test.fill(0, 3);
     test.isOnLoop = true;

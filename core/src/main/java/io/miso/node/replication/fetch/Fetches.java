@@ -234,29 +234,41 @@ public final class Fetches {
     if (holders.isEmpty() && upstream.isEmpty()) {
       return NOBODY;
     }
-    List<FetchTarget> peers = new ArrayList<>(holders.size());
     // Peers withhold new names from a node whose heap is full.
-    boolean isCaughtUp = view.wantsHere(function) && !scope.heap().isFull();
+    boolean asksAll = mode == RestoreMode.ALWAYS
+        || !view.wantsHere(function)
+        || scope.heap().isFull()
+        || !isCaughtUp(function, holders, upstream);
+    if (!asksAll && mode != RestoreMode.NEAR) {
+      return NOBODY;
+    }
+    List<FetchTarget> peers = new ArrayList<>(holders.size());
     for (NodeId holder : holders) {
       FetchTarget peer = scope.peers().apply(holder);
       if (peer != null && peer.connected) {
         peers.add(peer);
-        isCaughtUp &= peer.isCaughtUp(function);
       }
     }
     for (FetchTarget peer : upstream) {
       if (!peers.contains(peer)) {
         peers.add(peer);
-        isCaughtUp &= peer.isCaughtUp(function);
       }
     }
-    if (mode == RestoreMode.ALWAYS || !isCaughtUp) {
+    if (asksAll) {
       return new Selection(peers, timeoutMs);
-    }
-    if (mode != RestoreMode.NEAR) {
-      return NOBODY;
     }
     peers.removeIf(peer -> !peer.isNearAndResponsive());
     return new Selection(peers, nearDeadlineMs);
+  }
+
+  /** Every blind write asks this, so it builds no list. */
+  private boolean isCaughtUp(String function, List<NodeId> holders, List<FetchTarget> upstream) {
+    for (int i = 0; i < holders.size(); i++) {
+      FetchTarget peer = scope.peers().apply(holders.get(i));
+      if (peer != null && peer.connected && !peer.isCaughtUp(function)) {
+        return false;
+      }
+    }
+    return upstream.isEmpty() || upstream.stream().allMatch(peer -> peer.isCaughtUp(function));
   }
 }

@@ -251,6 +251,11 @@ public final class Outbox {
         && 2 * inFlight.size() <= bounds.window();
   }
 
+  /** Returns true if nothing waits to be sent. */
+  public boolean isDrained() {
+    return log.isEmpty() && states.size() == 0 && states.transfers() == 0;
+  }
+
   /** Returns true if the next batch has to wait for an acknowledgement. */
   public boolean awaitsAcknowledgement() {
     return isWindowFull() || log.awaitsWrites();

@@ -904,9 +904,7 @@ public final class Peer {
     }
     boolean isReady = stream.isOpen() && feeds.isPeerKnown();
     boolean continues = feeds.advance(nowMs);
-    while (isReady
-        && stream.isOpen()
-        && !pace.waits(nowMs, isUrgent || outbox.isAwaited(), effects)) {
+    while (isReady && stream.isOpen() && !pauses(nowMs, isUrgent)) {
       Optional<PeerFrame> frame = shipping.next(nowMs);
       if (frame.isEmpty()) {
         if (!outbox.awaitsAcknowledgement() && !feeds.isScanning()) {
@@ -925,6 +923,12 @@ public final class Peer {
     if (continues) {
       effects.wakeAfter(1);
     }
+  }
+
+  /** A pause starts a timer. Only an uplink needs one with an empty outbox, because it sends in rounds. */
+  private boolean pauses(long nowMs, boolean isUrgent) {
+    return (uplink != null || !outbox.isDrained())
+        && pace.waits(nowMs, isUrgent || outbox.isAwaited(), effects);
   }
 
   /** Queues everything in flight, including requests, for the next stream. */
