@@ -223,7 +223,7 @@ final class Checks {
     return Crdt.join(state, part).equals(state);
   }
 
-  /** What a node keeps stays within its bounds, and no other node serves its primary. */
+  /** Checks the bounds of a node's queues, and that no second primary serves. */
   void after(NodeLife life) {
     PrimaryWorkload.checkSinglePrimary(world, life);
     life.peers().beyond(world.settings()).ifPresent(what -> {
