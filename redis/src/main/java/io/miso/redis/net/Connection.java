@@ -21,6 +21,9 @@ public final class Connection {
   /** Other connections get their turn after this many requests. */
   private static final int REQUESTS_PER_TURN = 1024;
 
+  /** They also get it after this time. A pipeline of slow scripts would otherwise keep the loop from reading its peers' heartbeats. */
+  private static final long MAX_TURN_MS = 50;
+
   /** The JDK copies a whole heap buffer for each write, even if the socket takes only a part. */
   private static final int WRITE_BYTES = 256 * 1024;
 
@@ -338,6 +341,7 @@ public final class Connection {
     try {
       // Verifying a token takes as long as many commands.
       int turn = handler.isAuthenticated() ? REQUESTS_PER_TURN : 1;
+      long endMs = owner.steadyMillis() + MAX_TURN_MS;
       for (int left = turn; left > 0 && acceptsRequests(); left--) {
         byte[][] request = unread.isEmpty() ? parse(bytes) : pollUnread();
         if (request == null) {
@@ -345,6 +349,9 @@ public final class Connection {
           return;
         }
         handler.handle(request);
+        if (owner.steadyMillis() >= endMs) {
+          break;
+        }
       }
       hasBacklog = bytes.hasRemaining() || !unread.isEmpty();
     } catch (ProtocolException e) {

@@ -227,4 +227,8 @@ public final class Connections {
       LOG.debug("cannot close a socket: {}", e.toString());
     }
   }
+
+  long steadyMillis() {
+    return loop().clock().steadyMillis();
+  }
 }
