@@ -100,6 +100,20 @@ find_java() { # run | build
   [ -n "$java_home" ]
 }
 
+# Succeeds if the user's options give the node a heap of at least 4 GB, and name no collector. The last -Xmx counts, as in the JVM.
+has_large_heap() {
+  local given="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${MISO_JAVA_OPTS:-} ${_JAVA_OPTIONS:-}"
+  local collector='Use[A-Za-z0-9]+GC|@|VMOptionsFile' size='.*-Xmx([0-9]+)([kKmMgGtT]?)' bits=0
+  [[ ! $given =~ $collector && $given =~ $size ]] || return 1
+  case ${BASH_REMATCH[2]} in
+    [kK]) bits=10 ;;
+    [mM]) bits=20 ;;
+    [gG]) bits=30 ;;
+    [tT]) bits=40 ;;
+  esac
+  (((10#${BASH_REMATCH[1]} << bits) >= (4 << 30)))
+}
+
 # Sets flags to the JVM options for this Java release and the given command.
 choose_flags() {
   flags=(-XX:+UseSerialGC -Dsun.net.httpserver.nodelay=true)
@@ -122,6 +136,10 @@ choose_flags() {
       case "${MISO_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" in
         *-Xmx[0-9][0-9][mM]* | *-Xmx1[0-5][0-9][mM]*) flags+=(-XX:MaxNewSize=16m) ;;
       esac
+      # A full collection of that much data would pause the node for seconds. By default, G1 enlarges the heap whenever it is busy.
+      if has_large_heap; then flags+=(-XX:-UseSerialGC -XX:+UseG1GC -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0); fi
+      # Compact headers need a class archive of their own, which not every JDK has.
+      if [ "$java_release" -ge 25 ] && [ -r "$java_home/lib/server/classes_coh.jsa" ]; then flags+=(-XX:+UseCompactObjectHeaders); fi
       if grep -qs '\[madvise\]' /sys/kernel/mm/transparent_hugepage/enabled; then flags+=(-XX:+UseTransparentHugePages); fi
       if [ "$java_release" -ge 22 ] && getconf GNU_LIBC_VERSION >/dev/null 2>&1; then flags+=(-XX:TrimNativeHeapInterval=2000); fi
       ;;

@@ -109,6 +109,18 @@ final class LauncherTest {
   }
 
   @Test
+  void largeHeap_getsG1_unlessTheUserNamesACollector() throws Exception {
+    for (String options : List.of("-Xmx4g", "-Xmx1g -Xmx8192M -Da=b")) {
+      environment.put("MISO_JAVA_OPTS", options);
+      assertThat(run("node").output()).contains("-XX:-UseSerialGC", "-XX:+UseG1GC");
+    }
+    for (String options : List.of("", "-Xmx4095m", "-Xmx8g -Xmx1g", "-Xmx8g -XX:+UseSerialGC")) {
+      environment.put("MISO_JAVA_OPTS", options);
+      assertThat(run("node").output()).doesNotContain("-XX:+UseG1GC");
+    }
+  }
+
+  @Test
   void smallHeap_getsASmallerYoungGeneration() throws Exception {
     environment.put("MISO_JAVA_OPTS", "-Xmx128m");
     assertThat(run("node").output())

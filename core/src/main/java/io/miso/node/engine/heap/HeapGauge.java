@@ -29,8 +29,8 @@ final class HeapGauge {
   /** If the heap is kept small, it may have this much garbage in any case. */
   private static final long MIN_GARBAGE_BYTES = 96L << 20;
 
-  /** With this much data, it may have as much garbage as data. The ratio grows with the data, because the pause of a collection does. */
-  private static final double SMALL_DATA_BYTES = 64L << 20;
+  /** With more data, it may have this many times as much garbage. */
+  private static final int GARBAGE_PER_DATA = 2;
 
   /** About a minute and a half of measurements. */
   private static final int DECAY_CALLS = 1_000;
@@ -124,7 +124,7 @@ final class HeapGauge {
 
   /** The serial collector would fill the largest heap with the garbage of a little data. */
   private boolean isMostlyGarbage(HeapUse use) {
-    double data = Math.max(live, minDataBytes);
-    return use.used() - data > Math.max(MIN_GARBAGE_BYTES, data * data / SMALL_DATA_BYTES);
+    long data = Math.max(live, minDataBytes);
+    return use.used() - data > Math.max(MIN_GARBAGE_BYTES, GARBAGE_PER_DATA * data);
   }
 }

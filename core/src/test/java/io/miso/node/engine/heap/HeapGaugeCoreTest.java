@@ -99,6 +99,15 @@ final class HeapGaugeCoreTest {
     assertThat(small.look(inMiB(900, 40), 3)).isTrue();
   }
 
+  @Test
+  void garbage_growsOnlyInProportionToTheData() {
+    HeapGauge small = new HeapGauge(80, true);
+    small.look(inMiB(500, 500), 0);
+
+    assertThat(small.look(inMiB(1_500, 500), 1)).isFalse();
+    assertThat(small.look(inMiB(1_501, 500), 2)).isTrue();
+  }
+
   private static HeapUse inMiB(long used, long live) {
     return new HeapUse(used << 20, live << 20, 8L << 30, 1);
   }
