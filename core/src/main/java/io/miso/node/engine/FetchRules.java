@@ -57,7 +57,7 @@ final class FetchRules {
     return false;
   }
 
-  /** Returns true if this node's own writes meet a need, whatever the peers have. The fetch is then left to a later step. */
+  /** Returns true if this node's own writes meet a need. The fetch is then left to a later step. */
   static boolean isMetLocally(
       Need need, String name, CrdtHandle replica, UncommittedChanges changes) {
     if (need == Need.WRITES

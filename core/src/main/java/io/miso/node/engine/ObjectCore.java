@@ -43,6 +43,15 @@ import org.slf4j.LoggerFactory;
  * One Stateful Object: applies operations and peers' states to its replicas, and enforces its
  * limits. The same code runs whether the object and the CRDT are active or passivated.
  *
+ * <p><b>An operation</b> runs at once if its replica is in memory and fetched, and memory is not short. Otherwise it waits in the {@link Backlog}, behind the earlier
+ * requests for its name. The replica's updater computes and publishes the next state. That queues the replica for the next commit, and its delta in
+ * {@link UnsentChanges}. A peer's state takes the same path, but waits only for a load.
+ *
+ * <p><b>Memory.</b> Whoever obtains a replica calls {@link #settle} afterwards, and whoever opens an object calls {@link #release}. These remove what nothing needs any
+ * more. The {@link Sweeper} evicts idle replicas, and drops tombstones.
+ *
+ * <p><b>Threads.</b> Only the shard's event loop calls this class. Other threads read its {@link ObjectReplicas}.
+ *
  * <p>Invariant: the replicas of one name are all in memory, or all evicted.
  */
 final class ObjectCore implements CrdtHandle.Owner {

@@ -130,7 +130,7 @@ final class CheckpointIndex implements StoredReplicas {
   private SavedCrdt load(Checkpoint checkpoint, boolean isPlain) throws IOException {
     StoredState stored = checkpoints.load(checkpoint);
     boolean indexed = checkpoint.isIndexed();
-    int epoch = epochOfDamage();
+    int epoch = repairEpoch();
     long dueMs = checkpoint.entry().dueMs();
     return new SavedCrdt(
         checkpoint.key(),
@@ -139,10 +139,7 @@ final class CheckpointIndex implements StoredReplicas {
         checkpoint.entry().position() < storage.writersFrom() ? null : stored.writer(),
         storage.isStrict() ? stored.sessions() : List.of(),
         checkpoint.isTombstone(),
-        replica -> {
-          replica.setRepairEpoch(epoch);
-          replica.checkpointed(indexed, isPlain, dueMs);
-        });
+        replica -> replica.checkpointed(indexed, isPlain, dueMs, epoch));
   }
 
   @Override
@@ -253,7 +250,7 @@ final class CheckpointIndex implements StoredReplicas {
     int epoch = repairEpoch();
     return replica.hasCurrentCheckpoint()
         && epoch % 2 == 0
-        && (damagedCount == 0 || replica.repairEpoch() == epoch);
+        && (damagedCount == 0 || replica.isCheckpointOf(epoch));
   }
 
   /**
@@ -274,12 +271,7 @@ final class CheckpointIndex implements StoredReplicas {
         : null;
   }
 
-  /** Returns the repair epoch while a replica is damaged, and otherwise 0, which costs a replica no memory. */
-  int epochOfDamage() {
-    return damagedCount == 0 ? 0 : repairEpoch();
-  }
-
-  private int repairEpoch() {
+  int repairEpoch() {
     return storage.repairEpoch();
   }
 

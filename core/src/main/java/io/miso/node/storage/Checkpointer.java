@@ -115,8 +115,8 @@ final class Checkpointer {
     long dueMs = written.entry().dueMs();
     write.whenWritten(() -> {
       dirty.remove(replica);
-      replica.setRepairEpoch(life.index.epochOfDamage());
-      replica.checkpointed(isIndexed, isPlain, dueMs);
+
+      replica.checkpointed(isIndexed, isPlain, dueMs, life.index.repairEpoch());
     });
   }
 

@@ -1,5 +1,6 @@
 package io.miso.node.storage;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.miso.crdt.Crdt;
 import io.miso.grpc.storage.v1.StoredHistory;
 import io.miso.grpc.storage.v1.StoredPositions;
@@ -62,7 +63,10 @@ final class LifeStorage implements Durability {
   private final AtomicLong stamp;
 
   private final Object queueLock = new Object();
+
+  @GuardedBy("queueLock")
   private Queued queued = new Queued();
+
   private volatile int queuedChanges;
   private volatile int takenChanges;
   private final AtomicLong queuedBytes = new AtomicLong();

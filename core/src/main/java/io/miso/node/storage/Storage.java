@@ -38,9 +38,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The persistent state of a node: a journal of changes, and checkpoints of replicas, in one {@link
- * KeyValueStore} (docs/adr/0034-journal.md). It owns no thread: a {@link Committer} calls {@link
- * #commit} and {@link #maintain}. Thread-safe.
+ * The persistent state of a node: a journal of changes, and checkpoints of replicas, in one {@link KeyValueStore} (docs/adr/0034-journal.md).
+ *
+ * <p><b>A write</b> puts its replica into the open commit of the {@link LifeStorage}, and returns. {@link #commit} closes that commit, appends its changes to the
+ * journal as one synced entry, makes them the replicas' durable states, and then runs the {@link CommitWaiters}. Only then may peers see them.
+ *
+ * <p><b>Between commits</b>, {@link #maintain} writes checkpoints in short steps: for replicas that the engine wants to evict, and for those that still need the old
+ * half of the {@link Journal}. A start replays the journal into the checkpoints; see {@link Recovery}.
+ *
+ * <p><b>A failed write</b> may have taken effect, so the {@link StoreWriter} repeats it unchanged. Until it succeeds, the node refuses writes.
+ *
+ * <p><b>Threads.</b> This class is thread-safe, and owns no thread: a {@link Committer} calls {@link #commit} and {@link #maintain}. Locks are taken in this order: the
+ * writer, the transactions' lock, a replica's monitor, a life's queue. The first is held while the disk is written, so no write on an event loop takes it. A read
+ * takes it only to wait for a repair.
  */
 public final class Storage implements AutoCloseable {
 

@@ -18,12 +18,14 @@ public abstract class CheckpointState {
 
   private static final int PLAIN = 4;
   private static final int RELEASED = 8;
-  private static final int FLAG_BITS = 4;
+  private static final int EPOCH_SHIFT = 4;
+  private static final int EPOCH_MASK = 0xFFF;
+  private static final int DUE_SHIFT = 16;
 
-  /** Stands for all later times, which are millions of years away. */
-  private static final long MAX_DUE_MS = -1L >>> FLAG_BITS;
+  /** Stands for all later times, which are thousands of years away. */
+  private static final long MAX_DUE_MS = -1L >>> DUE_SHIFT;
 
-  /** The flags, and above them the next expiry time in the checkpoint. */
+  /** The flags, the low bits of the repair epoch, and the next expiry time in the checkpoint. */
   private volatile long checkpoint;
 
   private int dirtyIndex = CLEAN;
@@ -34,10 +36,13 @@ public abstract class CheckpointState {
    * Notes that the durable state was read from a checkpoint, or written to one.
    *
    * @param isPlain see {@link #hasPlainCheckpoint}
+   * @param repairEpoch counts the repairs of the store so far
    */
-  public final synchronized void checkpointed(boolean isIndexed, boolean isPlain, long dueMs) {
+  public final synchronized void checkpointed(
+      boolean isIndexed, boolean isPlain, long dueMs, int repairEpoch) {
     boolean isExact = dueMs < MAX_DUE_MS || dueMs == Deadlines.NEVER;
-    checkpoint = clamp(dueMs) << FLAG_BITS
+    checkpoint = clamp(dueMs) << DUE_SHIFT
+        | (long) (repairEpoch & EPOCH_MASK) << EPOCH_SHIFT
         | (checkpoint & RELEASED)
         | EXISTS
         | (isIndexed ? CURRENT : 0)
@@ -79,14 +84,19 @@ public abstract class CheckpointState {
 
   /** Returns the next expiry time in a {@linkplain #hasPlainCheckpoint plain} checkpoint. */
   public final long checkpointDueMs() {
-    long dueMs = checkpoint >>> FLAG_BITS;
+    long dueMs = checkpoint >>> DUE_SHIFT;
     return dueMs == MAX_DUE_MS ? Deadlines.NEVER : dueMs;
+  }
+
+  /** Returns true if the checkpoint was last read or written in a repair epoch. */
+  public final boolean isCheckpointOf(int repairEpoch) {
+    return (checkpoint >>> EPOCH_SHIFT & EPOCH_MASK) == (repairEpoch & EPOCH_MASK);
   }
 
   /** Returns true if an indexed checkpoint has the durable state. */
   public final synchronized boolean hasCurrentCheckpoint() {
     return (checkpoint & CURRENT) != 0
-        && checkpoint >>> FLAG_BITS == clamp(durable().nextMs());
+        && checkpoint >>> DUE_SHIFT == clamp(durable().nextMs());
   }
 
   /** Returns the latest state on disk, the only one that peers may see. */

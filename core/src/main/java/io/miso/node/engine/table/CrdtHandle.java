@@ -314,19 +314,6 @@ public class CrdtHandle extends CheckpointState implements Watchable, TombstoneR
     }
   }
 
-  /** Returns what storage has set; 0 by default. */
-  public final int repairEpoch() {
-    return extras().repairEpoch;
-  }
-
-  /** Notes how many repairs of the store preceded the last read or write of the checkpoint. */
-  public final synchronized void setRepairEpoch(int epoch) {
-    if (epoch != repairEpoch()) {
-      ownExtras().repairEpoch = epoch;
-      collapse();
-    }
-  }
-
   /** Returns true if peers can see the latest state and its fetch status. */
   public final boolean isSaved() {
     if (!(form instanceof ExpandedReplica expanded)) {

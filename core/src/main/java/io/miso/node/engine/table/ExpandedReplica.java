@@ -19,15 +19,13 @@ final class ExpandedReplica {
     volatile @Nullable Marks marks;
     volatile boolean hadNamesakes;
     volatile boolean withheld;
-    volatile int repairEpoch;
 
     boolean areUnused() {
       Marks watches = marks;
       return sessions == null
           && (watches == null || watches.isEmpty())
           && !hadNamesakes
-          && !withheld
-          && repairEpoch == 0;
+          && !withheld;
     }
   }
 

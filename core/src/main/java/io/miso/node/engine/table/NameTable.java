@@ -45,7 +45,15 @@ final class NameTable {
 
   /** Unlike {@link String#hashCode}, this has no collisions that are easy to construct. */
   static int hash(ObjectKey object, String name) {
-    return (int) HASHER.hashCharsToLong(name) + object.objectId().hashCode();
+    return hash(hash(object), name);
+  }
+
+  static int hash(ObjectKey object) {
+    return (int) HASHER.hashCharsToLong(object.objectId());
+  }
+
+  static int hash(int ofObject, String name) {
+    return (int) HASHER.hashCharsToLong(name) + ofObject;
   }
 
   private static NameTable child(NameTable[] children, int hash, int depth) {

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** The replicas of one object that are in memory, by name. Any thread reads; only the object's event loop writes. */
 public final class ObjectReplicas {
   private final ObjectKey key;
+  private final int objectHash;
   private final FunctionReplicas function;
 
   /** One replica of each name. The others are its {@link CrdtHandle#namesakes}. */
@@ -30,6 +31,7 @@ public final class ObjectReplicas {
 
   ObjectReplicas(ObjectKey key, FunctionReplicas function, boolean mayHaveEvicted) {
     this.key = key;
+    this.objectHash = NameTable.hash(key);
     this.function = function;
     this.evicted = mayHaveEvicted ? -1 : 0;
   }
@@ -92,7 +94,7 @@ public final class ObjectReplicas {
 
   /** Returns a replica of any type under the name. */
   public @Nullable CrdtHandle any(String name) {
-    return byName.get(name, NameTable.hash(key, name));
+    return byName.get(name, NameTable.hash(objectHash, name));
   }
 
   /** Returns the {@code hashCode} of the replicas under a key's name. */
@@ -101,7 +103,7 @@ public final class ObjectReplicas {
   }
 
   public @Nullable CrdtHandle get(String name, CrdtType type) {
-    return get(name, type, NameTable.hash(key, name));
+    return get(name, type, NameTable.hash(objectHash, name));
   }
 
   /** Like {@link #get(String, CrdtType)}, for a caller that has the {@link #hash}. */

@@ -101,4 +101,10 @@ final class NameTableTest {
         Durability.NONE,
         Published.empty(CrdtType.GCOUNTER, true));
   }
+
+  @Test
+  void oneNameInObjectsWithSimilarIds_hasDifferentHashes() {
+    assertThat(NameTable.hash(new ObjectKey("f", "Aa"), "n"))
+        .isNotEqualTo(NameTable.hash(new ObjectKey("f", "BB"), "n"));
+  }
 }
