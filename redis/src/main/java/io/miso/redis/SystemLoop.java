@@ -41,4 +41,9 @@ record SystemLoop(SocketLoop loop, ScheduledThreadPoolExecutor timers, NodeClock
   public void cancelTimers() {
     timers.shutdownNow();
   }
+
+  @Override
+  public void servePeers() {
+    loop.runInterrupts();
+  }
 }

@@ -2,6 +2,7 @@ package io.miso.node.actor;
 
 import static java.util.Objects.requireNonNull;
 
+import io.miso.node.socket.SocketLoop;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -34,7 +35,7 @@ final class LoopInbox {
   private final Queue<Object> messages = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean isLoopWoken = new AtomicBoolean();
   private final AtomicBoolean isActorWoken = new AtomicBoolean();
-  private final Runnable loopTurn = this::runOnLoop;
+  private final SocketLoop.Interrupt loopTurn = this::runOnLoop;
   private volatile @Nullable Owner owner;
 
   /** Held during a turn. It guards the fields below, and the owner's state. */

@@ -210,6 +210,7 @@ public final class FramedChannel {
     private final FrameWriter writer = new FrameWriter();
     private final ByteChannel bytes = tls == null ? channel : tls;
     private final SelectionKey key;
+    private final SocketLoop.Interrupt poll = this::pollOnce;
     private int chargedBytes;
     private boolean reads = true;
     private boolean isAtEnd;
@@ -223,6 +224,9 @@ public final class FramedChannel {
       this.budget = budget;
       this.endpoint = endpoint;
       this.key = loop.register(channel, SelectionKey.OP_READ, this);
+      if (endpoint.isPeer()) {
+        loop.addPoll(poll);
+      }
     }
 
     @Override
@@ -233,6 +237,10 @@ public final class FramedChannel {
     @Override
     public void abort() {
       close(new IOException("the node has stopped"));
+    }
+
+    private void pollOnce() {
+      turn(reads);
     }
 
     private void turn(boolean isReadable) {
@@ -377,6 +385,7 @@ public final class FramedChannel {
     private void close(@Nullable Throwable cause) {
       if (!closed.isDone()) {
         var unused = charge(0);
+        loop.removePoll(poll);
         closeChannel();
         if (!isLingering) {
           endpoint.closed(cause);

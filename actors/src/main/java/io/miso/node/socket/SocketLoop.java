@@ -6,8 +6,10 @@ import java.io.UncheckedIOException;
 import java.nio.channels.SelectableChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
@@ -30,6 +32,9 @@ public final class SocketLoop extends AbstractExecutorService {
     /** Closes the channel, because the loop ends. */
     void abort();
   }
+
+  /** Work that uses none of the loop's other state, and so may run in the middle of a long task; see {@link #runInterrupts}. */
+  public interface Interrupt extends Runnable {}
 
   /** Brackets all work of the loop, so that other threads can do such work while the loop has none. */
   public interface Gate {
@@ -59,6 +64,7 @@ public final class SocketLoop extends AbstractExecutorService {
   private final CountDownLatch terminated = new CountDownLatch(1);
   private final Consumer<SelectionKey> dispatch;
   private final NodeClock clock = NodeClock.system();
+  private final Set<Interrupt> polls = new LinkedHashSet<>();
   private final Gate gate;
   private final Thread thread;
   private volatile @Nullable Selector selector;
@@ -109,6 +115,26 @@ public final class SocketLoop extends AbstractExecutorService {
       selector = present;
     }
     return channel.register(present, operations, handler);
+  }
+
+  /** Adds a poll of a socket to {@link #runInterrupts}. Must run on the loop. */
+  void addPoll(Interrupt poll) {
+    polls.add(poll);
+  }
+
+  void removePoll(Interrupt poll) {
+    polls.remove(poll);
+  }
+
+  /** Runs the polls and the queued interrupts. A task that occupies the loop for long calls this from time to time. */
+  public void runInterrupts() {
+    List.copyOf(polls).forEach(Runnable::run);
+    for (Runnable task : tasks.stream().filter(Interrupt.class::isInstance).toList()) {
+      if (tasks.remove(task)) {
+        gate.withdraw();
+        task.run();
+      }
+    }
   }
 
   /** Returns the buffer that all readers of this loop share. */

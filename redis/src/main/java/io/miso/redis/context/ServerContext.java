@@ -3,6 +3,7 @@ package io.miso.redis.context;
 import io.miso.grpc.replication.v1.FunctionState;
 import io.miso.node.DatabaseHost;
 import io.miso.node.engine.DatabaseListener;
+import io.miso.node.identity.NodeClock;
 import io.miso.node.settings.NodeSettings;
 import io.miso.redis.command.Client;
 import io.miso.redis.command.CommandTable;
@@ -63,6 +64,10 @@ public final class ServerContext {
 
   public NodeSettings.Redis settings() {
     return node().settings().redis();
+  }
+
+  public NodeClock clock() {
+    return running().loop.clock();
   }
 
   /** Returns the port that the server listens on. */
@@ -148,6 +153,11 @@ public final class ServerContext {
     } finally {
       busyScript = null;
     }
+  }
+
+  /** See {@link ServerLoop#servePeers}. */
+  public void servePeers() {
+    running().loop.servePeers();
   }
 
   /** Returns the script that the current request interrupts, or null. */

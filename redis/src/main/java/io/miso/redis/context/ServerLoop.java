@@ -15,4 +15,7 @@ public interface ServerLoop {
 
   /** Cancels the scheduled tasks, and discards later ones. */
   void cancelTimers();
+
+  /** Handles the peers' frames in the middle of a script, which would otherwise hold them up. */
+  void servePeers();
 }

@@ -229,6 +229,6 @@ public final class Connections {
   }
 
   long steadyMillis() {
-    return loop().clock().steadyMillis();
+    return context.clock().steadyMillis();
   }
 }

@@ -13,12 +13,16 @@ final class Watchdog implements BusyScript {
   /** One poll that a garbage collection prolongs must not make the script unkillable. */
   private static final long MAX_PAUSE_MS = 250;
 
+  /** Peers are served whatever the threshold, because their silence would end their streams. */
+  private static final long PEER_PAUSE_MS = 20;
+
   /** A poll visits every connection. The script gets this multiple of its duration before the next one. */
   private static final long PAUSE_FACTOR = 10;
 
   /** The schedule of polls, which the scripts of a transaction share. */
   private static final class Polls {
     private long elapsedMs;
+    private long nextPeerPollMs = PEER_PAUSE_MS;
     private long nextPollMs = 1;
     private boolean hasPolled;
   }
@@ -36,6 +40,10 @@ final class Watchdog implements BusyScript {
 
   /** Serves the other clients if that is due. Throws {@link DiscardedException} if one of them kills the script. */
   void check(long runMs) {
+    if (runMs >= polls.nextPeerPollMs) {
+      polls.nextPeerPollMs = runMs + PEER_PAUSE_MS;
+      context.servePeers();
+    }
     if (polls.hasPolled) {
       polls.hasPolled = false;
       long pauseMs = Math.min(MAX_PAUSE_MS, PAUSE_FACTOR * (runMs - polls.elapsedMs));

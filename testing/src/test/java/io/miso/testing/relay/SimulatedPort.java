@@ -61,4 +61,8 @@ final class SimulatedPort implements ServerLoop {
   public void cancelTimers() {
     kill();
   }
+
+  /** Simulated peers do not use this loop. */
+  @Override
+  public void servePeers() {}
 }
