@@ -45,6 +45,10 @@
               <exclude>io.miso.node.runtime</exclude>
               <exclude>io.miso.node.session</exclude>
               <exclude>io.miso.node.socket</exclude>
+              <exclude>io.miso.node.storage.checkpoint</exclude>
+              <exclude>io.miso.node.storage.format</exclude>
+              <exclude>io.miso.node.storage.journal</exclude>
+              <exclude>io.miso.node.storage.recovery</exclude>
               <exclude>io.miso.node.storage.store</exclude>
               <exclude>io.miso.node.transport</exclude>
               <!-- The internal classes beside FunctionView, Disk and DiskException. -->

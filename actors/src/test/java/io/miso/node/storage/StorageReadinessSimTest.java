@@ -8,6 +8,8 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Update;
 import io.miso.node.simulation.SimulatedCluster;
+import io.miso.node.storage.format.Keys;
+import io.miso.node.storage.format.Metadata;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;

@@ -2,6 +2,10 @@ package io.miso.node.storage;
 
 import io.miso.crdt.Crdt;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.storage.checkpoint.Checkpoint;
+import io.miso.node.storage.checkpoint.Checkpoints;
+import io.miso.node.storage.format.Keys;
+import io.miso.node.storage.format.Scans;
 import io.miso.node.storage.store.KeyRange;
 import java.io.IOException;
 import java.util.ArrayDeque;

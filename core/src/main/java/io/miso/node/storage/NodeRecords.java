@@ -10,6 +10,8 @@ import io.miso.grpc.storage.v1.NodeRecord;
 import io.miso.grpc.storage.v1.StoredHistory;
 import io.miso.node.identity.Births;
 import io.miso.node.identity.NodeId;
+import io.miso.node.storage.format.Head;
+import io.miso.node.storage.format.Metadata;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -16,6 +16,9 @@ import io.miso.node.operation.NodeLeftException;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.session.SessionsOnDisk;
+import io.miso.node.storage.format.Metadata;
+import io.miso.node.storage.journal.Journal;
+import io.miso.node.storage.recovery.Recovery;
 import io.miso.node.storage.store.DamageException;
 import io.miso.node.storage.store.KeyValueStore;
 import io.miso.node.storage.store.Snapshot;
@@ -578,7 +581,7 @@ public final class Storage implements AutoCloseable {
     return writer.repairEpoch();
   }
 
-  /** See {@link Head#writersFrom}. */
+  /** See {@code Head.writersFrom}. */
   long writersFrom() {
     return records.writersFrom();
   }

@@ -1,6 +1,11 @@
 package io.miso.node.storage;
 
 import io.miso.node.codec.record.RecordBuffer;
+import io.miso.node.storage.format.Keys;
+import io.miso.node.storage.format.Metadata;
+import io.miso.node.storage.journal.Journal;
+import io.miso.node.storage.journal.JournalEntry;
+import io.miso.node.storage.recovery.Repair;
 import io.miso.node.storage.store.DamageException;
 import io.miso.node.storage.store.KeyValueStore;
 import io.miso.node.storage.store.Loss;

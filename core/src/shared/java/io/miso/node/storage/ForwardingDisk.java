@@ -2,6 +2,7 @@ package io.miso.node.storage;
 
 import static java.util.Objects.requireNonNull;
 
+import io.miso.node.storage.format.Keys;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Collection;

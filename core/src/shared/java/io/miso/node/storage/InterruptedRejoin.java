@@ -3,6 +3,7 @@ package io.miso.node.storage;
 import io.miso.grpc.storage.v1.EarlierLife;
 import io.miso.grpc.storage.v1.NodeRecord;
 import io.miso.node.identity.NodeId;
+import io.miso.node.storage.format.Metadata;
 import io.miso.node.storage.store.Batch;
 import io.miso.node.storage.store.KeyValueStore;
 import java.io.IOException;

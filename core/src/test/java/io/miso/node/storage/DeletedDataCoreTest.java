@@ -10,6 +10,7 @@ import io.miso.crdt.Value;
 import io.miso.node.TestNodes;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Update;
+import io.miso.node.storage.journal.Journal;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;

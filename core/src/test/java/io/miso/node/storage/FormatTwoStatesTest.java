@@ -14,6 +14,8 @@ import io.miso.crdt.TimedChange;
 import io.miso.crdt.Value;
 import io.miso.node.codec.StateCodec;
 import io.miso.node.codec.record.RecordBuffer;
+import io.miso.node.storage.format.FormatTwoStates;
+import io.miso.node.storage.format.ReplicaCodec;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;

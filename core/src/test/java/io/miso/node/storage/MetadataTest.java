@@ -3,6 +3,8 @@ package io.miso.node.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.grpc.storage.v1.NodeRecord;
+import io.miso.node.storage.format.Keys;
+import io.miso.node.storage.format.Metadata;
 import io.miso.node.storage.store.Batch;
 import io.miso.node.storage.store.KeyValueStore;
 import java.io.IOException;

@@ -30,6 +30,8 @@ import io.miso.node.operation.Steps;
 import io.miso.node.operation.Update;
 import io.miso.node.runtime.SimulatedRunner;
 import io.miso.node.session.SessionsOnDisk;
+import io.miso.node.storage.format.Keys;
+import io.miso.node.storage.journal.JournalEntry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

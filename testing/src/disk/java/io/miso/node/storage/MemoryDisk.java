@@ -3,6 +3,7 @@ package io.miso.node.storage;
 import io.miso.crdt.Crdt;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.storage.recovery.Recovery;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;

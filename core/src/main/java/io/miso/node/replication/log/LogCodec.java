@@ -6,7 +6,7 @@ import io.miso.grpc.replication.v1.EncodedStates;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.codec.record.Encodable;
 import io.miso.node.engine.table.Intake.Incoming;
-import io.miso.node.storage.JournalEntry;
+import io.miso.node.storage.journal.JournalEntry;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.miso.node.replication.log;
 import io.miso.grpc.replication.v1.EncodedStates;
 import io.miso.node.codec.record.Encodable;
 import io.miso.node.operation.CrdtKey;
-import io.miso.node.storage.JournalEntry;
+import io.miso.node.storage.journal.JournalEntry;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

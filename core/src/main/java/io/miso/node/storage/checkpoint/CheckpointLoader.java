@@ -1,10 +1,10 @@
-package io.miso.node.storage;
+package io.miso.node.storage.checkpoint;
 
 import io.miso.node.storage.store.Batch;
 import java.io.IOException;
 
 /** Writes any number of checkpoints of one life in batches of bounded size, while the node is not running yet. */
-final class CheckpointLoader {
+public final class CheckpointLoader {
   private static final int MAX_REPLICAS = 5_000;
   private static final long MAX_BYTES = 2 << 20;
 
@@ -13,20 +13,20 @@ final class CheckpointLoader {
   private CheckpointBatch changes;
   private int replicas;
 
-  CheckpointLoader(Checkpoints checkpoints) {
+  public CheckpointLoader(Checkpoints checkpoints) {
     this.checkpoints = checkpoints;
     this.changes = new CheckpointBatch(checkpoints, batch);
   }
 
   /** Returns the batch for the next replica. The previous batch is written first if it is full. */
-  CheckpointBatch next() throws IOException {
+  public CheckpointBatch next() throws IOException {
     if (++replicas > MAX_REPLICAS || batch.bytes() > MAX_BYTES) {
       flush();
     }
     return changes;
   }
 
-  void flush() throws IOException {
+  public void flush() throws IOException {
     Runnable written = changes.finish();
     if (!batch.isEmpty()) {
       checkpoints.store.write(batch);

@@ -1,8 +1,16 @@
-package io.miso.node.storage;
+package io.miso.node.storage.recovery;
 
 import io.miso.grpc.storage.v1.NodeRecord;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.storage.checkpoint.CheckpointBatch;
+import io.miso.node.storage.checkpoint.CheckpointLoader;
+import io.miso.node.storage.checkpoint.Checkpoints;
+import io.miso.node.storage.format.Head;
+import io.miso.node.storage.format.Keys;
+import io.miso.node.storage.format.Metadata;
+import io.miso.node.storage.format.Scans;
+import io.miso.node.storage.format.StoredState;
 import io.miso.node.storage.store.Batch;
 import io.miso.node.storage.store.KeyRange;
 import io.miso.node.storage.store.KeyValueStore;
@@ -19,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * deletes the journal. It may be killed at any point, because the journal and the record of the loss
  * go last.
  */
-final class Recovery {
+public final class Recovery {
   private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
 
   /** More replica generations than lost writes can have used. */
@@ -44,7 +52,8 @@ final class Recovery {
    * @param restored true if the operator has declared the store to be an old copy
    * @param fresh a random id
    */
-  static Metadata run(KeyValueStore store, boolean restored, NodeId fresh) throws IOException {
+  public static Metadata run(KeyValueStore store, boolean restored, NodeId fresh)
+      throws IOException {
     return new Recovery(store, fresh).run(restored);
   }
 

@@ -1,5 +1,6 @@
-package io.miso.node.storage;
+package io.miso.node.storage.journal;
 
+import io.miso.node.storage.format.Keys;
 import io.miso.node.storage.store.Batch;
 import java.util.function.LongSupplier;
 
@@ -27,11 +28,11 @@ public final class Journal {
       this(bytes, replicas, bytes, replicas);
     }
 
-    /** For a {@link Disk}, whose keys are all in the heap. */
-    static final Limits SMALL = new Limits(64 * 1024, 1_000);
+    /** For a {@code Disk}, whose keys are all in the heap. */
+    public static final Limits SMALL = new Limits(64 * 1024, 1_000);
 
     /** Returns limits with which recovery takes a few seconds and at most about half of the heap. */
-    static Limits forHeap(long heapBytes) {
+    public static Limits forHeap(long heapBytes) {
       return new Limits(
           Math.min(16 << 20, heapBytes / 16),
           (int) Math.min(250_000, heapBytes / 2_100),
@@ -75,22 +76,22 @@ public final class Journal {
   private boolean isInBurst;
 
   /** Starts an empty journal. */
-  Journal(Limits limits, long next) {
+  public Journal(Limits limits, long next) {
     this.limits = limits;
     this.first = next;
     this.youngStart = next;
     this.next = next;
   }
 
-  long first() {
+  public long first() {
     return first;
   }
 
-  long youngStart() {
+  public long youngStart() {
     return youngStart;
   }
 
-  long next() {
+  public long next() {
     return next;
   }
 
@@ -99,50 +100,50 @@ public final class Journal {
    *
    * @param stateBytes the size of the record if it is a whole state, and otherwise 0
    */
-  void countReplica(long stateBytes) {
+  public void countReplica(long stateBytes) {
     youngReplicas++;
     youngStateBytes += stateBytes;
   }
 
   /** Counts bytes that a state has lost in the young half. Earlier entries or its checkpoint may still hold them. */
-  void countDeleted(long bytes) {
+  public void countDeleted(long bytes) {
     youngDeletedBytes += bytes;
   }
 
-  void appended(long bytes, int records, int deltas) {
+  public void appended(long bytes, int records, int deltas) {
     youngRecords += records;
     next++;
     youngBytes += bytes + DELTA_BYTES * deltas;
     overdue = fill(limits.burstReplicas()) > 1.25;
   }
 
-  void setBurst(boolean inBurst) {
+  public void setBurst(boolean inBurst) {
     isInBurst = inBurst;
   }
 
   /** Returns true if the old half has to be deleted. */
-  boolean isFull() {
+  public boolean isFull() {
     return fill(isInBurst ? limits.burstReplicas() : limits.replicas()) >= 1;
   }
 
   /** Returns true if so many replicas lack a checkpoint that the work should start before the young half is full. */
-  boolean isCrowded(int dirtyReplicas) {
+  public boolean isCrowded(int dirtyReplicas) {
     return dirtyReplicas > 1.25 * limits.replicas()
         && !(isInBurst && limits.burstReplicas() > limits.replicas());
   }
 
   /** Returns true if checkpoints lag behind, so that writes to further replicas should wait. */
-  boolean isOverdue() {
+  public boolean isOverdue() {
     return overdue;
   }
 
   /** Returns true if commits have to wait for checkpoints. */
-  boolean isOverfull() {
+  public boolean isOverfull() {
     return fill(limits.burstReplicas()) > 1.5;
   }
 
   /** Returns true if deleting all entries would free enough space to justify a write. */
-  boolean isWorthClearing() {
+  public boolean isWorthClearing() {
     return oldBytes + youngBytes > limits.bytes() / 16;
   }
 
@@ -151,7 +152,7 @@ public final class Journal {
    *
    * @param checkpointBytes the size of the checkpoints that an empty journal needs
    */
-  boolean isWasteful(LongSupplier checkpointBytes) {
+  public boolean isWasteful(LongSupplier checkpointBytes) {
     long grown = Math.max(0, oldBytes + youngBytes - 2 * limits.bytes());
     long deleted = oldDeletedBytes + youngDeletedBytes;
     return deleted + grown > limits.bytes() / 4
@@ -169,7 +170,7 @@ public final class Journal {
   }
 
   /** Adds the deletion of the entries before a position to a batch. */
-  void deleteBefore(long position, Batch batch) {
+  public void deleteBefore(long position, Batch batch) {
     if (position - first >= MIN_RANGE_DELETION) {
       // From 0, so that the store also drops the tombstones of earlier deletions.
       batch.deleteRange(Keys.entries(0, position));
@@ -181,7 +182,7 @@ public final class Journal {
   }
 
   /** Notes that the old half or the whole journal was deleted, and starts a new young half. */
-  void deletedBefore(long position) {
+  public void deletedBefore(long position) {
     first = position;
     oldBytes = position == next ? 0 : youngBytes;
     oldDeletedBytes = position == next ? 0 : youngDeletedBytes;

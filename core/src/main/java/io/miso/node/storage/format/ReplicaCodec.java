@@ -1,4 +1,4 @@
-package io.miso.node.storage;
+package io.miso.node.storage.format;
 
 import com.google.protobuf.CodedInputStream;
 import io.miso.crdt.Crdt;
@@ -20,7 +20,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes a replica's state or delta, its writer id and its session results. One instance encodes or decodes one {@link RecordSequence}. */
-final class ReplicaCodec {
+public final class ReplicaCodec {
   private static final int WRITER = 4;
   private static final int SESSIONS = 8;
   private static final int STATE = 32;
@@ -35,7 +35,7 @@ final class ReplicaCodec {
   private static final int PART = 0;
 
   /** A state that is decoded only if it is needed. */
-  interface LazyState {
+  public interface LazyState {
     Crdt<?> get() throws IOException;
   }
 
@@ -45,13 +45,13 @@ final class ReplicaCodec {
    * @param state null if the state is stored elsewhere
    * @param writer null if the replica has not written
    */
-  record Body(
+  public record Body(
       @Nullable LazyState state, @Nullable ReplicaId writer, List<SessionRecords.Saved> sessions) {}
 
   private final RecordSequence sequence = new RecordSequence();
   private final StateEncoder states = new StateEncoder(sequence);
 
-  void write(
+  public void write(
       RecordBuffer out,
       @Nullable Encodable state,
       @Nullable ReplicaId writer,
@@ -71,12 +71,13 @@ final class ReplicaCodec {
     }
   }
 
-  Body read(CodedInputStream in, CrdtType type) throws IOException {
+  public Body read(CodedInputStream in, CrdtType type) throws IOException {
     return read(in, type, null);
   }
 
-  /** @param source the array that the stream reads from its start, if the result may keep it; otherwise null */
-  Body read(CodedInputStream in, CrdtType type, byte @Nullable [] source) throws IOException {
+  /** Like the method above. The source is the array that the stream reads from its start, if the result may keep it. */
+  public Body read(CodedInputStream in, CrdtType type, byte @Nullable [] source)
+      throws IOException {
     int flags = in.readRawByte();
     ReplicaId writer = (flags & WRITER) == 0 ? null : sequence.readReplica(in);
     LazyState state = (flags & STATE) == 0
@@ -102,20 +103,20 @@ final class ReplicaCodec {
     return null;
   }
 
-  static byte[] encodePart(Crdt<?> part) {
+  public static byte[] encodePart(Crdt<?> part) {
     RecordBuffer out = new RecordBuffer(0).putByte(PART);
     new StateEncoder(new RecordSequence()).write(out, part);
     return out.toArray();
   }
 
-  static Crdt<?> decodePart(byte[] part, CrdtType type) throws IOException {
+  public static Crdt<?> decodePart(byte[] part, CrdtType type) throws IOException {
     CodedInputStream in = CodedInputStream.newInstance(part);
     return in.readRawByte() == PART
         ? new EncodedState(in, type, new RecordSequence(), part).decode()
         : decodeState(CrdtState.parseFrom(part));
   }
 
-  static Crdt<?> decodeState(CrdtState message) throws IOException {
+  public static Crdt<?> decodeState(CrdtState message) throws IOException {
     try {
       return StateCodec.decode(message);
     } catch (MalformedStateException e) {

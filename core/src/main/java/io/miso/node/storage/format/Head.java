@@ -1,4 +1,4 @@
-package io.miso.node.storage;
+package io.miso.node.storage.format;
 
 import com.google.protobuf.CodedInputStream;
 import io.miso.node.codec.record.RecordBuffer;
@@ -16,7 +16,7 @@ import java.io.IOException;
  *     because later writes under those ids may have been lost
  * @param incomplete true while the node lacks data that it cannot name, and no peer has supplied it
  */
-record Head(
+public record Head(
     long commit,
     long firstEntry,
     long nextEntry,
@@ -25,7 +25,7 @@ record Head(
     long writersFrom,
     boolean incomplete) {
 
-  static final Head INITIAL = new Head(0, 1, 1, 0, 0, 0, false);
+  public static final Head INITIAL = new Head(0, 1, 1, 0, 0, 0, false);
 
   byte[] encode() {
     return new RecordBuffer(64)

@@ -1,4 +1,4 @@
-package io.miso.node.storage;
+package io.miso.node.storage.checkpoint;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.miso.crdt.Crdt;
@@ -8,6 +8,8 @@ import io.miso.node.engine.replica.SessionRecords;
 import io.miso.node.engine.table.StoredReplicas;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.storage.format.Keys;
+import io.miso.node.storage.format.ReplicaCodec;
 import io.miso.node.storage.store.Batch;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -22,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * Adds checkpoints of one life to a batch, together with the changes to their index entries, counts
  * and totals. It reads the store, but has no effect until the batch is written.
  */
-final class CheckpointBatch {
+public final class CheckpointBatch {
   /** A heavier state is stored in parts. A delta is joined into the last part until that is as heavy. */
-  static final long PART_WEIGHT = 4 * 1024;
+  public static final long PART_WEIGHT = 4 * 1024;
 
   private static final byte[] NO_VALUE = {};
 
@@ -36,14 +38,13 @@ final class CheckpointBatch {
   private final Map<String, FunctionTotals> totalsChanges = new LinkedHashMap<>();
   private final List<CrdtKey> repaired = new ArrayList<>();
 
-  CheckpointBatch(Checkpoints checkpoints, Batch batch) {
+  public CheckpointBatch(Checkpoints checkpoints, Batch batch) {
     this.checkpoints = checkpoints;
     this.batch = batch;
   }
 
   /** Returns a replica's checkpoint, including the changes of this batch. */
-  @Nullable
-  Checkpoint find(CrdtKey key) throws IOException {
+  public @Nullable Checkpoint find(CrdtKey key) throws IOException {
     return Checkpoint.find(ofName(Keys.Name.of(key)), key.type());
   }
 
@@ -52,7 +53,7 @@ final class CheckpointBatch {
    *
    * @param summaries null if they are unknown
    */
-  void assume(CrdtKey key, @Nullable List<Checkpoint> summaries) throws IOException {
+  public void assume(CrdtKey key, @Nullable List<Checkpoint> summaries) throws IOException {
     if (summaries == null) {
       return;
     }
@@ -71,7 +72,7 @@ final class CheckpointBatch {
   }
 
   /** See {@link Checkpoint#isPlain}. */
-  boolean isPlain(CrdtKey key) throws IOException {
+  public boolean isPlain(CrdtKey key) throws IOException {
     return Checkpoint.isPlain(ofName(Keys.Name.of(key)));
   }
 
@@ -81,7 +82,7 @@ final class CheckpointBatch {
    * @param delta all changes since the previous checkpoint; null if they are unknown, or not a join
    * @param position see {@link CatalogEntry#position}
    */
-  Checkpoint put(
+  public Checkpoint put(
       CrdtKey key,
       Published published,
       List<SessionRecords.Saved> sessions,
@@ -117,7 +118,7 @@ final class CheckpointBatch {
     return published.isLive() ? Checkpoint.Status.INDEXED : Checkpoint.Status.TOMBSTONE;
   }
 
-  void remove(CrdtKey key) throws IOException {
+  public void remove(CrdtKey key) throws IOException {
     Checkpoint before = find(key);
     if (before != null) {
       deleteParts(before);
@@ -126,12 +127,12 @@ final class CheckpointBatch {
   }
 
   /** Returns the damaged replicas that this batch replaces or removes. */
-  List<CrdtKey> repaired() {
+  public List<CrdtKey> repaired() {
     return repaired;
   }
 
   /** Completes the batch, and returns the action that must run once it is written. */
-  Runnable finish() throws IOException {
+  public Runnable finish() throws IOException {
     for (Map.Entry<ObjectKey, ObjectCount> change : countChanges.entrySet()) {
       ObjectKey object = change.getKey();
       if (!change.getValue().equals(ObjectCount.NONE)) {

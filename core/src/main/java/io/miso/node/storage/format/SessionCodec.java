@@ -1,4 +1,4 @@
-package io.miso.node.storage;
+package io.miso.node.storage.format;
 
 import com.google.protobuf.ByteString;
 import io.miso.crdt.Value;
@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes the results that a session may request again. */
-final class SessionCodec {
+public final class SessionCodec {
   private SessionCodec() {}
 
   static SessionRecord encode(Saved session) {
@@ -47,8 +47,8 @@ final class SessionCodec {
     return record.build();
   }
 
-  /** @throws IllegalArgumentException if the record is malformed */
-  static Saved decode(SessionRecord record) {
+  /** Throws {@link IllegalArgumentException} if the record is malformed. */
+  public static Saved decode(SessionRecord record) {
     if (record.getSession().size() != 2 * Long.BYTES) {
       throw new IllegalArgumentException("a session id must have 16 bytes");
     }

@@ -1,8 +1,16 @@
-package io.miso.node.storage;
+package io.miso.node.storage.recovery;
 
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
-import io.miso.node.storage.Keys.Family;
+import io.miso.node.storage.checkpoint.CatalogEntry;
+import io.miso.node.storage.checkpoint.Checkpoint;
+import io.miso.node.storage.checkpoint.Checkpoints;
+import io.miso.node.storage.checkpoint.FunctionTotals;
+import io.miso.node.storage.checkpoint.ObjectCount;
+import io.miso.node.storage.format.Keys;
+import io.miso.node.storage.format.Keys.Family;
+import io.miso.node.storage.format.Metadata;
+import io.miso.node.storage.format.Scans;
 import io.miso.node.storage.store.Batch;
 import io.miso.node.storage.store.KeyRange;
 import io.miso.node.storage.store.KeyValueStore;
@@ -25,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * lost ranges is right. A lost state becomes a marker that fails reads; everything else is rebuilt
  * from the states. A repair needs little memory, and may be interrupted and repeated.
  */
-final class Repair {
+public final class Repair {
   private static final Logger LOG = LoggerFactory.getLogger(Repair.class);
   private static final long MAX_BATCH_BYTES = 1 << 20;
   private static final int MAX_LOGGED = 100;
@@ -50,7 +58,7 @@ final class Repair {
   private ObjectCount objectCount = ObjectCount.NONE;
   private FunctionTotals totals = new FunctionTotals();
 
-  Repair(Checkpoints checkpoints, Loss loss) {
+  public Repair(Checkpoints checkpoints, Loss loss) {
     this.checkpoints = checkpoints;
     this.store = checkpoints.store;
     this.keys = checkpoints.keys;
@@ -59,12 +67,12 @@ final class Repair {
   }
 
   /** Returns false if both records of a replica may be lost, so that the repair cannot name all damage. */
-  boolean isLocal() {
+  public boolean isLocal() {
     return local;
   }
 
   /** Repairs the life, and returns the latest journal position that a checkpoint includes, or 0 if it read none. */
-  long run() throws IOException {
+  public long run() throws IOException {
     if (!Metadata.isLost(store, loss) && Stream.of(Family.values()).noneMatch(this::isLost)) {
       return 0;
     }

@@ -1,4 +1,4 @@
-package io.miso.node.storage;
+package io.miso.node.storage.format;
 
 import io.miso.node.storage.store.KeyRange;
 import io.miso.node.storage.store.KeyValueStore;
@@ -9,12 +9,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Scans a key range a page at a time, so that the visitor may take long or write to the store. */
-final class Scans {
+public final class Scans {
   private static final int MAX_PAGE_ENTRIES = 512;
   private static final int MAX_PAGE_BYTES = 1 << 20;
 
   /** Receives the entries of a scan. */
-  interface Visitor {
+  public interface Visitor {
     void visit(byte[] key, byte[] value) throws IOException;
   }
 
@@ -23,12 +23,12 @@ final class Scans {
    *
    * @param rest null if the range has no more entries
    */
-  record Page(
+  public record Page(
       List<Map.Entry<byte[], byte[]>> entries, @Nullable KeyRange rest) {}
 
   private Scans() {}
 
-  static Page page(KeyValueStore store, KeyRange range, int maxEntries) throws IOException {
+  public static Page page(KeyValueStore store, KeyRange range, int maxEntries) throws IOException {
     List<Map.Entry<byte[], byte[]>> entries = new ArrayList<>();
     int limit = Math.min(maxEntries, MAX_PAGE_ENTRIES);
     long[] bytes = {0};
@@ -42,7 +42,8 @@ final class Scans {
         entries, isLast ? null : range.after(entries.get(entries.size() - 1).getKey()));
   }
 
-  static void forEach(KeyValueStore store, KeyRange range, Visitor visitor) throws IOException {
+  public static void forEach(KeyValueStore store, KeyRange range, Visitor visitor)
+      throws IOException {
     for (KeyRange rest = range; rest != null; ) {
       Page page = page(store, rest, MAX_PAGE_ENTRIES);
       for (Map.Entry<byte[], byte[]> entry : page.entries()) {

@@ -1,9 +1,13 @@
-package io.miso.node.storage;
+package io.miso.node.storage.checkpoint;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.Deadlines;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.storage.format.Keys;
+import io.miso.node.storage.format.ReplicaCodec;
+import io.miso.node.storage.format.Scans;
+import io.miso.node.storage.format.StoredState;
 import io.miso.node.storage.store.Batch;
 import io.miso.node.storage.store.DamageException;
 import io.miso.node.storage.store.KeyValueStore;
@@ -15,25 +19,25 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The checkpoints of one life. Any thread reads them; a {@link CheckpointBatch} changes them. */
-final class Checkpoints {
+public final class Checkpoints {
 
   /** Receives checkpoints. */
-  interface Visitor {
+  public interface Visitor {
     void visit(Checkpoint checkpoint) throws IOException;
   }
 
-  final KeyValueStore store;
-  final Keys keys;
-  final TotalsLog totals;
+  public final KeyValueStore store;
+  public final Keys keys;
+  public final TotalsLog totals;
 
-  Checkpoints(KeyValueStore store, long life) {
+  public Checkpoints(KeyValueStore store, long life) {
     this.store = store;
     this.keys = new Keys(life);
     this.totals = new TotalsLog(store, keys);
   }
 
   /** Returns the checkpoints of all types under a name. */
-  List<Checkpoint> ofName(Keys.Name name) throws IOException {
+  public List<Checkpoint> ofName(Keys.Name name) throws IOException {
     byte[] value = store.get(keys.state(name.object(), name.name()));
     return value == null ? List.of() : Checkpoint.decode(name, value);
   }
@@ -43,8 +47,7 @@ final class Checkpoints {
     return store.mayContain(keys.state(name.object(), name.name()));
   }
 
-  @Nullable
-  Checkpoint find(CrdtKey key) throws IOException {
+  public @Nullable Checkpoint find(CrdtKey key) throws IOException {
     return Checkpoint.find(ofName(Keys.Name.of(key)), key.type());
   }
 
@@ -53,7 +56,7 @@ final class Checkpoints {
    *
    * @throws DamageException if a part is missing, which also happens if the checkpoint has just been replaced
    */
-  StoredState load(Checkpoint checkpoint) throws IOException {
+  public StoredState load(Checkpoint checkpoint) throws IOException {
     ReplicaCodec.Body body = new ReplicaCodec()
         .read(checkpoint.body().newCodedInput(), checkpoint.key().type());
     Crdt<?> state = body.state() == null ? null : body.state().get();
@@ -72,12 +75,12 @@ final class Checkpoints {
     return ReplicaCodec.decodePart(part, key.type());
   }
 
-  ObjectCount count(ObjectKey object) throws IOException {
+  public ObjectCount count(ObjectKey object) throws IOException {
     byte[] value = store.get(keys.object(object));
     return value == null ? ObjectCount.NONE : ObjectCount.decode(value);
   }
 
-  void putCount(ObjectKey object, ObjectCount count, Batch batch) {
+  public void putCount(ObjectKey object, ObjectCount count, Batch batch) {
     if (count.equals(ObjectCount.NONE)) {
       batch.delete(keys.object(object));
     } else {
@@ -86,7 +89,7 @@ final class Checkpoints {
   }
 
   /** Adds the checkpoints of a name to a batch, without their index entries. */
-  void putName(Keys.Name name, List<Checkpoint> ofName, Batch batch) {
+  public void putName(Keys.Name name, List<Checkpoint> ofName, Batch batch) {
     byte[] key = keys.state(name.object(), name.name());
     if (ofName.isEmpty()) {
       batch.delete(key);
@@ -95,7 +98,7 @@ final class Checkpoints {
     }
   }
 
-  byte[] catalogKey(Checkpoint checkpoint) {
+  public byte[] catalogKey(Checkpoint checkpoint) {
     return switch (checkpoint.status()) {
       case INDEXED, DAMAGED -> keys.digest(checkpoint.key());
       case RESIDENT -> keys.resident(checkpoint.key());
@@ -104,7 +107,7 @@ final class Checkpoints {
   }
 
   /** Returns the key that lists a checkpoint as damaged or as expiring; null if it is neither. */
-  byte @Nullable [] listKey(Checkpoint checkpoint) {
+  public byte @Nullable [] listKey(Checkpoint checkpoint) {
     if (checkpoint.isDamaged()) {
       return keys.damaged(checkpoint.key());
     }
@@ -115,7 +118,7 @@ final class Checkpoints {
   }
 
   /** Visits all checkpoints, grouped by function and object. */
-  void forEach(Visitor visitor) throws IOException {
+  public void forEach(Visitor visitor) throws IOException {
     Scans.forEach(store, keys.all(Keys.Family.STATE), (key, value) -> {
       for (Checkpoint each : Checkpoint.decode(Keys.nameOf(key), value)) {
         visitor.visit(each);
@@ -124,7 +127,7 @@ final class Checkpoints {
   }
 
   /** Reads all states that are not damaged. */
-  Map<CrdtKey, Crdt<?>> loadAll() throws IOException {
+  public Map<CrdtKey, Crdt<?>> loadAll() throws IOException {
     Map<CrdtKey, Crdt<?>> states = new LinkedHashMap<>();
     forEach(checkpoint -> {
       if (!checkpoint.isDamaged()) {
@@ -134,7 +137,7 @@ final class Checkpoints {
     return states;
   }
 
-  void forEachResident(Visitor visitor) throws IOException {
+  public void forEachResident(Visitor visitor) throws IOException {
     Scans.forEach(store, keys.all(Keys.Family.RESIDENT), (key, value) -> {
       Checkpoint checkpoint = find(Keys.replicaOf(key));
       if (checkpoint == null) {
@@ -145,7 +148,7 @@ final class Checkpoints {
   }
 
   /** Adds the removal of the whole life to a batch. */
-  void deleteAll(Batch batch) {
+  public void deleteAll(Batch batch) {
     for (Keys.Family family : Keys.Family.values()) {
       batch.deleteRange(keys.all(family));
     }

@@ -1,4 +1,4 @@
-package io.miso.node.storage;
+package io.miso.node.storage.format;
 
 import com.google.protobuf.CodedInputStream;
 import io.miso.crdt.CausalContext;
@@ -38,7 +38,7 @@ import java.util.Map;
  * cell:     distance from the previous dot, tag, key, stamp minus the previous stamp, value
  * </pre>
  */
-final class FormatTwoStates {
+public final class FormatTwoStates {
   private static final int REGISTER = 1;
   private static final int LIFETIME = 2;
   private static final int TEXT_REGISTER = 4;
@@ -77,7 +77,7 @@ final class FormatTwoStates {
   }
 
   /** The bytes may come from a peer, so every invariant is checked. */
-  static Crdt<?> readOfOneWriter(byte[] encoded, ReplicaId writer) throws IOException {
+  public static Crdt<?> readOfOneWriter(byte[] encoded, ReplicaId writer) throws IOException {
     CodedInputStream in = CodedInputStream.newInstance(encoded);
     try {
       int flags = in.readRawByte();

@@ -1,4 +1,4 @@
-package io.miso.node.storage;
+package io.miso.node.storage.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

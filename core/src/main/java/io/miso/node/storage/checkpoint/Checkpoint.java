@@ -1,4 +1,4 @@
-package io.miso.node.storage;
+package io.miso.node.storage.checkpoint;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
@@ -6,6 +6,7 @@ import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
 import io.miso.node.codec.record.RecordBuffer;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.storage.format.Keys;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,11 +15,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A replica as of one journal position. The checkpoints of all types under a name share one value.
  *
- * @param body the {@link ReplicaCodec} encoding; it includes the state unless that has parts
+ * @param body the {@code ReplicaCodec} encoding; it includes the state unless that has parts
  */
-record Checkpoint(CrdtKey key, Status status, CatalogEntry entry, Parts parts, ByteString body) {
+public record Checkpoint(
+    CrdtKey key, Status status, CatalogEntry entry, Parts parts, ByteString body) {
 
-  enum Status {
+  public enum Status {
     /** Need not be in memory. */
     INDEXED(0),
     /** Is loaded at startup. */
@@ -43,7 +45,7 @@ record Checkpoint(CrdtKey key, Status status, CatalogEntry entry, Parts parts, B
    * @param deltaWeight the weight of all deltas
    * @param lastWeight the weight of the last delta
    */
-  record Parts(List<Long> positions, long deltaWeight, long lastWeight) {
+  public record Parts(List<Long> positions, long deltaWeight, long lastWeight) {
     static final Parts NONE = new Parts(List.of(), 0, 0);
   }
 
@@ -53,7 +55,7 @@ record Checkpoint(CrdtKey key, Status status, CatalogEntry entry, Parts parts, B
       List.of(Status.INDEXED, Status.RESIDENT, Status.DAMAGED, Status.TOMBSTONE);
 
   /** Returns the marker that replaces a lost state. It counts as what the state was, because a running engine has counted that. */
-  static Checkpoint damaged(CrdtKey key, CatalogEntry lost, boolean wasTombstone) {
+  public static Checkpoint damaged(CrdtKey key, CatalogEntry lost, boolean wasTombstone) {
     long dueMs =
         wasTombstone || lost.isOfLostTombstone() ? CatalogEntry.LOST_TOMBSTONE : Deadlines.NEVER;
     return new Checkpoint(
@@ -65,31 +67,31 @@ record Checkpoint(CrdtKey key, Status status, CatalogEntry entry, Parts parts, B
   }
 
   /** Returns what a replacement needs to know of an indexed checkpoint without parts. */
-  static Checkpoint summary(CrdtKey key, long dueMs) {
+  public static Checkpoint summary(CrdtKey key, long dueMs) {
     return new Checkpoint(
         key, Status.INDEXED, new CatalogEntry(0, 0, dueMs), Parts.NONE, ByteString.EMPTY);
   }
 
   /** Returns true if a {@link #summary} can stand for all checkpoints of a name. */
-  static boolean isPlain(List<Checkpoint> ofName) {
+  public static boolean isPlain(List<Checkpoint> ofName) {
     return ofName.size() == 1
         && ofName.get(0).status == Status.INDEXED
         && ofName.get(0).parts.positions().isEmpty();
   }
 
-  boolean isIndexed() {
+  public boolean isIndexed() {
     return status != Status.RESIDENT;
   }
 
-  boolean isTombstone() {
+  public boolean isTombstone() {
     return status == Status.TOMBSTONE || (isDamaged() && entry.isOfLostTombstone());
   }
 
-  boolean isDamaged() {
+  public boolean isDamaged() {
     return status == Status.DAMAGED;
   }
 
-  static @Nullable Checkpoint find(List<Checkpoint> ofName, CrdtType type) {
+  public static @Nullable Checkpoint find(List<Checkpoint> ofName, CrdtType type) {
     for (Checkpoint each : ofName) {
       if (each.key.type() == type) {
         return each;
@@ -99,7 +101,7 @@ record Checkpoint(CrdtKey key, Status status, CatalogEntry entry, Parts parts, B
   }
 
   /** Returns the checkpoints of a name with one type replaced, or removed if the replacement is null. */
-  static List<Checkpoint> replace(
+  public static List<Checkpoint> replace(
       List<Checkpoint> ofName, CrdtType type, @Nullable Checkpoint replacement) {
     List<Checkpoint> next = new ArrayList<>(ofName);
     next.removeIf(each -> each.key.type() == type);
@@ -123,7 +125,7 @@ record Checkpoint(CrdtKey key, Status status, CatalogEntry entry, Parts parts, B
     return out.toArray();
   }
 
-  static List<Checkpoint> decode(Keys.Name name, byte[] value) throws IOException {
+  public static List<Checkpoint> decode(Keys.Name name, byte[] value) throws IOException {
     List<Checkpoint> ofName = new ArrayList<>(1);
     CodedInputStream in = CodedInputStream.newInstance(value);
     while (!in.isAtEnd()) {

@@ -1,4 +1,4 @@
-package io.miso.node.storage;
+package io.miso.node.storage.format;
 
 import com.google.protobuf.CodedInputStream;
 import io.miso.grpc.replication.v1.FunctionTable;
@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param node the default instance if the store is new
  */
-record Metadata(Head head, NodeRecord node, FunctionTable functions) {
-  static final int FORMAT = 3;
+public record Metadata(Head head, NodeRecord node, FunctionTable functions) {
+  public static final int FORMAT = 3;
 
   /** Reads the newer copy of each record. */
-  static Metadata read(KeyValueStore store) throws IOException {
+  public static Metadata read(KeyValueStore store) throws IOException {
     byte[] node = read(store, Keys.Meta.NODE);
     NodeRecord identity =
         node == null ? NodeRecord.getDefaultInstance() : NodeRecord.parseFrom(node);
@@ -41,7 +41,7 @@ record Metadata(Head head, NodeRecord node, FunctionTable functions) {
             : FunctionTable.parseFrom(functions));
   }
 
-  static void requireFormat(NodeRecord node, int latest) throws IOException {
+  public static void requireFormat(NodeRecord node, int latest) throws IOException {
     if (node.getFormat() > latest) {
       throw new IOException("it was written by a newer release in format " + node.getFormat()
           + "; this release reads formats up to " + FORMAT);
@@ -49,7 +49,7 @@ record Metadata(Head head, NodeRecord node, FunctionTable functions) {
   }
 
   /** Returns true if both copies of a record may be missing or out of date. */
-  static boolean isLost(KeyValueStore store, Loss loss) throws IOException {
+  public static boolean isLost(KeyValueStore store, Loss loss) throws IOException {
     for (Keys.Meta record : Keys.Meta.values()) {
       boolean intact = false;
       for (byte[] key : record.keys()) {
@@ -62,7 +62,7 @@ record Metadata(Head head, NodeRecord node, FunctionTable functions) {
     return false;
   }
 
-  Metadata withCommit(long commit) {
+  public Metadata withCommit(long commit) {
     return new Metadata(
         new Head(
             commit,
@@ -76,7 +76,7 @@ record Metadata(Head head, NodeRecord node, FunctionTable functions) {
         functions);
   }
 
-  boolean hasIdentity() {
+  public boolean hasIdentity() {
     return !node.getNodeId().isEmpty();
   }
 
@@ -85,7 +85,7 @@ record Metadata(Head head, NodeRecord node, FunctionTable functions) {
    *
    * @param stored the records in the store; null to write all records
    */
-  void write(@Nullable Metadata stored, Batch batch) {
+  public void write(@Nullable Metadata stored, Batch batch) {
     put(Keys.Meta.HEAD, head.encode(), batch);
     if (stored == null || !node.equals(stored.node)) {
       writeNode(stored == null ? NodeRecord.getDefaultInstance() : stored.node, batch);

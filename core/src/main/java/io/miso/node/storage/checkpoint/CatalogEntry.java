@@ -1,4 +1,4 @@
-package io.miso.node.storage;
+package io.miso.node.storage.checkpoint;
 
 import com.google.protobuf.CodedInputStream;
 import io.miso.crdt.Deadlines;
@@ -13,12 +13,12 @@ import java.io.IOException;
  * @param digest of the state; never 0
  * @param dueMs the time of the next expiry event, or {@link Deadlines#NEVER}
  */
-record CatalogEntry(long position, long digest, long dueMs) {
+public record CatalogEntry(long position, long digest, long dueMs) {
 
   /** The {@code dueMs} of the marker for a lost tombstone. No marker has an expiry event. */
   static final long LOST_TOMBSTONE = Deadlines.NEVER - 1;
 
-  boolean isOfLostTombstone() {
+  public boolean isOfLostTombstone() {
     return dueMs == LOST_TOMBSTONE;
   }
 
@@ -35,11 +35,11 @@ record CatalogEntry(long position, long digest, long dueMs) {
     return new CatalogEntry(position, digest, due == 0 ? Deadlines.NEVER : due - 1);
   }
 
-  byte[] encode() {
+  public byte[] encode() {
     return writeTo(new RecordBuffer(4 * Long.BYTES)).toArray();
   }
 
-  static CatalogEntry decode(byte[] value) throws IOException {
+  public static CatalogEntry decode(byte[] value) throws IOException {
     return read(CodedInputStream.newInstance(value));
   }
 }

@@ -1,8 +1,16 @@
-package io.miso.node.storage;
+package io.miso.node.storage.recovery;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.DeltaSeries;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.storage.checkpoint.Checkpoint;
+import io.miso.node.storage.checkpoint.Checkpoints;
+import io.miso.node.storage.format.Head;
+import io.miso.node.storage.format.Keys;
+import io.miso.node.storage.format.ReplicaCodec;
+import io.miso.node.storage.format.Scans;
+import io.miso.node.storage.format.StoredState;
+import io.miso.node.storage.journal.JournalEntry;
 import io.miso.node.storage.store.KeyValueStore;
 import java.io.IOException;
 import java.util.Comparator;
@@ -14,7 +22,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The journal as it is read at startup: for each replica, its last state or removal and the deltas after it. */
-final class JournalReplay {
+public final class JournalReplay {
 
   /**
    * The result of applying a replica's records to its checkpoint.
@@ -23,7 +31,8 @@ final class JournalReplay {
    * @param delta the change to the checkpoint; null if the state replaces it
    * @param position of the last record
    */
-  record Outcome(@Nullable StoredState state, @Nullable Crdt<?> delta, long position) {}
+  public record Outcome(
+      @Nullable StoredState state, @Nullable Crdt<?> delta, long position) {}
 
   /** A record, linked to the previous one if it is a delta. */
   private record Change(
@@ -45,7 +54,7 @@ final class JournalReplay {
     nextEntry = firstEntry;
   }
 
-  static JournalReplay read(KeyValueStore store, Head head) throws IOException {
+  public static JournalReplay read(KeyValueStore store, Head head) throws IOException {
     JournalReplay replay = new JournalReplay(head.firstEntry());
     Scans.forEach(store, Keys.entries(head.firstEntry(), Long.MAX_VALUE), replay::add);
     replay.hasGaps |= replay.nextEntry < head.nextEntry();
@@ -78,7 +87,7 @@ final class JournalReplay {
   }
 
   /** Returns the replicas of a life that have records, in about the order of their checkpoints. */
-  List<CrdtKey> keys(long life) {
+  public List<CrdtKey> keys(long life) {
     return lives.getOrDefault(life, Map.of()).keySet().stream()
         .sorted(KEY_ORDER)
         .toList();
@@ -89,8 +98,8 @@ final class JournalReplay {
    *
    * @return null if the checkpoint stays: it includes all records, or it is damaged and they are only deltas
    */
-  @Nullable
-  Outcome apply(long life, CrdtKey key, Checkpoints checkpoints, @Nullable Checkpoint checkpoint)
+  public @Nullable Outcome apply(
+      long life, CrdtKey key, Checkpoints checkpoints, @Nullable Checkpoint checkpoint)
       throws IOException {
     long included =
         checkpoint == null || checkpoint.isDamaged() ? 0 : checkpoint.entry().position();

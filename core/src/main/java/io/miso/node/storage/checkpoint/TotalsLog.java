@@ -1,5 +1,6 @@
-package io.miso.node.storage;
+package io.miso.node.storage.checkpoint;
 
+import io.miso.node.storage.format.Keys;
 import io.miso.node.storage.store.Batch;
 import io.miso.node.storage.store.KeyValueStore;
 import java.io.IOException;
@@ -12,7 +13,7 @@ import java.util.Map;
  * instead of rewriting thousands of ranges, and the records are merged when they have grown large.
  * Only the thread that writes uses the methods that are not static.
  */
-final class TotalsLog {
+public final class TotalsLog {
   /** About twice the size of totals in which every range is used. */
   private static final long MAX_BYTES = 96 * 1024;
 
@@ -39,7 +40,8 @@ final class TotalsLog {
   }
 
   /** Reads the totals of all functions. */
-  static Map<String, FunctionTotals> read(KeyValueStore store, Keys keys) throws IOException {
+  public static Map<String, FunctionTotals> read(KeyValueStore store, Keys keys)
+      throws IOException {
     Map<String, FunctionTotals> all = new LinkedHashMap<>();
     store.scan(keys.all(Keys.Family.TOTALS), (key, value) -> {
       all.computeIfAbsent(Keys.functionOf(key), function -> new FunctionTotals())
@@ -50,7 +52,7 @@ final class TotalsLog {
   }
 
   /** Clears the cache, because the records were rewritten. */
-  void invalidate() {
+  public void invalidate() {
     functions.clear();
   }
 

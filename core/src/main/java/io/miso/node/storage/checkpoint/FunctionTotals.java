@@ -1,4 +1,4 @@
-package io.miso.node.storage;
+package io.miso.node.storage.checkpoint;
 
 import static java.util.Objects.requireNonNull;
 
@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** The counts of a function's indexed replicas, or a change to them. Not thread-safe. */
-final class FunctionTotals {
+public final class FunctionTotals {
   /** Added to the number of a type in a count of tombstones. */
   private static final int TOMBSTONES = 0x40;
 
@@ -23,8 +23,8 @@ final class FunctionTotals {
   private final Map<Integer, Integer> ranges = new HashMap<>();
   private int objects;
 
-  /** @param sign 1 to add the replica, -1 to remove it */
-  void addReplica(Checkpoint checkpoint, int sign) {
+  /** Adds a replica (sign 1) or removes it (sign -1). */
+  public void addReplica(Checkpoint checkpoint, int sign) {
     if (checkpoint.isTombstone()) {
       tombstones.merge(checkpoint.key().type(), sign, Integer::sum);
       return;
@@ -34,7 +34,7 @@ final class FunctionTotals {
     addRange(StoredReplicas.rangeOf(hash), sign);
   }
 
-  void addObjects(int count) {
+  public void addObjects(int count) {
     objects += count;
   }
 
@@ -60,7 +60,7 @@ final class FunctionTotals {
     }
   }
 
-  int replicas() {
+  public int replicas() {
     return Stream.concat(types.values().stream(), tombstones.values().stream())
         .mapToInt(Integer::intValue)
         .sum();
@@ -70,7 +70,7 @@ final class FunctionTotals {
     return ranges.keySet().stream().mapToInt(Integer::intValue).sorted().toArray();
   }
 
-  byte[] encode() {
+  public byte[] encode() {
     RecordBuffer out =
         new RecordBuffer(64).putSigned(objects).putVarint((long) types.size() + tombstones.size());
     types.forEach((type, count) -> out.putByte(type.number()).putSigned(count));
@@ -86,7 +86,7 @@ final class FunctionTotals {
     return out.toArray();
   }
 
-  StoredReplicas.Totals toTotals() {
+  public StoredReplicas.Totals toTotals() {
 
     return new StoredReplicas.Totals(
         objects, present(types), present(tombstones), Map.copyOf(ranges));

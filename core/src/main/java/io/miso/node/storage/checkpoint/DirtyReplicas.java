@@ -1,4 +1,4 @@
-package io.miso.node.storage;
+package io.miso.node.storage.checkpoint;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.DeltaSeries;
@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The replicas whose checkpoints lack journal entries. Adding and removing take constant time. Not thread-safe. */
-final class DirtyReplicas {
+public final class DirtyReplicas {
   private static final int MIN_CAPACITY = 16;
 
   /** Grouping fewer replicas saves nothing, and grouping more at once would delay a commit. */
@@ -41,12 +41,12 @@ final class DirtyReplicas {
   /** The replicas from the cursor to this index are grouped by object. */
   private int groupedUntil;
 
-  int size() {
+  public int size() {
     return replicas.size();
   }
 
   /** Estimates the size of the replicas' checkpoints from a sample, in constant time. */
-  long checkpointBytes() {
+  public long checkpointBytes() {
     if (changesSinceSample > replicas.size() / SAMPLES_PER_TURNOVER) {
       sampledBytes = sample();
       changesSinceSample = 0;
@@ -63,18 +63,17 @@ final class DirtyReplicas {
     return bytes * step;
   }
 
-  boolean contains(CrdtHandle replica) {
+  public boolean contains(CrdtHandle replica) {
     return replica.dirtyIndex() != CheckpointState.CLEAN;
   }
 
   /** Returns the oldest journal entry that recovery needs; 0 if the checkpoint includes all of them. */
-  long neededEntry(CrdtHandle replica) {
+  public long neededEntry(CrdtHandle replica) {
     return contains(replica) ? neededEntries[replica.dirtyIndex()] : 0;
   }
 
   /** Returns the changes since the checkpoint, or null if they are not known as a delta. */
-  @Nullable
-  Crdt<?> delta(CrdtHandle replica) {
+  public @Nullable Crdt<?> delta(CrdtHandle replica) {
     if (!contains(replica)) {
       return replica.type().empty();
     }
@@ -83,14 +82,14 @@ final class DirtyReplicas {
   }
 
   /** Notes a journal record with the whole state, which makes earlier records unnecessary. */
-  void journaledState(CrdtHandle replica, long entry) {
+  public void journaledState(CrdtHandle replica, long entry) {
     addIfAbsent(replica, entry);
     neededEntries[replica.dirtyIndex()] = entry;
     deltas.remove(replica);
   }
 
   /** Notes a journal record with a delta, which leads to a state of the given weight. */
-  void journaledDelta(CrdtHandle replica, long entry, Crdt<?> delta, long stateWeight) {
+  public void journaledDelta(CrdtHandle replica, long entry, Crdt<?> delta, long stateWeight) {
     DeltaSeries earlier = deltas.remove(replica);
     if (stateWeight > CheckpointBatch.PART_WEIGHT && (earlier != null || !contains(replica))) {
       DeltaSeries all = DeltaSeries.plus(earlier, delta);
@@ -122,7 +121,7 @@ final class DirtyReplicas {
   }
 
   /** Does nothing if the replica is not dirty. */
-  void remove(CrdtHandle replica) {
+  public void remove(CrdtHandle replica) {
     if (!contains(replica)) {
       return;
     }
@@ -142,7 +141,7 @@ final class DirtyReplicas {
    * Visits the replicas that need an entry before a position, until the visitor returns false. The
    * next call continues there. Returns false if there is no such replica.
    */
-  boolean visitNeedingEntriesBefore(long position, Predicate<CrdtHandle> visitor) {
+  public boolean visitNeedingEntriesBefore(long position, Predicate<CrdtHandle> visitor) {
     boolean any = false;
     for (int left = replicas.size(); left > 0; left--) {
       if (cursor >= replicas.size()) {

@@ -1,4 +1,4 @@
-package io.miso.node.storage;
+package io.miso.node.storage.format;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -21,27 +21,27 @@ import java.util.List;
  *
  * <p>Strings are UTF-8. The last string of a key that is scanned in order has no length prefix.
  */
-final class Keys {
+public final class Keys {
 
   /** The families of keys that belong to a life. The first two are primary data; the others can be rebuilt from them. */
-  enum Family {
-    /** Function, object, name: the {@link Checkpoint}s of all types under the name. */
+  public enum Family {
+    /** Function, object, name: the {@code Checkpoint}s of all types under the name. */
     STATE(0x10),
     /** Replica, journal position: one part of a large state. */
     PART(0x11),
-    /** Function, object: the {@link ObjectCount}. */
+    /** Function, object: the {@code ObjectCount}. */
     OBJECT(0x12),
-    /** Function, sequence number: a summand of the {@link FunctionTotals}. */
+    /** Function, sequence number: a summand of the {@code FunctionTotals}. */
     TOTALS(0x13),
     /** Time of the next expiry event, replica: no value. */
     DUE(0x14),
     /** Replica: no value. Lists the damaged replicas. */
     DAMAGED(0x15),
-    /** Function, key hash, object, name, type: the {@link CatalogEntry} of an indexed replica with content. */
+    /** Function, key hash, object, name, type: the {@code CatalogEntry} of an indexed replica with content. */
     DIGEST(0x20),
-    /** Replica: the {@link CatalogEntry} of a replica that is loaded at startup. */
+    /** Replica: the {@code CatalogEntry} of a replica that is loaded at startup. */
     RESIDENT(0x21),
-    /** Replica: the {@link CatalogEntry} of an indexed tombstone. Format 2 has none. */
+    /** Replica: the {@code CatalogEntry} of an indexed tombstone. Format 2 has none. */
     TOMBSTONE(0x22);
 
     private final int prefix;
@@ -52,7 +52,7 @@ final class Keys {
   }
 
   /** The node's own records. Each is stored at both ends of the key space, so that one damaged block rarely holds both copies. */
-  enum Meta {
+  public enum Meta {
     HEAD(1),
     NODE(2),
     FUNCTIONS(3),
@@ -64,23 +64,23 @@ final class Keys {
       this.id = (byte) id;
     }
 
-    List<byte[]> keys() {
+    public List<byte[]> keys() {
       return List.of(new byte[] {0x02, id}, new byte[] {0x7e, id});
     }
   }
 
   /** A name of an object, which replicas of several types may share. */
-  record Name(ObjectKey object, String name) {
-    static Name of(CrdtKey key) {
+  public record Name(ObjectKey object, String name) {
+    public static Name of(CrdtKey key) {
       return new Name(key.object(), key.name());
     }
   }
 
   /** All keys that this format uses. */
-  static final KeyRange ALL = KeyRange.of(new byte[] {0}, new byte[] {0x7f});
+  public static final KeyRange ALL = KeyRange.of(new byte[] {0}, new byte[] {0x7f});
 
   /** Sorts the records of format 1 during a migration. */
-  static final int MIGRATION = 0x70;
+  public static final int MIGRATION = 0x70;
 
   private static final int JOURNAL = KeyValueStore.QUEUE.from()[0];
   private static final int USUAL_BYTES = 128;
@@ -91,11 +91,11 @@ final class Keys {
 
   private final long life;
 
-  Keys(long life) {
+  public Keys(long life) {
     this.life = life;
   }
 
-  static byte[] entry(long position) {
+  public static byte[] entry(long position) {
     return new RecordBuffer(1 + Long.BYTES)
         .putByte(JOURNAL)
         .putOrdered(position)
@@ -103,115 +103,115 @@ final class Keys {
   }
 
   /** Returns the journal entries from one position up to, but not including, another. */
-  static KeyRange entries(long from, long to) {
+  public static KeyRange entries(long from, long to) {
     return KeyRange.of(entry(from), entry(to));
   }
 
-  static long positionOf(byte[] entryKey) {
+  public static long positionOf(byte[] entryKey) {
     return ByteBuffer.wrap(entryKey).getLong(1);
   }
 
   /** Returns the keys of a family in all lives. */
-  static KeyRange ofAllLives(Family family) {
+  public static KeyRange ofAllLives(Family family) {
     return KeyRange.prefix(new byte[] {(byte) family.prefix});
   }
 
-  static long lifeOf(byte[] key) throws IOException {
+  public static long lifeOf(byte[] key) throws IOException {
     return CodedInputStream.newInstance(key, 1, key.length - 1).readRawVarint64();
   }
 
-  KeyRange all(Family family) {
+  public KeyRange all(Family family) {
     return KeyRange.prefix(start(family).toArray());
   }
 
-  KeyRange all(Family family, String function) {
+  public KeyRange all(Family family, String function) {
     return KeyRange.prefix(start(family).putString(function).toArray());
   }
 
-  byte[] state(ObjectKey object, String name) {
+  public byte[] state(ObjectKey object, String name) {
     return put(start(Family.STATE), object).putRaw(name.getBytes(UTF_8)).toArray();
   }
 
-  byte[] state(CrdtKey key) {
+  public byte[] state(CrdtKey key) {
     return state(key.object(), key.name());
   }
 
-  KeyRange states(ObjectKey object, String fromName) {
+  public KeyRange states(ObjectKey object, String fromName) {
     return KeyRange.of(
         state(object, fromName), KeyRange.prefix(state(object, "")).to());
   }
 
-  static Name nameOf(byte[] stateKey) throws IOException {
+  public static Name nameOf(byte[] stateKey) throws IOException {
     CodedInputStream in = afterLife(stateKey);
     return new Name(new ObjectKey(in.readString(), in.readString()), rest(stateKey, in));
   }
 
-  byte[] part(CrdtKey key, long position) {
+  public byte[] part(CrdtKey key, long position) {
     return put(start(Family.PART), key).putOrdered(position).toArray();
   }
 
-  KeyRange parts(CrdtKey key) {
+  public KeyRange parts(CrdtKey key) {
     return KeyRange.prefix(put(start(Family.PART), key).toArray());
   }
 
-  byte[] object(ObjectKey object) {
+  public byte[] object(ObjectKey object) {
     return start(Family.OBJECT)
         .putString(object.function())
         .putRaw(object.objectId().getBytes(UTF_8))
         .toArray();
   }
 
-  KeyRange objects(String function, String fromId) {
+  public KeyRange objects(String function, String fromId) {
     return KeyRange.of(
         object(new ObjectKey(function, fromId)), all(Family.OBJECT, function).to());
   }
 
-  static String objectIdOf(byte[] objectKey) throws IOException {
+  public static String objectIdOf(byte[] objectKey) throws IOException {
     CodedInputStream in = afterLife(objectKey);
     in.skipRawBytes(in.readRawVarint32());
     return rest(objectKey, in);
   }
 
-  byte[] totals(String function, long sequence) {
+  public byte[] totals(String function, long sequence) {
     return start(Family.TOTALS).putString(function).putOrdered(sequence).toArray();
   }
 
-  static String functionOf(byte[] totalsKey) throws IOException {
+  public static String functionOf(byte[] totalsKey) throws IOException {
     return afterLife(totalsKey).readString();
   }
 
-  static long sequenceOf(byte[] totalsKey) {
+  public static long sequenceOf(byte[] totalsKey) {
     return ByteBuffer.wrap(totalsKey).getLong(totalsKey.length - Long.BYTES);
   }
 
-  byte[] due(CrdtKey key, long dueMs) {
+  public byte[] due(CrdtKey key, long dueMs) {
     return put(start(Family.DUE).putOrdered(dueMs), key).toArray();
   }
 
-  KeyRange dueFrom(long timeMs) {
+  public KeyRange dueFrom(long timeMs) {
     return KeyRange.of(
         start(Family.DUE).putOrdered(timeMs).toArray(), all(Family.DUE).to());
   }
 
-  static StoredReplicas.Due dueOf(byte[] dueKey) throws IOException {
+  public static StoredReplicas.Due dueOf(byte[] dueKey) throws IOException {
     CodedInputStream in = afterLife(dueKey);
     long dueMs = Long.reverseBytes(in.readRawLittleEndian64());
     return new StoredReplicas.Due(replica(in.readString(), in), dueMs);
   }
 
-  byte[] damaged(CrdtKey key) {
+  public byte[] damaged(CrdtKey key) {
     return put(start(Family.DAMAGED), key).toArray();
   }
 
-  byte[] resident(CrdtKey key) {
+  public byte[] resident(CrdtKey key) {
     return put(start(Family.RESIDENT), key).toArray();
   }
 
-  byte[] tombstone(CrdtKey key) {
+  public byte[] tombstone(CrdtKey key) {
     return put(start(Family.TOMBSTONE), key).toArray();
   }
 
-  byte[] digest(CrdtKey key) {
+  public byte[] digest(CrdtKey key) {
     return digestsAt(key.object().function(), KeyHash.of(key))
         .putString(key.object().objectId())
         .putString(key.name())
@@ -220,14 +220,14 @@ final class Keys {
   }
 
   /** Returns the digest keys between two unsigned hashes, both included. */
-  KeyRange digests(String function, long firstHash, long lastHash) {
+  public KeyRange digests(String function, long firstHash, long lastHash) {
     return KeyRange.of(
         digestsAt(function, firstHash).toArray(),
         KeyRange.prefix(digestsAt(function, lastHash).toArray()).to());
   }
 
   /** Returns the replica of a key of the families DAMAGED, RESIDENT, TOMBSTONE or DIGEST. */
-  static CrdtKey replicaOf(byte[] key) throws IOException {
+  public static CrdtKey replicaOf(byte[] key) throws IOException {
     CodedInputStream in = afterLife(key);
     String function = in.readString();
     if (key[0] == Family.DIGEST.prefix) {
@@ -236,14 +236,14 @@ final class Keys {
     return replica(function, in);
   }
 
-  static long hashOf(byte[] digestKey) throws IOException {
+  public static long hashOf(byte[] digestKey) throws IOException {
     CodedInputStream in = afterLife(digestKey);
     in.skipRawBytes(in.readRawVarint32());
     return Long.reverseBytes(in.readRawLittleEndian64());
   }
 
   /** Returns a key that sorts the records of format 1 by life, replica and number. */
-  byte[] migration(CrdtKey key, long number) {
+  public byte[] migration(CrdtKey key, long number) {
     return put(new RecordBuffer(USUAL_BYTES).putByte(MIGRATION).putVarint(life), key)
         .putOrdered(number)
         .toArray();

@@ -1,4 +1,4 @@
-package io.miso.node.storage;
+package io.miso.node.storage.format;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.ReplicaId;
@@ -13,10 +13,11 @@ import org.jspecify.annotations.Nullable;
  * @param writer the id under which the replica writes; null before its first write
  * @param sessions the results that clients may request again
  */
-record StoredState(Crdt<?> state, @Nullable ReplicaId writer, List<SessionRecords.Saved> sessions) {
+public record StoredState(
+    Crdt<?> state, @Nullable ReplicaId writer, List<SessionRecords.Saved> sessions) {
 
   /** Returns the state as the engine would publish it before it checks for expired data. */
-  Published published() {
+  public Published published() {
     return Published.of(state, false, 1, 0, writer, 0);
   }
 }

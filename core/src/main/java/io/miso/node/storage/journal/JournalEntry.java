@@ -1,4 +1,4 @@
-package io.miso.node.storage;
+package io.miso.node.storage.journal;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
@@ -10,6 +10,7 @@ import io.miso.node.codec.record.RecordBuffer;
 import io.miso.node.engine.replica.SessionRecords;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.storage.format.ReplicaCodec;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class JournalEntry {
 
   /** How a record changes its replica. Only deltas are joins, so records must be replayed in order. */
-  enum Kind {
+  public enum Kind {
     /** Replaces the state. */
     STATE(0),
     /** Is joined into the state. */
@@ -46,7 +47,7 @@ public final class JournalEntry {
   }
 
   /** Receives the records of an entry. */
-  interface Visitor {
+  public interface Visitor {
     /** Receives one record. A removal has no body. */
     void record(long life, CrdtKey key, Kind kind, ReplicaCodec.@Nullable Body body)
         throws IOException;
@@ -88,32 +89,32 @@ public final class JournalEntry {
   }
 
   /** @param buffer is overwritten, and may be reused after {@link #encode} */
-  JournalEntry(RecordBuffer buffer) {
+  public JournalEntry(RecordBuffer buffer) {
     this.buffer = buffer;
   }
 
-  int records() {
+  public int records() {
     return records;
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return sections.isEmpty() && !isNeeded;
   }
 
   /** Has the entry written even without records, because a change takes its position as its number. */
-  void keep() {
+  public void keep() {
     isNeeded = true;
   }
 
-  int deltas() {
+  public int deltas() {
     return deltas;
   }
 
-  void addRemoval(long life, CrdtKey key) {
+  public void addRemoval(long life, CrdtKey key) {
     begin(life, key, Kind.REMOVAL);
   }
 
-  void add(
+  public void add(
       long life,
       CrdtKey key,
       Kind kind,
@@ -176,7 +177,7 @@ public final class JournalEntry {
   }
 
   /** The bodies are copies, so a visitor that keeps some does not keep the entry. */
-  static void decode(byte[] entry, Visitor visitor) throws IOException {
+  public static void decode(byte[] entry, Visitor visitor) throws IOException {
     decode(entry, null, visitor);
   }
 

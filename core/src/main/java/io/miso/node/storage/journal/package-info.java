@@ -1,0 +1,5 @@
+/** The entries of the journal, and its length. */
+@NullMarked
+package io.miso.node.storage.journal;
+
+import org.jspecify.annotations.NullMarked;
