@@ -1,6 +1,6 @@
 package io.miso.bench.writers;
 
-/** What all daemons of a cluster used for some requests. The methods return figures per request. */
+/** The resources that all daemons of a cluster used for some requests. The methods return figures per request. */
 record Cost(long requests, Usage usage, ThreadUsage threads, GcLog.Volume heap) {
   /** Leaves out the JIT compilers, whose work does not grow with the requests. */
   double cpuMicros() {

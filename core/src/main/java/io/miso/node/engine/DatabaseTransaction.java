@@ -58,7 +58,7 @@ public final class DatabaseTransaction {
   private boolean writes;
   private boolean isBlind;
 
-  /** What the next steps need to know about a name, unless they are blind. */
+  /** The knowledge of a name that the next steps need, unless they are blind. */
   private FetchRules.Need need = FetchRules.Need.WRITES;
 
   private int runs;

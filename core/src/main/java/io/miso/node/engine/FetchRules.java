@@ -8,7 +8,7 @@ import io.miso.node.primary.Route;
 
 /** Decides which peers a request needs for its initial fetch (docs/adr/0035-initial-fetch.md). */
 final class FetchRules {
-  /** What a step of a Redis command has to know about a key. */
+  /** The knowledge of a key that a step of a Redis command needs. */
   enum Need {
     /** Whether the key exists. */
     EXISTENCE,

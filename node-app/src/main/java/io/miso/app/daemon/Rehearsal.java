@@ -51,7 +51,7 @@ final class Rehearsal {
   private static final Duration ABANDONED_AFTER = Duration.ofMinutes(10);
 
   /**
-   * What to rehearse.
+   * The scope of a rehearsal.
    *
    * @param hasRestart whether to rehearse the start on existing data too
    * @param isWanted asked after each round; the first always runs, and loads the classes

@@ -4,7 +4,7 @@ import io.miso.crdt.Deadlines;
 import io.miso.node.engine.replica.Published;
 
 /**
- * What storage knows of a replica without reading the disk. It is the base class of {@link CrdtHandle}, because millions of replicas can afford neither another
+ * The bookkeeping of storage for one replica. It is the base class of {@link CrdtHandle}, because millions of replicas can afford neither another
  * object nor a lookup per change. Any thread reads it; changes hold the handle's monitor.
  */
 public abstract class CheckpointState {

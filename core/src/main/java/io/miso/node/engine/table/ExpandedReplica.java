@@ -7,7 +7,7 @@ import io.miso.node.operation.CrdtKey;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a replica needs beside one record, because it is changing, large, or in special use. Changes hold the monitor of its {@link CrdtHandle}. */
+/** The fields that a replica needs beside one record, because it is changing, large, or in special use. Changes hold the monitor of its {@link CrdtHandle}. */
 final class ExpandedReplica {
 
   /** The fields that few replicas need. A record has no room for them. */
