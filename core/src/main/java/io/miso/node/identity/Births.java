@@ -122,6 +122,11 @@ public class Births {
     return last.replica();
   }
 
+  /** Like the method above, for any type but a bounded counter. */
+  public @Nullable ReplicaId again(long copy, ToLongFunction<ReplicaId> events) {
+    return again(copy, CrdtType.PNCOUNTER, events);
+  }
+
   /**
    * Returns the id for a replica's first write: its previous id if {@link #again} allows that, and
    * otherwise a fresh one.
@@ -129,6 +134,11 @@ public class Births {
   public ReplicaId next(long copy, CrdtType type, ToLongFunction<ReplicaId> events) {
     ReplicaId id = knowsDropped ? again(copy, type, events) : null;
     return id == null ? fresh(events) : id;
+  }
+
+  /** Like the method above, for any type but a bounded counter. */
+  public ReplicaId next(long copy, ToLongFunction<ReplicaId> events) {
+    return next(copy, CrdtType.PNCOUNTER, events);
   }
 
   /** Returns the digest of all writes of a replica, including those that it has made through the {@link #proxy}. */

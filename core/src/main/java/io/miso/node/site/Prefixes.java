@@ -188,6 +188,16 @@ public record Prefixes(List<String> list) {
         || (covers(DB1, id) && minimal.contains(DB1));
   }
 
+  /**
+   * Returns the ids that these prefixes mean without the exception in {@link #covers}.
+   *
+   * @deprecated only peers of release 0.3 needed it
+   */
+  @Deprecated
+  public Prefixes literal() {
+    return list.contains(DB1) ? union(new Prefixes(DB10_AND_UP)) : this;
+  }
+
   public boolean isAll() {
     return matches("");
   }
