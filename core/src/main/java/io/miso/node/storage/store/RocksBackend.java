@@ -87,7 +87,15 @@ final class RocksBackend implements Backend {
   }
 
   private static void repair(Path directory) throws IOException {
+    for (Path log : RocksLogs.writeAheadLogs(directory)) {
+      RocksLogs.replaceRecycledTypes(log);
+    }
     ManifestCopy.repair(directory);
+    for (Path file : DurableFiles.list(directory)) {
+      if (file.getFileName().toString().startsWith("MANIFEST-")) {
+        RocksLogs.replaceRecycledTypes(file);
+      }
+    }
     // RocksDB refuses to open without any log. The sequence number shows whether the log had data.
     if (RocksLogs.writeAheadLogs(directory).isEmpty()) {
       Files.createFile(directory.resolve(OBSOLETE_LOG));

@@ -3,10 +3,12 @@ package io.miso.node.storage.store;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.zip.CRC32C;
 
 /**
@@ -27,6 +29,11 @@ final class RocksLogs {
 
   private static final byte FIRST = 2;
 
+  private static final byte MIDDLE = 3;
+
+  /** The types of the records in a recycled log. MISO never recycles logs. */
+  private static final Set<Integer> RECYCLED_TYPES = Set.of(5, 6, 7, 8, 11, 131);
+
   /** A batch starts with its first sequence number and the number of its changes. */
   private static final int BATCH_HEADER_BYTES = Long.BYTES + Integer.BYTES;
 
@@ -36,6 +43,27 @@ final class RocksLogs {
     return DurableFiles.list(directory).stream()
         .filter(file -> file.toString().endsWith(".log"))
         .toList();
+  }
+
+  /** Gives an ordinary type to each unreadable record that looks like one of a recycled log. RocksDB would read such a header in an endless loop. */
+  static void replaceRecycledTypes(Path file) throws IOException {
+    try (InputStream in = new FileInputStream(file.toFile())) {
+      long start = 0;
+      for (ByteBuffer block = nextBlock(in); block.hasRemaining(); block = nextBlock(in)) {
+        int at = 0;
+        while (at + HEADER_BYTES <= block.limit() && isSound(block, at)) {
+          at = end(block, at);
+        }
+        if (at + HEADER_BYTES <= block.limit()
+            && RECYCLED_TYPES.contains(Byte.toUnsignedInt(block.get(at + TYPE_OFFSET)))) {
+          try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
+            out.seek(start + at + TYPE_OFFSET);
+            out.write(MIDDLE);
+          }
+        }
+        start += block.limit();
+      }
+    }
   }
 
   /** Returns the number of bytes before the first unreadable record. */

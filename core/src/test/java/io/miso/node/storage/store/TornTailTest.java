@@ -6,6 +6,7 @@ import io.miso.node.Effort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -81,6 +83,21 @@ final class TornTailTest {
 
     assertThat(recover(Loss.NONE)).isIn(acknowledged, model.entries);
     assertThat(data.resolve("miso.damaged")).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {5, 6, 7, 8, 11, 131})
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void tornTailWithTheTypeOfARecycledLog_losesNothing(int type) throws IOException {
+    write(50);
+    AcknowledgedSequence.create(crashed, database.sequence());
+    copyFiles();
+    byte[] garbage = new byte[100];
+    Arrays.fill(garbage, (byte) type);
+    Files.write(newest(".log"), garbage, StandardOpenOption.APPEND);
+    Files.write(newest("MANIFEST"), garbage, StandardOpenOption.APPEND);
+
+    assertThat(recover(Loss.NONE)).isEqualTo(model.entries);
   }
 
   @Test
