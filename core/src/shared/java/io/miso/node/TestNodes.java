@@ -68,6 +68,8 @@ public final class TestNodes {
         base.console(),
         base.security(),
         engine,
-        base.direct());
+        base.direct(),
+        base.redis(),
+        base.site());
   }
 }

@@ -22,7 +22,12 @@ public final class CountingRegister extends CellCrdt<CountingRegister> {
     return EMPTY;
   }
 
-  /** Rebuilds a state from the result of {@link #onlyCellOf}, its context and its write time. */
+  /**
+   * Rebuilds a state from the result of {@link #onlyCellOf}, its context and its write time.
+   *
+   * @deprecated it served an encoding that nodes no longer use
+   */
+  @Deprecated
   public static CountingRegister ofOnlyCell(
       DotRange context, Cell.Kind kind, long stamp, Value value, long timeMs) {
     Dot last = new Dot(context.replica(), context.last());
@@ -33,7 +38,12 @@ public final class CountingRegister extends CellCrdt<CountingRegister> {
         WriteTimes.of(context.replica(), timeMs));
   }
 
-  /** Returns the replica's last write if that is the whole state, apart from its earlier dots and its write time. Otherwise returns null. */
+  /**
+   * Returns the replica's last write if that is the whole state, apart from its earlier dots and its write time. Otherwise returns null.
+   *
+   * @deprecated it served an encoding that nodes no longer use
+   */
+  @Deprecated
   public @Nullable Cell onlyCellOf(ReplicaId replica) {
     Live<Cell> only = store().dots().only();
     DotRange run = context().onlyRange();

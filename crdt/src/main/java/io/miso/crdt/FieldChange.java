@@ -66,7 +66,12 @@ public final class FieldChange {
     return replica;
   }
 
-  /** Returns true if the field has visible content that was written without knowledge of a deadline. Release 0.2 cannot apply a deadline from here to it. */
+  /**
+   * Returns true if the field has visible content that was written without knowledge of a deadline. Release 0.2 cannot apply a deadline from here to it.
+   *
+   * @deprecated only peers of release 0.2 needed it
+   */
+  @Deprecated
   public boolean hasSharedContent() {
     return expiring != null
         && value().writers().stream().anyMatch(expiring.store().mapReplicas()::contains);

@@ -52,7 +52,12 @@ public final class LWWRegister extends WritesCrdt<LWWRegister, Stamped> {
         Writes.of(new Dot(dots.replica(), dots.last()), write), CausalContext.of(dots));
   }
 
-  /** Returns null unless exactly one dot is live. */
+  /**
+   * Returns null unless exactly one dot is live.
+   *
+   * @deprecated use {@link #liveDots}
+   */
+  @Deprecated
   public @Nullable Dot onlyDot() {
     Live<Stamped> only = store().dots().only();
     return only == null ? null : only.dot();
@@ -78,7 +83,9 @@ public final class LWWRegister extends WritesCrdt<LWWRegister, Stamped> {
    *
    * @param last the dot of the last assignment; the others have the replica's unused dots before it
    * @param timeMs the write time of the last assignment
+   * @deprecated call {@link #assign} for each assignment
    */
+  @Deprecated
   public LWWRegister afterAssignments(Dot last, Stamped write, long timeMs) {
     ReplicaId writer = last.replica();
     DotRange dots = new DotRange(writer, context().next(writer).sequence(), last.sequence());

@@ -40,7 +40,9 @@ public final class PNCounter extends CausalCrdt<PNCounter, Tallies> {
    *
    * @param timeMs the time of its last addition
    * @throws IllegalArgumentException if the total is not positive
+   * @deprecated use {@link #add} and {@link #withMetadata}
    */
+  @Deprecated
   public static PNCounter ofOnlyAdder(ReplicaId replica, long total, long timeMs) {
     return new PNCounter(
         Tallies.EMPTY.counted(Tallies.ADDED, replica, total),
@@ -49,7 +51,7 @@ public final class PNCounter extends CausalCrdt<PNCounter, Tallies> {
         WriteTimes.of(replica, timeMs));
   }
 
-  /** Returns the replica if this counter has the form of {@link #ofOnlyAdder}, and otherwise null. Most counters and most deltas have that form. */
+  /** Returns the replica if this counter has nothing but the additions of one replica, and otherwise null. Most counters and most deltas have that form. */
   public @Nullable ReplicaId onlyAdder() {
     ReplicaId adder = store().onlyAdder();
     return adder != null

@@ -162,7 +162,12 @@ public class Births {
     return new Given(now.id(), now.last().get());
   }
 
-  /** Returns whether the counter is unchanged since {@code before}. */
+  /**
+   * Returns whether the counter is unchanged since {@code before}.
+   *
+   * @deprecated nodes no longer use it
+   */
+  @Deprecated
   @SuppressWarnings(
       "ReferenceEquality") // an equal id in another instance counts as a change, which does no
   // harm

@@ -24,6 +24,7 @@ import java.util.function.Function;
  * @param advertisedHost address advertised to peers; empty to derive it from the listening address
  * @param exportDirectory the directory for the values that the node sets aside
  */
+@SuppressWarnings("InlineMeSuggester") // callers should move to from(), not to a longer constructor
 public record NodeSettings(
     String nodeName,
     String clusterName,
@@ -51,7 +52,12 @@ public record NodeSettings(
     Redis redis,
     Site site) {
 
-  /** With the default {@link Site}. */
+  /**
+   * With the default {@link Site}.
+   *
+   * @deprecated use {@link #from(Config)}, which does not change when a release adds settings
+   */
+  @Deprecated
   public NodeSettings(
       String nodeName,
       String clusterName,
@@ -105,7 +111,12 @@ public record NodeSettings(
         Site.defaults());
   }
 
-  /** With the default {@link Redis}. */
+  /**
+   * With the default {@link Redis}.
+   *
+   * @deprecated use {@link #from(Config)}, which does not change when a release adds settings
+   */
+  @Deprecated
   public NodeSettings(
       String nodeName,
       String clusterName,
@@ -157,7 +168,12 @@ public record NodeSettings(
         Redis.defaults());
   }
 
-  /** With the default {@link Engine} and {@link Direct}. */
+  /**
+   * With the default {@link Engine} and {@link Direct}.
+   *
+   * @deprecated use {@link #from(Config)}, which does not change when a release adds settings
+   */
+  @Deprecated
   public NodeSettings(
       String nodeName,
       String clusterName,
@@ -206,7 +222,12 @@ public record NodeSettings(
         Direct.defaults());
   }
 
-  /** With the default {@link Security}. */
+  /**
+   * With the default {@link Security}.
+   *
+   * @deprecated use {@link #from(Config)}, which does not change when a release adds settings
+   */
+  @Deprecated
   public NodeSettings(
       String nodeName,
       String clusterName,
@@ -252,7 +273,12 @@ public record NodeSettings(
         Security.defaults());
   }
 
-  /** With the default {@link Console}. */
+  /**
+   * With the default {@link Console}.
+   *
+   * @deprecated use {@link #from(Config)}, which does not change when a release adds settings
+   */
+  @Deprecated
   public NodeSettings(
       String nodeName,
       String clusterName,
@@ -296,7 +322,12 @@ public record NodeSettings(
         new Console(Console.Access.MACHINE, List.of()));
   }
 
-  /** With the default {@link Connections}. */
+  /**
+   * With the default {@link Connections}.
+   *
+   * @deprecated use {@link #from(Config)}, which does not change when a release adds settings
+   */
+  @Deprecated
   public NodeSettings(
       String nodeName,
       String clusterName,

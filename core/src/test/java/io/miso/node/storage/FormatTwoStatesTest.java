@@ -12,6 +12,7 @@ import io.miso.crdt.PNCounter;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.TimedChange;
 import io.miso.crdt.Value;
+import io.miso.crdt.WriteTimes;
 import io.miso.node.codec.StateCodec;
 import io.miso.node.codec.record.RecordBuffer;
 import io.miso.node.storage.format.FormatTwoStates;
@@ -51,15 +52,14 @@ final class FormatTwoStatesTest {
 
   @Test
   void counterOfTwoWriters() throws IOException {
-    PNCounter counter = PNCounter.ofOnlyAdder(WRITER, 5, 100)
-        .join(PNCounter.ofOnlyAdder(new ReplicaId(1, 2, 4), 6, 101));
+    PNCounter counter = counter(WRITER, 5, 100).join(counter(new ReplicaId(1, 2, 4), 6, 101));
 
     assertReads("01" + "02" + WRITER_BYTES + "0500c801" + "0104" + "060002" + "00", counter);
   }
 
   @Test
   void message_asARecordAndAsAPart() throws IOException {
-    PNCounter counter = PNCounter.ofOnlyAdder(WRITER, 5, 100);
+    PNCounter counter = counter(WRITER, 5, 100);
     RecordBuffer out = new RecordBuffer(0);
     out.putByte(2).putMessage(StateCodec.encode(counter));
 
@@ -97,5 +97,12 @@ final class FormatTwoStatesTest {
 
     assertThat(in.isAtEnd()).isTrue();
     assertThat(StateCodec.encode(state)).isEqualTo(StateCodec.encode(expected));
+  }
+
+  private static PNCounter counter(ReplicaId writer, long total, long timeMs) {
+    return PNCounter.empty()
+        .add(writer, total)
+        .state()
+        .withMetadata(PNCounter.empty().deadlines(), WriteTimes.of(writer, timeMs));
   }
 }

@@ -196,11 +196,6 @@ public final class Glob {
     return BASE_BYTES + (long) Integer.BYTES * tokens.length + (long) CLASS_BYTES * classes.size();
   }
 
-  /** Returns true if the pattern matches every text. */
-  public boolean matchesAll() {
-    return tokens.length == 1 && tokens[0] == STAR;
-  }
-
   /** Returns the bytes before the first wildcard, with which every match starts. */
   public byte[] prefix() {
     ByteArrayOutputStream prefix = new ByteArrayOutputStream();

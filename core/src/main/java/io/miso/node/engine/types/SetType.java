@@ -30,10 +30,50 @@ import org.jspecify.annotations.Nullable;
 /** The sets. */
 abstract class SetType<S extends Crdt<?>> implements DataType<S>, SetView<S> {
 
+  private final UpdateHandler<S> add;
+  private final UpdateHandler<S> addNew;
+  private final @Nullable UpdateHandler<S> remove;
+  private final @Nullable UpdateHandler<S> pop;
+
+  /** @param remove null for a set that only grows */
+  private SetType(UpdateHandler<S> add, @Nullable UpdateHandler<S> remove) {
+    this.add = add;
+    this.addNew = reportingNew(add);
+    this.remove = remove;
+    this.pop = remove == null ? null : popping(remove);
+  }
+
   /** Returns the visible elements in canonical order. */
   abstract List<Value> elements(S state);
 
   abstract int count(S state);
+
+  @Override
+  public List<Value> stored(S state) {
+    return elements(state);
+  }
+
+  @Override
+  public int storedCount(S state) {
+    return count(state);
+  }
+
+  @Override
+  public boolean isBlind(Update update) {
+    return update instanceof Update.SetAdd;
+  }
+
+  @Override
+  public final @Nullable UpdateHandler<S> handler(Update update) {
+    if (!(update instanceof Update.OfSet set)) {
+      return update instanceof Update.Pop ? pop : null;
+    }
+    return switch (set.kind()) {
+      case ADD -> add;
+      case ADD_NEW -> addNew;
+      case REMOVE -> remove;
+    };
+  }
 
   @Override
   public boolean canExpire() {
@@ -90,7 +130,7 @@ abstract class SetType<S extends Crdt<?>> implements DataType<S>, SetView<S> {
   }
 
   /** Returns the handler that adds like another one, and returns whether the element was new. */
-  final UpdateHandler<S> reportingNew(UpdateHandler<S> add) {
+  private UpdateHandler<S> reportingNew(UpdateHandler<S> add) {
     return UpdateHandler.<S, Update.SetAddNew>of(
         add.effect(),
         (state, update, replica, scope) ->
@@ -99,7 +139,7 @@ abstract class SetType<S extends Crdt<?>> implements DataType<S>, SetView<S> {
   }
 
   /** Returns the handler that passes the first or last element to the handler of removals. */
-  final UpdateHandler<S> popping(UpdateHandler<S> remove) {
+  private UpdateHandler<S> popping(UpdateHandler<S> remove) {
     return UpdateHandler.<S, Update.Pop>of(
         remove.effect(),
         (state, update, replica, scope) -> {
@@ -124,7 +164,8 @@ abstract class SetType<S extends Crdt<?>> implements DataType<S>, SetView<S> {
   }
 
   /** Checks an addition to a set that stores only its visible elements. */
-  final void checkAddition(S state, Update.SetAdd add, Optional<Value> anyElement, WriteScope scope)
+  private static void checkAddition(
+      Update.SetAdd add, Optional<Value> anyElement, int size, boolean isStored, WriteScope scope)
       throws RefusedException {
     Value element = add.element();
     scope.limits().checkValue(element);
@@ -135,7 +176,7 @@ abstract class SetType<S extends Crdt<?>> implements DataType<S>, SetView<S> {
           "the set holds elements of type " + anyElement.get().kind().label() + ", not "
               + element.kind().label());
     }
-    checkCapacity(count(state), contains(state, element), scope.limits());
+    checkCapacity(size, isStored, scope.limits());
   }
 
   private static void checkCapacity(int size, boolean isStored, ValueLimits limits)
@@ -151,28 +192,14 @@ abstract class SetType<S extends Crdt<?>> implements DataType<S>, SetView<S> {
   }
 
   static final class GrowOnly extends SetType<GSet> {
-    private final UpdateHandler<GSet> add =
-        UpdateHandler.<GSet, Update.SetAdd>of(Effect.WRITE, (state, update, replica, scope) -> {
-          checkAddition(state, update, state.anyElement(), scope);
-          return state.add(replica, update.element());
-        });
-    private final UpdateHandler<GSet> addNew = reportingNew(add);
-
-    @Override
-    public boolean isBlind(Update update) {
-      return update instanceof Update.SetAdd;
-    }
-
-    @Override
-    public @Nullable UpdateHandler<GSet> handler(Update update) {
-      if (!(update instanceof Update.OfSet set)) {
-        return null;
-      }
-      return switch (set.kind()) {
-        case ADD -> add;
-        case ADD_NEW -> addNew;
-        case REMOVE -> null;
-      };
+    GrowOnly() {
+      super(
+          UpdateHandler.<GSet, Update.SetAdd>of(Effect.WRITE, (state, update, replica, scope) -> {
+            checkAddition(
+                update, state.anyElement(), state.size(), state.contains(update.element()), scope);
+            return state.add(replica, update.element());
+          }),
+          null);
     }
 
     @Override
@@ -188,16 +215,6 @@ abstract class SetType<S extends Crdt<?>> implements DataType<S>, SetView<S> {
     @Override
     public boolean contains(GSet state, Value element) {
       return state.contains(element);
-    }
-
-    @Override
-    public List<Value> stored(GSet state) {
-      return state.values();
-    }
-
-    @Override
-    public int storedCount(GSet state) {
-      return state.size();
     }
 
     @Override
@@ -217,31 +234,15 @@ abstract class SetType<S extends Crdt<?>> implements DataType<S>, SetView<S> {
   }
 
   static final class AddWins extends SetType<ORSet> {
-    private final UpdateHandler<ORSet> add =
-        UpdateHandler.<ORSet, Update.SetAdd>of(Effect.WRITE, (state, update, replica, scope) -> {
-          checkAddition(state, update, state.anyElement(), scope);
-          return state.add(replica, update.element());
-        });
-    private final UpdateHandler<ORSet> remove = UpdateHandler.<ORSet, Update.SetRemove>of(
-        Effect.REMOVE, (state, update, replica, scope) -> state.remove(update.element()));
-    private final UpdateHandler<ORSet> addNew = reportingNew(add);
-    private final UpdateHandler<ORSet> pop = popping(remove);
-
-    @Override
-    public boolean isBlind(Update update) {
-      return update instanceof Update.SetAdd;
-    }
-
-    @Override
-    public @Nullable UpdateHandler<ORSet> handler(Update update) {
-      if (!(update instanceof Update.OfSet set)) {
-        return update instanceof Update.Pop ? pop : null;
-      }
-      return switch (set.kind()) {
-        case ADD -> add;
-        case ADD_NEW -> addNew;
-        case REMOVE -> remove;
-      };
+    AddWins() {
+      super(
+          UpdateHandler.<ORSet, Update.SetAdd>of(Effect.WRITE, (state, update, replica, scope) -> {
+            checkAddition(
+                update, state.anyElement(), state.size(), state.contains(update.element()), scope);
+            return state.add(replica, update.element());
+          }),
+          UpdateHandler.<ORSet, Update.SetRemove>of(
+              Effect.REMOVE, (state, update, replica, scope) -> state.remove(update.element())));
     }
 
     @Override
@@ -257,16 +258,6 @@ abstract class SetType<S extends Crdt<?>> implements DataType<S>, SetView<S> {
     @Override
     public boolean contains(ORSet state, Value element) {
       return state.contains(element);
-    }
-
-    @Override
-    public List<Value> stored(ORSet state) {
-      return state.values();
-    }
-
-    @Override
-    public int storedCount(ORSet state) {
-      return state.size();
     }
 
     @Override
@@ -287,32 +278,21 @@ abstract class SetType<S extends Crdt<?>> implements DataType<S>, SetView<S> {
 
   /** Stores removed elements, so the limits also apply to a removal. */
   static final class RemoveWins extends SetType<RWSet> {
-    private final UpdateHandler<RWSet> add = UpdateHandler.<RWSet, Update.SetAdd>of(
-        Effect.WRITE,
-        (state, update, replica, scope) ->
-            state.add(replica, checked(state, update.element(), scope)));
-    private final UpdateHandler<RWSet> remove = UpdateHandler.<RWSet, Update.SetRemove>of(
-        Effect.WRITE_REMOVAL,
-        (state, update, replica, scope) ->
-            state.remove(replica, checked(state, update.element(), scope)));
-    private final UpdateHandler<RWSet> addNew = reportingNew(add);
-    private final UpdateHandler<RWSet> pop = popping(remove);
+    RemoveWins() {
+      super(
+          UpdateHandler.<RWSet, Update.SetAdd>of(
+              Effect.WRITE,
+              (state, update, replica, scope) ->
+                  state.add(replica, checked(state, update.element(), scope))),
+          UpdateHandler.<RWSet, Update.SetRemove>of(
+              Effect.WRITE_REMOVAL,
+              (state, update, replica, scope) ->
+                  state.remove(replica, checked(state, update.element(), scope))));
+    }
 
     @Override
     public boolean isBlind(Update update) {
       return false;
-    }
-
-    @Override
-    public @Nullable UpdateHandler<RWSet> handler(Update update) {
-      if (!(update instanceof Update.OfSet set)) {
-        return update instanceof Update.Pop ? pop : null;
-      }
-      return switch (set.kind()) {
-        case ADD -> add;
-        case ADD_NEW -> addNew;
-        case REMOVE -> remove;
-      };
     }
 
     @Override

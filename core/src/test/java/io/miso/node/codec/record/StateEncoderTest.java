@@ -11,6 +11,7 @@ import io.miso.crdt.PNCounter;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.TimedChange;
 import io.miso.crdt.Value;
+import io.miso.crdt.WriteTimes;
 import io.miso.node.codec.RandomStates;
 import io.miso.node.codec.StateCodec;
 import java.io.IOException;
@@ -130,8 +131,7 @@ final class StateEncoderTest {
 
   @Test
   void counterOfTwoWriters_hasAFixedEncoding() {
-    PNCounter counter = PNCounter.ofOnlyAdder(WRITER, 5, 100)
-        .join(PNCounter.ofOnlyAdder(new ReplicaId(1, 2, 4), 6, 101));
+    PNCounter counter = counter(WRITER, 5, 100).join(counter(new ReplicaId(1, 2, 4), 6, 101));
 
     assertThat(hex(counter))
         .isEqualTo("04" + WRITER_BYTES + "c801" + "010402" + "05" + "04" + "0005" + "0206");
@@ -148,5 +148,12 @@ final class StateEncoderTest {
     List<Crdt<?>> states = new ArrayList<>(RandomStates.deltas(type, random));
     states.add(RandomStates.state(type, random));
     return states;
+  }
+
+  private static PNCounter counter(ReplicaId writer, long total, long timeMs) {
+    return PNCounter.empty()
+        .add(writer, total)
+        .state()
+        .withMetadata(PNCounter.empty().deadlines(), WriteTimes.of(writer, timeMs));
   }
 }
