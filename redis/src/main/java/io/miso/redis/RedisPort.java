@@ -76,7 +76,7 @@ public final class RedisPort {
   private static Server serve(
       MisoNode node, SocketLoop loop, ServerSocketChannel socket, @Nullable SSLContext tls) {
     try {
-      Server server = new Server(node, SystemLoop.of(loop), socket.socket().getLocalPort());
+      Server server = new Server(node, new SystemLoop(loop), socket.socket().getLocalPort());
       server.connections().listen(loop, socket, tls);
       return server;
     } catch (IOException e) {

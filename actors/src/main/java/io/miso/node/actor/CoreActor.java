@@ -22,8 +22,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -75,7 +75,7 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
     private final M message;
     private final @Nullable Duration interval;
     private @Nullable Cancellable next;
-    private @Nullable CompletableFuture<Void> exact;
+    private @Nullable Future<?> exact;
 
     private Timer(Object name, M message, @Nullable Duration interval) {
       this.name = name;
@@ -288,7 +288,8 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
     register(timer);
     // The callback must not keep a stopped core in memory.
     ActorMailbox<M> own = self;
-    timer.exact = ExactTimers.after(delay.toNanos(), TimeUnit.NANOSECONDS, () -> own.send(timer));
+    timer.exact =
+        ExactTimers.schedule(delay.toNanos(), TimeUnit.NANOSECONDS, () -> own.send(timer));
   }
 
   @Override
@@ -298,7 +299,7 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
       running.next.cancel();
     }
     if (running != null && running.exact != null) {
-      running.exact.complete(null);
+      running.exact.cancel(false);
     }
   }
 

@@ -27,6 +27,11 @@ public final class ExactTimers {
     return executor;
   }
 
+  /** Runs a short action after a delay, unless the result is cancelled before. */
+  public static Future<?> schedule(long delay, TimeUnit unit, Runnable action) {
+    return EXECUTOR.schedule(action, delay, unit);
+  }
+
   /** Runs a short action after a delay, unless the result is completed or cancelled before. */
   public static CompletableFuture<Void> after(long delay, TimeUnit unit, Runnable action) {
     CompletableFuture<Void> timer = new CompletableFuture<>();
@@ -36,7 +41,7 @@ public final class ExactTimers {
           return null;
         },
         task -> {
-          Future<?> scheduled = EXECUTOR.schedule(task, delay, unit);
+          Future<?> scheduled = schedule(delay, unit, task);
           var unused = timer.whenComplete((done, failure) -> scheduled.cancel(false));
         });
   }
