@@ -30,6 +30,7 @@ import io.miso.node.security.Guard;
 import io.miso.node.security.NodeTls;
 import io.miso.node.session.Sessions;
 import io.miso.node.session.SessionsOnDisk;
+import io.miso.node.settings.Limit;
 import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.NodeSettings.Connections;
@@ -37,6 +38,7 @@ import io.miso.node.settings.NodeSettings.DiscoveryMethod;
 import io.miso.node.settings.NodeSettings.Security.OpenTo;
 import io.miso.node.settings.NodeSettings.Seed;
 import io.miso.node.socket.DirectServer;
+import io.miso.node.socket.PeerPort;
 import io.miso.node.socket.SocketLoop;
 import io.miso.node.storage.Storage;
 import io.miso.node.storage.StoredNode;
@@ -53,6 +55,7 @@ import io.miso.surroundings.Address;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.file.Path;
@@ -149,8 +152,8 @@ final class NodeLauncher {
         NodeClock.system(),
         () -> !descriptors.areShort(),
         limits.clientMemory());
-    Listening listening =
-        new Listening(binding, Optional.empty(), List.of(functionConnections), direct);
+    Listening listening = new Listening(
+        binding, Optional.empty(), Optional.empty(), List.of(functionConnections), direct);
     try {
       bind(direct);
       if (settings.direct().port().isPresent()) {
@@ -162,20 +165,14 @@ final class NodeLauncher {
             limits));
       }
       if (tls != null) {
-        ConnectionGuard peers = ConnectionGuard.tls(
-            tls, settings.connections(), Runtime.getRuntime().maxMemory(), limits);
-        listening = new Listening(
-            binding,
-            Optional.of(bindForPeers(tls, peers, transport)),
-            List.of(functionConnections, peers),
-            direct);
+        listening = withPeerPort(listening, tls, transport);
       }
       security.keepUpToDate(system, transport);
       security.warn();
       return start(transport, listening, security);
     } catch (RuntimeException e) {
       var unused = listening.unbind();
-      direct.close();
+      listening.close();
       throw e;
     }
   }
@@ -222,8 +219,8 @@ final class NodeLauncher {
     system.every(settings.functions().checkInterval(), served::sweep);
     system.every(LOOK_INTERVAL, descriptors::look);
     lives.over().thenRun(descriptors::close);
-    system.every(LOOK_INTERVAL, listening.direct()::tick);
-    lives.over().thenRun(listening.direct()::close);
+    system.every(LOOK_INTERVAL, listening::tick);
+    lives.over().thenRun(listening::close);
     services.complete(served);
     HandOver handOver = new HandOver(
         system,
@@ -327,7 +324,7 @@ final class NodeLauncher {
     } catch (IOException e) {
       Place place = new Place(settings.grpcHost(), port, "MISO_DIRECT_PORT", "MISO_GRPC_HOST");
       LOG.warn(
-          "clients and peers will use gRPC, which is slower: cannot listen for direct connections{}",
+          "clients, and peers without certificates, will use gRPC, which is slower: cannot listen for direct connections{}",
           place.describe(e));
     }
   }
@@ -344,18 +341,53 @@ final class NodeLauncher {
     }
   }
 
-  private ServerBinding bindForPeers(
-      NodeTls tls, ConnectionGuard guard, GrpcPeerTransport transport) {
+  private Listening withPeerPort(Listening others, NodeTls tls, GrpcPeerTransport transport) {
     Place place = new Place(
         settings.security().host(), settings.security().port(), "MISO_PEER_PORT", "MISO_PEER_HOST");
-    return await(
+    boolean isShared = settings.direct().port().isPresent();
+    Place ofGrpc = isShared ? place.onLoopback() : place;
+    ConnectionGuard guard =
+        ConnectionGuard.tls(tls, settings.connections(), Runtime.getRuntime().maxMemory(), limits);
+    PeerDoor door = new PeerDoor(peerRequests(transport, true), tls, settings.clusterName());
+    ServerBinding grpc = await(
         serve(
-            place,
+            ofGrpc,
             guard,
             Servers.withoutPings(system.serverSettings()),
-            new PeerDoor(peerRequests(transport, true), tls, settings.clusterName())),
+            request -> door.apply(guard.withOrigin(request))),
         "cannot listen for peers",
-        place);
+        ofGrpc);
+    return new Listening(
+        others.functions(),
+        Optional.of(grpc),
+        isShared ? Optional.of(share(place, grpc, guard, others.direct())) : Optional.empty(),
+        List.of(functionConnections, guard),
+        others.direct());
+  }
+
+  private PeerPort share(
+      Place place, ServerBinding grpc, ConnectionGuard guard, DirectServer direct) {
+    try {
+      PeerPort port = new PeerPort(
+          new InetSocketAddress(place.host(), place.port()),
+          grpc.localAddress(),
+          direct,
+          guard.maxConnections(),
+          this::admitsConnection);
+      guard.setBehind(port);
+      return port;
+    } catch (IOException | UnresolvedAddressException e) {
+      var unused = grpc.unbind();
+      throw new NodeStartException("cannot listen for peers" + place.describe(e), e);
+    }
+  }
+
+  private boolean admitsConnection() {
+    if (descriptors.areShort()) {
+      var unused = limits.refusedBy(Limit.FREE_DESCRIPTORS);
+      return false;
+    }
+    return true;
   }
 
   private CompletionStage<ServerBinding> serve(
@@ -429,6 +461,11 @@ final class NodeLauncher {
 
   /** An address to bind, with the names of the settings that configure it. */
   private record Place(String host, int port, String portSetting, String hostSetting) {
+
+    Place onLoopback() {
+      return new Place(
+          InetAddress.getLoopbackAddress().getHostAddress(), 0, portSetting, hostSetting);
+    }
 
     String describe(Throwable cause) {
       String address = new Address(host, port).toString();

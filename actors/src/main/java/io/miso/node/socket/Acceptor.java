@@ -23,28 +23,48 @@ final class Acceptor {
 
   private static final Logger LOG = LoggerFactory.getLogger(Acceptor.class);
 
-  /** Beyond this many connections without a ticket, the oldest is closed. */
+  /** The listen backlog, and the highest limit on connections without a ticket. */
   static final int MAX_WAITING = 1_024;
-
-  private static final int TICKET_TICKS = 5;
 
   private final SocketLoop loop;
   private final ByteString greeting;
+  private final int maxWaiting;
+  private final int maxTicks;
   private final BooleanSupplier hasRoom;
   private final BiConsumer<SelectionKey, ByteString> presented;
   private final List<SelectionKey> listeners = new ArrayList<>();
   private final Set<Waiting> waiting = new LinkedHashSet<>();
 
-  /** @param presented takes over the key of a connection, with the ticket that it sent */
+  /**
+   * Creates an acceptor without a listener.
+   *
+   * @param maxWaiting beyond this many connections without a ticket, the oldest is closed
+   * @param maxTicks the time for sending the ticket
+   * @param presented takes over the key of a connection, with the bytes that it sent as its ticket
+   */
   Acceptor(
       SocketLoop loop,
       ByteString greeting,
+      int maxWaiting,
+      int maxTicks,
       BooleanSupplier hasRoom,
       BiConsumer<SelectionKey, ByteString> presented) {
     this.loop = loop;
     this.greeting = greeting;
+    this.maxWaiting = maxWaiting;
+    this.maxTicks = maxTicks;
     this.hasRoom = hasRoom;
     this.presented = presented;
+  }
+
+  static ServerSocketChannel bind(InetSocketAddress address) throws IOException {
+    ServerSocketChannel server = ServerSocketChannel.open();
+    try {
+      return server.bind(address, MAX_WAITING);
+    } catch (IOException | RuntimeException e) {
+      server.close();
+      throw e;
+    }
   }
 
   void listen(ServerSocketChannel server) {
@@ -52,16 +72,14 @@ final class Acceptor {
       server.configureBlocking(false);
       listeners.add(loop.register(server, SelectionKey.OP_ACCEPT, new Listener(server)));
     } catch (IOException e) {
-      LOG.warn("cannot accept direct connections; clients will use gRPC: {}", e.toString());
+      LOG.warn("cannot accept connections at {}: {}", server, e.toString());
       close(server);
     }
   }
 
   /** Counts a second. */
   void tick() {
-    List.copyOf(waiting).stream()
-        .filter(each -> ++each.ticks > TICKET_TICKS)
-        .forEach(Waiting::abort);
+    List.copyOf(waiting).stream().filter(each -> ++each.ticks > maxTicks).forEach(Waiting::abort);
     listeners.stream()
         .filter(SelectionKey::isValid)
         .forEach(key -> key.interestOps(SelectionKey.OP_ACCEPT));
@@ -69,7 +87,16 @@ final class Acceptor {
 
   /** Stops listening. Connections that were accepted may still present their tickets. */
   void unbind() {
-    listeners.forEach(key -> close(key.channel()));
+    for (SelectionKey key : listeners) {
+      close(key.channel());
+      try {
+        // The port stays bound until the selector has dropped the key. Other events are reported
+        // again.
+        key.selector().selectNow(ready -> {});
+      } catch (IOException e) {
+        LOG.debug("cannot release a port at once: {}", e.toString());
+      }
+    }
   }
 
   static void close(Channel channel) {
@@ -85,7 +112,7 @@ final class Acceptor {
       close(channel);
       return;
     }
-    if (waiting.size() == MAX_WAITING) {
+    if (waiting.size() == maxWaiting) {
       waiting.iterator().next().abort();
     }
     Waiting next = new Waiting(channel);

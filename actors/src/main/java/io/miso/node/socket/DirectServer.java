@@ -30,12 +30,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The direct port and Unix socket of a node, and their connections. A connection needs a ticket from
- * the gRPC port or the peer port, so only clients that may use those can use these. Thread-safe.
+ * The direct connections of a node, with its direct port and Unix socket. A connection needs a ticket from
+ * the gRPC port or the peer port, so only clients that may use those get one. Thread-safe.
  */
 public final class DirectServer {
 
   private static final Logger LOG = LoggerFactory.getLogger(DirectServer.class);
+  private static final int TICKET_TICKS = 5;
 
   /**
    * How to serve a connection.
@@ -52,6 +53,10 @@ public final class DirectServer {
   private final int grpcPort;
   private final int maxConnections;
   private final Tickets<Service> tickets;
+
+  /** The tickets for the peer port. They are separate, so that this port admits nothing but TLS. */
+  private final Tickets<Service> tlsTickets;
+
   private final Redirect.Builder address = Redirect.newBuilder();
   private final FrameBudget clientFrames;
   private final FrameBudget peerFrames;
@@ -60,7 +65,6 @@ public final class DirectServer {
   private final TlsHandshakes handshakes;
   private final Set<FramedChannel> open = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean isBound = new AtomicBoolean();
-  private volatile boolean isOnLoopback;
 
   /**
    * Creates a server that does not listen yet.
@@ -89,40 +93,31 @@ public final class DirectServer {
     this.grpcPort = grpcPort;
     this.maxConnections = maxConnections;
     this.tickets = new Tickets<>(clock);
+    this.tlsTickets = new Tickets<>(clock);
     long largestFrame =
         Math.max(settings.limits().requestBytes(), settings.replication().maxFrameBytes());
     long maxBytes = Math.max(2 * largestFrame, Runtime.getRuntime().maxMemory() / 8);
     this.clientFrames = new FrameBudget(clients, maxBytes);
     // Peers have a separate budget, so that clients cannot interrupt replication.
     this.peerFrames = new FrameBudget(new ClientMemory(), maxBytes);
-    this.loop = SocketLoop.start(DirectServer::newThread, SocketLoop.Gate.NONE);
+    this.loop = SocketLoop.start("miso-direct");
     this.handshakes = new TlsHandshakes(loop);
     this.acceptor = new Acceptor(
         loop,
         address
             .setGreeting(DirectDialer.GREETING_PREFIX.concat(tickets.newSecret()))
             .getGreeting(),
+        Acceptor.MAX_WAITING,
+        TICKET_TICKS,
         () -> !isFull() && hasDescriptors.getAsBoolean(),
         this::redeem);
   }
 
-  private static Thread newThread(Runnable loop) {
-    Thread thread = new Thread(loop, "miso-direct");
-    thread.setDaemon(true);
-    return thread;
-  }
-
   /** Listens on the TCP port. */
   public synchronized void bind(String host, int port) throws IOException {
-    ServerSocketChannel server = ServerSocketChannel.open();
-    try {
-      server.bind(new InetSocketAddress(host, port), Acceptor.MAX_WAITING);
-    } catch (IOException | RuntimeException e) {
-      server.close();
-      throw e;
-    }
+    ServerSocketChannel server = Acceptor.bind(new InetSocketAddress(host, port));
     address.setPort(server.socket().getLocalPort());
-    isOnLoopback = server.socket().getInetAddress().isLoopbackAddress();
+
     isBound.set(true);
     loop.execute(() -> acceptor.listen(server));
   }
@@ -135,21 +130,23 @@ public final class DirectServer {
     loop.execute(() -> acceptor.listen(server));
   }
 
-  /** Returns true if other machines cannot reach the port. */
-  public boolean isOnLoopback() {
-    return isOnLoopback;
-  }
-
   /** Returns the gRPC port. A client that has dialled another one came through a tunnel or proxy, which a redirect must not bypass. */
   public int grpcPort() {
     return grpcPort;
   }
 
-  /** Issues a ticket. Returns nothing if the client should stay on gRPC. */
+  /** Issues a ticket, which is for the {@link PeerPort} if the service has TLS. Returns nothing if the client should stay on gRPC. */
   public synchronized Optional<Redirect> redirect(Service service) {
-    return !isBound.get() || isFull()
-        ? Optional.empty()
-        : Optional.of(address.clone().setTicket(tickets.issue(service)).build());
+    if (isFull()) {
+      return Optional.empty();
+    }
+    if (service.tls() != null) {
+      return Optional.of(
+          Redirect.newBuilder().setTicket(tlsTickets.issue(service)).build());
+    }
+    return isBound.get()
+        ? Optional.of(address.clone().setTicket(tickets.issue(service)).build())
+        : Optional.empty();
   }
 
   /** Serves a connection whose ticket was presented. If the result fails, the socket is closed and has no endpoint. */
@@ -176,17 +173,28 @@ public final class DirectServer {
   }
 
   private void redeem(SelectionKey key, ByteString ticket) {
-    Service service = tickets.redeem(ticket);
-    if (service == null) {
+    if (!admit(key, tickets.redeem(ticket))) {
       LOG.debug("closed a direct connection without a valid ticket");
       Acceptor.close(key.channel());
-      return;
     }
-    // A selector refuses a channel whose key it has just cancelled, so a handshake reuses the key.
-    if (service.tls() == null) {
+  }
+
+  /** Takes over a connection of the peer port. Returns false, and leaves it to the caller, if the ticket is not valid there. */
+  boolean redeemForTls(SelectionKey key, ByteString ticket) {
+    return admit(key, tlsTickets.redeem(ticket));
+  }
+
+  private boolean admit(SelectionKey key, @Nullable Service service) {
+    if (service == null) {
+      return false;
+    }
+    if (isFull()) {
+      Acceptor.close(key.channel());
+    } else {
       key.cancel();
+      var unused = serve((SocketChannel) key.channel(), service);
     }
-    var unused = serve((SocketChannel) key.channel(), service);
+    return true;
   }
 
   private void start(SocketChannel socket, @Nullable TlsChannel tls, Service service) {
@@ -200,6 +208,7 @@ public final class DirectServer {
   /** Enforces the timeouts. Call this every second. */
   public void tick() {
     tickets.removeExpired();
+    tlsTickets.removeExpired();
     var unused = loop.tryExecute(() -> {
       acceptor.tick();
       handshakes.tick();

@@ -77,6 +77,17 @@ public final class SocketLoop extends AbstractExecutorService {
     this.thread = threads.newThread(this::run);
   }
 
+  /** Starts a loop on a daemon thread of its own. */
+  static SocketLoop start(String name) {
+    return start(
+        task -> {
+          Thread thread = new Thread(task, name);
+          thread.setDaemon(true);
+          return thread;
+        },
+        Gate.NONE);
+  }
+
   public static SocketLoop start(ThreadFactory threads, Gate gate) {
     SocketLoop loop = new SocketLoop(threads, gate);
     loop.thread.start();

@@ -4,6 +4,7 @@ import akka.http.javadsl.ConnectionContext;
 import akka.http.javadsl.HttpsConnectionContext;
 import akka.http.javadsl.model.AttributeKeys;
 import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.RemoteAddress;
 import akka.io.Inet;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.security.NodeTls;
@@ -11,6 +12,7 @@ import io.miso.node.settings.ClientMemory;
 import io.miso.node.settings.Limit;
 import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings.Connections;
+import io.miso.node.socket.PeerPort;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -32,6 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +78,7 @@ public final class ConnectionGuard extends Inet.AbstractSocketOption {
   private final Map<String, Http1Tunnel> newTunnels = new ConcurrentHashMap<>();
   private final Set<String> logged = ConcurrentHashMap.newKeySet();
   private final AtomicReference<@Nullable Connection> unpaired = new AtomicReference<>();
+  private volatile UnaryOperator<InetSocketAddress> origins = UnaryOperator.identity();
   private int sweepAt = SWEEP_MARGIN;
 
   private ConnectionGuard(
@@ -118,6 +122,20 @@ public final class ConnectionGuard extends Inet.AbstractSocketOption {
 
   public HttpsConnectionContext context() {
     return ConnectionContext.httpsServer(this::newEngine);
+  }
+
+  /** Notes that the connections arrive through a peer port, which knows their real addresses. */
+  public void setBehind(PeerPort port) {
+    origins = port::originOf;
+  }
+
+  /** Returns the request with its client's real address. The result is not for the other methods of this class. */
+  public HttpRequest withOrigin(HttpRequest request) {
+    return addressOf(request)
+        .map(origins)
+        .map(origin ->
+            request.addAttribute(AttributeKeys.remoteAddress, RemoteAddress.create(origin)))
+        .orElse(request);
   }
 
   /** Records that a request had valid credentials, which authenticates its connection. */
@@ -471,7 +489,10 @@ public final class ConnectionGuard extends Inet.AbstractSocketOption {
         remove(this);
       }
       if (logged.add(reason)) {
-        log.warn("closed the connection from {}: {}. This is logged only once.", address, reason);
+        log.warn(
+            "closed the connection from {}: {}. This is logged only once.",
+            address().map(origins).orElse(null),
+            reason);
       }
       if (isPlaintext && !isHttp1) {
         try {

@@ -8,5 +8,4 @@ import org.jspecify.annotations.Nullable;
  *
  * @param session null if the peer has not authenticated
  */
-record Dialler(
-    String address, boolean isOnLoopback, @Nullable SSLSession session) {}
+record Dialler(String address, @Nullable SSLSession session) {}

@@ -14,6 +14,10 @@ import io.miso.node.socket.DirectServer;
 import io.miso.node.socket.SocketLoop;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ProtocolException;
+import java.net.StandardSocketOptions;
+import java.nio.channels.SocketChannel;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -35,6 +39,8 @@ public final class DirectPeers {
 
   /** On a slow link, a failed attempt and the fallback together may exceed the handshake's timeout. */
   private static final long RETRY_AFTER_MS = 60_000;
+
+  private static final int CONNECT_MS = 2_000;
 
   private final DirectServer server;
   private final Supplier<SocketLoop> loop;
@@ -79,7 +85,9 @@ public final class DirectPeers {
     CompletionStage<Void> served;
     try {
       served = server.serve(
-          DirectDialer.connect(InetAddress.getByName(address.host()), redirect),
+          tls == null
+              ? DirectDialer.connect(InetAddress.getByName(address.host()), redirect)
+              : connectAgain(address, redirect),
           service(tls == null ? null : tls::forDialling, address.toString(), handlers));
     } catch (IOException e) {
       served = CompletableFuture.failedStage(e);
@@ -91,6 +99,23 @@ public final class DirectPeers {
       }
       return failure == null;
     });
+  }
+
+  /** Presents a ticket at the peer port. That needs no greeting, because the ticket came from the same address, and TLS follows. */
+  private static SocketChannel connectAgain(Seed address, Redirect redirect) throws IOException {
+    SocketChannel channel = SocketChannel.open();
+    try {
+      channel.socket().connect(new InetSocketAddress(address.host(), address.port()), CONNECT_MS);
+      channel.setOption(StandardSocketOptions.TCP_NODELAY, true).configureBlocking(false);
+      if (channel.write(redirect.getTicket().asReadOnlyByteBuffer())
+          < redirect.getTicket().size()) {
+        throw new ProtocolException("the ticket is too long");
+      }
+      return channel;
+    } catch (IOException | RuntimeException e) {
+      channel.close();
+      throw e;
+    }
   }
 
   private DirectServer.Service service(
@@ -115,11 +140,6 @@ public final class DirectPeers {
   void closeEncrypted() {
     trustVersion.incrementAndGet();
     encrypted.forEach(DirectPeerStream::close);
-  }
-
-  /** Returns false if a peer cannot reach the direct port. That is common with certificates, because the peer port has an address of its own. */
-  boolean isWorthOffering(Dialler peer) {
-    return peer.isOnLoopback() || !server.isOnLoopback();
   }
 
   int grpcPort() {

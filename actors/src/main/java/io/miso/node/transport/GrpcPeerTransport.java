@@ -170,7 +170,7 @@ public final class GrpcPeerTransport implements PeerTransport {
     }
     DirectPeers offers = direct;
     StreamHandler handler;
-    if (offers == null || !offers.isWorthOffering(peer)) {
+    if (offers == null) {
       handler = handlers.apply(queue);
     } else if (isEncrypted) {
       handler = offers.offering(queue, boundPort.join(), requireNonNull(tls), handlers);

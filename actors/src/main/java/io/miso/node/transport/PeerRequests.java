@@ -15,7 +15,6 @@ import io.miso.node.replication.stream.PeerFaultException;
 import io.miso.node.settings.Limit;
 import io.miso.node.settings.LimitCounts;
 import io.miso.surroundings.Address;
-import java.net.InetAddress;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -70,13 +69,8 @@ public final class PeerRequests implements Function<HttpRequest, CompletionStage
     SSLSession session = isEncrypted
         ? request.getAttribute(AttributeKeys.sslSession).orElseThrow().getSession()
         : null;
-    Dialler peer = new Dialler(
-        remote.map(PeerRequests::text).orElse("a peer"),
-        remote
-            .flatMap(RemoteAddress::getAddress)
-            .filter(InetAddress::isLoopbackAddress)
-            .isPresent(),
-        session);
+    Dialler peer = new Dialler(remote.map(PeerRequests::text).orElse("a peer"), session);
+
     ReplicationService service = in -> transport.exchange(in, peer);
     return ReplicationServiceHandlerFactory.partial(
             service,

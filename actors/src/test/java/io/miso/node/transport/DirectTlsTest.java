@@ -4,7 +4,6 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.miso.direct.DirectDialer;
 import io.miso.grpc.replication.v1.Batch;
 import io.miso.grpc.replication.v1.EncodedStates;
 import io.miso.grpc.replication.v1.Hello;
@@ -23,8 +22,13 @@ import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.NodeSettings.Seed;
 import io.miso.node.site.SitePermit;
 import io.miso.node.socket.DirectServer;
+import io.miso.node.socket.PeerPort;
 import io.miso.node.socket.SocketLoop;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -59,6 +63,8 @@ final class DirectTlsTest {
   private final SocketLoop loop = SocketLoop.start(Thread::new, SocketLoop.Gate.NONE);
   private final End acceptor = new End();
   private final End dialler = new End();
+  private SocketServer grpc;
+  private PeerPort port;
 
   @BeforeAll
   static void createCertificates(@TempDir Path directory) throws Exception {
@@ -77,11 +83,22 @@ final class DirectTlsTest {
 
   @BeforeEach
   void listen() throws IOException {
-    acceptor.server.bind("127.0.0.1", 0);
+    grpc = new SocketServer(socket -> {
+      socket.getInputStream().skipNBytes(20);
+      socket.close();
+    });
+    port = new PeerPort(
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), grpc.port()),
+        acceptor.server,
+        10,
+        () -> true);
   }
 
   @AfterEach
-  void stop() {
+  void stop() throws IOException {
+    port.close();
+    grpc.close();
     acceptor.server.close();
     dialler.server.close();
     loop.shutdown();
@@ -116,15 +133,39 @@ final class DirectTlsTest {
     assertThat(dialler.stream().permit()).isEmpty();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void ticket_doesNotReplaceACertificate(boolean usesTls) throws Exception {
+  @Test
+  void ticket_doesNotReplaceACertificate() throws Exception {
     // In TLS 1.3, the client's handshake ends before the server checks its certificate.
-    assertThat(follow(offer(node), usesTls ? stranger : null)).isTrue();
+    assertThat(follow(offer(node), stranger)).isTrue();
     dialler.stream().send(HELLO);
 
     var unused = dialler.awaitEnd();
     assertThat(acceptor.opened).isNotDone();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void ticketOfEitherPort_admitsNoPlaintextOnThePeerPort(boolean isForTls) throws Exception {
+    acceptor.server.bind("127.0.0.1", 0);
+    ByteBuffer bytes = ByteBuffer.allocate(100)
+        .put(offer(isForTls ? node : null).getTicket().toByteArray())
+        .putInt(HELLO.getSerializedSize())
+        .put(HELLO.toByteArray());
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port.port())) {
+      socket.setSoTimeout(60_000);
+      socket.getOutputStream().write(bytes.array(), 0, bytes.position());
+
+      assertThat(socket.getInputStream().read()).isEqualTo(-1);
+    }
+    assertThat(acceptor.opened).isNotDone();
+  }
+
+  @Test
+  void usedTicket_leavesThePeerOnGrpc() throws Exception {
+    Redirect redirect = offer(node);
+
+    assertThat(follow(redirect, node)).isTrue();
+    assertThat(follow(redirect, node)).isFalse();
   }
 
   @Test
@@ -159,13 +200,8 @@ final class DirectTlsTest {
 
   @Test
   void silentAcceptor_failsTheHandshakeAfterSomeTicks() throws Exception {
-    try (SocketServer silent = new SocketServer(
-        socket -> DirectDialer.GREETING_PREFIX.writeTo(socket.getOutputStream()))) {
-      Redirect redirect = Redirect.newBuilder()
-          .setPort(silent.port())
-          .setGreeting(DirectDialer.GREETING_PREFIX)
-          .build();
-      CompletableFuture<Boolean> isDirect = startToFollow(redirect, node);
+    try (SocketServer silent = new SocketServer(socket -> {})) {
+      CompletableFuture<Boolean> isDirect = startToFollow(silent.port(), offer(node), node);
 
       IntStream.range(0, 4).forEach(second -> dialler.server.tick());
 
@@ -174,28 +210,29 @@ final class DirectTlsTest {
   }
 
   @Test
-  void peerBehindAProxy_orOnAnotherMachine_getsNoRedirectThatItCannotUse() {
-    RecordedStream grpc = new RecordedStream();
-    acceptor.peers.offering(grpc, PEER_PORT + 1, node, acceptor::open).onFrame(HELLO);
+  void peerBehindAProxy_getsNoRedirect() {
+    RecordedStream stream = new RecordedStream();
 
-    assertThat(grpc.sent).isEmpty();
-    assertThat(acceptor.peers.isWorthOffering(new Dialler("far", false, null))).isFalse();
+    acceptor.peers.offering(stream, PEER_PORT + 1, node, acceptor::open).onFrame(HELLO);
+
+    assertThat(stream.sent).isEmpty();
   }
 
-  private Redirect offer(NodeTls tls) {
-    RecordedStream grpc = new RecordedStream();
-    acceptor.peers.offering(grpc, PEER_PORT, tls, acceptor::open).onFrame(HELLO);
-    return grpc.sent.get(0).getRedirect();
+  private Redirect offer(@Nullable NodeTls tls) {
+    RecordedStream stream = new RecordedStream();
+    acceptor.peers.offering(stream, PEER_PORT, tls, acceptor::open).onFrame(HELLO);
+    return stream.sent.get(0).getRedirect();
   }
 
   private boolean follow(Redirect redirect, @Nullable NodeTls tls) throws Exception {
-    return startToFollow(redirect, tls).get(60, SECONDS);
+    return startToFollow(port.port(), redirect, tls).get(60, SECONDS);
   }
 
-  private CompletableFuture<Boolean> startToFollow(Redirect redirect, @Nullable NodeTls tls) {
+  private CompletableFuture<Boolean> startToFollow(
+      int peerPort, Redirect redirect, @Nullable NodeTls tls) {
     return dialler
         .peers
-        .follow(new Seed("127.0.0.1", PEER_PORT), redirect, tls, dialler::open)
+        .follow(new Seed("127.0.0.1", peerPort), redirect, tls, dialler::open)
         .toCompletableFuture();
   }
 

@@ -66,7 +66,7 @@ final class GrpcPeerTransportTest {
     accept(CompletableFuture.completedFuture(Done.getInstance()));
     assertThat(transport.exchange(
             Source.<PeerFrame>maybe().mapMaterializedValue(value -> akka.NotUsed.getInstance()),
-            new Dialler("a peer", true, null)))
+            new Dialler("a peer", null)))
         .isNotNull();
     for (int i = 0; i < 20_000; i++) {
       opened.join().send(PeerFrame.getDefaultInstance());
@@ -98,7 +98,7 @@ final class GrpcPeerTransportTest {
     return transport
         .exchange(
             in.mapMaterializedValue(value -> akka.NotUsed.getInstance()),
-            new Dialler("a peer", true, null))
+            new Dialler("a peer", null))
         .runWith(Sink.ignore(), KIT.system())
         .toCompletableFuture();
   }
