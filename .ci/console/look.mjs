@@ -1,5 +1,6 @@
 // What a user of the console sees and clicks, from a cluster that agrees to one with a node cut off, and back.
-//   look.mjs BROWSER CONSOLE FUNCTIONS REDIS PEER PROCESS SCREENSHOTS FILLING...
+//   look.mjs BROWSER CONSOLE UNVISITED FUNCTIONS REDIS PEER PROCESS SCREENSHOTS FILLING...
+//     UNVISITED    the console of "edge-2"
 //     FUNCTIONS    host and port of the same node's HTTP API
 //     REDIS, PEER  host and port of the Redis ports of that node and of "edge-2"
 //     PROCESS      of the node "edge-3", which is halted for a while
@@ -11,9 +12,10 @@ import { once } from 'node:events';
 import { createServer, get } from 'node:http';
 import { createInterface } from 'node:readline';
 import { chromium } from 'playwright-core';
+import { checkNotices } from './notices.mjs';
 import { redisClient } from './redis.mjs';
 
-const [browserPath, address, functionsAddress, redisAddress, peerRedisAddress, halted, pictures, ...filling] = process.argv.slice(2);
+const [browserPath, address, unvisited, functionsAddress, redisAddress, peerRedisAddress, halted, pictures, ...filling] = process.argv.slice(2);
 const CUT_SEEN_MS = 15_000;
 const PATIENCE_MS = 40_000;
 
@@ -146,6 +148,18 @@ try {
     }
   });
 
+  await step('a hash is a table, also if it is too large to show in full', async () => {
+    await redis.call('HSET', 'user:2', '<img src=x>', 'two\nlines');
+    await page.getByRole('button', { name: 'user:2', exact: true }).first().click();
+    const cells = page.locator('dialog td');
+    await sees(cells, '<img src=x>');
+    assert.deepEqual(await cells.allInnerTexts(), ['<img src=x>', '"two\\nlines"', 'name', '"Bo"']);
+    await redis.call('HSET', 'user:2', ...Array.from({ length: 1000 }, (_, i) => [`visit-${i}`, 'shop']).flat());
+    await sees(page.locator('dialog'), /1,002 elements\. Showing the first \d+ fields/);
+    await picture('hash');
+    await page.getByRole('button', { name: 'Close' }).click();
+  });
+
   await step('commands per second and slow commands are shown', async () => {
     await redis.call('CONFIG', 'SET', 'slowlog-log-slower-than', '0');
     await redis.call('GET', '<img src=x>2');
@@ -194,11 +208,18 @@ try {
     await picture('back');
   });
 
+  await step('the first visitor of another console gets its history', async () => {
+    const { samples } = await (await fetch(`${unvisited}/console/data/node`)).json();
+    assert.ok(samples.length > 1, `only ${samples.length} sample`);
+  });
+
+  await step('each problem has a remedy, and no notice contradicts it', () => checkNotices(page));
+
   await step('a lock on two nodes is reported with its function, its key and the remedy', async () => {
     for (const client of [redis, peerRedis, redis, peerRedis]) {
       while (await client.call('SET', 'lock', 'v', 'NX', 'PX', '1000') !== 'OK') await page.waitForTimeout(100);
     }
-    await sees(verdict, /Function (\S+) needs a primary.*edge-2 use the key lock as a lock\. Run: miso primary \1 edge-1/);
+    await sees(verdict, /Function (\S+) needs a primary.*edge-2 use the key lock as a lock\.What to do: Run miso primary \1 edge-1/);
     await picture('unsafe');
   });
 

@@ -29,11 +29,13 @@ try {
   await sees('#verdict', 'The parent site (unnamed) is online');
   await sees('h1', 'site shop');
   assert.doesNotMatch(await page.locator('#verdict').innerText(), /No peers/);
+  await sees('#sites', /this site reads and writes\s*objects <img>\*, shop\/\*\s*keys catalog:\*, shop:\*/);
   await picture('child-site');
 
   await page.goto(parent);
   await sees('#verdict', 'Site shop is online');
   await sees('#sites', '<img src=x>');
+  await sees('#sites', 'keys catalog:*, shop:*');
   assert.equal(await page.locator('main img').count(), 0);
 
   process.kill(childProcess, 'SIGTERM');

@@ -80,6 +80,8 @@ final class History {
       if (isAway(peer)) {
         long from = since == null ? Math.max(0, now - peer.getSilentMs()) : since.sinceMs();
         away.put(peer.getNode().getNodeId(), new Away(from, peer.getStopped()));
+      } else if (since != null && peer.getReachability() != Reachability.REACHABLE) {
+        away.put(peer.getNode().getNodeId(), since);
       } else if (since != null) {
         absences.addFirst(new Absence(
             peer.getNode().getName(),
@@ -89,7 +91,7 @@ final class History {
             since.isStopped()));
       }
     }
-    if (absences.size() > MOST_ABSENCES) {
+    while (absences.size() > MOST_ABSENCES) {
       absences.removeLast();
     }
     Sample last = samples.peekLast();

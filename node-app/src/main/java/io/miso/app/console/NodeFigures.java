@@ -48,6 +48,11 @@ record NodeFigures(StatusResponse status, History history) {
     members.put("storage", storage.getMode());
     members.put("directory", storage.getDirectory());
     members.put("fault", storage.getFault());
+    members.put("damaged", storage.getDamagedCrdts());
+    members.put("incomplete", storage.getIncomplete());
+    members.put("setAside", status.getSetAside().getValues());
+    members.put("kept", status.getSetAside().getKept());
+    members.put("reviews", status.getReviewsCount());
     members.put("heapBytes", ProcessHeap.usedBytes());
     members.put("mostHeapBytes", ProcessHeap.maxBytes());
     members.put("full", status.getHeap().getFull());

@@ -7,14 +7,15 @@ import akka.http.javadsl.model.headers.Location;
 import io.miso.node.MisoNode;
 import io.miso.node.settings.NodeSettings;
 import io.miso.redis.RedisPort;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the console at {@code /console}, and its data. Nothing is loaded before the first request,
- * so the console does not slow down startup.
+ * Serves the console at {@code /console}, and its data. Only its history is recorded before the
+ * first request, so the console does not slow down startup.
  */
 public final class NodePage {
   private static final String ADDRESS = "/console";
@@ -23,6 +24,7 @@ public final class NodePage {
   private final NodeSettings settings;
   private @Nullable MisoNode node;
   private @Nullable RedisPort redis;
+  private @Nullable StatusPoller poller;
   private @Nullable Parts parts;
 
   /** The handlers, created at the first request. */
@@ -32,9 +34,13 @@ public final class NodePage {
     this.settings = settings;
   }
 
-  /** Sets the node once it has started. */
+  /** Sets the node once it has started, and begins to record its history unless the console is off. */
   public synchronized void shows(MisoNode started) {
     node = started;
+    poller = new StatusPoller(started, new History(this::redisCommands));
+    if (settings.console().access() != NodeSettings.Console.Access.NONE) {
+      poller.start();
+    }
     parts = null;
   }
 
@@ -59,13 +65,18 @@ public final class NodePage {
         .thenApply(Answers::withProtection);
   }
 
+  private synchronized long redisCommands() {
+    return redis == null ? 0 : redis.context().statistics().commandsSinceStart();
+  }
+
   private synchronized Parts parts() {
     if (parts == null) {
       Optional<MisoNode> shown = Optional.ofNullable(node);
       parts = new Parts(
           new Callers(settings),
           shown,
-          shown.map(each -> new PageData(each, Optional.ofNullable(redis))));
+          shown.map(each ->
+              new PageData(each, Optional.ofNullable(redis), Objects.requireNonNull(poller))));
     }
     return parts;
   }

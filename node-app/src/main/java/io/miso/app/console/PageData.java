@@ -85,7 +85,7 @@ final class PageData {
   private record Listing(String function, String object, String search, int from) {}
 
   private final Inspection inspection;
-  private final Lookout lookout;
+  private final StatusPoller poller;
   private final RedisKeys keys;
   private final Optional<RedisFigures> redis;
   private final Remembered<ObjectKey, Map<String, Object>> largest =
@@ -93,12 +93,9 @@ final class PageData {
   private final Remembered<Listing, Page<ShownObject>> objects = new Remembered<>(LISTS_ARE_KEPT);
   private final Remembered<Listing, Page<ShownCrdt>> crdts = new Remembered<>(LISTS_ARE_KEPT);
 
-  PageData(MisoNode node, Optional<RedisPort> port) {
+  PageData(MisoNode node, Optional<RedisPort> port, StatusPoller poller) {
     this.inspection = node.inspection();
-    this.lookout = new Lookout(
-        node,
-        new History(() ->
-            port.map(each -> each.context().statistics().commandsSinceStart()).orElse(0L)));
+    this.poller = poller;
     this.keys = new RedisKeys(inspection);
     this.redis = port.map(RedisFigures::new);
   }
@@ -136,13 +133,13 @@ final class PageData {
   }
 
   private CompletionStage<HttpResponse> node(long afterMs) {
-    return ofStatus(status -> new NodeFigures(status, lookout.history()).members(afterMs));
+    return ofStatus(status -> new NodeFigures(status, poller.history()).members(afterMs));
   }
 
   private CompletionStage<HttpResponse> ofStatus(
       Function<StatusResponse, Map<String, Object>> members) {
-    return lookout
-        .look()
+    return poller
+        .status()
         .handleAsync((status, failure) -> failure == null
             ? Answers.json(members.apply(status))
             : Answers.text(StatusCodes.SERVICE_UNAVAILABLE, "the node is shutting down"));
@@ -226,6 +223,9 @@ final class PageData {
     inspection.value(key, longest).ifPresent(value -> {
       members.put("text", value.text());
       members.put("isCut", value.isCut());
+      if (EntryRows.appliesTo(key.type())) {
+        members.put("entries", EntryRows.of(value));
+      }
       value.elements().ifPresent(elements -> members.put("elements", elements));
     });
     return members;

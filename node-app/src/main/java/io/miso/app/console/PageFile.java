@@ -28,6 +28,8 @@ record PageFile(String resource, ContentType type) {
       Map.entry("/page.css", new PageFile("page.css", STYLE)),
       Map.entry("/icon.svg", new PageFile("icon.svg", MediaTypes.IMAGE_SVG_XML.toContentType())),
       script("page.js"),
+      script("entries.js"),
+      script("faults.js"),
       script("keys.js"),
       script("lists.js"),
       script("plots.js"),

@@ -1,12 +1,14 @@
 package io.miso.app.console;
 
 import io.miso.app.terminal.JsonLine;
+import io.miso.grpc.node.v1.NeighbourSite;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.SiteStatus;
 import io.miso.node.site.SiteOverview;
 import io.miso.node.site.SiteOverview.Entry;
 import io.miso.node.site.SiteOverview.State;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /** The data that the console shows about the tree of sites. */
@@ -15,6 +17,7 @@ record SiteFigures(SiteStatus status) {
   static final int MAX_SITES = 50;
 
   private static final int MAX_NODES = 3;
+  private static final int MAX_PREFIXES = 20;
 
   /** Returns all data, in the form that {@link JsonLine} accepts. */
   Map<String, Object> members() {
@@ -42,11 +45,24 @@ record SiteFigures(SiteStatus status) {
     members.put("offlineMs", entry.site().getOfflineMs());
     members.put("nodes", entry.site().getNodesList().stream().limit(MAX_NODES).toList());
     members.put("nodesInAll", entry.site().getNodesCount());
+    if (entry.relation() != SiteOverview.Relation.DESCENDANT) {
+      NeighbourSite site = entry.site();
+      members.put("receives", prefixes(site.getReadableList(), site.getReadableKeysList()));
+      members.put("writes", prefixes(site.getWritableList(), site.getWritableKeysList()));
+    }
     members.put("links", entry.site().getLinksCount());
     members.put("waiting", entry.unacknowledged());
     members.put("oldestMs", entry.max(PeerStatus::getOldestUnacknowledgedMs));
     members.put("sentBytes", entry.sum(PeerStatus::getFrameBytesSent));
     members.put("receivedBytes", entry.sum(PeerStatus::getFrameBytesReceived));
+    return members;
+  }
+
+  private static Map<String, Object> prefixes(List<String> objects, List<String> keys) {
+    Map<String, Object> members = new LinkedHashMap<>();
+    members.put("objects", objects.stream().limit(MAX_PREFIXES).toList());
+    members.put("keys", keys.stream().limit(MAX_PREFIXES).toList());
+    members.put("inAll", objects.size() + keys.size());
     return members;
   }
 }

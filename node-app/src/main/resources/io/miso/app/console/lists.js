@@ -1,6 +1,7 @@
 // Functions, the objects of one, and the values of one of these. The address of the page says which, so that it can be kept and sent.
 import { count, element, several, text } from './text.js';
 import { cell, fill } from './table.js';
+import { entriesPreview, showEntries } from './entries.js';
 import { isDatabase, keyName, showLargest, sizeCell, ttlCell, typeCell } from './keys.js';
 
 const find = (id) => document.getElementById(id);
@@ -42,7 +43,7 @@ function shownValue(row) {
   if (row.text === undefined) return element('span', 'quiet', 'deleted');
   const elements = row.elements === undefined ? '' : several(row.elements, 'element');
   if (row.text === '') return element('span', 'quiet', elements);
-  return [text(row.text, 'value'), ...(row.isCut ? [element('span', 'quiet', `\u2026 ${elements || 'more'}`)] : [])];
+  return [row.entries?.length ? entriesPreview(row.entries) : text(row.text, 'value'), ...(row.isCut ? [element('span', 'quiet', `\u2026 ${elements || 'more'}`)] : [])];
 }
 
 const valueName = (row) => row.redisType ? keyName(row) : text(row.name);
@@ -146,6 +147,7 @@ function openValue(at, row) {
   dialog.querySelector('pre').replaceChildren();
   delete dialog.querySelector('pre').dataset.given;
   dialog.querySelector('.note').textContent = '';
+  showEntries(dialog.querySelector('table'), []);
   dialog.showModal();
   dispatchEvent(new Event('look'));
 }
@@ -158,6 +160,9 @@ export async function showValue(ask) {
   if (asked !== opened) return;
   const shownText = answer.text ?? '';
   const pre = dialog.querySelector('pre');
+  const entries = answer.entries ?? [];
+  showEntries(dialog.querySelector('table'), entries);
+  pre.hidden = entries.length > 0;
   if (pre.dataset.given !== shownText) {
     pre.dataset.given = shownText;
     pre.replaceChildren(text(shownText, 'value'));
@@ -166,6 +171,6 @@ export async function showValue(ask) {
   dialog.querySelector('.note').textContent = answer.text === undefined
     ? 'This value was deleted or has expired.'
     : elements + (!answer.isCut ? '' : shownText
-      ? `Showing the first ${several(shownText.length, 'character')}.`
+      ? `Showing the first ${pre.hidden ? several(entries.length, 'field') : several(shownText.length, 'character')}.`
       : 'Too many to show here.');
 }

@@ -1,5 +1,5 @@
 // The tree of sites: a table, and notices about the sites that are offline or behind.
-import { bytes, count, duration, element, notice, several, text } from './text.js';
+import { bytes, count, duration, element, miso, notice, problem, several, text } from './text.js';
 import { cell, fill } from './table.js';
 
 const MAX_NOTICES = 3;
@@ -11,32 +11,53 @@ const quiet = (words) => element('span', 'quiet', words);
 
 function siteNotice(site, own) {
   if (site.state === 'behind') {
-    return notice('warning', [...subject(site), ' is behind'], site.oldestMs
-      ? `Connected, but changes made up to ${duration(site.oldestMs)} ago are not acknowledged yet.`
-      : 'It is connected, and catching up.');
+    return problem('warning', [...subject(site), ' is behind'],
+      [site.oldestMs ? `Connected, but changes made up to ${duration(site.oldestMs)} ago are not acknowledged yet.` : 'It is connected, and catching up.'],
+      ['Wait. If this lasts, check the link, and MISO_UPLINK_BANDWIDTH and MISO_UPLINK_INTERVAL in the child site.']);
   }
   const since = site.offlineMs ? `For at least ${duration(site.offlineMs)}. ` : '';
   const fault = isParent(site) && own.uplinkFault ? [' Last error: ', text(own.uplinkFault)] : [];
-  return notice('bad', [...subject(site), ' is offline'], since, 'Both sides keep working, and exchange their changes when they reconnect.', ...fault);
+  return problem('bad', [...subject(site), ' is offline'], [since, 'The sites exchange their changes when they reconnect.', ...fault],
+    isParent(site) ? checkUplink() : ['Check that its nodes run, and run ', miso('doctor'), ' on one of them.']);
 }
 
+const checkUplink = () => ['Check that this machine reaches the addresses in MISO_UPLINKS, and run ', miso('doctor'), ' here.'];
+
+// Returns the problems, or else a summary.
 export function siteNotices(own) {
-  const troubled = own.sites.filter((site) => site.state === 'offline' || site.state === 'behind');
-  const notices = troubled.slice(0, MAX_NOTICES).map((site) => siteNotice(site, own));
+  const troubled = own.sites.filter((site) => site.state === 'offline' || site.state === 'behind' || (isParent(site) && site.state === 'removed'));
+  const problems = troubled.slice(0, MAX_NOTICES).map((site) => siteNotice(site, own));
   const more = own.below.offline + own.below.behind + troubled.filter(isParent).length - MAX_NOTICES;
   if (more > 0) {
-    notices.push(notice('warning', [`${several(more, 'more site is', 'more sites are')} offline or behind`], 'They are listed first in the table of sites.'));
+    problems.push(problem('warning', [`${several(more, 'more site is', 'more sites are')} offline or behind`], [], ['See the table of sites, which lists them first.']));
   }
   const parent = own.sites.find(isParent);
-  if (own.uplinkFault && parent?.state !== 'offline') {
-    notices.push(notice('warning', ['This node has no uplink'], 'Its changes go through another node of this site. Last error: ', text(own.uplinkFault)));
+  if (own.uplinkFault && ['online', 'behind'].includes(parent?.state)) {
+    problems.push(problem('warning', ['This node has no uplink'], ['Its changes go through another node of this site. Last error: ', text(own.uplinkFault)], checkUplink()));
   }
   const online = own.below.online + (parent?.state === 'online' ? 1 : 0);
-  if (troubled.length === 0 && online > 0) {
-    const first = own.sites.find((site) => site.state === 'online');
-    notices.push(notice('good', online === 1 && first ? [...subject(first), ' is online'] : [`${count(online)} other sites are online`], 'No site is behind.'));
-  }
-  return notices;
+  if (problems.length > 0 || online === 0) return { problems, summary: [] };
+  const first = own.sites.find((site) => site.state === 'online');
+  const head = online === 1 && first ? [...subject(first), ' is online'] : [`${count(online)} other sites are online`];
+  return { problems, summary: [notice('good', head, 'No connected site is behind.')] };
+}
+
+function prefixList({ objects, keys, inAll }) {
+  if (objects.includes('')) return ['all objects'];
+  if (inAll === 0) return [quiet('nothing')];
+  const line = (label, prefixes) => prefixes.length === 0 ? ''
+    : element('div', '', label, ...prefixes.flatMap((prefix, i) => [i ? ', ' : ' ', text(`${prefix}*`, 'value')]));
+  const others = inAll - objects.length - keys.length;
+  return [line('objects', objects), line('keys', keys), others > 0 ? `and ${count(others)} more` : ''];
+}
+
+// The prefixes are those of the uplink's child end. A node does not know them for sites further below, or before its first uplink.
+function prefixes(site) {
+  if (!site.receives?.inAll) return quiet('\u2013');
+  const part = (verb, list) => [element('small', '', isParent(site) ? `this site ${verb}` : verb), ...prefixList(list)];
+  return JSON.stringify(site.receives) === JSON.stringify(site.writes)
+    ? part('reads and writes', site.receives)
+    : [...part('reads', site.receives), ...part('writes', site.writes)];
 }
 
 function siteCells(site) {
@@ -48,6 +69,7 @@ function siteCells(site) {
   return [
     cell([site.path, site.nodes, others], () => [text(site.path), element('small', '', ...(isParent(site) ? ['parent site'] : nodes()))]),
     cell([state], () => element('span', `link ${LINK_CLASSES[site.state]}`, element('span', '', state))),
+    cell([site.receives, site.writes], () => prefixes(site)),
     cell([site.links, site.waiting, site.oldestMs], () => [
       site.waiting ? several(site.waiting, 'value') : quiet(site.links ? 'none' : '\u2013'),
       element('small', '', site.oldestMs ? `for ${duration(site.oldestMs)}` : ''),
@@ -72,5 +94,5 @@ export function showSites(section, own) {
   if (section.hidden) return;
   section.querySelector('.note').textContent = summary(own);
   fill(section.querySelector('tbody'), own.sites.map((site) => ({ key: `${site.relation} ${site.path}`, cells: siteCells(site) })),
-    ['Site', 'Uplink', 'Unacknowledged', 'Sent', 'Received']);
+    ['Site', 'Uplink', 'Prefixes', 'Unacknowledged', 'Sent', 'Received']);
 }

@@ -27,6 +27,18 @@ export function text(value, className = 'text') {
 export const notice = (kind, head, ...rest) =>
   element('div', `notice ${kind}`, element('strong', '', ...head), element('p', '', ...rest));
 
+// A notice of the kind 'bad' or 'warning', which always says what to do.
+export function problem(kind, head, facts, remedy) {
+  const made = notice(kind, head, ...facts);
+  made.append(element('p', 'remedy', element('b', '', 'What to do: '), ...remedy));
+  return made;
+}
+
+const shellWord = (word) => /^[\w.:/@-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+
+// A command of the command line, quoted so that it is safe to paste.
+export const miso = (...words) => text(['miso', ...words.map(shellWord)].join(' '), 'value');
+
 export const count = (number) => number.toLocaleString('en');
 
 export const several = (number, one, more = one + 's') => `${count(number)} ${number === 1 ? one : more}`;

@@ -1,12 +1,18 @@
-// Whether the nodes agree, in a sentence: what is wrong comes first, and what is over stays for a while.
-import { count, duration, notice, several, text, time } from './text.js';
+// The notices at the top of the page. Problems come first. A peer appears in at most one notice about replication,
+// and the page claims that nodes agree only if no other notice casts doubt on that.
+import { count, duration, miso, notice, problem, several, text, time } from './text.js';
+import { dataNotices, functionNotices, recoveryNotices } from './faults.js';
 import { siteNotices } from './sites.js';
 
 const BEHIND_MS = 5_000;
-const TOLD_MS = 10 * 60_000;
-const MOST = 3;
+const RETURN_SHOWN_MS = 10 * 60_000;
+const MAX_NOTICES = 3;
 
 const peer = (node) => text(node.name || node.address);
+const isConnected = (node) => node.state === 'reachable';
+const isCutOff = (node) => node.state === 'unreachable' || node.state === 'suspected';
+const lags = (node) => node.full || node.bulkTransfers.length > 0 || node.oldestMs > BEHIND_MS;
+const hasAll = (node) => node.waiting === 0 && !node.scans;
 
 function cutOff(node, now, uptimeMs) {
   const waits = node.waiting === 0
@@ -16,86 +22,80 @@ function cutOff(node, now, uptimeMs) {
   const seen = node.silentMs >= uptimeMs
     ? 'Not seen since this node started. '
     : `Last seen at ${time(now - node.silentMs)}, ${duration(node.silentMs)} ago. `;
-  return notice('bad', [peer(node), ' is unreachable'], seen, waits, node.holdsTombstones ? ' This node keeps tombstones for it.' : '');
+  return problem('bad', [peer(node), ' is unreachable'], [seen, waits, node.holdsTombstones ? ' This node keeps tombstones for it.' : ''],
+    ['Start that node, or check its network with ', miso('doctor'), ' on its machine. If the machine is lost, start a new one with the same name and address.']);
 }
 
-function back(absence, data, startedAt) {
-  const node = data.peers.find((each) => each.name === absence.name && each.address === absence.address);
-  const has = node?.waiting ? `${several(node.waiting, 'value')} still pending.` : 'It has received all pending changes.';
-  return notice('good', [text(absence.name || absence.address), ' is back'],
-    `Reconnected at ${time(startedAt + absence.untilMs)} after ${duration(absence.untilMs - absence.fromMs)} offline. `, has);
+function lagging(node) {
+  if (node.full) {
+    return problem('warning', ['The heap of ', peer(node), ' is full'], ['It rejects changes that need more memory.'],
+      ['Delete data there, or restart it with a larger -Xmx in MISO_JAVA_OPTS.']);
+  }
+  const [scan] = node.bulkTransfers;
+  if (!scan) {
+    return problem('warning', [peer(node), ' is behind'], [`Connected, but changes made here up to ${duration(node.oldestMs)} ago are not acknowledged yet.`],
+      ['Check the link, and run ', miso('doctor'), ' on both nodes.']);
+  }
+  const percent = Math.floor((100 * scan.done) / Math.max(1, scan.total));
+  return problem('warning', scan.incoming ? ['This node is catching up from ', peer(node)] : [peer(node), ' is catching up'],
+    ['Scan of function ', text(scan.function), `: ${count(scan.done)} of about ${several(scan.total, 'value')} (${percent} %).`],
+    ['Wait. If the scan makes no progress, run ', miso('doctor'), ' on both nodes.']);
 }
 
-function catchUp(node, transfer) {
-  const percent = Math.floor((100 * transfer.done) / Math.max(1, transfer.total));
-  const head = transfer.incoming ? ['This node is catching up from ', peer(node)] : [peer(node), ' is catching up'];
-  return notice('warning', head,
-    'Scan of function ', text(transfer.function), `: ${count(transfer.done)} of about ${several(transfer.total, 'value')} (${percent} %).`);
+// The latest outage of each peer that is in good order again.
+function returns(data, startedAt) {
+  return data.peers.filter((node) => isConnected(node) && !lags(node)).flatMap((node) => {
+    const absence = data.absences.find((each) => each.name === node.name && each.address === node.address);
+    if (!absence || data.uptimeMs - absence.untilMs >= RETURN_SHOWN_MS) return [];
+    return [notice('good', [peer(node), ' is back'],
+      `Reconnected at ${time(startedAt + absence.untilMs)} after ${duration(absence.untilMs - absence.fromMs)} offline.`,
+      hasAll(node) ? ' It has received all pending changes.' : '')];
+  });
 }
 
-const unavailable = (primary) => notice('bad', ['Function ', text(primary.function), ' is unavailable'], 'Its commands fail, because ', text(primary.fault), '.');
-
-const unsafe = (use) => notice('bad', ['Function ', text(use.function), ' needs a primary'],
-  'Clients of this node and of ', text(use.peer), ' use the key ', text(use.key, 'value'), ` as a ${use.pattern}. Run: `, text(use.remedy, 'value'));
-
-// What this node knows: its own changes, and whether it hears the others.
+// The summary for a node whose connected peers all keep up. A site often has a single node, which needs none.
 function overall(data) {
-  const reached = data.peers.filter((node) => node.state === 'reachable');
-  const there = data.peersInAll - data.cutOff - data.stopped;
+  if (data.peersInAll === 0) {
+    return data.site?.sitesInAll ? [] : [notice('plain', ['No peers connected'], 'This node runs on its own. To join a cluster, set MISO_SEEDS to the address of one of its nodes.')];
+  }
+  const connected = data.peers.filter(isConnected);
+  const there = data.peersInAll - data.cutOff - data.stopped - data.peers.filter((node) => node.state === 'connecting').length;
   if (there === 0) {
-    return notice('plain', ['No peers connected'], data.peersInAll === 0
-      ? 'This node works on its own, and connects to peers as it discovers them.'
-      : 'This node keeps working, and sends its changes when its peers reconnect.');
+    return data.cutOff > 0 ? [] : [notice('plain', ['No peers connected'], 'They are stopped or still connecting. Start them, and this node sends its changes.')];
   }
-  const behind = reached.filter((node) => node.oldestMs > BEHIND_MS);
-  const oldest = duration(Math.max(0, ...reached.map((node) => node.oldestMs)));
-  if (behind.length > 0) {
-    return notice('warning', behind.length === 1 ? [peer(behind[0]), ' is behind'] : [`${behind.length} nodes are behind`],
-      `Connected, but changes made here up to ${oldest} ago are not acknowledged yet.`);
-  }
-  // A peer that is still connecting, or in a state that this page does not know, may lack changes too.
-  const haveAll = data.peers.every((node) => (node.waiting === 0 && !node.scans) || ['unreachable', 'suspected', 'stopped'].includes(node.state));
-  const onTheWay = `Changes made here are being replicated; the oldest is ${oldest} old.`;
-  if (data.cutOff > 0) {
+  const haveAll = connected.every(hasAll);
+  const onTheWay = `Changes made here are being replicated; the oldest is ${duration(Math.max(0, ...connected.map((node) => node.oldestMs)))} old.`;
+  if (there < data.peersInAll) {
     const state = haveAll ? `No changes are pending for ${there === 1 ? 'it' : 'them'}.` : onTheWay;
-    return notice('plain', there === 1 && reached.length === 1 ? [peer(reached[0]), ' is connected'] : [`${count(there)} other nodes are connected`], state);
+    return [notice('plain', there === 1 && connected.length === 1 ? [peer(connected[0]), ' is connected'] : [`${count(there)} other nodes are connected`],
+      state, data.stopped ? ` ${several(data.stopped, 'node is', 'nodes are')} stopped.` : '')];
   }
   const nodes = data.site?.sitesInAll ? 'nodes of this site' : 'nodes';
-  return notice('good', [`${there === 1 ? 'Both' : `All ${count(there + 1)}`} ${nodes} ${haveAll ? 'agree' : 'are connected'}`],
-    haveAll ? `Every change made here has reached the ${nodes} that run its function.` : onTheWay);
+  return [notice('good', [`${there === 1 ? 'Both' : `All ${count(there + 1)}`} ${nodes} ${haveAll ? 'agree' : 'are connected'}`],
+    haveAll ? `Every change made here has reached the ${nodes} that run its function.` : onTheWay)];
 }
 
-export const silence = (since) => notice('bad', ['This node is not responding'],
-  `The data below is from ${time(since)}. Each of the other nodes has its own console.`);
+export const silence = (since) => problem('bad', ['This node is not responding'], [`The data below is from ${time(since)}.`],
+  ['Check your connection to it, run ', miso('doctor'), ' on its machine, or open the console of another node.']);
+
+function firstOf(notices, inAll, kind, state) {
+  const more = problem(kind, [`${several(inAll - MAX_NOTICES, 'more node is', 'more nodes are')} ${state}`], [], ['See the table of nodes, or run ', miso('status')]);
+  return [...notices.slice(0, MAX_NOTICES), ...(inAll > MAX_NOTICES ? [more] : [])];
+}
 
 export function verdict(data, startedAt) {
-  const now = startedAt + data.uptimeMs;
-  const notices = [];
-  if (data.fault) {
-    notices.push(notice('bad', ['Cannot write to disk'], 'This node rejects changes until the error is fixed: ', text(data.fault)));
-  }
-  if (data.full) {
-    notices.push(notice('bad', ['The heap is full'], 'Writes that need more memory are rejected. Reads, removals and updates of existing counters continue.'));
-  }
-  notices.push(...data.primaries.filter((each) => each.fault).slice(0, MOST).map(unavailable));
-  notices.push(...data.unsafeUses.slice(0, MOST).map(unsafe));
-  const away = data.peers.filter((node) => node.state === 'unreachable' || node.state === 'suspected');
-  notices.push(...away.slice(0, MOST).map((node) => cutOff(node, now, data.uptimeMs)));
-  if (data.cutOff > MOST) {
-    notices.push(notice('bad', [`${count(data.cutOff - MOST)} more are unreachable`], 'They are listed first in the table of nodes.'));
-  }
-  const transfers = data.peers
-    .filter((node) => node.state === 'reachable')
-    .flatMap((node) => (node.bulkTransfers ?? []).map((transfer) => catchUp(node, transfer)));
-  if (data.site) notices.push(...siteNotices(data.site));
-  // A site often has a single node.
-  if (data.peersInAll > 0 || !data.site?.sitesInAll) {
-    notices.push(...(transfers.length > 0 ? transfers.slice(0, MOST) : [overall(data)]));
-  }
-  const isAway = (absence) => away.some((node) => node.name === absence.name && node.address === absence.address);
-  notices.push(...data.absences
-    .filter((absence) => data.uptimeMs - absence.untilMs < TOLD_MS && !isAway(absence))
-    .slice(0, MOST)
-    .map((absence) => back(absence, data, startedAt)));
-  return notices;
+  const ownData = dataNotices(data);
+  const away = data.peers.filter(isCutOff).map((node) => cutOff(node, startedAt + data.uptimeMs, data.uptimeMs));
+  const behind = data.peers.filter((node) => isConnected(node) && lags(node)).map(lagging);
+  const sites = data.site ? siteNotices(data.site) : { problems: [], summary: [] };
+  const problems = [
+    ...ownData,
+    ...functionNotices(data),
+    ...firstOf(away, data.cutOff, 'bad', 'unreachable'),
+    ...firstOf(behind, behind.length, 'warning', 'behind'),
+    ...sites.problems,
+    ...recoveryNotices(data),
+  ];
+  if (ownData.length > 0) return problems;
+  return [...problems, ...sites.summary, ...(behind.length > 0 ? [] : overall(data)), ...returns(data, startedAt).slice(0, MAX_NOTICES)];
 }

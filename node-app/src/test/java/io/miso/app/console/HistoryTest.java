@@ -27,6 +27,15 @@ final class HistoryTest {
   }
 
   @Test
+  void peerThatIsStillConnecting_isNotBack() {
+    add(100_000, Reachability.UNREACHABLE, 0);
+    add(101_000, Reachability.CONNECTING, 0);
+    add(102_000, Reachability.REACHABLE, 0);
+
+    assertThat(history.absences()).extracting(Absence::untilMs).containsExactly(102_000L);
+  }
+
+  @Test
   void peerThatWasForgotten_isNotBack() {
     add(100_000, Reachability.UNREACHABLE, 5_000);
     history.add(StatusResponse.newBuilder().setUptimeMs(101_000).build());

@@ -70,6 +70,8 @@ final class NodePageTest {
       strings = {
         "",
         "/page.js",
+        "/entries.js",
+        "/faults.js",
         "/keys.js",
         "/lists.js",
         "/plots.js",
