@@ -47,6 +47,15 @@ public record Machine(int number) {
     return filter;
   }
 
+  /** Connects this process's own network to the switch, so that it also reaches each machine at its {@link #address}. */
+  public static void joinSwitch() throws IOException, InterruptedException {
+    ip("""
+        link add wire0 type veth peer name lan0
+        link set wire0 master switch up
+        address add 10.2.0.254/24 dev lan0
+        link set lan0 up""");
+  }
+
   private static Machine bare(int number) throws IOException, InterruptedException {
     ip("""
         netns add m%1$d
@@ -94,6 +103,11 @@ public record Machine(int number) {
   /** Cuts it off from other machines, or ends that. */
   public void cut(boolean isCut) throws IOException, InterruptedException {
     ip("link set wire" + number + (isCut ? " down" : " up"));
+  }
+
+  /** Like {@link #cut}, but the link stays up and loses all packets, so neither end gets a signal. */
+  public void dropPackets(boolean drops) throws IOException, InterruptedException {
+    ip("link set wire" + number + (drops ? " nomaster" : " master switch"));
   }
 
   /** A command that runs there. */

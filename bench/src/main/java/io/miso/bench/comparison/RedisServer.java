@@ -4,9 +4,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** A Redis, Valkey or Kvrocks server on the loopback interface, with a temporary directory and without snapshots. */
+/** A Redis, Valkey or Kvrocks server with a temporary directory and without snapshots. */
 public final class RedisServer implements AutoCloseable {
   public static final String KVROCKS = "kvrocks";
 
@@ -20,19 +21,35 @@ public final class RedisServer implements AutoCloseable {
     this.port = port;
   }
 
-  /** Starts the program with additional options, and blocks until it accepts connections. */
+  /** Starts the program on the loopback interface with additional options, and blocks until it accepts connections. */
   public static RedisServer start(String program, List<String> options) throws IOException {
+    return start(program, options, List.of("--bind", "127.0.0.1"), ProcessBuilder::new);
+  }
+
+  /** Like {@link #start(String, List)}, on all addresses of a machine. */
+  public static RedisServer startOn(Machine machine, String program, List<String> options)
+      throws IOException {
+    return start(
+        program, options, List.of("--bind", "0.0.0.0", "--protected-mode", "no"), machine::run);
+  }
+
+  private static RedisServer start(
+      String program,
+      List<String> options,
+      List<String> binding,
+      Function<List<String>, ProcessBuilder> launcher)
+      throws IOException {
     // To Redis, port 0 means "do not listen".
     int port = Ports.free();
-    List<String> command = new ArrayList<>(List.of(program, "--bind", "127.0.0.1"));
+    List<String> command = new ArrayList<>(List.of(program));
+    command.addAll(binding);
     command.addAll(
         program.equals(KVROCKS) ? List.of("--log-dir", "stdout") : List.of("--save", ""));
     command.addAll(List.of("--port", Integer.toString(port)));
     command.addAll(List.of("--dir", Daemon.directory().toString()));
     command.addAll(options);
     return new RedisServer(
-        MeasuredProcess.start(program, new ProcessBuilder(command), READY).telling(line -> {}),
-        port);
+        MeasuredProcess.start(program, launcher.apply(command), READY).telling(line -> {}), port);
   }
 
   /** Returns the name of the product that a program belongs to. */

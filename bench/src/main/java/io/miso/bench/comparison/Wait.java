@@ -2,6 +2,7 @@ package io.miso.bench.comparison;
 
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
 
 /** Waits for what a node does in the background, and tells how long things take. */
 public final class Wait {
@@ -18,6 +19,13 @@ public final class Wait {
         throw new IllegalStateException("timed out after 20 minutes of waiting until " + what);
       }
       Thread.sleep(pause.toMillis());
+    }
+  }
+
+  /** Sleeps until {@link System#nanoTime} reaches a value. */
+  public static void untilNanoTime(long nanos) {
+    for (long left = nanos - System.nanoTime(); left > 0; left = nanos - System.nanoTime()) {
+      LockSupport.parkNanos(left);
     }
   }
 

@@ -1,6 +1,6 @@
 package io.miso.bench.writers;
 
-import java.util.concurrent.locks.LockSupport;
+import io.miso.bench.comparison.Wait;
 
 /** The real time since a value of {@link System#nanoTime}. */
 record SystemTimer(long start) implements Schedule.Timer {
@@ -11,8 +11,6 @@ record SystemTimer(long start) implements Schedule.Timer {
 
   @Override
   public void sleepUntil(long nanos) {
-    for (long left = nanos - now(); left > 0; left = nanos - now()) {
-      LockSupport.parkNanos(left);
-    }
+    Wait.untilNanoTime(start + nanos);
   }
 }

@@ -1,0 +1,5 @@
+/** Two distant sites whose link fails. */
+@NullMarked
+package io.miso.bench.sites;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.miso.bench.sites;
+
+import org.jspecify.annotations.NullMarked;
