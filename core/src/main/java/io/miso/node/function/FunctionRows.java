@@ -110,6 +110,7 @@ public final class FunctionRows {
         absences.renewed(node);
       }
     });
+    table.getSitesList().forEach(site -> renewIfChanged(site.getKey(), before));
     view.gone().stream()
         .filter(node -> !before.isGone(node) && absences.isAbsent(node))
         .forEach(effects.gone());
@@ -118,6 +119,16 @@ public final class FunctionRows {
       effects.forgotten().run();
     }
     chooseKept(nowMs);
+  }
+
+  /** Only an uplink changes the record of a site that is not removed. The record can arrive before the report of that uplink. */
+  private void renewIfChanged(String key, FunctionView before) {
+    NeighbourSite site = view.sites().get(key);
+    if (site != null
+        && !site.record().getIsRemoved()
+        && !site.equals(before.sites().get(key))) {
+      absences.renewed(site.absenceId());
+    }
   }
 
   /** Records that a node is alive. */
@@ -156,7 +167,9 @@ public final class FunctionRows {
   }
 
   private void siteWritten(SiteRecord record) {
+    FunctionView before = view;
     know(view.merge(FunctionTable.newBuilder().addSites(record).build()));
+    renewIfChanged(record.getKey(), before);
     effects.publishSite().accept(record);
   }
 

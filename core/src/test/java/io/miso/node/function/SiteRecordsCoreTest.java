@@ -79,6 +79,19 @@ final class SiteRecordsCoreTest {
         .isEmpty();
   }
 
+  @Test
+  void removedSite_thatReturnsThroughAnotherHub_isNotRemovedAgain() throws Exception {
+    SiteRecord.Builder shop = SiteRecord.newBuilder().setKey("shop").setGrant(Grant.ALL.encode());
+    rows.heard(FunctionTable.newBuilder().addSites(shop).build(), nowMs);
+    ExpectedLog.of(
+        () -> pass(Duration.ofHours(6), () -> rows.alive(OTHER)), "site 'shop' has been offline");
+
+    rows.heard(FunctionTable.newBuilder().addSites(shop.setVersion(3)).build(), nowMs);
+    pass(Duration.ofMinutes(1), () -> rows.alive(OTHER));
+
+    assertThat(view.sites().children()).hasSize(1);
+  }
+
   private void pass(Duration time, Runnable beforeEachCheck) {
     for (long endMs = nowMs + time.toMillis(); nowMs < endMs; ) {
       nowMs += CHECK_MS;
