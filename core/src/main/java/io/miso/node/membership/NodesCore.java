@@ -16,6 +16,7 @@ import io.miso.node.site.SiteLink;
 import io.miso.node.site.SitePermit;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -52,6 +53,9 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
   private final NewStreams newStreams = new NewStreams();
   private final long startedMs;
   private boolean leaving;
+
+  /** This node's address in its latest Hello to a peer. The transport builds a dial's Hello on its own thread. */
+  private volatile @Nullable Seed advertised;
 
   private NodesCore(OverlayScope scope, Runner<Consumer<NodesCore>> runner) {
     this.scope = scope;
@@ -184,6 +188,11 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
     var unused = scope.leaveFinders();
   }
 
+  private Seed advertise(Seed own) {
+    advertised = own;
+    return own;
+  }
+
   private void startHandshakeTimer(StreamLink link) {
     later(link, scope.settings().peers().handshakeTimeout(), () -> {
       if (membership.timedOut(link)) {
@@ -263,7 +272,8 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
       StreamLink link = new StreamLink(true, newStreams);
       long number = streams.dialled(link, address);
       startHandshakeTimer(link);
-      link.bind(scope.transport().dial(address, own -> handshake.hello(own, number), link));
+      link.bind(
+          scope.transport().dial(address, own -> handshake.hello(advertise(own), number), link));
     }
 
     @Override
@@ -284,7 +294,7 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
   private final class Peers implements Membership.Effects {
     @Override
     public Seed ownAddressTowards(Seed peer) {
-      return scope.transport().ownAddressTowards(peer);
+      return advertise(scope.transport().ownAddressTowards(peer));
     }
 
     @Override
@@ -298,7 +308,12 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
         notices.replaced(former, peer);
         remove(former, true);
       });
-      scope.recovery().tell(recovery -> recovery.attach(peer, link, attached));
+      if (peer.uplink() == null) {
+        Seed own = Objects.requireNonNull(advertised);
+        scope.recovery().tell(recovery -> recovery.attachPeer(peer, own, link, attached));
+      } else {
+        scope.recovery().tell(recovery -> recovery.attach(peer, link, attached));
+      }
     }
 
     @Override

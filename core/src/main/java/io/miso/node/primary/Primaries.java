@@ -134,6 +134,11 @@ public final class Primaries {
     formerIds = ids;
   }
 
+  /** Returns true if a node is the primary of some function. */
+  public synchronized boolean isAnyAssignedTo(NodeId node) {
+    return assignments.values().stream().anyMatch(each -> node.equals(each.node()));
+  }
+
   boolean isFormerId(NodeId node) {
     return formerIds.contains(node);
   }

@@ -1,6 +1,7 @@
 package io.miso.node.recovery;
 
 import com.google.protobuf.ByteString;
+import io.miso.grpc.storage.v1.DeclaredRestore;
 import io.miso.grpc.storage.v1.Delivery;
 import io.miso.grpc.storage.v1.OwnHistory;
 import io.miso.grpc.storage.v1.OwnStart;
@@ -14,6 +15,7 @@ import io.miso.node.primary.Primaries;
 import io.miso.node.replication.position.Positions;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.settings.NodeSettings;
+import io.miso.node.settings.NodeSettings.Seed;
 import io.miso.node.site.Grant;
 import io.miso.node.site.SiteLink;
 import java.util.ArrayList;
@@ -90,7 +92,10 @@ public final class History implements Positions.Listener {
       own.removeStarts(0);
     }
     if (own.getIsRestored()) {
-      own.setIsRestored(false);
+      own.setIsRestored(false)
+          .setDeclaredRestore(DeclaredRestore.newBuilder()
+              .setStart(lineage().presentStart())
+              .setTimeMs(clock.millis()));
       rolledBackBefore(incarnation);
     }
     births.retire(own.getRetiredUpTo());
@@ -109,6 +114,19 @@ public final class History implements Positions.Listener {
     own.setDoubtsPrimaries(own.getDoubtsPrimaries() || isRenamed)
         .setNodeName(node)
         .setSite(site);
+  }
+
+  /** Returns true if the peers know this directory under another name and another address. */
+  synchronized boolean isOnAnotherMachine(Seed address) {
+    return !own.getKnownAddress().isEmpty()
+        && !own.getKnownAddress().equals(address.toString())
+        && !own.getKnownName().equals(own.getNodeName());
+  }
+
+  /** Notes the address under which a peer now knows this node. */
+  synchronized void knownAt(Seed address) {
+    own.setKnownName(own.getNodeName()).setKnownAddress(address.toString());
+    store();
   }
 
   private OwnStart.Builder lastStart() {

@@ -295,8 +295,19 @@ final class HistoryCheck {
             review.valuesKept());
     Grant grant = RecoveryScope.grantOf(neighbour);
     if (isStale && RecoveryScope.isChild(neighbour) && !grant.readable().equals(grant.writable())) {
+      warnOfReadOnlyData();
+    }
+  }
+
+  private void warnOfReadOnlyData() {
+    if (new Authority(neighbour.uplink(), history.lineage(), scope.clock().millis())
+        .coversReadOnlyKeys()) {
       LOG.warn(
-          "this node does not recover read-only data from {}, whose certificate forbids it to change that data. Unless another node of this site has them, repeat the writes and deletions since the backup here: 'miso verify' shows the differences, and 'miso set-aside' lists the deleted values as kept.",
+          "this node learns from {} which read-only values were deleted, but accepts no other changes to them. Unless another node of this site has the changes since the backup, repeat them here; 'miso verify' shows the differences.",
+          neighbour);
+    } else {
+      LOG.warn(
+          "this node does not recover read-only data from {}, because it cannot verify that node's report of a rollback. 'miso set-aside' lists the deleted values as kept. If all nodes of this site did go back to an old copy, create the file miso.restored in the data directory and restart this node, which then sets those values aside. Repeat other changes here; 'miso verify' shows the differences.",
           neighbour);
     }
   }

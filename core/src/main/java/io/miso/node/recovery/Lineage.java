@@ -89,6 +89,10 @@ final class Lineage {
     return details.getOrDefault(incarnation, OwnStart.getDefaultInstance()).getGenerationsAfter();
   }
 
+  StartMark presentStart() {
+    return starts.lastEntry().getValue();
+  }
+
   List<StartMark> latestStarts() {
     return starts.values().stream()
         .skip(Math.max(0, starts.size() - MAX_TOLD_STARTS))
@@ -118,16 +122,18 @@ final class Lineage {
                 && retains(function, start.getIncarnation()));
   }
 
-  Optional<Isolation> isolation() {
-    Isolation found = null;
+  /** Returns the shortest isolation that began no later than a commit. */
+  Optional<Isolation> isolation(long commit) {
     for (StartMark start : starts.descendingMap().values()) {
       OwnStart detail = details.get(start.getIncarnation());
       if (detail == null || detail.getWasConnected()) {
         break;
       }
-      found = new Isolation(start.getAfter(), detail.getGenerationsAfter());
+      if (start.getAfter() <= commit) {
+        return Optional.of(new Isolation(start.getAfter(), detail.getGenerationsAfter()));
+      }
     }
-    return Optional.ofNullable(found);
+    return Optional.empty();
   }
 
   /** Returns true if a neighbour knows a start under this node's id that hides the present one, because its incarnation is not lower. */

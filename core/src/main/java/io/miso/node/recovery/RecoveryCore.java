@@ -15,6 +15,7 @@ import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.replication.stream.StreamLink;
 import io.miso.node.runtime.Core;
 import io.miso.node.runtime.Runner;
+import io.miso.node.settings.NodeSettings.Seed;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -98,6 +99,28 @@ public final class RecoveryCore implements Core<Consumer<RecoveryCore>> {
           .filter(check -> check.phase() == HistoryCheck.Phase.REVIEWED)
           .toList()
           .forEach(HistoryCheck::conclude);
+    }
+  }
+
+  /** Like {@link #attach}, for a peer. A primary on another machine may be the clone of one that is cut off and still serves, so it gives up that node's id. */
+  public void attachPeer(PeerIdentity peer, Seed ownAddress, StreamLink link, Runnable readOn) {
+    if (scope.history().isOnAnotherMachine(ownAddress)
+        && scope
+            .replication()
+            .table()
+            .primaries()
+            .isAnyAssignedTo(scope.directory().view().self())) {
+      if (isNoticeDue()) {
+        LOG.warn(
+            "this node has the data directory of a primary, but another name and address, so it does not serve as that primary. If the original node is down, take over with 'miso primary FUNCTION {} --force'.",
+            scope.settings().nodeName());
+      }
+      link.end(Frames.goodbye(Goodbye.Reason.NOT_READY, "the node takes a new id"));
+      scope.changeId().run();
+      readOn.run();
+    } else {
+      scope.history().knownAt(ownAddress);
+      attach(peer, link, readOn);
     }
   }
 

@@ -265,7 +265,12 @@ final class Responder {
       return MissingWriters.newBuilder();
     }
     Crdt<?> state = replica == null ? key.type().empty() : replica.published().state();
-    Set<ReplicaId> known = state.replicas();
+    // Replication will not deliver the tombstone of a read-only key.
+    boolean withholdsTombstone = !state.isLive()
+        && !state.replicas().isEmpty()
+        && neighbour.uplink() != null
+        && !neighbour.uplink().maySend(key);
+    Set<ReplicaId> known = withholdsTombstone ? Set.of() : state.replicas();
     MissingWriters.Builder result = MissingWriters.newBuilder().setIsLive(state.isLive());
     for (int i = 0; i < value.getWritersCount(); i++) {
       ReplicaId writer = RightsCodec.decode(value.getWriters(i));
@@ -276,8 +281,9 @@ final class Responder {
         }
       }
     }
-    if (result.getMissingCount() > 0
-        && (neighbour.uplink() == null || neighbour.uplink().maySend(key))) {
+    if (withholdsTombstone) {
+      result.setTombstone(StateCodec.encode(state));
+    } else if (result.getMissingCount() > 0) {
       scope.engine().droppedTombstone(key).map(StateCodec::encode).ifPresent(result::setTombstone);
     }
     earlierGrants.entrySet().stream()

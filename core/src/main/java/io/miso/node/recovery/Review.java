@@ -178,11 +178,13 @@ final class Review {
     Map<CrdtKey, ReviewRule.Finding> findings = findings(page, answer);
     // After the states were read, because a join ends the isolation before it changes one.
     Lineage lineage = scope.history().lineage();
+    Authority authority =
+        new Authority(neighbour.uplink(), lineage, scope.clock().millis());
     Map<CrdtKey, Crdt<?>> aside = new LinkedHashMap<>();
     List<Incoming> deletions = new ArrayList<>();
     findings.forEach((key, finding) -> {
       Set<ReplicaId> deleted =
-          mayDelete(key) ? ReviewRule.deletedWriters(finding, lineage) : Set.of();
+          authority.accepted(key, finding, ReviewRule.deletedWriters(finding, lineage));
       if (!deleted.isEmpty()) {
         aside.put(
             key,
@@ -272,11 +274,6 @@ final class Review {
               || state.writeTimes().get(writer) < intactSinceMs;
         })
         .collect(Collectors.toSet());
-  }
-
-  /** A child's word counts only for the keys that it could delete itself. */
-  private boolean mayDelete(CrdtKey key) {
-    return neighbour.uplink() == null || neighbour.uplink().mayReceive(key);
   }
 
   /** Estimates whether the neighbour has had some writes of a replica. Only the report depends on this. */

@@ -25,7 +25,7 @@ final class ReviewRule {
    * @param missing the writers that the neighbour does not know
    * @param authored those of them that are the neighbour's own
    * @param unsent those of them whose writes may never have reached the neighbour, whatever its position
-   * @param tombstone the one that the neighbour has dropped; the empty state if it does not remember one
+   * @param tombstone the one that the neighbour has dropped or may not replicate; the empty state if it does not remember one
    */
   record Finding(
       Crdt<?> state,
@@ -87,8 +87,7 @@ final class ReviewRule {
   private static boolean precedesIsolation(ReplicaId writer, Finding finding, Lineage lineage) {
     return !(finding.state() instanceof BoundedCounter)
         && lineage
-            .isolation()
-            .filter(since -> since.after() <= finding.covered())
+            .isolation(finding.covered())
             .filter(since -> !lineage.isOwn(writer) || writer.birth() <= since.generationsAfter())
             .isPresent();
   }

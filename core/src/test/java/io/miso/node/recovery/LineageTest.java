@@ -15,6 +15,15 @@ final class LineageTest {
   private static final StartMark SECOND = mark(20, 100, 2_000);
 
   @Test
+  void isolationOfANodeThatHasOnlySent_beginsAfterTheDeliveredStarts() {
+    Lineage sender = Lineages.of(
+        own -> own.getStartsBuilderList().forEach(start -> start.setWasConnected(false)));
+
+    assertThat(sender.isolation(200)).contains(new Lineage.Isolation(200, 5_000));
+    assertThat(sender.isolation(199)).contains(new Lineage.Isolation(100, 2_000));
+  }
+
+  @Test
   void positionWithinAStart_isCurrent() {
     assertThat(LINEAGE.overlap(20, 150, List.of(SECOND)))
         .isEqualTo(new Lineage.Overlap(150, true, 0));

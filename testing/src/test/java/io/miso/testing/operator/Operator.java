@@ -166,11 +166,7 @@ final class Operator {
 
   private void startClone(Machine original) {
     if (fleet.machines().size() < MAX_MACHINES) {
-      if (original.isPrimary() && original.segment() != 0) {
-        // The clone of an unreachable primary looks like that node under a new name.
-        original.bringOnline();
-        fleet.replicate();
-      }
+
       start(original.cloned());
     }
   }

@@ -18,6 +18,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class RecoveryClusterSimTest {
   private static final Site SHOP = Site.shop("shop", "shared:");
   private static final Site OTHER_SHOP = Site.shop("other", "shared:");
+  private static final Site CATALOG_SHOP =
+      new Site("shop", List.of("shared:"), List.of("catalog:"));
   private static final String WRITE_TILL =
       "SET till:total 250; HSET till:settings printer 2; RPUSH till:receipts r1 r2";
   private static final String READ_TILL =
@@ -178,6 +180,31 @@ final class RecoveryClusterSimTest {
     });
   }
 
+  @ParameterizedTest(name = "the original returns: {0}")
+  @ValueSource(booleans = {true, false})
+  void cloneOfAPrimaryThatIsCutOff_servesOnlyByForce(boolean returns) {
+    script(Fleet.Option.PRIMARY, fleet -> {
+      Machine original = fleet.start(Site.ROOT);
+      fleet.start(Site.ROOT);
+      fleet.replicate();
+      original.disconnect();
+      fleet.replicate();
+
+      Machine clone = original.cloned().start();
+      fleet.outlastTombstones();
+
+      assertThat(fleet.primaries()).containsExactly(original);
+      if (returns) {
+        original.bringOnline();
+        fleet.outlastTombstones();
+        assertThat(fleet.primaries()).containsExactly(original);
+      } else {
+        original.kill();
+        assertThat(clone.takePrimary(true)).isTrue();
+      }
+    });
+  }
+
   @Test
   void restoredFormerPrimary_doesNotServe() {
     script(Fleet.Option.PRIMARY, fleet -> {
@@ -330,7 +357,7 @@ final class RecoveryClusterSimTest {
   void shop_keepsReadOnlyDataThatItsHubHasLost() {
     script(fleet -> {
       Machine hub = fleet.start(Site.ROOT);
-      Machine shop = fleet.start(new Site("shop", List.of("shared:"), List.of("catalog:")));
+      Machine shop = fleet.start(CATALOG_SHOP);
       hub.redis("SET catalog:tea 3");
       fleet.replicate();
       hub.wipe().start().redis("SET catalog:milk 2");
@@ -437,18 +464,44 @@ final class RecoveryClusterSimTest {
     });
   }
 
-  @Test
-  void restoredHub_namesTheReadOnlyValuesThatAShopNoLongerHas() {
+  @ParameterizedTest(name = "the shop still has the tombstone: {0}")
+  @ValueSource(booleans = {true, false})
+  void restoredHub_setsAsideTheReadOnlyValuesThatWereDeleted(boolean hasTombstone) {
     script(fleet -> {
       Machine hub = fleet.start(Site.ROOT);
-      fleet.start(new Site("shop", List.of("shared:"), List.of("catalog:")));
+      Machine shop = fleet.start(CATALOG_SHOP);
+      hub.redis("SET catalog:tea 3; SET catalog:milk 2; SADD catalog:offers old");
+      fleet.replicate();
+      Machine.Backup backup = hub.backUp();
+      hub.redis("DEL catalog:milk catalog:offers");
+      if (hasTombstone) {
+        fleet.advance(Duration.ofSeconds(1));
+      } else {
+        fleet.outlastTombstones();
+        shop.kill().start();
+      }
+
+      hub.restore(backup).disconnect().start().redis("SADD catalog:offers new");
+      hub.bringOnline();
+      fleet.settle();
+
+      expect("KEYS *; SMEMBERS catalog:offers", "[catalog:offers, catalog:tea]; [new]", hub, shop);
+      assertThat(hub.status().getSetAside().getValues()).isEqualTo(2);
+    });
+  }
+
+  @Test
+  void rolledBackHub_onlyNamesTheDeletedReadOnlyValues_untilItGetsTheMarker() {
+    script(fleet -> {
+      Machine hub = fleet.start(Site.ROOT);
+      Machine shop = fleet.start(CATALOG_SHOP);
       hub.redis("SET catalog:tea 3; SET catalog:milk 2");
       fleet.replicate();
       Machine.Backup backup = hub.backUp();
       hub.redis("DEL catalog:milk");
       fleet.outlastTombstones();
 
-      hub.restore(backup).start();
+      hub.rollBack(backup).start();
       fleet.settle();
 
       expect("KEYS *", "[catalog:milk, catalog:tea]", hub);
@@ -457,6 +510,11 @@ final class RecoveryClusterSimTest {
           .asString()
           .contains("catalog:milk");
       assertThat(fleet.timeline.toString()).contains("does not recover read-only data");
+
+      hub.restore(hub.stop().backUp()).start();
+      fleet.replicate();
+
+      expect("KEYS *", "[catalog:tea]", hub, shop);
     });
   }
 
