@@ -5,7 +5,7 @@ import io.miso.node.site.SiteLink;
 
 /**
  * Detects the failure of an uplink, which cannot afford a heartbeat every second. An end that gets no response to a request asks for a heartbeat, and so
- * does the child after a long silence. Pure: time is an input.
+ * does the child after a long silence of either end. Pure: time is an input.
  */
 final class UplinkLiveness extends Liveness {
   private static final long NOT_WAITING = Long.MAX_VALUE;
@@ -30,7 +30,11 @@ final class UplinkLiveness extends Liveness {
   private long waitingSinceMs = NOT_WAITING;
 
   private long latestMs;
-  private boolean hasAsked;
+  
+/** The parent judges by the frames that it gets, and not all of its own need a response. */
+private long sentMs;
+
+private boolean hasAsked;
 
   UplinkLiveness(SiteLink link) {
     super(() -> NO_DETECTOR, link.terms().timeout());
@@ -40,6 +44,9 @@ final class UplinkLiveness extends Liveness {
   }
 
   @Override
+void opened(long nowMs) { super.opened(nowMs); sentMs = nowMs; }
+
+@Override
   void heard(long nowMs) {
     super.heard(nowMs);
     latestMs = nowMs;
@@ -49,7 +56,8 @@ final class UplinkLiveness extends Liveness {
 
   @Override
   void sent(PeerFrame frame) {
-    if (expectsResponse(frame)) {
+    sentMs = latestMs;
+if (expectsResponse(frame)) {
       waitingSinceMs = Math.min(waitingSinceMs, latestMs);
     }
   }
@@ -73,7 +81,7 @@ final class UplinkLiveness extends Liveness {
   boolean tick(long nowMs) {
     latestMs = nowMs;
     boolean asks = !hasAsked
-        && (waitedMs(nowMs) > timeoutMs / 4 || (isChild && silentMs(nowMs) >= heartbeatMs));
+        && (waitedMs(nowMs) > timeoutMs / 4 || (isChild && Math.max(silentMs(nowMs), nowMs - sentMs) >= heartbeatMs));
     hasAsked |= asks;
     return asks;
   }
