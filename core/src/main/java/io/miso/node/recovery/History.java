@@ -276,8 +276,8 @@ public final class History implements Positions.Listener {
             == earlier.getScope();
   }
 
-  synchronized void grantReviewed() {
-    own.setIsGrantUnreviewed(false);
+  synchronized void checkedWithParent(NodeId parent) {
+    own.setIsGrantUnreviewed(false).setLastParent(parent.toBytes());
     store();
   }
 

@@ -12,6 +12,7 @@ import io.miso.grpc.replication.v1.ReviewAnswer;
 import io.miso.grpc.replication.v1.ReviewPage;
 import io.miso.grpc.storage.v1.OwnHistory;
 import io.miso.node.codec.MalformedStateException;
+import io.miso.node.identity.NodeId;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.replication.stream.StreamLink;
@@ -189,7 +190,10 @@ final class HistoryCheck {
               + "; a node that moves to another site needs an empty data directory");
     } else {
       noteHistory(coverage, theirs.getConfirms());
-      Set<String> functions = functionsToReview(coverage, isNeighbourReturning);
+      Set<String> functions = functionsToReview(
+          coverage,
+          isNeighbourReturning
+              || (coverage.knowsPresentId() && comesFromUnknownHub(theirs, lineage)));
       phase = functions.isEmpty() ? Phase.REVIEWED : Phase.REVIEWING;
       if (phase == Phase.REVIEWING) {
         LOG.info(
@@ -227,6 +231,17 @@ final class HistoryCheck {
         && !scope.engine().table().functions().isEmpty();
   }
 
+  /** A hub that has replaced this one with an empty disk has kept no tombstones for it. */
+  private boolean comesFromUnknownHub(Recollection theirs, Lineage lineage) {
+    if (theirs.getLastParent().size() != Responder.NODE_ID_BYTES) {
+      return false;
+    }
+    NodeId hub = NodeId.of(theirs.getLastParent());
+    return !lineage.hasHad(hub)
+        && scope.directory().view().row(hub) == null
+        && !scope.directory().view().isGone(hub);
+  }
+
   private void noteHistory(Coverage coverage, boolean isConfirmed) {
     if (history.rolledBackBefore(coverage.forkedIn())) {
       LOG.warn(
@@ -241,7 +256,7 @@ final class HistoryCheck {
     }
   }
 
-  private Set<String> functionsToReview(Coverage coverage, boolean isNeighbourReturning) {
+  private Set<String> functionsToReview(Coverage coverage, boolean mayLackTombstones) {
     OwnHistory own = history.lineage().stored();
     // Without any position, the neighbour can still vouch for its own writes and its
     // acknowledgements.
@@ -257,7 +272,7 @@ final class HistoryCheck {
     functions.forEach(function -> conclusion.putCovered(function, coverage.proven(function)));
     isStale = needsAll || !functions.isEmpty();
     Set<String> held = scope.engine().table().functions();
-    if (needsAll || isNeighbourReturning) {
+    if (needsAll || mayLackTombstones) {
       functions.addAll(held);
     }
     functions.removeIf(function ->
@@ -322,7 +337,7 @@ final class HistoryCheck {
   void record() {
     Objects.requireNonNull(responder).adopt(Objects.requireNonNull(theirConclusion));
     if (RecoveryScope.isParent(neighbour)) {
-      history.grantReviewed();
+      history.checkedWithParent(neighbour.id());
     }
     history.witnessedBy(neighbour, node -> scope.directory().view().row(node) != null);
   }

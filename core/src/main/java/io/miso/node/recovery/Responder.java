@@ -43,7 +43,7 @@ final class Responder {
   /** Keeps an answer within the smallest frame. */
   private static final long MAX_TOMBSTONE_BYTES = 32 * 1024;
 
-  private static final int NODE_ID_BYTES = 16;
+  static final int NODE_ID_BYTES = 16;
 
   private final RecoveryScope scope;
   private final PeerIdentity neighbour;
@@ -97,6 +97,9 @@ final class Responder {
     Recollection.Builder known = Recollection.newBuilder()
         .setInSiteSince(lineage.stored().getInSiteSince())
         .setRowIncarnation(row == null ? 0 : row.getIncarnation());
+    if (RecoveryScope.isParent(neighbour)) {
+      known.setLastParent(lineage.stored().getLastParent());
+    }
     if (introduction.getAsksConfirmation()
         && !view.isGone(neighbour.id())
         && scope.history().neighbours().confirm(neighbour.id(), introduction.getStartsList())) {

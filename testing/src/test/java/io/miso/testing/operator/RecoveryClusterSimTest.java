@@ -115,6 +115,26 @@ final class RecoveryClusterSimTest {
   }
 
   @Test
+  void hubThatReturnsAfterAnEmptyReplacement_learnsTheDeletionsOfThatTime() {
+    script(fleet -> {
+      Machine hub = fleet.start(Site.ROOT);
+      Machine shop = fleet.start(SHOP);
+      shop.redis("SET shared:voucher 50; SET shared:sales 1");
+      fleet.replicate();
+      Machine.Backup disk = hub.stop().backUp();
+      hub.wipe().start();
+      fleet.replicate();
+      shop.redis("DEL shared:voucher");
+      fleet.outlastTombstones();
+
+      hub.rollBack(disk).start();
+      fleet.outlastTombstones();
+
+      expect("KEYS *", "[shared:sales]", hub, shop);
+    });
+  }
+
+  @Test
   void restoredHub_keepsTheKeysOfAnOfflineShop_andLearnsItsDeletionsLater() {
     script(fleet -> {
       Machine hub = fleet.start(Site.ROOT);
