@@ -8,8 +8,11 @@
 # MaxTenuringThreshold: an object that survives two young collections is state, and copying it again only lengthens pauses.
 # The inlining, trap and loop limits: the optimizing compiler would otherwise take half of a small machine for minutes.
 # A trap limit of 0 would also turn off intrinsics, such as the allocation of lambdas.
+# TieredCompileTaskTimeout: a method that is not called for 50 ms would lose its place in the compiler's queue.
+# Tier4InvocationThreshold: code that runs once per commit or batch would stay slow for minutes.
 node_flags=(-XX:+ExitOnOutOfMemoryError -XX:MaxNewSize=32m -XX:MarkSweepDeadRatio=1 -XX:MaxTenuringThreshold=1
-  -XX:MaxInlineLevel=12 -XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:PerMethodTrapLimit=1 -XX:LoopOptsCount=5)
+  -XX:MaxInlineLevel=12 -XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:PerMethodTrapLimit=1 -XX:LoopOptsCount=5
+  -XX:TieredCompileTaskTimeout=10000 -XX:Tier4InvocationThreshold=2000)
 
 warn() {
   printf 'miso: %s\n' "$1" >&2

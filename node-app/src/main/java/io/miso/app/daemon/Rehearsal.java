@@ -30,8 +30,11 @@ import org.slf4j.LoggerFactory;
 final class Rehearsal {
   private static final Logger LOG = LoggerFactory.getLogger(Rehearsal.class);
 
-  /** Enough for the optimizing compiler, so that a fast machine finishes before the time limit. */
-  private static final int MAX_ROUNDS = 200;
+  /** The optimizing compiler takes a method only after some thousand calls, and may be idle until then. */
+  private static final int MIN_ROUNDS = 200;
+
+  /** Asking the real node costs as much as a round. */
+  private static final int ROUNDS_PER_CHECK = 16;
 
   /** A heap below 160 MB has no room for two more nodes. */
   private static final boolean IS_HEAP_SMALL = Runtime.getRuntime().maxMemory() < 160_000_000;
@@ -54,7 +57,7 @@ final class Rehearsal {
    * The scope of a rehearsal.
    *
    * @param hasRestart whether to rehearse the start on existing data too
-   * @param isWanted asked after each round; the first always runs, and loads the classes
+   * @param isWanted asked every few rounds; the first always runs, and loads the classes
    */
   private record Plan(
       boolean hasRedis,
@@ -222,18 +225,27 @@ final class Rehearsal {
           clients.add(new ScratchSdkClient(node));
         }
       }
-      for (int round = 1; round <= MAX_ROUNDS && !Exit.isLeaving(); round++) {
-        for (ScratchClient client : clients) {
-          client.round(round);
-        }
-        if (!continues.getAsBoolean()) {
-          return;
-        }
-      }
+      runRounds(clients, continues);
     } finally {
       for (ScratchClient client : clients) {
         client.close();
       }
+    }
+  }
+
+  private static void runRounds(List<ScratchClient> clients, BooleanSupplier continues)
+      throws IOException {
+    Stopwatch watch = Stopwatch.start();
+    CompilerWatch compilers = CompilerWatch.ofThisJvm();
+    for (int round = 1; !Exit.isLeaving(); round++) {
+      for (ScratchClient client : clients) {
+        client.round(round);
+      }
+      boolean isWarm = compilers.isQuiet(watch.elapsed().toMillis()) && round >= MIN_ROUNDS;
+      if (isWarm || (round % ROUNDS_PER_CHECK == 1 && !continues.getAsBoolean())) {
+        return;
+      }
+      compilers.yieldToCompilers();
     }
   }
 

@@ -4,11 +4,11 @@ import java.io.IOException;
 
 /** Sends typical requests to one node of a {@link ScratchCluster}. Its data is bounded, or expires within seconds. */
 interface ScratchClient extends AutoCloseable {
-  /** The concurrent users of a round. A single user would mostly wait, because the compilers keep the cores busy. */
-  int USERS = 32;
+  /** The concurrent users of a round. They are few, so that the code of commits and batches runs nearly as often as that of requests. */
+  int USERS = 8;
 
   /** Sends about ten requests for each user, and throws if one fails. */
-  void round(int number);
+  void round(int number) throws IOException;
 
   @Override
   void close() throws IOException;

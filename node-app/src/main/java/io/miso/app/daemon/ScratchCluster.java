@@ -38,8 +38,8 @@ final class ScratchCluster implements AutoCloseable {
         security { peer-host = "127.0.0.1", peer-port = 0 }
         discovery.methods = [config]
         engine.event-loops = 1
-        storage { memory = 8 MiB, interval = 20 ms }
-        replication { interval = 20 ms, repair-interval = 2 s, tombstone-retention = 1 s }
+        storage { memory = 8 MiB, interval = 10 ms }
+        replication { interval = 2 ms, repair-interval = 2 s, tombstone-retention = 1 s }
         functions.check-interval = 1 s
       }
       """;
