@@ -50,9 +50,14 @@ public final class FrameReader {
 
   /** Returns the length of the next frame, or -1 if its prefix is incomplete. The caller must limit it. */
   public long nextLength() {
-    return end - start < Integer.BYTES
-        ? -1
-        : Integer.toUnsignedLong(ByteBuffer.wrap(bytes).getInt(start));
+    if (end - start < Integer.BYTES) {
+      return -1;
+    }
+    long length = 0;
+    for (int i = 0; i < Integer.BYTES; i++) {
+      length = (length << Byte.SIZE) | Byte.toUnsignedLong(bytes[start + i]);
+    }
+    return length;
   }
 
   /** Returns true if the next frame is complete. */

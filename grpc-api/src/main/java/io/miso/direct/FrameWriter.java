@@ -13,11 +13,22 @@ public final class FrameWriter {
   private static final byte[] EMPTY = {};
   private static final int MIN_BYTES = 256;
 
-  /** Empty while nothing is waiting, so that an idle connection has no buffer. */
+  private final int retainedBytes;
+
   private byte[] bytes = EMPTY;
 
   private int start;
   private int end;
+
+  /** Creates a writer that has no buffer while nothing is waiting, for connections that are many and often idle. */
+  public FrameWriter() {
+    this(0);
+  }
+
+  /** Creates a writer that reuses its buffer if that has at most the given size. */
+  public FrameWriter(int retainedBytes) {
+    this.retainedBytes = retainedBytes;
+  }
 
   /** Returns the number of bytes that are not written yet. */
   public int size() {
@@ -58,7 +69,7 @@ public final class FrameWriter {
       isFull = slice.hasRemaining();
     }
     if (!isFull) {
-      bytes = EMPTY;
+      bytes = bytes.length > retainedBytes ? EMPTY : bytes;
       start = 0;
       end = 0;
     }

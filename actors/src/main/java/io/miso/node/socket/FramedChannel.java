@@ -30,6 +30,9 @@ public final class FramedChannel {
   /** One turn writes about this much, so that the loop's other work is not starved. */
   private static final int TURN_BYTES = 48 * 1024;
 
+  /** Peers are few, and send all the time, so each keeps an output buffer of up to this size. */
+  private static final int PEER_BUFFER_BYTES = 128 * 1024;
+
   private static final int LINGER_TICKS = 2;
 
   /** The protocol on a connection. Its methods run on the loop, except that {@link #sendNow} calls {@link #nextFrame}; they never overlap. */
@@ -207,7 +210,7 @@ public final class FramedChannel {
     private final Endpoint endpoint;
     private final FrameBudget budget;
     private final FrameReader reader = new FrameReader(loop.readScratch());
-    private final FrameWriter writer = new FrameWriter();
+    private final FrameWriter writer;
     private final ByteChannel bytes = tls == null ? channel : tls;
     private final SelectionKey key;
     private final SocketLoop.Interrupt poll = this::pollOnce;
@@ -222,6 +225,7 @@ public final class FramedChannel {
 
     private Link(Endpoint endpoint, FrameBudget budget) throws IOException {
       this.budget = budget;
+      this.writer = new FrameWriter(endpoint.isPeer() ? PEER_BUFFER_BYTES : 0);
       this.endpoint = endpoint;
       this.key = loop.register(channel, SelectionKey.OP_READ, this);
       if (endpoint.isPeer()) {

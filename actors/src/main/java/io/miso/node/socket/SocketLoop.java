@@ -63,6 +63,7 @@ public final class SocketLoop extends AbstractExecutorService {
   private final AtomicBoolean isSleeping = new AtomicBoolean();
   private final CountDownLatch terminated = new CountDownLatch(1);
   private final Consumer<SelectionKey> dispatch;
+  private final Consumer<SelectionKey> dispatchAwake = this::dispatchAwake;
   private final NodeClock clock = NodeClock.system();
   private final Set<Interrupt> polls = new LinkedHashSet<>();
   private final Gate gate;
@@ -178,6 +179,9 @@ public final class SocketLoop extends AbstractExecutorService {
   }
 
   private void runTasks() {
+    if (tasks.isEmpty()) {
+      return;
+    }
     long endMicros = clock.steadyMicros() + MAX_MICROS_PER_POLL;
     for (int left = TASKS_PER_POLL; left > 0; left--) {
       Runnable task = tasks.poll();
@@ -185,7 +189,7 @@ public final class SocketLoop extends AbstractExecutorService {
         return;
       }
       runAnnounced(task);
-      if (clock.steadyMicros() >= endMicros) {
+      if (tasks.isEmpty() || clock.steadyMicros() >= endMicros) {
         return;
       }
     }
@@ -217,7 +221,7 @@ public final class SocketLoop extends AbstractExecutorService {
     } else if (present == null) {
       LockSupport.park(this);
     } else {
-      present.select(this::dispatchAwake);
+      present.select(dispatchAwake);
     }
     isSleeping.set(false);
   }

@@ -31,7 +31,7 @@ final class FramingTest {
       throws IOException {
     Random random = new Random(seed);
     Wire wire = new Wire(random);
-    FrameWriter writer = new FrameWriter();
+    FrameWriter writer = new FrameWriter(seed % 2 == 0 ? 0 : 100_000);
     List<ByteString> sent = new ArrayList<>();
     for (int i = 0; i < 30; i++) {
       byte[] payload = new byte[random.nextInt(1 << random.nextInt(20))];

@@ -11,6 +11,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.outbox.DueStates;
 import io.miso.node.site.Prefixes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -58,9 +59,11 @@ sealed class TableCopies implements Copies permits UplinkCopies {
       return ofObject(object);
     }
     try {
-      return table.ofName(object, address.getName()).stream()
-          .map(TableCopies::copy)
-          .toList();
+      List<Copy> copies = new ArrayList<>(1);
+      for (CrdtHandle replica : table.ofName(object, address.getName())) {
+        copies.add(copy(replica));
+      }
+      return copies;
     } catch (DamagedReplicaException damage) {
       return List.of();
     }

@@ -5,20 +5,31 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.miso.grpc.replication.v1.EncodedStates;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.codec.record.Encodable;
+import io.miso.node.codec.record.RecordBuffer;
 import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.storage.journal.JournalEntry;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.zip.Deflater;
+import org.jspecify.annotations.Nullable;
 
 /** Converts between records and {@code EncodedStates}. Decoding does not trust the peer. */
 public final class LogCodec {
 
+  private static final int MAX_SPARE_BYTES = 256 * 1024;
+
+  /** The buffer of the last small entry. One is enough, because the thread that commits encodes nearly all entries. */
+  private static final AtomicReference<@Nullable RecordBuffer> SPARE = new AtomicReference<>();
+
   private LogCodec() {}
 
   static EncodedStates encode(List<LogRecord> records) {
-    JournalEntry entry = new JournalEntry();
+    RecordBuffer buffer =
+        Objects.requireNonNullElseGet(SPARE.getAndSet(null), () -> new RecordBuffer(0));
+    JournalEntry entry = new JournalEntry(buffer);
     long weight = 0;
     for (LogRecord record : records) {
       weight += record.weight();
@@ -28,7 +39,11 @@ public final class LogCodec {
       entry.addForPeers(
           record.key(), Encodable.of(record.delta().state()), record.kind().isFull());
     }
-    return toMessage(entry, records.size());
+    EncodedStates encoded = toMessage(entry, records.size());
+    if (Math.max(weight, buffer.size()) <= MAX_SPARE_BYTES) {
+      SPARE.set(buffer);
+    }
+    return encoded;
   }
 
   /** Returns the function of a result of {@link OutgoingStates#encode}. */
@@ -105,7 +120,7 @@ public final class LogCodec {
   private static byte[] inflate(EncodedStates encoded) throws IOException {
     int size = encoded.getInflatedBytes();
     return size == 0
-        ? encoded.getRecords().toByteArray()
+        ? BackingArray.of(encoded.getRecords())
         : Zlib.inflate(encoded.getRecords(), size);
   }
 }

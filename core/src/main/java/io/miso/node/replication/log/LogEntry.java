@@ -58,6 +58,7 @@ public final class LogEntry {
     sinceMs = new long[size];
     long totalWeight = 0;
     int deltaCount = 0;
+    long firstMs = Long.MAX_VALUE;
     for (int i = 0; i < size; i++) {
       LogRecord record = records.get(i);
       keys[i] = record.key();
@@ -65,6 +66,7 @@ public final class LogEntry {
       fromVersions[i] = record.delta().versions().from();
       toVersions[i] = record.delta().versions().to();
       sinceMs[i] = record.delta().sinceMs();
+      firstMs = Math.min(firstMs, sinceMs[i]);
       joinsPrevious.set(i, record.joinsPrevious());
       totalWeight += record.weight();
       deltaCount += record.kind().isFull() ? 0 : 1;
@@ -72,7 +74,7 @@ public final class LogEntry {
     }
     weight = totalWeight;
     deltas = deltaCount;
-    oldestMs = Arrays.stream(sinceMs).min().orElse(Long.MAX_VALUE);
+    oldestMs = firstMs;
   }
 
   /** Encodes local changes. */

@@ -225,7 +225,9 @@ public final class Outbox {
     }
     assert !isWindowFull() : "a batch is sent beyond the window";
     Shipment shipment = new Shipment(++lastSequence, items, entries);
-    bytes += items.stream().mapToLong(Item::weight).sum();
+    for (Item item : items) {
+      bytes += item.weight();
+    }
     inFlight.put(lastSequence, new Flight(shipment, records + items.size(), bytes, nowMs));
     return Optional.of(shipment);
   }

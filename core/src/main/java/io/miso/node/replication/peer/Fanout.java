@@ -33,10 +33,10 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -103,8 +103,19 @@ final class Fanout {
 
   /** Returns true if a node other than the origin replicates one of the functions with this node. */
   boolean hasOthers(Set<String> functions, PeerIdentity origin) {
-    return functions.stream()
-        .anyMatch(function -> others(function, origin).findAny().isPresent());
+    Connections connections = connections();
+    for (String function : functions) {
+      for (NodeId peer : directory.view().interestedPeers(function)) {
+        if (!peer.equals(origin.id())) {
+          return true;
+        }
+      }
+      if (connections.hasUplinkFor(function)
+          && others(function, origin).findAny().isPresent()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private Stream<NodeId> others(String function, @Nullable PeerIdentity origin) {
@@ -216,8 +227,7 @@ final class Fanout {
   /** Sends a peer's membership record to the nodes that it does not reach. They would otherwise wait for the next exchange of tables. */
   void forward(NodeId origin, FunctionTable row) {
     Connections connections = connections();
-    mailboxes(connections.missedBy(origin).stream()
-            .filter(peer -> connections.isRelay(origin, peer, any -> true)))
+    mailboxes(connections.missedBy(origin), peer -> connections.isRelay(origin, peer, any -> true))
         .forEach(peer -> peer.tell(new PeerCore.Tell(Frames.table(row.toBuilder()))));
   }
 
@@ -260,7 +270,7 @@ final class Fanout {
       List<LongConsumer> messages) {
     assert changes.stream().allMatch(LocalChange::isOnDisk)
         : "a change of " + function + " is sent before it is on disk";
-    addEntries(function, changes, peers.stream(), batchBytes, isRelayed, messages);
+    addEntries(function, changes, peers, batchBytes, isRelayed, messages);
   }
 
   private void addForUplinks(
@@ -272,7 +282,12 @@ final class Fanout {
         .mapToLong(uplink -> uplink.link().terms().batchBytes())
         .reduce(batchBytes, Math::min);
     addEntries(
-        function, changes, uplinks.stream().map(UplinkState::node), maxWeight, true, messages);
+        function,
+        changes,
+        uplinks.stream().map(UplinkState::node).toList(),
+        maxWeight,
+        true,
+        messages);
   }
 
   /** The changes whose keys match the same uplinks. */
@@ -305,20 +320,28 @@ final class Fanout {
     return groups;
   }
 
-  private List<Mailbox<PeerCore.Command>> mailboxes(Stream<NodeId> nodes) {
-    return nodes.map(table::get).filter(Objects::nonNull).toList();
+  private List<Mailbox<PeerCore.Command>> mailboxes(
+      List<NodeId> nodes, Predicate<NodeId> isTarget) {
+    List<Mailbox<PeerCore.Command>> mailboxes = new ArrayList<>(nodes.size());
+    for (NodeId node : nodes) {
+      Mailbox<PeerCore.Command> mailbox = isTarget.test(node) ? table.get(node) : null;
+      if (mailbox != null) {
+        mailboxes.add(mailbox);
+      }
+    }
+    return mailboxes;
   }
 
   /** @param isRelayed true if other peers do not get these entries */
   private void addEntries(
       String function,
       List<LocalChange> changes,
-      Stream<NodeId> nodes,
+      List<NodeId> nodes,
       long maxWeight,
       boolean isRelayed,
       List<LongConsumer> messages) {
     List<Mailbox<PeerCore.Command>> targets =
-        mailboxes(nodes.filter(node -> table.isQueuing(node, function)));
+        mailboxes(nodes, node -> table.isQueuing(node, function));
     if (targets.isEmpty()) {
       return;
     }

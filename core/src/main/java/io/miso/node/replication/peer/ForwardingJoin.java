@@ -61,7 +61,14 @@ record ForwardingJoin(Engine engine, Durability durability, Fanout fanout) {
 
   static Set<String> functionsOf(Collection<Incoming> states) {
     Set<String> functions = new LinkedHashSet<>(2);
-    states.forEach(state -> functions.add(state.key().object().function()));
+    String previous = null;
+    for (Incoming state : states) {
+      String function = state.key().object().function();
+      if (!function.equals(previous)) {
+        functions.add(function);
+        previous = function;
+      }
+    }
     return functions;
   }
 }

@@ -913,9 +913,7 @@ public final class Peer {
         break;
       }
       if (frame.get().hasBatch()) {
-        pace.batchSent(
-            nowMs,
-            shipping.functionsSent().stream().mapToInt(effects::receivers).max().orElse(1));
+        pace.batchSent(nowMs, maxReceivers(shipping.functionsSent()));
       }
       send(frame.get());
     }
@@ -923,6 +921,14 @@ public final class Peer {
     if (continues) {
       effects.wakeAfter(1);
     }
+  }
+
+  private int maxReceivers(Set<String> functions) {
+    int max = 1;
+    for (String function : functions) {
+      max = Math.max(max, effects.receivers(function));
+    }
+    return max;
   }
 
   /** A pause starts a timer. Only an uplink needs one with an empty outbox, because it sends in rounds. */

@@ -4,6 +4,7 @@ import io.miso.crdt.Crdt;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.replication.v1.Batch;
 import io.miso.grpc.replication.v1.BatchRefusal;
+import io.miso.grpc.replication.v1.EncodedStates;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.replication.v1.Goodbye;
@@ -582,13 +583,20 @@ public final class PeerCore implements Core<PeerCore.Command> {
     Batch batch = frame.getBatch();
     traffic.batchReceived(batch.getSerializedSize());
     List<List<Incoming>> parts = decode(frame);
-    if (batch.getEncodedList().stream()
-        .anyMatch(entry -> entry.hasBulk() && !entry.getBulk().getLast())) {
+    boolean continuesScan = false;
+    for (EncodedStates entry : batch.getEncodedList()) {
+      continuesScan |= entry.hasBulk() && !entry.getBulk().getLast();
+    }
+    if (continuesScan) {
       scope.durability().expectBurst();
     }
     Set<String> functions = new HashSet<>();
-    parts.forEach(part -> functions.addAll(ForwardingJoin.functionsOf(part)));
-    boolean isSmall = parts.stream().mapToInt(List::size).sum() < MANY_STATES;
+    int count = 0;
+    for (List<Incoming> part : parts) {
+      functions.addAll(ForwardingJoin.functionsOf(part));
+      count += part.size();
+    }
+    boolean isSmall = count < MANY_STATES;
     Consumer<BatchRefusal> joined = untaken -> {
       traffic.refused(Intake.count(untaken));
       if (isSmall) {

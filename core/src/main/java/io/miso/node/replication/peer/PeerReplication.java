@@ -169,8 +169,9 @@ public final class PeerReplication implements Replication {
 
   @Override
   public boolean hasNearTarget(String function) {
-    for (NodeId peer : directory.view().interestedPeers(function)) {
-      FetchTarget target = table.fetchTarget(peer);
+    List<NodeId> peers = directory.view().interestedPeers(function);
+    for (int i = 0; i < peers.size(); i++) {
+      FetchTarget target = table.fetchTarget(peers.get(i));
       if (target != null && target.isNearAndConnected()) {
         return true;
       }

@@ -111,9 +111,11 @@ final class Shipping {
       Batch batch = pack(shipment, items);
       PeerFrame frame = withSources(Frames.batch(batch), shipment);
       // The peer applies its limit to inflated entries, too.
-      long bytes = Math.max(
-          frame.getSerializedSize(),
-          batch.getEncodedList().stream().mapToLong(LogCodec::plainBytes).sum());
+      long plainBytes = 0;
+      for (EncodedStates each : batch.getEncodedList()) {
+        plainBytes += LogCodec.plainBytes(each);
+      }
+      long bytes = Math.max(frame.getSerializedSize(), plainBytes);
       if (bytes <= maxBytes) {
         count(shipment, items, batch);
         lastSequence = shipment.sequence();
@@ -271,10 +273,12 @@ final class Shipping {
   }
 
   private boolean isUnhurried(Shipment shipment) {
-    return to.uplink() == null
-        && outbox.isUnhurried()
-        && shipment.items().isEmpty()
-        && shipment.entries().stream().noneMatch(each -> each.entry().isBulk());
+    for (Queued.Entry each : shipment.entries()) {
+      if (each.entry().isBulk()) {
+        return false;
+      }
+    }
+    return to.uplink() == null && outbox.isUnhurried() && shipment.items().isEmpty();
   }
 
   private Batch pack(Shipment shipment, List<EncodedStates> items) {
