@@ -91,7 +91,7 @@ public final class CausalContext {
     return new CausalContext(dot.replica(), dot.sequence(), dot.sequence());
   }
 
-  static CausalContext of(DotRange range) {
+  public static CausalContext of(DotRange range) {
     return new CausalContext(range.replica(), range.first(), range.last());
   }
 
@@ -168,16 +168,26 @@ public final class CausalContext {
   /** Returns all runs, sorted by replica and sequence number. No two overlap or are adjacent. */
   public List<DotRange> ranges() {
     List<DotRange> ranges = new ArrayList<>(rangeCount());
+    forEachRange((replica, first, last) -> ranges.add(new DotRange(replica, first, last)));
+    return ranges;
+  }
+
+  /** Receives the runs of a context. */
+  public interface RangeVisitor {
+    void visit(ReplicaId replica, long first, long last);
+  }
+
+  /** Visits the {@link #ranges} without creating them. */
+  public void forEachRange(RangeVisitor visitor) {
     if (onlyReplica != null) {
-      ranges.add(new DotRange(onlyReplica, onlyFirst, onlyLast));
+      visitor.visit(onlyReplica, onlyFirst, onlyLast);
     }
     for (int i = 0; i < replicas.length; i++) {
       long[] own = runs[i];
       for (int run = 0; run < own.length; run += 2) {
-        ranges.add(new DotRange(replicas[i], own[run], own[run + 1]));
+        visitor.visit(replicas[i], own[run], own[run + 1]);
       }
     }
-    return ranges;
   }
 
   /** Returns null unless this context is exactly one run. */
@@ -185,7 +195,8 @@ public final class CausalContext {
     return onlyReplica == null ? null : new DotRange(onlyReplica, onlyFirst, onlyLast);
   }
 
-  int rangeCount() {
+  /** Returns the number of {@link #ranges}. */
+  public int rangeCount() {
     int count = onlyReplica == null ? 0 : 1;
     for (long[] each : runs) {
       count += each.length / 2;
@@ -199,6 +210,13 @@ public final class CausalContext {
 
   public boolean contains(Dot dot) {
     return contains(dot.replica(), dot.sequence(), dot.sequence());
+  }
+
+  /** Throws {@link IllegalArgumentException} unless a decoded live dot is in this context. */
+  void requireLive(Dot dot) {
+    if (!contains(dot)) {
+      throw new IllegalArgumentException("live dot " + dot + " is not in the causal context");
+    }
   }
 
   private boolean contains(ReplicaId replica, long first, long last) {

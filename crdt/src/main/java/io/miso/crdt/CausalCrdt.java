@@ -49,12 +49,7 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
    * @throws IllegalArgumentException if a live dot is not in the context
    */
   final S validated(T store, CausalContext context) {
-    store.dots().forEach(live -> {
-      if (!context.contains(live.dot())) {
-        throw new IllegalArgumentException(
-            "live dot " + live.dot() + " is not in the causal context");
-      }
-    });
+    store.dots().forEach(live -> context.requireLive(live.dot()));
     return create(store, context);
   }
 

@@ -154,16 +154,8 @@ abstract sealed class CellCrdt<S extends CellCrdt<S>> extends CausalCrdt<S, Cell
 
   @Override
   public final S rebuilt(Map<Dot, Cell> liveDots, CausalContext context) {
-    List<Live<Cell>> cells = new ArrayList<>(liveDots.size());
-    liveDots.forEach((dot, cell) -> {
-      if (!(cell.kind() == Cell.Kind.EXPIRY
-          ? hasExpiringKeys() && SlotExpiry.isValid(cell)
-          : accepts(cell))) {
-        throw new IllegalArgumentException(
-            "a " + type().label() + " cannot contain the " + cell.kind() + " at " + dot);
-      }
-      cells.add(Live.of(dot, cell));
-    });
-    return validated(Cells.of(cells), context);
+    CellsBuilder cells = new CellsBuilder(this, context);
+    liveDots.forEach(cells::add);
+    return cast(cells.build());
   }
 }

@@ -12,14 +12,15 @@ record DotComparison<W extends Write<W>>(
   static <W extends Write<W>> DotComparison<W> of(
       Dots<Live<W>> ours, CausalContext mine, Dots<Live<W>> theirs, CausalContext theirContext) {
     DotComparison<W> comparison = new DotComparison<>(mine, new ArrayList<>(1), new ArrayList<>(1));
-    for (DotRange range : theirContext.ranges()) {
-      if (range.first() == range.last()) {
-        Dot dot = new Dot(range.replica(), range.first());
+    theirContext.forEachRange((replica, first, last) -> {
+      if (first == last) {
+        Dot dot = new Dot(replica, first);
         comparison.compare(ours.get(dot), theirs.get(dot));
       } else {
+        DotRange range = new DotRange(replica, first, last);
         comparison.compare(ours.within(range), theirs.within(range));
       }
-    }
+    });
     return comparison;
   }
 

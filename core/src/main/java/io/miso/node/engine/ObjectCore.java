@@ -352,7 +352,9 @@ final class ObjectCore implements CrdtHandle.Owner {
     HiddenValues.expireOwnerIfDue(replica);
     long before = replica.published().version();
     try {
-      replica.updater().join(theirs.state(), own -> LargeJoin.join(replica, own, theirs, prepared));
+      replica
+          .updater(crdt.name())
+          .join(theirs.state(), own -> LargeJoin.join(replica, own, theirs, prepared));
       HiddenValues.afterJoin(replica);
 
       Consumer<LocalChange> changed = report.changed();

@@ -119,6 +119,11 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
     return new ReplicaUpdater(this, object().shard().updates);
   }
 
+  /** Like {@link #updater()}, for a caller that knows the name. */
+  ReplicaUpdater updater(String name) {
+    return new ReplicaUpdater(this, key(name), object().shard().updates);
+  }
+
   @Override
   public void publish(CrdtKey key, Published next, @Nullable Crdt<?> delta) {
     Published before = published();

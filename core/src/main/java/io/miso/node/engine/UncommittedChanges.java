@@ -30,9 +30,9 @@ final class UncommittedChanges {
     private final boolean wasVisible;
     private final boolean wasHidden;
 
-    private Part(Replica replica) {
+    private Part(Replica replica, String name) {
       this.replica = replica;
-      this.updater = replica.updater();
+      this.updater = replica.updater(name);
       this.changes = updater.begin(this);
       this.wasVisible = changes.visible().isLive();
       this.wasHidden = wasVisible && !replica.ownsName();
@@ -181,7 +181,7 @@ final class UncommittedChanges {
             new CrdtKey(object.key(), name, type),
             any == null ? newNamesAreFetched : any.isFetched());
     Part known = find(replica);
-    return known == null ? add(new Part(replica)) : known;
+    return known == null ? add(new Part(replica, name)) : known;
   }
 
   private Part add(Part part) {

@@ -23,13 +23,11 @@ public final class EncodedState {
   private final int bodyStart;
   private final int bodyLength;
 
-  /** Reads the next state of a sequence. */
-  public EncodedState(CodedInputStream in, CrdtType type, RecordSequence sequence)
-      throws IOException {
-    this(in, type, sequence, null);
-  }
-
-  /** @param source the array that the stream reads from its start, which this instance then keeps; null to copy the body */
+  /**
+   * Reads the next state of a sequence.
+   *
+   * @param source the array that the stream reads from its start, which this instance then keeps; null to copy the body
+   */
   public EncodedState(
       CodedInputStream in, CrdtType type, RecordSequence sequence, byte @Nullable [] source)
       throws IOException {

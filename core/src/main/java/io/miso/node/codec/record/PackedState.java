@@ -4,32 +4,38 @@ import com.google.protobuf.CodedInputStream;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.ReplicaId;
+import io.miso.crdt.Value;
 import io.miso.crdt.WriteTimes;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A state in a form that stays in this process. It is the end of an array, and immutable. Its body is that of {@link StateEncoder}, so the journal copies it.
  *
+ * <p>The state's first long string stays an object, and leaves a gap in the body. Reads and later versions share that object, so a new TTL does not copy the value.
+ *
  * <pre>
- * type, number of replicas, number of those with a write time, (replica, [write time minus the previous one])*, body
+ * type, number of replicas, number of those with a write time, (replica, [write time minus the previous one])*, [index of the gap], body
  * </pre>
  */
 public final class PackedState implements Encodable {
   private final byte[] bytes;
   private final int start;
+  private final @Nullable Value shared;
 
-  /** Refers to a state that {@link StateEncoder#pack} has written. */
-  public PackedState(byte[] bytes, int start) {
+  /** Refers to a state that {@link StateEncoder#pack} has written, and to the string that it returned. */
+  public PackedState(byte[] bytes, int start, @Nullable Value shared) {
+    this.shared = shared;
     this.bytes = bytes;
     this.start = start;
   }
 
   public static PackedState of(Crdt<?> state) {
     RecordBuffer out = new RecordBuffer(0);
-    new StateEncoder(new RecordSequence()).pack(out, state);
-    return new PackedState(out.toArray(), 0);
+    Value shared = new StateEncoder(new RecordSequence()).pack(out, state);
+    return new PackedState(out.toArray(), 0, shared);
   }
 
   /** @param replicas begins with those of the write times */
@@ -60,10 +66,13 @@ public final class PackedState implements Encodable {
     List<ReplicaId> all = Arrays.asList(replicas);
     WriteTimes times = WriteTimes.ofAscending(
         timesMs.length == replicas.length ? all : all.subList(0, timesMs.length), timesMs);
+    int gap = shared == null ? 0 : (int) in.readVarint();
     try {
       CodedInputStream body = CodedInputStream.newInstance(bytes);
       body.skipRawBytes(in.position());
-      return new StateDecoder(body, bytes, all, lastMs).read(type, times);
+      return new StateDecoder(body, bytes, all, lastMs)
+          .sharing(shared, in.position() + gap)
+          .read(type, times);
     } catch (IOException e) {
       throw new AssertionError("cannot decode a state that this node encoded", e);
     }
@@ -92,6 +101,11 @@ public final class PackedState implements Encodable {
         encoder.sequence.writeTime(out, timeMs);
       }
     }
-    out.putVarint(bytes.length - in.position()).putRaw(bytes, in.position(), bytes.length);
+    if (shared == null) {
+      out.putVarint(bytes.length - in.position()).putRaw(bytes, in.position(), bytes.length);
+    } else {
+      int gap = (int) in.readVarint();
+      encoder.writeBody(out, bytes, in.position(), in.position() + gap, shared);
+    }
   }
 }

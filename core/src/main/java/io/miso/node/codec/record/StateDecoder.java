@@ -4,6 +4,7 @@ import com.google.protobuf.CodedInputStream;
 import io.miso.crdt.CausalContext;
 import io.miso.crdt.Cell;
 import io.miso.crdt.CellBased;
+import io.miso.crdt.CellsBuilder;
 import io.miso.crdt.CounterEntry;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
@@ -54,6 +55,11 @@ final class StateDecoder {
   private final long baseMs;
   private long lastStamp;
 
+  /** The string that the bytes leave out at the index {@link #sharedAt}; null once it has been read. */
+  private @Nullable Value shared;
+
+  private int sharedAt;
+
   /** The number of maps that are being read. */
   private int depth;
 
@@ -63,6 +69,13 @@ final class StateDecoder {
     this.source = source;
     this.replicas = replicas;
     this.baseMs = baseMs;
+  }
+
+  /** Supplies the string that a {@link PackedState} leaves out at an index of the source. */
+  StateDecoder sharing(@Nullable Value string, int index) {
+    shared = string;
+    sharedAt = index;
+    return this;
   }
 
   Crdt<?> read(CrdtType type, WriteTimes times) throws IOException {
@@ -119,8 +132,19 @@ final class StateDecoder {
         RWSet.of(readLive(tag -> new Mark(readValue(tag), tag >> Values.FORM_BITS != 0)), context);
       case EW_FLAG -> EWFlag.of(readLive(this::readValue).keySet(), context);
       case DW_FLAG -> DWFlag.of(readLive(this::readValue), context);
-      default -> ((CellBased) type.empty()).rebuilt(readLive(tag -> readCell(type, tag)), context);
+      default -> readCells(type, context);
     };
+  }
+
+  private Crdt<?> readCells(CrdtType type, CausalContext context) throws IOException {
+    CellsBuilder cells = new CellsBuilder((CellBased) type.empty(), context);
+    lastStamp = 0;
+    Dot dot = null;
+    for (long step = in.readRawVarint64(); step != 0; step = in.readRawVarint64()) {
+      dot = readStep(step, dot);
+      cells.add(dot, readCell(type, Byte.toUnsignedInt(in.readRawByte())));
+    }
+    return cells.build();
   }
 
   private ORMap readMap(CausalContext context) throws IOException {
@@ -151,16 +175,23 @@ final class StateDecoder {
   }
 
   private CausalContext readContext() throws IOException {
-    DotRange[] runs = new DotRange[checkedCount(in.readRawVarint32())];
-    for (int i = 0; i < runs.length; i++) {
-      Dot first = readStep(
-          in.readRawVarint64(), i == 0 ? null : new Dot(runs[i - 1].replica(), runs[i - 1].last()));
-      runs[i] = new DotRange(
-          first.replica(),
-          first.sequence(),
-          CausalCodec.above(first.sequence(), in.readRawVarint64()));
+    int count = checkedCount(in.readRawVarint32());
+    if (count < 2) {
+      return count == 0 ? CausalContext.empty() : CausalContext.of(readRun(null));
+    }
+    DotRange[] runs = new DotRange[count];
+    for (int i = 0; i < count; i++) {
+      runs[i] = readRun(i == 0 ? null : new Dot(runs[i - 1].replica(), runs[i - 1].last()));
     }
     return CausalContext.ofRanges(Arrays.asList(runs));
+  }
+
+  private DotRange readRun(@Nullable Dot previous) throws IOException {
+    Dot first = readStep(in.readRawVarint64(), previous);
+    return new DotRange(
+        first.replica(),
+        first.sequence(),
+        CausalCodec.above(first.sequence(), in.readRawVarint64()));
   }
 
   /** Each element takes at least a byte, so a false count allocates little. */
@@ -201,7 +232,13 @@ final class StateDecoder {
   }
 
   Value readValue(int tag) throws IOException {
-    return Values.read(in, source, tag & Values.FORM_MASK);
+    int form = tag & Values.FORM_MASK;
+    Value string = shared;
+    if (string != null && Values.isString(form) && in.getTotalBytesRead() == sharedAt) {
+      shared = null;
+      return string;
+    }
+    return Values.read(in, source, form);
   }
 
   private long readStamp() throws IOException {

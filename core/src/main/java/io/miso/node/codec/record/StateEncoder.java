@@ -8,7 +8,6 @@ import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
 import io.miso.crdt.Dot;
-import io.miso.crdt.DotRange;
 import io.miso.crdt.Dotted;
 import io.miso.crdt.GCounter;
 import io.miso.crdt.Lifetime;
@@ -20,6 +19,7 @@ import io.miso.crdt.Stamped;
 import io.miso.crdt.Value;
 import io.miso.crdt.WriteTimes;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,29 +45,59 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StateEncoder {
 
+  /** From this weight on, the objects of a string add at most about a fifth to the heap of its key. */
+  static final long MIN_SHARED_WEIGHT = 192;
+
   final RecordSequence sequence;
 
   private final RecordBuffer body = new RecordBuffer(0);
   private final IdTable<ReplicaId> replicas = new IdTable<>();
-  private @Nullable Dot lastDot;
+  private final CausalContext.RangeVisitor runWriter = this::writeRun;
+  private final BiConsumer<Dot, Object> liveWriter = this::writeLive;
+  private @Nullable ReplicaId lastReplica;
+  private long lastSequence;
   private long lastStamp;
   private boolean hasTimedContributions;
 
   /** The times in the body are differences from this one. */
   private long baseMs;
 
+  /** True while the body may still leave out a string. */
+  private boolean mayShare;
+
+  private @Nullable Value shared;
+
+  /** The index in the body at which the {@link #shared} string is left out. */
+  private int sharedAt;
+
   public StateEncoder(RecordSequence sequence) {
     this.sequence = sequence;
   }
 
-  /** Writes the bytes of a {@link PackedState}, which do not belong to the sequence. */
-  public void pack(RecordBuffer out, Crdt<?> state) {
+  /** Writes the bytes of a {@link PackedState}, which do not belong to the sequence. Returns the string that they leave out, or null. */
+  public @Nullable Value pack(RecordBuffer out, Crdt<?> state) {
+    mayShare = true;
+    shared = null;
     encodeBody(state, 0);
     PackedState.writeHeader(out, state, replicas.ids());
+    if (shared != null) {
+      out.putVarint(sharedAt);
+    }
     out.putRaw(body);
+    return shared;
+  }
+
+  /** Writes the body of a packed state from an index to the end of the array, with its shared string in place. */
+  void writeBody(RecordBuffer out, byte[] packed, int start, int gap, Value string) {
+    Values.write(body.clear(), Values.formOf(string), string);
+    out.putVarint((long) packed.length - start + body.size())
+        .putRaw(packed, start, gap)
+        .putRaw(body)
+        .putRaw(packed, gap, packed.length);
   }
 
   public void write(RecordBuffer out, Crdt<?> state) {
+    mayShare = false;
     encodeBody(state, sequence.lastTimeMs());
     writeHeader(out, state.writeTimes(), replicas.ids());
     out.putVarint(body.size()).putRaw(body);
@@ -136,10 +166,10 @@ public final class StateEncoder {
     } else if (state instanceof ORMap map) {
       MapContent.write(map, this, body);
     } else {
-      lastDot = null;
+      lastReplica = null;
       lastStamp = 0;
       hasTimedContributions = hasTimedContributions(state.type());
-      ((Dotted<?>) state).forEachLive(this::writeLive);
+      writeAllLive((Dotted<?>) state);
       body.putByte(0);
     }
   }
@@ -182,35 +212,34 @@ public final class StateEncoder {
   }
 
   private void writeContext(CausalContext context) {
-    DotRange only = context.onlyRange();
-    List<DotRange> runs = only == null ? context.ranges() : List.of(only);
-    body.putVarint(runs.size());
-    DotRange last = null;
-    for (int i = 0; i < runs.size(); i++) {
-      DotRange run = runs.get(i);
-      writeStep(
-          run.replica(),
-          run.first(),
-          last == null || !last.replica().equals(run.replica()) ? 0 : last.last());
-      body.putVarint(run.last() - run.first());
-      last = run;
-    }
+    body.putVarint(context.rangeCount());
+    lastReplica = null;
+    context.forEachRange(runWriter);
   }
 
-  /** @param previous the sequence number from which the step leads; 0 if that was of another replica */
-  private void writeStep(ReplicaId replica, long number, long previous) {
-    body.putVarint(flagged(number - previous, previous == 0));
-    if (previous == 0) {
-      body.putVarint(replicas.indexOf(replica));
+  private void writeRun(ReplicaId replica, long first, long last) {
+    writeStep(replica, first);
+    body.putVarint(last - first);
+    lastSequence = last;
+  }
+
+  private void writeStep(ReplicaId replica, long number) {
+    if (replica.equals(lastReplica)) {
+      body.putVarint(flagged(number - lastSequence, false));
+    } else {
+      body.putVarint(flagged(number, true)).putVarint(replicas.indexOf(replica));
     }
+    lastReplica = replica;
+    lastSequence = number;
+  }
+
+  @SuppressWarnings("unchecked") // the writer takes every payload
+  private <W> void writeAllLive(Dotted<W> state) {
+    state.forEachLive((BiConsumer<Dot, W>) liveWriter);
   }
 
   private void writeLive(Dot dot, Object write) {
-    writeStep(
-        dot.replica(),
-        dot.sequence(),
-        lastDot == null || !lastDot.replica().equals(dot.replica()) ? 0 : lastDot.sequence());
-    lastDot = dot;
+    writeStep(dot.replica(), dot.sequence());
     if (write instanceof Cell cell) {
       writeCell(cell);
     } else if (write instanceof Stamped stamped) {
@@ -226,13 +255,24 @@ public final class StateEncoder {
   /** @param above the bits of the tag above the form */
   void writeValue(Value value, int above) {
     int form = Values.formOf(value);
-    Values.write(body.putByte(above << Values.FORM_BITS | form), form, value);
+    body.putByte(above << Values.FORM_BITS | form);
+    writeOrShare(form, value);
+  }
+
+  private void writeOrShare(int form, Value value) {
+    if (mayShare && Values.isString(form) && value.weight() >= MIN_SHARED_WEIGHT) {
+      mayShare = false;
+      shared = value;
+      sharedAt = body.size();
+    } else {
+      Values.write(body, form, value);
+    }
   }
 
   private void writeCell(Cell cell) {
     int form = Values.formOf(cell.value());
     writeValue(cell.key(), cell.kind().number() << Values.FORM_BITS | form);
-    Values.write(body, form, cell.value());
+    writeOrShare(form, cell.value());
     writeStamp(cell.stamp());
     Dot target = cell.target();
     if (cell.kind() == Cell.Kind.EXPIRY) {

@@ -62,4 +62,9 @@ final class Values {
     in.skipRawBytes(length);
     return ByteValue.copyOf(source, in.getTotalBytesRead() - length, length);
   }
+
+  /** Returns true for the forms of text and bytes, which take at least one byte. */
+  static boolean isString(int form) {
+    return form == TEXT || form == BYTES;
+  }
 }

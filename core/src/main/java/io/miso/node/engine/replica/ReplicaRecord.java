@@ -6,6 +6,7 @@ import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
 import io.miso.crdt.ReplicaId;
+import io.miso.crdt.Value;
 import io.miso.node.codec.record.NodeIndexes;
 import io.miso.node.codec.record.PackedState;
 import io.miso.node.codec.record.RecordBuffer;
@@ -50,8 +51,27 @@ public final class ReplicaRecord extends Published {
 
   private final byte[] bytes;
 
-  public ReplicaRecord(byte[] bytes) {
+  /** The long string that the {@link PackedState} leaves out. */
+  private final @Nullable Value shared;
+
+  private ReplicaRecord(byte[] bytes, @Nullable Value shared) {
     this.bytes = bytes;
+    this.shared = shared;
+  }
+
+  /** Returns the least that has to stay on the heap: only the array, unless the record shares a string. */
+  public Object atRest() {
+    return shared == null ? bytes : this;
+  }
+
+  /** Returns the record for a result of {@link #atRest}. */
+  public static ReplicaRecord from(Object atRest) {
+    return atRest instanceof byte[] array ? new ReplicaRecord(array, null) : (ReplicaRecord) atRest;
+  }
+
+  /** Returns the {@link #bytes} for a result of {@link #atRest}. */
+  public static byte[] bytesOf(Object atRest) {
+    return atRest instanceof byte[] array ? array : ((ReplicaRecord) atRest).bytes;
   }
 
   /** @param out is overwritten */
@@ -81,8 +101,8 @@ public final class ReplicaRecord extends Published {
       NodeIndexes.OF_PROCESS.write(out, writer);
     }
     out.setByte(VARINTS_LENGTH_AT, out.size() - nameEnd);
-    encoder.pack(out, version.transientState());
-    return new ReplicaRecord(out.toArray());
+    Value shared = encoder.pack(out, version.transientState());
+    return new ReplicaRecord(out.toArray(), shared);
   }
 
   private static void putName(RecordBuffer out, String name) {
@@ -103,6 +123,10 @@ public final class ReplicaRecord extends Published {
   /** Returns the array, which the caller must not change. */
   public byte[] bytes() {
     return bytes;
+  }
+
+  public static boolean isLive(byte[] record) {
+    return (record[FLAGS_AT] & LIVE) != 0;
   }
 
   public static CrdtType type(byte[] record) {
@@ -159,7 +183,7 @@ public final class ReplicaRecord extends Published {
   }
 
   private PackedState packed() {
-    return new PackedState(bytes, nameEnd(bytes) + bytes[VARINTS_LENGTH_AT]);
+    return new PackedState(bytes, nameEnd(bytes) + bytes[VARINTS_LENGTH_AT], shared);
   }
 
   private RecordReader afterVarints(int skipped) {
@@ -204,7 +228,7 @@ public final class ReplicaRecord extends Published {
 
   @Override
   public Published restored(boolean fetched) {
-    ReplicaRecord copy = new ReplicaRecord(bytes.clone());
+    ReplicaRecord copy = new ReplicaRecord(bytes.clone(), shared);
     copy.set(RESTORED, fetched);
     return copy;
   }

@@ -125,8 +125,13 @@ public final class ReplicaUpdater {
   private final Scope scope;
 
   public ReplicaUpdater(Target target, Scope scope) {
+    this(target, target.key(), scope);
+  }
+
+  /** Like the constructor above, for a caller that has the target's key. */
+  public ReplicaUpdater(Target target, CrdtKey key, Scope scope) {
     this.target = target;
-    this.key = target.key();
+    this.key = key;
     this.scope = scope;
   }
 

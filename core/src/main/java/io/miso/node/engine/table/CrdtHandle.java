@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A replica as other threads see it: its latest state, and the latest state on disk. States are immutable, so every reader has a consistent snapshot.
  *
- * <p><b>Forms.</b> A node may hold millions of replicas, so a small one at rest is this handle and the array of one {@link ReplicaRecord}. A write brings a new record.
+ * <p><b>Forms.</b> A node may hold millions of replicas, so a small one at rest is this handle and one {@link ReplicaRecord}. A write brings a new record.
  * Until that is saved and sent, an {@link ExpandedReplica} refers to it and to the previous one. The thread that ends the last use of that object discards it; no
  * record is rebuilt, because commits and checkpoints change only primitive fields.
  *
@@ -45,7 +45,7 @@ public class CrdtHandle extends CheckpointState implements Watchable, TombstoneR
   private final Owner owner;
   private final int hash;
 
-  /** The array of a {@link ReplicaRecord}, or an {@link ExpandedReplica}. */
+  /** A record {@linkplain ReplicaRecord#atRest at rest}, or an {@link ExpandedReplica}. */
   private volatile Object form;
 
   private volatile boolean shared;
@@ -75,7 +75,15 @@ public class CrdtHandle extends CheckpointState implements Watchable, TombstoneR
     Object now = form;
     return now instanceof ExpandedReplica expanded
         ? expanded.key
-        : ReplicaRecord.key((byte[]) now, owner.key());
+        : ReplicaRecord.key(ReplicaRecord.bytesOf(now), owner.key());
+  }
+
+  /** Like {@link #key()}, for a caller that knows the name. */
+  public final CrdtKey key(String name) {
+    assert hasName(name) : key() + " is not named " + name;
+    return form instanceof ExpandedReplica expanded
+        ? expanded.key
+        : new CrdtKey(owner.key(), name, type());
   }
 
   /** Returns the type of the {@link #key} without decoding the name. */
@@ -83,25 +91,25 @@ public class CrdtHandle extends CheckpointState implements Watchable, TombstoneR
     Object now = form;
     return now instanceof ExpandedReplica expanded
         ? expanded.key.type()
-        : ReplicaRecord.type((byte[]) now);
+        : ReplicaRecord.type(ReplicaRecord.bytesOf(now));
   }
 
   final int nameLength() {
     Object now = form;
     return now instanceof ExpandedReplica expanded
         ? expanded.key.name().length()
-        : ReplicaRecord.nameLength((byte[]) now);
+        : ReplicaRecord.nameLength(ReplicaRecord.bytesOf(now));
   }
 
   final boolean hasName(String name) {
     Object now = form;
     return now instanceof ExpandedReplica expanded
         ? expanded.key.name().equals(name)
-        : ReplicaRecord.hasName((byte[]) now, name);
+        : ReplicaRecord.hasName(ReplicaRecord.bytesOf(now), name);
   }
 
   public final boolean isRecord() {
-    return form instanceof byte[];
+    return !(form instanceof ExpandedReplica);
   }
 
   /** Replaces the latest version by another representation of it. Only the event loop calls this. */
@@ -117,7 +125,7 @@ public class CrdtHandle extends CheckpointState implements Watchable, TombstoneR
     if (form instanceof ExpandedReplica expanded
         && expanded.published instanceof ReplicaRecord record
         && expanded.isSettled()) {
-      form = record.bytes();
+      form = record.atRest();
     }
   }
 
@@ -128,8 +136,8 @@ public class CrdtHandle extends CheckpointState implements Watchable, TombstoneR
 
   @GuardedBy("this")
   private ExpandedReplica expanded(CrdtKey key) {
-    if (form instanceof byte[] record) {
-      form = new ExpandedReplica(key, new ReplicaRecord(record));
+    if (isRecord()) {
+      form = new ExpandedReplica(key, ReplicaRecord.from(form));
     }
     return (ExpandedReplica) form;
   }
@@ -158,17 +166,13 @@ public class CrdtHandle extends CheckpointState implements Watchable, TombstoneR
   /** Returns the latest state, which a crash may undo. Two calls on a record may return different instances. */
   public final Published published() {
     Object now = form;
-    return now instanceof ExpandedReplica expanded
-        ? expanded.published
-        : new ReplicaRecord((byte[]) now);
+    return now instanceof ExpandedReplica expanded ? expanded.published : ReplicaRecord.from(now);
   }
 
   @Override
   public final Published durable() {
     Object now = form;
-    return now instanceof ExpandedReplica expanded
-        ? expanded.durable
-        : new ReplicaRecord((byte[]) now);
+    return now instanceof ExpandedReplica expanded ? expanded.durable : ReplicaRecord.from(now);
   }
 
   /** Returns the number of the commit with the last change or the expiry of the {@link #durable} state. */
@@ -193,9 +197,9 @@ public class CrdtHandle extends CheckpointState implements Watchable, TombstoneR
 
   public final boolean hasContent() {
     Object now = form;
-    return now instanceof byte[] record
-        ? new ReplicaRecord(record).isLive()
-        : ((ExpandedReplica) now).published.isLive();
+    return now instanceof ExpandedReplica expanded
+        ? expanded.published.isLive()
+        : ReplicaRecord.isLive(ReplicaRecord.bytesOf(now));
   }
 
   public final boolean isTombstone() {

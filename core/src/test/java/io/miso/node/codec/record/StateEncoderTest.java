@@ -42,7 +42,7 @@ final class StateEncoderTest {
       RecordSequence sequence = new RecordSequence();
       List<EncodedState> encoded = new ArrayList<>();
       while (!in.isAtEnd()) {
-        encoded.add(new EncodedState(in, type, sequence));
+        encoded.add(new EncodedState(in, type, sequence, null));
       }
       assertThat(encoded).hasSameSizeAs(states);
       for (int i = states.size() - 1; i >= 0; i--) {
@@ -87,7 +87,7 @@ final class StateEncoderTest {
         Crdt<?> decoded;
         try {
           decoded = new EncodedState(
-                  CodedInputStream.newInstance(bytes), type, new RecordSequence())
+                  CodedInputStream.newInstance(bytes), type, new RecordSequence(), null)
               .decode();
         } catch (IOException expected) {
           rejected++;
@@ -100,6 +100,38 @@ final class StateEncoderTest {
       }
     }
     assertThat(Math.min(rejected, accepted)).isGreaterThan(10);
+  }
+
+  @Test
+  void firstLongString_isSharedByAPackedState_andIsInPlaceInACopy() {
+    Value text = Value.of("\u00e4".repeat(200));
+    Value bytes = Value.of(new byte[200]);
+    for (Value first : List.of(text, bytes)) {
+      CountingRegister register = timed(CountingRegister.empty().assign(WRITER, 7, first));
+      ORSet set =
+          ORSet.empty().add(WRITER, Value.of("")).state().add(WRITER, first).state();
+      Crdt<?> hash = CountingMap.empty()
+          .rebuilt(
+              Map.of(
+                  new Dot(WRITER, 1),
+                  new Cell(Cell.Kind.ASSIGNMENT, first, 7, Value.of("next"), null)),
+              register.context())
+          .withMetadata(register.deadlines(), register.writeTimes());
+
+      assertThat(((CountingRegister) PackedState.of(register).decode()).value()).isSameAs(first);
+      for (Crdt<?> state :
+          List.of(register, hash, set, timed(set.add(WRITER, Value.of(new byte[300]))))) {
+        RecordBuffer copy = new RecordBuffer(0);
+        PackedState.of(state).writeTo(copy, new StateEncoder(new RecordSequence()));
+
+        assertThat(PackedState.of(state).decode()).isEqualTo(state);
+        assertThat(HexFormat.of().formatHex(copy.toArray())).isEqualTo(hex(state));
+      }
+    }
+  }
+
+  private static <S extends Crdt<S>> S timed(Mutation<S> write) {
+    return write.state().withMetadata(write.state().deadlines(), WriteTimes.of(WRITER, 100));
   }
 
   @Test

@@ -24,7 +24,7 @@ final class ReplicaRecordTest {
       Published version = version(random);
       CrdtKey key = new CrdtKey(OBJECT, name(random), CrdtType.PNCOUNTER);
       byte[] record = encode(key, version);
-      Published view = new ReplicaRecord(record);
+      Published view = ReplicaRecord.from(record);
 
       assertThat(fields(view)).as("seed %d", seed).isEqualTo(fields(version));
       assertThat(fields(view.decoded())).isEqualTo(fields(version));
@@ -50,10 +50,10 @@ final class ReplicaRecordTest {
   @Test
   void read_marksTheRecordAsUsed_forLaterViews() {
     byte[] record = encode(new CrdtKey(OBJECT, "a", CrdtType.PNCOUNTER), version(new Random(1)));
-    var unused = new ReplicaRecord(record).state();
+    var unused = ReplicaRecord.from(record).state();
 
-    assertThat(new ReplicaRecord(record).endsUse()).isFalse();
-    assertThat(new ReplicaRecord(record).endsUse()).isTrue();
+    assertThat(ReplicaRecord.from(record).endsUse()).isFalse();
+    assertThat(ReplicaRecord.from(record).endsUse()).isTrue();
   }
 
   private static byte[] encode(CrdtKey key, Published version) {
