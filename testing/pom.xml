@@ -10,6 +10,11 @@
   <name>MISO for tests of functions</name>
   <description>A simulated cluster of nodes in one JVM, and a JUnit 5 extension that starts it</description>
 
+  <properties>
+    <!-- No slow module waits for these tests, and a second JVM would compile the same code again. -->
+    <test.processes>1</test.processes>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.miso</groupId>

@@ -57,7 +57,7 @@ public record ReplicaId(long nodeHigh, long nodeLow, long birth) implements Comp
   /** Returns the node id as 32 hex digits, a slash and the generation. */
   @Override
   public String toString() {
-    return String.format("%016x%016x/%d", nodeHigh, nodeLow, birth);
+    return HexFormat.of().toHexDigits(nodeHigh) + HexFormat.of().toHexDigits(nodeLow) + "/" + birth;
   }
 
   /** The generated methods of a record are slow until they are fully compiled. */

@@ -27,8 +27,8 @@ final class ClassArchive {
   private ClassArchive() {}
 
   /**
-   * Returns the JVM options for the class path of this test, and creates the archive on first use. A JVM archives only classes from jars, so there is no
-   * archive before the module is packaged.
+   * Returns the JVM options for the class path of this test, and creates the archive on first use. Only the daemon's integration tests ask for one: a JVM
+   * archives only classes from jars, and other tests start too few processes to win back the training run.
    *
    * @param java the command that starts a JVM, with its options
    */
@@ -38,12 +38,7 @@ final class ClassArchive {
     List<String> options = new ArrayList<>(List.of(
         "-cp",
         String.join(File.pathSeparator, Stream.concat(JARS.stream(), folders).toList())));
-    if (WarmUp.class
-        .getProtectionDomain()
-        .getCodeSource()
-        .getLocation()
-        .getPath()
-        .endsWith(".jar")) {
+    if (Boolean.getBoolean("miso.test.class-archive")) {
       options.add("-XX:SharedArchiveFile=" + archive(java));
       // As in the launcher: the JVM prints remarks about the archive on standard output.
       options.add(Runtime.version().feature() < 25 ? "-Xlog:cds*=off" : "-Xlog:cds*=off,aot*=off");

@@ -144,6 +144,7 @@ final class CheckpointIndex implements StoredReplicas {
         checkpoint.key(),
         checkpoint.entry().position(),
         stored.state(),
+        checkpoint.entry().digest(),
         checkpoint.entry().position() < storage.writersFrom() ? null : stored.writer(),
         storage.isStrict() ? stored.sessions() : List.of(),
         checkpoint.isTombstone(),

@@ -131,7 +131,8 @@ final class SimulationExecutor {
   }
 
   private synchronized void done() {
-    outstanding--;
-    notifyAll();
+    if (--outstanding == 0) {
+      notifyAll();
+    }
   }
 }

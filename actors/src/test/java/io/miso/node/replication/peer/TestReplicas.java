@@ -76,6 +76,7 @@ final class TestReplicas {
             key,
             saved.number(),
             saved.published().state(),
+            StoredReplicas.digestOf(saved.published().state()),
             null,
             List.of(),
             saved.isTombstone(),

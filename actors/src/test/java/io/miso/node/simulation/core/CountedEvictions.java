@@ -45,6 +45,7 @@ final class CountedEvictions extends ForwardingStoredReplicas {
         saved.key(),
         saved.number(),
         saved.state(),
+        saved.digest(),
         saved.replica(),
         saved.sessions(),
         saved.isTombstone(),

@@ -37,11 +37,7 @@ record EvictedReader(StoredReplicas stored, FunctionReplicas function) {
 
   private static Digest digest(SavedCrdt saved) {
 
-    return new Digest(
-        saved.key(),
-        KeyHash.of(saved.key()),
-        StoredReplicas.digestOf(saved.state()),
-        saved.isTombstone());
+    return new Digest(saved.key(), KeyHash.of(saved.key()), saved.digest(), saved.isTombstone());
   }
 
   /** Returns the digests under a name without reading its states. */

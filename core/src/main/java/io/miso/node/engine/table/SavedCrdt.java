@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * A replica that an earlier process left on disk.
  *
  * @param number see {@link CrdtHandle#number}
+ * @param digest see {@link StoredReplicas#digestOf}
  * @param replica the id under which it writes; null before its first write
  * @param sessions the results that clients may request again
  * @param isTombstone true if it is indexed as a tombstone
@@ -21,6 +22,7 @@ public record SavedCrdt(
     CrdtKey key,
     long number,
     Crdt<?> state,
+    long digest,
     @Nullable ReplicaId replica,
     List<SessionRecords.Saved> sessions,
     boolean isTombstone,

@@ -446,6 +446,14 @@ public final class Outbox {
     return undelivered;
   }
 
+  /** Returns the figures of the {@link #load} that have limits, in constant time. */
+  public Occupancy occupancy() {
+    return new Occupancy(log.unsentBytes(), inFlight.size(), states.transfers(), backlog.waits());
+  }
+
+  /** See {@link Load}. */
+  public record Occupancy(long pendingBytes, int batches, int transfers, int waits) {}
+
   public Load load() {
     return new Load(
         log.unsentBytes(),

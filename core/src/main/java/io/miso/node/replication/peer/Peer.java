@@ -396,6 +396,10 @@ public final class Peer {
     return outbox.load();
   }
 
+  Outbox.Occupancy occupancy() {
+    return outbox.occupancy();
+  }
+
   /** Returns true if this is the current stream. Events of earlier streams are ignored. */
   public boolean uses(StreamLink link) {
     return link == stream.link();

@@ -29,10 +29,13 @@ public final class Batches {
   }
 
   public static List<CrdtUpdate> updates(List<EncodedStates> states) {
-    return states.stream()
-        .flatMap(encoded -> LogCodec.decodeOwn(encoded).stream())
-        .map(each -> update(each.key(), each.state(), each.isFull()))
-        .toList();
+    List<CrdtUpdate> updates = new ArrayList<>();
+    for (EncodedStates encoded : states) {
+      for (var each : LogCodec.decodeOwn(encoded)) {
+        updates.add(update(each.key(), each.state(), each.isFull()));
+      }
+    }
+    return updates;
   }
 
   /** Returns a state as a frame carries it. */

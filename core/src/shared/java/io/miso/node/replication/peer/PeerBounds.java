@@ -11,10 +11,10 @@ public final class PeerBounds {
 
   /** What is more than may be kept at any time. */
   public static Optional<String> beyond(NodeSettings settings, Peer peer) {
-    return beyond(settings, peer.load());
+    return beyond(settings, peer.occupancy());
   }
 
-  static Optional<String> beyond(NodeSettings settings, Outbox.Load load) {
+  static Optional<String> beyond(NodeSettings settings, Outbox.Occupancy load) {
     if (load.pendingBytes() < 0 || load.pendingBytes() > settings.replication().pendingBytes()) {
       return Optional.of(load.pendingBytes() + " bytes wait");
     }

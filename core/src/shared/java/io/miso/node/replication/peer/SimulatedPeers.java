@@ -15,7 +15,6 @@ import io.miso.node.runtime.SimulatedRunner;
 import io.miso.node.settings.NodeSettings;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -117,11 +116,15 @@ public final class SimulatedPeers {
 
   private Optional<String> first(Function<PeerCore, Optional<String>> look) {
     List<String> found = new ArrayList<>();
-    for (Map.Entry<NodeId, Mailbox<PeerCore.Command>> each : table.all().entrySet()) {
-      each.getValue()
-          .tell(peer ->
-              look.apply(peer).ifPresent(what -> found.add(peer.peer().identity() + ": " + what)));
+    PeerCore.Command check = peer -> {
+      Optional<String> fault = look.apply(peer);
+      if (fault.isPresent()) {
+        found.add(peer.peer().identity() + ": " + fault.get());
+      }
+    };
+    for (Mailbox<PeerCore.Command> each : table.all().values()) {
+      each.tell(check);
     }
-    return found.stream().findFirst();
+    return found.isEmpty() ? Optional.empty() : Optional.of(found.get(0));
   }
 }

@@ -15,25 +15,25 @@ final class PeerBoundsTest {
 
   @Test
   void whatIsAtEachBound_isWithin() {
-    assertThat(PeerBounds.beyond(SETTINGS, new Outbox.Load(300, 9, 9, 2, 4, WAITS)))
+    assertThat(PeerBounds.beyond(SETTINGS, new Outbox.Occupancy(300, 2, 4, WAITS)))
         .isEmpty();
   }
 
   @Test
   void oneMoreOfAnything_isBeyond() {
-    assertThat(PeerBounds.beyond(SETTINGS, new Outbox.Load(301, 9, 9, 2, 4, WAITS)))
+    assertThat(PeerBounds.beyond(SETTINGS, new Outbox.Occupancy(301, 2, 4, WAITS)))
         .hasValue("301 bytes wait");
-    assertThat(PeerBounds.beyond(SETTINGS, new Outbox.Load(300, 9, 9, 3, 4, WAITS)))
+    assertThat(PeerBounds.beyond(SETTINGS, new Outbox.Occupancy(300, 3, 4, WAITS)))
         .hasValue("3 batches are unacknowledged");
-    assertThat(PeerBounds.beyond(SETTINGS, new Outbox.Load(300, 9, 9, 2, 5, WAITS)))
+    assertThat(PeerBounds.beyond(SETTINGS, new Outbox.Occupancy(300, 2, 5, WAITS)))
         .hasValue("5 transfers are under way");
-    assertThat(PeerBounds.beyond(SETTINGS, new Outbox.Load(300, 9, 9, 2, 4, WAITS + 1)))
+    assertThat(PeerBounds.beyond(SETTINGS, new Outbox.Occupancy(300, 2, 4, WAITS + 1)))
         .hasValue(WAITS + 1 + " wait for it");
   }
 
   @Test
   void fewerBytesThanNone_areBeyond() {
-    assertThat(PeerBounds.beyond(SETTINGS, new Outbox.Load(-1, 0, 0, 0, 0, 0))).isPresent();
+    assertThat(PeerBounds.beyond(SETTINGS, new Outbox.Occupancy(-1, 0, 0, 0))).isPresent();
   }
 
   @Test
