@@ -1,5 +1,6 @@
 package io.miso.crdt;
 
+import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**

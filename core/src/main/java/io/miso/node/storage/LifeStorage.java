@@ -302,7 +302,9 @@ final class LifeStorage implements Durability {
 
   /** Takes the changes of the closed commit. */
   void take() {
-    taken.changed.forEach(QueuedChange::take);
+    for (QueuedChange change : taken.changed) {
+      change.take(dirty.neededEntry(change.replica()) >= journal.youngStart());
+    }
   }
 
   /** Adds the taken changes to a journal entry. May be repeated until the write has succeeded. */

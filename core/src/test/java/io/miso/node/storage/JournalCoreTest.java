@@ -69,6 +69,26 @@ final class JournalCoreTest {
   }
 
   @Test
+  void renewalsOfALongValue_areDeltas_andNeedNoCheckpoint() throws IOException {
+    NodeOnStorage node = new NodeOnStorage(disk.mount());
+    List<CrdtKey> sessions = IntStream.range(0, 10)
+        .mapToObj(i -> new CrdtKey(OBJECT, "s" + i, CrdtType.LWW_REGISTER))
+        .toList();
+    sessions.forEach(key -> node.update(key, new Update.RegisterAssign(Value.of("x".repeat(400)))));
+    for (int commit = 0; commit < 200; commit++) {
+      for (CrdtKey key : sessions) {
+        node.update(key, new Update.Expire(Deadlines.NEVER / 2 + commit, false));
+      }
+      node.storage.commit();
+    }
+
+    assertThat(disk.written()).isBetween(Journal.Limits.SMALL.bytes(), 200 * 10 * 120L);
+    assertThat(node.stored().totals()).isEmpty();
+    assertThat(new NodeOnStorage(disk.copied().mount()).state(sessions.get(7)))
+        .isEqualTo(node.state(sessions.get(7)));
+  }
+
+  @Test
   void nodeAtRest_writesNothing() throws IOException {
     NodeOnStorage node = new NodeOnStorage(disk.mount());
     node.add(COUNTER, 1);

@@ -15,8 +15,11 @@ import org.jspecify.annotations.Nullable;
  * state is written. The replica's event loop adds changes under the handle's monitor. After {@link #take}, the instance belongs to the thread that commits.
  */
 public final class QueuedChange {
-  /** The {@link Crdt#weight} above which deltas are collected. A smaller state stands in for its delta. */
+  /** The {@link Crdt#weight} up to which storage counts a replica, but not its bytes. */
   public static final long MAX_SMALL_WEIGHT = 512;
+
+  /** The weight above which deltas are collected. A lighter state costs recovery less than a delta would. */
+  private static final long MAX_WEIGHT_WITHOUT_DELTAS = 320;
 
   /** Two deltas above this weight are joined by the thread that commits, not by the event loop. */
   private static final long MAX_JOINED_ON_LOOP = 32 * 1024;
@@ -83,7 +86,7 @@ public final class QueuedChange {
 
   QueuedChange(CrdtHandle replica, @Nullable Crdt<?> delta, Published previous, Published latest) {
     this.replica = replica;
-    this.collects = previous.weight() > MAX_SMALL_WEIGHT;
+    this.collects = previous.weight() > MAX_WEIGHT_WITHOUT_DELTAS;
     this.latest = latest;
     add(delta, previous.version(), latest);
   }
@@ -115,8 +118,12 @@ public final class QueuedChange {
     return latest;
   }
 
-  /** Works out what the closed commit has to write. All earlier commits must be on disk. Storage calls {@link CrdtHandle#saved} once this one is. */
-  public void take() {
+  /**
+   * Works out what the closed commit has to write. All earlier commits must be on disk. Storage calls {@link CrdtHandle#saved} once this one is.
+   *
+   * @param hasRecentState true if the journal's young half has a state of the replica. Otherwise a small state is written whole, which spares it a checkpoint.
+   */
+  public void take(boolean hasRecentState) {
     Collected changes;
     synchronized (replica) {
       assert !isOpen() : "an open commit takes the changes of " + replica.key();
@@ -124,7 +131,10 @@ public final class QueuedChange {
     }
     Published saved = replica.durable();
     isNewVersion = latest.version() != saved.version();
-    if (isNewVersion && changes != null && changes.leadsFromTo(saved.version(), latest.version())) {
+    if (isNewVersion
+        && changes != null
+        && (hasRecentState || !latest.isSmall())
+        && changes.leadsFromTo(saved.version(), latest.version())) {
       Crdt<?> joined = changes.joined(saved);
       takenDelta = 2 * joined.weight() < latest.weight() ? joined : null;
     }

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
  *
  * <p>The journal has an old and a young half. When the young half is full, the replicas that still
  * need the old half are checkpointed, the old half is deleted, and the young one becomes the old one.
- * A small state that keeps changing needs only its latest record, so it is never checkpointed. The
+ * A small state that keeps changing is written whole once per half, so it is never checkpointed. The
  * journal is shortened early if that frees much space, for example after large values were deleted.
  *
  * <p>Only the thread that commits uses this class, apart from {@link #isOverdue}.
