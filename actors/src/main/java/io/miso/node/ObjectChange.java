@@ -33,6 +33,7 @@ final class ObjectChange {
   private final Update update;
   private final @Nullable SessionRequest request;
   private final LongAdder operations;
+  private CompletionStage<Void> lastCommit = CompletableFuture.completedStage(null);
   private boolean anyApplied;
   private @Nullable Refused refusal;
   private @Nullable Refused unsaved;
@@ -84,11 +85,19 @@ final class ObjectChange {
     applyToWindow(keys)
         .thenCompose(done -> isLast
             ? CompletableFuture.completedFuture(all.complete(null))
-            : engine.scan(() -> {
-              nextWindow(names, select, all);
-              return true;
-            }))
+            : awaitPreviousCommit()
+                .thenCompose(saved -> engine.scan(() -> {
+                  nextWindow(names, select, all);
+                  return true;
+                })))
         .exceptionally(all::completeExceptionally);
+  }
+
+  /** Keeps the change one window ahead of the disk. Otherwise its unsaved replicas would fill the heap, and make all other writes wait. */
+  private CompletionStage<Void> awaitPreviousCommit() {
+    CompletionStage<Void> previous = lastCommit;
+    lastCommit = engine.afterCommit();
+    return previous;
   }
 
   private void check(String inPart) {

@@ -324,13 +324,13 @@ final class Backlog {
 
   /** Like {@link #isOffHeap}, for a local request, which may also need the order of the state. */
   static boolean needsWorker(ObjectCore object, String name) {
-    CrdtHandle replica = object.replicas.any(name);
+    CrdtHandle replica = object.any(name);
     return replica == null ? isOffHeap(object, name) : isSlowToUse(replica.published());
   }
 
   /** Returns true if using the name takes a disk read or a long decoding. */
   static boolean isOffHeap(ObjectCore object, String name) {
-    CrdtHandle replica = object.replicas.any(name);
+    CrdtHandle replica = object.any(name);
     return replica == null
         ? !name.equals(WHOLE_OBJECT) && object.scope().table().needsDisk(object.replicas, name)
         : isSlowToUnpack(replica.published());
@@ -351,7 +351,7 @@ final class Backlog {
     Name entry = entry(name);
     if (!entry.loading) {
       entry.loading = true;
-      CrdtHandle packed = object.replicas.any(name);
+      CrdtHandle packed = object.any(name);
       boolean needsCount = !object.replicas.knowsEvicted();
       shard.offload(
           group == null ? shard.workers.loader() : shard.workers.bulkLoader(),

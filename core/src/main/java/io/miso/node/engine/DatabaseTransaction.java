@@ -152,7 +152,7 @@ public final class DatabaseTransaction {
     UncommittedChanges changes = open(key);
     boolean ready = true;
     for (String name : names) {
-      ready &= admit(changes, name, changes.object.replicas.any(name));
+      ready &= admit(changes, name, changes.object.any(name));
     }
     return ready;
   }
@@ -240,7 +240,7 @@ public final class DatabaseTransaction {
   private static boolean delete(
       UncommittedChanges changes, String name, Predicate<CrdtType> types) {
     boolean found = false;
-    for (CrdtHandle each : changes.object.replicas.ofName(name)) {
+    for (CrdtHandle each : changes.object.ofName(name)) {
       Crdt<?> visible = changes.visible(each);
       if (types.test(each.type()) && (visible.isLive() || visible.isEmptyWithDeadline())) {
         Changes replica = changes.of(name, each.type());
@@ -270,9 +270,7 @@ public final class DatabaseTransaction {
     ObjectCore object = changes.object;
     Set<String> names = new LinkedHashSet<>();
     if (object.replicas.evicted() > 0) {
-      evictedNames(object).stream()
-          .filter(name -> object.replicas.any(name) == null)
-          .forEach(names::add);
+      evictedNames(object).stream().filter(name -> object.any(name) == null).forEach(names::add);
     }
     for (Iterator<CrdtHandle> all = object.replicas.onePerName(); all.hasNext(); ) {
       CrdtHandle replica = all.next();

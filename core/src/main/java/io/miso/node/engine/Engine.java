@@ -414,6 +414,13 @@ public final class Engine {
     }
   }
 
+  /** Returns a future that completes once all changes so far are on disk, or their commit has failed. */
+  public CompletableFuture<Void> afterCommit() {
+    CompletableFuture<Void> attempted = new CompletableFuture<>();
+    scope.durability().whenSafe(isSafe -> attempted.complete(null));
+    return attempted;
+  }
+
   /** Runs the long work of an audit, on a worker that no caller waits for. */
   public void runAudit(Runnable work) {
     auditor.tell(() -> {

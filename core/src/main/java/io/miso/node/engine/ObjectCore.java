@@ -112,7 +112,22 @@ final class ObjectCore implements CrdtHandle.Owner {
 
   @Nullable
   Replica find(CrdtKey crdt) {
-    return (Replica) replicas.get(crdt.name(), crdt.type());
+    return (Replica) replicas.get(crdt.name(), crdt.type(), hash(crdt.name()));
+  }
+
+  /** Returns a replica of any type under a name. */
+  @Nullable
+  CrdtHandle any(String name) {
+    return replicas.any(name, hash(name));
+  }
+
+  /** Returns the replicas of all types under a name, by type number. */
+  List<CrdtHandle> ofName(String name) {
+    return ObjectReplicas.withNamesakes(any(name));
+  }
+
+  int hash(String name) {
+    return shard().hasher.hash(replicas, name);
   }
 
   /** Returns the replica of a name that is not evicted, and creates an absent one if necessary. {@link #settle} must follow. */
@@ -528,7 +543,7 @@ final class ObjectCore implements CrdtHandle.Owner {
     if (name.equals(Backlog.WHOLE_OBJECT)) {
       return fetchedInEra == function.era;
     }
-    Replica replica = (Replica) replicas.any(name);
+    Replica replica = (Replica) any(name);
     if (replica == null) {
       return backlog != null && backlog.wasFetched(name);
     }
@@ -545,7 +560,7 @@ final class ObjectCore implements CrdtHandle.Owner {
           slice -> slice.forEach(Replica::setFetched),
           () -> {});
     } else {
-      replicas.ofName(name).forEach(replica -> ((Replica) replica).setFetched());
+      ofName(name).forEach(replica -> ((Replica) replica).setFetched());
     }
   }
 
@@ -564,11 +579,11 @@ final class ObjectCore implements CrdtHandle.Owner {
 
   /** @param wasFetched true if peers were just asked for the name */
   void noLongerWaiting(String name, boolean wasFetched) {
-    if (wasFetched && !name.equals(Backlog.WHOLE_OBJECT) && replicas.any(name) == null) {
+    if (wasFetched && !name.equals(Backlog.WHOLE_OBJECT) && any(name) == null) {
       // A lookup has no type. An absent replica of any type remembers the fetch of the name.
       obtain(new CrdtKey(key(), name, CrdtType.PNCOUNTER), true);
     }
-    for (CrdtHandle each : replicas.ofName(name)) {
+    for (CrdtHandle each : ofName(name)) {
       if (wasFetched && ((Replica) each).state() == LifeCycle.ABSENT) {
         shard().absent.add((Replica) each);
       }
@@ -631,8 +646,7 @@ final class ObjectCore implements CrdtHandle.Owner {
 
   /** Returns the states under a name, and sends the pending changes of other names that they may not overtake. */
   Map<CrdtKey, Published> flushName(String name) {
-    List<Replica> ofName =
-        replicas.ofName(name).stream().map(Replica.class::cast).toList();
+    List<Replica> ofName = ofName(name).stream().map(Replica.class::cast).toList();
     if (unsent != null && unsent.hasOtherNames(name)) {
       UnsentChanges.send(shard(), ofName);
     }

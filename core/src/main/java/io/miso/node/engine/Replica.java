@@ -57,7 +57,11 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
   @SuppressWarnings("EnumOrdinal") // never stored or sent
   Replica(ObjectCore object, CrdtKey key, Published initial, LifeCycle state) {
     // Shares the object's key, because a request brings strings of its own.
-    super(object, new CrdtKey(object.key(), key.name(), key.type()), initial);
+    super(
+        object,
+        new CrdtKey(object.key(), key.name(), key.type()),
+        object.hash(key.name()),
+        initial);
     this.state = (byte) state.ordinal();
     this.era = (short) object.function.era;
   }

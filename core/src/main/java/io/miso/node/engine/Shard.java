@@ -4,6 +4,7 @@ import io.miso.node.engine.replica.RecordCodec;
 import io.miso.node.engine.replica.ReplicaUpdater;
 import io.miso.node.engine.table.ChangeNumbers;
 import io.miso.node.engine.table.CrdtTable;
+import io.miso.node.engine.table.NameHasher;
 import io.miso.node.engine.table.ReplicaSet;
 import io.miso.node.engine.types.NameFields;
 import io.miso.node.function.FunctionUse;
@@ -88,6 +89,7 @@ final class Shard {
   final Balancer balancer = new Balancer(this);
   final DroppedReplicas dropped = new DroppedReplicas(this);
   final AbsentNames absent = new AbsentNames();
+  final NameHasher hasher = new NameHasher();
   final RecordCodec records = new RecordCodec();
   final Databases databases = new Databases(this);
   final SessionIndex sessions;

@@ -46,16 +46,14 @@ final class Throttle {
 
   /** Returns true if the name may be evicted, and the heap has no room to load it. Reads wait for this too. */
   boolean holdsLoad(ObjectCore object, String name) {
-    return !heap.admitsLoads()
-        && object.replicas.any(name) == null
-        && Backlog.isOffHeap(object, name);
+    return !heap.admitsLoads() && object.any(name) == null && Backlog.isOffHeap(object, name);
   }
 
   private long maxWaitMs(ObjectCore object, String name) {
     if (holdsLoad(object, name)) {
       return WAIT_FOR_HEAP_MS;
     }
-    CrdtHandle replica = object.replicas.any(name);
+    CrdtHandle replica = object.any(name);
     if (heap.isFull() && heap.isEmptying() && (replica == null || !replica.hasContent())) {
       return WAIT_FOR_HEAP_MS;
     }

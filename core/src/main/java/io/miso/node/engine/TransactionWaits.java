@@ -122,7 +122,7 @@ final class TransactionWaits {
   }
 
   private void countLoaded(ObjectCore object, String name) {
-    for (CrdtHandle each : object.replicas.ofName(name)) {
+    for (CrdtHandle each : object.ofName(name)) {
       loadedBytes += each.published().weight();
     }
   }

@@ -89,7 +89,7 @@ final class UncommittedChanges {
   CrdtHandle any(String name) {
     if (name != lastName || lastFound == null) {
       lastName = name;
-      lastFound = object.replicas.any(name);
+      lastFound = object.any(name);
       // A replica with uncommitted changes must not publish, so only the first use does this.
       if (lastFound != null
           && !lastFound.namesakes().isEmpty()

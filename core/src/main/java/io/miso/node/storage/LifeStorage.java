@@ -436,6 +436,8 @@ final class LifeStorage implements Durability {
   }
 
   private void forgetTaken() {
+    // A promoted list would keep its young elements alive until a full collection.
+    taken.changed.clear();
     taken = new Queued();
 
     takenChanges = 0;

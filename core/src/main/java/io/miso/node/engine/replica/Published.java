@@ -1,11 +1,15 @@
 package io.miso.node.engine.replica;
 
+import static java.util.Objects.requireNonNull;
+
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
 import io.miso.crdt.ORMap;
 import io.miso.crdt.ReplicaId;
 import io.miso.node.codec.record.Encodable;
+import java.util.EnumMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,7 +64,21 @@ public abstract sealed class Published implements Encodable permits DecodedVersi
 
   /** Returns the state of an absent replica. */
   public static Published empty(CrdtType type, boolean restored) {
-    return of(type.empty(), restored, 0, 0, null, 0);
+    return requireNonNull((restored ? Empty.FETCHED : Empty.UNFETCHED).get(type));
+  }
+
+  /** Each new replica refers to one of these until its first commit. */
+  private static final class Empty {
+    private static final Map<CrdtType, Published> FETCHED = ofAllTypes(true);
+    private static final Map<CrdtType, Published> UNFETCHED = ofAllTypes(false);
+
+    private static Map<CrdtType, Published> ofAllTypes(boolean restored) {
+      Map<CrdtType, Published> all = new EnumMap<>(CrdtType.class);
+      for (CrdtType type : CrdtType.values()) {
+        all.put(type, of(type.empty(), restored, 0, 0, null, 0));
+      }
+      return all;
+    }
   }
 
   /** Returns true if a state fits into a record. */

@@ -53,12 +53,12 @@ public class CrdtHandle extends CheckpointState implements Watchable, TombstoneR
 
   /** @param saved the state on disk, or {@link Published#empty} */
   public CrdtHandle(CrdtKey key, Durability durability, Published saved) {
-    this(new Detached(key.object(), durability), key, saved);
+    this(new Detached(key.object(), durability), key, ObjectReplicas.hash(key), saved);
   }
 
-  protected CrdtHandle(Owner owner, CrdtKey key, Published saved) {
+  protected CrdtHandle(Owner owner, CrdtKey key, int hash, Published saved) {
     this.owner = owner;
-    this.hash = NameTable.hash(key.object(), key.name());
+    this.hash = hash;
     this.form = new ExpandedReplica(key, saved);
   }
 

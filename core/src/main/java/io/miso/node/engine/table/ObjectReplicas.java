@@ -94,7 +94,17 @@ public final class ObjectReplicas {
 
   /** Returns a replica of any type under the name. */
   public @Nullable CrdtHandle any(String name) {
-    return byName.get(name, NameTable.hash(objectHash, name));
+    return any(name, hash(name));
+  }
+
+  /** Like {@link #any(String)}, for a caller that has the {@link #hash(String)}. */
+  public @Nullable CrdtHandle any(String name, int hash) {
+    return byName.get(name, hash);
+  }
+
+  /** Returns the {@code hashCode} of the replicas under a name. */
+  public int hash(String name) {
+    return NameTable.hash(objectHash, name);
   }
 
   /** Returns the {@code hashCode} of the replicas under a key's name. */
@@ -103,7 +113,7 @@ public final class ObjectReplicas {
   }
 
   public @Nullable CrdtHandle get(String name, CrdtType type) {
-    return get(name, type, NameTable.hash(objectHash, name));
+    return get(name, type, hash(name));
   }
 
   /** Like {@link #get(String, CrdtType)}, for a caller that has the {@link #hash}. */
@@ -122,8 +132,7 @@ public final class ObjectReplicas {
 
   /** Returns the replicas of all types under the name, by type number. */
   public List<CrdtHandle> ofName(String name) {
-    CrdtHandle first = any(name);
-    return first == null ? List.of() : withNamesakes(first);
+    return withNamesakes(any(name));
   }
 
   /** Returns one replica of each name. The iterator tolerates changes, and may return replicas that were removed meanwhile. */
@@ -181,7 +190,11 @@ public final class ObjectReplicas {
     sorted.forEach(replica -> replica.setNamesakes(sorted));
   }
 
-  private static List<CrdtHandle> withNamesakes(CrdtHandle replica) {
+  /** Returns {@link #ofName} for a result of {@link #any}. */
+  public static List<CrdtHandle> withNamesakes(@Nullable CrdtHandle replica) {
+    if (replica == null) {
+      return List.of();
+    }
     List<CrdtHandle> all = replica.namesakes();
     return all.isEmpty() ? List.of(replica) : all;
   }

@@ -2,7 +2,6 @@ package io.miso.node.storage.store;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
 import org.rocksdb.AbstractNativeReference;
@@ -15,7 +14,6 @@ import org.rocksdb.DBOptions;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
-import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBufferManager;
 import org.slf4j.Logger;
@@ -82,8 +80,6 @@ final class RocksOptions implements AutoCloseable {
         // Each compaction of level 0 rewrites the whole next level, because key hashes are random.
         .setLevel0FileNumCompactionTrigger(10)
         .setMaxBackgroundJobs(2);
-    options.setTablePropertiesCollectorFactory(List.of(
-        own(TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(0, 0, 0.5))));
   }
 
   /** Turns off preallocation, the info log file, and everything that would write while the node is idle. */
