@@ -103,18 +103,21 @@ find_java() { # run | build
   [ -n "$java_home" ]
 }
 
-# Succeeds if the user's options give the node a heap of at least 4 GB, and name no collector. The last -Xmx counts, as in the JVM.
+# Succeeds if the node gets a heap of at least 4 GB, and the user's options name no collector. Only the JVM knows the default size, which depends
+# on the limits of a container or service. It gets none of the user's other options here, because those could start an agent or write a file.
 has_large_heap() {
   local given="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${MISO_JAVA_OPTS:-} ${_JAVA_OPTIONS:-}"
-  local collector='Use[A-Za-z0-9]+GC|@|VMOptionsFile' size='.*-Xmx([0-9]+)([kKmMgGtT]?)' bits=0
-  [[ ! $given =~ $collector && $given =~ $size ]] || return 1
-  case ${BASH_REMATCH[2]} in
-    [kK]) bits=10 ;;
-    [mM]) bits=20 ;;
-    [gG]) bits=30 ;;
-    [tT]) bits=40 ;;
-  esac
-  (((10#${BASH_REMATCH[1]} << bits) >= (4 << 30)))
+  local collector='Use[A-Za-z0-9]+GC|@|VMOptionsFile' size=' MaxHeapSize += ([0-9]+)' option answer
+  local question=(-XX:+UseSerialGC -XX:-UsePerfData -XX:+PrintFlagsFinal)
+  [[ ! $given =~ $collector ]] || return 1
+  for option in $given; do
+    case $option in
+      -Xm[sx]* | -XX:MaxHeapSize=* | -XX:MaxRAM*) question+=("$option") ;;
+    esac
+  done
+  # If an option is invalid, the node's own JVM reports that.
+  answer=$(env -u JAVA_TOOL_OPTIONS -u JDK_JAVA_OPTIONS -u _JAVA_OPTIONS "$java_home/bin/java" "${question[@]}" -version 2>/dev/null </dev/null) || return 1
+  [[ $answer =~ $size ]] && ((BASH_REMATCH[1] >= (4 << 30)))
 }
 
 # Sets flags to the JVM options for this Java release and the given command.
@@ -140,7 +143,12 @@ choose_flags() {
         *-Xmx[0-9][0-9][mM]* | *-Xmx1[0-5][0-9][mM]*) flags+=(-XX:MaxNewSize=16m) ;;
       esac
       # A full collection of that much data would pause the node for seconds. By default, G1 enlarges the heap whenever it is busy.
-      if has_large_heap; then flags+=(-XX:-UseSerialGC -XX:+UseG1GC -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0); fi
+      # It also fills its initial heap before it collects any old garbage.
+      if has_large_heap; then
+        flags+=(-XX:-UseSerialGC -XX:+UseG1GC -XX:InitialRAMPercentage=0.4 -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0)
+      fi
+      # A write marks a random card of the old generation, and the next young collection scans all of that card.
+      if [ "$java_release" -ge 18 ]; then flags+=(-XX:GCCardSizeInBytes=128); fi
       # Compact headers need a class archive of their own, which not every JDK has.
       if [ "$java_release" -ge 25 ] && [ -r "$java_home/lib/server/classes_coh.jsa" ]; then flags+=(-XX:+UseCompactObjectHeaders); fi
       if grep -qs '\[madvise\]' /sys/kernel/mm/transparent_hugepage/enabled; then flags+=(-XX:+UseTransparentHugePages); fi

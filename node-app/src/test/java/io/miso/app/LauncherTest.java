@@ -110,11 +110,17 @@ final class LauncherTest {
 
   @Test
   void largeHeap_getsG1_unlessTheUserNamesACollector() throws Exception {
-    for (String options : List.of("-Xmx4g", "-Xmx1g -Xmx8192M -Da=b")) {
+    Path java = Path.of(environment.get("JAVA_HOME"), "bin", "java");
+    environment.put("REAL_HOME", System.getProperty("java.home"));
+    Files.writeString(
+        java,
+        "#!/bin/sh\ncase $* in *-version) exec \"$REAL_HOME/bin/java\" \"$@\" ;; esac\necho \"$@\"\n");
+    for (String options : List.of("-Xmx4g", "-XX:MaxRAM=20g", "-Xmx1g -Xmx8192M -Da=b")) {
       environment.put("MISO_JAVA_OPTS", options);
       assertThat(run("node").output()).contains("-XX:-UseSerialGC", "-XX:+UseG1GC");
     }
-    for (String options : List.of("", "-Xmx4095m", "-Xmx8g -Xmx1g", "-Xmx8g -XX:+UseSerialGC")) {
+    for (String options : List.of(
+        "-XX:MaxRAM=8g", "-Xmx4000m", "-Xmxwrong", "-Xmx8g -Xmx1g", "-Xmx8g -XX:+UseSerialGC")) {
       environment.put("MISO_JAVA_OPTS", options);
       assertThat(run("node").output()).doesNotContain("-XX:+UseG1GC");
     }
