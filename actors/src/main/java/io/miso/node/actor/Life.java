@@ -4,7 +4,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.node.discovery.AkkaDetector;
 import io.miso.node.engine.Engine;
-import io.miso.node.engine.EngineScope;
+import io.miso.node.engine.object.EngineScope;
 import io.miso.node.function.FunctionScope;
 import io.miso.node.function.FunctionsCore;
 import io.miso.node.membership.NodesCore;

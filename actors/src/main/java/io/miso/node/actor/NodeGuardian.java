@@ -11,7 +11,7 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import com.typesafe.config.Config;
 import io.miso.grpc.replication.v1.FunctionRow;
-import io.miso.node.engine.EngineScope;
+import io.miso.node.engine.object.EngineScope;
 import io.miso.node.function.FunctionsCore;
 import io.miso.node.membership.NodesCore;
 import io.miso.node.recovery.EarlierLives;

@@ -1,6 +1,6 @@
 package io.miso.node.actor;
 
-import io.miso.node.engine.EngineScope;
+import io.miso.node.engine.object.EngineScope;
 import io.miso.node.engine.table.Replication;
 import io.miso.node.identity.NodeId;
 import io.miso.node.runtime.Core;

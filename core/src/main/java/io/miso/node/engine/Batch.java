@@ -1,6 +1,8 @@
 package io.miso.node.engine;
 
 import io.miso.crdt.CrdtType;
+import io.miso.node.engine.object.Request;
+import io.miso.node.engine.transaction.ObjectTransaction;
 import io.miso.node.operation.BatchOutcome;
 import io.miso.node.operation.BatchStep;
 import io.miso.node.operation.RestoreMode;

@@ -3,7 +3,25 @@ package io.miso.node.engine;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.ReplicaId;
-import io.miso.node.engine.LoadGroup.Purpose;
+import io.miso.node.engine.eviction.Sweeper;
+import io.miso.node.engine.expiry.EvictedExpiries;
+import io.miso.node.engine.expiry.EvictedTombstones;
+import io.miso.node.engine.loop.Countdowns;
+import io.miso.node.engine.loop.LoopPlace;
+import io.miso.node.engine.loop.Workers;
+import io.miso.node.engine.object.Backlog;
+import io.miso.node.engine.object.CrdtCore;
+import io.miso.node.engine.object.EngineScope;
+import io.miso.node.engine.object.JoinReport;
+import io.miso.node.engine.object.LifeCycle;
+import io.miso.node.engine.object.Listing;
+import io.miso.node.engine.object.LoadGroup;
+import io.miso.node.engine.object.LoadGroup.Purpose;
+import io.miso.node.engine.object.ObjectCore;
+import io.miso.node.engine.object.Replica;
+import io.miso.node.engine.object.Request;
+import io.miso.node.engine.object.Shard;
+import io.miso.node.engine.object.UnsentChanges;
 import io.miso.node.engine.replica.Operation;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.SessionRecords;
@@ -16,6 +34,8 @@ import io.miso.node.engine.table.SavedCopies;
 import io.miso.node.engine.table.SavedCrdt;
 import io.miso.node.engine.table.StoredName;
 import io.miso.node.engine.table.StoredReplicas;
+import io.miso.node.engine.transaction.Databases;
+import io.miso.node.engine.transaction.ObjectTransaction;
 import io.miso.node.engine.watch.Watch;
 import io.miso.node.function.FunctionUses;
 import io.miso.node.identity.NodeId;
@@ -25,7 +45,6 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.LimitException;
 import io.miso.node.operation.NodeLeftException;
 import io.miso.node.operation.ObjectKey;
-import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.RestoreMode;
 import io.miso.node.operation.SessionId;
@@ -51,7 +70,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -68,16 +86,8 @@ import org.slf4j.LoggerFactory;
  * <p>Futures complete on an event loop or on the commit thread, so their callbacks must not block.
  */
 public final class Engine {
-  /** The refusal of a request that needs all names of an object or function. */
-  public static final Refused CATCHING_UP = new Refused(
-      Reason.UNAVAILABLE,
-      "",
-      "this node is still receiving the function's data from other nodes, so the result would be incomplete; nothing was applied. Try again, or see 'miso status'");
 
   private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
-
-  /** A list may always have this many evicted CRDTs. */
-  static final long MIN_LISTED = 100_000;
 
   /** A replica takes about as much heap as this many entries of a list. */
   private static final int LISTED_PER_REPLICA = 10;
@@ -100,22 +110,13 @@ public final class Engine {
     Mailbox<Runnable> startWorker(String name, Function<Runner<Runnable>, Core<Runnable>> core);
   }
 
-  /**
-   * The actors for work that must not run on an event loop.
-   *
-   * @param loader reads replicas from disk for local calls
-   * @param bulkLoader reads them for peers, watches and expiry
-   * @param scanner does longer work, which would delay those reads
-   */
-  record Workers(
-      Mailbox<Runnable> loader, Mailbox<Runnable> bulkLoader, Mailbox<Runnable> scanner) {}
-
   private final EngineScope scope;
   private final CrdtTable table;
   private final FunctionUses uses;
   private final Workers workers;
   private final Mailbox<Runnable> auditor;
   private final Shard[] shards;
+  private final Databases databases;
   private final Set<CompletableFuture<?>> scans = ConcurrentHashMap.newKeySet();
   private volatile boolean scannerStopped;
 
@@ -134,7 +135,16 @@ public final class Engine {
         host.startWorker("scanner", runner -> startHousekeeping(runner)));
     this.auditor = host.startWorker("auditor", runner -> Runnable::run);
     this.shards = new Shard[host.loops()];
-    Arrays.setAll(shards, index -> new Shard(index, scope, uses, host, workers));
+    Arrays.setAll(
+        shards,
+        index -> new Shard(
+            new LoopPlace(
+                index, shards.length, host.loop(index), core -> host.startOnLoop(index, core)),
+            scope,
+            uses,
+            workers,
+            Sweeper::new));
+    this.databases = new Databases(shards[Databases.LOOP]);
   }
 
   /** Adds what an earlier process left on disk. Call this before any operation. Reads the disk. */
@@ -252,7 +262,7 @@ public final class Engine {
 
   /** Returns true if replicas enter memory faster than they are evicted, so that peers' states should wait. */
   public boolean isEvictionBehind() {
-    return Arrays.stream(shards).anyMatch(shard -> shard.evictor.isBehind());
+    return Arrays.stream(shards).anyMatch(shard -> shard.eviction.isBehind());
   }
 
   /** Renews a function's lease, regardless of the limit of functions. */
@@ -287,13 +297,16 @@ public final class Engine {
       long max = LISTED_PER_REPLICA * Math.min(Integer.MAX_VALUE, scope.heap().spareReplicas());
       return table
           .scans()
-          .keys(object, replica -> CrdtTable.isListed(replica, nowMs), Math.max(MIN_LISTED, max));
+          .keys(
+              object,
+              replica -> CrdtTable.isListed(replica, nowMs),
+              Math.max(Listing.MIN_LISTED, max));
     });
   }
 
   /** Returns the synchronous access to databases. Only their event loop may use it. */
   public Databases databases() {
-    return shards[Databases.LOOP].databases;
+    return databases;
   }
 
   /** Returns a tombstone that this node has dropped recently. It ignores the states that this tombstone covers. */
@@ -389,7 +402,7 @@ public final class Engine {
       if (isCaughtUp) {
         completeWhenVisible(reply);
       } else {
-        reply.completeExceptionally(new UnavailableException(CATCHING_UP.message()));
+        reply.completeExceptionally(new UnavailableException(Listing.CATCHING_UP.message()));
       }
     });
   }
@@ -479,7 +492,7 @@ public final class Engine {
     for (Incoming state : states) {
       parts.computeIfAbsent(shard(state.key().object()), ShardJoin::new).add(state);
     }
-    Runnable next = countdown(parts.size() + 1, joined);
+    Runnable next = Countdowns.of(parts.size() + 1, joined);
     parts.values().forEach(part -> part.start(report, next));
     next.run();
   }
@@ -641,8 +654,8 @@ public final class Engine {
   /** Hands a function's pending changes to replication, and completes once that is done. */
   public CompletableFuture<Void> flush(String function) {
     CompletableFuture<Void> flushed = new CompletableFuture<>();
-    Runnable next =
-        countdown(shards.length, () -> scope.durability().whenSaved(() -> flushed.complete(null)));
+    Runnable next = Countdowns.of(
+        shards.length, () -> scope.durability().whenSaved(() -> flushed.complete(null)));
     for (Shard shard : shards) {
       shard.tell(() -> shard.walk(
           function, ObjectCore::hasUnsent, slice -> UnsentChanges.send(shard, slice), next));
@@ -686,7 +699,7 @@ public final class Engine {
     long number = table.numbers().cut();
     AtomicLong shipped = new AtomicLong(number);
     // Changes that have left their debouncer reach replication after a commit.
-    Runnable next = countdown(
+    Runnable next = Countdowns.of(
         shards.length,
         () -> scope.durability().whenSaved(() -> marked.accept(number, shipped.get())));
     for (Shard shard : shards) {
@@ -748,15 +761,5 @@ public final class Engine {
 
   private Shard shard(ObjectKey object) {
     return shards[Shard.indexOf(object, shards.length)];
-  }
-
-  /** Returns an action that runs another one at its last call. Thread-safe. */
-  static Runnable countdown(int calls, Runnable last) {
-    AtomicInteger left = new AtomicInteger(calls);
-    return () -> {
-      if (left.decrementAndGet() == 0) {
-        last.run();
-      }
-    };
   }
 }

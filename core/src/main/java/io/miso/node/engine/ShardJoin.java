@@ -1,5 +1,8 @@
 package io.miso.node.engine;
 
+import io.miso.node.engine.loop.Countdowns;
+import io.miso.node.engine.object.JoinReport;
+import io.miso.node.engine.object.Shard;
 import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.operation.ObjectKey;
 import java.util.ArrayList;
@@ -26,7 +29,7 @@ final class ShardJoin {
 
   /** Hands the states to the shard's loop. The callbacks are those of {@link Engine#join}. */
   void start(JoinReport report, Runnable joined) {
-    Runnable next = Engine.countdown(byObject.size(), joined);
+    Runnable next = Countdowns.of(byObject.size(), joined);
     List<List<Incoming>> group = new ArrayList<>();
     int states = 0;
     for (List<Incoming> ofObject : byObject.values()) {

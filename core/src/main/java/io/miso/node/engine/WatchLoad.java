@@ -2,8 +2,11 @@ package io.miso.node.engine;
 
 import static java.util.Objects.requireNonNull;
 
-import io.miso.node.engine.LoadGroup.Purpose;
 import io.miso.node.engine.heap.HeapRoom;
+import io.miso.node.engine.object.Backlog;
+import io.miso.node.engine.object.LoadGroup.Purpose;
+import io.miso.node.engine.object.ObjectCore;
+import io.miso.node.engine.object.Shard;
 import io.miso.node.engine.table.StoredName;
 import io.miso.node.operation.LimitException;
 import io.miso.node.operation.WatchedNames;

@@ -3,6 +3,8 @@ package io.miso.node.engine;
 import io.miso.crdt.Crdt;
 import io.miso.node.engine.debounce.ReplicationIntervals;
 import io.miso.node.engine.heap.HeapRoom;
+import io.miso.node.engine.object.EngineScope;
+import io.miso.node.engine.object.ReadOnlyObjects;
 import io.miso.node.engine.replica.Operation;
 import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.engine.table.Durability;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
+import io.miso.crdt.Deadlines;
 import io.miso.crdt.ORSet;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.Value;

@@ -1,6 +1,6 @@
 package io.miso.redis.server;
 
-import io.miso.node.engine.Engine;
+import io.miso.node.engine.object.Listing;
 import io.miso.node.operation.BusyException;
 import io.miso.node.operation.LimitException;
 import io.miso.node.operation.Outcome.Reason;
@@ -18,7 +18,7 @@ final class Refusals {
   private Refusals() {}
 
   static Reply reply(Refused refused, boolean isHeapFull) {
-    if (refused.equals(Engine.CATCHING_UP)) {
+    if (refused.equals(Listing.CATCHING_UP)) {
       return new Reply.Failure("LOADING " + refused.message());
     }
     return reply(refused.reason(), refused.message(), isHeapFull);

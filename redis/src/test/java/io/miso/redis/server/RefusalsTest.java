@@ -2,7 +2,7 @@ package io.miso.redis.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miso.node.engine.Engine;
+import io.miso.node.engine.object.Listing;
 import io.miso.node.operation.UnavailableException;
 import io.miso.node.operation.UnsavedException;
 import io.miso.node.security.NotAllowedException;
@@ -28,7 +28,7 @@ class RefusalsTest {
 
   @Test
   void nodeThatIsCatchingUp_isLoading() {
-    assertThat(((Reply.Failure) Refusals.reply(Engine.CATCHING_UP, false)).text())
+    assertThat(((Reply.Failure) Refusals.reply(Listing.CATCHING_UP, false)).text())
         .startsWith("LOADING ");
   }
 }

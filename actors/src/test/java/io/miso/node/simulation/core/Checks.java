@@ -11,7 +11,7 @@ import io.miso.grpc.replication.v1.CrdtAddress;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.codec.StateCodec;
-import io.miso.node.engine.EngineScope;
+import io.miso.node.engine.object.EngineScope;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;

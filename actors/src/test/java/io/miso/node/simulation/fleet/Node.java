@@ -6,7 +6,7 @@ import io.miso.node.StatusReport;
 import io.miso.node.actor.Lives;
 import io.miso.node.actor.NodeAssembly;
 import io.miso.node.actor.SimulatedLife;
-import io.miso.node.engine.EngineScope;
+import io.miso.node.engine.object.EngineScope;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.identity.NodeClock;

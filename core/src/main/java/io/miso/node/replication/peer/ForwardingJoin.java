@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.miso.grpc.replication.v1.Source;
 import io.miso.node.engine.Engine;
-import io.miso.node.engine.JoinReport;
+import io.miso.node.engine.object.JoinReport;
 import io.miso.node.engine.table.Durability;
 import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.engine.table.LocalChange;

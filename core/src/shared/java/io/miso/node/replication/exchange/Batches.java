@@ -12,6 +12,7 @@ import io.miso.node.codec.record.Encodable;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.replication.log.LogCodec;
 import io.miso.node.replication.log.OutgoingStates;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 

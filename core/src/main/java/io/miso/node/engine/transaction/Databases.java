@@ -1,0 +1,105 @@
+package io.miso.node.engine.transaction;
+
+import io.miso.node.engine.object.HiddenValues;
+import io.miso.node.engine.object.Replica;
+import io.miso.node.engine.object.Shard;
+import io.miso.node.engine.replica.Published;
+import io.miso.node.engine.transaction.DatabaseListener.Cause;
+import io.miso.node.operation.ObjectKey;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Synchronous access to the objects that are {@linkplain ObjectKey#isDatabase databases}, for a server whose sockets are on their event
+ * loop (docs/adr/0039-redis-port.md). Only that loop may call the methods.
+ */
+public final class Databases {
+
+  /** The index of the event loop that has all databases. */
+  public static final int LOOP = Shard.DATABASE_LOOP;
+
+  private final Shard shard;
+
+  private boolean isCommitting;
+
+  public Databases(Shard shard) {
+    this.shard = shard;
+  }
+
+  /** Creates a transaction for one command, script or block of commands. */
+  public DatabaseTransaction transaction() {
+    return new DatabaseTransaction(this, shard);
+  }
+
+  /** Replaces the listener; null removes it. */
+  public void listen(@Nullable DatabaseListener next) {
+    shard.listen(
+        next == null ? null : (replica, before, after) -> report(next, replica, before, after));
+  }
+
+  /** Returns true if a client may see a result only after {@link #whenDurable}, as in storage mode {@code sync}. */
+  public boolean isStrict() {
+    return shard.scope.durability().isStrict();
+  }
+
+  /** Returns false if the node keeps its data only in memory. */
+  public boolean hasStorage() {
+    return shard.scope.durability().keeps();
+  }
+
+  /** Runs an action on the loop once all committed changes are on disk. Its argument is false if the disk cannot be written. */
+  public void whenDurable(Consumer<Boolean> action) {
+    whenDurable(isDurable -> {}, action);
+  }
+
+  /** Like {@link #whenDurable(Consumer)}. The observer gets the result first, on any thread, even while the loop is occupied. */
+  public void whenDurable(Consumer<Boolean> observer, Consumer<Boolean> action) {
+    shard.scope.durability().whenSafeToAnswer(isSafe -> {
+      observer.accept(isSafe);
+      shard.tell(() -> action.accept(isSafe));
+    });
+  }
+
+  /** Publishes a transaction's changes, so that one commit to disk has all of them. */
+  void commit(List<UncommittedChanges> objects) {
+    isCommitting = true;
+    try {
+      // A single replica needs no lock, which the thread that commits may hold for a while.
+      if (objects.size() == 1 && objects.get(0).isOneReplica()) {
+        objects.get(0).publish();
+      } else {
+        shard.scope.durability().atOnce(() -> objects.forEach(UncommittedChanges::publish));
+      }
+    } catch (RuntimeException | Error e) {
+      // The state may be inconsistent, so the shard fails as it would in one of its own messages.
+      shard.tell(() -> {
+        throw e;
+      });
+      throw e;
+    } finally {
+      isCommitting = false;
+    }
+  }
+
+  private void report(
+      DatabaseListener listener, Replica replica, Published before, Published after) {
+    if (isCommitting || !replica.object().key().isDatabase()) {
+      return;
+    }
+    boolean lostContent = before.isLive() && !after.isLive();
+    long nowMs = shard.clock.millis();
+    if (lostContent && HiddenValues.isHidden(replica)) {
+      return;
+    }
+    if (after.joinedVersion() != before.joinedVersion()) {
+      listener.changed(replica.key(), before, after, Cause.PEER);
+    } else if (lostContent && before.nextMs() <= nowMs) {
+      listener.changed(replica.key(), before, after, Cause.EXPIRY);
+    } else if (after.version() != before.version() && (before.isLive() || after.isLive())) {
+      listener.changed(replica.key(), before, after, Cause.LOCAL);
+    } else if (after.isLive() && before.nextMs() <= nowMs && after.nextMs() > nowMs) {
+      listener.changed(replica.key(), before, after, Cause.LOCAL);
+    }
+  }
+}
