@@ -50,12 +50,8 @@ final class RocksLogs {
     try (InputStream in = new FileInputStream(file.toFile())) {
       long start = 0;
       for (ByteBuffer block = nextBlock(in); block.hasRemaining(); block = nextBlock(in)) {
-        int at = 0;
-        while (at + HEADER_BYTES <= block.limit() && isSound(block, at)) {
-          at = end(block, at);
-        }
-        if (at + HEADER_BYTES <= block.limit()
-            && RECYCLED_TYPES.contains(Byte.toUnsignedInt(block.get(at + TYPE_OFFSET)))) {
+        int at = firstUnreadable(block);
+        if (at >= 0 && RECYCLED_TYPES.contains(Byte.toUnsignedInt(block.get(at + TYPE_OFFSET)))) {
           try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
             out.seek(start + at + TYPE_OFFSET);
             out.write(MIDDLE);
@@ -71,10 +67,9 @@ final class RocksLogs {
     long length = 0;
     try (InputStream in = new FileInputStream(file.toFile())) {
       for (ByteBuffer block = nextBlock(in); block.hasRemaining(); block = nextBlock(in)) {
-        for (int at = 0; at + HEADER_BYTES <= block.limit(); at = end(block, at)) {
-          if (!isSound(block, at)) {
-            return length + at;
-          }
+        int at = firstUnreadable(block);
+        if (at >= 0) {
+          return length + at;
         }
         length += block.limit();
       }
@@ -129,6 +124,16 @@ final class RocksLogs {
         return at;
       }
       at = sound ? end(block, at) : at + 1;
+    }
+    return -1;
+  }
+
+  /** Returns the offset of a block's first unreadable record, or -1. */
+  private static int firstUnreadable(ByteBuffer block) {
+    for (int at = 0; at + HEADER_BYTES <= block.limit(); at = end(block, at)) {
+      if (!isSound(block, at)) {
+        return at;
+      }
     }
     return -1;
   }
