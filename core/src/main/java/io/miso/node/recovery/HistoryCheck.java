@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,6 +37,8 @@ import org.slf4j.event.Level;
  */
 final class HistoryCheck {
   private static final Logger LOG = LoggerFactory.getLogger(RecoveryCore.class);
+
+  private static final long RECENT_ROLLBACK_MS = 10 * 60_000;
 
   /** This node's progress. The phases follow each other in this order, and only a review is optional. */
   enum Phase {
@@ -86,6 +89,15 @@ final class HistoryCheck {
   /** Returns true if this node is behind a peer or its parent because of its own past. */
   boolean isCatchingUp() {
     return isStale && !RecoveryScope.isChild(neighbour);
+  }
+
+  /** Returns true if this node has just recovered from a peer or its parent, or if a restart may have cut short the audit after that. */
+  boolean needsAudit() {
+    // An incarnation is at least the time of its start in seconds.
+    long rolledBackMs = TimeUnit.SECONDS.toMillis(history.lineage().stored().getRolledBackIn());
+    boolean isRecent =
+        rolledBackMs > 0 && Math.abs(scope.clock().millis() - rolledBackMs) < RECENT_ROLLBACK_MS;
+    return (isStale || isRecent) && !RecoveryScope.isChild(neighbour);
   }
 
   /** Returns the progress of the review, if one is running. */

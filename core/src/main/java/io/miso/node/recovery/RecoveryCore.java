@@ -221,6 +221,9 @@ public final class RecoveryCore implements Core<Consumer<RecoveryCore>> {
     if (isOpen(check) && check.isComplete()) {
       remove(check);
       check.record();
+      if (check.needsAudit()) {
+        check.link.markRecovery();
+      }
       replicating.values().removeIf(StreamLink::isClosed);
       if (check.neighbour.uplink() == null) {
         replicating.put(check.neighbour.id(), check.link);

@@ -539,6 +539,38 @@ final class RecoveryClusterSimTest {
   }
 
   @Test
+  void laterVersionOfAReturnedValue_reachesAllNodes_despiteARestart() {
+    script(fleet -> {
+      Machine hub = fleet.start(Site.ROOT);
+      Machine shop = fleet.start(SHOP.with("offer:"));
+      shop.redis("INCR offer:n");
+      fleet.replicate();
+      Machine.Backup earlier = hub.backUp();
+      shop.redis("INCR offer:n");
+      fleet.replicate();
+      Machine.Backup later = shop.backUp();
+      hub.wipe().start();
+      fleet.settle();
+      hub.redis("DEL offer:n");
+      fleet.outlastTombstones();
+      // Another grant leaves the hub without a proof, so its old value returns.
+      shop.stop().reconfigure(SHOP.with("offer:").with("more:")).start();
+      fleet.replicate();
+      hub.rollBack(earlier).start();
+      hub.redis("INCRBY offer:n 10");
+      fleet.settle();
+      expect("GET offer:n", "11", hub, shop);
+
+      shop.restore(later).start();
+      fleet.advance(Duration.ofSeconds(5));
+      shop.stop().start();
+      fleet.settle();
+
+      expect("GET offer:n", "12", hub, shop);
+    });
+  }
+
+  @Test
   void prefixThatIsRemovedJustAfterAWrite_revivesNothing() {
     script(fleet -> {
       Machine hub = fleet.start(Site.ROOT);

@@ -419,6 +419,9 @@ public final class Peer {
     }
     identity = who;
     shipping.attached(who);
+    if (link.followsRecovery()) {
+      audit.request(nowMs);
+    }
 
     stream.opened(link, nowMs);
     pace.reset();

@@ -32,6 +32,7 @@ public final class StreamLink implements StreamHandler {
   private @Nullable PeerStream stream;
   private volatile @Nullable Goodbye farewell;
   private volatile boolean checksHistory;
+  private volatile boolean followsRecovery;
   private final AtomicLong frames = new AtomicLong();
 
   public StreamLink(boolean dialledHere, Receiver opener) {
@@ -116,6 +117,15 @@ public final class StreamLink implements StreamHandler {
   /** Returns true if the peer's Hello has announced the history check. */
   public boolean checksHistory() {
     return checksHistory;
+  }
+
+  /** Notes that this node has just recovered from old data. */
+  public void markRecovery() {
+    followsRecovery = true;
+  }
+
+  public boolean followsRecovery() {
+    return followsRecovery;
   }
 
   public synchronized boolean isClosed() {
