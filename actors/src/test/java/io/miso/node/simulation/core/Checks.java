@@ -200,8 +200,12 @@ final class Checks {
 
   private void wrote(NodeLife life, CrdtKey key, Published before, Published after) {
     ReplicaId replica = after.replica();
+    // A repeated deletion publishes the same state again, maybe before the first has its response.
     changesLike(after.state())
-        .put(after.state(), new Change(before.state(), after.state(), replica));
+        .merge(
+            after.state(),
+            new Change(before.state(), after.state(), replica),
+            (first, next) -> next.before().equals(next.after()) ? first : next);
     if (replica != null) {
       life.whenSaved(() -> wroteUnder(life, key, replica));
     }
