@@ -3,7 +3,9 @@ package io.miso.node.inspection;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.miso.crdt.Crdt;
+import io.miso.crdt.CrdtType;
 import io.miso.node.engine.types.DataTypes;
+import io.miso.node.operation.CrdtKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
@@ -21,6 +23,11 @@ public record Excerpt(String text, boolean isCut, OptionalInt elements) {
   static final int MOST_ELEMENTS = 10_000;
 
   private static final JsonFactory JSON = JsonFactory.builder().build();
+
+  /** Returns true if the text of a CRDT lists the entries of a hash or map. */
+  public static boolean hasEntries(CrdtKey key) {
+    return key.type() == CrdtType.COUNTING_MAP || key.type() == CrdtType.OR_MAP;
+  }
 
   /** Returns an excerpt of at most {@code most} characters. */
   static Excerpt of(Crdt<?> state, int most) {

@@ -3,7 +3,6 @@ package io.miso.app.console;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import io.miso.crdt.CrdtType;
 import io.miso.node.inspection.Excerpt;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,10 +19,6 @@ final class EntryRows {
   private static final JsonFactory JSON = new JsonFactory();
 
   private EntryRows() {}
-
-  static boolean appliesTo(CrdtType type) {
-    return type == CrdtType.COUNTING_MAP || type == CrdtType.OR_MAP;
-  }
 
   /** Returns the complete entries, with each of their members as JSON text. */
   static List<Map<String, String>> of(Excerpt excerpt) {

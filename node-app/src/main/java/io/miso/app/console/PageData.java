@@ -7,6 +7,7 @@ import akka.http.javadsl.model.Uri;
 import io.miso.grpc.node.v1.FunctionStatus;
 import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.node.MisoNode;
+import io.miso.node.inspection.Excerpt;
 import io.miso.node.inspection.Inspection;
 import io.miso.node.inspection.Inspection.ShownCrdt;
 import io.miso.node.inspection.Inspection.ShownObject;
@@ -223,7 +224,7 @@ final class PageData {
     inspection.value(key, longest).ifPresent(value -> {
       members.put("text", value.text());
       members.put("isCut", value.isCut());
-      if (EntryRows.appliesTo(key.type())) {
+      if (Excerpt.hasEntries(key)) {
         members.put("entries", EntryRows.of(value));
       }
       value.elements().ifPresent(elements -> members.put("elements", elements));
