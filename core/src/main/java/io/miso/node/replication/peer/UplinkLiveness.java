@@ -30,11 +30,11 @@ final class UplinkLiveness extends Liveness {
   private long waitingSinceMs = NOT_WAITING;
 
   private long latestMs;
-  
-/** The parent judges by the frames that it gets, and not all of its own need a response. */
-private long sentMs;
 
-private boolean hasAsked;
+  /** The parent judges by the frames that it gets, and not all of its own need a response. */
+  private long sentMs;
+
+  private boolean hasAsked;
 
   UplinkLiveness(SiteLink link) {
     super(() -> NO_DETECTOR, link.terms().timeout());
@@ -44,9 +44,12 @@ private boolean hasAsked;
   }
 
   @Override
-void opened(long nowMs) { super.opened(nowMs); sentMs = nowMs; }
+  void opened(long nowMs) {
+    super.opened(nowMs);
+    sentMs = nowMs;
+  }
 
-@Override
+  @Override
   void heard(long nowMs) {
     super.heard(nowMs);
     latestMs = nowMs;
@@ -57,7 +60,7 @@ void opened(long nowMs) { super.opened(nowMs); sentMs = nowMs; }
   @Override
   void sent(PeerFrame frame) {
     sentMs = latestMs;
-if (expectsResponse(frame)) {
+    if (expectsResponse(frame)) {
       waitingSinceMs = Math.min(waitingSinceMs, latestMs);
     }
   }
@@ -81,7 +84,8 @@ if (expectsResponse(frame)) {
   boolean tick(long nowMs) {
     latestMs = nowMs;
     boolean asks = !hasAsked
-        && (waitedMs(nowMs) > timeoutMs / 4 || (isChild && Math.max(silentMs(nowMs), nowMs - sentMs) >= heartbeatMs));
+        && (waitedMs(nowMs) > timeoutMs / 4
+            || (isChild && Math.max(silentMs(nowMs), nowMs - sentMs) >= heartbeatMs));
     hasAsked |= asks;
     return asks;
   }
