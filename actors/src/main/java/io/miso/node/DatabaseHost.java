@@ -1,7 +1,7 @@
 package io.miso.node;
 
 import io.miso.grpc.replication.v1.FunctionState;
-import io.miso.node.engine.transaction.Databases;
+import io.miso.node.engine.Databases;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.SyncResult;

@@ -11,7 +11,7 @@ import io.miso.node.actor.NodeAssembly;
 import io.miso.node.actor.NodeSystem;
 import io.miso.node.endpoint.CallObserver;
 import io.miso.node.endpoint.NodeServices;
-import io.miso.node.engine.transaction.Databases;
+import io.miso.node.engine.Databases;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.inspection.Inspection;
 import io.miso.node.operation.NodeOperations;

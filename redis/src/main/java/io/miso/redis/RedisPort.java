@@ -5,7 +5,7 @@ import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.node.AttachedServer;
 import io.miso.node.MisoNode;
 import io.miso.node.actor.EventLoops;
-import io.miso.node.engine.transaction.Databases;
+import io.miso.node.engine.Databases;
 import io.miso.node.security.ServerCertificate;
 import io.miso.node.settings.InvalidSettingsException;
 import io.miso.node.settings.NodeSettings;

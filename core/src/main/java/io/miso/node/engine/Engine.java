@@ -34,7 +34,6 @@ import io.miso.node.engine.table.SavedCopies;
 import io.miso.node.engine.table.SavedCrdt;
 import io.miso.node.engine.table.StoredName;
 import io.miso.node.engine.table.StoredReplicas;
-import io.miso.node.engine.transaction.Databases;
 import io.miso.node.engine.transaction.ObjectTransaction;
 import io.miso.node.engine.watch.Watch;
 import io.miso.node.function.FunctionUses;

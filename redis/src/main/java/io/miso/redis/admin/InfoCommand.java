@@ -1,7 +1,7 @@
 package io.miso.redis.admin;
 
 import io.miso.grpc.node.v1.StatusResponse;
-import io.miso.node.engine.transaction.DatabaseFigures;
+import io.miso.node.engine.DatabaseFigures;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.operation.ObjectKey;
 import io.miso.redis.admin.InfoReport.Section;

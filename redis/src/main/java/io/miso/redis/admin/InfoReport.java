@@ -5,7 +5,7 @@ import static io.miso.redis.admin.InfoText.label;
 
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.StatusResponse;
-import io.miso.node.engine.transaction.DatabaseFigures;
+import io.miso.node.engine.DatabaseFigures;
 import io.miso.redis.command.Client;
 import io.miso.redis.command.Command;
 import io.miso.redis.context.Durations;

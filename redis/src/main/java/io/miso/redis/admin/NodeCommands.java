@@ -1,6 +1,6 @@
 package io.miso.redis.admin;
 
-import io.miso.node.engine.transaction.Databases;
+import io.miso.node.engine.Databases;
 import io.miso.redis.command.Call;
 import io.miso.redis.command.Flag;
 import io.miso.redis.context.ServerContext;

@@ -2,7 +2,7 @@ package io.miso.redis.context;
 
 import io.miso.grpc.replication.v1.FunctionState;
 import io.miso.node.DatabaseHost;
-import io.miso.node.engine.transaction.DatabaseListener;
+import io.miso.node.engine.DatabaseListener;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.settings.NodeSettings;
 import io.miso.redis.command.Client;

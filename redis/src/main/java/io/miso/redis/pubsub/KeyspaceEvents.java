@@ -2,8 +2,8 @@ package io.miso.redis.pubsub;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.miso.node.engine.DatabaseListener;
 import io.miso.node.engine.replica.Published;
-import io.miso.node.engine.transaction.DatabaseListener;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.broadcast.Message;

@@ -1,8 +1,8 @@
 package io.miso.redis.server;
 
-import io.miso.node.engine.transaction.DatabaseTransaction;
-import io.miso.node.engine.transaction.NotReadyException;
-import io.miso.node.engine.transaction.TransactionRefusedException;
+import io.miso.node.engine.DatabaseTransaction;
+import io.miso.node.engine.NotReadyException;
+import io.miso.node.engine.TransactionRefusedException;
 import io.miso.redis.command.Command;
 import io.miso.redis.command.DiscardedException;
 import io.miso.redis.resp.RedisException;

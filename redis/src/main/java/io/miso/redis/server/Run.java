@@ -1,6 +1,6 @@
 package io.miso.redis.server;
 
-import io.miso.node.engine.transaction.DatabaseTransaction;
+import io.miso.node.engine.DatabaseTransaction;
 import io.miso.node.operation.ObjectKey;
 import io.miso.redis.command.Command;
 import io.miso.redis.command.DiscardedException;

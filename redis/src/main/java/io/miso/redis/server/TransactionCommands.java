@@ -1,6 +1,6 @@
 package io.miso.redis.server;
 
-import io.miso.node.engine.transaction.NotReadyException;
+import io.miso.node.engine.NotReadyException;
 import io.miso.redis.command.Call;
 import io.miso.redis.command.CommandTable;
 import io.miso.redis.command.DiscardedException;

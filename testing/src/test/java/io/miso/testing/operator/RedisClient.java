@@ -1,10 +1,10 @@
 package io.miso.testing.operator;
 
 import io.miso.crdt.Crdt;
-import io.miso.node.engine.transaction.DatabaseTransaction;
-import io.miso.node.engine.transaction.Databases;
-import io.miso.node.engine.transaction.NotReadyException;
-import io.miso.node.engine.transaction.TransactionRefusedException;
+import io.miso.node.engine.DatabaseTransaction;
+import io.miso.node.engine.Databases;
+import io.miso.node.engine.NotReadyException;
+import io.miso.node.engine.TransactionRefusedException;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.settings.LimitCounts;

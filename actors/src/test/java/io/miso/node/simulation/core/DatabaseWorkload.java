@@ -1,10 +1,10 @@
 package io.miso.node.simulation.core;
 
 import io.miso.crdt.AppendLog;
+import io.miso.node.engine.DatabaseTransaction;
+import io.miso.node.engine.NotReadyException;
+import io.miso.node.engine.TransactionRefusedException;
 import io.miso.node.engine.table.CrdtHandle;
-import io.miso.node.engine.transaction.DatabaseTransaction;
-import io.miso.node.engine.transaction.NotReadyException;
-import io.miso.node.engine.transaction.TransactionRefusedException;
 import io.miso.node.operation.CrdtKey;
 import java.util.HashMap;
 import java.util.HashSet;

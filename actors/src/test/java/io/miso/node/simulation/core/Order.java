@@ -13,7 +13,7 @@ import io.miso.crdt.LogId;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.ScoredSet;
 import io.miso.crdt.Value;
-import io.miso.node.engine.transaction.DatabaseTransaction;
+import io.miso.node.engine.DatabaseTransaction;
 import io.miso.node.engine.types.Edit;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;

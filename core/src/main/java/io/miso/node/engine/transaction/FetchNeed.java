@@ -6,7 +6,7 @@ import io.miso.node.engine.object.Backlog;
 import io.miso.node.engine.table.CrdtHandle;
 
 /** The knowledge of a key that a step of a Redis command needs (docs/adr/0035-initial-fetch.md). */
-enum FetchNeed {
+public enum FetchNeed {
   /** Whether the key exists. */
   EXISTENCE,
   VALUE,
@@ -14,7 +14,7 @@ enum FetchNeed {
   WRITES;
 
   /** Returns true if this node's own writes meet the need. The fetch is then left to a later step. */
-  boolean isMetLocally(String name, CrdtHandle replica, UncommittedChanges changes) {
+  public boolean isMetLocally(String name, CrdtHandle replica, UncommittedChanges changes) {
     if (this == WRITES
         || !replica.namesakes().isEmpty()
         || Backlog.isSlowToUse(replica.published())) {

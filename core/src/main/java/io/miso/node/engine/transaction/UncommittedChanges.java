@@ -21,7 +21,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The changes that a transaction has made to the replicas of one object. Their names must be in memory. */
-final class UncommittedChanges {
+public final class UncommittedChanges {
 
   /** Up to this many parts are found without an index. */
   private static final int MAX_UNINDEXED = 8;
@@ -70,7 +70,7 @@ final class UncommittedChanges {
     }
   }
 
-  final ObjectCore object;
+  public final ObjectCore object;
   private final List<Part> parts = new ArrayList<>(1);
   private @Nullable IdentityHashMap<CrdtHandle, Part> index;
   private boolean newNamesAreFetched = true;
@@ -78,19 +78,19 @@ final class UncommittedChanges {
   private String lastName = "";
   private @Nullable CrdtHandle lastFound;
 
-  UncommittedChanges(ObjectCore object) {
+  public UncommittedChanges(ObjectCore object) {
     this.object = object;
   }
 
   /** Sets whether the next name without a replica has had its initial fetch. A blind write leaves the fetch to a later read. */
-  void newNamesAreFetched(boolean fetched) {
+  public void newNamesAreFetched(boolean fetched) {
     newNamesAreFetched = fetched;
   }
 
   /** Returns a replica of any type under a name. A command uses its key several times, and no replica leaves memory during a run. */
   @Nullable
   @SuppressWarnings({"ReferenceEquality", "StringEquality"}) // an equal name only costs a lookup
-  CrdtHandle any(String name) {
+  public CrdtHandle any(String name) {
     if (name != lastName || lastFound == null) {
       lastName = name;
       lastFound = object.any(name);
@@ -104,14 +104,14 @@ final class UncommittedChanges {
     return lastFound;
   }
 
-  boolean hasNamesakes(String name) {
+  public boolean hasNamesakes(String name) {
     CrdtHandle any = any(name);
     return any != null && !any.namesakes().isEmpty();
   }
 
   /** Returns the visible state under a name, whatever its type, or null if the name has no content. */
   @Nullable
-  Crdt<?> lookup(String name) {
+  public Crdt<?> lookup(String name) {
     CrdtHandle any = any(name);
     if (any == null || any.namesakes().isEmpty()) {
       Crdt<?> visible = any == null ? null : visible(any);
@@ -128,7 +128,7 @@ final class UncommittedChanges {
   }
 
   /** Like {@code lookup(name) != null}, but decodes no packed state unless it may have expired or has namesakes. */
-  boolean hasContent(String name) {
+  public boolean hasContent(String name) {
     CrdtHandle any = any(name);
     if (any == null) {
       return false;
@@ -138,7 +138,7 @@ final class UncommittedChanges {
     return isCurrent ? any.hasContent() : lookup(name) != null;
   }
 
-  Crdt<?> visible(CrdtHandle replica) {
+  public Crdt<?> visible(CrdtHandle replica) {
     Part part = find(replica);
     if (part != null) {
       return part.changes.visible();
@@ -155,7 +155,7 @@ final class UncommittedChanges {
     return object.shard().clock.millis();
   }
 
-  boolean has(CrdtHandle replica) {
+  public boolean has(CrdtHandle replica) {
     return find(replica) != null;
   }
 
@@ -173,7 +173,7 @@ final class UncommittedChanges {
   }
 
   /** Returns the changes of a replica. After making one, call {@link #count}. */
-  Changes of(String name, CrdtType type) {
+  public Changes of(String name, CrdtType type) {
     return part(name, type).changes;
   }
 
@@ -201,20 +201,20 @@ final class UncommittedChanges {
   }
 
   /** Notes whether a change has created or deleted a CRDT. */
-  void count(boolean wasLive, Changes changes) {
+  public void count(boolean wasLive, Changes changes) {
     created += (changes.visible().isLive() ? 1 : 0) - (wasLive ? 1 : 0);
   }
 
   /** Returns the change in the number of the object's CRDTs. */
-  int created() {
+  public int created() {
     return created;
   }
 
-  boolean isOneReplica() {
+  public boolean isOneReplica() {
     return parts.size() == 1;
   }
 
-  boolean hasChanges() {
+  public boolean hasChanges() {
     for (int i = 0; i < parts.size(); i++) {
       if (parts.get(i).changes.delta() != null) {
         return true;
@@ -224,7 +224,7 @@ final class UncommittedChanges {
   }
 
   /** Publishes the changes, and makes them reach peers in one frame. */
-  void publish() {
+  public void publish() {
     if (parts.size() == 1) {
       parts.get(0).updater.commit(parts.get(0).changes);
       return;
@@ -250,7 +250,7 @@ final class UncommittedChanges {
   }
 
   /** Ends the work on the replicas and the object. */
-  void release() {
+  public void release() {
     for (int i = 0; i < parts.size(); i++) {
       Replica replica = parts.get(i).replica;
       // Discarded changes of the same transaction may have released the replica already.

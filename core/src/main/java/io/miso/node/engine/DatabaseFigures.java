@@ -1,4 +1,4 @@
-package io.miso.node.engine.transaction;
+package io.miso.node.engine;
 
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;

@@ -1,4 +1,4 @@
-package io.miso.node.engine.transaction;
+package io.miso.node.engine;
 
 /** Ends a run of a {@link DatabaseTransaction} that needs data from disk or from peers. See {@link DatabaseTransaction#retryWhenReady}. */
 public final class NotReadyException extends RuntimeException {

@@ -1,4 +1,4 @@
-package io.miso.node.engine.transaction;
+package io.miso.node.engine;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
@@ -11,6 +11,8 @@ import io.miso.node.engine.object.Shard;
 import io.miso.node.engine.replica.Changes;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.transaction.FetchNeed;
+import io.miso.node.engine.transaction.UncommittedChanges;
 import io.miso.node.engine.types.Edit;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.NamePage;

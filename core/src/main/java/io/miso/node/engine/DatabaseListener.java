@@ -1,4 +1,4 @@
-package io.miso.node.engine.transaction;
+package io.miso.node.engine;
 
 import io.miso.node.engine.replica.Published;
 import io.miso.node.operation.CrdtKey;

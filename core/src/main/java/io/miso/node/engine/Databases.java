@@ -1,10 +1,11 @@
-package io.miso.node.engine.transaction;
+package io.miso.node.engine;
 
+import io.miso.node.engine.DatabaseListener.Cause;
 import io.miso.node.engine.object.HiddenValues;
 import io.miso.node.engine.object.Replica;
 import io.miso.node.engine.object.Shard;
 import io.miso.node.engine.replica.Published;
-import io.miso.node.engine.transaction.DatabaseListener.Cause;
+import io.miso.node.engine.transaction.UncommittedChanges;
 import io.miso.node.operation.ObjectKey;
 import java.util.List;
 import java.util.function.Consumer;
@@ -23,7 +24,7 @@ public final class Databases {
 
   private boolean isCommitting;
 
-  public Databases(Shard shard) {
+  Databases(Shard shard) {
     this.shard = shard;
   }
 
