@@ -23,7 +23,7 @@ final class Authority {
   private final Lineage lineage;
   private final boolean isRecentlyRestored;
 
-  /** What this node's own parent grants it. */
+  /** The grant from this node's own parent. */
   private final Grant ownGrant;
 
   /** @param uplink null for a peer */

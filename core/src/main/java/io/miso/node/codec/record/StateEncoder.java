@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 public final class StateEncoder {
 
   /** From this weight on, the objects of a string add at most about a fifth to the heap of its key. */
-  static final long MIN_SHARED_WEIGHT = 192;
+  private static final long MIN_SHARED_WEIGHT = 192;
 
   final RecordSequence sequence;
 

@@ -61,13 +61,8 @@ record ForwardingJoin(Engine engine, Durability durability, Fanout fanout) {
 
   static Set<String> functionsOf(Collection<Incoming> states) {
     Set<String> functions = new LinkedHashSet<>(2);
-    String previous = null;
     for (Incoming state : states) {
-      String function = state.key().object().function();
-      if (!function.equals(previous)) {
-        functions.add(function);
-        previous = function;
-      }
+      functions.add(state.key().object().function());
     }
     return functions;
   }
