@@ -120,7 +120,7 @@ final class LauncherTest {
       assertThat(run("node").output()).contains("-XX:-UseSerialGC", "-XX:+UseG1GC");
     }
     for (String options : List.of(
-        "-XX:MaxRAM=8g", "-Xmx4000m", "-Xmxwrong", "-Xmx8g -Xmx1g", "-Xmx8g -XX:+UseSerialGC")) {
+        "-XX:MaxRAM=8g", "-Xmx4094m", "-Xmxwrong", "-Xmx8g -Xmx1g", "-Xmx8g -XX:+UseSerialGC")) {
       environment.put("MISO_JAVA_OPTS", options);
       assertThat(run("node").output()).doesNotContain("-XX:+UseG1GC");
     }
