@@ -112,7 +112,7 @@ public final class GrpcPeerTransport implements PeerTransport {
     FrameQueue queue = newQueue(address.toString());
     runBlocking(
         () -> {
-          queue.send(hello.apply(ownAddressTowards(address)));
+          queue.send(hello.apply(ownAddressForDialling(address)));
           call(
               new Door(address, tls != null),
               handler,
@@ -145,6 +145,11 @@ public final class GrpcPeerTransport implements PeerTransport {
 
   @Override
   public Seed ownAddressTowards(Seed peer) {
+    return new Seed(OwnAddress.inAnswerTo(peer, settings), boundPort.join());
+  }
+
+  /** Throws if the peer cannot be dialled. */
+  private Seed ownAddressForDialling(Seed peer) {
     return new Seed(OwnAddress.towards(peer, settings), boundPort.join());
   }
 
@@ -197,7 +202,7 @@ public final class GrpcPeerTransport implements PeerTransport {
       StreamHandler handler,
       FrameQueue queue,
       DialledStream stream) {
-    Seed own = ownAddressTowards(address);
+    Seed own = ownAddressForDialling(address);
     Door door = door(address, own);
     PeerFrame hello = hellos.apply(own);
     DirectPeers offers = direct;
