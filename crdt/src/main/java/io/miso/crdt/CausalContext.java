@@ -197,7 +197,10 @@ public final class CausalContext {
 
   /** Returns the number of {@link #ranges}. */
   public int rangeCount() {
-    int count = onlyReplica == null ? 0 : 1;
+    if (onlyReplica != null) {
+      return 1;
+    }
+    int count = 0;
     for (long[] each : runs) {
       count += each.length / 2;
     }
@@ -279,7 +282,7 @@ public final class CausalContext {
    * the replicas that differ and shares the rest.
    */
   public CausalContext join(CausalContext other) {
-    if (containsAll(other)) {
+    if (other.isEmpty() || containsAll(other)) {
       return this;
     }
     if (other.containsAll(this)) {

@@ -156,9 +156,9 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
   @Override
   public final S at(long timeMs) {
     S current = asOf(timeMs);
-    return deadlines().isEmpty()
-        ? current
-        : current.expiration().visibleAt(timeMs).asOf(timeMs);
+    return deadlines.anyPassed(timeMs)
+        ? current.expiration().visibleAt(timeMs).asOf(timeMs)
+        : current;
   }
 
   @Override

@@ -27,6 +27,7 @@ sealed class Cells extends Store<Cells> permits ListedCells {
   static final Comparator<Live<Cell>> BY_DOT = (one, other) -> one.dot().compareTo(other.dot());
 
   private final Dots<Live<Cell>> dots;
+  private final int size;
   private final long weight;
   private final int assignments;
   private final int resets;
@@ -42,12 +43,18 @@ sealed class Cells extends Store<Cells> permits ListedCells {
       int resets,
       int expiries,
       @Nullable CellIndex index) {
+    this(dots, dots.size(), weight, assignments, resets, expiries);
+    this.index = index;
+  }
+
+  /** @param size differs from that of the dots if a subclass keeps the cells */
+  Cells(Dots<Live<Cell>> dots, int size, long weight, int assignments, int resets, int expiries) {
     this.dots = dots;
+    this.size = size;
     this.weight = weight;
     this.assignments = assignments;
     this.resets = resets;
     this.expiries = expiries;
-    this.index = index;
   }
 
   static Cells of(Live<Cell> only) {
@@ -178,8 +185,8 @@ sealed class Cells extends Store<Cells> permits ListedCells {
   }
 
   /** Returns the number of cells. */
-  int size() {
-    return dots.size();
+  final int size() {
+    return size;
   }
 
   private CellIndex index() {
@@ -348,12 +355,14 @@ sealed class Cells extends Store<Cells> permits ListedCells {
   }
 
   @Override
-  @SuppressWarnings("ReferenceEquality") // the same index: no key has changed
   Cells at(long timeMs) {
-    CellIndex then = expiries == 0 ? null : index().at(timeMs);
-    return then == null || then == index()
-        ? this
-        : new Cells(dots(), weight, assignments, resets, expiries, then);
+    return expiries == 0 ? this : markedAt(timeMs);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // the same index: no key has changed
+  private Cells markedAt(long timeMs) {
+    CellIndex then = index().at(timeMs);
+    return then == index() ? this : new Cells(dots(), weight, assignments, resets, expiries, then);
   }
 
   @Override
@@ -444,7 +453,11 @@ sealed class Cells extends Store<Cells> permits ListedCells {
 
   @Override
   boolean isLive() {
-    CellIndex known = expiries == 0 ? null : merged().index;
+    return expiries == 0 ? size() > resets : hasUnexpiredKeys();
+  }
+
+  private boolean hasUnexpiredKeys() {
+    CellIndex known = merged().index;
     return known == null ? size() > resets + expiries : known.slots().count() > 0;
   }
 

@@ -73,6 +73,19 @@ record DeadlineRegister(
     return equals(other) ? this : of(toRegister().join(other.toRegister()));
   }
 
+  /** Returns the digest of {@link #toRegister}. */
+  long digest() {
+    if (general != null) {
+      return general.digest();
+    }
+    ReplicaId only = requireNonNull(setter);
+    Value latest = Value.of(latestMs);
+    return Hash.of(
+        CrdtType.MV_REGISTER.number(),
+        Live.of(new Dot(only, assignments), latest).sum()
+            + CausalContext.of(new DotRange(only, 1, assignments)).digest());
+  }
+
   long weight() {
     return general == null ? ONE_SETTER_WEIGHT : general.weight();
   }

@@ -32,12 +32,14 @@ public final class Deadlines {
 
   private final List<Lifetime> lifetimes; // ascending by id
   private final @Nullable Crdt<?> observed;
+  private final int weight;
   private final long firstMs; // the earliest effective deadline
   private final long @Nullable [] effectiveMs; // of each lifetime; null unless there are several
 
   private Deadlines(List<Lifetime> lifetimes, @Nullable Crdt<?> observed) {
     this.lifetimes = lifetimes;
     this.observed = observed;
+    this.weight = (int) Math.min(Integer.MAX_VALUE, weightOf(lifetimes, observed));
     if (lifetimes.size() > 1) {
       this.effectiveMs = effectiveDeadlines(lifetimes);
       long earliestMs = NEVER;
@@ -147,6 +149,25 @@ public final class Deadlines {
     return latest < 0 ? null : lifetimes.get(latest);
   }
 
+  /** Returns the open lifetime with the latest deadline. */
+  @Nullable
+  Lifetime latestOpen() {
+    if (lifetimes.size() == 1) {
+      return lifetimes.get(0).isOpen() ? lifetimes.get(0) : null;
+    }
+    return latest(Lifetime::isOpen);
+  }
+
+  /** Returns true if a lifetime is legacy, or ends more than a tolerance after a time. */
+  boolean anyLegacyOrAfter(long timeMs, long toleranceMs) {
+    for (int i = 0; i < lifetimes.size(); i++) {
+      if (lifetimes.get(i).isLegacy() || effectiveMs(i) - toleranceMs > timeMs) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Returns the lifetime that determines a member's deadline, or null if the replica is no member. */
   @Nullable
   Lifetime lifetimeOf(ReplicaId replica) {
@@ -164,7 +185,7 @@ public final class Deadlines {
 
   /** Returns the first deadline after the given time, or {@link #NEVER}. */
   long firstAfter(long timeMs) {
-    return first(timeMs, false);
+    return firstMs > timeMs ? firstMs : first(timeMs, false);
   }
 
   /** Returns the first deadline of an open lifetime after the given time, or {@link #NEVER}. */
@@ -204,12 +225,20 @@ public final class Deadlines {
   @SuppressWarnings("ReferenceEquality") // the same instance: nothing changed
   Deadlines map(UnaryOperator<Lifetime> change) {
     if (lifetimes.size() == 1) {
-      Lifetime changed = change.apply(lifetimes.get(0));
-      return changed == lifetimes.get(0) ? withObserved(null) : of(changed);
+      return replace(change.apply(lifetimes.get(0)));
     }
     List<Lifetime> changed = new ArrayList<>(lifetimes);
     changed.replaceAll(change);
     return isEmpty() ? NONE : new Deadlines(List.copyOf(changed), null);
+  }
+
+  /** Like {@link #map}, for a later version of one lifetime. */
+  @SuppressWarnings("ReferenceEquality") // the same instance: nothing changed
+  Deadlines replace(Lifetime changed) {
+    if (lifetimes.size() == 1) {
+      return changed == lifetimes.get(0) ? withObserved(null) : of(changed);
+    }
+    return map(each -> each.id().equals(changed.id()) ? changed : each);
   }
 
   /** Forgets some members, and drops the lifetimes that have no others. */
@@ -286,6 +315,10 @@ public final class Deadlines {
   }
 
   long weight() {
+    return weight;
+  }
+
+  private static long weightOf(List<Lifetime> lifetimes, @Nullable Crdt<?> observed) {
     long weight = observed == null ? 0 : observed.weight();
     for (int i = 0; i < lifetimes.size(); i++) {
       weight += lifetimes.get(i).weight();

@@ -95,7 +95,7 @@ record Expiration<S extends CausalCrdt<S, T>, T extends Store<T>>(S state) {
   /** See {@link Crdt#endMs}. */
   long endMs() {
     if (!state.isLive()) {
-      Lifetime open = state.deadlines().latest(Lifetime::isOpen);
+      Lifetime open = state.deadlines().latestOpen();
       return open == null ? Deadlines.NEVER : state.deadlines().deadlineOf(open);
     }
     Set<ReplicaId> writers = state.writers();

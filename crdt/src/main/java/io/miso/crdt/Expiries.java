@@ -127,7 +127,8 @@ public final class Expiries {
   }
 
   private static Expiries enrolled(Lifetime lifetime, Set<ReplicaId> writers, boolean exposed) {
-    return ofLifetimes(List.of(lifetime.withMembers(writers).keptUntil(exposed ? NEVER : 0)));
+    return ofLifetimes(
+        List.of(lifetime.withMembers(List.copyOf(writers)).keptUntil(exposed ? NEVER : 0)));
   }
 
   /** Returns the records to send with a change: those that cover its writers, and those that it modifies. */

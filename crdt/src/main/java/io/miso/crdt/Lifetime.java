@@ -1,6 +1,5 @@
 package io.miso.crdt;
 
-import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -38,7 +37,7 @@ public final class Lifetime {
       long keepUntilMs,
       long startMs,
       long deletions) {
-    this(id, members, DeadlineRegister.of(deadline), keepUntilMs, startMs, deletions);
+    this(id, List.copyOf(members), DeadlineRegister.of(deadline), keepUntilMs, startMs, deletions);
   }
 
   private Lifetime(
@@ -49,7 +48,7 @@ public final class Lifetime {
       long startMs,
       long deletions) {
     this.id = id;
-    this.members = List.copyOf(members);
+    this.members = members;
     this.deadline = deadline;
     this.keepUntilMs = keepUntilMs;
     this.startMs = startMs;
@@ -154,7 +153,7 @@ public final class Lifetime {
         id, members, assigned, Math.max(keepUntilMs, deadlineMs), startMs, deletions);
   }
 
-  Lifetime withMembers(Collection<ReplicaId> more) {
+  Lifetime withMembers(List<ReplicaId> more) {
     return new Lifetime(id, union(more), deadline, keepUntilMs, startMs, deletions);
   }
 
@@ -170,6 +169,15 @@ public final class Lifetime {
         : new Lifetime(id, members, deadline, timeMs, startMs, deletions);
   }
 
+  boolean hasMembers(List<ReplicaId> replicas) {
+    for (int i = 0; i < replicas.size(); i++) {
+      if (!hasMember(replicas.get(i))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   boolean hasMember(ReplicaId replica) {
     return members.size() == 1
         ? members.get(0).equals(replica)
@@ -177,23 +185,38 @@ public final class Lifetime {
   }
 
   /** Returns this instance if the other adds nothing, and the other if it is a later version of this one. */
+  @SuppressWarnings("ReferenceEquality") // saves the comparison
   Lifetime join(Lifetime other) {
-    if (equals(other)) {
+    if (other == this) {
       return this;
     }
-    Lifetime joined = new Lifetime(
+    DeadlineRegister both = deadline.join(other.deadline);
+    if (both.equals(deadline) && covers(other)) {
+      return this;
+    }
+    if (both.equals(other.deadline) && other.covers(this)) {
+      return other;
+    }
+    return new Lifetime(
         id,
         union(other.members),
-        deadline.join(other.deadline),
+        both,
         Math.max(keepUntilMs, other.keepUntilMs),
         Math.max(startMs, other.startMs),
         Math.max(deletions, other.deletions));
-    return joined.equals(this) ? this : joined.equals(other) ? other : joined;
+  }
+
+  /** Returns true if the other version adds nothing, apart from its deadline. */
+  private boolean covers(Lifetime other) {
+    return keepUntilMs >= other.keepUntilMs
+        && startMs >= other.startMs
+        && deletions >= other.deletions
+        && hasMembers(other.members);
   }
 
   @SuppressWarnings("ReferenceEquality") // versions of a lifetime share their list
-  private List<ReplicaId> union(Collection<ReplicaId> more) {
-    if (more == members || members.containsAll(more)) {
+  private List<ReplicaId> union(List<ReplicaId> more) {
+    if (more == members || hasMembers(more)) {
       return members;
     }
     if (members.isEmpty() && more.size() == 1) {
@@ -206,7 +229,7 @@ public final class Lifetime {
 
   /** A legacy lifetime has the same digest as in release 0.2, so that the two releases can compare states. */
   long digest() {
-    long sum = Hash.of(Hash.of(id), deadline().digest(), keepUntilMs);
+    long sum = Hash.of(Hash.of(id), deadline.digest(), keepUntilMs);
     for (ReplicaId member : members) {
       sum += Hash.of(Hash.of(id), Hash.of(member));
     }

@@ -9,14 +9,18 @@ final class ListedCells extends Cells {
 
   static final int MIN_SIZE = 64;
 
-  private final int size;
-
   /** The list in dot order, until the {@link Cells} with tries replace it. Threads that race store equal values. */
   private volatile Object content;
 
   private ListedCells(List<Live<Cell>> cells, CellTotals totals) {
-    super(Dots.empty(), totals.weight, totals.assignments, totals.resets, totals.expiries, null);
-    this.size = cells.size();
+    super(
+        Dots.empty(),
+        cells.size(),
+        totals.weight,
+        totals.assignments,
+        totals.resets,
+        totals.expiries);
+
     this.content = cells;
   }
 
@@ -61,10 +65,5 @@ final class ListedCells extends Cells {
   @Override
   boolean hasSortedIndex() {
     return content instanceof Cells cells && cells.hasSortedIndex();
-  }
-
-  @Override
-  int size() {
-    return size;
   }
 }

@@ -1,5 +1,6 @@
 package io.miso.crdt;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -90,7 +91,7 @@ public final class TimedChange<S extends Crdt<S>> {
    * Returns true if the caller may write or set a deadline under a replica id. Otherwise it needs a fresh id, because the writes of one id expire together.
    */
   public boolean mayWriteAs(ReplicaId replica) {
-    if (state.deadlines().isEmpty()) {
+    if (state.deadlines().isEmpty() || continuesOnlyLifetime(replica)) {
       return true;
     }
     Expiration<?, ?> expiration = causal(state).expiration();
@@ -110,6 +111,16 @@ public final class TimedChange<S extends Crdt<S>> {
             || (lastWriteMs == WriteTimes.UNKNOWN && !state.deadlines().hasMember(replica)));
   }
 
+  /** Returns true if the state has one lifetime, which is open and pending, and covers all writes of the replica. */
+  private boolean continuesOnlyLifetime(ReplicaId replica) {
+    List<Lifetime> all = state.deadlines().lifetimes();
+    Lifetime first = all.get(0);
+    return all.size() == 1
+        && first.isOpen()
+        && first.hasMember(replica)
+        && Math.max(context.nowMs(), state.writeTimes().get(replica)) < first.deadlineMs();
+  }
+
   /** Applies a write. It expires with the rest of the CRDT. The first write after a deletion removes the deadline. */
   public void write(Mutation<? extends Crdt<?>> mutation, ReplicaId writer) {
     if (mutation.delta().isEmpty()) {
@@ -118,11 +129,11 @@ public final class TimedChange<S extends Crdt<S>> {
     Lifetime current = currentLifetime();
     Deadlines pending = visible.deadlines();
     if (current != null) {
-      pending = replace(pending, enrol(open(current), Set.of(writer)));
+      pending = pending.replace(enrol(open(current), List.of(writer)));
     } else if (!pending.isEmpty() && !visible.isLive()) {
       pending = pending.map(each -> each.deadlineMs() == Deadlines.NEVER
           ? each
-          : each.withDeadline(writer, Deadlines.NEVER).withMembers(Set.of(writer)));
+          : each.withDeadline(writer, Deadlines.NEVER).withMembers(List.of(writer)));
     }
     apply(mutation, writer, pending);
   }
@@ -140,7 +151,7 @@ public final class TimedChange<S extends Crdt<S>> {
     if (!mutation.delta().isEmpty()) {
       Lifetime current = currentLifetime();
       Deadlines pending = visible.deadlines();
-      apply(mutation, null, current == null ? pending : replace(pending, open(current)));
+      apply(mutation, null, current == null ? pending : pending.replace(open(current)));
     }
   }
 
@@ -163,7 +174,7 @@ public final class TimedChange<S extends Crdt<S>> {
 
   /** Returns true if a deadline can be set: the CRDT has content, or is empty but still has an open lifetime. Unlike {@link Crdt#exists}, this includes an empty CRDT whose deadline was removed. */
   public boolean exists() {
-    return visible.isLive() || visible.deadlines().latest(Lifetime::isOpen) != null;
+    return visible.isLive() || visible.deadlines().latestOpen() != null;
   }
 
   /**
@@ -178,7 +189,7 @@ public final class TimedChange<S extends Crdt<S>> {
       return;
     }
     List<ReplicaId> replicas = causal(visible).replicaList();
-    Set<ReplicaId> newMembers = newMembers(replicas, setter);
+    List<ReplicaId> newMembers = newMembers(replicas, setter);
     Lifetime first =
         pending.isEmpty() ? Lifetime.create(setter) : pending.lifetimes().get(0);
     Lifetime renewedFirst = open(enrol(first, newMembers)).withDeadline(setter, deadlineMs);
@@ -187,7 +198,7 @@ public final class TimedChange<S extends Crdt<S>> {
         : pending.map(each -> each.id().equals(first.id())
             ? renewedFirst
             : open(each).withDeadline(setter, deadlineMs));
-    renewed = renewed.withObserved(observed(replicas, setter, newMembers, deadlineMs));
+    renewed = renewed.withObserved(observed(replicas, setter, deadlineMs));
 
     WriteTimes times = state.writeTimes().get(setter) == WriteTimes.UNKNOWN
         ? WriteTimes.NONE.with(setter, context.nowMs())
@@ -203,19 +214,21 @@ public final class TimedChange<S extends Crdt<S>> {
   }
 
   /** Returns those of the replicas and the setter that are in no pending lifetime. */
-  private Set<ReplicaId> newMembers(List<ReplicaId> replicas, ReplicaId setter) {
+  private List<ReplicaId> newMembers(List<ReplicaId> replicas, ReplicaId setter) {
     Deadlines pending = visible.deadlines();
-    Set<ReplicaId> found = pending.hasMember(setter) ? Set.of() : Set.of(setter);
-    for (ReplicaId replica : replicas) {
+    List<ReplicaId> found = pending.hasMember(setter) ? List.of() : List.of(setter);
+    for (int i = 0; i < replicas.size(); i++) {
+      ReplicaId replica = replicas.get(i);
       if (!replica.equals(setter) && !pending.hasMember(replica)) {
-        found = ReplicaSets.plus(found, replica);
+        found = found instanceof ArrayList ? found : new ArrayList<>(found);
+        found.add(replica);
       }
     }
     return found;
   }
 
   /** Returns the deletion of the new members' expired writes. A late writer must not bring them into the new lifetime. */
-  private Crdt<?> expiredWritesOf(Set<ReplicaId> newMembers) {
+  private Crdt<?> expiredWritesOf(List<ReplicaId> newMembers) {
     if (newMembers.isEmpty() || state.deadlines().observed().isEmpty()) {
       return state.type().empty();
     }
@@ -226,8 +239,7 @@ public final class TimedChange<S extends Crdt<S>> {
   }
 
   /** Returns the writes to record with a new deadline: those of every replica that could still write after the deadline without knowing it. */
-  private @Nullable Crdt<?> observed(
-      List<ReplicaId> replicas, ReplicaId setter, Set<ReplicaId> newMembers, long deadlineMs) {
+  private @Nullable Crdt<?> observed(List<ReplicaId> replicas, ReplicaId setter, long deadlineMs) {
     Deadlines pending = visible.deadlines();
     if (deadlineMs == Deadlines.NEVER
         || (context.legacyPeers() && pending.latest(each -> !each.isLegacy()) == null)) {
@@ -235,9 +247,10 @@ public final class TimedChange<S extends Crdt<S>> {
     }
     Set<ReplicaId> recorded = Set.of();
     boolean earlier = isEarlier(deadlineMs);
-    for (ReplicaId replica : replicas) {
+    for (int i = 0; i < replicas.size(); i++) {
+      ReplicaId replica = replicas.get(i);
       if (visible.writeTimes().get(replica) >= deadlineMs
-          || (!replica.equals(setter) && (earlier || newMembers.contains(replica)))) {
+          || (!replica.equals(setter) && (earlier || !pending.hasMember(replica)))) {
         recorded = ReplicaSets.plus(recorded, replica);
       }
     }
@@ -249,9 +262,7 @@ public final class TimedChange<S extends Crdt<S>> {
     Deadlines pending = visible.deadlines();
     // With a sliding TTL, clock skew makes many renewals slightly earlier than the one before.
     long toleranceMs = Math.max(0, deadlineMs - context.nowMs()) / 100;
-    return pending.latest(
-            each -> each.isLegacy() || pending.deadlineOf(each) - toleranceMs > deadlineMs)
-        != null;
+    return pending.anyLegacyOrAfter(deadlineMs, toleranceMs);
   }
 
   /** Returns the lifetime that the next write joins, or null if the CRDT has no deadline. */
@@ -260,7 +271,7 @@ public final class TimedChange<S extends Crdt<S>> {
     if (pending.isEmpty()) {
       return null;
     }
-    Lifetime open = pending.latest(Lifetime::isOpen);
+    Lifetime open = pending.latestOpen();
     if (open != null) {
       return open;
     }
@@ -278,22 +289,19 @@ public final class TimedChange<S extends Crdt<S>> {
         : lifetime.opened(context.nowMs());
   }
 
-  private Lifetime enrol(Lifetime lifetime, Set<ReplicaId> replicas) {
-    if (replicas.isEmpty() || lifetime.members().containsAll(replicas)) {
+  private Lifetime enrol(Lifetime lifetime, List<ReplicaId> replicas) {
+    if (lifetime.hasMembers(replicas)) {
       return lifetime;
     }
     boolean sentWithoutDeadline = false;
-    if (context.replicated()) {
-      for (ReplicaId published : causal(initial).replicaList()) {
+    if (context.replicated() && !initial.isEmpty()) {
+      Set<ReplicaId> published = initial.replicas();
+      for (ReplicaId replica : replicas) {
         sentWithoutDeadline |=
-            replicas.contains(published) && !initial.deadlines().hasMember(published);
+            published.contains(replica) && !initial.deadlines().hasMember(replica);
       }
     }
     return lifetime.withMembers(replicas).keptUntil(sentWithoutDeadline ? Deadlines.NEVER : 0);
-  }
-
-  private static Deadlines replace(Deadlines pending, Lifetime changed) {
-    return pending.map(each -> each.id().equals(changed.id()) ? changed : each);
   }
 
   /** Every delta carries the pending lifetimes and the relevant write times, so that no peer has a write without them. */
@@ -324,10 +332,13 @@ public final class TimedChange<S extends Crdt<S>> {
 
   @SuppressWarnings("ReferenceEquality") // the same instance: nothing has expired
   private void commit(S change, S visibleAfter) {
+    boolean isDeltaWhole = deltas == null && delta == state;
     state = (state == visible ? visibleAfter : state.join(change)).asOf(context.nowMs());
     visible =
         (state.deadlines().anyPassed(context.nowMs()) ? visibleAfter : state).at(context.nowMs());
-    if (hasDelta()) {
+    if (isDeltaWhole) {
+      delta = state;
+    } else if (hasDelta()) {
       deltas = DeltaSeries.plus(deltas == null ? DeltaSeries.plus(null, delta()) : deltas, change);
       delta = null;
     } else {

@@ -88,7 +88,7 @@ abstract sealed class WritesCrdt<S extends WritesCrdt<S, W>, W extends Write<W>>
   }
 
   static void requireNotNull(Value value) {
-    if (value.kind() == Value.Kind.NULL) {
+    if (value instanceof Value.Null) {
       throw new IllegalArgumentException("null is allowed only inside an array or an object");
     }
   }
