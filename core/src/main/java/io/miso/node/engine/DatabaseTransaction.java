@@ -450,8 +450,10 @@ public final class DatabaseTransaction {
     ObjectCore object = changes.object;
     boolean defersFetch =
         isBlind || (known != null && !known.isFetched() && need.isMetLocally(name, known, changes));
-    return (known != null && object.isReady((Replica) known, writes, defersFetch))
-        || waits().admit(object, name, writes, defersFetch);
+    boolean isReady = known == null
+        ? isBlind && object.isReadyToCreate(name)
+        : object.isReady((Replica) known, writes, defersFetch);
+    return isReady || waits().admit(object, name, writes, defersFetch);
   }
 
   /** Publishes an expiry before the timer does, so that the listener learns of it even if this transaction creates the CRDT again. */

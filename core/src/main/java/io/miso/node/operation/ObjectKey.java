@@ -63,7 +63,10 @@ public record ObjectKey(String function, String objectId) {
   /** Returns the index of a {@link #database}, or -1 for any other object. */
   public int databaseIndex() {
     int digits = objectId.length() - DATABASE_PREFIX.length();
-    if (digits < 1 || digits > 2 || !objectId.startsWith(DATABASE_PREFIX)) {
+    if (digits < 1
+        || digits > 2
+        || objectId.charAt(0) != DATABASE_PREFIX.charAt(0)
+        || objectId.charAt(1) != DATABASE_PREFIX.charAt(1)) {
       return -1;
     }
     int last = objectId.charAt(objectId.length() - 1) - '0';

@@ -21,10 +21,21 @@ final class IdTable<T> {
 
   /** Returns the index of an id. A new id gets the next index. */
   int indexOf(T id) {
-    int known = indexes == null ? ids.indexOf(id) : indexes.getOrDefault(id, -1);
-    if (known >= 0) {
-      return known;
+    int known = indexes == null ? search(id) : indexes.getOrDefault(id, -1);
+    return known >= 0 ? known : add(id);
+  }
+
+  /** The JDK's search calls {@code equals} from a place that all lists share, so the compiler cannot inline it. */
+  private int search(T id) {
+    for (int i = 0; i < ids.size(); i++) {
+      if (id.equals(ids.get(i))) {
+        return i;
+      }
     }
+    return -1;
+  }
+
+  private int add(T id) {
     ids.add(id);
     if (ids.size() > MAX_UNINDEXED) {
       indexes = indexes == null ? new HashMap<>() : indexes;

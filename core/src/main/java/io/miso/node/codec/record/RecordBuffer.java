@@ -42,12 +42,19 @@ public final class RecordBuffer {
   }
 
   public RecordBuffer putByte(int value) {
-    reserve(1);
+    if (size == bytes.length) {
+      grow(1);
+    }
     bytes[size++] = (byte) value;
     return this;
   }
 
+  /** Most numbers take one byte. The loop has its own method, so that the compiler inlines this one. */
   public RecordBuffer putVarint(long value) {
+    return (value & ~0x7FL) == 0 ? putByte((int) value) : putLongVarint(value);
+  }
+
+  private RecordBuffer putLongVarint(long value) {
     reserve(MAX_VARINT_BYTES);
     byte[] target = bytes;
     int end = size;
@@ -119,18 +126,20 @@ public final class RecordBuffer {
         : truncate(start).putBytes(text.getBytes(UTF_8));
   }
 
-  /** Appends one byte per character. Returns false, and appends nothing, if a character exceeds the maximum. */
+  /** Appends one byte per character. Returns false, and appends nothing, if a character exceeds the maximum, which is one below a power of two. */
   public boolean tryPutChars(String text, int maxChar) {
-    reserve(text.length());
-    for (int i = 0; i < text.length(); i++) {
+    int length = text.length();
+    reserve(length);
+    byte[] target = bytes;
+    int start = size;
+    int allBits = 0;
+    for (int i = 0; i < length; i++) {
       char each = text.charAt(i);
-      if (each > maxChar) {
-        return false;
-      }
-      bytes[size + i] = (byte) each;
+      allBits |= each;
+      target[start + i] = (byte) each;
     }
-    size += text.length();
-    return true;
+    size = allBits <= maxChar ? start + length : start;
+    return allBits <= maxChar;
   }
 
   private RecordBuffer truncate(int length) {

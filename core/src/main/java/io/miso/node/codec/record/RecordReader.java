@@ -28,14 +28,20 @@ public final class RecordReader {
   }
 
   public long readVarint() {
-    long value = 0;
-    for (int shift = 0; ; shift += 7) {
-      byte next = bytes[position++];
+    byte first = bytes[position++];
+    return first >= 0 ? first : readRest(first);
+  }
+
+  private long readRest(byte first) {
+    long value = first & 0x7FL;
+    int end = position;
+    byte next = first;
+    for (int shift = 7; next < 0; shift += 7) {
+      next = bytes[end++];
       value |= (next & 0x7FL) << shift;
-      if (next >= 0) {
-        return value;
-      }
     }
+    position = end;
+    return value;
   }
 
   long readSigned() {

@@ -20,14 +20,21 @@ final class Values {
 
   private Values() {}
 
+  /** Checks classes, because a call of {@link Value#kind} would have too many targets to be inlined. */
   static int formOf(Value value) {
-    return switch (value.kind()) {
-      case TEXT -> TEXT;
-      case BYTES -> BYTES;
-      case NUMBER -> value instanceof Value.Whole ? WHOLE : REAL;
-      case BOOLEAN -> ((Value.Bool) value).value() ? TRUE : MESSAGE;
-      case NULL, ARRAY, OBJECT -> MESSAGE;
-    };
+    if (value instanceof Value.Bool bool) {
+      return bool.value() ? TRUE : MESSAGE;
+    }
+    if (value instanceof Value.Text) {
+      return TEXT;
+    }
+    if (value instanceof Value.Whole) {
+      return WHOLE;
+    }
+    if (value instanceof ByteValue) {
+      return BYTES;
+    }
+    return value instanceof Value.Real ? REAL : MESSAGE;
   }
 
   static void write(RecordBuffer out, int form, Value value) {

@@ -6,13 +6,16 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicas of a shard that have a deadline, as a binary heap.
+ * The replicas of a shard that have a deadline, as a heap.
  *
  * <p>Invariant: a replica is queued for its next expiry event or earlier. Postponing a deadline
  * therefore costs nothing; the replica is queued again when its old time arrives.
  */
 final class ExpiryQueue {
   private static final int MIN_CAPACITY = 16;
+
+  /** Each level that a replica passes moves another one, which costs a cache miss and work for the collector. The times of siblings are adjacent. */
+  private static final int CHILDREN = 16;
 
   private final LoopClock clock;
   private Replica[] replicas = new Replica[MIN_CAPACITY];
@@ -69,19 +72,27 @@ final class ExpiryQueue {
   /** Puts a replica at a free position, and moves it up or down until the heap is in order. */
   private void place(Replica replica, long atMs, int free) {
     int index = free;
-    while (index > 0 && timesMs[(index - 1) / 2] > atMs) {
-      index = move((index - 1) / 2, index);
+    while (index > 0 && timesMs[(index - 1) / CHILDREN] > atMs) {
+      index = move((index - 1) / CHILDREN, index);
     }
-    for (int child = 2 * index + 1; child < size; child = 2 * index + 1) {
-      int earlier = child + 1 < size && timesMs[child + 1] < timesMs[child] ? child + 1 : child;
-      if (timesMs[earlier] >= atMs) {
+    while ((long) CHILDREN * index + 1 < size) {
+      int earliest = earliestSibling(CHILDREN * index + 1);
+      if (timesMs[earliest] >= atMs) {
         break;
       }
-      index = move(earlier, index);
+      index = move(earliest, index);
     }
     replicas[index] = replica;
     timesMs[index] = atMs;
     replica.expiryIndex = index;
+  }
+
+  private int earliestSibling(int first) {
+    int earliest = first;
+    for (int i = first + 1; i < Math.min(size, first + CHILDREN); i++) {
+      earliest = timesMs[i] < timesMs[earliest] ? i : earliest;
+    }
+    return earliest;
   }
 
   private int move(int from, int to) {

@@ -182,6 +182,14 @@ public final class ObjectCore implements CrdtHandle.Owner {
         && !(writes && shard().throttle.mayHold());
   }
 
+  /** Like {@link #isReady}, for a blind write to a name without a replica in memory. */
+  public boolean isReadyToCreate(String name) {
+    return acceptsBlindWrites()
+        && !isPinned(name)
+        && !shard().throttle.mayHold()
+        && !scope().table().needsDisk(replicas, name);
+  }
+
   private boolean acceptsBlindWrites() {
     return !scope().durability().isIncomplete()
         && scope().replication().restoresAtOnce(function.name, RestoreMode.READS);

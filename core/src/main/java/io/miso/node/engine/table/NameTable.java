@@ -104,7 +104,7 @@ final class NameTable {
     if (slots instanceof NameTable[] children) {
       child(children, replica.hashCode(), depth).add(replica, depth + 1);
     } else {
-      used += insert(slots, replica) ? 1 : 0;
+      used += SLOT.getAndSet(slots, freeSlot(slots, replica), replica) == null ? 1 : 0;
     }
     size++;
   }
@@ -205,7 +205,10 @@ final class NameTable {
 
   private void resize(int entries) {
     @Nullable Object[] table = new Object[capacityFor(entries)];
-    iterator().forEachRemaining(replica -> insert(table, replica));
+    for (Entries all = new Entries(slots); all.hasNext(); ) {
+      CrdtHandle replica = all.next();
+      table[freeSlot(table, replica)] = replica;
+    }
     used = size;
     slots = table;
   }
@@ -219,14 +222,19 @@ final class NameTable {
     slots = children;
   }
 
-  /** Returns true if the replica took an empty slot rather than a marker's. */
-  private static boolean insert(@Nullable Object[] table, CrdtHandle replica) {
+  /** Returns the index of a slot that is empty or has a marker. */
+  private static int freeSlot(@Nullable Object[] table, CrdtHandle replica) {
     int mask = table.length - 1;
     int index = replica.hashCode() & mask;
-    while (read(table, index) instanceof CrdtHandle) {
+    while (isEntry(table[index])) {
       index = (index + 1) & mask;
     }
-    return SLOT.getAndSet(table, index, replica) == null;
+    return index;
+  }
+
+  /** Unlike a check of the class, this does not load the entry from memory. */
+  private static boolean isEntry(@Nullable Object slot) {
+    return slot != null && slot != REMOVED;
   }
 
   /** Reads with acquire semantics, in a form that the compiler inlines more readily than a {@link VarHandle}. */
