@@ -2,8 +2,6 @@ package io.miso.node.operation;
 
 import com.dynatrace.hash4j.hashing.Hasher64;
 import com.dynatrace.hash4j.hashing.Hashing;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 
 /**
  * The 64-bit hash of a CRDT's key, under which nodes compare what they hold. The same on every node and in every release: it is part of the
@@ -23,19 +21,27 @@ public final class KeyHash {
     String object = key.object().objectId();
     int units = function.length() + object.length() + key.name().length();
     byte[] bytes = new byte[Character.BYTES * units + 4 * Integer.BYTES];
-    ByteBuffer rest = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
-    put(function, rest);
-    put(object, rest);
-    put(key.name(), rest);
-    rest.putInt(key.type().number());
+    int end = put(key.name(), bytes, put(object, bytes, put(function, bytes, 0)));
+    putInt(key.type().number(), bytes, end);
     return XXH3.hashBytesToLong(bytes);
   }
 
-  private static void put(String name, ByteBuffer bytes) {
+  /** Returns the index after the name. */
+  private static int put(String name, byte[] bytes, int start) {
+    int end = start;
     for (int i = 0; i < name.length(); i++) {
-      bytes.putChar(name.charAt(i));
+      char unit = name.charAt(i);
+      bytes[end++] = (byte) unit;
+      bytes[end++] = (byte) (unit >>> Byte.SIZE);
     }
-    bytes.putInt(name.length());
+    putInt(name.length(), bytes, end);
+    return end + Integer.BYTES;
+  }
+
+  private static void putInt(int value, byte[] bytes, int start) {
+    for (int i = 0; i < Integer.BYTES; i++) {
+      bytes[start + i] = (byte) (value >>> (Byte.SIZE * i));
+    }
   }
 
   /**

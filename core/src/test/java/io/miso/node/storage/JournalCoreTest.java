@@ -90,6 +90,24 @@ final class JournalCoreTest {
   }
 
   @Test
+  void replay_findsCheckpoints_whetherTheyAreAdjacentOrFarApart() throws IOException {
+    NodeOnStorage node = new NodeOnStorage(disk.mount());
+    IntStream.range(100, 200).forEach(i -> node.add(counter("c" + i), 1));
+    node.idle();
+    List<String> changed = List.of("c100", "c100 new", "c101", "c150", "c150 new", "c199");
+    changed.forEach(name -> node.add(counter(name), 10));
+    node.storage.commit();
+
+    NodeOnStorage restarted = new NodeOnStorage(disk.mount());
+
+    assertThat(changed)
+        .map(name -> restarted.value(counter(name)))
+        .containsExactly(11L, 10L, 11L, 11L, 10L, 11L);
+    assertThat(restarted.stored().count(OBJECT)).isEqualTo(102);
+    assertThat(disk.notAsIndexed()).isEmpty();
+  }
+
+  @Test
   void nodeAtRest_writesNothing() throws IOException {
     NodeOnStorage node = new NodeOnStorage(disk.mount());
     node.add(COUNTER, 1);

@@ -19,6 +19,16 @@ public final class RecordSequence {
   private int lastNodeIndex;
   private long lastTimeMs;
 
+  /** Starts another sequence. */
+  public void restart() {
+    readNodes.clear();
+    if (writtenNodes != null) {
+      writtenNodes.clear();
+    }
+    lastReplica = null;
+    lastTimeMs = 0;
+  }
+
   /** Writes the node's index plus one, its id if the index is new, and the generation. */
   public void writeReplica(RecordBuffer out, ReplicaId replica) {
     ReplicaId last = lastReplica;

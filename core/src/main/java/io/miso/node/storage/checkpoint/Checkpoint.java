@@ -103,8 +103,12 @@ public record Checkpoint(
   /** Returns the checkpoints of a name with one type replaced, or removed if the replacement is null. */
   public static List<Checkpoint> replace(
       List<Checkpoint> ofName, CrdtType type, @Nullable Checkpoint replacement) {
-    List<Checkpoint> next = new ArrayList<>(ofName);
-    next.removeIf(each -> each.key.type() == type);
+    List<Checkpoint> next = new ArrayList<>(ofName.size() + 1);
+    for (int i = 0; i < ofName.size(); i++) {
+      if (ofName.get(i).key.type() != type) {
+        next.add(ofName.get(i));
+      }
+    }
     if (replacement != null) {
       next.add(replacement);
     }

@@ -10,9 +10,14 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.storage.format.Keys;
 import io.miso.node.storage.format.ReplicaCodec;
+import io.miso.node.storage.format.Scans;
 import io.miso.node.storage.store.Batch;
+import io.miso.node.storage.store.KeyRange;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,13 +35,28 @@ public final class CheckpointBatch {
 
   private static final byte[] NO_VALUE = {};
 
+  /** The checkpoints of all types under one name, including the changes of this batch. */
+  private static final class OfName {
+    private final Keys.Name name;
+    private List<Checkpoint> all;
+
+    private OfName(Keys.Name name, List<Checkpoint> all) {
+      this.name = name;
+      this.all = all;
+    }
+  }
+
   private final Checkpoints checkpoints;
   private final Batch batch;
+  private final ReplicaCodec codec = new ReplicaCodec();
   private final RecordBuffer body = new RecordBuffer(0);
-  private final Map<Keys.Name, List<Checkpoint>> names = new HashMap<>();
+  private final Map<Keys.Name, OfName> names = new HashMap<>();
   private final Map<ObjectKey, ObjectCount> countChanges = new LinkedHashMap<>();
   private final Map<String, FunctionTotals> totalsChanges = new LinkedHashMap<>();
   private final List<CrdtKey> repaired = new ArrayList<>();
+
+  /** The steps for one replica all use the same name. */
+  private @Nullable OfName latest;
 
   public CheckpointBatch(Checkpoints checkpoints, Batch batch) {
     this.checkpoints = checkpoints;
@@ -45,7 +65,7 @@ public final class CheckpointBatch {
 
   /** Returns a replica's checkpoint, including the changes of this batch. */
   public @Nullable Checkpoint find(CrdtKey key) throws IOException {
-    return Checkpoint.find(ofName(Keys.Name.of(key)), key.type());
+    return Checkpoint.find(ofName(key).all, key.type());
   }
 
   /**
@@ -59,11 +79,36 @@ public final class CheckpointBatch {
     }
     Keys.Name name = Keys.Name.of(key);
     assert names.containsKey(name) || areStored(name, summaries) : "wrong summary of " + key;
-    names.putIfAbsent(name, summaries);
+    latest = names.computeIfAbsent(name, same -> new OfName(name, summaries));
+  }
+
+  /**
+   * Reads the checkpoints of replicas by one scan, as far as few others lie between them. A lookup costs several times as much as a step of a scan.
+   *
+   * @param neighbours at least one
+   */
+  public void readAhead(List<CrdtKey> neighbours) throws IOException {
+    List<byte[]> stored = neighbours.stream().map(checkpoints.keys::state).toList();
+    byte[] last = Collections.max(stored, Arrays::compareUnsigned);
+    KeyRange range = KeyRange.of(
+        Collections.min(stored, Arrays::compareUnsigned), Arrays.copyOf(last, last.length + 1));
+    Scans.Page page = Scans.page(checkpoints.store, range, 2 * neighbours.size());
+    Map<ByteBuffer, byte[]> found = new HashMap<>();
+    page.entries().forEach(entry -> found.put(ByteBuffer.wrap(entry.getKey()), entry.getValue()));
+    KeyRange unread = page.rest();
+    for (int i = 0; i < stored.size(); i++) {
+      if (unread != null && unread.contains(stored.get(i))) {
+        continue;
+      }
+      Keys.Name name = Keys.Name.of(neighbours.get(i));
+      byte[] value = found.get(ByteBuffer.wrap(stored.get(i)));
+      names.putIfAbsent(
+          name, new OfName(name, value == null ? List.of() : Checkpoint.decode(name, value)));
+    }
   }
 
   private boolean areStored(Keys.Name name, List<Checkpoint> summaries) throws IOException {
-    List<Checkpoint> stored = checkpoints.mayHave(name) ? checkpoints.ofName(name) : List.of();
+    List<Checkpoint> stored = read(name);
     return (stored.isEmpty() || Checkpoint.isPlain(stored))
         && stored.stream()
             .map(each -> Checkpoint.summary(each.key(), each.entry().dueMs()))
@@ -73,7 +118,7 @@ public final class CheckpointBatch {
 
   /** See {@link Checkpoint#isPlain}. */
   public boolean isPlain(CrdtKey key) throws IOException {
-    return Checkpoint.isPlain(ofName(Keys.Name.of(key)));
+    return Checkpoint.isPlain(ofName(key).all);
   }
 
   /**
@@ -93,7 +138,8 @@ public final class CheckpointBatch {
     Checkpoint before = find(key);
     Checkpoint.Parts parts = putParts(key, before, state, delta, position);
 
-    new ReplicaCodec()
+    codec
+        .restart()
         .write(
             body.clear(),
             parts.positions().isEmpty() ? published : null,
@@ -216,10 +262,9 @@ public final class CheckpointBatch {
       Optional.ofNullable(checkpoints.listKey(after)).ifPresent(due -> batch.put(due, NO_VALUE));
       count(after, 1);
     }
-    Keys.Name name = Keys.Name.of(key);
-    List<Checkpoint> ofName = Checkpoint.replace(ofName(name), key.type(), after);
-    names.put(name, ofName);
-    checkpoints.putName(name, ofName, batch);
+    OfName ofName = ofName(key);
+    ofName.all = Checkpoint.replace(ofName.all, key.type(), after);
+    checkpoints.putName(ofName.name, ofName.all, batch);
   }
 
   private void count(Checkpoint checkpoint, int sign) {
@@ -234,12 +279,18 @@ public final class CheckpointBatch {
     return totalsChanges.computeIfAbsent(object.function(), function -> new FunctionTotals());
   }
 
-  private List<Checkpoint> ofName(Keys.Name name) throws IOException {
-    List<Checkpoint> known = names.get(name);
+  private OfName ofName(CrdtKey key) throws IOException {
+    Keys.Name name = Keys.Name.of(key);
+    OfName known = latest != null && latest.name.equals(name) ? latest : names.get(name);
     if (known == null) {
-      known = checkpoints.mayHave(name) ? checkpoints.ofName(name) : List.of();
+      known = new OfName(name, read(name));
       names.put(name, known);
     }
+    latest = known;
     return known;
+  }
+
+  private List<Checkpoint> read(Keys.Name name) throws IOException {
+    return checkpoints.mayHave(name) ? checkpoints.ofName(name) : List.of();
   }
 }

@@ -1,7 +1,5 @@
 package io.miso.node.storage.checkpoint;
 
-import static java.util.Objects.requireNonNull;
-
 import com.google.protobuf.CodedInputStream;
 import io.miso.crdt.CrdtType;
 import io.miso.node.codec.record.RecordBuffer;
@@ -12,15 +10,22 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The counts of a function's indexed replicas, or a change to them. Not thread-safe. */
 public final class FunctionTotals {
   /** Added to the number of a type in a count of tombstones. */
   private static final int TOMBSTONES = 0x40;
 
+  private static final int RANGES_PER_PAGE = 64;
+
   private final Map<CrdtType, Integer> types = new EnumMap<>(CrdtType.class);
   private final Map<CrdtType, Integer> tombstones = new EnumMap<>(CrdtType.class);
-  private final Map<Integer, Integer> ranges = new HashMap<>();
+
+  /** The counts by range of key hashes. A small change creates few pages. */
+  private final int[] @Nullable [] pages =
+      new int[(1 << StoredReplicas.RANGE_BITS) / RANGES_PER_PAGE][];
+
   private int objects;
 
   /** Adds a replica (sign 1) or removes it (sign -1). */
@@ -55,9 +60,17 @@ public final class FunctionTotals {
   }
 
   private void addRange(int number, int count) {
-    if (ranges.merge(number, count, Integer::sum) == 0) {
-      ranges.remove(number);
+    int[] page = pages[number / RANGES_PER_PAGE];
+    if (page == null) {
+      page = new int[RANGES_PER_PAGE];
+      pages[number / RANGES_PER_PAGE] = page;
     }
+    page[number % RANGES_PER_PAGE] += count;
+  }
+
+  private int countOf(int range) {
+    int[] page = pages[range / RANGES_PER_PAGE];
+    return page == null ? 0 : page[range % RANGES_PER_PAGE];
   }
 
   public int replicas() {
@@ -66,8 +79,17 @@ public final class FunctionTotals {
         .sum();
   }
 
-  private int[] rangeNumbers() {
-    return ranges.keySet().stream().mapToInt(Integer::intValue).sorted().toArray();
+  /** Returns the first range from a number on whose count is not 0, or -1. */
+  private int nextRange(int from) {
+    int range = from;
+    while (range < pages.length * RANGES_PER_PAGE) {
+      if (countOf(range) != 0) {
+        return range;
+      }
+      range +=
+          pages[range / RANGES_PER_PAGE] == null ? RANGES_PER_PAGE - range % RANGES_PER_PAGE : 1;
+    }
+    return -1;
   }
 
   public byte[] encode() {
@@ -76,17 +98,19 @@ public final class FunctionTotals {
     types.forEach((type, count) -> out.putByte(type.number()).putSigned(count));
     tombstones.forEach((type, count) -> out.putByte(type.number() | TOMBSTONES).putSigned(count));
     int previous = 0;
-    for (int number : rangeNumbers()) {
+    for (int number = nextRange(0); number >= 0; number = nextRange(number + 1)) {
       // The format has eight bytes per range that no release since 0.4 uses.
-      out.putVarint((long) number - previous)
-          .putSigned(requireNonNull(ranges.get(number)))
-          .putFixed(0);
+      out.putVarint((long) number - previous).putSigned(countOf(number)).putFixed(0);
       previous = number;
     }
     return out.toArray();
   }
 
   public StoredReplicas.Totals toTotals() {
+    Map<Integer, Integer> ranges = new HashMap<>();
+    for (int number = nextRange(0); number >= 0; number = nextRange(number + 1)) {
+      ranges.put(number, countOf(number));
+    }
 
     return new StoredReplicas.Totals(
         objects, present(types), present(tombstones), Map.copyOf(ranges));

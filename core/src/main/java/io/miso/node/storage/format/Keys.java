@@ -14,6 +14,7 @@ import io.miso.node.storage.store.KeyValueStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keys of storage formats 2 and 3. Each key starts with the byte of its family. The keys of replicas
@@ -73,6 +74,17 @@ public final class Keys {
   public record Name(ObjectKey object, String name) {
     public static Name of(CrdtKey key) {
       return new Name(key.object(), key.name());
+    }
+
+    /** The generated methods of a record are slow until they are fully compiled. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Name that && name.equals(that.name) && object.equals(that.object);
+    }
+
+    @Override
+    public int hashCode() {
+      return 31 * object.hashCode() + name.hashCode();
     }
   }
 

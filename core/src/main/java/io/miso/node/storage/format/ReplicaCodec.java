@@ -51,6 +51,12 @@ public final class ReplicaCodec {
   private final RecordSequence sequence = new RecordSequence();
   private final StateEncoder states = new StateEncoder(sequence);
 
+  /** Starts another sequence. */
+  public ReplicaCodec restart() {
+    sequence.restart();
+    return this;
+  }
+
   public void write(
       RecordBuffer out,
       @Nullable Encodable state,

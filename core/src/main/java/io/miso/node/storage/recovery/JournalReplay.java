@@ -43,6 +43,7 @@ public final class JournalReplay {
 
   private static final Comparator<CrdtKey> KEY_ORDER = Comparator.comparing(
           (CrdtKey key) -> key.object().function())
+      .thenComparingInt(key -> key.object().objectId().length())
       .thenComparing(key -> key.object().objectId())
       .thenComparing(CrdtKey::name);
 

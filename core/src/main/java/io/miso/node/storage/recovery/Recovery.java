@@ -36,6 +36,9 @@ public final class Recovery {
   /** Two starts from one backup skip different numbers of generations. */
   private static final long RANDOM_BIRTHS_MASK = (1L << 44) - 1;
 
+  /** The checkpoints of this many replicas are read by one scan. */
+  private static final int READ_AHEAD = 250;
+
   private final KeyValueStore store;
   private final Loss loss;
   private final NodeId fresh;
@@ -163,8 +166,13 @@ public final class Recovery {
   private void replay(JournalReplay journal, long life) throws IOException {
     Checkpoints checkpoints = new Checkpoints(store, life);
     CheckpointLoader loader = new CheckpointLoader(checkpoints);
-    for (CrdtKey key : journal.keys(life)) {
+    List<CrdtKey> keys = journal.keys(life);
+    for (int i = 0; i < keys.size(); i++) {
+      CrdtKey key = keys.get(i);
       CheckpointBatch batch = loader.next();
+      if (i % READ_AHEAD == 0) {
+        batch.readAhead(keys.subList(i, Math.min(keys.size(), i + READ_AHEAD)));
+      }
       JournalReplay.Outcome outcome = journal.apply(life, key, checkpoints, batch.find(key));
       if (outcome == null) {
         continue;

@@ -243,7 +243,7 @@ final class RocksDatabase implements Database {
     public void delete(byte[] key) throws IOException {
       try {
         changes.delete(families.of(key), key);
-        deletesFromQueue |= KeyValueStore.QUEUE.contains(key);
+        deletesFromQueue |= RocksFamilies.isQueued(key);
       } catch (RocksDBException e) {
         throw writeFailure(e);
       }

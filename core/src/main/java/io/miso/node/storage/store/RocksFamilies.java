@@ -30,6 +30,7 @@ import org.rocksdb.WriteOptions;
  */
 record RocksFamilies(RocksDB db, ColumnFamilyHandle main, ColumnFamilyHandle queue) {
   private static final byte[] QUEUE_NAME = "queue".getBytes(StandardCharsets.US_ASCII);
+  private static final byte QUEUE_PREFIX = KeyValueStore.QUEUE.from()[0];
   private static final byte[] QUEUE_END = Objects.requireNonNull(KeyValueStore.QUEUE.to());
   private static final List<KeyRange> SECTIONS = List.of(
       KeyRange.of(new byte[0], KeyValueStore.QUEUE.from()),
@@ -122,7 +123,11 @@ record RocksFamilies(RocksDB db, ColumnFamilyHandle main, ColumnFamilyHandle que
   }
 
   ColumnFamilyHandle of(byte[] key) {
-    return KeyValueStore.QUEUE.contains(key) ? queue : main;
+    return isQueued(key) ? queue : main;
+  }
+
+  static boolean isQueued(byte[] key) {
+    return key.length > 0 && key[0] == QUEUE_PREFIX;
   }
 
   List<ColumnFamilyHandle> both() {
