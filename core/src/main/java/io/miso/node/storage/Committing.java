@@ -30,7 +30,7 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
   /** After waiting for callers in vain, this many commits do not wait. */
   private static final int IMPATIENT_COMMITS = 32;
 
-  /** A burst ends after this long without a range of a scan. */
+  /** A burst ends after this long without a range of a scan or a sign of a bulk load. */
   private static final Duration BURST_PAUSE = Duration.ofSeconds(2);
 
   private static final Duration RETRY = Duration.ofSeconds(1);
@@ -41,7 +41,9 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
   private final NodeClock clock;
   private final Runner<Consumer<Committing>> runner;
   private final long gapMs;
-  private long begunMs;
+  private final CommitAlarm alarm;
+  private final BurstDetector bursts = new BurstDetector();
+  private volatile long begunMs;
 
   /** When the commits with changes would have ended, if each had taken one gap. At most one interval ahead. */
   private long budgetSpentUntilMs;
@@ -50,14 +52,12 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
   private long patientUntilMicros = Long.MIN_VALUE;
 
   private int impatientCommits;
-  private boolean failing;
+  private volatile boolean failing;
   private boolean maintaining;
   private boolean maintenanceFailing;
 
-  /** Fires when a commit is due. */
-  private CompletableFuture<Void> timer = CompletableFuture.completedFuture(null);
-
-  private long timerDueMs;
+  /** Ends the wait for callers. */
+  private CompletableFuture<Void> patience = CompletableFuture.completedFuture(null);
 
   private Committing(
       Storage storage, Duration interval, NodeClock clock, Runner<Consumer<Committing>> runner) {
@@ -65,6 +65,7 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
     this.interval = interval;
     this.clock = clock;
     this.runner = runner;
+    this.alarm = new CommitAlarm(clock, () -> runner.tell(Committing::commitIfDue));
     this.gapMs = storage.isStrict() ? 0 : interval.toMillis() / COMMITS_IN_AN_INTERVAL;
     this.begunMs = clock.steadyMillis() - gapMs;
     this.budgetSpentUntilMs = begunMs;
@@ -91,12 +92,9 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
    */
   @Override
   public void soon() {
-    long beginMs = clock.steadyMillis() + interval.toMillis() / 2;
-    runner.tell(own -> {
-      if (own.timer.isDone()) {
-        own.commitAfter(Math.max(own.gapMs, beginMs - own.clock.steadyMillis()));
-      }
-    });
+    if (!failing) {
+      alarm.setAtLatest(clock.steadyMillis() + interval.toMillis() / 2);
+    }
   }
 
   @Override
@@ -107,22 +105,31 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
   @Override
   public void shortly() {
     long sharingGapMs = Math.max(gapMs, Math.min(MAX_SHARING_GAP_MS, interval.toMillis() / 2));
-    runner.tell(own -> own.commitFrom(own.begunMs + sharingGapMs));
+    commitAfterGap(sharingGapMs);
   }
 
   @Override
   public void every(Duration shorter) {
     if (shorter.toMillis() < gapMs) {
-      runner.tell(own -> own.commitFrom(own.begunMs + shorter.toMillis()));
+      commitAfterGap(shorter.toMillis());
+    }
+  }
+
+  /** Wakes the thread that commits only if it has work now. Thread-safe. */
+  private void commitAfterGap(long minGapMs) {
+    if (!postpones(begunMs + minGapMs)) {
+      runner.tell(own -> own.commitFrom(own.begunMs + minGapMs));
     }
   }
 
   @Override
   public void expectBurst() {
-    runner.tell(own -> {
-      storage.setBurst(true);
-      runner.tellAfter("burst", BURST_PAUSE, Committing::endBurst);
-    });
+    runner.tell(Committing::continueBurst);
+  }
+
+  private void continueBurst() {
+    storage.setBurst(true);
+    runner.tellAfter("burst", BURST_PAUSE, Committing::endBurst);
   }
 
   private void endBurst() {
@@ -150,16 +157,18 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
   }
 
   private void commitFrom(long earliestMs) {
-    long waitMs = earliestMs - clock.steadyMillis();
-    if (failing) {
-      return;
-    }
-    // The wait limits writes to the disk. A commit without changes only releases its waiters.
-    if (waitMs > 0 && storage.hasChanges()) {
-      commitAfter(waitMs);
-    } else if (!waitsForMore()) {
+    if (!failing && !postpones(earliestMs) && !waitsForMore()) {
       commit();
     }
+  }
+
+  /** Returns true if the commit is left to the alarm, which limits writes to the disk. A commit without changes only releases its waiters. Thread-safe. */
+  private boolean postpones(long earliestMs) {
+    boolean waits = !failing && earliestMs > clock.steadyMillis() && storage.hasChanges();
+    if (waits) {
+      alarm.setAtLatest(earliestMs);
+    }
+    return waits;
   }
 
   private boolean waitsForMore() {
@@ -171,9 +180,9 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
       return false;
     }
     long until = patientUntilMicros;
-    stopTimer();
-    timerDueMs = clock.steadyMillis() + (until - nowMicros) / 1_000;
-    timer = clock.afterMicros(until - nowMicros, () -> runner.tell(own -> own.waitedUntil(until)));
+    endPatience();
+    patience =
+        clock.afterMicros(until - nowMicros, () -> runner.tell(own -> own.waitedUntil(until)));
     return true;
   }
 
@@ -185,23 +194,24 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
     }
   }
 
-  /** Does not postpone a commit that is due earlier. */
-  private void commitAfter(long delayMs) {
-    long dueMs = clock.steadyMillis() + delayMs;
-    if (timer.isDone() || dueMs < timerDueMs) {
-      stopTimer();
-      timerDueMs = dueMs;
-      timer = clock.after(delayMs, () -> runner.tell(Committing::commit));
+  /** Cancelling the future would create an exception with a stack trace for each commit. */
+  private void endPatience() {
+    patience.complete(null);
+  }
+
+  /** Does nothing if another commit has begun since the alarm rang. */
+  private void commitIfDue() {
+    if (alarm.hasRung()) {
+      commit();
     }
   }
 
-  /** Cancelling the future would create an exception with a stack trace for each commit. */
-  private void stopTimer() {
-    timer.complete(null);
-  }
-
   private void commit() {
+    int before = storage.dirtyReplicas();
     write();
+    if (bursts.committed(storage.dirtyReplicas() - before, begunMs)) {
+      continueBurst();
+    }
     startMaintenance();
   }
 
@@ -212,7 +222,8 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
   }
 
   private void write() {
-    stopTimer();
+    alarm.clear();
+    endPatience();
     begunMs = clock.steadyMillis();
     if (storage.hasChanges()) {
       spendBudget();
@@ -232,11 +243,14 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
             e.getMessage());
       }
       failing = true;
-      commitAfter(RETRY.toMillis());
+      alarm.clear();
+      alarm.setAtLatest(clock.steadyMillis() + RETRY.toMillis());
       return;
     }
     if (failing) {
       failing = false;
+      // Covers the changes that were made during this commit.
+      soon();
       LOG.info("this node can write to its disk again");
     }
   }
@@ -260,7 +274,8 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
 
   @Override
   public void stopped() {
-    stopTimer();
+    alarm.stop();
+    endPatience();
     storage.markStopped();
     try {
       storage.commit(clock::steadyMillis);

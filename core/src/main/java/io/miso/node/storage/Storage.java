@@ -473,6 +473,13 @@ public final class Storage implements AutoCloseable {
     }
   }
 
+  /** Returns the number of replicas whose checkpoints lack journal entries. */
+  int dirtyReplicas() {
+    synchronized (writer) {
+      return writer.dirtyReplicas();
+    }
+  }
+
   void checkpointSoon() {
     tellCommitter(Committer::maintain);
   }
@@ -529,7 +536,12 @@ public final class Storage implements AutoCloseable {
 
   /** Returns true if a replica has changed since the last commit began. */
   boolean hasChanges() {
-    return lives.stream().anyMatch(LifeStorage::hasQueued);
+    for (LifeStorage life : lives) {
+      if (life.hasQueued()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   void atOnce(Runnable decision) {

@@ -144,7 +144,7 @@ final class StoreWriter {
       for (LifeStorage life : lives) {
         life.index.refillDamageExamples();
       }
-      int dirty = lives.stream().mapToInt(LifeStorage::dirtyReplicas).sum();
+      int dirty = dirtyReplicas();
       if (journal.isFull() || journal.isWasteful(this::checkpointBytes)) {
         shorten(journal.youngStart());
       } else if (journal.isCrowded(dirty)) {
@@ -158,6 +158,14 @@ final class StoreWriter {
       }
       return true;
     });
+  }
+
+  int dirtyReplicas() {
+    int count = 0;
+    for (LifeStorage life : lives) {
+      count += life.dirtyReplicas();
+    }
+    return count;
   }
 
   private long checkpointBytes() {

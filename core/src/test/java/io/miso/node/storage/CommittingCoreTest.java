@@ -52,17 +52,16 @@ final class CommittingCoreTest {
         Committing.of(storage, Duration.ofMillis(50), clock));
     told.remove(0).run(); // the first commit, which does not wait
 
-    storage.knowsMore();
-    told.remove(0).run();
+    changeCounter(storage, "counter");
+    assertThat(told)
+        .as("the timer does not wait for another commit that is under way")
+        .isEmpty();
+    assertThat(delays).containsExactly(25L);
     nowMs += 25;
     due.run();
-    told.remove(0).run();
+    runAll(told);
 
-    storage.knowsMore();
-    nowMs += 10; // another commit was under way
-    told.remove(0).run();
-
-    assertThat(delays).containsExactly(25L, 15L);
+    assertThat(storage.hasChanges()).isFalse();
   }
 
   @Test
@@ -143,6 +142,27 @@ final class CommittingCoreTest {
     changeCounter(storage, "last");
     runAll(told);
     assertThat(storage.hasChanges()).isFalse();
+  }
+
+  @Test
+  void alarmThatAnotherCommitHasOvertaken_startsNoSecondOne() throws IOException {
+    Storage storage = new Storage(new MemoryDisk().mount(), false, TestNodes.id(7), nowMs);
+    List<Runnable> told = new ArrayList<>();
+    var unused = SimulatedRunner.start(
+        (delayMs, action) -> told.add(action),
+        () -> 1,
+        Committing.of(storage, Duration.ofMillis(50), clock));
+    runAll(told);
+
+    changeCounter(storage, "first");
+    storage.whenSaved(() -> changeCounter(storage, "second"));
+    nowMs += 25;
+    due.run();
+    runAll(told);
+
+    assertThat(storage.hasChanges())
+        .as("the second change waits for its own deadline")
+        .isTrue();
   }
 
   private static void changeCounter(Storage storage, String name) {

@@ -31,13 +31,13 @@ public final class Journal {
     /** For a {@code Disk}, whose keys are all in the heap. */
     public static final Limits SMALL = new Limits(64 * 1024, 1_000);
 
-    /** Returns limits with which recovery takes a few seconds and at most about half of the heap. */
+    /** Returns limits with which recovery takes at most about half of the heap, and seconds unless it follows a burst. */
     public static Limits forHeap(long heapBytes) {
       return new Limits(
           Math.min(16 << 20, heapBytes / 16),
           (int) Math.min(250_000, heapBytes / 2_100),
-          Math.min(128 << 20, heapBytes / 16),
-          (int) Math.min(600_000, heapBytes / 2_100));
+          Math.min(256 << 20, heapBytes / 16),
+          (int) Math.min(1_200_000, heapBytes / 2_100));
     }
   }
 
@@ -72,7 +72,7 @@ public final class Journal {
   private long youngDeletedBytes;
   private volatile boolean overdue;
 
-  /** True while a peer's scan is arriving. Checkpoints then wait until the burst limit, so that the node catches up sooner. */
+  /** True during a peer's scan or a client's bulk load. Checkpoints then wait until the burst limit, so that they do not compete for the CPU. */
   private boolean isInBurst;
 
   /** Starts an empty journal. */
