@@ -5,10 +5,8 @@ import io.miso.node.engine.replica.Published;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.operation.CrdtKey;
 import java.time.Duration;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers the latest tombstones that this node has dropped, so that it ignores a late message with the deleted data, or with the tombstone itself. Bounded and
@@ -21,11 +19,11 @@ public final class Collected {
   /** How long tombstones are remembered, in multiples of the collection time. Peers have dropped them by then. */
   private static final int RETENTIONS = 10;
 
-  private record Dropped(Published version, long untilMs) {}
-
   private final NodeClock clock;
   private final long rememberedMs;
-  private final Map<CrdtKey, Dropped> dropped = new LinkedHashMap<>();
+
+  /** Null until the first replica is dropped. */
+  private @Nullable TombstoneRing dropped;
 
   /** @param collectAfter the time within which a tombstone is dropped */
   public Collected(NodeClock clock, Duration collectAfter) {
@@ -36,28 +34,28 @@ public final class Collected {
   /** Records that a replica was dropped in this version. */
   public synchronized void dropped(CrdtKey key, Published last) {
     long nowMs = clock.steadyMillis();
-    Iterator<Dropped> oldest = dropped.values().iterator();
-    while (oldest.hasNext() && (oldest.next().untilMs() <= nowMs || dropped.size() >= MAX_STATES)) {
-      oldest.remove();
-    }
+    dropped = dropped == null ? new TombstoneRing(MAX_STATES) : dropped;
+    dropped.removeEnded(nowMs);
     dropped.remove(key);
     if (!last.isLive() && last.weight() <= MAX_WEIGHT) {
-      dropped.put(key, new Dropped(last, nowMs + rememberedMs));
+      dropped.add(key, last, nowMs + rememberedMs);
     }
   }
 
   /** Returns the tombstone that was dropped under a key, if it is still remembered. */
   public synchronized Optional<Crdt<?>> tombstone(CrdtKey key) {
-    return Optional.ofNullable(dropped.get(key)).map(last -> last.version().transientState());
+    return Optional.ofNullable(dropped)
+        .map(ring -> ring.get(key, Long.MIN_VALUE))
+        .map(Published::transientState);
   }
 
   /** Returns true if a peer's state, for a CRDT without a local replica, adds nothing to the dropped tombstone. */
   public synchronized boolean isNoNews(CrdtKey key, Crdt<?> theirs) {
-    Dropped last = dropped.isEmpty() ? null : dropped.get(key);
-    if (last == null || clock.steadyMillis() >= last.untilMs()) {
+    Published last = dropped == null ? null : dropped.get(key, clock.steadyMillis());
+    if (last == null) {
       return false;
     }
-    Crdt<?> tombstone = last.version().transientState();
+    Crdt<?> tombstone = last.transientState();
     return Crdt.join(tombstone, theirs).equals(tombstone);
   }
 }
