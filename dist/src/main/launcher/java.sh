@@ -14,6 +14,19 @@ node_flags=(-XX:+ExitOnOutOfMemoryError -XX:MaxNewSize=32m -XX:MarkSweepDeadRati
   -XX:MaxInlineLevel=12 -XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:PerMethodTrapLimit=1 -XX:LoopOptsCount=5
   -XX:TieredCompileTaskTimeout=10000 -XX:Tier4InvocationThreshold=2000)
 
+# The options for a large heap, whose full collection would pause the node for seconds.
+# InitialRAMPercentage: G1 fills its initial heap before it collects any old garbage.
+# The occupancy, with a free ratio of 55: marking starts once the data has grown by half. With the defaults, a heap that just fits its data is marked all the time.
+# GCTimeRatio, G1ExpandByPercentOfAvailable: G1 would enlarge the heap whenever it is busy.
+# G1HeapRegionSize, MaxNewSize: make up for the memory that G1 needs beside the heap, and for its partly used regions.
+g1_flags=(-XX:-UseSerialGC -XX:+UseG1GC -XX:InitialRAMPercentage=0.4 -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=70
+  -XX:GCTimeRatio=0 -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0 -XX:G1HeapRegionSize=1m -XX:MaxNewSize=24m)
+
+# Prints the JVM options that the user has set in any variable.
+user_options() {
+  printf '%s' "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${MISO_JAVA_OPTS:-} ${_JAVA_OPTIONS:-}"
+}
+
 warn() {
   printf 'miso: %s\n' "$1" >&2
 }
@@ -106,7 +119,8 @@ find_java() { # run | build
 # Succeeds if the node gets a heap of at least 4 GB, and the user's options name no collector. Only the JVM knows the default size, which depends
 # on the limits of a container or service. It gets none of the user's other options here, because those could start an agent or write a file.
 has_large_heap() {
-  local given="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${MISO_JAVA_OPTS:-} ${_JAVA_OPTIONS:-}"
+  local given
+  given=$(user_options)
   local collector='Use[A-Za-z0-9]+GC|@|VMOptionsFile' size=' MaxHeapSize += ([0-9]+)' option answer
   local question=(-XX:+UseSerialGC -XX:-UsePerfData -XX:+PrintFlagsFinal)
   [[ ! $given =~ $collector ]] || return 1
@@ -142,10 +156,10 @@ choose_flags() {
       case "${MISO_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" in
         *-Xmx[0-9][0-9][mM]* | *-Xmx1[0-5][0-9][mM]*) flags+=(-XX:MaxNewSize=16m) ;;
       esac
-      # A full collection of that much data would pause the node for seconds. By default, G1 enlarges the heap whenever it is busy.
-      # It also fills its initial heap before it collects any old garbage.
       if has_large_heap; then
-        flags+=(-XX:-UseSerialGC -XX:+UseG1GC -XX:InitialRAMPercentage=0.4 -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0)
+        flags+=("${g1_flags[@]}")
+        # The JVM refuses a minimum above the user's maximum.
+        [[ $(user_options) == *HeapFreeRatio* ]] || flags+=(-XX:MinHeapFreeRatio=55)
       fi
       # A write marks a random card of the old generation, and the next young collection scans all of that card.
       if [ "$java_release" -ge 18 ]; then flags+=(-XX:GCCardSizeInBytes=128); fi
@@ -200,7 +214,7 @@ warm_up() {
 # The JVM itself ignores an archive that was made for other jars or another Java.
 use_classes() {
   [ -r "$classes" ] || return 0
-  case "${MISO_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
+  case $(user_options) in
     *SharedArchive* | *ArchiveClasses* | *AOT* | *-Xshare* | *@* | *VMOptionsFile*) return 0 ;;
   esac
   flags+=("-XX:SharedArchiveFile=$classes" '-Xlog:cds*=off')

@@ -124,6 +124,8 @@ final class LauncherTest {
       environment.put("MISO_JAVA_OPTS", options);
       assertThat(run("node").output()).doesNotContain("-XX:+UseG1GC");
     }
+    environment.put("MISO_JAVA_OPTS", "-Xmx4g -XX:MaxHeapFreeRatio=45");
+    assertThat(run("node").output()).contains("-XX:+UseG1GC").doesNotContain("MinHeapFreeRatio");
   }
 
   @Test
