@@ -12,9 +12,15 @@ import org.jspecify.annotations.Nullable;
  * @param epoch 0 if no node has claimed the function yet
  * @param name the name of the primary; empty if there is none
  * @param node the id of the primary; null if there is none, or in epoch 0
+ * @param isAutomatic true if the function has failover
  */
 public record Assignment(
-    String function, long epoch, String name, @Nullable NodeId node, boolean isForced) {
+    String function,
+    long epoch,
+    String name,
+    @Nullable NodeId node,
+    boolean isForced,
+    boolean isAutomatic) {
 
   private static final int NODE_ID_BYTES = 16;
 
@@ -24,7 +30,7 @@ public record Assignment(
 
   /** @param name the primary that the settings name; empty for none */
   static Assignment initial(String function, String name) {
-    return new Assignment(function, 0, name, null, false);
+    return new Assignment(function, 0, name, null, false, false);
   }
 
   static Assignment decode(PrimaryAssignment encoded) {
@@ -34,7 +40,8 @@ public record Assignment(
         encoded.getEpoch(),
         hasPrimary ? encoded.getNodeName() : "",
         hasPrimary ? NodeId.of(encoded.getNodeId()) : null,
-        encoded.getForced());
+        encoded.getForced(),
+        false);
   }
 
   PrimaryAssignment encode() {
@@ -49,7 +56,7 @@ public record Assignment(
 
   /** Returns the assignment of the next epoch. */
   Assignment next(String nextName, @Nullable NodeId nextNode, boolean forced) {
-    return new Assignment(function, epoch + 1, nextName, nextNode, forced);
+    return new Assignment(function, epoch + 1, nextName, nextNode, forced, isAutomatic);
   }
 
   boolean hasPrimary() {

@@ -3,6 +3,7 @@ package io.miso.node.primary;
 import io.miso.grpc.node.v1.PrimaryStatus;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
+import io.miso.node.operation.ReplyGate;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -12,13 +13,15 @@ import org.jspecify.annotations.Nullable;
  * @param isHere true if this node is the primary, or is about to be
  * @param link the stream to the primary, if the kind is {@link Kind#REMOTE}
  * @param fault why no node serves the commands; empty if one does
+ * @param gate holds the replies, if this node serves a function with failover
  */
 public record Route(
     Kind kind,
     Assignment assignment,
     boolean isHere,
     @Nullable PeerLink link,
-    String fault) {
+    String fault,
+    @Nullable ReplyGate gate) {
 
   /** What a node does with a command. */
   public enum Kind {
@@ -33,6 +36,17 @@ public record Route(
 
   static final Route ANY_NODE =
       new Route(Kind.ANY_NODE, Assignment.initial("", ""), false, null, "");
+
+  /** Creates a route without a gate. */
+  public Route(
+      Kind kind, Assignment assignment, boolean isHere, @Nullable PeerLink link, String fault) {
+    this(kind, assignment, isHere, link, fault, null);
+  }
+
+  /** Returns true if the function is outside ordinary replication, so that only its primary may read it. */
+  public boolean hasFailover() {
+    return assignment.isAutomatic();
+  }
 
   /** Returns true if this node runs the function's commands. */
   public boolean isLocal() {
