@@ -51,6 +51,7 @@
               <exclude>io.miso.node.storage.recovery</exclude>
               <exclude>io.miso.node.storage.store</exclude>
               <exclude>io.miso.node.transport</exclude>
+              <exclude>io.miso.node.voting</exclude>
               <!-- The internal classes beside FunctionView, Disk and DiskException. -->
               <exclude>io.miso.node.function.Endings</exclude>
               <exclude>io.miso.node.function.Endings$*</exclude>

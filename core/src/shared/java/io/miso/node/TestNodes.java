@@ -70,6 +70,7 @@ public final class TestNodes {
         engine,
         base.direct(),
         base.redis(),
-        base.site());
+        base.site(),
+        base.failover());
   }
 }

@@ -86,6 +86,7 @@ public final class Handshake {
     return PeerFrame.newBuilder()
         .setHello(CAPABILITIES.toBuilder()
             .setChecksHistory(true)
+            .setKnowsFailover(true)
             .setUptimeMs(uptimeMs.getAsLong())
             .setHasRedisPort(settings.redis().port().isPresent())
             .setProtocolVersion(PROTOCOL_VERSION)
@@ -252,6 +253,7 @@ public final class Handshake {
             hello.getMaxFrameBytes(),
             hello.getDurable(),
             hello.getHasRedisPort(),
+            hello.getKnowsFailover(),
             null,
             0),
         hello.getStream(),

@@ -50,7 +50,69 @@ public record NodeSettings(
     Engine engine,
     Direct direct,
     Redis redis,
-    Site site) {
+    Site site,
+    Failover failover) {
+
+  /**
+   * With the default {@link Failover}.
+   *
+   * @deprecated use {@link #from(Config)}, which does not change when a release adds settings
+   */
+  @Deprecated
+  public NodeSettings(
+      String nodeName,
+      String clusterName,
+      String grpcHost,
+      int grpcPort,
+      String advertisedHost,
+      int managementPort,
+      Path exportDirectory,
+      Storage storage,
+      Limits limits,
+      Replication replication,
+      Restore restore,
+      Functions functions,
+      Sessions sessions,
+      Duration defaultSyncTimeout,
+      Discovery discovery,
+      Peers peers,
+      LogFormat logFormat,
+      String logLevel,
+      Connections connections,
+      Console console,
+      Security security,
+      Engine engine,
+      Direct direct,
+      Redis redis,
+      Site site) {
+    this(
+        nodeName,
+        clusterName,
+        grpcHost,
+        grpcPort,
+        advertisedHost,
+        managementPort,
+        exportDirectory,
+        storage,
+        limits,
+        replication,
+        restore,
+        functions,
+        sessions,
+        defaultSyncTimeout,
+        discovery,
+        peers,
+        logFormat,
+        logLevel,
+        connections,
+        console,
+        security,
+        engine,
+        direct,
+        redis,
+        site,
+        Failover.defaults());
+  }
 
   /**
    * With the default {@link Site}.
@@ -875,6 +937,28 @@ public record NodeSettings(
     /** Returns the defaults of {@code reference.conf}. */
     public static Site defaults() {
       return new SiteReader(ConfigFactory.defaultReference().getConfig("miso")).read();
+    }
+  }
+
+  /**
+   * Automatic failover.
+   *
+   * @param voters the names of the voters, sorted; empty if the site has none
+   * @param functions the functions that fail over automatically
+   * @param isWitness true if this node holds no data of these functions
+   * @param servesAlone true if a primary continues without a standby
+   * @param timeout the silence after which a primary or a standby is suspected
+   */
+  public record Failover(
+      List<String> voters,
+      Set<String> functions,
+      boolean isWitness,
+      boolean servesAlone,
+      Duration timeout) {
+
+    /** Returns the defaults of {@code reference.conf}. */
+    public static Failover defaults() {
+      return new FailoverReader(ConfigFactory.defaultReference().getConfig("miso")).read();
     }
   }
 

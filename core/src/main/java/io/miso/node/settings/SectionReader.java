@@ -66,6 +66,14 @@ abstract class SectionReader {
         key + " must be a percentage from " + least + "% to 100%, not '" + text + "'");
   }
 
+  final boolean flag(String key) {
+    String text = miso.getString(key).strip();
+    if (!text.equals("true") && !text.equals("false")) {
+      throw new InvalidSettingsException(named(key) + " must be true or false, not '" + text + "'");
+    }
+    return text.equals("true");
+  }
+
   final int port(String key) {
     int value = miso.getInt(key);
     if (value < 0 || value > 65535) {

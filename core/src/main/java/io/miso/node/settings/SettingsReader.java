@@ -42,7 +42,7 @@ final class SettingsReader extends SectionReader {
     OverlayReader overlay = new OverlayReader(root);
     String name = nodeName();
     StorageReader storage = new StorageReader(miso, () -> usualDirectory.apply(name));
-    return new NodeSettings(
+    NodeSettings settings = new NodeSettings(
         name,
         nonEmpty("cluster-name"),
         host("grpc.host"),
@@ -71,7 +71,10 @@ final class SettingsReader extends SectionReader {
         new EngineReader(miso).read(),
         direct(),
         new RedisReader(miso).read(),
-        new SiteReader(miso).read());
+        new SiteReader(miso).read(),
+        new FailoverReader(miso).read());
+    FailoverReader.checkCombinations(settings);
+    return settings;
   }
 
   NodeSettings.Direct direct() {

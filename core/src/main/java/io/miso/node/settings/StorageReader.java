@@ -55,13 +55,7 @@ final class StorageReader extends SectionReader {
 
   private Duration takeOver() {
     Duration within = positive("storage.take-over-within");
-    return switch (text(TAKE_OVER)) {
-      case "true" -> within;
-      case "false" -> Duration.ZERO;
-      default ->
-        throw new InvalidSettingsException(
-            named(TAKE_OVER) + " must be true or false, not '" + text(TAKE_OVER) + "'");
-    };
+    return flag(TAKE_OVER) ? within : Duration.ZERO;
   }
 
   /** Returns the directory for data that the node cannot keep; by default, the data directory. */
