@@ -174,8 +174,8 @@ final class ChangeRequests {
       requireAllNodes(present);
     }
     PeerLink successor = request.getNode().isEmpty() ? null : linkNamed(request.getNode());
-    FunctionPrimary role = core.obtain(request.getFunction());
-    boolean isServing = role.state() == FunctionPrimary.State.SERVING;
+    Role role = core.obtain(request.getFunction());
+    boolean isServing = role.isServing();
     require(!role.isChanging(), "another change of this function's primary is in progress");
     require(
         isServing || present.node() == null || request.getForce(),

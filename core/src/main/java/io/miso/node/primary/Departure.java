@@ -34,18 +34,18 @@ final class Departure {
     return isOver;
   }
 
-  void advance(Collection<FunctionPrimary> roles) {
+  void advance(Collection<Role> roles) {
     if (isOver) {
       return;
     }
     boolean hasTime = host.nowMs() < deadlineMs;
     if (hasTime) {
-      roles.stream().filter(role -> serves(role) && !role.isChanging()).forEach(this::move);
+      roles.stream().filter(role -> role.isServing() && !role.isChanging()).forEach(this::move);
     }
     if (!hasTime || roles.stream().noneMatch(role -> role.isChanging() || role.isArriving())) {
       isOver = true;
       roles.stream()
-          .filter(Departure::serves)
+          .filter(Role::isServing)
           .forEach(role -> LOG.warn(
               "no peer has taken over function '{}', so it is unavailable until this node returns",
               role.assignment().function()));
@@ -53,11 +53,7 @@ final class Departure {
     }
   }
 
-  private static boolean serves(FunctionPrimary role) {
-    return role.state() == FunctionPrimary.State.SERVING;
-  }
-
-  private void move(FunctionPrimary role) {
+  private void move(Role role) {
     String function = role.assignment().function();
     nextSuccessor(function).ifPresent(peer -> {
       attempts.add(new Attempt(function, peer));

@@ -1,10 +1,16 @@
 package io.miso.node.primary;
 
-import static java.util.Objects.requireNonNull;
+import static io.miso.node.primary.PrimaryState.UNOBSERVED;
 
 import io.miso.grpc.replication.v1.PrimaryMessage;
 import io.miso.node.identity.NodeId;
 import io.miso.node.primary.PrimaryHost.Delivery;
+import io.miso.node.primary.PrimaryState.Following;
+import io.miso.node.primary.PrimaryState.Moving;
+import io.miso.node.primary.PrimaryState.Recovering;
+import io.miso.node.primary.PrimaryState.Serving;
+import io.miso.node.primary.PrimaryState.Starting;
+import io.miso.node.primary.PrimaryState.Storing;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -15,27 +21,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's role for one function. Two rules keep two nodes from serving: a primary names its successor only after it has stopped, and no node learns of
+ * The role for a function whose primary an operator chooses. Two rules keep two nodes from serving: a primary names its successor only after it has stopped, and no node learns of
  * an assignment before its author has stored it.
  */
-final class FunctionPrimary {
+final class FunctionPrimary implements Role {
   private static final Logger LOG = LoggerFactory.getLogger(Primaries.class);
 
   static final String NO_PEER_HEARD =
       "has not heard from a peer since it started; if it has none, use 'miso primary --force'";
 
+  private static final String SUPERSEDED = "another change came first";
+
   /** Commands wait this long for a primary that is starting or moving. */
   private static final long MAX_WAIT_MS = 5_000;
-
-  /** The states of the role. */
-  enum State {
-    /** Another node is the primary, or there is none. */
-    FOLLOWING,
-    /** This node has made the next assignment, and waits for its disk. */
-    STORING,
-    STARTING,
-    SERVING
-  }
 
   /** A peer's request whose answer waits for a delivery. */
   private record Preparation(PeerLink link, Assignment assignment) {}
@@ -46,20 +44,10 @@ final class FunctionPrimary {
   private final NodeId self;
   private final String function;
   private final Set<Preparation> preparations = new HashSet<>();
-  private State state = State.FOLLOWING;
+  private PrimaryState state = new Following();
 
   /** The latest assignment that peers may learn. */
   private Assignment assignment;
-
-  private @Nullable Assignment unstored;
-  private @Nullable Start start;
-  private @Nullable Move move;
-
-  /** The collection of the data that this node has lost. It precedes the claim, so a restart repeats it. */
-  private @Nullable Start recovery;
-
-  /** Receives the failure of the change that this node executes, or the empty string. */
-  private @Nullable Consumer<String> outcome;
 
   /** The assignment whose primary has offered this node the function. */
   private @Nullable Assignment offered;
@@ -74,55 +62,71 @@ final class FunctionPrimary {
     this.self = host.view().self();
     this.function = known.function();
     this.assignment = known;
-    enter(known, Start.Cause.OTHER);
+    enter(known, Start.Cause.OTHER, UNOBSERVED);
   }
 
-  Assignment assignment() {
+  @Override
+  public Assignment assignment() {
     return assignment;
   }
 
-  State state() {
-    return state;
+  @Override
+  public boolean isStarting() {
+    return state instanceof Starting;
   }
 
-  /** Returns true if this node is executing a change. */
-  boolean isChanging() {
-    return state == State.STORING || move != null;
+  @Override
+  public boolean isServing() {
+    return state instanceof Serving || state instanceof Moving;
   }
 
-  /** Returns true if this node is about to serve. */
-  boolean isArriving() {
-    return (start != null && !start.isIsolated() && doubtObstacle(start).isEmpty())
+  @Override
+  public boolean isChanging() {
+    return state instanceof Storing || state instanceof Moving;
+  }
+
+  @Override
+  public boolean isArriving() {
+    return (state instanceof Starting starting
+            && !starting.start().isIsolated()
+            && doubtObstacle(starting.start()).isEmpty())
         || (assignment.equals(offered) && host.nowMs() - offeredAtMs < MAX_WAIT_MS);
   }
 
-  PrimaryMessage.Builder message(PrimaryMessage.Kind kind) {
-    return PrimaryMessage.newBuilder().setKind(kind).setAssignment(assignment.encode());
-  }
-
   /** Adopts a peer's assignment if it is newer, or else tells the peer of a newer one. */
-  void heard(Assignment theirs, PeerLink from) {
-    if (theirs.epoch() > 0 && theirs.supersedes(unstored == null ? assignment : unstored)) {
+  @Override
+  public void heard(Assignment theirs, PeerLink from) {
+    if (theirs.epoch() > 0
+        && theirs.supersedes(state instanceof Storing storing ? storing.next() : assignment)) {
       boolean isHandover = assignment.equals(offered) && theirs.epoch() == assignment.epoch() + 1;
       primaries.store(theirs, false);
-      enter(theirs, isHandover ? Start.Cause.HANDOVER : Start.Cause.OTHER);
+      Consumer<String> interrupted = state.outcome();
+      enter(theirs, isHandover ? Start.Cause.HANDOVER : Start.Cause.OTHER, UNOBSERVED);
       announce();
-      finish("another change came first");
+      interrupted.accept(SUPERSEDED);
     } else if (assignment.supersedes(theirs)) {
       from.send(message(PrimaryMessage.Kind.ANNOUNCE));
     }
   }
 
-  /** Handles a message of a peer that has the same assignment. */
-  void handle(PrimaryMessage message, PeerLink from) {
+  @Override
+  public void handle(PrimaryMessage message, PeerLink from) {
     switch (message.getKind()) {
       case OFFER -> answerOffer(message.getRequest(), from);
-      case OFFER_ANSWER -> Optional.ofNullable(move).ifPresent(open -> open.answered(message));
+      case OFFER_ANSWER -> {
+        if (state instanceof Moving moving) {
+          moving.move().answered(message);
+        }
+      }
       case PREPARE -> prepare(new Preparation(from, assignment));
       case PREPARE_CLIENTS -> moveClients(new Preparation(from, assignment), "");
-      case PREPARED ->
-        Optional.ofNullable(start == null ? recovery : start)
-            .ifPresent(open -> open.prepared(from, message.getFailure().isEmpty()));
+      case PREPARED -> {
+        if (state instanceof Starting starting) {
+          starting.start().prepared(from, message.getFailure().isEmpty());
+        } else if (state instanceof Recovering recovering) {
+          recovering.collection().prepared(from, message.getFailure().isEmpty());
+        }
+      }
       case ANNOUNCE, CHANGE, CHANGE_ANSWER, UNRECOGNIZED -> {
         // The assignment has been handled, and changes are not this class's concern.
       }
@@ -166,65 +170,64 @@ final class FunctionPrimary {
     }
   }
 
-  /** Makes this node the primary. The outcome follows once it serves. */
-  void claim(boolean isForced, Consumer<String> result) {
-    author(assignment.next(host.settings().nodeName(), self, isForced), result);
+  @Override
+  public void claim(boolean isForced, Consumer<String> outcome) {
+    state.outcome().accept(SUPERSEDED);
+    author(assignment.next(host.settings().nodeName(), self, isForced), outcome);
   }
 
-  /** Removes the primary. */
-  void remove(boolean isForced, Consumer<String> result) {
-    author(assignment.next("", null, isForced), result);
+  @Override
+  public void remove(boolean isForced, Consumer<String> outcome) {
+    state.outcome().accept(SUPERSEDED);
+    author(assignment.next("", null, isForced), outcome);
   }
 
-  /** Hands the function to a peer. The outcome follows once this node has stored the next assignment, or serves again. */
-  void moveTo(PeerLink successor, long deadlineMs, Consumer<String> result) {
-    assert state == State.SERVING && move == null : "cannot move in state " + state;
-    outcome = result;
-    move = new Move(
+  /** The outcome follows once this node has stored the next assignment, or serves again. */
+  @Override
+  public void moveTo(PeerLink successor, long deadlineMs, Consumer<String> outcome) {
+    Move move = new Move(
         host, primaries, assignment, successor, core.nextRequest(), deadlineMs, core::advance);
+    become(new Moving(move, outcome));
   }
 
-  private void author(Assignment next, Consumer<String> result) {
-    finish("another change came first");
-    cancelSteps();
-    outcome = result;
-    state = State.STORING;
-    unstored = next;
+  private void author(Assignment next, Consumer<String> outcome) {
+    Storing storing = new Storing(next, outcome);
     waitingSinceMs = host.nowMs();
-    publish();
+    become(storing);
     primaries.store(next, next.isForced() && next.hasPrimary());
     host.whenStored(() -> {
-      if (next.equals(unstored)) {
-        enter(next, next.isForced() ? Start.Cause.FORCE : Start.Cause.OTHER);
+      if (storing.equals(state)) {
+        enter(next, next.isForced() ? Start.Cause.FORCE : Start.Cause.OTHER, outcome);
         announce();
-        if (state == State.FOLLOWING) {
-          finish("");
+        if (state instanceof Following) {
+          outcome.accept("");
         }
         core.advance();
       }
     });
   }
 
-  private void enter(Assignment next, Start.Cause cause) {
-    cancelSteps();
+  /** @param outcome runs if this node is the next primary, once it serves */
+  private void enter(Assignment next, Start.Cause cause, Consumer<String> outcome) {
     assignment = next;
     waitingSinceMs = host.nowMs();
-    state = self.equals(next.node()) ? State.STARTING : State.FOLLOWING;
-    if (state == State.STARTING) {
+    if (self.equals(next.node())) {
       host.replicate(function);
-      start = new Start(host, primaries, next, cause, core::advance);
+      become(new Starting(new Start(host, primaries, next, cause, core::advance), outcome));
+    } else {
+      become(new Following());
     }
-    publish();
   }
 
-  private void cancelSteps() {
-    if (move != null) {
-      move.fail("is no longer needed");
+  private void become(PrimaryState next) {
+    if (!next.mayFollow(state)) {
+      throw new IllegalStateException(next + " cannot follow " + state);
     }
-    move = null;
-    start = null;
-    recovery = null;
-    unstored = null;
+    if (state instanceof Moving moving) {
+      moving.move().fail("is no longer needed");
+    }
+    state = next;
+    publish();
   }
 
   private void announce() {
@@ -237,20 +240,12 @@ final class FunctionPrimary {
     primaries.links().forEach(link -> link.send(message(PrimaryMessage.Kind.ANNOUNCE)));
   }
 
-  private void finish(String failure) {
-    Consumer<String> result = outcome;
-    outcome = null;
-    if (result != null) {
-      result.accept(failure);
-    }
-  }
-
-  /** Takes the steps that are possible now. */
-  void advance() {
-    if (start != null) {
-      advanceStart(start);
-    } else if (move != null) {
-      advanceMove(move);
+  @Override
+  public void advance() {
+    if (state instanceof Starting starting) {
+      advanceStart(starting.start(), starting.outcome());
+    } else if (state instanceof Moving moving) {
+      advanceMove(moving.move(), moving.outcome());
     } else if (isNamedHere()) {
       advanceClaim();
     }
@@ -259,31 +254,33 @@ final class FunctionPrimary {
 
   private void advanceClaim() {
     if (assignment.epoch() > 0 && core.unfitness().isEmpty()) {
-      if (recovery == null) {
-        recovery = new Start(host, primaries, assignment, Start.Cause.RECOVERY, core::advance);
+      if (state instanceof Following) {
+        become(new Recovering(
+            new Start(host, primaries, assignment, Start.Cause.RECOVERY, core::advance)));
       }
-      recovery.ask();
+      if (state instanceof Recovering recovering) {
+        recovering.collection().ask();
+      }
     }
     if (claimObstacle().isEmpty()) {
-      claim(false, failure -> {});
+      claim(false, UNOBSERVED);
     }
   }
 
-  private void advanceStart(Start open) {
+  private void advanceStart(Start open, Consumer<String> outcome) {
     open.ask();
     if (startObstacle(open).isEmpty()) {
       if (primaries.isCollecting(function)) {
         primaries.store(assignment, false);
       }
-      start = null;
-      state = State.SERVING;
-      publish();
+      become(new Serving());
       LOG.info("this node serves function '{}' as its primary", function);
-      finish("");
+      outcome.accept("");
     } else {
-      open.deliveryFault()
-          .ifPresent(
-              fault -> finish("'" + assignment.name() + "' is now the primary, but " + fault));
+      open.deliveryFault().ifPresent(fault -> {
+        become(new Starting(open, UNOBSERVED));
+        outcome.accept("'" + assignment.name() + "' is now the primary, but " + fault);
+      });
     }
   }
 
@@ -305,35 +302,38 @@ final class FunctionPrimary {
   }
 
   /** Stops serving, and collects from the peers again. */
-  void restart() {
-    if (state == State.SERVING) {
-      enter(assignment, Start.Cause.OTHER);
-      finish("its primary runs on a restored data directory");
+  @Override
+  public void restart() {
+    if (isServing()) {
+      Consumer<String> interrupted = state.outcome();
+      enter(assignment, Start.Cause.OTHER, UNOBSERVED);
+      interrupted.accept("its primary runs on a restored data directory");
     }
   }
 
-  private void advanceMove(Move open) {
+  private void advanceMove(Move open, Consumer<String> outcome) {
     if (primaries.route(function).isLocal()) {
       waitingSinceMs = host.nowMs();
     }
     publish();
     open.advance();
     if (open.step() == Move.Step.FAILED) {
-      move = null;
-      finish(open.failure());
+      String failure = open.failure();
+      become(new Serving());
+      outcome.accept(failure);
     } else if (open.step() == Move.Step.COVERED) {
-      Consumer<String> result = requireNonNull(outcome);
-      outcome = null;
+
       author(
           assignment.next(
               open.successor.identity().name(), open.successor.identity().id(), false),
-          result);
+          outcome);
     }
   }
 
   /** Returns true if the settings name this node, or if the primary was this node before it lost its disk or its id. */
   private boolean isNamedHere() {
-    return state == State.FOLLOWING && assignment.name().equals(host.settings().nodeName());
+    return (state instanceof Following || state instanceof Recovering)
+        && assignment.name().equals(host.settings().nodeName());
   }
 
   /** Returns what keeps a node that has only the primary's name from claiming the function. */
@@ -354,11 +354,14 @@ final class FunctionPrimary {
           "shares its name with a copy of its data directory; if the other node is down, use 'miso primary --force'");
     }
     // Any one peer may have the latest data, or know that the lost disk had named a successor.
-    Start open = recovery;
+
     List<String> unheard = assignment.epoch() == 0
         ? List.of()
         : core.nodesWithout(
-            link -> link.hasListedNodes && open != null && open.isPrepared(link), assignment);
+            link -> link.hasListedNodes
+                && state instanceof Recovering recovering
+                && recovering.collection().isPrepared(link),
+            assignment);
     return unheard.stream()
         .findFirst()
         .map(peer -> "has lost its data, and waits for node " + peer
@@ -370,15 +373,16 @@ final class FunctionPrimary {
   }
 
   private Route route() {
-    if (state == State.STORING) {
+    if (state instanceof Storing) {
       return waiting(true, "its primary is changing");
     }
-    if (start != null) {
+    if (state instanceof Starting starting) {
+      Start start = starting.start();
       String fault = ofPrimary(startObstacle(start).orElse("is starting"));
       return start.isIsolated() ? unavailable(true, fault) : waiting(true, fault);
     }
-    if (state == State.SERVING) {
-      return move != null && move.isFenced()
+    if (isServing()) {
+      return state instanceof Moving moving && moving.move().isFenced()
           ? waiting(true, "its primary is moving")
           : new Route(Route.Kind.SERVING, assignment, true, null, "");
     }

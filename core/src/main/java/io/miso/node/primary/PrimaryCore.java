@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Drives the {@link FunctionPrimary} of each function. One actor calls all methods. Without primaries, it sends nothing and has no timer. */
+/** Drives the {@link Role} of each function. One actor calls all methods. Without primaries, it sends nothing and has no timer. */
 public final class PrimaryCore {
 
   /** The limit includes the functions whose primary was removed, because their epochs must stay. */
@@ -31,7 +31,7 @@ public final class PrimaryCore {
 
   final PrimaryHost host;
   final Primaries primaries;
-  private final Map<String, FunctionPrimary> roles = new TreeMap<>();
+  private final Map<String, Role> roles = new TreeMap<>();
   private final ChangeRequests changes = new ChangeRequests(this);
 
   /** The names of the peers that have connected and are not removed. */
@@ -73,7 +73,7 @@ public final class PrimaryCore {
 
   public void received(PrimaryMessage message, PeerLink from) {
     Assignment theirs = Assignment.decode(message.getAssignment());
-    FunctionPrimary role = theirs.epoch() > 0 && roles.size() < MAX_ADOPTED
+    Role role = theirs.epoch() > 0 && roles.size() < MAX_ADOPTED
         ? obtain(theirs.function())
         : roles.get(theirs.function());
     if (role != null) {
@@ -114,7 +114,7 @@ public final class PrimaryCore {
     isAdvanceDue = false;
     takeDoubt();
     boolean isBusy = false;
-    for (FunctionPrimary role : roles.values()) {
+    for (Role role : roles.values()) {
       role.advance();
       Route route = primaries.route(role.assignment().function());
       isBusy |= role.isChanging() || role.isArriving() || route.kind() == Route.Kind.WAITING;
@@ -140,22 +140,20 @@ public final class PrimaryCore {
     Runnable resolved = primaries.takeDoubt();
     if (resolved != null) {
       doubtResolved = resolved;
-      roles.values().forEach(FunctionPrimary::restart);
+      roles.values().forEach(Role::restart);
     }
   }
 
   /** A node that has begun to serve in spite of the doubt has heard from all nodes, or was chosen by an operator or by the previous primary. */
   private void resolveDoubt() {
-    if (doubtResolved != null
-        && isAnyRole(FunctionPrimary.State.SERVING)
-        && !isAnyRole(FunctionPrimary.State.STARTING)) {
+    if (doubtResolved != null && isAnyRole(Role::isServing) && !isAnyRole(Role::isStarting)) {
       doubtResolved.run();
       doubtResolved = null;
     }
   }
 
-  private boolean isAnyRole(FunctionPrimary.State state) {
-    return roles.values().stream().anyMatch(role -> role.state() == state);
+  private boolean isAnyRole(Predicate<Role> test) {
+    return roles.values().stream().anyMatch(test);
   }
 
   boolean isInDoubt() {
@@ -163,7 +161,7 @@ public final class PrimaryCore {
   }
 
   Assignment assignment(String function) {
-    FunctionPrimary role = roles.get(function);
+    Role role = roles.get(function);
     return role == null ? Assignment.initial(function, "") : role.assignment();
   }
 
@@ -171,16 +169,16 @@ public final class PrimaryCore {
     return roles.size() < MAX_FUNCTIONS || roles.containsKey(function);
   }
 
-  FunctionPrimary obtain(String function) {
-    FunctionPrimary role = roles.get(function);
+  Role obtain(String function) {
+    Role role = roles.get(function);
     return role == null ? add(Assignment.initial(function, "")) : role;
   }
 
-  private FunctionPrimary add(Assignment assignment) {
+  private Role add(Assignment assignment) {
     if (roles.isEmpty()) {
       primaries.wakeWith(() -> host.execute(this::advanceSoon));
     }
-    FunctionPrimary role = new FunctionPrimary(this, assignment);
+    Role role = new FunctionPrimary(this, assignment);
     roles.put(assignment.function(), role);
     return role;
   }
