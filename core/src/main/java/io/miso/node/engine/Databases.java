@@ -5,8 +5,10 @@ import io.miso.node.engine.object.HiddenValues;
 import io.miso.node.engine.object.Replica;
 import io.miso.node.engine.object.Shard;
 import io.miso.node.engine.replica.Published;
+import io.miso.node.engine.table.Durability;
 import io.miso.node.engine.transaction.UncommittedChanges;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.ReplyGate;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -22,10 +24,13 @@ public final class Databases {
 
   private final Shard shard;
 
+  private final @Nullable ReplyGate diskGate;
   private boolean isCommitting;
 
   Databases(Shard shard) {
     this.shard = shard;
+    Durability disk = shard.scope.durability();
+    this.diskGate = disk.isStrict() ? disk::whenSafeToAnswer : null;
   }
 
   /** Creates a transaction for one command, script or block of commands. */
@@ -39,9 +44,9 @@ public final class Databases {
         next == null ? null : (replica, before, after) -> report(next, replica, before, after));
   }
 
-  /** Returns true if a client may see a result only after {@link #whenDurable}, as in storage mode {@code sync}. */
-  public boolean isStrict() {
-    return shard.scope.durability().isStrict();
+  /** Returns the gate for replies in storage mode {@code sync}, and null in the other modes. */
+  public @Nullable ReplyGate diskGate() {
+    return diskGate;
   }
 
   /** Returns false if the node keeps its data only in memory. */
@@ -51,15 +56,7 @@ public final class Databases {
 
   /** Runs an action on the loop once all committed changes are on disk. Its argument is false if the disk cannot be written. */
   public void whenDurable(Consumer<Boolean> action) {
-    whenDurable(isDurable -> {}, action);
-  }
-
-  /** Like {@link #whenDurable(Consumer)}. The observer gets the result first, on any thread, even while the loop is occupied. */
-  public void whenDurable(Consumer<Boolean> observer, Consumer<Boolean> action) {
-    shard.scope.durability().whenSafeToAnswer(isSafe -> {
-      observer.accept(isSafe);
-      shard.tell(() -> action.accept(isSafe));
-    });
+    shard.scope.durability().whenSafeToAnswer(isSafe -> shard.tell(() -> action.accept(isSafe)));
   }
 
   /** Publishes a transaction's changes, so that one commit to disk has all of them. */

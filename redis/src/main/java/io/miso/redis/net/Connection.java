@@ -1,5 +1,6 @@
 package io.miso.redis.net;
 
+import io.miso.node.operation.ReplyGate;
 import io.miso.redis.resp.ByteQueue;
 import io.miso.redis.resp.ProtocolException;
 import io.miso.redis.resp.Reply;
@@ -9,7 +10,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,13 +42,11 @@ public final class Connection {
   private static final Reply NOT_DURABLE = new Reply.Failure(
       "MISCONF the node cannot write to its disk, so the result of the last commands is unknown");
 
-  /** The commit that the first held bytes wait for. Its result is false if the disk cannot be written. */
-  private record DiskWait(int bytes, CompletableFuture<Boolean> result) {}
-
   private final Connections owner;
   private final Endpoint endpoint;
   private final ByteQueue input = new ByteQueue();
   private final ByteQueue output = new ByteQueue();
+  private final HeldReplies held = new HeldReplies();
   /** Requests that were parsed and not executed. They precede the input. */
   private final Deque<byte[][]> unread = new ArrayDeque<>(0);
 
@@ -59,15 +57,11 @@ public final class Connection {
   /** The limit for a request and for the output. It changes only between commands, so a reply that was checked still fits. */
   private int maxBytes;
 
-  /** The bytes at the end of the output that must wait for a commit to disk. */
-  private int heldBytes;
-
   private long accountedBytes;
   private long unreadBytes;
   private long parsedRequests;
   private long receivedBytes;
   private long sentBytes;
-  private @Nullable DiskWait diskWait;
 
   /** The reply to a malformed request. It follows the replies to all earlier ones. */
   private @Nullable Reply protocolError;
@@ -138,16 +132,33 @@ public final class Connection {
     return accountedBytes;
   }
 
+  /** Makes all further output wait for a gate, which is asked at the end of the turn. Replies during a long script contain no data, and do not wait. */
+  public void holdFor(@Nullable ReplyGate gate) {
+    if (gate != null && !isClosing && !owner.isPolling()) {
+      held.add(gate, sentBytes + output.size());
+    }
+  }
+
+  /** Asks the gates for the output so far. Must not run within a command. */
+  public void askGates() {
+    if (!held.isEmpty()) {
+      held.ask(() -> owner.context().execute(() -> serve(false)));
+    }
+  }
+
+  /** Returns true while a gate has yet to confirm earlier commands. Each answer of a gate causes a turn. */
+  public boolean awaitsGate() {
+    return !held.isEmpty();
+  }
+
   /** Queues a reply. Returns false if it does not fit into the output buffer. */
   public boolean send(Reply reply, int protocol) {
     if (isClosing) {
       return true;
     }
-    int before = output.size();
+
     boolean fits = writer.write(reply, protocol);
-    if (heldBytes > 0 || owner.holdsReplies()) {
-      heldBytes += output.size() - before;
-    }
+
     if (!isServing) {
       resume();
       account();
@@ -158,7 +169,7 @@ public final class Connection {
   /** Queues replies that another node has encoded. They wait only for the replies before them. */
   public void forward(ByteBuffer replies) {
     if (!isClosing) {
-      heldBytes += heldBytes > 0 ? replies.remaining() : 0;
+
       output.add(replies);
       resume();
       account();
@@ -170,7 +181,7 @@ public final class Connection {
     return output.size() < maxQueuedBytes();
   }
 
-  /** Returns false if replies were dropped, because the disk has failed. */
+  /** Returns false if replies were dropped, because their gate has failed. */
   public boolean hasAllReplies() {
     return !hasLostReplies;
   }
@@ -255,14 +266,18 @@ public final class Connection {
 
   private boolean isWaitingForReader() {
     return isClosing
-        ? hasDiscardedInput && heldBytes == 0
+        ? hasDiscardedInput && held.isEmpty()
         : (handler.isReady() || handler.isRelayed())
             && Math.min(input.size(), output.size()) >= maxQueuedBytes()
             && hasSendableOutput();
   }
 
+  private int sendableBytes() {
+    return held.isEmpty() ? output.size() : (int) (held.from() - sentBytes);
+  }
+
   private boolean hasSendableOutput() {
-    return output.size() > heldBytes || endpoint.hasUnsentBytes();
+    return sendableBytes() > 0 || endpoint.hasUnsentBytes();
   }
 
   /** Takes a turn, because the endpoint has input or has room for output. */
@@ -278,7 +293,7 @@ public final class Connection {
     isServing = true;
     updateLimit();
     try {
-      releaseDurableReplies();
+      releaseHeldReplies();
       handleInput(reads ? read() : owner.noInput());
       if (!isClosed) {
         flush();
@@ -390,13 +405,10 @@ public final class Connection {
   }
 
   private void flush() throws IOException {
-    if (heldBytes > 0 && diskWait == null) {
-      diskWait = new DiskWait(heldBytes, new CompletableFuture<>());
-      owner.whenDurable(diskWait.result()::complete, isDurable -> serve(false));
-    }
+    askGates();
     boolean hasMore = hasSendableOutput();
     while (hasMore) {
-      int count = Math.min(output.size() - heldBytes, WRITE_BYTES);
+      int count = Math.min(sendableBytes(), WRITE_BYTES);
       ByteBuffer bytes = output.head(count);
       endpoint.write(bytes);
       int sent = count - bytes.remaining();
@@ -404,25 +416,22 @@ public final class Connection {
       sentBytes += sent;
       stalledSeconds = sent > 0 ? 0 : stalledSeconds;
       owner.statistics().outputBytes.add(sent);
-      hasMore = !bytes.hasRemaining() && output.size() > heldBytes;
+      hasMore = !bytes.hasRemaining() && sendableBytes() > 0;
     }
   }
 
-  /** Every turn checks the commit, because the loop runs no tasks during a long script. */
-  private void releaseDurableReplies() {
-    DiskWait wait = diskWait;
-    if (wait == null || !wait.result().isDone()) {
-      return;
-    }
-    diskWait = null;
-    if (wait.result().join()) {
-      heldBytes -= wait.bytes();
-    } else {
-      output.truncate(output.size() - heldBytes);
-      heldBytes = 0;
+  /** Every turn checks the gates, because the loop runs no tasks during a long script. */
+  private void releaseHeldReplies() {
+    ReplyGate failed = held.release();
+    if (failed != null) {
+      output.truncate(sendableBytes());
+      held.clear();
       hasLostReplies = true;
-      writer.write(NOT_DURABLE, 2);
       isClosing = true;
+      // After a failover, clients must reconnect, and would take an error for a refusal.
+      if (failed.equals(owner.context().node().databases().diskGate())) {
+        writer.write(NOT_DURABLE, 2);
+      }
     }
   }
 
@@ -432,7 +441,7 @@ public final class Connection {
         && (handler.isBlocked() || (handler.isReady() && !hasBacklog))) {
       isClosing = true;
     }
-    if (isClosing && output.isEmpty() && !endpoint.hasUnsentBytes()) {
+    if (isClosing && output.isEmpty() && held.isEmpty() && !endpoint.hasUnsentBytes()) {
       endpoint.shutdown();
       if (isInputOver || !hasDiscardedInput) {
         abort();
@@ -459,6 +468,7 @@ public final class Connection {
         : BASE_BYTES
             + parser.bufferedBytes()
             + unreadBytes
+            + held.heapBytes()
             + handler.bufferedBytes()
             + endpoint.bufferedBytes()
             + input.capacity()
@@ -496,7 +506,7 @@ public final class Connection {
     input.discard();
     output.discard();
     parser.reset();
-    heldBytes = 0;
+    held.clear();
     owner.closed(this);
     account();
     return true;

@@ -20,7 +20,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +44,6 @@ public final class Connections {
   private final NodeSettings.Redis settings;
   private final ClientMemory.Account memory;
 
-  private final boolean isStrict;
   private final Set<Connection> open = new LinkedHashSet<>();
   private final ByteBuffer readBuffer = ByteBuffer.allocate(READ_BYTES);
 
@@ -69,7 +67,6 @@ public final class Connections {
     this.handlers = handlers;
     this.settings = context.settings();
     this.memory = context.node().clientMemory().open(settings.totalBufferBytes());
-    this.isStrict = context.node().databases().isStrict();
   }
 
   /** Starts to accept connections on a bound socket. */
@@ -211,13 +208,8 @@ public final class Connections {
     return noInput;
   }
 
-  /** Returns true if a new reply must wait for the disk. Replies during {@link #poll} contain no data. */
-  boolean holdsReplies() {
-    return isStrict && !isPolling;
-  }
-
-  void whenDurable(Consumer<Boolean> observer, Consumer<Boolean> action) {
-    context.node().databases().whenDurable(observer, action);
+  boolean isPolling() {
+    return isPolling;
   }
 
   static void close(Channel channel) {

@@ -206,7 +206,11 @@ public final class PubSubCommands {
     long remote = audience.remoteReceivers(message.channel());
     call.afterCommit(() -> {
       subscriptions.deliver(message);
-      context.node().broadcasts().publish(message, remote > 0);
+
+      // With failover, all subscribers are here, and no message may bypass the gate.
+      if (!context.node().primaries().route(message.channel().function()).hasFailover()) {
+        context.node().broadcasts().publish(message, remote > 0);
+      }
     });
     return Reply.of(audience.localReceivers(message.channel()) + remote);
   }

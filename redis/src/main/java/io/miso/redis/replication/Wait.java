@@ -86,7 +86,11 @@ final class Wait {
     }
     peers = Math.max(peers, outcome == null ? 0 : outcome.acknowledged().size());
     long remainingMs = remainingMs();
-    if (peers >= wanted || remainingMs <= 0) {
+
+    // With failover, no further peer will acknowledge.
+    if (peers >= wanted
+        || remainingMs <= 0
+        || context.node().primaries().route(databases.get(0).function()).hasFailover()) {
       result.complete(peers);
     } else {
       var unused = context.schedule(Math.min(pauseMs, remainingMs), this::startRound);

@@ -3,6 +3,8 @@ package io.miso.redis.server;
 import io.miso.node.engine.DatabaseTransaction;
 import io.miso.node.engine.NotReadyException;
 import io.miso.node.engine.TransactionRefusedException;
+import io.miso.node.operation.ReplyGate;
+import io.miso.node.primary.Route;
 import io.miso.redis.command.Command;
 import io.miso.redis.command.DiscardedException;
 import io.miso.redis.resp.RedisException;
@@ -36,6 +38,9 @@ final class Execution {
 
   /** The reply of a timeout that came while the command waited for data. */
   private @Nullable Reply interruption;
+
+  /** The gate of the route that admitted the latest run. */
+  private @Nullable ReplyGate gate;
 
   /** The time of all runs so far. */
   private long micros;
@@ -82,11 +87,13 @@ final class Execution {
     DatabaseTransaction current =
         transaction == null ? server.databases().transaction() : transaction;
     transaction = null;
-    if (!server.routing.mayRun(session, command())) {
+    Route route = server.primaries().route(session.function());
+    if (!server.routing.mayRun(session, command(), route)) {
       current.close();
       withdraw();
       return;
     }
+    gate = server.gates.ofCommand(command(), route);
 
     Run run = new Run(server, session, current, block != null);
     Reply reply;
@@ -277,8 +284,10 @@ final class Execution {
     if (session.queue != null && command().name().equals("exec")) {
       session.endTransaction();
     }
+    session.connection.holdFor(gate);
     session.reply(reply);
     if (hasWaited) {
+      session.connection.askGates();
       session.connection.resume();
     }
   }

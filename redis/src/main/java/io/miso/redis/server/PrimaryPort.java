@@ -24,6 +24,7 @@ final class PrimaryPort implements Primaries.Port {
   @Override
   public void changed() {
     once(isChangeDue, () -> {
+      server.gates.routesChanged();
       server.tunnels.checkLinks();
       server.sessions().forEach(server.routing::routeChanged);
     });

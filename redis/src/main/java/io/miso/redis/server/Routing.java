@@ -80,6 +80,8 @@ final class Routing {
       session.isHeld = true;
     } else if (session.guest != null) {
       giveBack(session);
+    } else if (session.connection.awaitsGate()) {
+      session.movesAfterGate = true;
     } else {
       ClientState state = SessionStates.take(server, session).build();
       session.relay = server.tunnels.open(
@@ -186,7 +188,10 @@ final class Routing {
 
   /** Returns true if this node may execute a command now. */
   boolean mayRun(Session session, Command command) {
-    Route route = route(session);
+    return mayRun(session, command, route(session));
+  }
+
+  boolean mayRun(Session session, Command command, Route route) {
     return (route.isLocal() && staysHere(session, route))
         || command.has(Flag.NO_AUTH)
         || (route.kind() == Route.Kind.UNAVAILABLE && needsNoPrimary(command));

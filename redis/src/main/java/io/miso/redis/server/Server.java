@@ -50,6 +50,7 @@ public final class Server {
   final Monitors monitors = new Monitors();
   final Dispatcher dispatcher;
   final Routing routing = new Routing(this);
+  final Gates gates = new Gates(this);
   final Tunnels tunnels;
   final UnsafeUses unsafeUses;
   private final DatabaseHost node;
@@ -261,6 +262,9 @@ public final class Server {
 
   private void changedElsewhere(
       CrdtKey crdt, Published before, Published after, DatabaseListener.Cause cause) {
+    if (!gates.admitsChange(crdt.object().function())) {
+      return;
+    }
     if (crdt.type() == CrdtType.COUNTING_MAP && isFieldExpiry(before, after)) {
       statistics.expiredFields.add(
           ((CountingMap) before.shown()).size() - ((CountingMap) after.shown()).size());

@@ -69,6 +69,9 @@ final class Session implements Client, RequestHandler {
   /** True while the next request waits for its function's primary. */
   boolean isHeld;
 
+  /** True if the next request is for another node. It must not run there before the commands here are confirmed. */
+  boolean movesAfterGate;
+
   /** The time for which the next request was blocked before it followed its primary. */
   long blockedMs;
 
@@ -129,6 +132,7 @@ final class Session implements Client, RequestHandler {
 
   @Override
   public void push(Reply message) {
+    connection.holdFor(server.gates.ofPush(function()));
     boolean fits = postponesPushes ? postpone(message) : connection.send(message, protocol);
     if (!fits) {
       connection.evict();
@@ -299,7 +303,10 @@ final class Session implements Client, RequestHandler {
 
   @Override
   public boolean isReady() {
-    return running == null && !isHeld && (relay == null || relay.isReady());
+    return running == null
+        && !isHeld
+        && !(movesAfterGate && connection.awaitsGate())
+        && (relay == null || relay.isReady());
   }
 
   @Override
@@ -324,6 +331,7 @@ final class Session implements Client, RequestHandler {
 
   @Override
   public void handle(byte[][] request) {
+    movesAfterGate = false;
     server.dispatcher.dispatch(this, request);
   }
 
