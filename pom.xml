@@ -97,6 +97,8 @@
     <!-- Sources of miso-testing. Upstream modules cannot depend on that artifact, so they compile these with their tests. -->
     <simulated.cluster>${project.basedir}/../testing/src/cluster/java</simulated.cluster>
     <simulated.disk>${project.basedir}/../testing/src/disk/java</simulated.disk>
+    <!-- For the tests of every way in which a reply leaves a node. -->
+    <manual.gate>${project.basedir}/../actors/src/gate/java</manual.gate>
     <!-- Set by JaCoCo where it runs; empty where it does not. -->
     <jacoco.args/>
     <!-- Huge pages save about a tenth of the CPU time. Only Linux knows that option, and the JVM would log a warning if the kernel has them turned off. -->

@@ -226,6 +226,7 @@
               <sources>
                 <source>${simulated.cluster}</source>
                 <source>${simulated.disk}</source>
+                <source>${manual.gate}</source>
               </sources>
             </configuration>
           </execution>
