@@ -497,6 +497,24 @@ final class ScriptedSimTest {
     });
   }
 
+  @Test
+  void fullNode_declinesAnInvitation_toACounterThatItHasOnlyRead() {
+    assertPasses(DEFAULTS, run -> {
+      run.start(run.a, run.b);
+      run.add(run.a, TOTAL, 1);
+      run.settle();
+      run.setHeapFull(run.b, true);
+      run.read(run.b, STOCK);
+      run.add(run.a, STOCK, 10);
+      assertThat(run.node(run.b).table().here(STOCK)).isNotNull();
+      var unused = run.submit(run.a, STOCK, new Update.Spread(Update.Spread.Mode.CONTINUOUSLY));
+      run.pass(500);
+
+      assertThat(run.world.report().rightsFrames).isPositive();
+      assertThat(run.node(run.b).table().hasContent(STOCK)).isFalse();
+    });
+  }
+
   /** Nodes report their positions only now and then. */
   private static void exchangePositions(Scenario run) {
     run.pass(LONG_MS);

@@ -555,8 +555,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
       case RIGHTS_INVITATION -> {
         List<Incoming> states = flatten(decode(frame));
         // A full node takes no new CRDT, and so declines the invitation.
-        states.removeIf(
-            state -> scope.heap().isFull() && scope.objects().table().here(state.key()) == null);
+        states.removeIf(state -> scope.heap().isFull() && !copies.isHere(state.key()));
         join(frame, states, counted);
       }
       case RIGHTS_ANSWER -> join(frame, flatten(decode(frame)), counted);
