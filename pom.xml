@@ -80,6 +80,7 @@
     <jackson.version>2.22.3</jackson.version>
     <dnsjava.version>3.6.3</dnsjava.version>
     <h2.mvstore.version>2.4.240</h2.mvstore.version>
+    <microraft.version>0.9</microraft.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <jedis.version>7.5.3</jedis.version>
     <picocli.version>4.7.7</picocli.version>

@@ -54,6 +54,12 @@
       <version>${h2.mvstore.version}</version>
     </dependency>
     <dependency>
+      <!-- The consensus of the voters. Apache License 2.0. -->
+      <groupId>io.microraft</groupId>
+      <artifactId>microraft</artifactId>
+      <version>${microraft.version}</version>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>

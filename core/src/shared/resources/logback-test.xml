@@ -7,6 +7,7 @@
   </appender>
   <logger name="io.miso" level="${miso.log:-WARN}"/>
   <logger name="javax.jmdns" level="ERROR"/>
+  <logger name="io.microraft" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="out"/>
   </root>

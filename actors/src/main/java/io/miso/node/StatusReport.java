@@ -9,6 +9,7 @@ import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.SecurityStatus;
 import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.grpc.node.v1.StorageStatus;
+import io.miso.grpc.node.v1.VotersStatus;
 import io.miso.grpc.replication.v1.FunctionEntry;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.NodeAddress;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -53,31 +55,39 @@ public final class StatusReport {
     Life life = lives.current();
     NodeAssembly node = life.node();
     CompletableFuture<List<PeerStatus>> reply = new CompletableFuture<>();
-    life.peers().tell(peers -> peers.status(reply));
+    CompletableFuture<Optional<VotersStatus>> voters = new CompletableFuture<>();
+    life.peers().tell(peers -> {
+      voters.complete(peers.arbiter().status());
+      peers.status(reply);
+    });
     CompletableFuture<List<PeerStatus>> uplinks = new CompletableFuture<>();
     life.peers().tell(peers -> peers.uplinkStatus(uplinks));
-    return reply.thenCombine(uplinks, (statuses, links) -> {
-      long uptimeMs = node.clock().steadyMillis() - startedMs;
-      return withSite(node, links)
-          .setNode(NodeLabel.newBuilder()
-              .setNodeId(node.id().hex())
-              .setName(node.settings().nodeName())
-              .setAddress(address))
-          .setIncarnation(node.incarnation())
-          .setCluster(node.settings().clusterName())
-          .setUptimeMs(uptimeMs)
-          .addAllFunctions(functions(node))
-          .addAllPrimaries(node.primaries().status())
-          .addAllPeers(withAbsentHolders(node, statuses, uptimeMs))
-          .setOperations(operations)
-          .addAllLimits(limits(node))
-          .setStorage(storage(node))
-          .setSetAside(node.setAside().status())
-          .addAllReviews(node.setAside().reviews())
-          .setHeap(heap(node.heap().seen()))
-          .setSecurity(security.get())
-          .build();
-    });
+    return reply
+        .thenCombine(uplinks, (statuses, links) -> {
+          long uptimeMs = node.clock().steadyMillis() - startedMs;
+          return withSite(node, links)
+              .setNode(NodeLabel.newBuilder()
+                  .setNodeId(node.id().hex())
+                  .setName(node.settings().nodeName())
+                  .setAddress(address))
+              .setIncarnation(node.incarnation())
+              .setCluster(node.settings().clusterName())
+              .setUptimeMs(uptimeMs)
+              .addAllFunctions(functions(node))
+              .addAllPrimaries(node.primaries().status())
+              .addAllPeers(withAbsentHolders(node, statuses, uptimeMs))
+              .setOperations(operations)
+              .addAllLimits(limits(node))
+              .setStorage(storage(node))
+              .setSetAside(node.setAside().status())
+              .addAllReviews(node.setAside().reviews())
+              .setHeap(heap(node.heap().seen()))
+              .setSecurity(security.get());
+        })
+        .thenCombine(voters, (status, known) -> {
+          known.ifPresent(status::setVoters);
+          return status.build();
+        });
   }
 
   /** Adds the nodes that may lack changes or tombstones, and that have had no stream since this node started. */

@@ -83,6 +83,9 @@ final class ArchitectureTest {
       .that(DescribedPredicate.describe(
           "are no measurement, of which a simulated node has none",
           type -> !type.getName().startsWith(NodeMetrics.class.getName())))
+      // MicroRaft takes only a Random, which gets a seed that was handed in.
+      .and()
+      .doNotHaveSimpleName("RaftMember")
       .should()
       .callConstructor(Random.class)
       .orShould()

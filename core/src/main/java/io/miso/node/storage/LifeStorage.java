@@ -2,6 +2,7 @@ package io.miso.node.storage;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.miso.crdt.Crdt;
+import io.miso.grpc.replication.v1.StoredVoter;
 import io.miso.grpc.storage.v1.StoredHistory;
 import io.miso.grpc.storage.v1.StoredPositions;
 import io.miso.node.codec.record.Encodable;
@@ -242,6 +243,17 @@ final class LifeStorage implements Durability {
   @Override
   public void storeHistory(Supplier<StoredHistory> source) {
     storage.records().setHistory(source);
+    storage.knowsMore();
+  }
+
+  @Override
+  public StoredVoter voter() {
+    return storage.records().voter();
+  }
+
+  @Override
+  public void storeVoter(StoredVoter state) {
+    storage.records().setVoter(state);
     storage.knowsMore();
   }
 

@@ -4,6 +4,7 @@ import io.miso.grpc.replication.v1.FunctionState;
 import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.replication.v1.KnownNodes;
 import io.miso.grpc.replication.v1.PrimaryAssignment;
+import io.miso.grpc.replication.v1.StoredVoter;
 import io.miso.grpc.storage.v1.AbsentNode;
 import io.miso.grpc.storage.v1.EarlierLife;
 import io.miso.grpc.storage.v1.NodeRecord;
@@ -36,6 +37,7 @@ final class NodeRecords {
   private volatile Supplier<KnownNodes> peers;
   private volatile List<PrimaryAssignment> primaries;
   private volatile Supplier<StoredHistory> history;
+  private volatile StoredVoter voter;
   private volatile boolean incomplete;
   private volatile boolean isStopped;
 
@@ -57,6 +59,7 @@ final class NodeRecords {
     this.absentHours = () -> absentHours(stored.node());
     this.peers = stored.node()::getPeers;
     this.primaries = stored.node().getPrimariesList();
+    this.voter = stored.node().getVoter();
     StoredHistory before = historyOf(stored);
     this.history = () -> before;
     stored.node().getRedisParametersList().forEach(this::setRedisParameters);
@@ -84,6 +87,14 @@ final class NodeRecords {
 
   void setHistory(Supplier<StoredHistory> source) {
     history = source;
+  }
+
+  StoredVoter voter() {
+    return voter;
+  }
+
+  void setVoter(StoredVoter state) {
+    voter = state;
   }
 
   void setStopped() {
@@ -186,6 +197,9 @@ final class NodeRecords {
     new TreeMap<>(absentHours.get())
         .forEach((absent, hours) ->
             record.addAbsent(AbsentNode.newBuilder().setNodeId(absent.toBytes()).setHours(hours)));
+    if (voter.hasSelf()) {
+      record.setVoter(voter);
+    }
     sessions.into(record);
     return record.build();
   }

@@ -1,5 +1,6 @@
 package io.miso.node.engine.table;
 
+import io.miso.grpc.replication.v1.StoredVoter;
 import io.miso.grpc.storage.v1.StoredHistory;
 import io.miso.grpc.storage.v1.StoredPositions;
 import io.miso.node.identity.HybridClock;
@@ -86,6 +87,14 @@ public interface Durability extends HybridClock.HighWater {
 
   /** Has the next commit read the history from the source, and store it. */
   default void storeHistory(Supplier<StoredHistory> source) {}
+
+  /** Returns the node's state as a voter. */
+  default StoredVoter voter() {
+    return StoredVoter.getDefaultInstance();
+  }
+
+  /** Has the next commit store the node's state as a voter. */
+  default void storeVoter(StoredVoter state) {}
 
   /** Returns the checkpointed replicas. */
   default StoredReplicas stored() {

@@ -24,6 +24,8 @@ import io.miso.node.runtime.Mailbox;
 import io.miso.node.runtime.Runner;
 import io.miso.node.settings.Limit;
 import io.miso.node.site.SiteLink;
+import io.miso.node.voting.VoterScope;
+import io.miso.node.voting.Voting;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,6 +57,7 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
   private final Listeners listeners;
   private final Runner<Consumer<PeersCore>> runner;
   private final PrimaryCore primary;
+  private final Voting arbiter;
   private int syncs;
   private int relayedSyncs;
   private CompletableFuture<VerifyResponse> verified =
@@ -69,6 +72,14 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
     this.table = table;
     this.listeners = listeners;
     this.runner = runner;
+    this.arbiter = new Voting(
+        new VoterScope(
+            scope.directory().view().self(),
+            scope.settings(),
+            scope.clock(),
+            scope.durability(),
+            new PeersPrimaryHost(scope, table, runner)::hasDiscoveredPeers),
+        runner);
 
     this.primary = new PrimaryCore(new PeersPrimaryHost(scope, table, runner), table.primaries());
     table.owner = runner;
@@ -105,6 +116,7 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
     table.put(identity, peer);
     StreamLink.Receiver receiver = PeerCore.receiver(peer);
     if (identity.uplink() == null) {
+      receiver = arbiter.attach(identity, link, receiver);
       receiver =
           new PrimaryReceiver(primary.attach(identity, link), table.primaries(), runner, receiver);
     }
@@ -155,6 +167,11 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
   /** Returns the logic of primaries, which runs in this actor. */
   public PrimaryCore primary() {
     return primary;
+  }
+
+  /** Returns this node's access to the voters. */
+  public Voting arbiter() {
+    return arbiter;
   }
 
   /** Removes a peer permanently. */

@@ -57,7 +57,8 @@ public final class Keys {
     HEAD(1),
     NODE(2),
     FUNCTIONS(3),
-    HISTORY(4);
+    HISTORY(4),
+    VOTER(6);
 
     private final byte id;
 

@@ -2,6 +2,7 @@ package io.miso.node.storage.format;
 
 import com.google.protobuf.CodedInputStream;
 import io.miso.grpc.replication.v1.FunctionTable;
+import io.miso.grpc.replication.v1.StoredVoter;
 import io.miso.grpc.storage.v1.NodeRecord;
 import io.miso.grpc.storage.v1.StoredHistory;
 import io.miso.node.codec.record.RecordBuffer;
@@ -31,6 +32,10 @@ public record Metadata(Head head, NodeRecord node, FunctionTable functions) {
       identity =
           identity.toBuilder().mergeHistory(StoredHistory.parseFrom(history)).build();
     }
+    byte[] voter = identity.hasVoter() ? read(store, Keys.Meta.VOTER) : null;
+    if (voter != null) {
+      identity = identity.toBuilder().setVoter(StoredVoter.parseFrom(voter)).build();
+    }
     byte[] head = read(store, Keys.Meta.HEAD);
     byte[] functions = read(store, Keys.Meta.FUNCTIONS);
     return new Metadata(
@@ -55,11 +60,19 @@ public record Metadata(Head head, NodeRecord node, FunctionTable functions) {
       for (byte[] key : record.keys()) {
         intact |= !loss.covers(key) || (!loss.mayBeOutdated(key) && store.get(key) != null);
       }
-      if (!intact && (record != Keys.Meta.HISTORY || read(store).node.hasHistory())) {
+      if (!intact && isInUse(store, record)) {
         return true;
       }
     }
     return false;
+  }
+
+  private static boolean isInUse(KeyValueStore store, Keys.Meta record) throws IOException {
+    return switch (record) {
+      case HISTORY -> read(store).node.hasHistory();
+      case VOTER -> read(store).node.hasVoter();
+      default -> true;
+    };
   }
 
   public Metadata withCommit(long commit) {
@@ -95,7 +108,7 @@ public record Metadata(Head head, NodeRecord node, FunctionTable functions) {
     }
   }
 
-  /** A hub's history is large and changes rarely, so it has its own key. Only its deliveries, which change as often as the positions, stay beside them. */
+  /** A hub's history is large and changes rarely, so it has its own key. Only its deliveries, which change as often as the positions, stay beside them. A voter's state has its own key too. */
   private void writeNode(NodeRecord stored, Batch batch) {
     NodeRecord.Builder rest = node.toBuilder();
     if (node.hasHistory()) {
@@ -106,6 +119,12 @@ public record Metadata(Head head, NodeRecord node, FunctionTable functions) {
           || stored.getIncarnation() != node.getIncarnation()
           || !history.equals(historyWithoutDeliveries(stored))) {
         put(Keys.Meta.HISTORY, history.toByteArray(), batch);
+      }
+    }
+    if (node.hasVoter()) {
+      rest.setVoter(StoredVoter.getDefaultInstance());
+      if (!node.getVoter().equals(stored.getVoter())) {
+        put(Keys.Meta.VOTER, node.getVoter().toByteArray(), batch);
       }
     }
     put(Keys.Meta.NODE, rest.build().toByteArray(), batch);

@@ -1,5 +1,6 @@
 package io.miso.node.engine.table;
 
+import io.miso.grpc.replication.v1.StoredVoter;
 import io.miso.grpc.storage.v1.StoredPositions;
 import io.miso.node.operation.Outcome.Refused;
 import java.util.Optional;
@@ -117,5 +118,15 @@ public class ForwardingDurability implements Durability {
   @Override
   public void storePositions(Supplier<StoredPositions> source) {
     sound.storePositions(source);
+  }
+
+  @Override
+  public StoredVoter voter() {
+    return sound.voter();
+  }
+
+  @Override
+  public void storeVoter(StoredVoter state) {
+    sound.storeVoter(state);
   }
 }
