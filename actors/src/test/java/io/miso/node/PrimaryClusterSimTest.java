@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class PrimaryClusterSimTest {
   private static final CrdtKey COUNTER =
       new CrdtKey(ObjectKey.defaultOf("jobs"), "ids", CrdtType.PNCOUNTER);
-  private static final Duration A_WHILE = Duration.ofSeconds(20);
+  static final Duration A_WHILE = Duration.ofSeconds(20);
 
   static SimulatedCluster cluster(int size, long seed, List<String> primaries) {
     return SimulatedCluster.of(
@@ -38,7 +38,7 @@ final class PrimaryClusterSimTest {
             primaries));
   }
 
-  private static SimulatedCluster withPrimary(int size) {
+  static SimulatedCluster withPrimary(int size) {
     return cluster(size, 1, List.of("jobs=node-0"));
   }
 
@@ -55,14 +55,14 @@ final class PrimaryClusterSimTest {
             .build());
   }
 
-  private static PrimaryStatus set(SimulatedCluster cluster, int at, String node, boolean force) {
+  static PrimaryStatus set(SimulatedCluster cluster, int at, String node, boolean force) {
     PrimaryStatus result = cluster.await(request(cluster, at, node, force));
     cluster.advance(Duration.ofMillis(100));
     return result;
   }
 
   /** Returns the new value, or the message of the refusal. */
-  private static String add(SimulatedCluster cluster, int node) {
+  static String add(SimulatedCluster cluster, int node) {
     Outcome outcome =
         cluster.await(cluster.node(node).operations().update(COUNTER, new Update.CounterAdd(1)));
     return outcome instanceof Outcome.Refused refused
@@ -146,7 +146,7 @@ final class PrimaryClusterSimTest {
       cluster.advance(Duration.ofSeconds(1));
       cluster.crash(0);
       assertThatThrownBy(() -> set(cluster, 1, "node-1", false))
-          .hasMessageContaining("use --force");
+          .hasMessageContaining("run 'miso primary jobs node-1 --force'");
       set(cluster, 1, "node-1", true);
       assertThat(add(cluster, 1)).isEqualTo("2");
 
@@ -182,7 +182,7 @@ final class PrimaryClusterSimTest {
       assertThatThrownBy(() -> set(cluster, 1, "node-1", true))
           .hasMessageContaining("is now the primary, but waits for 'node-2', which cannot deliver");
       assertThat(add(cluster, 1)).contains("waits for 'node-2'");
-      assertThat(log.about("waits for 'node-2'")).hasSize(1);
+      assertThat(log.about("function 'jobs' waits for 'node-2'")).hasSize(1);
 
       cluster.crash(1);
       cluster.restart(1);
@@ -214,7 +214,7 @@ final class PrimaryClusterSimTest {
       cluster.advance(A_WHILE);
       assertThat(add(cluster, 0)).contains("has not heard from a peer");
       assertThatThrownBy(() -> set(cluster, 0, "node-0", false))
-          .hasMessageContaining("use --force");
+          .hasMessageContaining("run 'miso primary jobs node-0 --force'");
 
       cluster.network().heal();
       cluster.network().partition(cluster.node(0), cluster.node(1));

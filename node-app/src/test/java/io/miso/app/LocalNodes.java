@@ -18,12 +18,17 @@ final class LocalNodes {
 
   /** Starts a node on a free port of the loopback interface. It finds no peers except its seeds. */
   static MisoNode start(Path data, MisoNode... seeds) {
+    return start(data, Map.of(), seeds);
+  }
+
+  static MisoNode start(Path data, Map<String, ?> settings, MisoNode... seeds) {
     MisoNode node = MisoNode.start(NodeSettings.from(ConfigFactory.parseMap(Map.of(
             "miso.grpc.host", "127.0.0.1",
             "miso.grpc.port", 0,
             "miso.discovery.methods", List.of("config"),
             "miso.discovery.seeds", Stream.of(seeds).map(LocalNodes::address).toList(),
             "miso.storage.directory", data.toString()))
+        .withFallback(ConfigFactory.parseMap(settings))
         .withFallback(ConfigFactory.parseMap(LongDeadlines.SETTINGS))
         .withFallback(ConfigFactory.load())));
     node.firstRound().toCompletableFuture().join();

@@ -3,7 +3,10 @@ package io.miso.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.node.MisoNode;
+import io.miso.node.primary.PrimaryCommands;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +37,27 @@ final class PrimaryCommandTest {
 
       assertThat(CommandResult.of(node, "primary", "jobs", "--remove").output())
           .contains("has no primary");
+    }
+  }
+
+  @Test
+  void oneCommand_takesOverAllFunctionsOfADeadNode(@TempDir Path data) {
+    try (MisoNode node = LocalNodes.start(
+        data,
+        Map.of(
+            "miso.node-name",
+            "b",
+            "miso.functions.primaries",
+            List.of("jobs=a", "locks=a", "other=c")))) {
+      String[] suggested =
+          PrimaryCommands.takeOver("a", "b").substring("miso ".length()).split(" ");
+
+      assertThat(CommandResult.of(node, suggested).output())
+          .contains("'jobs' has the primary 'b'", "'locks' has the primary 'b'")
+          .doesNotContain("other");
+      assertThat(CommandResult.of(node, suggested).output())
+          .contains("no function has the primary 'a'");
+      assertThat(CommandResult.of(node, "primary", "--from=c").status()).isEqualTo(2);
     }
   }
 }

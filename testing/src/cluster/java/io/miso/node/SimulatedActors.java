@@ -25,6 +25,7 @@ import io.miso.node.storage.Storage;
 import io.miso.node.storage.StoredNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -163,6 +164,16 @@ public final class SimulatedActors {
 
   private NodeAssembly current() {
     return started.join().current().node();
+  }
+
+  /** Moves the node's primaries to peers, as its shutdown does. */
+  public CompletionStage<?> movePrimaries(Duration timeout) {
+    CompletableFuture<Done> moved = new CompletableFuture<>();
+    started
+        .join()
+        .peers()
+        .tell(peers -> peers.primary().leave(timeout, () -> moved.complete(Done.getInstance())));
+    return moved;
   }
 
   /** Says goodbye to every peer. */

@@ -70,8 +70,8 @@ public final class OwnRow {
   /** Sets what the record says about the node's settings. Call this before the record is first published. */
   void describe(NodeSettings settings) {
     hasUplinks = !settings.site().uplinks().isEmpty();
+    name = settings.nodeName();
     if (!settings.site().name().isEmpty()) {
-      name = settings.nodeName();
       hasStorage = settings.storage().mode() != NodeSettings.Storage.Mode.NONE;
     }
   }

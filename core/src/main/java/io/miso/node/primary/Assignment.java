@@ -24,6 +24,9 @@ public record Assignment(
 
   private static final int NODE_ID_BYTES = 16;
 
+  /** For a node whose clock is not set. */
+  private static final long MIN_FORCED_STEP = 1_000;
+
   private static final Comparator<Assignment> ORDER = Comparator.comparingLong(Assignment::epoch)
       .thenComparing(Assignment::isForced)
       .thenComparing(Assignment::node, Comparator.nullsFirst(Comparator.naturalOrder()));
@@ -55,8 +58,16 @@ public record Assignment(
   }
 
   /** Returns the assignment of the next epoch. */
-  Assignment next(String nextName, @Nullable NodeId nextNode, boolean forced) {
-    return new Assignment(function, epoch + 1, nextName, nextNode, forced, isAutomatic);
+  Assignment next(String nextName, @Nullable NodeId nextNode) {
+    return new Assignment(function, epoch + 1, nextName, nextNode, false, isAutomatic);
+  }
+
+  /**
+   * Returns a forced assignment. It must supersede the changes that this node has missed, so its epoch is at least the Unix time in seconds.
+   */
+  Assignment forced(String nextName, @Nullable NodeId nextNode, long unixMs) {
+    long nextEpoch = Math.max(epoch + MIN_FORCED_STEP, unixMs / 1000);
+    return new Assignment(function, nextEpoch, nextName, nextNode, true, isAutomatic);
   }
 
   boolean hasPrimary() {

@@ -142,9 +142,14 @@ final class ChangeRequests {
       return null;
     }
     PeerLink primary = core.primaries.link(present.node());
+    if ((primary == null || !primary.isReachable()) && !request.getNode().isEmpty()) {
+      // Force would not help without the successor.
+      var unused = linkNamed(request.getNode());
+    }
     require(
         primary != null && primary.isReachable(),
-        "the primary '" + present.name() + "' is unreachable. If it is down, use --force");
+        "the primary '" + present.name() + "' is unreachable. If it is down, run "
+            + forced(request));
     return primary;
   }
 
@@ -156,7 +161,7 @@ final class ChangeRequests {
         named.size() + (isOwn ? 1 : 0) <= 1,
         "several nodes have the name '" + name + "'; give each its own MISO_NODE_NAME");
     require(
-        isOwn || (!named.isEmpty() && named.get(0).isReachable()),
+        isOwn || !named.isEmpty(),
         "no reachable node of this site and release has the name '" + name + "'");
     return isOwn ? null : named.get(0);
   }
@@ -171,7 +176,7 @@ final class ChangeRequests {
         core.hasRoomFor(request.getFunction()),
         "at most " + PrimaryCore.MAX_FUNCTIONS + " functions can ever have a primary");
     if (present.node() == null && !request.getForce()) {
-      requireAllNodes(present);
+      requireAllNodes(request, present);
     }
     PeerLink successor = request.getNode().isEmpty() ? null : linkNamed(request.getNode());
     Role role = core.obtain(request.getFunction());
@@ -191,23 +196,28 @@ final class ChangeRequests {
     } else if (isServing) {
       outcome.accept("");
     } else {
-      String unfitness = core.unfitness().orElse("");
+      String unfitness = core.unfitness(request.getForce()).orElse("");
       require(unfitness.isEmpty(), "'" + request.getNode() + "' " + unfitness);
       role.claim(request.getForce(), outcome);
     }
   }
 
   /** A node that does not learn of a new primary keeps writing. */
-  private void requireAllNodes(Assignment present) throws Refusal {
+  private void requireAllNodes(SetPrimaryRequest request, Assignment present) throws Refusal {
     require(
         core.host.hasDiscoveredPeers() && (!present.hasPrimary() || core.hasHeardAPeer()),
         "node '" + core.host.settings().nodeName()
-            + "' has not heard from a peer since it started. If it has none, use --force");
+            + "' has not heard from a peer since it started. If it has none, run "
+            + forced(request));
     List<String> unheard = core.nodesWithout(link -> link.isHeard, present);
     require(
         unheard.isEmpty(),
-        "these nodes are unreachable: " + String.join(", ", unheard)
-            + ". If they are down, use --force");
+        "these nodes are unreachable: " + String.join(", ", unheard) + ". If they are down, run "
+            + forced(request));
+  }
+
+  private static String forced(SetPrimaryRequest request) {
+    return "'" + PrimaryCommands.force(request.getFunction(), request.getNode()) + "'";
   }
 
   private static void require(boolean condition, String otherwise) throws Refusal {

@@ -57,7 +57,10 @@ final class Departure {
     String function = role.assignment().function();
     nextSuccessor(function).ifPresent(peer -> {
       attempts.add(new Attempt(function, peer));
-      role.moveTo(peer, deadlineMs, failure -> {
+      // A peer whose disk is stalled never catches up, and must leave time for the next one.
+      long untilMs =
+          nextSuccessor(function).isPresent() ? (host.nowMs() + deadlineMs) / 2 : deadlineMs;
+      role.moveTo(peer, untilMs, failure -> {
         if (!failure.isEmpty()) {
           LOG.warn("cannot move the primary of function '{}': {}", function, failure);
         }

@@ -2,6 +2,7 @@ package io.miso.node.primary;
 
 import static io.miso.node.primary.PrimaryState.UNOBSERVED;
 
+import io.miso.grpc.node.v1.SetPrimaryRequest;
 import io.miso.grpc.replication.v1.PrimaryMessage;
 import io.miso.node.identity.NodeId;
 import io.miso.node.primary.PrimaryHost.Delivery;
@@ -27,8 +28,7 @@ import org.slf4j.LoggerFactory;
 final class FunctionPrimary implements Role {
   private static final Logger LOG = LoggerFactory.getLogger(Primaries.class);
 
-  static final String NO_PEER_HEARD =
-      "has not heard from a peer since it started; if it has none, use 'miso primary --force'";
+  private static final String CANNOT_DELIVER = "cannot deliver its data";
 
   private static final String SUPERSEDED = "another change came first";
 
@@ -52,6 +52,7 @@ final class FunctionPrimary implements Role {
   /** The assignment whose primary has offered this node the function. */
   private @Nullable Assignment offered;
 
+  private @Nullable PeerLink nominee;
   private long offeredAtMs;
   private long waitingSinceMs;
 
@@ -149,9 +150,11 @@ final class FunctionPrimary implements Role {
       host.deliver(function, request.link().identity().id(), result -> {
         preparations.remove(request);
         if (result != Delivery.FAILED) {
-          moveClients(request, result == Delivery.COMPLETE ? "" : "cannot deliver its data");
+          moveClients(request, result == Delivery.COMPLETE ? "" : CANNOT_DELIVER);
         }
       });
+    } else if (core.disk.isStalled()) {
+      request.link().send(message(PrimaryMessage.Kind.PREPARED).setFailure(CANNOT_DELIVER));
     }
   }
 
@@ -173,13 +176,25 @@ final class FunctionPrimary implements Role {
   @Override
   public void claim(boolean isForced, Consumer<String> outcome) {
     state.outcome().accept(SUPERSEDED);
-    author(assignment.next(host.settings().nodeName(), self, isForced), outcome);
+    if (isForced
+        && primaries.isCollecting(function)
+        && state instanceof Starting starting
+        && starting.start().deliveryFault().isPresent()) {
+      starting.start().skipFailedDeliveries();
+      become(new Starting(starting.start(), outcome));
+    } else {
+      author(next(host.settings().nodeName(), self, isForced), outcome);
+    }
   }
 
   @Override
   public void remove(boolean isForced, Consumer<String> outcome) {
     state.outcome().accept(SUPERSEDED);
-    author(assignment.next("", null, isForced), outcome);
+    author(next("", null, isForced), outcome);
+  }
+
+  private Assignment next(String name, @Nullable NodeId node, boolean isForced) {
+    return isForced ? assignment.forced(name, node, host.unixMs()) : assignment.next(name, node);
   }
 
   /** The outcome follows once this node has stored the next assignment, or serves again. */
@@ -248,8 +263,21 @@ final class FunctionPrimary implements Role {
       advanceMove(moving.move(), moving.outcome());
     } else if (isNamedHere()) {
       advanceClaim();
+    } else if (assignment.epoch() == 0 && assignment.hasPrimary() && state instanceof Following) {
+      nominate();
     }
     publish();
+  }
+
+  /** Tells the node that the settings name, because its own settings may not name it yet. */
+  private void nominate() {
+    List<PeerLink> named = primaries.linksNamed(assignment.name());
+    if (named.size() == 1 && named.get(0).isHeard && !named.get(0).equals(nominee)) {
+      nominee = named.get(0);
+      nominee.send(message(PrimaryMessage.Kind.CHANGE)
+          .setChange(
+              SetPrimaryRequest.newBuilder().setFunction(function).setNode(assignment.name())));
+    }
   }
 
   private void advanceClaim() {
@@ -271,7 +299,13 @@ final class FunctionPrimary implements Role {
     open.ask();
     if (startObstacle(open).isEmpty()) {
       if (primaries.isCollecting(function)) {
-        primaries.store(assignment, false);
+        primaries.collected(assignment);
+      }
+      if (!assignment.name().equals(host.settings().nodeName())
+          && core.unfitness().isEmpty()) {
+        // After the loss of its disk, this node is recognized only by its name.
+        author(assignment.next(host.settings().nodeName(), self), outcome);
+        return;
       }
       become(new Serving());
       LOG.info("this node serves function '{}' as its primary", function);
@@ -298,7 +332,7 @@ final class FunctionPrimary implements Role {
         .stream()
         .findFirst()
         .map(peer -> "may run on a restored or copied data directory, and waits for node " + peer
-            + "; if that node is down, use 'miso primary --force'");
+            + "; if that node is down, run " + Start.forceCommand(host, assignment));
   }
 
   /** Stops serving, and collects from the peers again. */
@@ -325,7 +359,7 @@ final class FunctionPrimary implements Role {
 
       author(
           assignment.next(
-              open.successor.identity().name(), open.successor.identity().id(), false),
+              open.successor.identity().name(), open.successor.identity().id()),
           outcome);
     }
   }
@@ -346,12 +380,13 @@ final class FunctionPrimary implements Role {
       return Optional.of("is starting");
     }
     if (!core.hasHeardAPeer()) {
-      return Optional.of(NO_PEER_HEARD);
+      return Optional.of(Start.noPeerHeard(host, assignment));
     }
     NodeId primary = assignment.node();
     if (primary != null && primaries.isFormerId(primary) && !host.view().isGone(primary)) {
       return Optional.of(
-          "shares its name with a copy of its data directory; if the other node is down, use 'miso primary --force'");
+          "shares its name with a copy of its data directory; if the other node is down, run "
+              + Start.forceCommand(host, assignment));
     }
     // Any one peer may have the latest data, or know that the lost disk had named a successor.
 
@@ -365,7 +400,7 @@ final class FunctionPrimary implements Role {
     return unheard.stream()
         .findFirst()
         .map(peer -> "has lost its data, and waits for node " + peer
-            + "; if that node is down, use 'miso primary --force'");
+            + "; if that node is down, run " + Start.forceCommand(host, assignment));
   }
 
   private void publish() {
@@ -374,7 +409,9 @@ final class FunctionPrimary implements Role {
 
   private Route route() {
     if (state instanceof Storing) {
-      return waiting(true, "its primary is changing");
+      return waiting(
+          true,
+          "node '" + host.settings().nodeName() + "' is writing the next primary to its disk");
     }
     if (state instanceof Starting starting) {
       Start start = starting.start();

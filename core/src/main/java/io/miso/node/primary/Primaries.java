@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -61,6 +62,9 @@ public final class Primaries {
   /** The functions that this node has taken by force, and has not served since. */
   private final Set<String> collecting = new HashSet<>();
 
+  /** The functions that this node has taken by force without any peer, unless it has met one since. */
+  private final Set<String> alone = new HashSet<>();
+
   /** Sorted, so that a simulation is repeatable. */
   private final Map<NodeId, PeerLink> links = new ConcurrentSkipListMap<>();
 
@@ -92,6 +96,9 @@ public final class Primaries {
     stored.stream()
         .filter(PrimaryAssignment::getIsCollecting)
         .forEach(each -> collecting.add(each.getFunction()));
+    stored.stream()
+        .filter(PrimaryAssignment::getIsAlone)
+        .forEach(each -> alone.add(each.getFunction()));
     suspendAll(Route.Kind.WAITING, "this node is starting");
   }
 
@@ -134,9 +141,12 @@ public final class Primaries {
     formerIds = ids;
   }
 
-  /** Returns true if a node is the primary of some function. */
-  public synchronized boolean isAnyAssignedTo(NodeId node) {
-    return assignments.values().stream().anyMatch(each -> node.equals(each.node()));
+  /** Returns the name under which a node is the primary of some function. */
+  public synchronized Optional<String> nameOfPrimary(NodeId node) {
+    return assignments.values().stream()
+        .filter(each -> node.equals(each.node()))
+        .map(Assignment::name)
+        .findFirst();
   }
 
   boolean isFormerId(NodeId node) {
@@ -185,10 +195,10 @@ public final class Primaries {
     return node == null ? null : links.get(node);
   }
 
-  /** Returns the links to the peers with a name. */
+  /** Returns the links to the reachable peers with a name. */
   List<PeerLink> linksNamed(String name) {
     return links.values().stream()
-        .filter(link -> link.identity().name().equals(name))
+        .filter(link -> link.isReachable() && link.identity().name().equals(name))
         .toList();
   }
 
@@ -212,11 +222,31 @@ public final class Primaries {
     }
   }
 
+  synchronized boolean isAlone(String function) {
+    return alone.contains(function);
+  }
+
+  /** Records that a forced primary has the data of the reachable peers. */
+  synchronized void collected(Assignment assignment) {
+    if (links.isEmpty()) {
+      alone.add(assignment.function());
+    }
+    store(assignment, false);
+  }
+
+  private synchronized void metPeer() {
+    if (!alone.isEmpty() && !isClosed) {
+      alone.clear();
+      store.accept(encode());
+    }
+  }
+
   private List<PrimaryAssignment> encode() {
     return assignments.values().stream()
         .filter(each -> each.epoch() > 0)
         .map(each -> each.encode().toBuilder()
             .setIsCollecting(isCollecting(each.function()))
+            .setIsAlone(isAlone(each.function()))
             .build())
         .toList();
   }
@@ -237,6 +267,7 @@ public final class Primaries {
   }
 
   void opened(PeerLink link) {
+    metPeer();
     PeerLink replaced = links.put(link.identity().id(), link);
     if (replaced != null) {
       closed(replaced);

@@ -31,6 +31,8 @@ public final class PrimaryCore {
 
   final PrimaryHost host;
   final Primaries primaries;
+  final DiskProbe disk;
+  private final OutageLog outages = new OutageLog();
   private final Map<String, Role> roles = new TreeMap<>();
   private final ChangeRequests changes = new ChangeRequests(this);
 
@@ -49,6 +51,7 @@ public final class PrimaryCore {
   public PrimaryCore(PrimaryHost host, Primaries primaries) {
     this.host = host;
     this.primaries = primaries;
+    this.disk = new DiskProbe(host);
   }
 
   /** Takes up the assignments that the node has from its disk and its settings. */
@@ -82,12 +85,21 @@ public final class PrimaryCore {
         role.handle(message, from);
       }
     }
-    if (message.getKind() == PrimaryMessage.Kind.CHANGE) {
+    if (message.getKind() == PrimaryMessage.Kind.CHANGE && message.getRequest() == 0) {
+      adoptSetting(theirs.function());
+    } else if (message.getKind() == PrimaryMessage.Kind.CHANGE) {
       changes.forwarded(message, from);
     } else if (message.getKind() == PrimaryMessage.Kind.CHANGE_ANSWER) {
       changes.finish(message.getRequest(), message.getFailure());
     }
     advanceSoon();
+  }
+
+  /** A rolling update can bring a peer the setting that names this node, before it reaches this node. */
+  private void adoptSetting(String function) {
+    if (!roles.containsKey(function) && hasRoomFor(function)) {
+      add(Assignment.initial(function, host.settings().nodeName()));
+    }
   }
 
   /** See {@link io.miso.node.operation.NodeOperations#setPrimary}. */
@@ -117,6 +129,7 @@ public final class PrimaryCore {
     for (Role role : roles.values()) {
       role.advance();
       Route route = primaries.route(role.assignment().function());
+      outages.observe(role.assignment().function(), route, host.nowMs());
       isBusy |= role.isChanging() || role.isArriving() || route.kind() == Route.Kind.WAITING;
       // A node with a Redis port keeps the data, so that it can take over.
       if (role.assignment().hasPrimary()
@@ -189,10 +202,15 @@ public final class PrimaryCore {
 
   /** Returns why this node cannot become a primary, as a predicate of a sentence. */
   Optional<String> unfitness() {
+    return unfitness(false);
+  }
+
+  /** @param isForced true if an operator vouches that a node with the same name is down */
+  Optional<String> unfitness(boolean isForced) {
     if (departure != null) {
       return Optional.of("is shutting down");
     }
-    return hasMetNamesake
+    return hasMetNamesake && !isForced
         ? Optional.of("has met a node with the same name; give each its own MISO_NODE_NAME")
         : host.writeFault();
   }
@@ -209,13 +227,27 @@ public final class PrimaryCore {
           PeerLink link = primaries.link(node);
           return link == null || !link.isReachable() || !test.test(link);
         })
+        .filter(node -> !isReplaced(node))
         .map(this::describe)
         .toList();
   }
 
-  private String describe(NodeId node) {
+  /** Returns true if another node has taken the name of a disconnected one, like a pod with a new disk and address. */
+  private boolean isReplaced(NodeId node) {
+    String name = nameOf(node);
+    // An old copy of a data directory does not replace the original.
+    boolean isOwnName = name.equals(host.settings().nodeName()) && !isInDoubt();
+    return primaries.link(node) == null
+        && (isOwnName || !primaries.linksNamed(name).isEmpty());
+  }
+
+  private String nameOf(NodeId node) {
     FunctionRow row = host.view().row(node);
-    String name = names.getOrDefault(node, row == null ? "" : row.getName());
+    return names.getOrDefault(node, row == null ? "" : row.getName());
+  }
+
+  private String describe(NodeId node) {
+    String name = nameOf(node);
     return name.isEmpty() ? node.hex() : "'" + name + "'";
   }
 }

@@ -26,6 +26,9 @@ public interface PrimaryHost {
   /** Returns the time of a monotonic clock. */
   long nowMs();
 
+  /** Returns the time of the wall clock. */
+  long unixMs();
+
   /** Returns true once the first round of peer discovery has ended. */
   boolean hasDiscoveredPeers();
 

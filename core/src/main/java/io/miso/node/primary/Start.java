@@ -29,7 +29,7 @@ final class Start {
   private static final Logger LOG = LoggerFactory.getLogger(Primaries.class);
 
   private static final String CANNOT_DELIVER =
-      "which cannot deliver its data because a disk or the primary's heap is full";
+      "which cannot deliver its data because a disk is full or stalled, or the primary's heap is full";
 
   /** A peer does not answer if its delivery fails, so the request is repeated. */
   private static final long REPEAT_MS = 100;
@@ -37,12 +37,16 @@ final class Start {
   /** After a handover, only pub/sub messages depend on the peers. */
   private static final long MAX_HANDOVER_MS = 1_000;
 
+  /** A peer reports the faults that it knows of much earlier. */
+  private static final long MAX_DELIVERY_MS = 600_000;
+
   private final PrimaryHost host;
   private final Primaries primaries;
   private final Assignment assignment;
   private final Cause cause;
   private final long sinceMs;
   private final Map<NodeId, Long> askedAtMs = new HashMap<>();
+  private final Map<NodeId, Long> firstAskedAtMs = new HashMap<>();
   private final Set<NodeId> prepared = new HashSet<>();
   private final Set<NodeId> unableToDeliver = new HashSet<>();
   private final Runnable progressed;
@@ -87,6 +91,10 @@ final class Start {
         cause == Cause.HANDOVER ? PrimaryMessage.Kind.PREPARE_CLIENTS : PrimaryMessage.Kind.PREPARE;
     long nowMs = host.nowMs();
     for (PeerLink link : awaited()) {
+      if (nowMs - firstAskedAtMs.computeIfAbsent(link.identity().id(), absent -> nowMs)
+          >= MAX_DELIVERY_MS) {
+        prepared(link, false);
+      }
       Long lastMs = askedAtMs.get(link.identity().id());
       if (lastMs == null || nowMs - lastMs >= REPEAT_MS) {
         askedAtMs.put(link.identity().id(), nowMs);
@@ -118,7 +126,25 @@ final class Start {
         .filter(link -> unableToDeliver.contains(link.identity().id()))
         .findFirst()
         .map(link -> "waits for '" + link.identity().name() + "', " + CANNOT_DELIVER
-            + "; free some space, or stop that node to continue without its data");
+            + "; repair that, or continue without its data with " + forceCommand(host, assignment));
+  }
+
+  /** Stops waiting for the peers that cannot deliver. */
+  void skipFailedDeliveries() {
+    LOG.warn(
+        "the primary of function '{}' was forced to start without the peers that cannot deliver their data",
+        assignment.function());
+    prepared.addAll(unableToDeliver);
+  }
+
+  /** Returns the command that forces this node to serve, in quotes. */
+  static String forceCommand(PrimaryHost host, Assignment assignment) {
+    return "'" + PrimaryCommands.force(assignment.function(), host.settings().nodeName()) + "'";
+  }
+
+  static String noPeerHeard(PrimaryHost host, Assignment assignment) {
+    return "has not heard from a peer since it started; if it has none, run "
+        + forceCommand(host, assignment);
   }
 
   Cause cause() {
@@ -143,12 +169,13 @@ final class Start {
     if (!haveClientsMoved || !host.hasDiscoveredPeers()) {
       return Optional.of("is starting");
     }
-    return isIsolated() ? Optional.of(FunctionPrimary.NO_PEER_HEARD) : Optional.empty();
+    return isIsolated() ? Optional.of(noPeerHeard(host, assignment)) : Optional.empty();
   }
 
   /** Returns true if only a peer that is not connected, or an operator, can end the wait. */
   boolean isIsolated() {
     return cause == Cause.OTHER
+        && !primaries.isAlone(assignment.function())
         && prepared.isEmpty()
         && unableToDeliver.isEmpty()
         && awaited().isEmpty()

@@ -7,6 +7,7 @@ import io.miso.node.codec.MalformedStateException;
 import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.NodeLeftException;
+import io.miso.node.primary.PrimaryCommands;
 import io.miso.node.replication.exchange.FrameCompression;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.peer.PeersCore;
@@ -104,16 +105,16 @@ public final class RecoveryCore implements Core<Consumer<RecoveryCore>> {
 
   /** Like {@link #attach}, for a peer. A primary on another machine may be the clone of one that is cut off and still serves, so it gives up that node's id. */
   public void attachPeer(PeerIdentity peer, Seed ownAddress, StreamLink link, Runnable readOn) {
-    if (scope.history().isOnAnotherMachine(ownAddress)
-        && scope
-            .replication()
-            .table()
-            .primaries()
-            .isAnyAssignedTo(scope.directory().view().self())) {
+    Optional<String> original = scope
+        .replication()
+        .table()
+        .primaries()
+        .nameOfPrimary(scope.directory().view().self());
+    if (scope.history().isOnAnotherMachine(ownAddress) && original.isPresent()) {
       if (isNoticeDue()) {
         LOG.warn(
-            "this node has the data directory of a primary, but another name and address, so it does not serve as that primary. If the original node is down, take over with 'miso primary FUNCTION {} --force'.",
-            scope.settings().nodeName());
+            "this node has the data directory of a primary, but another name and address, so it does not serve as that primary. If the original node is down, take over with '{}'.",
+            PrimaryCommands.takeOver(original.get(), scope.settings().nodeName()));
       }
       link.end(Frames.goodbye(Goodbye.Reason.NOT_READY, "the node takes a new id"));
       scope.changeId().run();

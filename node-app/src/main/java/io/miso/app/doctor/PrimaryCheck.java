@@ -1,9 +1,11 @@
 package io.miso.app.doctor;
 
 import io.miso.grpc.node.v1.NeighbourSite;
+import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.PrimaryStatus;
 import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.grpc.node.v1.UnsafeUse;
+import io.miso.node.primary.PrimaryCommands;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,7 +18,7 @@ final class PrimaryCheck {
   static List<Finding> of(StatusResponse status) {
     List<Finding> findings = new ArrayList<>();
     for (PrimaryStatus primary : status.getPrimariesList()) {
-      findings.add(of(primary));
+      findings.add(of(primary, status));
       status.getSite().getChildrenList().stream()
           .filter(child -> mayWrite(child, primary.getFunction()))
           .findFirst()
@@ -38,13 +40,25 @@ final class PrimaryCheck {
         "keep locks and queues outside the prefixes that the site may write, or leave the function out of its certificate");
   }
 
-  private static Finding of(PrimaryStatus primary) {
+  private static Finding of(PrimaryStatus primary, StatusResponse status) {
     String function = "function '" + primary.getFunction() + "'";
     return primary.getFault().isEmpty()
         ? CHECK.ok(function + " is served by '" + primary.getNode() + "'")
         : CHECK.fault(
-            function + " is unavailable, because " + primary.getFault(),
-            "start or reconnect the primary, or take over with 'miso primary --force' (docs/primary.md)");
+            function + " is unavailable, because " + primary.getFault(), remedy(primary, status));
+  }
+
+  /** A takeover from a running node would leave two primaries. */
+  private static String remedy(PrimaryStatus primary, StatusResponse status) {
+    String own = status.getNode().getName();
+    boolean isRunning = own.equals(primary.getNode())
+        || status.getPeersList().stream()
+            .anyMatch(peer -> peer.getNode().getName().equals(primary.getNode())
+                && peer.getReachability() == PeerStatus.Reachability.REACHABLE);
+    return isRunning
+        ? "if this lasts, see the log of '" + primary.getNode() + "' (docs/primary.md)"
+        : "start or reconnect the primary. If it is down, take over with '"
+            + PrimaryCommands.takeOver(primary.getNode(), own) + "' (docs/primary.md)";
   }
 
   private static Finding of(UnsafeUse use) {

@@ -3,9 +3,13 @@ package io.miso.app.status;
 import io.miso.app.connection.NodeConnection;
 import io.miso.app.connection.NodeOption;
 import io.miso.app.terminal.Output;
+import io.miso.app.terminal.Printable;
+import io.miso.app.terminal.UserFailure;
 import io.miso.app.terminal.UserFailure.Misuse;
 import io.miso.grpc.node.v1.PrimaryStatus;
 import io.miso.grpc.node.v1.SetPrimaryRequest;
+import io.miso.node.primary.PrimaryCommands;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -44,6 +48,19 @@ public final class PrimaryCommand implements Callable<Integer> {
       description = "The name of the node that becomes the primary.")
   private String primary = "";
 
+  @Option(
+      names = "--from",
+      paramLabel = "NAME",
+      description =
+          "Move all functions of this node. With --force, take them over from a dead node.")
+  private String from = "";
+
+  @Option(
+      names = "--to",
+      paramLabel = "NAME",
+      description = "The node that gets the functions of --from.")
+  private String to = "";
+
   @Option(names = "--remove", description = "Let every node accept the function's writes again.")
   private boolean removes;
 
@@ -69,17 +86,18 @@ public final class PrimaryCommand implements Callable<Integer> {
     if (timeoutSeconds < 1 || timeoutSeconds > MAX_SECONDS) {
       throw new Misuse("--timeout must be from 1 to " + MAX_SECONDS + ", not " + timeoutSeconds);
     }
+    if (!from.isEmpty() || !to.isEmpty()) {
+      moveAll();
+      return 0;
+    }
     if (removes && (function.isEmpty() || !primary.isEmpty())) {
       throw new Misuse("--remove needs a FUNCTION, and no NAME");
     }
     if (forces && !changes) {
-      throw new Misuse("--force needs a FUNCTION, and a NAME or --remove");
+      throw new Misuse("--force needs a FUNCTION, and a NAME or --remove; or --from and --to");
     }
     if (changes) {
-      PrimaryStatus changed = change();
-      output.print(
-          () -> List.of(PrimaryLines.sentence(changed)),
-          () -> List.of(PrimaryLines.members(changed)));
+      print(List.of(change(function, primary)));
     } else {
       show();
     }
@@ -100,10 +118,52 @@ public final class PrimaryCommand implements Callable<Integer> {
         () -> primaries.stream().map(PrimaryLines::members).toList());
   }
 
-  private PrimaryStatus change() {
+  private void print(List<PrimaryStatus> changed) {
+    output.print(
+        () -> changed.stream().map(PrimaryLines::sentence).toList(),
+        () -> changed.stream().map(PrimaryLines::members).toList());
+  }
+
+  /** A function that cannot move does not keep the others from moving. */
+  private void moveAll() {
+    if (from.isEmpty() || to.isEmpty() || removes || !function.isEmpty()) {
+      throw new Misuse("--from and --to need each other, and neither a FUNCTION nor --remove");
+    }
+    List<PrimaryStatus> owned = NodeConnection.status(node.address()).getPrimariesList().stream()
+        .filter(each -> each.getNode().equals(from))
+        .toList();
+    if (owned.isEmpty()) {
+      throw new UserFailure(
+          "no function has the primary '" + from + "'; 'miso primary' lists the primaries");
+    }
+    List<PrimaryStatus> moved = new ArrayList<>();
+    List<String> failures = new ArrayList<>();
+    for (PrimaryStatus each : owned) {
+      try {
+        moved.add(move(each));
+      } catch (UserFailure e) {
+        failures.add(Printable.of("function '" + each.getFunction() + "': " + e.getMessage()));
+      }
+    }
+    print(moved);
+    if (!failures.isEmpty()) {
+      throw new UserFailure(String.join("; ", failures));
+    }
+  }
+
+  private PrimaryStatus move(PrimaryStatus present) {
+    if (forces && present.getAutomatic()) {
+      throw new UserFailure(
+          "it fails over automatically, so it is forced only by name. To accept the loss of acknowledged writes, run '"
+              + PrimaryCommands.force(present.getFunction(), to) + "'");
+    }
+    return change(present.getFunction(), to);
+  }
+
+  private PrimaryStatus change(String changed, String successor) {
     SetPrimaryRequest request = SetPrimaryRequest.newBuilder()
-        .setFunction(function)
-        .setNode(primary)
+        .setFunction(changed)
+        .setNode(successor)
         .setForce(forces)
         .setTimeoutMs(timeoutSeconds * 1000)
         .build();

@@ -29,4 +29,16 @@ final class PrimaryCheckTest {
     assertThat(PrimaryCheck.of(status.build()).toString())
         .contains("the site 'shop' writes to function 'jobs'");
   }
+
+  @Test
+  void takeover_isSuggestedOnlyIfThePrimaryIsNotKnownToRun() {
+    StatusResponse.Builder status = StatusResponse.newBuilder();
+    status.addPrimariesBuilder().setFunction("jobs").setNode("a").setFault("it is down");
+    status.getNodeBuilder().setName("b");
+    assertThat(PrimaryCheck.of(status.build()).toString())
+        .contains("miso primary --from=a --to=b --force");
+
+    status.getNodeBuilder().setName("a");
+    assertThat(PrimaryCheck.of(status.build()).toString()).doesNotContain("--force");
+  }
 }

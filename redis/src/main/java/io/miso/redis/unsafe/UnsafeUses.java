@@ -5,6 +5,7 @@ import io.miso.grpc.replication.v1.RedisFrame;
 import io.miso.grpc.replication.v1.UnsafeSample;
 import io.miso.node.primary.PeerLink;
 import io.miso.node.primary.Primaries;
+import io.miso.node.primary.PrimaryCommands;
 import io.miso.redis.command.Call;
 import io.miso.redis.resp.Reply;
 import java.util.HashMap;
@@ -132,7 +133,7 @@ public final class UnsafeUses {
         .setPattern(use.group().pattern().label)
         .setKey(printable(use.key()))
         .setPeer(other)
-        .setRemedy("miso primary " + quoted(use.group().function()) + " " + quoted(primary))
+        .setRemedy(PrimaryCommands.set(use.group().function(), primary))
         .build();
   }
 
@@ -143,10 +144,5 @@ public final class UnsafeUses {
           each >= ' ' && each <= '~' ? Character.toString(each) : "\\x%02x".formatted(each));
     }
     return text.toString();
-  }
-
-  /** Returns a name as one word of a shell command. */
-  private static String quoted(String name) {
-    return name.matches("\\w[\\w.-]*") ? name : "'" + name.replace("'", "'\\''") + "'";
   }
 }

@@ -17,6 +17,7 @@ import io.miso.node.primary.Route;
 import io.miso.node.replication.broadcast.Broadcasts;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.NodeSettings.Seed;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -158,6 +159,11 @@ public final class SimulatedNode implements LocalNode {
     return actors.primaries().route(function);
   }
 
+  /** Moves the node's primaries to peers, as its shutdown does. */
+  public CompletionStage<?> movePrimaries(Duration timeout) {
+    return actors.movePrimaries(timeout);
+  }
+
   /** Returns why the node's storage makes it not ready; empty if it does not. */
   public Optional<String> storageFailure() {
     return actors.storageFailure();
@@ -198,8 +204,8 @@ public final class SimulatedNode implements LocalNode {
   }
 
   private static NodeSettings settings(String name, Config overrides) {
-    return NodeSettings.from(ConfigFactory.parseMap(Map.of("miso.node-name", name))
-        .withFallback(overrides)
+    return NodeSettings.from(overrides
+        .withFallback(ConfigFactory.parseMap(Map.of("miso.node-name", name)))
         .withFallback(ConfigFactory.load()));
   }
 

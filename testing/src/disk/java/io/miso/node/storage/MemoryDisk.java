@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ public final class MemoryDisk {
   private final TreeMap<Long, byte[]> records = new TreeMap<>();
   private final Map<Long, byte[]> index = new HashMap<>();
   private volatile LongConsumer reads = number -> {};
+  private @Nullable Storage opened;
   private int node;
   private long written;
   private long version;
@@ -39,7 +41,22 @@ public final class MemoryDisk {
       Recovery.run(Migration.open(mount()), true, fresh);
       restored = false;
     }
-    return new Storage(mount(), strict, fresh, nowMs);
+    opened = new Storage(mount(), strict, fresh, nowMs);
+    return opened;
+  }
+
+  /** Makes the running node's further requests for a commit neither succeed nor fail. */
+  public synchronized void stall() {
+    Objects.requireNonNull(opened).committedBy(new Storage.Committer() {
+      @Override
+      public void soon() {}
+
+      @Override
+      public void now() {}
+
+      @Override
+      public void maintain() {}
+    });
   }
 
   /** Declares the disk to be an old copy, as the file {@code miso.restored} does. */

@@ -31,6 +31,11 @@ record PeersPrimaryHost(PeerCore.Scope scope, PeerTable table, Runner<Consumer<P
   }
 
   @Override
+  public long unixMs() {
+    return scope.clock().millis();
+  }
+
+  @Override
   public boolean hasDiscoveredPeers() {
     // The functions of a data directory that was taken over do not wait for the round, and none has
     // this name.
