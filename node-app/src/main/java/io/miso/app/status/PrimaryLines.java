@@ -48,6 +48,11 @@ public final class PrimaryLines {
     members.put("epoch", primary.getEpoch());
     members.put("servesHere", primary.getServesHere());
     members.put("fault", primary.getFault());
+    members.put("automatic", primary.getAutomatic());
+    members.put("standby", primary.getStandby());
+    members.put("candidates", primary.getCandidatesList());
+    members.put("lastFailoverMs", primary.getLastFailoverMs());
+    members.put("lastFailoverFrom", primary.getLastFailoverFrom());
     return members;
   }
 
