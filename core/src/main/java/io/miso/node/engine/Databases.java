@@ -44,6 +44,11 @@ public final class Databases {
         next == null ? null : (replica, before, after) -> report(next, replica, before, after));
   }
 
+  /** Runs an action on the loop once the listener has learnt of all deadlines that have passed. */
+  public void whenExpired(Runnable action) {
+    shard.tell(() -> shard.expire(action));
+  }
+
   /** Returns the gate for replies in storage mode {@code sync}, and null in the other modes. */
   public @Nullable ReplyGate diskGate() {
     return diskGate;

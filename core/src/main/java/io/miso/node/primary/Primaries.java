@@ -33,7 +33,7 @@ public final class Primaries {
     /** Runs an action once the function's subscribers are connected to its present primary, or after a second. */
     void whenClientsMoved(String function, Runnable action);
 
-    /** Sends a successor the function's scripts and parameters. The action runs once that has succeeded or failed. */
+    /** Sends a successor the function's state outside its databases, such as scripts. The action runs once that has succeeded or failed. */
     void transfer(String function, PeerLink successor, Runnable action);
   }
 
@@ -165,6 +165,10 @@ public final class Primaries {
 
   public boolean hasPrimary(String function) {
     return routes.containsKey(function);
+  }
+
+  public boolean hasAvailablePrimary(String function) {
+    return hasPrimary(function) && route(function).kind() != Route.Kind.UNAVAILABLE;
   }
 
   public List<PrimaryStatus> status() {

@@ -105,7 +105,8 @@ final class ConfigCommands {
               maxFunctions + " functions have changed parameters already (miso.limits.functions)"));
       call.afterCommit(() -> config.reset(unused));
     }
-    call.afterCommit(() -> values.forEach((name, value) -> config.set(function, name, value)));
+    call.afterCommit(
+        () -> values.forEach((name, value) -> context.parameters().set(function, name, value)));
     return Reply.OK;
   }
 

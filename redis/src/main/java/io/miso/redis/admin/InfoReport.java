@@ -138,13 +138,18 @@ record InfoReport(
   }
 
   private void persistence(InfoText text) {
-    text.add("loading", false)
+    boolean isLoading = !context.node().primaries().route(client.function()).isLocal();
+    text.add("loading", isLoading)
         .add("async_loading", false)
         .add("rdb_changes_since_last_save", statistics().changes.get())
         .add("rdb_bgsave_in_progress", false)
         .add("rdb_last_save_time", startedMs / 1000)
         .add("aof_enabled", false)
         .add("aof_rewrite_in_progress", false);
+    if (isLoading) {
+      // Redis reports this if it has no estimate. Libraries ask again after that time.
+      text.add("loading_eta_seconds", 1);
+    }
   }
 
   private void stats(InfoText text) {

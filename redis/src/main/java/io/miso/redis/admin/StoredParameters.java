@@ -17,9 +17,7 @@ final class StoredParameters {
   static void attach(ServerContext context) {
     RuntimeConfig config = context.config();
     for (FunctionState stored : context.node().redisParameters()) {
-      stored
-          .getParametersMap()
-          .forEach((name, value) -> apply(config, stored.getFunction(), name, value));
+      stored.getParametersMap().forEach((name, value) -> apply(context, stored, name, value));
       store(context, stored.getFunction());
     }
     config
@@ -28,12 +26,21 @@ final class StoredParameters {
   }
 
   /** The node's settings or its release may have changed since a value was stored. */
-  private static void apply(RuntimeConfig config, String function, String name, String value) {
+  private static void apply(
+      ServerContext context, FunctionState stored, String name, String value) {
+    RuntimeConfig config = context.config();
+    String function = stored.getFunction();
     try {
       if (!config.names().contains(name)) {
         throw new RedisException("this release does not have it");
       }
-      config.set(function, name, config.parse(name, value));
+      context
+          .parameters()
+          .adopt(
+              function,
+              name,
+              config.parse(name, value),
+              stored.getParameterTimesOrDefault(name, 0));
     } catch (RedisException e) {
       LOG.warn(
           "dropped the stored Redis parameter {} of function '{}': {}",
@@ -44,8 +51,6 @@ final class StoredParameters {
   }
 
   private static void store(ServerContext context, String function) {
-    FunctionState.Builder state = FunctionState.newBuilder().setFunction(function);
-    context.config().export(state);
-    context.node().storeRedisParameters(state.build());
+    context.node().storeRedisParameters(context.parameters().of(function));
   }
 }

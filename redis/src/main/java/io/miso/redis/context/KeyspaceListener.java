@@ -1,5 +1,8 @@
 package io.miso.redis.context;
 
+import io.miso.node.engine.DatabaseListener;
+import io.miso.node.engine.replica.Published;
+import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.redis.command.EventClass;
 import io.miso.redis.keyspace.Key;
@@ -11,4 +14,16 @@ public interface KeyspaceListener {
   boolean wants(ObjectKey database, EventClass type);
 
   void event(ObjectKey database, EventClass type, String event, Key key);
+
+  /**
+   * See {@link DatabaseListener#changed}.
+   *
+   * @param isAdmitted false if clients must not learn of the change now
+   */
+  void changed(
+      CrdtKey crdt,
+      Published before,
+      Published after,
+      DatabaseListener.Cause cause,
+      boolean isAdmitted);
 }

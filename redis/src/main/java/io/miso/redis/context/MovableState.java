@@ -14,4 +14,7 @@ public interface MovableState {
   default void export(FunctionState.Builder state) {}
 
   default void restore(FunctionState state) {}
+
+  /** Runs after a route has changed, and before the commands that have waited for that. */
+  default void routesChanged() {}
 }

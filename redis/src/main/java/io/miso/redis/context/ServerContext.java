@@ -2,7 +2,6 @@ package io.miso.redis.context;
 
 import io.miso.grpc.replication.v1.FunctionState;
 import io.miso.node.DatabaseHost;
-import io.miso.node.engine.DatabaseListener;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.settings.NodeSettings;
 import io.miso.redis.command.Client;
@@ -28,11 +27,11 @@ public final class ServerContext {
   private final CommandTable table = new CommandTable();
   private final Statistics statistics = new Statistics();
   private final RuntimeConfig config = new RuntimeConfig();
+  private final SharedParameters parameters = new SharedParameters(this, config);
   private final InfoFigures info = new InfoFigures();
   private final List<Runnable> startActions = new ArrayList<>();
   private final List<Runnable> stopActions = new ArrayList<>();
 
-  private final List<DatabaseListener> databaseListeners = new ArrayList<>();
   private final List<MovableState> movableStates = new ArrayList<>(List.of(config));
   private @Nullable KeyspaceListener keyspaceListener;
   private CommandListener commandListener = (client, command, args, micros) -> {};
@@ -51,6 +50,10 @@ public final class ServerContext {
 
   public RuntimeConfig config() {
     return config;
+  }
+
+  public SharedParameters parameters() {
+    return parameters;
   }
 
   public InfoFigures info() {
@@ -93,15 +96,6 @@ public final class ServerContext {
   /** Adds an action that runs on the loop after the last command. */
   public void onStop(Runnable action) {
     stopActions.add(action);
-  }
-
-  /** Adds a listener for changes by peers, SDKs and expiry.  */
-  public void addDatabaseListener(DatabaseListener listener) {
-    databaseListeners.add(listener);
-  }
-
-  public List<DatabaseListener> databaseListeners() {
-    return databaseListeners;
   }
 
   public void addMovableState(MovableState state) {

@@ -8,6 +8,7 @@ import io.miso.redis.command.Call;
 import io.miso.redis.command.CommandTable;
 import io.miso.redis.command.EventClass;
 import io.miso.redis.command.KeySpec;
+import io.miso.redis.context.ServerContext;
 import io.miso.redis.keyspace.Key;
 import io.miso.redis.keyspace.RedisType;
 import io.miso.redis.resp.Reply;
@@ -28,7 +29,8 @@ public final class KeyCommands {
    * @param deleteObject deletes all CRDTs of an object without occupying its event loop
    */
   public static void register(
-      CommandTable table, Function<ObjectKey, CompletionStage<Integer>> deleteObject) {
+      ServerContext context, Function<ObjectKey, CompletionStage<Integer>> deleteObject) {
+    CommandTable table = context.table();
     CommandTable.Group group = table.group("generic");
     group.write("del", -2, KeySpec.ALL, KeyCommands::delete, "Deletes keys.", DELETES);
     group.write(
@@ -45,7 +47,9 @@ public final class KeyCommands {
     group.read("type", 2, KeySpec.FIRST, KeyCommands::type, "Returns the type of a key.", FAST);
     Expiry.register(group);
     Moves.register(group);
-    new KeyScans().register(group);
+    KeyScans scans = new KeyScans();
+    scans.register(group);
+    context.addMovableState(scans);
     Sort.register(group);
     Dumps.register(group);
     ObjectCommands.register(group);

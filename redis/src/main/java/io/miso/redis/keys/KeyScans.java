@@ -1,6 +1,7 @@
 package io.miso.redis.keys;
 
 import io.miso.crdt.Crdt;
+import io.miso.grpc.replication.v1.FunctionState;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.NamePage;
 import io.miso.node.operation.ObjectKey;
@@ -9,6 +10,7 @@ import io.miso.redis.command.CommandTable;
 import io.miso.redis.command.KeySpec;
 import io.miso.redis.command.Sampling;
 import io.miso.redis.command.ScanOptions;
+import io.miso.redis.context.MovableState;
 import io.miso.redis.keyspace.Database;
 import io.miso.redis.keyspace.Glob;
 import io.miso.redis.keyspace.Key;
@@ -23,7 +25,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The commands that list the keys of a database. */
-final class KeyScans {
+final class KeyScans implements MovableState {
 
   /** Each page makes a transaction start again, so a script or {@code MULTI} gets pages of at least this size. */
   private static final int MIN_NESTED_PAGE = 1000;
@@ -35,6 +37,7 @@ final class KeyScans {
   private static final int MAX_TABLES = 256;
 
   private static final long MAX_CURSOR_BYTES = Runtime.getRuntime().maxMemory() / 64;
+  private static final long MAX_MOVED_BYTES = 1 << 20;
 
   private final Recent<String, ScanCursors> cursors = new Recent<>(MAX_TABLES);
   private final Recent<ObjectKey, String> randomPages = new Recent<>(MAX_TABLES);
@@ -119,6 +122,20 @@ final class KeyScans {
       }
     }
     return new NamePage(found, Optional.empty());
+  }
+
+  @Override
+  public void export(FunctionState.Builder state) {
+    ScanCursors known = cursors.get(state.getFunction());
+    if (known != null) {
+      state.putAllCursors(known.newest(MAX_MOVED_BYTES));
+    }
+  }
+
+  @Override
+  public void restore(FunctionState state) {
+    state.getCursorsMap().forEach(cursorsOf(state.getFunction())::adopt);
+    ScanCursors.trim(cursors.values(), MAX_CURSOR_BYTES);
   }
 
   private ScanCursors cursorsOf(String function) {

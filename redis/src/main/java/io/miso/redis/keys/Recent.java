@@ -61,4 +61,14 @@ final class Recent<K, V> {
   void removeOldest() {
     remove(entries.keySet().iterator().next());
   }
+
+  /** Returns a copy of the most recently used entries, up to a total weight. */
+  Map<K, V> newest(long maxWeight) {
+    Recent<K, V> copy = new Recent<>(capacity, weigher);
+    entries.forEach(copy::put);
+    while (copy.weight > maxWeight) {
+      copy.removeOldest();
+    }
+    return copy.entries;
+  }
 }

@@ -4,6 +4,7 @@ import io.miso.redis.resp.RedisException;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** The numeric {@code SCAN} cursors of one function. Each stands for a cursor of {@link Database#page}, which is a name. */
@@ -66,5 +67,15 @@ final class ScanCursors {
     if (position != null) {
       used.put(id, position);
     }
+  }
+
+  /** Returns the positions of the latest scans in progress, by cursor. */
+  Map<Long, String> newest(long maxBytes) {
+    return open.newest(maxBytes);
+  }
+
+  /** Continues a scan of the function's previous primary. */
+  void adopt(long id, String position) {
+    open.put(id, position);
   }
 }

@@ -113,6 +113,9 @@ final class TunnelLink {
     } else if (segment.getSignal() == Signal.TRANSFER) {
       owner.context.restore(FunctionState.parseFrom(complete));
       send(answerTo(segment).setSignal(Signal.OPENED));
+    } else if (segment.getSignal() == Signal.SHARE) {
+      boolean isTaken = owner.host.shared(peer, FunctionState.parseFrom(complete));
+      send(answerTo(segment).setSignal(isTaken ? Signal.OPENED : Signal.CLOSE));
     } else {
       deliver(segment, complete);
     }

@@ -25,6 +25,9 @@ public final class Tunnels {
 
     /** Takes a peer's sample of keys. */
     void sampled(PeerLink peer, UnsafeSample sample);
+
+    /** Merges a peer's parameters. Returns false if the peer has to repeat them. */
+    boolean shared(PeerLink peer, FunctionState parameters);
   }
 
   final ServerContext context;
@@ -44,8 +47,17 @@ public final class Tunnels {
 
   /** Sends a function's state to its next primary. The result is false if that has not taken it. */
   public void transfer(PeerLink successor, FunctionState state, Consumer<Boolean> result) {
-    Transfer transfer = new Transfer(link(successor), result);
-    transfer.link.send(transfer.segment(Signal.TRANSFER).setState(state.toByteString()));
+    send(successor, Signal.TRANSFER, state, result);
+  }
+
+  /** Sends a peer a function's parameters. The result is false if it has not merged them. */
+  public void share(PeerLink peer, FunctionState parameters, Consumer<Boolean> result) {
+    send(peer, Signal.SHARE, parameters, result);
+  }
+
+  private void send(PeerLink peer, Signal signal, FunctionState state, Consumer<Boolean> result) {
+    Transfer transfer = new Transfer(link(peer), result);
+    transfer.link.send(transfer.segment(signal).setState(state.toByteString()));
   }
 
   private TunnelLink link(PeerLink peer) {

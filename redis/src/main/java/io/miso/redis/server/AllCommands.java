@@ -33,7 +33,7 @@ public final class AllCommands {
     TransactionCommands.register(table);
 
     // Keys, strings, bitmaps, hashes and sets
-    KeyCommands.register(table, object -> context.node().operations().deleteObject(object));
+    KeyCommands.register(context, object -> context.node().operations().deleteObject(object));
     StringCommands.register(table);
     HashCommands.register(table);
     SetCommands.register(table);

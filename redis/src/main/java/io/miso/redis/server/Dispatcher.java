@@ -185,10 +185,7 @@ final class Dispatcher {
     String text = error;
     if (entry != null) {
       entry.counters().rejected().add(1);
-      if (entry.command().name().equals("watch") && error.startsWith("LOADING")) {
-        // A pipelined transaction would otherwise run unguarded once the primary is back.
-        server.watches.markDirty(session);
-      } else if (entry.command().name().equals("exec")) {
+      if (entry.command().name().equals("exec")) {
         session.endTransaction();
         text = "EXECABORT Transaction discarded because of: " + error.replaceFirst("^ERR ", "");
       }

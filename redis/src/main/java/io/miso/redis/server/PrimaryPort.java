@@ -1,7 +1,9 @@
 package io.miso.redis.server;
 
+import io.miso.grpc.replication.v1.FunctionState;
 import io.miso.node.primary.PeerLink;
 import io.miso.node.primary.Primaries;
+import io.miso.redis.context.MovableState;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +28,8 @@ final class PrimaryPort implements Primaries.Port {
     once(isChangeDue, () -> {
       server.gates.routesChanged();
       server.tunnels.checkLinks();
+      server.parameters.sendSoon();
+      server.context.movableStates().forEach(MovableState::routesChanged);
       server.sessions().forEach(server.routing::routeChanged);
     });
   }
@@ -68,15 +72,28 @@ final class PrimaryPort implements Primaries.Port {
       action.run();
       return;
     }
-    server.context.execute(() ->
-        server.tunnels.transfer(successor, server.context.export(function), isTaken -> {
-          if (!isTaken) {
-            LOG.warn(
-                "{} has not taken the scripts and parameters of function '{}'",
-                successor.identity(),
-                function);
-          }
-          action.run();
-        }));
+    server.context.execute(() -> {
+      long nowMs = server.clock.millis();
+      server
+          .databases()
+          .whenExpired(() -> send(
+              successor,
+              server.context.export(function).toBuilder()
+                  .setExpiredUntilMs(nowMs)
+                  .build(),
+              action));
+    });
+  }
+
+  private void send(PeerLink successor, FunctionState state, Runnable action) {
+    server.tunnels.transfer(successor, state, isTaken -> {
+      if (!isTaken) {
+        LOG.warn(
+            "{} has not taken the scripts and cursors of function '{}'",
+            successor.identity(),
+            state.getFunction());
+      }
+      action.run();
+    });
   }
 }

@@ -3,6 +3,7 @@ package io.miso.redis.server;
 import static java.util.Objects.requireNonNull;
 
 import io.miso.grpc.replication.v1.ClientState;
+import io.miso.node.primary.Assignment;
 import io.miso.node.primary.Route;
 import io.miso.redis.command.Command;
 import io.miso.redis.command.Flag;
@@ -25,6 +26,11 @@ final class Routing {
   /** A primary that has not yet learnt of its role returns a session. The next attempt waits this long. */
   private static final long RETRY_MS = 20;
 
+  /** Ends the connection if the two nodes keep disagreeing about the primary. */
+  private static final int MAX_RETRIES = 500;
+
+  private static final long REFUSALS_FORGOTTEN_SECONDS = 10;
+
   private static final Set<String> LOGINS = Set.of("auth", "hello");
 
   private final Server server;
@@ -38,7 +44,7 @@ final class Routing {
   }
 
   /**
-   * Returns true if a request is for another node, or has to wait for one.
+   * Returns true if a request is for another node, has to wait for one, or ends the connection.
    *
    * @param command null if it is unknown
    */
@@ -58,11 +64,29 @@ final class Routing {
       return true;
     }
     Route route = route(session);
-    if (isLogin || !session.isAuthenticated() || staysHere(session, route)) {
+    if (isLogin || !session.isAuthenticated()) {
       return false;
+    }
+    if (staysHere(session, route)) {
+      return command != null && !admits(session, command, route);
     }
     session.connection.unread(args);
     move(session, route);
+    return true;
+  }
+
+  /** Libraries such as ioredis ask {@code INFO} once per connection, and do not expect {@code LOADING} after it. So they have to reconnect. */
+  private boolean admits(Session session, Command command, Route route) {
+    if (session.hasSeenReady && isLoading(session, command, route)) {
+      session.connection.closeAfterReplies();
+      return false;
+    }
+    if (command.name().equals("info")) {
+      session.hasSeenReady = route.isLocal();
+    }
+    if (route.kind() == Route.Kind.SERVING) {
+      session.servedBy = route.assignment().node();
+    }
     return true;
   }
 
@@ -84,6 +108,7 @@ final class Routing {
       session.movesAfterGate = true;
     } else {
       ClientState state = SessionStates.take(server, session).build();
+      session.servedBy = route.assignment().node();
       session.relay = server.tunnels.open(
           requireNonNull(route.link()),
           session.connection,
@@ -118,10 +143,22 @@ final class Routing {
     session.relay = null;
     restore(session, state);
     if (route(session).equals(refused)) {
+      retry(session);
+    }
+    session.connection.resume();
+  }
+
+  private void retry(Session session) {
+    session.refusals = server.seconds() - session.refusedAt > REFUSALS_FORGOTTEN_SECONDS
+        ? 1
+        : session.refusals + 1;
+    session.refusedAt = server.seconds();
+    if (session.refusals > MAX_RETRIES) {
+      session.connection.closeAfterReplies();
+    } else {
       session.isHeld = true;
       var unused = server.context.schedule(RETRY_MS, () -> release(session));
     }
-    session.connection.resume();
   }
 
   private void restore(Session session, ClientState state) {
@@ -166,6 +203,13 @@ final class Routing {
   /** Has a session follow the present route of its function. */
   void routeChanged(Session session) {
     Route route = route(session);
+    if (isTakenOver(session, route.assignment())) {
+      if (session.relay != null) {
+        session.relay.close();
+      }
+      session.connection.closeAfterReplies();
+      return;
+    }
     if (session.relay != null || route.kind() == Route.Kind.WAITING) {
       return;
     }
@@ -175,6 +219,13 @@ final class Routing {
     if (session.isHeld || session.guest != null || session.isListener()) {
       release(session);
     }
+  }
+
+  /** The old primary may be frozen, and hands over neither sessions nor scripts. */
+  private static boolean isTakenOver(Session session, Assignment present) {
+    return present.isForced()
+        && session.servedBy != null
+        && !session.servedBy.equals(present.node());
   }
 
   /** Returns false while a session's subscriptions may be on their way to the present primary. */
@@ -194,16 +245,13 @@ final class Routing {
   boolean mayRun(Session session, Command command, Route route) {
     return (route.isLocal() && staysHere(session, route))
         || command.has(Flag.NO_AUTH)
-        || (route.kind() == Route.Kind.UNAVAILABLE && needsNoPrimary(command));
+        || (route.kind() == Route.Kind.UNAVAILABLE
+            && LoadingCommands.include(server, session, command));
   }
 
-  /** Libraries send these when they connect. A refused {@code MULTI} would let the commands after it run one by one. */
-  private static boolean needsNoPrimary(Command command) {
-    return switch (command.name()) {
-      case "info", "multi", "discard", "unwatch" -> true;
-      case "ping" -> false;
-      default -> command.group().equals("connection") || command.name().startsWith("command");
-    };
+  private boolean isLoading(Session session, Command command, Route route) {
+    return route.kind() == Route.Kind.UNAVAILABLE
+        && !LoadingCommands.include(server, session, command);
   }
 
   /** Returns the error for a command that the function's primary rules out, or null. Clients retry after {@code LOADING}. */
@@ -216,9 +264,7 @@ final class Routing {
       // The transaction may run on another node.
       return "ERR Command not allowed inside a transaction";
     }
-    if (route.kind() != Route.Kind.UNAVAILABLE
-        || command.has(Flag.NO_AUTH)
-        || needsNoPrimary(command)) {
+    if (!isLoading(session, command, route)) {
       return null;
     }
     return "LOADING "

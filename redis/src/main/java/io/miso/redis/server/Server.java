@@ -3,6 +3,7 @@ package io.miso.redis.server;
 import io.miso.crdt.CountingMap;
 import io.miso.crdt.CrdtType;
 import io.miso.grpc.node.v1.UnsafeUse;
+import io.miso.grpc.replication.v1.FunctionState;
 import io.miso.grpc.replication.v1.UnsafeSample;
 import io.miso.node.DatabaseHost;
 import io.miso.node.engine.DatabaseListener;
@@ -15,6 +16,7 @@ import io.miso.node.primary.Primaries;
 import io.miso.node.settings.Names;
 import io.miso.redis.command.Client;
 import io.miso.redis.context.Activity;
+import io.miso.redis.context.KeyspaceListener;
 import io.miso.redis.context.ServerContext;
 import io.miso.redis.context.ServerLoop;
 import io.miso.redis.context.Statistics;
@@ -51,6 +53,7 @@ public final class Server {
   final Dispatcher dispatcher;
   final Routing routing = new Routing(this);
   final Gates gates = new Gates(this);
+  final ParameterExchange parameters = new ParameterExchange(this);
   final Tunnels tunnels;
   final UnsafeUses unsafeUses;
   private final DatabaseHost node;
@@ -90,6 +93,7 @@ public final class Server {
     this.connections = new Connections(context, this::open);
     context.setPoller(this::poll);
     databases.listen(this::changedElsewhere);
+    parameters.start();
     primaries.listen(primaryPort);
     tick();
   }
@@ -103,6 +107,11 @@ public final class Server {
     @Override
     public void sampled(PeerLink peer, UnsafeSample sample) {
       unsafeUses.sampled(peer, sample);
+    }
+
+    @Override
+    public boolean shared(PeerLink peer, FunctionState state) {
+      return parameters.received(peer, state);
     }
   }
 
@@ -208,6 +217,7 @@ public final class Server {
     connections.tick();
     statistics.peakHeapBytes.raiseTo(node.liveHeapBytes());
     renewLeases();
+    parameters.sendSoon();
     unsafeUses.tick(primaries, seconds);
     if (logins.hasTokens()) {
       sessions.values().stream()
@@ -262,7 +272,12 @@ public final class Server {
 
   private void changedElsewhere(
       CrdtKey crdt, Published before, Published after, DatabaseListener.Cause cause) {
-    if (!gates.admitsChange(crdt.object().function())) {
+    boolean isAdmitted = gates.admitsChange(crdt.object().function());
+    KeyspaceListener events = context.keyspaceListener();
+    if (events != null) {
+      events.changed(crdt, before, after, cause, isAdmitted);
+    }
+    if (!isAdmitted) {
       return;
     }
     if (crdt.type() == CrdtType.COUNTING_MAP && isFieldExpiry(before, after)) {
@@ -279,7 +294,6 @@ public final class Server {
         context.execute(blocking::serveReadyKeys);
       }
     }
-    context.databaseListeners().forEach(listener -> listener.changed(crdt, before, after, cause));
   }
 
   /** Returns true if only time has passed, and the key's own TTL has not ended. */

@@ -1,5 +1,6 @@
 package io.miso.redis.server;
 
+import io.miso.node.identity.NodeId;
 import io.miso.redis.command.Client;
 import io.miso.redis.net.Connection;
 import io.miso.redis.net.RequestHandler;
@@ -74,6 +75,18 @@ final class Session implements Client, RequestHandler {
 
   /** The time for which the next request was blocked before it followed its primary. */
   long blockedMs;
+
+  /** The primary that had the last command. */
+  @Nullable
+  NodeId servedBy;
+
+  /** True if {@code INFO} has told the client that its function is not loading. */
+  boolean hasSeenReady;
+
+  /** How often a primary has recently returned the session, and the server's uptime at the last time. */
+  int refusals;
+
+  long refusedAt;
 
   Session(long id, Server server, Connection connection) {
     this.id = id;
@@ -289,6 +302,7 @@ final class Session implements Client, RequestHandler {
     actions.forEach(Runnable::run);
     setSubscriptions(0, 0, 0);
     writtenDatabases = 0;
+    servedBy = null;
   }
 
   @Override

@@ -36,6 +36,7 @@ final class SessionStates {
         .setIsWatching(
             server.watches.isDirty(session) || !server.watches.keysOf(session).isEmpty())
         .setIsMonitor(details.isMonitor)
+        .setHasSeenReady(session.hasSeenReady)
         .setHasRedirect(session.isRedirectTarget || session.trackingRedirect() > 0)
         .setBlockedMs(session.blockedMs);
     if (session.tracker != null) {
@@ -73,6 +74,7 @@ final class SessionStates {
     session.replyMode = Session.ReplyMode.valueOf(state.getReplyMode().name());
     session.addWrittenDatabases(state.getWrittenDatabases());
     session.blockedMs = state.getBlockedMs();
+    session.hasSeenReady = state.getHasSeenReady();
     if (state.getIsWatching()) {
       // No node has watched the keys in between.
       server.watches.markDirty(session);

@@ -154,6 +154,11 @@ final class TransactionCommands {
   private static Reply watch(Call call) {
     Invocation watch = Invocation.of(call);
     WatchedKeys watches = watch.server().watches;
+    if (!watch.server().primaries().route(call.client().function()).isLocal()) {
+      // Only the primary can watch the keys.
+      call.afterCommit(() -> watches.markDirty(watch.session()));
+      return Reply.OK;
+    }
     for (Key key : call.keys(1, call.size())) {
       // An expiry that is due, or the initial fetch, must not count as a later change.
       call.db().find(key);

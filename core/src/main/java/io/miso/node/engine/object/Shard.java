@@ -163,7 +163,7 @@ public final class Shard {
         eviction.start();
       }
     });
-    actor.tellEvery("expire", EXPIRY_INTERVAL, this::expire);
+    actor.tellEvery("expire", EXPIRY_INTERVAL, () -> expire(() -> {}));
     Duration idle = scope.settings().functions().idleAfter();
     actor.tellEvery(
         "absent",
@@ -378,10 +378,12 @@ public final class Shard {
     });
   }
 
-  private void expire() {
+  /** Publishes the expiries that are due, in slices, and then runs an action. */
+  public void expire(Runnable then) {
     for (int left = EXPIRY_SLICE; left > 0; left--) {
       Replica due = expiries.pollDue();
       if (due == null) {
+        then.run();
         return;
       }
       if (due.published().nextMs() <= clock.millis()) {
@@ -390,7 +392,7 @@ public final class Shard {
       expiries.schedule(due);
       due.object().settle(due);
     }
-    actor.tell(this::expire);
+    actor.tell(() -> expire(then));
   }
 
   private void onStop() {

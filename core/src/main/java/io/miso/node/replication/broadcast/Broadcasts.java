@@ -50,7 +50,7 @@ public final class Broadcasts {
     routes = new MessageRoutes(directory);
   }
 
-  /** Sets the test for functions that have a primary. All subscribers of such a function in this site are connected to the primary. */
+  /** Sets the test for functions that have an available primary. All subscribers of such a function in this site are connected to the primary. */
   public void setPrimaries(Predicate<String> test) {
     hasPrimary = test;
   }

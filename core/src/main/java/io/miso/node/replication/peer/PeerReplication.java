@@ -78,7 +78,7 @@ public final class PeerReplication implements Replication {
     this.table = table;
 
     table.broadcasts().routeBy(directory);
-    table.broadcasts().setPrimaries(table.primaries()::hasPrimary);
+    table.broadcasts().setPrimaries(table.primaries()::hasAvailablePrimary);
   }
 
   /**
