@@ -20,6 +20,7 @@ import io.miso.node.identity.NodeId;
 import io.miso.node.membership.FirstRound;
 import io.miso.node.membership.PeerFinder;
 import io.miso.node.primary.Primaries;
+import io.miso.node.primary.Route;
 import io.miso.node.recovery.History;
 import io.miso.node.recovery.aside.SetAside;
 import io.miso.node.replication.broadcast.Broadcasts;
@@ -232,11 +233,17 @@ public record NodeAssembly(
 
   private static Primaries primaries(
       NodeSettings settings, Optional<Storage> storage, List<PrimaryAssignment> known) {
-    return new Primaries(
+    Primaries primaries = new Primaries(
         settings.nodeName(),
         settings.functions().primaries(),
         known,
         assignments -> storage.ifPresent(disk -> disk.storePrimaries(assignments)));
+    settings
+        .failover()
+        .functions()
+        .forEach(
+            function -> primaries.reserve(function, Route.Kind.WAITING, "this node is starting"));
+    return primaries;
   }
 
   private static PeerTable remembered(PeerTable peers, StoredNode kept, Optional<Storage> storage) {

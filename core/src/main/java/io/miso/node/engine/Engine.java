@@ -18,6 +18,7 @@ import io.miso.node.engine.object.Listing;
 import io.miso.node.engine.object.LoadGroup;
 import io.miso.node.engine.object.LoadGroup.Purpose;
 import io.miso.node.engine.object.ObjectCore;
+import io.miso.node.engine.object.ObjectReplay;
 import io.miso.node.engine.object.Replica;
 import io.miso.node.engine.object.Request;
 import io.miso.node.engine.object.Shard;
@@ -69,6 +70,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -235,6 +237,7 @@ public final class Engine {
     Set<String> functions = table.functions();
     return !functions.isEmpty()
         && functions.stream()
+            .filter(function -> !table.ordered().contains(function))
             .allMatch(function -> scope.replication().canAskHolder(function)
                 && scope.replication().holdersInSync(function));
   }
@@ -493,6 +496,23 @@ public final class Engine {
     }
     Runnable next = Countdowns.of(parts.size() + 1, joined);
     parts.values().forEach(part -> part.start(report, next));
+    next.run();
+  }
+
+  /**
+   * Applies the records of a primary's journal to a frozen function. A commit may have only some of them.
+   *
+   * @param result completes with false if a record met damage
+   */
+  public void replay(List<Incoming> records, CompletableFuture<Boolean> result) {
+    Map<ObjectKey, List<Incoming>> byObject = new LinkedHashMap<>();
+    for (Incoming record : records) {
+      byObject.computeIfAbsent(record.key().object(), same -> new ArrayList<>()).add(record);
+    }
+    AtomicBoolean isWhole = new AtomicBoolean(true);
+    Runnable next = Countdowns.of(byObject.size() + 1, () -> result.complete(isWhole.get()));
+    byObject.forEach((key, own) ->
+        onObject(key, object -> ObjectReplay.start(object, own, () -> isWhole.set(false), next)));
     next.run();
   }
 

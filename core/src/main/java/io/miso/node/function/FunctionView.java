@@ -129,6 +129,11 @@ public final class FunctionView {
     return entries.getOrDefault(function, FunctionEntry.getDefaultInstance());
   }
 
+  /** Returns true if a function has failover, so that no other node or site counts as its holder. */
+  public boolean isOrdered(String function) {
+    return here(function).getIsOrdered();
+  }
+
   /** Whether this node runs the function. */
   public boolean runsHere(String function) {
     return here(function).getRuns();
@@ -212,7 +217,9 @@ public final class FunctionView {
    * @param name empty for any part of the object
    */
   public List<NeighbourSite> holdingSites(ObjectKey object, String name) {
-    return sites.isEmpty() ? List.of() : sites.holding(object, name);
+    return sites.isEmpty() || isOrdered(object.function())
+        ? List.of()
+        : sites.holding(object, name);
   }
 
   public List<NeighbourSite> holdingSites(CrdtKey key) {
@@ -258,6 +265,9 @@ public final class FunctionView {
                 .add(node));
       }
     });
+    ownRow().getFunctionsList().stream()
+        .filter(FunctionEntry::getIsOrdered)
+        .forEach(entry -> index.remove(entry.getFunction()));
     return index;
   }
 }

@@ -72,6 +72,8 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
     if (scope.directory().hadSiteTombstones()) {
       own.setHasSiteTombstones();
     }
+    scope.directory().onOrderedChange(() -> runner.tell(FunctionsCore::orderedChanged));
+    own.setOrdered(scope.directory().ordered());
     this.rows = new FunctionRows(
         scope.directory().view(),
         scope.directory().absences(),
@@ -105,6 +107,10 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
   private void publish(FunctionView view) {
     scope.uses().setParent(view.sites().hasHadChildren());
     scope.directory().publish(view);
+  }
+
+  private void orderedChanged() {
+    publishIf(own.setOrdered(scope.directory().ordered()));
   }
 
   /** Handles the first call of a function since its lease ended. */

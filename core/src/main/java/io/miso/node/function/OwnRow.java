@@ -29,6 +29,7 @@ public final class OwnRow {
   private final Map<String, Map<String, Instance>> running = new TreeMap<>();
   private final Set<String> held = new TreeSet<>();
   private Set<String> kept = Set.of();
+  private Set<String> ordered = Set.of();
 
   /**
    * The cached entry of each function, because a node with thousands of functions rebuilds its
@@ -127,6 +128,19 @@ public final class OwnRow {
     return true;
   }
 
+  /** Replaces the set of functions with failover. Returns true if the record changed. */
+  boolean setOrdered(Set<String> functions) {
+    if (ordered.equals(functions)) {
+      return false;
+    }
+    Set<String> before = ordered;
+    ordered = functions;
+    before.forEach(this::write);
+    ordered.forEach(this::write);
+    version++;
+    return true;
+  }
+
   public enum Registration {
     NEW,
     KNOWN,
@@ -216,7 +230,10 @@ public final class OwnRow {
   }
 
   private void write(String function) {
-    if (running.containsKey(function) || held.contains(function) || kept.contains(function)) {
+    if (running.containsKey(function)
+        || held.contains(function)
+        || kept.contains(function)
+        || ordered.contains(function)) {
       entries.put(function, entry(function));
     } else {
       entries.remove(function);
@@ -250,6 +267,9 @@ public final class OwnRow {
         .setNodeIp(instance.nodeIp())
         .setRegisteredAtMs(instance.registeredAtMs())
         .setLastUsedMs(instance.lastUsedMs())));
+    if (ordered.contains(function)) {
+      entry.clearRuns().clearHolds().clearKeeps().setIsOrdered(true);
+    }
     return entry.build();
   }
 }

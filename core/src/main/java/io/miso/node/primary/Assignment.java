@@ -70,7 +70,7 @@ public record Assignment(
     return new Assignment(function, nextEpoch, nextName, nextNode, true, isAutomatic);
   }
 
-  boolean hasPrimary() {
+  public boolean hasPrimary() {
     return !name.isEmpty();
   }
 

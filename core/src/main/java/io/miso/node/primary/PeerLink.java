@@ -1,5 +1,6 @@
 package io.miso.node.primary;
 
+import io.miso.grpc.replication.v1.FailoverMessage;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.PrimaryMessage;
 import io.miso.grpc.replication.v1.RedisFrame;
@@ -62,7 +63,15 @@ public final class PeerLink {
     stream.send(PeerFrame.newBuilder().setRedis(frame).build());
   }
 
-  void send(PrimaryMessage.Builder message) {
+  public boolean hasListedNodes() {
+    return hasListedNodes;
+  }
+
+  public void send(FailoverMessage.Builder message) {
+    stream.send(PeerFrame.newBuilder().setFailover(message).build());
+  }
+
+  public void send(PrimaryMessage.Builder message) {
     stream.send(PeerFrame.newBuilder().setPrimary(message).build());
   }
 

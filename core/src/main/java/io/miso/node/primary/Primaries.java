@@ -71,6 +71,8 @@ public final class Primaries {
   /** Has only the functions with a primary. It is replaced, and never changed. */
   private volatile Map<String, Route> routes = Map.of();
 
+  private final Set<String> reserved = new HashSet<>();
+  private volatile Map<String, PrimaryStatus> details = Map.of();
   private volatile Port port = NO_PORT;
   private volatile Runnable wake = () -> {};
   private final AtomicReference<@Nullable Runnable> doubt = new AtomicReference<>();
@@ -174,6 +176,9 @@ public final class Primaries {
   public List<PrimaryStatus> status() {
     return routes.values().stream()
         .map(Route::status)
+        .map(each -> each.toBuilder()
+            .mergeFrom(details.getOrDefault(each.getFunction(), each))
+            .build())
         .sorted(Comparator.comparing(PrimaryStatus::getFunction))
         .toList();
   }
@@ -190,12 +195,11 @@ public final class Primaries {
     return links.values();
   }
 
-  Port port() {
+  public Port port() {
     return port;
   }
 
-  @Nullable
-  PeerLink link(@Nullable NodeId node) {
+  public @Nullable PeerLink link(@Nullable NodeId node) {
     return node == null ? null : links.get(node);
   }
 
@@ -214,7 +218,7 @@ public final class Primaries {
     return collecting.contains(function);
   }
 
-  synchronized void store(Assignment assignment, boolean isCollecting) {
+  public synchronized void store(Assignment assignment, boolean isCollecting) {
     if (!isClosed) {
       if (isCollecting) {
         collecting.add(assignment.function());
@@ -255,7 +259,33 @@ public final class Primaries {
         .toList();
   }
 
-  synchronized void publish(String function, Route route) {
+  /** Refuses the commands of a function that is to get failover, whatever its role publishes. */
+  public synchronized void reserve(String function, Route.Kind kind, String fault) {
+    reserved.add(function);
+    setRoute(
+        function,
+        new Route(kind, new Assignment(function, 0, "", null, false, true), true, null, fault));
+  }
+
+  /** Lets the function's role publish its route again. */
+  public synchronized void endReservation(String function) {
+    if (reserved.remove(function)) {
+      wake.run();
+    }
+  }
+
+  /** Sets what the status of each function with failover has beyond its route. */
+  public void setDetails(Map<String, PrimaryStatus> byFunction) {
+    details = byFunction;
+  }
+
+  public synchronized void publish(String function, Route route) {
+    if (!reserved.contains(function)) {
+      setRoute(function, route);
+    }
+  }
+
+  private void setRoute(String function, Route route) {
     if (isClosed || route.equals(route(function))) {
       return;
     }

@@ -56,7 +56,9 @@ public final class PrimaryCore {
 
   /** Takes up the assignments that the node has from its disk and its settings. */
   public void start() {
-    primaries.assignments().forEach(this::add);
+    primaries.assignments().stream()
+        .filter(each -> !roles.containsKey(each.function()))
+        .forEach(this::add);
     advance();
   }
 
@@ -178,22 +180,39 @@ public final class PrimaryCore {
     return role == null ? Assignment.initial(function, "") : role.assignment();
   }
 
-  boolean hasRoomFor(String function) {
+  public boolean hasRoomFor(String function) {
     return roles.size() < MAX_FUNCTIONS || roles.containsKey(function);
   }
 
-  Role obtain(String function) {
+  public Role obtain(String function) {
     Role role = roles.get(function);
     return role == null ? add(Assignment.initial(function, "")) : role;
   }
 
   private Role add(Assignment assignment) {
+    Role role = new FunctionPrimary(this, assignment);
+    replace(role);
+    return role;
+  }
+
+  /** Sets the role of a function. */
+  public void replace(Role role) {
     if (roles.isEmpty()) {
       primaries.wakeWith(() -> host.execute(this::advanceSoon));
     }
-    Role role = new FunctionPrimary(this, assignment);
-    roles.put(assignment.function(), role);
-    return role;
+    roles.put(role.assignment().function(), role);
+  }
+
+  /** Takes back a function whose failover has ended. It has no primary, unless a peer knows a later assignment. */
+  public void resumeManual(String function, long epoch) {
+    Assignment none = new Assignment(function, epoch, "", null, false, false);
+    primaries.store(none, false);
+    Role role = add(none);
+    primaries.links().forEach(link -> link.send(role.message(PrimaryMessage.Kind.ANNOUNCE)));
+  }
+
+  public boolean isLeaving() {
+    return departure != null;
   }
 
   long nextRequest() {
@@ -220,7 +239,7 @@ public final class PrimaryCore {
   }
 
   /** Returns the names of the site's other nodes, except the primary, that have no reachable link which passes a test. */
-  List<String> nodesWithout(Predicate<PeerLink> test, Assignment assignment) {
+  public List<String> nodesWithout(Predicate<PeerLink> test, Assignment assignment) {
     return host.view().rows().keySet().stream()
         .filter(node -> !node.equals(host.view().self()) && !node.equals(assignment.node()))
         .filter(node -> {

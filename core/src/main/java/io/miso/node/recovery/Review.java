@@ -89,6 +89,7 @@ final class Review {
     this.coverage = coverage;
     this.grants = grants;
     this.functions = new ArrayDeque<>(functions);
+    this.functions.removeIf(scope.engine().table().ordered()::contains);
     SiteLink link = neighbour.uplink();
     this.maxPageBytes =
         link == null ? MAX_PAGE_BYTES : Math.min(MAX_PAGE_BYTES, link.terms().batchBytes());

@@ -10,6 +10,7 @@ import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.SessionRecords;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.Durability;
+import io.miso.node.engine.table.OrderedCopies;
 import io.miso.node.engine.table.QueuedChange;
 import io.miso.node.engine.table.StoredReplicas;
 import io.miso.node.identity.Births;
@@ -60,6 +61,7 @@ final class LifeStorage implements Durability {
   final Checkpoints checkpoints;
   final CheckpointIndex index;
   final Checkpointer checkpointer;
+  final OrderedCommits ordered;
 
   private final Storage storage;
   private final Journal journal;
@@ -103,6 +105,12 @@ final class LifeStorage implements Durability {
     this.checkpoints = new Checkpoints(storage.store(), number);
     this.index = new CheckpointIndex(storage, this, checkpoints);
     this.checkpointer = new Checkpointer(this, dirty);
+    this.ordered = new OrderedCommits(storage.incarnation(), storage::commitSoon);
+  }
+
+  @Override
+  public OrderedCopies orderedCopies() {
+    return ordered.copies;
   }
 
   @Override
@@ -301,6 +309,7 @@ final class LifeStorage implements Durability {
 
   /** Closes the open commit and opens the next. No transaction may publish changes meanwhile. */
   void closeCommit() {
+    ordered.closeCommit();
     synchronized (queueLock) {
       taken = queued;
       taken.isClosed = true;
@@ -322,26 +331,37 @@ final class LifeStorage implements Durability {
   /** Adds the taken changes to a journal entry. May be repeated until the write has succeeded. */
   void stage(JournalEntry entry, PendingWrite write) throws IOException {
 
+    ordered.beginStaging();
     // Removals come first, because a new replica may have the same key.
     stageRemovals(entry, write);
     for (QueuedChange change : taken.changed) {
-      CrdtHandle replica = change.replica();
-      Published published = change.latest();
       if (isRecorded(change)) {
-        Crdt<?> delta = change.delta();
-        entry.add(
-            number,
-            replica.key(),
-            delta == null ? JournalEntry.Kind.STATE : JournalEntry.Kind.DELTA,
-            delta == null ? published : Encodable.of(delta),
-            published.replica(),
-            sessionsOf(replica, published));
+        stageChange(change, entry);
       } else if (hasExpired(change)) {
         entry.keep();
       }
     }
     long position = journal.next();
     write.whenWritten(() -> committed(position));
+    ordered.stage(write);
+  }
+
+  private void stageChange(QueuedChange change, JournalEntry entry) {
+    CrdtKey key = change.replica().key();
+    Published published = change.latest();
+    Crdt<?> delta = change.delta();
+    Encodable body = delta == null ? published : Encodable.of(delta);
+    entry.add(
+        number,
+        key,
+        delta == null ? JournalEntry.Kind.STATE : JournalEntry.Kind.DELTA,
+        body,
+        published.replica(),
+        sessionsOf(change.replica(), published));
+    JournalEntry shipped = ordered.recordsFor(key);
+    if (shipped != null) {
+      shipped.addForPeers(key, body, delta == null);
+    }
   }
 
   private void stageRemovals(JournalEntry entry, PendingWrite write) throws IOException {
@@ -353,7 +373,7 @@ final class LifeStorage implements Durability {
       replica.release();
       if (replica.mayHaveCheckpoint() || dirty.contains(replica)) {
         CrdtKey key = replica.key();
-        entry.addRemoval(number, key);
+        stageRemoval(key, entry);
         if (replica.mayHaveCheckpoint()) {
           removals.assume(key, index.summaries(replica, key));
           removals.remove(key);
@@ -361,10 +381,18 @@ final class LifeStorage implements Durability {
       }
     }
     for (CrdtKey key : taken.discarded) {
-      entry.addRemoval(number, key);
+      stageRemoval(key, entry);
       removals.remove(key);
     }
     finish(removals, write);
+  }
+
+  private void stageRemoval(CrdtKey key, JournalEntry entry) {
+    entry.addRemoval(number, key);
+    JournalEntry shipped = ordered.recordsFor(key);
+    if (shipped != null) {
+      shipped.addRemoval(0, key);
+    }
   }
 
   void finish(CheckpointBatch changed, PendingWrite write) throws IOException {

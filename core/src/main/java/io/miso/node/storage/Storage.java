@@ -261,6 +261,7 @@ public final class Storage implements AutoCloseable {
     lives.add(life);
     try {
       loadEarlierLives();
+      var unused = read(() -> life.ordered.load(store(), before.getIncarnation()));
       this.node = new StoredNode(
           id,
           incarnation,
@@ -568,6 +569,10 @@ public final class Storage implements AutoCloseable {
   void setComplete() {
     records.setComplete();
     commitSoon();
+  }
+
+  long incarnation() {
+    return incarnation;
   }
 
   NodeRecords records() {

@@ -310,6 +310,7 @@ final class StoreWriter {
     }
     PendingWrite write = new PendingWrite();
     stageMetadata(List.copyOf(lives), journal.first(), journal.next(), staged + 1, write);
+    lives.forEach(life -> life.ordered.rewrite(write));
     write(write);
     store.clearLoss();
     repairEpoch++;

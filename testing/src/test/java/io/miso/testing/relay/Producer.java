@@ -42,6 +42,13 @@ final class Producer {
     }
   }
 
+  /** Sends a command whose reply has one line, and ignores that. */
+  void sendUnchecked(String command) {
+    if (inTransaction == null) {
+      send(command, reply -> {});
+    }
+  }
+
   void endTransaction() {
     String job = inTransaction;
     if (job != null) {

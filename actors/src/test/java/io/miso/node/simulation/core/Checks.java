@@ -104,7 +104,8 @@ final class Checks {
     return new EngineScope.Observer() {
       @Override
       public void published(CrdtKey key, Published before, Published after) {
-        if (before.state() != after.state()
+        if (!life.table().ordered().isFrozen(key.object().function())
+            && before.state() != after.state()
             && !(before.expires() && before.state().equals(after.state()))) {
           inflates(life, key, before, after);
           hasRoom(life, key, before, after);

@@ -41,6 +41,7 @@ final class CoreRun {
   private final Workload workload;
   private final @Nullable DatabaseWorkload databases;
   private final @Nullable PrimaryWorkload primary;
+  private final @Nullable FailoverWorkload failover;
   private final Faults faults;
   private final Quiet quiet;
   private final Random random;
@@ -62,6 +63,7 @@ final class CoreRun {
     faults = new Faults(world);
     databases = variant.usesDatabases() ? new DatabaseWorkload(world) : null;
     primary = variant.hasPrimary() ? new PrimaryWorkload(world) : null;
+    failover = settings.failover().functions().isEmpty() ? null : new FailoverWorkload(world);
     List<CrdtKey> keys = new ArrayList<>(workload.keys());
     if (databases != null) {
       keys.addAll(Order.KEYS);
@@ -78,6 +80,9 @@ final class CoreRun {
     if (primary != null) {
       primary.assign();
     }
+    if (failover != null) {
+      failover.checkAvailable(workload::keepCalling);
+    }
     if (world.variant().startsFromBackup()) {
       operateAndStartFromBackup();
     } else {
@@ -87,6 +92,9 @@ final class CoreRun {
     settle();
     if (primary != null) {
       primary.checkAvailable(workload::keepCalling);
+    }
+    if (failover != null) {
+      failover.checkAvailable(workload::keepCalling);
     }
     if (clocks != null) {
       clocks.outlast();
@@ -205,6 +213,9 @@ final class CoreRun {
       }
       if (primary != null) {
         primary.step();
+      }
+      if (failover != null) {
+        failover.step();
       }
       passes(random.nextInt((int) LONGEST_STEP_MS));
     }

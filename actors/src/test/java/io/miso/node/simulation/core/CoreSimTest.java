@@ -127,6 +127,23 @@ final class CoreSimTest {
         report -> assertThat(report.idsAfterMoves).isGreaterThan(CASES_WITH_A_PRIMARY));
   }
 
+  /** The faults overlap, so lost disks could take all copies. {@code FailoverFaultsSimTest} has them one at a time. */
+  @Test
+  void functionWithFailover_isLinearizable_andRecoversByItself() {
+    NodeSettings settings = TestNodes.settings(
+        "storage { mode = async, directory = unused }, failover { voters = [n0, n1, n2], functions = [locks], timeout = 1 s }");
+    CoreVariant keepingDisks = new CoreVariant() {
+      @Override
+      public Set<FaultKind> faults() {
+        return EnumSet.complementOf(EnumSet.of(FaultKind.CRASH_WITHOUT_DISK));
+      }
+    };
+    runs(
+        CASES_WITH_A_PRIMARY,
+        seed -> run(seed, settings, keepingDisks),
+        report -> assertThat(report.idsAfterMoves).as("failovers").isPositive());
+  }
+
   @Test
   void takeoverThatIsForcedInAPartition_failsTheCheckOfPrimaries() {
     Scenario run = new Scenario(1, TestNodes.settings(""), CoreVariant.SOUND);

@@ -291,6 +291,7 @@ public final class Backlog {
   private boolean needsUnreachablePeer(String name) {
     return shard.scope.durability().isIncomplete()
         && !object.isFetched(name)
+        && !shard.scope.table().ordered().contains(object.key().function())
         && !shard.scope.replication().canAskHolder(object.key().function());
   }
 

@@ -103,6 +103,11 @@ public record EngineScope(
           public boolean peersInSync(CrdtKey key) {
             return replication.holdersInSync(key);
           }
+
+          @Override
+          public boolean isFrozen(CrdtKey key) {
+            return table.ordered().isFrozen(key.object().function());
+          }
         });
   }
 
@@ -132,7 +137,7 @@ public record EngineScope(
         births.dropped(KeyHash.of(key), id, births.digest(id, key.type(), state::digestOf));
       }
     }
-    if (replica.isShared()) {
+    if (replica.isShared() && !table.ordered().contains(key.object().function())) {
       collected.dropped(key, last);
       if (!last.isLive()) {
         replication.collected(key.object().function(), replica.number());

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 final class ExpiryQueue {
   private static final int MIN_CAPACITY = 16;
 
+  /** The purge of a frozen replica stays due until its primary sends the result, or this node takes over. */
+  private static final long FROZEN_RETRY_MS = 30_000;
+
   /** Each level that a replica passes moves another one, which costs a cache miss and work for the collector. The times of siblings are adjacent. */
   private static final int CHILDREN = 16;
 
@@ -31,7 +34,8 @@ final class ExpiryQueue {
     if (dueMs == Deadlines.NEVER) {
       return;
     }
-    long atMs = Math.max(dueMs, clock.millis() + 1);
+    long nowMs = clock.millis();
+    long atMs = dueMs > nowMs ? dueMs : nowMs + (replica.object().isFrozen() ? FROZEN_RETRY_MS : 1);
     if (replica.expiryIndex < 0) {
       if (size == replicas.length) {
         resize(2 * size);

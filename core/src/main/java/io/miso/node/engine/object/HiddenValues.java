@@ -43,7 +43,7 @@ public final class HiddenValues {
 
   /** Call this before a replica publishes the loss of its content, so that no other thread sees a hidden value in between. */
   static void beforeEmptied(Replica replica, Published next) {
-    if (replica.namesakes().isEmpty() || !replica.ownsName()) {
+    if (replica.namesakes().isEmpty() || !replica.ownsName() || replica.object().isFrozen()) {
       return;
     }
     Published before = replica.published();

@@ -106,6 +106,11 @@ public final class ObjectCore implements CrdtHandle.Owner {
     return function.shard.scope;
   }
 
+  /** See {@link io.miso.node.engine.table.OrderedCopies#isFrozen}. */
+  boolean isFrozen() {
+    return scope().table().ordered().isFrozen(function.name);
+  }
+
   /** Returns null if the object is passivated. */
   @Nullable
   ObjectActor actor() {
@@ -303,6 +308,10 @@ public final class ObjectCore implements CrdtHandle.Owner {
 
   private void joinAll(List<Incoming> states, List<LargeJoin> prepared, JoinReport report) {
 
+    if (isFrozen()) {
+      states.forEach(state -> report.damaged().accept(state.key()));
+      return;
+    }
     List<Incoming> expired = new ArrayList<>(0);
     for (Incoming state : states) {
       joinNow(state, prepared, report);
@@ -777,6 +786,10 @@ public final class ObjectCore implements CrdtHandle.Owner {
   public void drop(Replica replica) {
     boolean hasResults = replica.hasUnconfirmedResults();
     if (replica.pending() != null || (hasResults && scope().durability().isStrict())) {
+      return;
+    }
+    if (isFrozen() && !replica.published().transientState().isEmpty()) {
+      // The primary may yet send a delta for it.
       return;
     }
     replica.on(Event.DROP);

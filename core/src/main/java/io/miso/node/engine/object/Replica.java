@@ -205,7 +205,7 @@ public final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
   }
 
   private void warnOfConflict() {
-    if (namesakes().isEmpty()) {
+    if (namesakes().isEmpty() || object().isFrozen()) {
       return;
     }
     List<String> types = namesakes().stream()

@@ -97,6 +97,11 @@ public final class ReplicaUpdater {
 
     /** Returns true if all nodes that hold the CRDT have been reachable for a while. */
     boolean peersInSync(CrdtKey key);
+
+    /** Returns true if the replica must stay as its function's primary has sent it. */
+    default boolean isFrozen(CrdtKey key) {
+      return false;
+    }
   }
 
   /**
@@ -308,6 +313,16 @@ public final class ReplicaUpdater {
     }
   }
 
+  /** Applies a record of a primary's journal: a full state replaces this one, and a delta is joined. The next local write takes a new replica id. */
+  public void replay(Crdt<?> theirs, boolean isFull) {
+    Published before = target.published();
+    Crdt<?> next = isFull ? theirs : Crdt.join(target.decoded().state(), theirs);
+    long version = nextVersion(before);
+    publish(
+        before.next(next, scope.clock().millis(), version, version, null, quietAtMs()),
+        isFull ? null : theirs);
+  }
+
   /** Returns true if a peer sent back writes of this replica to a map field that had been purged here. */
   private static boolean restoresPurgedWrites(
       Crdt<?> before, Crdt<?> theirs, Crdt<?> joined, ReplicaId replica) {
@@ -391,6 +406,9 @@ public final class ReplicaUpdater {
   }
 
   private Crdt<?> purged(Crdt<?> state) {
+    if (scope.environment().isFrozen(key)) {
+      return state;
+    }
     if (target.isSuperseded(state)) {
       return state.cleared(scope.clock().millis());
     }

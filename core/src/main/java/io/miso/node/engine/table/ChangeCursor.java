@@ -53,6 +53,7 @@ public final class ChangeCursor {
   private Iterator<String> objectIds = Collections.emptyIterator();
   private Iterator<CrdtHandle> names = Collections.emptyIterator();
   private boolean readsMemory = true;
+  private boolean findsUnsharedTombstones;
 
   /** The object whose checkpoints are read next; null if there is none. */
   private @Nullable ObjectKey object;
@@ -84,6 +85,14 @@ public final class ChangeCursor {
           .map(ObjectKey::objectId)
           .iterator();
     }
+    return cursor;
+  }
+
+  /** Returns a cursor over every replica of a function, for an exact copy. */
+  public static ChangeCursor ofAll(CrdtTable table, String function, long nowMs) {
+    ChangeCursor cursor =
+        of(table, function, Prefixes.ALL, new Selection(ChangeNumbers.NONE, false), nowMs);
+    cursor.findsUnsharedTombstones = true;
     return cursor;
   }
 
@@ -197,7 +206,7 @@ public final class ChangeCursor {
     examined++;
     if (replica.number() > selection.above()
         && !(selection.onlyTombstones() && replica.durable().isLive())
-        && !replica.isOnlyHere()
+        && (findsUnsharedTombstones || !replica.isOnlyHere())
         && prefixes.matches(replica.key())) {
       found.add(replica.key());
     }

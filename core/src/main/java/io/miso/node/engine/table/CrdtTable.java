@@ -47,6 +47,7 @@ public final class CrdtTable {
   private final ExpiryDebt expiryDebt = new ExpiryDebt();
 
   private volatile StoredReplicas stored = StoredReplicas.NONE;
+  private volatile OrderedCopies ordered = Durability.NONE.orderedCopies();
   private volatile ChangeNumbers numbers = new ChangeNumbers(Durability.NONE);
 
   /** Creates a table whose heap is never full. */
@@ -313,7 +314,12 @@ public final class CrdtTable {
   /** Sets the storage that numbers the changes, and to which replicas are evicted. Call this first. */
   public void attach(Durability durability) {
     stored = durability.stored();
+    ordered = durability.orderedCopies();
     numbers = new ChangeNumbers(durability);
+  }
+
+  public OrderedCopies ordered() {
+    return ordered;
   }
 
   public ChangeNumbers numbers() {

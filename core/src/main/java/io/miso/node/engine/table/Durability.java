@@ -96,6 +96,11 @@ public interface Durability extends HybridClock.HighWater {
   /** Has the next commit store the node's state as a voter. */
   default void storeVoter(StoredVoter state) {}
 
+  /** Returns the stored positions of the functions with failover. Without storage, each call returns a new, empty table. */
+  default OrderedCopies orderedCopies() {
+    return new OrderedCopies(() -> {});
+  }
+
   /** Returns the checkpointed replicas. */
   default StoredReplicas stored() {
     return StoredReplicas.NONE;

@@ -88,6 +88,9 @@ final class Fanout {
   }
 
   private void publish(String function, List<LocalChange> changes) {
+    if (directory.view().isOrdered(function)) {
+      return;
+    }
     List<LongConsumer> messages = new ArrayList<>();
     addForSite(function, changes, directory.view().interestedPeers(function), false, messages);
     byUplinks(function, changes)

@@ -8,15 +8,18 @@ import io.miso.node.engine.object.JoinReport;
 import io.miso.node.engine.table.Durability;
 import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.engine.table.LocalChange;
+import io.miso.node.engine.table.OrderedCopies;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.replication.stream.PeerIdentity;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Joins a peer's states, and puts those that were new to this node into its log once they are on its disk. Thread-safe. */
@@ -34,6 +37,18 @@ record ForwardingJoin(Engine engine, Durability durability, Fanout fanout) {
       Consumer<CrdtKey> damaged,
       Runnable joined) {
     Set<String> functions = functionsOf(states);
+    OrderedCopies ordered = engine.table().ordered();
+    if (origin != null
+        && !ordered.all().isEmpty()
+        && functions.stream().anyMatch(ordered::contains)) {
+      // A function with failover takes states only from its primary's feed.
+      Map<Boolean, List<Incoming>> byRefusal = states.stream()
+          .collect(Collectors.partitioningBy(
+              state -> ordered.contains(state.key().object().function())));
+      requireNonNull(byRefusal.get(true)).forEach(state -> damaged.accept(state.key()));
+      join(origin, sources, requireNonNull(byRefusal.get(false)), damaged, joined);
+      return;
+    }
     ReplicationLog.OpenJoin open = fanout.log().beginJoin(engine.table().numbers());
     boolean isForwarded = origin == null || fanout.hasOthers(functions, origin);
     Queue<LocalChange> changed = new ConcurrentLinkedQueue<>();

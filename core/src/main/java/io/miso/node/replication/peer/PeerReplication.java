@@ -260,7 +260,9 @@ public final class PeerReplication implements Replication {
   @Override
   @SuppressWarnings("FutureReturnValueIgnored") // sending a message does not fail
   public void restore(ObjectKey object, String name, RestoreMode mode, FetchEnd proceed) {
-    if (table.fetches.isDone()) {
+    if (directory.view().isOrdered(object.function())) {
+      proceed.run();
+    } else if (table.fetches.isDone()) {
       table.fetches.join().fetch(object, name, mode, proceed);
     } else {
       table.fetches.thenAccept(started -> started.fetch(object, name, mode, proceed));
@@ -297,7 +299,8 @@ public final class PeerReplication implements Replication {
 
   @Override
   public boolean restoresAtOnce(String function, RestoreMode mode) {
-    return table.fetches.isDone() && table.fetches.join().needsNoPeer(function, mode);
+    return (table.fetches.isDone() && table.fetches.join().needsNoPeer(function, mode))
+        || directory.view().isOrdered(function);
   }
 
   @Override
@@ -317,7 +320,7 @@ public final class PeerReplication implements Replication {
     FunctionView view = directory.view();
     List<NodeId> holding = view.holdingPeers(function);
     return new Holders(
-        view.wantsHere(function),
+        view.wantsHere(function) || view.isOrdered(function),
         view.interestedPeers(function),
         holding,
         table.horizon(function, holding));
@@ -342,9 +345,10 @@ public final class PeerReplication implements Replication {
   @Override
   public boolean hasHolders(String function) {
     FunctionView view = directory.view();
-    return !view.holdingPeers(function).isEmpty()
-        || view.hasParent()
-        || !view.sites().isEmpty();
+    return !view.isOrdered(function)
+        && (!view.holdingPeers(function).isEmpty()
+            || view.hasParent()
+            || !view.sites().isEmpty());
   }
 
   @Override

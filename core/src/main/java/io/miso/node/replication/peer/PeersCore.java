@@ -6,6 +6,8 @@ import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.Goodbye;
 import io.miso.grpc.replication.v1.KnownNodes;
 import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.node.failover.FailoverCore;
+import io.miso.node.failover.FailoverScope;
 import io.miso.node.function.FunctionView;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.BusyException;
@@ -58,6 +60,7 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
   private final Runner<Consumer<PeersCore>> runner;
   private final PrimaryCore primary;
   private final Voting arbiter;
+  private final FailoverCore failover;
   private int syncs;
   private int relayedSyncs;
   private CompletableFuture<VerifyResponse> verified =
@@ -83,6 +86,19 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
 
     this.primary = new PrimaryCore(new PeersPrimaryHost(scope, table, runner), table.primaries());
     table.owner = runner;
+    this.failover = new FailoverCore(
+        new FailoverScope(
+            new PeersPrimaryHost(scope, table, runner),
+            primary,
+            table.primaries(),
+            arbiter,
+            scope.objects(),
+            scope.durability(),
+            scope.directory(),
+            scope.clock(),
+            table.positions()::discard),
+        (delay, task) -> later("failover", delay, task));
+    failover.start();
     primary.start();
   }
 
@@ -117,6 +133,7 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
     StreamLink.Receiver receiver = PeerCore.receiver(peer);
     if (identity.uplink() == null) {
       receiver = arbiter.attach(identity, link, receiver);
+      failover.attach(identity, link);
       receiver =
           new PrimaryReceiver(primary.attach(identity, link), table.primaries(), runner, receiver);
     }
@@ -172,6 +189,15 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
   /** Returns this node's access to the voters. */
   public Voting arbiter() {
     return arbiter;
+  }
+
+  FailoverCore failover() {
+    return failover;
+  }
+
+  @Override
+  public void stopped() {
+    failover.stopped();
   }
 
   /** Removes a peer permanently. */

@@ -21,6 +21,10 @@ record PrimaryReceiver(
     if (frame.hasRedis()) {
       primaries.received(peer, frame.getRedis());
       handled.run();
+    } else if (frame.hasFailover()) {
+      core.tell(peers -> peers.failover().received(frame.getFailover(), peer));
+      // The feed's window limits what can wait for the actor.
+      handled.run();
     } else if (frame.hasPrimary()) {
       core.tell(peers -> {
         peers.primary().received(frame.getPrimary(), peer);

@@ -92,6 +92,9 @@ public final class Keys {
   /** All keys that this format uses. */
   public static final KeyRange ALL = KeyRange.of(new byte[] {0}, new byte[] {0x7f});
 
+  /** Function: the {@code StoredCopy} of a function with failover. */
+  public static final KeyRange ORDERED_COPIES = KeyRange.prefix(new byte[] {0x05});
+
   /** Sorts the records of format 1 during a migration. */
   public static final int MIGRATION = 0x70;
 
@@ -106,6 +109,13 @@ public final class Keys {
 
   public Keys(long life) {
     this.life = life;
+  }
+
+  public static byte[] orderedCopy(String function) {
+    return new RecordBuffer(USUAL_BYTES)
+        .putRaw(ORDERED_COPIES.from())
+        .putString(function)
+        .toArray();
   }
 
   public static byte[] entry(long position) {

@@ -203,8 +203,22 @@ public final class JournalEntry {
 
   /** Decodes an entry from a peer, which no checksum vouches for. */
   public static void decodeForPeers(byte[] entry, PeerVisitor visitor) throws IOException {
+    decodeUntrusted(entry, false, visitor);
+  }
+
+  /** Like {@link #decodeForPeers}, for a primary's commit. The visitor gets a removal as a full state that is empty. */
+  public static void decodeForReplay(byte[] entry, PeerVisitor visitor) throws IOException {
+    decodeUntrusted(entry, true, visitor);
+  }
+
+  private static void decodeUntrusted(byte[] entry, boolean hasRemovals, PeerVisitor visitor)
+      throws IOException {
     try {
       decode(entry, entry, (life, key, kind, body) -> {
+        if (hasRemovals && kind == Kind.REMOVAL) {
+          visitor.record(key, key.type().empty(), true);
+          return;
+        }
         if (body == null || body.state() == null) {
           throw new IOException("a record has no state");
         }

@@ -114,6 +114,10 @@ public final class Recovery {
         stored.functions());
     Batch batch = new Batch().deleteRange(Keys.entries(0, next));
     recovered.write(null, batch);
+    if (loss.overlaps(Keys.ORDERED_COPIES)) {
+      // An outdated position may have appeared.
+      batch.deleteRange(Keys.ORDERED_COPIES);
+    }
     store.write(batch);
     if (!loss.isEmpty()) {
       store.clearLoss();

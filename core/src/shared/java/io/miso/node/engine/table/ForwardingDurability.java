@@ -129,4 +129,9 @@ public class ForwardingDurability implements Durability {
   public void storeVoter(StoredVoter state) {
     sound.storeVoter(state);
   }
+
+  @Override
+  public OrderedCopies orderedCopies() {
+    return sound.orderedCopies();
+  }
 }

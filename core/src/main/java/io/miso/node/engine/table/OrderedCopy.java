@@ -1,0 +1,85 @@
+package io.miso.node.engine.table;
+
+import static java.util.Objects.requireNonNull;
+
+import io.miso.grpc.replication.v1.CommitPosition;
+import io.miso.grpc.replication.v1.FeedItem;
+import io.miso.grpc.replication.v1.StoredCopy;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The position of one function's replicas in the order of its primary's commits (docs/adr/0050-failover.md). Storage writes it atomically with them. Thread-safe.
+ *
+ * <p>While the copy is <i>frozen</i>, the engine changes its replicas only by a replay. While it is <i>recording</i>, each commit that changes a replica advances the
+ * position. An unfrozen copy is always recording, so two complete copies at one position are equal.
+ */
+public final class OrderedCopy {
+  /**
+   * The term of a primary.
+   *
+   * @param sink receives each commit once it is on disk, on the thread that commits
+   */
+  public record Recording(long term, Consumer<FeedItem> sink) {}
+
+  private final Runnable changed;
+  private final AtomicReference<StoredCopy> state;
+  private final AtomicReference<CompletableFuture<?>> lastReplay =
+      new AtomicReference<>(CompletableFuture.completedFuture(true));
+  private volatile @Nullable Recording recording;
+  private volatile boolean isFrozen = true;
+
+  OrderedCopy(StoredCopy initial, Runnable changed) {
+    this.state = new AtomicReference<>(initial);
+    this.changed = changed;
+  }
+
+  /** Returns the latest state, which may not be on disk yet. */
+  public StoredCopy state() {
+    return requireNonNull(state.get());
+  }
+
+  /** Changes the state. Call this within {@link Durability#atOnce}, which orders it with the changes of the replicas. */
+  public void update(UnaryOperator<StoredCopy.Builder> change) {
+    state.updateAndGet(before -> change.apply(before.toBuilder()).build());
+    changed.run();
+  }
+
+  /** Lets the engine change the replicas. All earlier changes must be on disk. */
+  public void startRecording(Recording term) {
+    assert state().getIsComplete() && state().getStagedCount() == 0 : "a partial copy is served";
+    recording = term;
+    isFrozen = false;
+  }
+
+  public void freeze() {
+    isFrozen = true;
+  }
+
+  /** Ends the term. All changes that began before {@link #freeze} must be on disk. */
+  public void stopRecording() {
+    assert isFrozen : "a change would not advance the position";
+    recording = null;
+  }
+
+  public @Nullable Recording recording() {
+    return recording;
+  }
+
+  /** Advances the position, because storage has written a recorded commit. */
+  public void advanceTo(CommitPosition position) {
+    state.updateAndGet(before -> before.toBuilder().setPosition(position).build());
+  }
+
+  /** Starts a replay after the previous one, which an actor of the node's previous id may have started. */
+  public void enqueueReplay(CompletableFuture<?> end, Runnable start) {
+    var unused = requireNonNull(lastReplay.getAndSet(end)).thenRun(start);
+  }
+
+  boolean isFrozen() {
+    return isFrozen;
+  }
+}

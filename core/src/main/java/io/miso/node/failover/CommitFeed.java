@@ -1,0 +1,248 @@
+package io.miso.node.failover;
+
+import io.miso.grpc.replication.v1.FeedItem;
+import io.miso.grpc.replication.v1.FeedMessage;
+import io.miso.grpc.replication.v1.FollowerReport;
+import io.miso.node.identity.NodeId;
+import io.miso.node.primary.PeerLink;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A primary's session with one follower. It sends the commits after the follower's position, or else replaces the follower's copy by a scan.
+ *
+ * <p>Commits continue during a scan, but not while a page is being read. A page is therefore never older than the commits before it, and the commits behind it
+ * bring each replica to its exact state.
+ */
+final class CommitFeed {
+  static final long NO_POSITION = -1;
+
+  private enum Step {
+    /** Only heartbeats are sent. */
+    IDLE,
+    SCANNING,
+    /** A page or the scan's last commit is being read. */
+    READING,
+    /** All pages are sent, but some show commits that are not. */
+    CLOSING_SCAN,
+    TAILING,
+    /** The follower needs a new session. */
+    BROKEN
+  }
+
+  final PeerLink link;
+  private final FailoverRole role;
+  private final RecentCommits recent;
+  private final long session;
+  private final FeedWindow window;
+  private FollowerReport report = FollowerReport.getDefaultInstance();
+  private Step step = Step.IDLE;
+  private @Nullable ScanPages pages;
+  private long queuedUpTo;
+  private long scanEnd;
+
+  /** A position in an earlier report is that of the erased copy. */
+  private long validFromBytes;
+
+  private long sentProbe;
+  private long sentAtMs = Long.MIN_VALUE / 2;
+  private long heardAtMs;
+  private long progressedAtMs;
+
+  CommitFeed(FailoverRole role, PeerLink link, long session) {
+    this.role = role;
+    this.recent = role.copy.recent;
+    this.link = link;
+    this.session = session;
+    this.window = new FeedWindow(link.identity().maxFrameBytes());
+    this.heardAtMs = role.time.nowMs();
+    this.progressedAtMs = heardAtMs;
+  }
+
+  NodeId node() {
+    return link.identity().id();
+  }
+
+  FollowerReport report() {
+    return report;
+  }
+
+  void take(FollowerReport next) {
+    if (next.getSession() != session || next.getNumber() <= report.getNumber()) {
+      return;
+    }
+    heardAtMs = role.time.nowMs();
+    if (next.getTakenBytes() > report.getTakenBytes()
+        || !next.getPosition().equals(report.getPosition())) {
+      progressedAtMs = heardAtMs;
+    }
+    report = next;
+    window.taken(next.getTakenBytes());
+    if (next.getIsBroken()) {
+      step = Step.BROKEN;
+    }
+  }
+
+  /** Returns the last commit on the follower's disk, or {@link #NO_POSITION} unless its copy is a prefix of this node's. */
+  long saved() {
+    return step == Step.TAILING && report.hasPosition() && report.getTakenBytes() >= validFromBytes
+        ? report.getPosition().getSequence()
+        : NO_POSITION;
+  }
+
+  /** Returns the commit up to which this feed no longer needs the recent ones. */
+  long queuedUpTo() {
+    return isStarted() ? queuedUpTo : Long.MAX_VALUE;
+  }
+
+  boolean isOver() {
+    return step == Step.BROKEN || link.isClosed();
+  }
+
+  boolean isStarted() {
+    return step != Step.IDLE;
+  }
+
+  boolean isScanning() {
+    return isStarted() && saved() == NO_POSITION;
+  }
+
+  boolean canStart() {
+    return step == Step.IDLE && report.getIsSettled() && fault().isEmpty();
+  }
+
+  boolean needsScan() {
+    return canStart() && !(report.hasPosition() && recent.continues(report.getPosition()));
+  }
+
+  /** Returns why the follower cannot be the standby now, as the predicate of a sentence. */
+  Optional<String> fault() {
+    long timeoutMs = role.scope.timeoutMs();
+    if (role.time.since(heardAtMs) > timeoutMs) {
+      return Optional.of("does not answer");
+    }
+    if (!report.getUnfitness().isEmpty()) {
+      return Optional.of(report.getUnfitness());
+    }
+    if (!link.identity().hasRedisPort() && role.scope.settings().redis().port().isPresent()) {
+      return Optional.of("has no Redis port");
+    }
+    // If both heaps are full, clients must still be able to delete.
+    if (report.getIsHeapFull() && !role.scope.engine().isHeapFull()) {
+      return Optional.of("has a full heap");
+    }
+    return isAwaitingDisk() && role.time.since(progressedAtMs) > timeoutMs
+        ? Optional.of("does not keep up")
+        : Optional.empty();
+  }
+
+  private boolean isAwaitingDisk() {
+    return !report.getIsSettled() || (saved() != NO_POSITION && saved() < queuedUpTo);
+  }
+
+  void start() {
+    if (needsScan()) {
+      FailoverCore.LOG.info(
+          "copying function '{}' to '{}'", role.function, link.identity().name());
+      step = Step.SCANNING;
+      queuedUpTo = recent.head().getSequence();
+      pages = new ScanPages(
+          role.scope.engine().table(), role.function, role.scope.host().nowMs());
+      window.add(FeedItem.newBuilder()
+          .setKind(FeedItem.Kind.SCAN_START)
+          .setPosition(recent.head())
+          .build());
+    } else {
+      step = Step.TAILING;
+      queuedUpTo = report.getPosition().getSequence();
+    }
+  }
+
+  /** Returns true if a candidate has waited long enough to get many commits at once, or is catching up. */
+  boolean isDue(long intervalMs) {
+    return role.time.since(sentAtMs) >= intervalMs
+        || isScanning()
+        || (isStarted() && recent.bytesAfter(queuedUpTo) > FeedWindow.MAX_PART_BYTES);
+  }
+
+  /**
+   * Sends the commits up to a sequence number, a new probe, or a heartbeat.
+   *
+   * @param header supplies the primary's part of a message
+   */
+  void send(long upTo, long probe, Supplier<FeedMessage.Builder> header) {
+    if (!isAwaitingDisk()) {
+      progressedAtMs = role.time.nowMs();
+    }
+    if (fault().isEmpty()) {
+      fill(upTo);
+    }
+    boolean isDue = probe > sentProbe || role.time.since(sentAtMs) >= FailoverRole.HEARTBEAT_MS;
+    long offset = window.sentBytes();
+    for (List<FeedItem> items = window.nextFrame();
+        isDue || !items.isEmpty();
+        items = window.nextFrame()) {
+      isDue = false;
+      sentProbe = Math.max(sentProbe, probe);
+      sentAtMs = role.time.nowMs();
+      link.send(role.roles()
+          .message()
+          .setFeed(header
+              .get()
+              .setSession(session)
+              .setProbe(sentProbe)
+              .setOffset(offset)
+              .addAllItems(items)));
+      offset = window.sentBytes();
+    }
+  }
+
+  private void fill(long upTo) {
+    if (step == Step.IDLE || step == Step.READING || step == Step.BROKEN) {
+      return;
+    }
+    while (queuedUpTo < upTo && window.hasRoom()) {
+      FeedItem commit = recent.after(queuedUpTo);
+      if (commit == null) {
+        step = Step.BROKEN;
+        return;
+      }
+      window.add(commit);
+      queuedUpTo++;
+    }
+    if (step == Step.SCANNING && window.hasRoom()) {
+      readPage(Objects.requireNonNull(pages));
+    } else if (step == Step.CLOSING_SCAN && Math.min(queuedUpTo, upTo) >= scanEnd) {
+      window.add(FeedItem.newBuilder().setKind(FeedItem.Kind.SCAN_END).build());
+      validFromBytes = window.addedBytes();
+      pages = null;
+      step = Step.TAILING;
+    }
+  }
+
+  private void readPage(ScanPages scan) {
+    step = Step.READING;
+    if (scan.isDone()) {
+      // The last page may show a commit that this actor has yet to hear of.
+      role.scope.whenSaved(() -> {
+        scanEnd = recent.head().getSequence();
+        resume(Step.CLOSING_SCAN);
+      });
+    } else {
+      role.scope.then(role.scope.engine().scan(scan::nextPage), page -> {
+        window.add(page);
+        resume(Step.SCANNING);
+      });
+    }
+  }
+
+  private void resume(Step next) {
+    if (step == Step.READING) {
+      step = next;
+      role.advance();
+    }
+  }
+}

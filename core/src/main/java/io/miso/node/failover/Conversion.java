@@ -1,0 +1,84 @@
+package io.miso.node.failover;
+
+import io.miso.node.primary.Assignment;
+import io.miso.node.primary.Role;
+import io.miso.node.primary.Route;
+import java.util.Optional;
+
+/**
+ * Gives failover to a function that the settings name. Only a manual primary that serves does that, because it has all of the function's data. If there is none,
+ * a node first claims the function, and collects the data without serving.
+ */
+final class Conversion {
+  /** Nodes claim in the order of their names, this far apart. */
+  private static final long CLAIM_STEP_MS = 1_000;
+
+  private final FailoverCore core;
+  private final FailoverScope scope;
+  private final String function;
+  private long blockedAtMs;
+  private boolean hasClaimed;
+
+  Conversion(FailoverCore core, String function) {
+    this.core = core;
+    this.scope = core.scope;
+    this.function = function;
+  }
+
+  void advance() {
+    Role manual = scope.core().obtain(function);
+    Assignment assignment = manual.assignment();
+    hasClaimed &= manual.isChanging() || scope.self().equals(assignment.node());
+    Optional<String> obstacle = obstacle(assignment);
+    if (obstacle.isPresent()) {
+      blockedAtMs = core.time.nowMs();
+    }
+    if (assignment.hasPrimary() && !hasClaimed) {
+      scope.primaries().endReservation(function);
+    } else {
+      boolean waits =
+          core.time.since(obstacle.isPresent() ? 0 : blockedAtMs) < FailoverRole.MAX_WAIT_MS;
+      scope
+          .primaries()
+          .reserve(
+              function,
+              waits ? Route.Kind.WAITING : Route.Kind.UNAVAILABLE,
+              "it has no primary yet"
+                  + obstacle.map(reason -> ", because " + reason).orElse(""));
+    }
+    if (obstacle.isPresent() || scope.unfitness().isPresent() || manual.isChanging()) {
+      return;
+    }
+    if (manual.isServing()) {
+      core.convert(assignment, !hasClaimed);
+    } else if (!assignment.hasPrimary() && core.time.since(blockedAtMs) >= CLAIM_STEP_MS * rank()) {
+      hasClaimed = true;
+      manual.claim(false, failure -> {
+        // The next step sees whose claim has won.
+      });
+    }
+  }
+
+  /** The other copies are erased, so no node may have writes that the primary lacks. */
+  private Optional<String> obstacle(Assignment assignment) {
+    if (!scope.host().hasDiscoveredPeers()) {
+      return Optional.of("this node is starting");
+    }
+    return scope
+        .arbiter()
+        .fault()
+        .or(() -> scope
+            .core()
+            .nodesWithout(
+                link -> link.hasListedNodes() && link.identity().knowsFailover(), assignment)
+            .stream()
+            .findFirst()
+            .map(node -> "node " + node + " is unreachable, or runs a release without failover"));
+  }
+
+  private long rank() {
+    return scope.links().stream()
+        .filter(link -> link.identity().name().compareTo(scope.settings().nodeName()) < 0)
+        .count();
+  }
+}

@@ -1,0 +1,95 @@
+package io.miso.node.failover;
+
+import io.miso.grpc.replication.v1.FailoverNode;
+import io.miso.node.engine.Engine;
+import io.miso.node.engine.table.Durability;
+import io.miso.node.function.FunctionDirectory;
+import io.miso.node.identity.NodeClock;
+import io.miso.node.identity.NodeId;
+import io.miso.node.operation.NodeLeftException;
+import io.miso.node.primary.PeerLink;
+import io.miso.node.primary.Primaries;
+import io.miso.node.primary.PrimaryCore;
+import io.miso.node.primary.PrimaryHost;
+import io.miso.node.settings.NodeSettings;
+import io.miso.node.voting.Arbiter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * What failover needs from its node.
+ *
+ * @param host runs tasks in the one actor that calls this package
+ * @param losesData reports that a function's positions in ordinary replication are void
+ */
+public record FailoverScope(
+    PrimaryHost host,
+    PrimaryCore core,
+    Primaries primaries,
+    Arbiter arbiter,
+    Engine engine,
+    Durability durability,
+    FunctionDirectory directory,
+    NodeClock clock,
+    Consumer<String> losesData) {
+  NodeSettings settings() {
+    return host.settings();
+  }
+
+  NodeId self() {
+    return host.view().self();
+  }
+
+  long incarnation() {
+    return host.view().ownRow().getIncarnation();
+  }
+
+  long timeoutMs() {
+    return settings().failover().timeout().toMillis();
+  }
+
+  FailoverNode node() {
+    return Roles.node(self(), settings().nodeName());
+  }
+
+  /** Returns the streams to the peers that know failover. */
+  List<PeerLink> links() {
+    return primaries.links().stream()
+        .filter(link -> link.identity().knowsFailover())
+        .toList();
+  }
+
+  /** Returns why this node cannot be a primary or a standby, as the predicate of a sentence. */
+  Optional<String> unfitness() {
+    if (settings().failover().isWitness()) {
+      return Optional.of("is a witness");
+    }
+    if (!durability.keeps()) {
+      return Optional.of("has no storage");
+    }
+    if (core.isLeaving()) {
+      return Optional.of("is shutting down");
+    }
+    return durability.refusal().map(refused -> "cannot write to its disk");
+  }
+
+  /** Commits at once, in any storage mode, and then runs an action in the actor. */
+  void whenSaved(Runnable action) {
+    host.whenStored(action);
+    durability.commitEvery(Duration.ZERO);
+  }
+
+  /** Continues in the actor. A failure to read the disk stops the node. */
+  <T> void then(CompletableFuture<T> result, Consumer<T> next) {
+    var unused = result.whenComplete((value, failure) -> host.execute(() -> {
+      if (failure == null) {
+        next.accept(value);
+      } else if (!(failure.getCause() instanceof NodeLeftException)) {
+        throw new IllegalStateException("failover cannot use the node's data", failure);
+      }
+    }));
+  }
+}

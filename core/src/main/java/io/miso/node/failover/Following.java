@@ -1,0 +1,131 @@
+package io.miso.node.failover;
+
+import io.miso.grpc.replication.v1.FailoverMessage;
+import io.miso.grpc.replication.v1.FeedMessage;
+import io.miso.grpc.replication.v1.FollowerReport;
+import io.miso.node.primary.PeerLink;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Another node is the primary. This node takes its feed, and proposes its own promotion if it is the standby and suspects the primary. */
+final class Following implements FailoverState {
+  private final FailoverRole role;
+  private final FailoverScope scope;
+  private @Nullable FeedReceiver receiver;
+  private FeedMessage latest = FeedMessage.getDefaultInstance();
+  private FollowerReport reported = FollowerReport.getDefaultInstance();
+  private long reportedAtMs;
+  private long reports;
+  private long heardAtMs;
+  private long linkedAtMs;
+
+  Following(FailoverRole role) {
+    this.role = role;
+    this.scope = role.scope;
+    this.heardAtMs = role.time.nowMs();
+  }
+
+  @Override
+  public void received(FailoverMessage message, PeerLink from) {
+    if (!message.hasFeed() || !from.identity().id().equals(role.roles().primary())) {
+      return;
+    }
+    latest = message.getFeed();
+    heardAtMs = role.time.nowMs();
+    role.primaryTimeMs = latest.getTimeMs();
+    if (receiver == null || !receiver.link.equals(from) || receiver.session < latest.getSession()) {
+      receiver = new FeedReceiver(role, from, latest.getSession());
+    }
+    receiver.take(latest);
+  }
+
+  /** Asks for a scan, because the copy has become incomplete. */
+  void abandonFeed() {
+    if (receiver != null) {
+      receiver.abandon();
+    }
+  }
+
+  @Override
+  public void advance() {
+    if (!scope.host().hasDiscoveredPeers()) {
+      heardAtMs = role.time.nowMs();
+    }
+    if (link() != null) {
+      linkedAtMs = role.time.nowMs();
+    }
+    if (receiver != null && !receiver.link.isClosed()) {
+      receiver.advance();
+      report(receiver);
+    }
+    role.copy.recent.trim(role.retainedBytes(), Long.MAX_VALUE);
+    // The node keeps answering meanwhile, so a false suspicion without a quorum stops nothing.
+    if (suspectsPrimary()
+        && role.isStandby()
+        && role.copy.isComplete()
+        && scope.unfitness().isEmpty()) {
+      role.proposals.propose(
+          role.roles().promoted(scope.node(), scope.incarnation(), scope.clock().millis()));
+    }
+  }
+
+  private void report(FeedReceiver feed) {
+    FollowerReport report = feed.report()
+        .setUnfitness(scope.unfitness().orElse(""))
+        .setIsHeapFull(scope.engine().isHeapFull())
+        .setHaveClientsMoved(role.haveClientsMoved())
+        .build();
+    // While a commit is being written, other news can wait for it.
+    boolean isNews = role.copy.isIdle()
+        ? !report.equals(reported)
+        : !report.getPosition().equals(reported.getPosition())
+            || report.getTakenBytes() - reported.getTakenBytes() > FeedWindow.MAX_PART_BYTES;
+    // A node that no longer hears the primary falls silent, so that the primary notices too.
+    boolean isDue =
+        role.time.since(reportedAtMs) >= FailoverRole.HEARTBEAT_MS && heardAtMs >= reportedAtMs;
+    if (isNews || isDue) {
+      reported = report;
+      reportedAtMs = role.time.nowMs();
+      feed.link.send(role.roles().message().setReport(report.toBuilder().setNumber(++reports)));
+    }
+  }
+
+  /** Returns the stream to the primary, or null. */
+  @Nullable
+  PeerLink link() {
+    return scope.primaries().link(role.roles().primary());
+  }
+
+  boolean suspectsPrimary() {
+    PeerLink link = link();
+    boolean hasEnded = link == null
+        ? receiver != null && role.time.since(linkedAtMs) > FailoverRole.RECONNECT_MS
+        : link.identity().incarnation() != role.roles().value().getIncarnation();
+    return hasEnded || latest.getResigns() || role.time.since(heardAtMs) > scope.timeoutMs();
+  }
+
+  @Override
+  public Optional<String> obstacle() {
+    PeerLink link = link();
+    if (link == null || !link.isReachable()) {
+      return Optional.of(role.ofPrimary("is unreachable") + role.remedy());
+    }
+    if (!link.identity().hasRedisPort() && scope.settings().redis().port().isPresent()) {
+      return Optional.of(role.ofPrimary("has no Redis port"));
+    }
+    return suspectsPrimary() && !latest.getResigns()
+        ? Optional.of(role.ofPrimary("does not serve") + role.remedy())
+        : Optional.empty();
+  }
+
+  /** Returns why the primary refuses commands, or the empty string. */
+  String primaryFault() {
+    return latest.getFault();
+  }
+
+  @Override
+  public List<String> candidates() {
+    return latest.getCandidatesList();
+  }
+}

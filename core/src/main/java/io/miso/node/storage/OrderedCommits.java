@@ -1,0 +1,117 @@
+package io.miso.node.storage;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.miso.grpc.replication.v1.CommitPosition;
+import io.miso.grpc.replication.v1.FeedItem;
+import io.miso.grpc.replication.v1.StoredCopy;
+import io.miso.node.engine.table.OrderedCopies;
+import io.miso.node.engine.table.OrderedCopy;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.storage.format.Keys;
+import io.miso.node.storage.journal.JournalEntry;
+import io.miso.node.storage.store.KeyValueStore;
+import java.io.IOException;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Stores the {@link OrderedCopies}, and takes each recorded function's share out of a commit. Only the thread that commits calls it. */
+final class OrderedCommits {
+  /** A copy at the end of a commit, and its records in that commit. */
+  private static final class Share {
+    private final OrderedCopy copy;
+    private final StoredCopy state;
+    private final OrderedCopy.@Nullable Recording recording;
+    private @Nullable JournalEntry records;
+
+    private Share(OrderedCopy copy) {
+      this.copy = copy;
+      this.state = copy.state();
+      this.recording = copy.recording();
+    }
+  }
+
+  final OrderedCopies copies;
+  private final long incarnation;
+  private final Map<String, StoredCopy> written = new TreeMap<>();
+  private final Map<String, Share> shares = new TreeMap<>();
+
+  OrderedCommits(long incarnation, Runnable commitSoon) {
+    this.incarnation = incarnation;
+    this.copies = new OrderedCopies(commitSoon);
+  }
+
+  /** Reads the copies. It skips those that the previous start has not renewed, because that release may have changed their replicas. */
+  OrderedCopies load(KeyValueStore store, long previousIncarnation) throws IOException {
+    store.scan(Keys.ORDERED_COPIES, (key, value) -> {
+      StoredCopy stored = StoredCopy.parseFrom(value);
+      if (stored.getIncarnation() == previousIncarnation) {
+        var unused = copies.obtain(stored);
+      }
+      return true;
+    });
+    return copies;
+  }
+
+  /** Reads the states that belong to the commit that is being closed. No transaction may run meanwhile. */
+  void closeCommit() {
+    copies.all().forEach((function, copy) -> shares.put(function, new Share(copy)));
+  }
+
+  /** Starts to collect the closed commit's records, possibly again. */
+  void beginStaging() {
+    shares.forEach(
+        (function, share) -> share.records = share.recording == null ? null : new JournalEntry());
+  }
+
+  /** Returns where a replica's record is copied to; null if its function is not being recorded. */
+  @Nullable
+  JournalEntry recordsFor(CrdtKey key) {
+    Share share = shares.get(key.object().function());
+    return share == null ? null : share.records;
+  }
+
+  /** Adds the changed states to the commit. The replicas' effects must precede this, so that a scan sees each commit that was handed on. */
+  void stage(PendingWrite write) {
+    shares.forEach((function, share) -> {
+      StoredCopy state = advance(share, write);
+      if (!state.equals(written.get(function))) {
+        put(function, state, write);
+        write.whenWritten(() -> written.put(function, state));
+      }
+    });
+  }
+
+  private static StoredCopy advance(Share share, PendingWrite write) {
+    OrderedCopy.Recording recording = share.recording;
+    JournalEntry records = share.records;
+    share.records = null;
+    if (recording == null || records == null || records.isEmpty()) {
+      return share.state;
+    }
+    CommitPosition previous = share.state.getPosition();
+    FeedItem commit = FeedItem.newBuilder()
+        .setPrevious(previous)
+        .setPosition(CommitPosition.newBuilder()
+            .setTerm(recording.term())
+            .setSequence(previous.getSequence() + 1))
+        .setRecords(UnsafeByteOperations.unsafeWrap(records.encode()))
+        .build();
+    write.whenWritten(() -> {
+      share.copy.advanceTo(commit.getPosition());
+      recording.sink().accept(commit);
+    });
+    return share.state.toBuilder().setPosition(commit.getPosition()).build();
+  }
+
+  /** Writes all states again, because damage may have cost some. */
+  void rewrite(PendingWrite write) {
+    written.forEach((function, state) -> put(function, state, write));
+  }
+
+  private void put(String function, StoredCopy state, PendingWrite write) {
+    write.batch.put(
+        Keys.orderedCopy(function),
+        state.toBuilder().setIncarnation(incarnation).build().toByteArray());
+  }
+}

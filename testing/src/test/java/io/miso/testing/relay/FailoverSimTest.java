@@ -1,0 +1,208 @@
+package io.miso.testing.relay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.miso.node.storage.MemoryDisk;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** One scripted scenario for each rule of failover. */
+final class FailoverSimTest {
+  private static final Map<String, ?> NO_FAILOVER = Map.of("miso.failover.functions", List.of());
+
+  private static FailoverCluster threeDataNodes() {
+    return new FailoverCluster(1, index -> Map.of());
+  }
+
+  @Test
+  void isolatedPrimary_answersNothing_andItsPopIsNotMergedBack() {
+    try (FailoverCluster nodes = threeDataNodes()) {
+      int old = nodes.awaitCopies(2);
+      int standby = nodes.standby();
+      nodes.call(old, "RPUSH jobs first second");
+      nodes.cluster.network().isolate(nodes.cluster.node(old));
+      SimulatedSocket reader = nodes.connect(old);
+      reader.send("GET lock");
+      nodes.pass(Duration.ofMillis(100));
+
+      assertThat(nodes.call(old, "LPOP jobs")).isEmpty();
+      assertThat(reader.takeReplies()).isEmpty();
+      nodes.cluster.network().heal();
+
+      assertThat(nodes.awaitCopies(2)).isEqualTo(standby);
+      assertThat(nodes.status(old).getLastFailoverFrom()).isEqualTo("node-" + old);
+      nodes.cluster.await(nodes.setPrimary(old, "node-" + old, false));
+      assertThat(nodes.call(old, "LRANGE jobs 0 -1")).isEqualTo("first second");
+    }
+  }
+
+  @Test
+  void plannedMoves_failNoCommand() {
+    try (FailoverCluster nodes = threeDataNodes()) {
+      int first = nodes.awaitCopies(2);
+      Random random = new Random(1);
+      Producer client = new Producer("client", nodes.connect(0));
+      for (int move = 1; move <= 4; move++) {
+        int successor = (first + move) % FailoverCluster.NODES;
+        var unused = nodes.setPrimary(1, "node-" + successor, false);
+        for (int step = 0; step < 30; step++) {
+          client.step(random);
+          nodes.pass(Duration.ofMillis(7));
+        }
+        assertThat(nodes.awaitCopies(2)).isEqualTo(successor);
+      }
+      client.endTransaction();
+      nodes.await("all replies", client::receive);
+      assertThat(client.unacknowledged()).isZero();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void lastDataNodeBesideAWitness_servesOnlyIfAllowed(boolean servesAlone) {
+    try (FailoverCluster nodes = new FailoverCluster(
+        1,
+        index -> Map.of(
+            "miso.failover.witness", index == 0, "miso.failover.serve-alone", servesAlone))) {
+      int old = nodes.awaitCopies(1);
+      nodes.call(0, "INCR ids");
+      nodes.kill(old);
+      nodes.pass(Duration.ofSeconds(12));
+
+      assertThat(nodes.call(0, "GET ids")).matches(servesAlone ? "1" : "-LOADING .*");
+      assertThat(nodes.status(0).getFault()).matches(servesAlone ? "" : ".*has no standby.*");
+      nodes.start(old);
+      nodes.awaitCopies(1);
+      assertThat(nodes.call(0, "INCR ids")).isEqualTo(":2");
+      assertThat(nodes.stored(0)).isEmpty();
+    }
+  }
+
+  @Test
+  void commitAboveTheWindow_reachesTheStandbyAsAWhole() {
+    try (FailoverCluster nodes = threeDataNodes()) {
+      int old = nodes.awaitCopies(2);
+      int standby = nodes.standby();
+      nodes.call(
+          old,
+          "EVAL \"for i = 1, 30 do redis.call('SET', i, string.rep('x', 60000)) end return 1\" 0");
+      nodes
+          .cluster
+          .network()
+          .delay(nodes.cluster.node(standby), nodes.cluster.node(old), Duration.ofMillis(200));
+      nodes
+          .connect(old)
+          .send("EVAL \"for i = 31, 60 do redis.call('SET', i, string.rep('y', 60000)) end\" 0");
+      nodes.pass(Duration.ofMillis(250));
+      assertThat(nodes.stored(old)).hasSize(60);
+      nodes.kill(old);
+
+      assertThat(nodes.call(nodes.awaitCopies(1), "DBSIZE")).isEqualTo(":30");
+    }
+  }
+
+  @Test
+  void expiredLock_doesNotReviveOnASlowerClock() {
+    try (FailoverCluster nodes = threeDataNodes()) {
+      int old = nodes.awaitCopies(2);
+      nodes.cluster.jumpClock(nodes.standby(), Duration.ofSeconds(-4));
+      nodes.call(old, "SET lock ann PX 100");
+      nodes.pass(Duration.ofMillis(150));
+      assertThat(nodes.call(old, "EXISTS lock")).isEqualTo(":0");
+      nodes.kill(old);
+
+      assertThat(nodes.call(nodes.awaitCopies(1), "EXISTS lock")).isEqualTo(":0");
+    }
+  }
+
+  @Test
+  void restoredPrimaryWithoutAStandby_servesOnlyByForce() {
+    try (FailoverCluster nodes = new FailoverCluster(
+        1,
+        index -> Map.of("miso.failover.witness", index > 0, "miso.failover.serve-alone", true))) {
+      nodes.awaitCopies(0);
+      nodes.call(0, "INCR ids");
+      MemoryDisk backup = nodes.cluster.disk(0).copied();
+      backup.markRestored();
+      nodes.call(0, "INCR ids");
+      nodes.kill(0);
+      nodes.cluster.replaceDisk(0, backup);
+      nodes.start(0);
+      nodes.pass(Duration.ofSeconds(20));
+
+      assertThat(nodes.call(0, "GET ids")).startsWith("-LOADING");
+      assertThat(nodes.status(0).getFault()).contains("miso primary redis node-0 --force");
+      nodes.cluster.await(nodes.setPrimary(1, "node-0", true));
+      assertThat(nodes.call(nodes.awaitCopies(0), "GET ids")).isEqualTo("1");
+    }
+  }
+
+  @Test
+  void functionWithSeveralWriters_keepsItsDataThroughFailoverAndBack() {
+    try (FailoverCluster nodes = new FailoverCluster(2, index -> NO_FAILOVER)) {
+      nodes.pass(Duration.ofSeconds(5));
+      for (int node = 0; node < FailoverCluster.NODES; node++) {
+        assertThat(nodes.call(node, "SET key" + node + " value")).isEqualTo("+OK");
+      }
+      rollOut(nodes, Map.of());
+      assertThat(nodes.call(nodes.awaitCopies(2), "DBSIZE")).isEqualTo(":3");
+      assertThatThrownBy(
+              () -> nodes.cluster.await(nodes.setPrimary(0, "node-" + nodes.standby(), true)))
+          .hasMessageContaining("could lose writes");
+      assertThatThrownBy(() -> nodes.cluster.await(nodes.setPrimary(0, "", false)))
+          .hasMessageContaining("MISO_FAILOVER");
+
+      rollOut(nodes, NO_FAILOVER);
+      nodes.awaitCopies(2);
+      int offline = nodes.standby();
+      nodes.kill(offline);
+      int primary = nodes.awaitCopies(1);
+      nodes.call(primary, "DEL key0");
+      nodes.pass(Duration.ofMinutes(2));
+      nodes.cluster.await(nodes.setPrimary(primary, "", false));
+      nodes.start(offline);
+      nodes.pass(Duration.ofSeconds(10));
+
+      assertThat(nodes.cluster.node(offline).route(FailoverCluster.FUNCTION).isLocal())
+          .isTrue();
+      assertThat(nodes.call(offline, "MGET key0 key1 key2")).isEqualTo("$-1 value value");
+    }
+  }
+
+  @Test
+  void manualPrimary_getsFailoverAndKeepsItsData() {
+    Map<String, ?> manual = Map.of(
+        "miso.functions.primaries", List.of("redis=node-1"), "miso.failover.functions", List.of());
+    try (FailoverCluster nodes = new FailoverCluster(2, index -> manual)) {
+      nodes.call(nodes.awaitCopies(0), "INCR ids");
+      nodes.restart(0, Map.of());
+      nodes.pass(Duration.ofSeconds(10));
+      Producer client = new Producer("client", nodes.connect(2));
+      var unused = nodes.setPrimary(1, "node-0", false);
+      Random random = new Random(1);
+      for (int step = 0; step < 150; step++) {
+        client.step(random);
+        nodes.pass(Duration.ofMillis(7));
+      }
+      client.endTransaction();
+      nodes.await("all replies", client::receive);
+      assertThat(client.unacknowledged()).isZero();
+
+      nodes.kill(nodes.awaitCopies(2));
+      assertThat(nodes.call(nodes.awaitCopies(1), "INCR ids")).isEqualTo(":2");
+    }
+  }
+
+  private static void rollOut(FailoverCluster nodes, Map<String, ?> settings) {
+    for (int node = 0; node < FailoverCluster.NODES; node++) {
+      nodes.restart(node, settings);
+      nodes.pass(Duration.ofSeconds(8));
+    }
+  }
+}
