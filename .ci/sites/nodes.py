@@ -32,7 +32,7 @@ class Node:
     def __init__(self, name: str, work: Path, variables: dict[str, str]) -> None:
         self.name = name
         self.home = work / "machines" / name
-        self.home.mkdir(parents=True)
+        self.home.mkdir(parents=True, exist_ok=True)
         self.log = self.home / "log"
         self._command = ["ip", "netns", "exec", name, str(work / "node/bin/miso")]
         self._environment = {
@@ -70,6 +70,9 @@ class Node:
     def freeze(self) -> None:
         """Stops the process, so that its connections stay open and silent."""
         self._process.send_signal(signal.SIGSTOP)
+
+    def thaw(self) -> None:
+        self._process.send_signal(signal.SIGCONT)
 
     def lose_disk(self) -> None:
         shutil.rmtree(self.home / ".local/state/miso")

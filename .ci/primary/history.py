@@ -1,0 +1,22 @@
+"""Has Porcupine check what the clients have recorded."""
+
+import json
+import subprocess
+from pathlib import Path
+
+from clients import KINDS, Clients
+
+MIN_REPLIES_PER_SECOND = 20
+
+
+def check(work: Path, clients: Clients, seconds: float, expected: str) -> None:
+    """Stops the clients, and requires a verdict for each kind of key."""
+    clients.stop()
+    replies = sum("End" in operation for operation in clients.history)
+    unknown = len(clients.history) - replies
+    print(f"{replies} replies, {unknown} unknown results, {clients.refusals} refusals")
+    assert replies >= MIN_REPLIES_PER_SECOND * seconds, "too few operations to prove anything"
+    history = json.dumps(clients.history).encode()
+    verdicts = json.loads(subprocess.check_output([work / "checker"], input=history))
+    print(verdicts)
+    assert verdicts == dict.fromkeys(KINDS, expected), f"expected {expected} for all kinds"
