@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 
 const primary = (name) => [{ function: 'my jobs', primary: name, fault: 'a fault' }];
+const failedOver = { function: 'jobs', primary: 'edge-2', automatic: true, lastFailoverMs: Date.now(), lastFailoverFrom: 'edge-3' };
 const parent = (state) => ({ uplinkFault: 'refused', sitesInAll: 1, below: { online: 0, offline: 0, behind: 0 }, sites: [{ path: 'cloud', relation: 'parent', state }] });
 
 // The changes to the node, those to edge-3, which has returned twice, and all resulting headings.
@@ -18,6 +19,10 @@ const CASES = [
   [{ cutOff: 1, primaries: primary('edge-3'), unsafeUses: [{ function: 'my jobs' }] }, { state: 'unreachable' },
     ['Function my jobs is unavailable', 'edge-3 is unreachable', 'edge-2 is connected'], /miso primary 'my jobs' edge-1 --force/],
   [{ primaries: primary('edge-2'), absences: [] }, {}, ['Function my jobs is unavailable', 'All 3 nodes agree'], /miso doctor on edge-2/],
+  [{ primaries: [{ ...primary('gone')[0], automatic: true }], voters: { fault: 'no majority' }, absences: [] }, {},
+    ['Function my jobs is unavailable', 'No failover is possible', 'All 3 nodes agree'], /majority of the voters\.$/],
+  [{ primaries: [failedOver], voters: { nodes: [{ name: 'edge-3', state: 'waiting' }] }, absences: [] }, {},
+    ['edge-3 does not vote', 'Function jobs has no standby', 'Function jobs has failed over', 'All 3 nodes agree']],
   [{ site: parent('online'), absences: [] }, {}, ['This node has no uplink', 'All 3 nodes of this site agree']],
   [{ site: parent('removed'), absences: [] }, {}, ['The parent site cloud is offline', 'All 3 nodes of this site agree']],
 ];

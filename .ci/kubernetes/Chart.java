@@ -21,6 +21,9 @@ final class Chart {
 
   /** Values that have to be refused, and what the refusal has to name. */
   private static final Map<String, String> REFUSED = Map.ofEntries(
+      Map.entry("{security: {open: true}, failover: [jobs]}", "at least three"),
+      Map.entry("{security: {open: true}, voters: [a, b, c], witness: d}", "one of the voters"),
+      Map.entry("{security: {open: true}, voters: [a, b, c], storage: {volume: emptyDir}}", "remember its votes"),
       Map.entry("netwrk: pod", "netwrk"),
       Map.entry("network: hots", "/network"),
       Map.entry("storage: {volume: pvc}", "/storage/volume"),

@@ -84,6 +84,38 @@ groups:
           summary: "Two nodes use {{ $labels.key }} of function {{ $labels.function }} as a {{ $labels.pattern }}"
           description: "That is not safe without a primary. Run `{{ $labels.remedy }}`."
 
+      - alert: MisoNoStandby
+        expr: max by (function) (miso_failover_roles{standby=""})
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Function {{ $labels.function }} has no standby"
+          description: "It cannot fail over. Start or reconnect another node with storage."
+
+      - alert: MisoFailedOver
+        expr: time() - max by (function) (miso_failover_last_timestamp_seconds > 0) < 900
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Function {{ $labels.function }} has failed over"
+          description: "`miso primary` names the old primary. Check that machine."
+
+      - alert: MisoVoterMissing
+        expr: max by (voter) (miso_voter_voting) == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Voter {{ $labels.voter }} does not vote"
+          description: "Start or replace it before another voter fails."
+
+      - alert: MisoVotersUnavailable
+        expr: miso_voters_available == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} reaches no majority of the voters"
+          description: "No failover is possible. `miso voters` names the missing voters."
+
       - alert: MisoCertificateEnds
         expr: miso_certificate_left_seconds < 30 * 86400
         for: 1m

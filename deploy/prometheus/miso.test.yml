@@ -167,3 +167,52 @@ tests:
             exp_annotations:
               summary: "a:8558 is refusing requests because of miso.limits.value-bytes"
               description: "A function exceeds this limit and receives errors. Change the function, or raise the setting."
+
+  - interval: 1m
+    input_series:
+      - series: 'miso_failover_roles{instance="a:8558", function="jobs", primary="a"}'
+        values: "1x30"
+      - series: 'miso_failover_roles{instance="a:8558", function="locks", primary="a", standby="c"}'
+        values: "1x30"
+      - series: 'miso_failover_last_timestamp_seconds{instance="a:8558", function="jobs"}'
+        values: "60x30"
+      - series: 'miso_failover_last_timestamp_seconds{instance="a:8558", function="locks"}'
+        values: "0x30"
+      - series: 'miso_voter_voting{instance="a:8558", voter="a"}'
+        values: "1x30"
+      - series: 'miso_voter_voting{instance="a:8558", voter="b"}'
+        values: "0x30"
+      - series: 'miso_voters_available{instance="a:8558"}'
+        values: "0x30"
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: MisoNoStandby
+        exp_alerts:
+          - exp_labels: {severity: warning, function: jobs}
+            exp_annotations:
+              summary: "Function jobs has no standby"
+              description: "It cannot fail over. Start or reconnect another node with storage."
+      - eval_time: 10m
+        alertname: MisoFailedOver
+        exp_alerts:
+          - exp_labels: {severity: warning, function: jobs}
+            exp_annotations:
+              summary: "Function jobs has failed over"
+              description: "`miso primary` names the old primary. Check that machine."
+      - eval_time: 10m
+        alertname: MisoVoterMissing
+        exp_alerts:
+          - exp_labels: {severity: warning, voter: b}
+            exp_annotations:
+              summary: "Voter b does not vote"
+              description: "Start or replace it before another voter fails."
+      - eval_time: 10m
+        alertname: MisoVotersUnavailable
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: "a:8558"}
+            exp_annotations:
+              summary: "a:8558 reaches no majority of the voters"
+              description: "No failover is possible. `miso voters` names the missing voters."
+      - eval_time: 20m
+        alertname: MisoFailedOver
+        exp_alerts: []

@@ -71,6 +71,13 @@ redis:
 # The first primary of each function that has locks or queues, such as {jobs: edge-1} (docs/primary.md). A node has the name of its machine.
 primaries: {}
 
+# The three to seven machines whose nodes decide failovers (docs/voters.md).
+voters: []
+# The functions whose standby takes over automatically, such as [jobs] (docs/failover.md).
+failover: []
+# A voter that holds no data of these functions. If only two other machines remain, also set env.MISO_FAILOVER_ALONE to "true".
+witness: ""
+
 # The site that these nodes form. Sites are connected by uplinks; see examples/site.yaml.
 site:
   # Empty selects the default site, which cannot have uplinks.

@@ -7,6 +7,16 @@
 {{- $onMachine := eq .Values.storage.volume "hostPath" }}
 {{- $hostNetwork := eq .Values.network "host" }}
 {{- $redisTls := and (.Values.redis).enabled (.Values.redis).tlsSecret }}
+{{- $voters := .Values.voters | default list }}
+{{- if and (or $voters .Values.failover) (lt (len $voters) 3) }}
+{{- fail "voters: name at least three machines, because a majority must survive the loss of one" }}
+{{- end }}
+{{- if and .Values.witness (not (has .Values.witness $voters)) }}
+{{- fail "witness: name one of the voters" }}
+{{- end }}
+{{- if and $voters (not $onMachine) }}
+{{- fail "voters: a voter must remember its votes when its pod is replaced; set storage.volume=hostPath" }}
+{{- end }}
 # One MISO node on every machine of the cluster.
 apiVersion: apps/v1
 kind: DaemonSet
@@ -152,6 +162,16 @@ spec:
             {{- end }}
             - name: MISO_PRIMARY
               value: {{ join "," $pairs | quote }}
+            {{- end }}
+            {{- range $key := list "voters" "failover" "witness" }}
+            {{- with get $.Values $key }}
+            {{- $name := printf "MISO_%s" (upper $key) }}
+            {{- if hasKey $.Values.env $name }}
+            {{- fail (printf "env.%s: the chart sets this variable from %s; remove it from env" $name $key) }}
+            {{- end }}
+            - name: {{ $name }}
+              value: {{ join "," . | quote }}
+            {{- end }}
             {{- end }}
             # All listed discovery methods run at the same time; config means MISO_SEEDS.
             - name: MISO_OVERLAY_DISCOVERY_NODE_TYPE

@@ -10,10 +10,10 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** One gauge with the value 1 for each fault that the status names. The status lists only so many, which bounds the number of series. Not thread-safe. */
+/** Gauges for the faults and roles that the status names. The status lists only so many, which bounds the number of series. Not thread-safe. */
 final class NamingMeters {
 
-  record Series(String name, String description, Tags tags) {}
+  record Series(String name, String description, Tags tags, long value) { Series(String name, String description, Tags tags) { this(name, description, tags, 1); } }
 
   private final Map<Series, Meter> meters = new HashMap<>();
 
@@ -33,7 +33,7 @@ final class NamingMeters {
     for (Series series : present) {
       meters.computeIfAbsent(
           series,
-          same -> Gauge.builder(series.name(), () -> 1)
+          same -> Gauge.builder(series.name(), series::value)
               .description(series.description())
               .tags(series.tags())
               .register(registry));
@@ -41,7 +41,7 @@ final class NamingMeters {
   }
 
   private static Set<Series> seriesOf(StatusResponse status) {
-    Set<Series> all = new HashSet<>();
+    Set<Series> all = new HashSet<>(FailoverSeries.of(status));
     status
         .getStorage()
         .getDamagedList()

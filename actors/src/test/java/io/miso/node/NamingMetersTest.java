@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.grpc.node.v1.StorageStatus;
+import io.miso.grpc.node.v1.VoterStatus;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -54,5 +55,32 @@ final class NamingMetersTest {
             .gauge()
             .value())
         .isOne();
+  }
+
+  @Test
+  void gaugesFollowAFailover() {
+    MeterRegistry registry = new SimpleMeterRegistry();
+    NamingMeters meters = new NamingMeters();
+    StatusResponse.Builder status = StatusResponse.newBuilder();
+    status
+        .addPrimariesBuilder()
+        .setFunction("jobs")
+        .setAutomatic(true)
+        .setNode("a")
+        .setStandby("b");
+    status.getVotersBuilder().addVotersBuilder().setName("a").setState(VoterStatus.State.VOTING);
+    meters.show(status.build(), registry);
+
+    status.getPrimariesBuilder(0).setNode("b").setStandby("c").setLastFailoverMs(7_000);
+    status.getVotersBuilder().getVotersBuilder(0).setState(VoterStatus.State.UNREACHABLE);
+    meters.show(status.build(), registry);
+
+    assertThat(registry.get("miso.failover.roles").gauges())
+        .extracting(gauge -> gauge.getId().getTag("standby"))
+        .containsExactly("c");
+    assertThat(registry.get("miso.failover.last.timestamp.seconds").gauge().value())
+        .isEqualTo(7);
+    assertThat(registry.get("miso.voter.voting").gauge().value()).isZero();
+    assertThat(registry.get("miso.voters.available").gauge().value()).isOne();
   }
 }

@@ -16,6 +16,7 @@ import io.miso.app.status.SetAsideCommand;
 import io.miso.app.status.StatusCommand;
 import io.miso.app.status.TopCommand;
 import io.miso.app.status.VerifyCommand;
+import io.miso.app.status.VotersCommand;
 import io.miso.app.terminal.Launcher;
 import io.miso.app.terminal.Printable;
 import io.miso.app.terminal.UserFailure;
@@ -75,6 +76,7 @@ final class Commands implements Runnable {
       "sync",
       "verify",
       "primary",
+      "voters",
       "export",
       "import",
       "backup",
@@ -149,6 +151,7 @@ final class Commands implements Runnable {
       case "sync" -> new SyncCommand();
       case "verify" -> new VerifyCommand();
       case "primary" -> new PrimaryCommand();
+      case "voters" -> new VotersCommand();
       case "export" -> new ExportCommand();
       case "import" -> new ImportCommand();
       case "backup" -> new BackupCommand();

@@ -93,6 +93,7 @@ final class BadRequestsTest {
         NODE_SERVICE + "SetReplicationInterval",
         NODE_SERVICE + "Status",
         NODE_SERVICE + "Verify",
+        NODE_SERVICE + "ResetVoters",
         NODE_SERVICE + "SetAside",
         EXPIRY + "Expire",
         EXPIRY + "ExpireObject",

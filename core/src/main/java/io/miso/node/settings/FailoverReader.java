@@ -19,7 +19,7 @@ final class FailoverReader extends SectionReader {
     super(miso);
   }
 
-  Failover read() {
+  Failover read(String self) {
     SortedSet<String> voters = names(VOTERS);
     SortedSet<String> functions = names(FUNCTIONS);
     if (!voters.isEmpty() && (voters.size() < MIN_VOTERS || voters.size() > MAX_VOTERS)) {
@@ -36,12 +36,19 @@ final class FailoverReader extends SectionReader {
     return new Failover(
         List.copyOf(voters),
         functions,
-        flag(WITNESS),
+        isWitness(self, voters),
         flag("failover.serve-alone"),
         positive("failover.timeout"));
   }
 
-  private SortedSet<String> names(String key) {
+  /** A name lets all nodes have the same settings, as those of a DaemonSet must. */
+private boolean isWitness(String self, SortedSet<String> voters) {
+String text = miso.getString(WITNESS).strip();
+if (!text.equals("true") && !text.equals("false") && !voters.contains(text)) { throw new InvalidSettingsException(named(WITNESS) + " must be true, false or a name in " + named(VOTERS) + ", not '" + text + "'"); }
+return text.equals("true") || text.equals(self);
+}
+
+private SortedSet<String> names(String key) {
     SortedSet<String> names = new TreeSet<>();
     for (String name : miso.getStringList(key)) {
       if (name.isBlank() || name.contains("=")) {

@@ -958,7 +958,7 @@ public record NodeSettings(
 
     /** Returns the defaults of {@code reference.conf}. */
     public static Failover defaults() {
-      return new FailoverReader(ConfigFactory.defaultReference().getConfig("miso")).read();
+      return new FailoverReader(ConfigFactory.defaultReference().getConfig("miso")).read("");
     }
   }
 

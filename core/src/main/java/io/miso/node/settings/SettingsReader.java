@@ -72,7 +72,7 @@ final class SettingsReader extends SectionReader {
         direct(),
         new RedisReader(miso).read(),
         new SiteReader(miso).read(),
-        new FailoverReader(miso).read());
+        new FailoverReader(miso).read(name));
     FailoverReader.checkCombinations(settings);
     return settings;
   }

@@ -23,13 +23,18 @@ final class FailoverSettingsTest {
             List.of("a", "b", "c"), Set.of("jobs"), true, true, Duration.ofSeconds(5)));
   }
 
-  @ParameterizedTest
+  @Test void witness_canBeNamed() {
+assertThat(settings("VOTERS=a,b,c WITNESS=a").failover().isWitness()).isTrue();
+assertThat(settings("VOTERS=a,b,c WITNESS=c").failover().isWitness()).isFalse();
+}
+
+@ParameterizedTest
   @CsvSource(
       delimiter = '|',
       value = {
         "FAILOVER=jobs | needs failover.voters (MISO_VOTERS)",
         "WITNESS=true | needs failover.voters (MISO_VOTERS)",
-        "WITNESS=1 | must be true or false",
+        "WITNESS=1 | must be true, false or a name",
         "VOTERS=a,b,b | different nodes, not 2",
         "VOTERS=a,b,c FAILOVER=jobs=a | must list names",
         "VOTERS=a,b,c STORAGE_MODE=none | a voter must remember its votes",

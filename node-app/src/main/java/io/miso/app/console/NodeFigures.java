@@ -2,6 +2,7 @@ package io.miso.app.console;
 
 import io.miso.app.status.PrimaryLines;
 import io.miso.app.status.StatusPage;
+import io.miso.app.status.VoterLines;
 import io.miso.app.terminal.JsonLine;
 import io.miso.grpc.node.v1.FunctionStatus;
 import io.miso.grpc.node.v1.LimitStatus;
@@ -60,6 +61,9 @@ record NodeFigures(StatusResponse status, History history) {
     members.put(
         "primaries",
         status.getPrimariesList().stream().map(PrimaryLines::members).toList());
+    if (status.hasVoters()) {
+      members.put("voters", new VoterLines(status.getVoters()).members());
+    }
     members.put(
         "unsafeUses",
         status.getRedis().getUnsafeUsesList().stream()

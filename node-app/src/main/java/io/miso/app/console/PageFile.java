@@ -32,7 +32,7 @@ record PageFile(String resource, ContentType type) {
       script("faults.js"),
       script("keys.js"),
       script("lists.js"),
-      script("plots.js"),
+      script("plots.js"), script("primaries.js"),
       script("redis.js"),
       script("sites.js"),
       script("table.js"),

@@ -20,7 +20,7 @@ final class PrimaryCheck {
     for (PrimaryStatus primary : status.getPrimariesList()) {
       findings.add(of(primary, status));
       status.getSite().getChildrenList().stream()
-          .filter(child -> mayWrite(child, primary.getFunction()))
+          .filter(child -> !primary.getAutomatic() && mayWrite(child, primary.getFunction()))
           .findFirst()
           .ifPresent(child -> findings.add(of(primary, child)));
     }
@@ -50,7 +50,8 @@ final class PrimaryCheck {
 
   /** A takeover from a running node would leave two primaries. */
   private static String remedy(PrimaryStatus primary, StatusResponse status) {
-    String own = status.getNode().getName();
+    if (primary.getAutomatic()) { return "start or reconnect its primary or standby, a second node with data, and a majority of the voters (docs/failover.md)"; }
+String own = status.getNode().getName();
     boolean isRunning = own.equals(primary.getNode())
         || status.getPeersList().stream()
             .anyMatch(peer -> peer.getNode().getName().equals(primary.getNode())

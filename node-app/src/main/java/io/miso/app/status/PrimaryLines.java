@@ -4,19 +4,50 @@ import io.miso.app.terminal.Printable;
 import io.miso.app.terminal.Table;
 import io.miso.grpc.node.v1.PrimaryStatus;
 import io.miso.grpc.node.v1.UnsafeUse;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Lays out the primaries of functions, and the uses of keys that need one. */
 public final class PrimaryLines {
   private PrimaryLines() {}
 
   static Table table(List<PrimaryStatus> primaries) {
+    if (primaries.stream().anyMatch(PrimaryStatus::getAutomatic)) {
+      return failoverTable(primaries);
+    }
     Table table = new Table("FUNCTION", "PRIMARY", ">EPOCH", "STATE");
     primaries.forEach(
         each -> table.row(each.getFunction(), each.getNode(), each.getEpoch(), state(each)));
     return table;
+  }
+
+  private static Table failoverTable(List<PrimaryStatus> primaries) {
+    Table table = new Table(
+        "FUNCTION", "PRIMARY", ">EPOCH", "STANDBY", "CANDIDATES", "LAST FAILOVER", "STATE");
+    primaries.forEach(each -> table.row(
+        each.getFunction(),
+        orElse(each.getNode(), "-"),
+        each.getEpoch(),
+        orElse(each.getStandby(), each.getAutomatic() ? "NONE" : "(manual)"),
+        orElse(String.join(",", each.getCandidatesList()), "-"),
+        lastFailover(each).orElse("-"),
+        state(each)));
+    return table;
+  }
+
+  private static String orElse(String text, String ifEmpty) {
+    return text.isEmpty() ? ifEmpty : text;
+  }
+
+  /** Returns the time of the last failover, and the primary that it replaced. */
+  public static Optional<String> lastFailover(PrimaryStatus primary) {
+    return primary.getLastFailoverMs() == 0
+        ? Optional.empty()
+        : Optional.of(Instant.ofEpochSecond(primary.getLastFailoverMs() / 1_000) + " from "
+            + primary.getLastFailoverFrom());
   }
 
   private static String state(PrimaryStatus primary) {

@@ -31,7 +31,8 @@ record StatusObject(StatusResponse status) {
     all.put(
         "primaries",
         status.getPrimariesList().stream().map(PrimaryLines::members).toList());
-    all.put("peers", status.getPeersList().stream().map(StatusObject::peer).toList());
+    if (status.hasVoters()) { all.put("voters", new VoterLines(status.getVoters()).members()); }
+all.put("peers", status.getPeersList().stream().map(StatusObject::peer).toList());
     if (status.hasSite()) {
       all.put("site", new SiteObject(status.getSite()).all());
     }

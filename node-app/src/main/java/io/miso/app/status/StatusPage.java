@@ -64,7 +64,8 @@ public record StatusPage(StatusResponse status) {
       lines.add("redis      " + redis(status.getRedis()));
     }
     security().ifPresent(each -> lines.add("security   " + each));
-    if (status.getHeap().getFull()) {
+    VoterLines voters = new VoterLines(status.getVoters()); voters.problems().forEach(problem -> lines.add("voters     " + problem));
+if (status.getHeap().getFull()) {
       lines.add("heap       " + heap());
     }
     lines.add("");
@@ -72,7 +73,8 @@ public record StatusPage(StatusResponse status) {
     if (status.getPrimariesCount() > 0) {
       section(lines, "primaries", PrimaryLines.table(status.getPrimariesList()));
     }
-    if (status.getRedis().getUnsafeUsesCount() > 0) {
+    if (status.hasVoters()) { section(lines, "voters", voters.table()); }
+if (status.getRedis().getUnsafeUsesCount() > 0) {
       section(
           lines,
           "unsafe without a primary",

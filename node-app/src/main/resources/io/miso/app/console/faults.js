@@ -18,14 +18,18 @@ export function dataNotices(data) {
   ].filter(Boolean);
 }
 
-function unavailable(primary, data) {
+function remedy(primary, data) {
+  if (primary.automatic) return ['If this lasts, start or reconnect its primary or standby, a second node with data, and a majority of the voters.'];
   // A takeover from a running node would leave two primaries.
   const isRunning = primary.primary === data.name || data.peers.some((node) => node.name === primary.primary && node.state === 'reachable');
   const takeOver = primary.function.startsWith('-') ? ['--force', '--', primary.function, data.name] : [primary.function, data.name, '--force'];
-  return problem('bad', ['Function ', text(primary.function), ' is unavailable'], ['Its commands fail, because ', text(primary.fault), '.'], isRunning
+  return isRunning
     ? ['If this lasts, run ', miso('doctor'), ' on ', text(primary.primary), '.']
-    : ['Start or reconnect ', text(primary.primary), '. If it is down and will not return, take over with ', miso('primary', ...takeOver)]);
+    : ['Start or reconnect ', text(primary.primary), '. If it is down and will not return, take over with ', miso('primary', ...takeOver)];
 }
+
+const unavailable = (primary, data) => problem('bad', ['Function ', text(primary.function), ' is unavailable'],
+  ['Its commands fail, because ', text(primary.fault), '.'], remedy(primary, data));
 
 const unsafe = (use) => problem('bad', ['Function ', text(use.function), ' needs a primary'],
   ['Clients of this node and of ', text(use.peer), ' use the key ', text(use.key, 'value'), ` as a ${use.pattern}.`], ['Run ', text(use.remedy, 'value')]);

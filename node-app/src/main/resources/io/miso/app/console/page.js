@@ -2,6 +2,7 @@
 import { bytes, count, duration, element, several, text, time } from './text.js';
 import { cell, fill } from './table.js';
 import { silence, verdict } from './verdict.js';
+import { showPrimaries, showVoters } from './primaries.js';
 import { showSites } from './sites.js';
 import { showPlots } from './plots.js';
 import { showRedis } from './redis.js';
@@ -94,6 +95,8 @@ async function showNode() {
   find('nodes').hidden = data.peersInAll === 0;
   find('more-nodes').textContent = data.peersInAll === 0 ? 'No peers found yet.'
     : data.peersInAll > data.peers.length ? `${count(data.peersInAll - data.peers.length)} more nodes are not shown. Unreachable nodes are listed first.` : '';
+  showPrimaries(find('primaries'), data.primaries);
+  showVoters(find('voters'), data.voters);
   showSites(find('sites'), data.site);
   fill(find('refused').tBodies[0], data.refused.map((limit) => ({
     key: limit.setting,

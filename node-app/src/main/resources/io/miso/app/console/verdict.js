@@ -2,6 +2,7 @@
 // and the page claims that nodes agree only if no other notice casts doubt on that.
 import { count, duration, miso, notice, problem, several, text, time } from './text.js';
 import { dataNotices, functionNotices, recoveryNotices } from './faults.js';
+import { failoverNotices } from './primaries.js';
 import { siteNotices } from './sites.js';
 
 const BEHIND_MS = 5_000;
@@ -95,6 +96,7 @@ export function verdict(data, startedAt) {
     ...firstOf(behind, behind.length, 'warning', 'behind'),
     ...sites.problems,
     ...recoveryNotices(data),
+    ...failoverNotices(data),
   ];
   if (ownData.length > 0) return problems;
   return [...problems, ...sites.summary, ...(behind.length > 0 ? [] : overall(data)), ...returns(data, startedAt).slice(0, MAX_NOTICES)];

@@ -74,7 +74,7 @@ final class NodePageTest {
         "/faults.js",
         "/keys.js",
         "/lists.js",
-        "/plots.js",
+        "/plots.js", "/primaries.js",
         "/redis.js",
         "/sites.js",
         "/table.js",

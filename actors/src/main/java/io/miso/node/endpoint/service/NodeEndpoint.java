@@ -1,5 +1,7 @@
 package io.miso.node.endpoint.service;
 
+import io.miso.grpc.node.v1.ResetVotersRequest;
+import io.miso.grpc.node.v1.ResetVotersResponse;
 import io.miso.crdt.BoundedCounter;
 import io.miso.crdt.CrdtType;
 import io.miso.grpc.node.v1.CrdtEntry;
@@ -198,6 +200,8 @@ record NodeEndpoint(
     var unused = requests.checked("function", request.getFunction());
     return operations.setPrimary(request);
   }
+
+@Override public CompletionStage<ResetVotersResponse> resetVoters(ResetVotersRequest request) { return operations.resetVoters().thenApply(begun -> ResetVotersResponse.getDefaultInstance()); }
 
   @Override
   public CompletionStage<VerifyResponse> verify(VerifyRequest request) {
