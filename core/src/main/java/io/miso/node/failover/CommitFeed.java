@@ -75,7 +75,8 @@ final class CommitFeed {
       return;
     }
     heardAtMs = role.time.nowMs();
-    if (next.getTakenBytes() > report.getTakenBytes()
+    if (next.getErasureSteps() > report.getErasureSteps()
+        || next.getTakenBytes() > report.getTakenBytes()
         || !next.getPosition().equals(report.getPosition())) {
       progressedAtMs = heardAtMs;
     }
@@ -110,6 +111,16 @@ final class CommitFeed {
     return isStarted() && saved() == NO_POSITION;
   }
 
+  /** Returns true if a scan lacks only commits that the standby has not confirmed. */
+  boolean isClosingScan() {
+    return step == Step.CLOSING_SCAN && fault().isEmpty();
+  }
+
+  /** Returns true if the follower receives commits, although its heap is full. */
+  boolean isFull() {
+    return report.getIsHeapFull() && isStarted() && fault().isEmpty();
+  }
+
   boolean canStart() {
     return step == Step.IDLE && report.getIsSettled() && fault().isEmpty();
   }
@@ -130,8 +141,8 @@ final class CommitFeed {
     if (!link.identity().hasRedisPort() && role.scope.settings().redis().port().isPresent()) {
       return Optional.of("has no Redis port");
     }
-    // If both heaps are full, clients must still be able to delete.
-    if (report.getIsHeapFull() && !role.scope.engine().isHeapFull()) {
+    // If both heaps are full, the scan continues, because clients cannot delete without a standby.
+    if (isScanning() && report.getIsHeapFull() && !role.scope.engine().isHeapFull()) {
       return Optional.of("has a full heap");
     }
     return isAwaitingDisk() && role.time.since(progressedAtMs) > timeoutMs
@@ -140,7 +151,9 @@ final class CommitFeed {
   }
 
   private boolean isAwaitingDisk() {
-    return !report.getIsSettled() || (saved() != NO_POSITION && saved() < queuedUpTo);
+    return !report.getIsSettled()
+        || report.getTakenBytes() < window.sentBytes()
+        || (saved() != NO_POSITION && saved() < queuedUpTo);
   }
 
   void start() {
@@ -195,6 +208,7 @@ final class CommitFeed {
               .setSession(session)
               .setProbe(sentProbe)
               .setOffset(offset)
+              .setIsIdle(!isStarted())
               .addAllItems(items)));
       offset = window.sentBytes();
     }

@@ -1,8 +1,10 @@
 package io.miso.node.failover;
 
 import io.miso.node.primary.Assignment;
+import io.miso.node.primary.PeerLink;
 import io.miso.node.primary.Role;
 import io.miso.node.primary.Route;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -13,11 +15,15 @@ final class Conversion {
   /** Nodes claim in the order of their names, this far apart. */
   private static final long CLAIM_STEP_MS = 1_000;
 
+  private static final long MOVE_MS = 10_000;
+
   private final FailoverCore core;
   private final FailoverScope scope;
   private final String function;
   private long blockedAtMs;
   private boolean hasClaimed;
+  private long movedAtMs;
+  private int moves;
 
   Conversion(FailoverCore core, String function) {
     this.core = core;
@@ -46,15 +52,37 @@ final class Conversion {
               "it has no primary yet"
                   + obstacle.map(reason -> ", because " + reason).orElse(""));
     }
-    if (obstacle.isPresent() || scope.unfitness().isPresent() || manual.isChanging()) {
+    if (obstacle.isPresent() || manual.isChanging()) {
       return;
     }
-    if (manual.isServing()) {
+    if (scope.unfitness().isPresent()) {
+      leaveWitness(manual);
+    } else if (manual.isServing()) {
       core.convert(assignment, !hasClaimed);
     } else if (!assignment.hasPrimary() && core.time.since(blockedAtMs) >= CLAIM_STEP_MS * rank()) {
       hasClaimed = true;
       manual.claim(false, failure -> {
         // The next step sees whose claim has won.
+      });
+    }
+  }
+
+  /** A rolling restart can move a manual primary to a witness, which cannot convert it. */
+  private void leaveWitness(Role manual) {
+    List<PeerLink> peers =
+        scope.links().stream().filter(link -> link.identity().durable()).toList();
+    if (scope.settings().failover().isWitness()
+        && manual.isServing()
+        && !peers.isEmpty()
+        && core.time.since(movedAtMs) >= MOVE_MS) {
+      movedAtMs = core.time.nowMs();
+      manual.moveTo(peers.get(moves++ % peers.size()), scope.host().nowMs() + MOVE_MS, failure -> {
+        if (!failure.isEmpty()) {
+          FailoverCore.LOG.warn(
+              "function '{}' gets no failover while its primary is a witness: {}",
+              function,
+              failure);
+        }
       });
     }
   }

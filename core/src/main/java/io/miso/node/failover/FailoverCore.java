@@ -38,6 +38,7 @@ public final class FailoverCore {
   private final Map<String, FailoverRole> roles = new TreeMap<>();
   private final List<String> configured;
   private final Map<String, Conversion> conversions = new HashMap<>();
+  private final Set<String> wantedByOtherSites = new HashSet<>();
   private long damageCheckDueMs;
 
   /** @param timer runs a task in the actor after a delay, in place of the previous one */
@@ -198,11 +199,13 @@ public final class FailoverCore {
       }
     }
     List.copyOf(roles.values()).forEach(FailoverRole::advance);
+    roles.values().forEach(role -> role.takeover.announce());
     Map<String, PrimaryStatus> details = new HashMap<>();
     roles.forEach((function, role) -> details.put(function, role.details()));
     scope.primaries().setDetails(details);
     if (time.nowMs() >= damageCheckDueMs) {
       checkDamage();
+      roles.keySet().forEach(this::checkSites);
     }
     scheduleTick();
   }
@@ -210,6 +213,16 @@ public final class FailoverCore {
   private void scheduleTick() {
     if (!roles.isEmpty() || !configured.isEmpty()) {
       timer.accept(TICK, this::tick);
+    }
+  }
+
+  private void checkSites(String function) {
+    if (scope.host().view().sites().all().stream().noneMatch(site -> site.replicates(function))) {
+      wantedByOtherSites.remove(function);
+    } else if (wantedByOtherSites.add(function)) {
+      LOG.warn(
+          "function '{}' has failover, so this node exchanges none of its data with other sites. Keep shared data in another function, and leave this one out of the site certificates.",
+          function);
     }
   }
 

@@ -6,11 +6,12 @@ import io.miso.grpc.replication.v1.FailoverMessage;
 import io.miso.grpc.replication.v1.PrimaryMessage;
 import io.miso.node.primary.Assignment;
 import io.miso.node.primary.PeerLink;
-import io.miso.node.primary.PrimaryCommands;
 import io.miso.node.primary.Role;
 import io.miso.node.primary.Route;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** This node's part in one function with failover. It adopts the voters' decisions, enters the {@link FailoverState} that follows, and publishes the route. */
@@ -31,6 +32,7 @@ final class FailoverRole implements Role {
   final RunningTime time;
   final LocalCopy copy;
   final Proposals proposals = new Proposals(this);
+  final ForcedTakeover takeover = new ForcedTakeover(this);
 
   /** The latest time of a primary that this node has seen. */
   long primaryTimeMs;
@@ -158,7 +160,9 @@ final class FailoverRole implements Role {
   }
 
   void received(FailoverMessage message, PeerLink from) {
-    if (message.getRoles().getEpoch() == roles.epoch()) {
+    if (message.hasQuality()) {
+      takeover.heard(from, message.getQuality());
+    } else if (message.getRoles().getEpoch() == roles.epoch()) {
       state.received(message, from);
       advanceSoon();
     }
@@ -268,13 +272,7 @@ final class FailoverRole implements Role {
     if (scope.arbiter().fault().isPresent()) {
       return votersFault();
     }
-    return ", and no standby has taken over"
-        + (scope.unfitness().isPresent()
-            ? ""
-            : "; to continue with the copy on '%s', which may lack writes, run: %s"
-                .formatted(
-                    scope.settings().nodeName(),
-                    PrimaryCommands.force(function, scope.settings().nodeName())));
+    return ", and no standby has taken over; " + takeover.advice();
   }
 
   /** Returns the function to ordinary replication. */
@@ -330,6 +328,13 @@ final class FailoverRole implements Role {
   }
 
   @Override
+  public List<String> preferredSuccessors() {
+    return Stream.concat(
+            Stream.of(roles.value().getStandby().getName()), state.candidates().stream())
+        .toList();
+  }
+
+  @Override
   public void moveTo(PeerLink successor, long deadlineMs, Consumer<String> outcome) {
     ((Leading) state).startMove(successor, deadlineMs, outcome);
   }
@@ -343,6 +348,9 @@ final class FailoverRole implements Role {
       outcome.accept(
           "function '" + function
               + "' has automatic failover, and a forced takeover could lose writes; it is allowed once the function is unavailable");
+    } else if (!takeover.isAllowedHere()) {
+      outcome.accept("a forced takeover of function '" + function
+          + "' by this node would erase a better copy; " + takeover.advice());
     } else {
       change = new OperatorChange(
           present -> present.forced(scope.node(), scope.incarnation()), time.nowMs(), outcome);

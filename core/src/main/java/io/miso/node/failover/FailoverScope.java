@@ -67,6 +67,9 @@ public record FailoverScope(
     if (settings().failover().isWitness()) {
       return Optional.of("is a witness");
     }
+    if (settings().failover().voters().isEmpty()) {
+      return Optional.of("runs without MISO_VOTERS");
+    }
     if (!durability.keeps()) {
       return Optional.of("has no storage");
     }

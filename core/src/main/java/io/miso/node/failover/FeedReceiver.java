@@ -150,7 +150,8 @@ final class FeedReceiver {
         .setProbe(probe)
         .setTakenBytes(takenBytes)
         .setIsSettled(isSettled)
-        .setIsBroken(isBroken);
+        .setIsBroken(isBroken)
+        .setErasureSteps(copy.erasureSteps());
     StoredCopy saved = copy.saved();
     return isSettled && saved.getIsComplete() && copy.isComplete()
         ? report.setPosition(saved.getPosition()).setConfirmed(saved.getConfirmed())

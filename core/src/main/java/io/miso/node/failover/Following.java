@@ -1,5 +1,6 @@
 package io.miso.node.failover;
 
+import io.miso.grpc.replication.v1.CommitPosition;
 import io.miso.grpc.replication.v1.FailoverMessage;
 import io.miso.grpc.replication.v1.FeedMessage;
 import io.miso.grpc.replication.v1.FollowerReport;
@@ -19,6 +20,7 @@ final class Following implements FailoverState {
   private long reports;
   private long heardAtMs;
   private long linkedAtMs;
+  private boolean hasErasedSurplus;
 
   Following(FailoverRole role) {
     this.role = role;
@@ -38,6 +40,21 @@ final class Following implements FailoverState {
       receiver = new FeedReceiver(role, from, latest.getSession());
     }
     receiver.take(latest);
+    if (!latest.getIsIdle()) {
+      hasErasedSurplus = false;
+    } else if (!hasErasedSurplus && role.copy.isIdle() && isSurplus()) {
+      hasErasedSurplus = true;
+      receiver.abandon();
+      role.copy.erase(CommitPosition.getDefaultInstance());
+    }
+  }
+
+  /** A copy that gets no commits would keep deleted and expired data forever. */
+  private boolean isSurplus() {
+    return role.roles().standby() != null
+        && !role.isStandby()
+        && scope.engine().table().count(role.function) > 0
+        && (scope.settings().failover().isWitness() || latest.getCandidatesCount() > 0);
   }
 
   /** Asks for a scan, because the copy has become incomplete. */

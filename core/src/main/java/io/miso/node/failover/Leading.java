@@ -91,6 +91,7 @@ final class Leading implements FailoverState {
       move = null;
     }
     feed();
+    role.copy.setFollowerFull(followers.all().stream().anyMatch(CommitFeed::isFull));
     hasServed = hasServed || obstacle().isEmpty();
   }
 
@@ -133,7 +134,9 @@ final class Leading implements FailoverState {
       return true;
     }
     if (standbyFault().isPresent()) {
-      return mayServeAlone() || !followers.candidates(awaited, confirmed).isEmpty();
+      return mayServeAlone()
+          || followers.all().stream().anyMatch(CommitFeed::isClosingScan)
+          || !followers.candidates(awaited, confirmed).isEmpty();
     }
     return move != null
         && followers.candidates(awaited, confirmed).stream()

@@ -2,6 +2,7 @@ package io.miso.node.failover;
 
 import io.miso.grpc.replication.v1.CommitPosition;
 import io.miso.grpc.replication.v1.ConfirmedCommit;
+import io.miso.grpc.replication.v1.CopyQuality;
 import io.miso.grpc.replication.v1.FeedItem;
 import io.miso.grpc.replication.v1.StoredCopy;
 import io.miso.node.engine.table.Intake.Incoming;
@@ -31,6 +32,7 @@ final class LocalCopy {
   private final Runnable progressed;
   private StoredCopy saved = StoredCopy.getDefaultInstance();
   private int openChanges;
+  private long erasureSteps;
 
   /** @param progressed runs after each change, and after each recorded commit */
   LocalCopy(FailoverScope scope, Roles roles, Runnable progressed) {
@@ -63,6 +65,23 @@ final class LocalCopy {
     return copy.state().getIsComplete();
   }
 
+  CopyQuality quality() {
+    if (isComplete()) {
+      return CopyQuality.COPY_QUALITY_COMPLETE;
+    }
+    return copy.state().getWasComplete()
+        ? CopyQuality.COPY_QUALITY_IMPAIRED
+        : CopyQuality.COPY_QUALITY_PARTIAL;
+  }
+
+  long erasureSteps() {
+    return erasureSteps;
+  }
+
+  void setFollowerFull(boolean isFull) {
+    copy.setFollowerFull(isFull);
+  }
+
   /** Returns the state after the last change that is on disk. */
   StoredCopy saved() {
     return saved;
@@ -83,7 +102,8 @@ final class LocalCopy {
   }
 
   void setComplete(boolean isComplete) {
-    update(state -> state.setIsComplete(isComplete));
+    update(state ->
+        state.setIsComplete(isComplete).setWasComplete(isComplete || state.getWasComplete()));
     save();
   }
 
@@ -91,23 +111,25 @@ final class LocalCopy {
   void declareComplete(long term) {
     CommitPosition position = CommitPosition.newBuilder().setTerm(term).build();
     recent.restartAt(position);
-    update(state -> state.setPosition(position).clearConfirmed().setIsComplete(true));
+    update(state ->
+        state.setPosition(position).clearConfirmed().setIsComplete(true).setWasComplete(true));
     save();
   }
 
   /** Returns the function to ordinary replication. */
   void release() {
-    update(state -> state.setIsReleased(true).setIsComplete(false));
+    update(state -> state.setIsReleased(true).setIsComplete(false).clearWasComplete());
   }
 
   /** Lets the engine change the replicas, and adds its commits to {@link #recent}. */
   void record(long term) {
-    copy.startRecording(new OrderedCopy.Recording(
+    OrderedCopy.Recording recording = new OrderedCopy.Recording(
         term,
         commit -> scope.host().execute(() -> {
           recent.add(commit);
           progressed.run();
-        })));
+        }));
+    scope.durability().atOnce(() -> copy.startRecording(recording));
   }
 
   /** Runs an action once {@link #recent} has the last change. The route must already refuse writes. */
@@ -176,12 +198,14 @@ final class LocalCopy {
   void erase(CommitPosition next) {
     assert isIdle() : "the cursor would miss replicas that are not on disk";
     recent.restartAt(next);
-    update(state -> state.setIsComplete(false).setPosition(next).clearConfirmed());
+    update(
+        state -> state.setIsComplete(false).clearWasComplete().setPosition(next).clearConfirmed());
     openChanges++;
     eraseRest(new ScanPages(scope.engine().table(), function, scope.host().nowMs()));
   }
 
   private void eraseRest(ScanPages replicas) {
+    erasureSteps++;
     if (replicas.isDone()) {
       endChange();
       return;

@@ -5,6 +5,7 @@ import io.miso.node.settings.NodeSettings;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -55,11 +56,10 @@ final class Departure {
 
   private void move(Role role) {
     String function = role.assignment().function();
-    nextSuccessor(function).ifPresent(peer -> {
+    nextSuccessor(role).ifPresent(peer -> {
       attempts.add(new Attempt(function, peer));
       // A peer whose disk is stalled never catches up, and must leave time for the next one.
-      long untilMs =
-          nextSuccessor(function).isPresent() ? (host.nowMs() + deadlineMs) / 2 : deadlineMs;
+      long untilMs = nextSuccessor(role).isPresent() ? (host.nowMs() + deadlineMs) / 2 : deadlineMs;
       role.moveTo(peer, untilMs, failure -> {
         if (!failure.isEmpty()) {
           LOG.warn("cannot move the primary of function '{}': {}", function, failure);
@@ -69,13 +69,17 @@ final class Departure {
   }
 
   /** Prefers a peer that has the data. */
-  private Optional<PeerLink> nextSuccessor(String function) {
+  private Optional<PeerLink> nextSuccessor(Role role) {
+    String function = role.assignment().function();
+    List<String> preferred = role.preferredSuccessors();
     Collection<?> interested = host.view().interestedPeers(function);
     return primaries.links().stream()
         .filter(peer -> peer.isReachable() && !attempts.contains(new Attempt(function, peer)))
         .filter(peer -> canReplaceThisNode(peer.identity()))
         .min(Comparator.comparing(
                 (PeerLink peer) -> !interested.contains(peer.identity().id()))
+            .thenComparing(peer -> !preferred.contains(peer.identity().name()))
+            .thenComparingInt(peer -> preferred.indexOf(peer.identity().name()))
             .thenComparing(peer -> peer.identity().name()));
   }
 

@@ -1,6 +1,7 @@
 package io.miso.node.primary;
 
 import io.miso.grpc.replication.v1.PrimaryMessage;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -33,6 +34,11 @@ public interface Role {
 
   /** Returns true if this node is about to serve, without the help of an operator. */
   boolean isArriving();
+
+  /** Returns the names of the peers that can take over soonest, in that order. */
+  default List<String> preferredSuccessors() {
+    return List.of();
+  }
 
   /** Hands the function to a peer. The role must be serving and not changing. */
   void moveTo(PeerLink successor, long deadlineMs, Consumer<String> outcome);

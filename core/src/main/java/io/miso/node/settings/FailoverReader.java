@@ -42,13 +42,16 @@ final class FailoverReader extends SectionReader {
   }
 
   /** A name lets all nodes have the same settings, as those of a DaemonSet must. */
-private boolean isWitness(String self, SortedSet<String> voters) {
-String text = miso.getString(WITNESS).strip();
-if (!text.equals("true") && !text.equals("false") && !voters.contains(text)) { throw new InvalidSettingsException(named(WITNESS) + " must be true, false or a name in " + named(VOTERS) + ", not '" + text + "'"); }
-return text.equals("true") || text.equals(self);
-}
+  private boolean isWitness(String self, SortedSet<String> voters) {
+    String text = miso.getString(WITNESS).strip();
+    if (!text.equals("true") && !text.equals("false") && !voters.contains(text)) {
+      throw new InvalidSettingsException(named(WITNESS) + " must be true, false or a name in "
+          + named(VOTERS) + ", not '" + text + "'");
+    }
+    return text.equals("true") || text.equals(self);
+  }
 
-private SortedSet<String> names(String key) {
+  private SortedSet<String> names(String key) {
     SortedSet<String> names = new TreeSet<>();
     for (String name : miso.getStringList(key)) {
       if (name.isBlank() || name.contains("=")) {
@@ -74,6 +77,11 @@ private SortedSet<String> names(String key) {
           + ". Use the same value as on the other nodes.");
     }
     for (String function : failover.functions()) {
+      if (settings.site().functions().contains(function)) {
+        throw new InvalidSettingsException(
+            named("site.functions") + " names function '" + function
+                + "', which fails over automatically, and therefore stays within this site. Keep shared data in another function.");
+      }
       if (self.equals(settings.functions().primaries().get(function))
           && (failover.isWitness() || !hasStorage)) {
         throw new InvalidSettingsException(

@@ -23,12 +23,13 @@ final class FailoverSettingsTest {
             List.of("a", "b", "c"), Set.of("jobs"), true, true, Duration.ofSeconds(5)));
   }
 
-  @Test void witness_canBeNamed() {
-assertThat(settings("VOTERS=a,b,c WITNESS=a").failover().isWitness()).isTrue();
-assertThat(settings("VOTERS=a,b,c WITNESS=c").failover().isWitness()).isFalse();
-}
+  @Test
+  void witness_canBeNamed() {
+    assertThat(settings("VOTERS=a,b,c WITNESS=a").failover().isWitness()).isTrue();
+    assertThat(settings("VOTERS=a,b,c WITNESS=c").failover().isWitness()).isFalse();
+  }
 
-@ParameterizedTest
+  @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       value = {
@@ -36,6 +37,7 @@ assertThat(settings("VOTERS=a,b,c WITNESS=c").failover().isWitness()).isFalse();
         "WITNESS=true | needs failover.voters (MISO_VOTERS)",
         "WITNESS=1 | must be true, false or a name",
         "VOTERS=a,b,b | different nodes, not 2",
+        "VOTERS=a,b,c FAILOVER=jobs SITE=shop UPLINKS=127.0.0.1:1 SITE_FUNCTIONS=jobs | stays within this site",
         "VOTERS=a,b,c FAILOVER=jobs=a | must list names",
         "VOTERS=a,b,c STORAGE_MODE=none | a voter must remember its votes",
         "VOTERS=a,b,c FAILOVER=jobs PRIMARY=jobs=a WITNESS=true | is a witness",

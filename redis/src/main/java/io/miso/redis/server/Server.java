@@ -277,20 +277,18 @@ public final class Server {
     if (events != null) {
       events.changed(crdt, before, after, cause, isAdmitted);
     }
-    if (!isAdmitted) {
-      return;
-    }
     if (crdt.type() == CrdtType.COUNTING_MAP && isFieldExpiry(before, after)) {
       statistics.expiredFields.add(
           ((CountingMap) before.shown()).size() - ((CountingMap) after.shown()).size());
     } else if (cause == DatabaseListener.Cause.EXPIRY) {
       statistics.expiredKeys.add(1);
     }
+    // A primary keeps its clients while it waits for a standby, and an invalidation shows no data.
     if (observesKeys()) {
       DatabaseKey key = new DatabaseKey(crdt.object(), new Key(crdt.name()));
       watches.changed(key);
       tracking.changed(crdt.object().function(), List.of(key.key()), null);
-      if (blocking.signal(key)) {
+      if (isAdmitted && blocking.signal(key)) {
         context.execute(blocking::serveReadyKeys);
       }
     }

@@ -3,6 +3,8 @@ package io.miso.testing.relay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.miso.node.simulation.SimulatedCluster;
+import io.miso.node.simulation.SimulatedNode;
 import io.miso.node.storage.MemoryDisk;
 import java.time.Duration;
 import java.util.List;
@@ -196,6 +198,140 @@ final class FailoverSimTest {
 
       nodes.kill(nodes.awaitCopies(2));
       assertThat(nodes.call(nodes.awaitCopies(1), "INCR ids")).isEqualTo(":2");
+    }
+  }
+
+  @Test
+  void deadStandby_isReplacedByANodeThatNeedsAScan() {
+    try (FailoverCluster nodes = threeDataNodes()) {
+      int primary = nodes.awaitCopies(2);
+      int standby = nodes.standby();
+      int third = FailoverCluster.NODES - primary - standby;
+      nodes.call(primary, "INCR ids");
+      nodes.restart(third, Map.of("miso.failover.witness", true));
+      nodes.pass(Duration.ofSeconds(20));
+      assertThat(nodes.stored(third)).isEmpty();
+
+      nodes.kill(standby);
+      nodes.connect(primary).send("INCR ids");
+      nodes.pass(Duration.ofSeconds(1));
+      nodes.restart(third, Map.of("miso.failover.witness", false));
+
+      assertThat(nodes.call(nodes.awaitCopies(1), "GET ids")).isEqualTo("2");
+    }
+  }
+
+  @Test
+  void fullHeapOfAFollower_refusesOnlyGrowth() {
+    try (FailoverCluster nodes = threeDataNodes()) {
+      int primary = nodes.awaitCopies(2);
+      nodes.call(primary, "SET old value");
+      nodes.cluster.node(nodes.standby()).heapIsFull(true);
+      nodes.pass(Duration.ofSeconds(1));
+
+      assertThat(nodes.call(primary, "SET new value"))
+          .contains("heap limit exceeded on the function's standby");
+      assertThat(nodes.call(primary, "DEL old")).isEqualTo(":1");
+
+      nodes.cluster.node(nodes.standby()).heapIsFull(false);
+      nodes.pass(Duration.ofSeconds(1));
+      assertThat(nodes.call(primary, "SET new value")).isEqualTo("+OK");
+    }
+  }
+
+  @Test
+  void nodeThatIsOnlyCutOffFromThePrimary_cannotBeForced() {
+    try (FailoverCluster nodes = threeDataNodes()) {
+      int primary = nodes.awaitCopies(2);
+      int third = FailoverCluster.NODES - primary - nodes.standby();
+      nodes
+          .cluster
+          .network()
+          .partition(SimulatedCluster.addressOf(primary), SimulatedCluster.addressOf(third));
+      nodes.pass(Duration.ofSeconds(20));
+
+      assertThat(nodes.status(third).getFault())
+          .contains("has all writes")
+          .doesNotContain("--force");
+      assertThatThrownBy(() -> nodes.cluster.await(nodes.setPrimary(third, "node-" + third, true)))
+          .hasMessageContaining("would erase a better copy");
+    }
+  }
+
+  @Test
+  void nodeWithoutACopy_cannotBeForced_whileThePrimaryMayReturn() {
+    try (FailoverCluster nodes = new FailoverCluster(
+        1,
+        index -> Map.of("miso.failover.witness", index > 0, "miso.failover.serve-alone", true))) {
+      nodes.call(nodes.awaitCopies(0), "INCR ids");
+      nodes.kill(0);
+      nodes.restart(1, Map.of("miso.failover.witness", false));
+      nodes.pass(Duration.ofSeconds(20));
+
+      assertThatThrownBy(() -> nodes.cluster.await(nodes.setPrimary(1, "node-1", true)))
+          .hasMessageContaining("start, restore or replace 'node-0'");
+      nodes.start(0);
+      assertThat(nodes.call(nodes.awaitCopies(1), "GET ids")).isEqualTo("1");
+    }
+  }
+
+  @Test
+  void manualPrimaryOnAWitness_movesAndLeavesNoData() {
+    Map<String, ?> manual = Map.of(
+        "miso.functions.primaries", List.of("redis=node-1"), "miso.failover.functions", List.of());
+    try (FailoverCluster nodes = new FailoverCluster(2, index -> manual)) {
+      nodes.call(nodes.awaitCopies(0), "INCR ids");
+      rollOut(
+          nodes, Map.of("miso.failover.witness", "node-1", "miso.functions.primaries", List.of()));
+
+      assertThat(nodes.call(nodes.awaitCopies(1), "GET ids")).isEqualTo("1");
+      nodes.await("an empty witness", () -> nodes.stored(1).isEmpty());
+    }
+  }
+
+  @Test
+  void watchedKeyThatExpiresWithoutAStandby_failsItsTransaction() {
+    try (FailoverCluster nodes =
+        new FailoverCluster(1, index -> Map.of("miso.failover.witness", index == 0))) {
+      SimulatedSocket client = nodes.connect(nodes.awaitCopies(1));
+      int standby = nodes.standby();
+      List.of("SET lock ann PX 1500", "WATCH lock").forEach(client::send);
+      nodes.pass(Duration.ofMillis(200));
+      nodes.kill(standby);
+      nodes.pass(Duration.ofSeconds(2));
+      nodes.start(standby);
+      nodes.awaitCopies(1);
+
+      List.of("MULTI", "INCR ids", "EXEC").forEach(client::send);
+      nodes.pass(Duration.ofSeconds(1));
+      assertThat(client.takeReplies()).endsWith("*-1");
+    }
+  }
+
+  @Test
+  void childSite_getsNoData() {
+    try (FailoverCluster nodes = threeDataNodes()) {
+      nodes.call(nodes.awaitCopies(2), "INCR ids");
+      SimulatedNode shop = nodes.cluster.startNode(Map.of(
+          "miso.site.name",
+          "shop",
+          "miso.site.uplinks",
+          List.of(SimulatedCluster.addressOf(0).toString()),
+          "miso.site.functions",
+          List.of(FailoverCluster.FUNCTION),
+          "miso.discovery.seeds",
+          List.of(),
+          "miso.failover.voters",
+          List.of(),
+          "miso.failover.functions",
+          List.of()));
+      nodes.pass(Duration.ofSeconds(20));
+
+      SimulatedSocket client = nodes.cluster.call(() -> new SimulatedPort(shop).connect());
+      List.of("GET ids", "INCR ids", "DBSIZE").forEach(client::send);
+      nodes.pass(Duration.ofSeconds(20));
+      assertThat(client.takeReplies()).containsExactly("$-1", ":1", ":1");
+      assertThat(nodes.call(0, "GET ids")).isEqualTo("1");
     }
   }
 

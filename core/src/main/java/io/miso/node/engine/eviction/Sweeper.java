@@ -249,7 +249,7 @@ public final class Sweeper implements Eviction {
   }
 
   private void visitTombstone(Replica replica) {
-    if (scope.tombstones().mayGo(replica, holders)) {
+    if (scope.tombstones().mayGo(replica, holders) && replica.object().mayDrop(replica)) {
       replica.object().drop(replica);
     } else if (shouldEvict(replica)) {
       visitsLeft -= SHRINK_COST;

@@ -50,6 +50,7 @@ public final class EvictedTombstones {
       workMs = 0;
       for (String function : scope.table().functions()) {
         if (scope.table().countEvictedTombstones(function) > 0
+            && !scope.table().ordered().isFrozen(function)
             && scope
                 .table()
                 .beginTombstonePass(

@@ -105,6 +105,11 @@ public record EngineScope(
           }
 
           @Override
+          public boolean isFollowerFull(CrdtKey key) {
+            return table.ordered().isFollowerFull(key.object().function());
+          }
+
+          @Override
           public boolean isFrozen(CrdtKey key) {
             return table.ordered().isFrozen(key.object().function());
           }

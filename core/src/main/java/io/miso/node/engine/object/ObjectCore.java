@@ -106,6 +106,11 @@ public final class ObjectCore implements CrdtHandle.Owner {
     return function.shard.scope;
   }
 
+  /** Returns false if only the function's primary may drop a tombstone. */
+  public boolean mayDrop(Replica replica) {
+    return !isFrozen() || replica.published().transientState().isEmpty();
+  }
+
   /** See {@link io.miso.node.engine.table.OrderedCopies#isFrozen}. */
   boolean isFrozen() {
     return scope().table().ordered().isFrozen(function.name);
@@ -788,7 +793,7 @@ public final class ObjectCore implements CrdtHandle.Owner {
     if (replica.pending() != null || (hasResults && scope().durability().isStrict())) {
       return;
     }
-    if (isFrozen() && !replica.published().transientState().isEmpty()) {
+    if (!mayDrop(replica)) {
       // The primary may yet send a delta for it.
       return;
     }

@@ -196,7 +196,7 @@ public final class Changes {
     }
     ReplicaId writer = writer();
     try {
-      applyToCells(scope.rules().edit(visible(), edit, writer), writer);
+      applyToCells(rules().edit(visible(), edit, writer), writer);
       return null;
     } catch (UpdateRules.RefusedException e) {
       return e.refused();
@@ -366,7 +366,7 @@ public final class Changes {
     if (update instanceof Update.OfRights rights) {
       return scope.rules().moveRights(visible(), rights, writer, target.recipients());
     }
-    Mutation<? extends Crdt<?>> direct = scope.rules().applyAt(visible(), update, writer, context);
+    Mutation<? extends Crdt<?>> direct = rules().applyAt(visible(), update, writer, context);
     return visible() instanceof BoundedCounter counter
             && !counter.isEmpty()
             && !scope.births().valid(writer)
@@ -398,5 +398,11 @@ public final class Changes {
   /** Returns 0 only for an id that neither wrote nor set a deadline. */
   private long eventsOf(ReplicaId id) {
     return state().deadlines().hasMember(id) ? 1 : state().digestOf(id);
+  }
+
+  private UpdateRules rules() {
+    return scope.environment().isFollowerFull(key)
+        ? scope.rules().withFullFollower()
+        : scope.rules();
   }
 }

@@ -98,6 +98,11 @@ public final class ReplicaUpdater {
     /** Returns true if all nodes that hold the CRDT have been reachable for a while. */
     boolean peersInSync(CrdtKey key);
 
+    /** Returns true if the replica must not grow, because a node that follows this primary has a full heap. */
+    default boolean isFollowerFull(CrdtKey key) {
+      return false;
+    }
+
     /** Returns true if the replica must stay as its function's primary has sent it. */
     default boolean isFrozen(CrdtKey key) {
       return false;

@@ -41,4 +41,10 @@ public final class OrderedCopies {
     OrderedCopy copy = copies.get(function);
     return copy != null && copy.isFrozen() && !copy.state().getIsReleased();
   }
+
+  /** Returns true if a function's data must not grow, because its standby or its candidate has a full heap. */
+  public boolean isFollowerFull(String function) {
+    OrderedCopy copy = copies.get(function);
+    return copy != null && copy.isFollowerFull();
+  }
 }

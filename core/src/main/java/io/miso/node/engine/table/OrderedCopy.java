@@ -31,6 +31,7 @@ public final class OrderedCopy {
       new AtomicReference<>(CompletableFuture.completedFuture(true));
   private volatile @Nullable Recording recording;
   private volatile boolean isFrozen = true;
+  private volatile boolean isFollowerFull;
 
   OrderedCopy(StoredCopy initial, Runnable changed) {
     this.state = new AtomicReference<>(initial);
@@ -48,7 +49,7 @@ public final class OrderedCopy {
     changed.run();
   }
 
-  /** Lets the engine change the replicas. All earlier changes must be on disk. */
+  /** Lets the engine change the replicas. All earlier changes must be on disk. Call this within {@link Durability#atOnce}, or a commit that is closing could miss the term. */
   public void startRecording(Recording term) {
     assert state().getIsComplete() && state().getStagedCount() == 0 : "a partial copy is served";
     recording = term;
@@ -63,6 +64,7 @@ public final class OrderedCopy {
   public void stopRecording() {
     assert isFrozen : "a change would not advance the position";
     recording = null;
+    isFollowerFull = false;
   }
 
   public @Nullable Recording recording() {
@@ -81,5 +83,14 @@ public final class OrderedCopy {
 
   boolean isFrozen() {
     return isFrozen;
+  }
+
+  /** Notes whether the heap of a node that receives the commits is full. */
+  public void setFollowerFull(boolean isFull) {
+    isFollowerFull = isFull;
+  }
+
+  boolean isFollowerFull() {
+    return isFollowerFull;
   }
 }

@@ -51,6 +51,7 @@ public final class UpdateRules {
 
   private final WriteScope scope;
   private final HeapRoom room;
+  private final boolean isFollowerFull;
 
   /** Creates rules without a heap limit, whose bounded counters have no generation time. */
   public UpdateRules(Limits limits, HybridClock clock, LimitCounts counts) {
@@ -70,6 +71,7 @@ public final class UpdateRules {
       LongSupplier beginsAtMs,
       HeapRoom room) {
     this.room = room;
+    this.isFollowerFull = false;
     this.scope = new WriteScope(
         new ValueLimits(limits, counts),
         clock,
@@ -77,6 +79,21 @@ public final class UpdateRules {
         limits.mapDepth(),
         WriteScope.UNTIMED,
         Recipients.NONE);
+  }
+
+  private UpdateRules(UpdateRules usual) {
+    this.scope = usual.scope;
+    this.room = usual.room;
+    this.isFollowerFull = true;
+  }
+
+  /** Returns the rules of a primary whose standby or candidate has a full heap. */
+  public UpdateRules withFullFollower() {
+    return new UpdateRules(this);
+  }
+
+  private boolean isFull() {
+    return isFollowerFull || room.isFull();
   }
 
   /** Applies an update without recording its time. */
@@ -117,7 +134,7 @@ public final class UpdateRules {
     if (state instanceof CellBased) {
       scope.limits().checkEdit(state, mutation);
     }
-    if (room.isFull() && Growth.isOf(state, handler.effect(), mutation.state())) {
+    if (isFull() && Growth.isOf(state, handler.effect(), mutation.state())) {
       throw new RefusedException(noRoom());
     }
     return mutation;
@@ -130,7 +147,7 @@ public final class UpdateRules {
     Mutation<? extends Crdt<?>> mutation = edit.apply((S) state, replica);
     scope.limits().checkEdit(state, mutation);
     // Removing the contribution of another replica writes a reset, which must pass.
-    if (room.isFull()
+    if (isFull()
         && Growth.isOf(state, Effect.WRITE, mutation.state())
         && mutation.delta().isLive()) {
       throw new RefusedException(noRoom());
@@ -152,7 +169,9 @@ public final class UpdateRules {
     return new Refused(
         Reason.LIMIT,
         "",
-        "heap limit exceeded on this node " + scope.limits().counts().refusedBy(Limit.HEAP)
+        "heap limit exceeded on "
+            + (isFollowerFull ? "the function's standby or candidate " : "this node ")
+            + scope.limits().counts().refusedBy(Limit.HEAP)
             + "; nothing was applied. Reads and removals still work. Delete data or give the node more memory.");
   }
 

@@ -10,6 +10,7 @@ import io.miso.node.engine.table.LastNumbers;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.outbox.DueStates;
+import io.miso.node.replication.outbox.Outbox;
 import io.miso.node.site.Prefixes;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +40,26 @@ sealed class TableCopies implements Copies permits UplinkCopies {
   }
 
   @Override
+  public boolean maySend(ObjectKey object, String name) {
+    return isReplicated(object.function());
+  }
+
+  @Override
+  public boolean maySend(CrdtKey key) {
+    return isReplicated(key.object().function());
+  }
+
+  /** A function with failover travels only in its primary's feed. */
+  final boolean isReplicated(String function) {
+    return !table.ordered().contains(function);
+  }
+
+  @Override
+  public Outbox.@Nullable Snapshot snapshot(CrdtKey key) {
+    return maySend(key) ? Copies.super.snapshot(key) : Outbox.Snapshot.nothing(key);
+  }
+
+  @Override
   public List<Copy> ofObject(ObjectKey object) {
     return table.here(object).stream()
         .filter(replica -> maySend(replica.key()))
@@ -55,6 +76,9 @@ sealed class TableCopies implements Copies permits UplinkCopies {
   @Override
   public List<Copy> asked(CrdtAddress address) {
     ObjectKey object = Frames.object(address);
+    if (!maySend(object, address.getName())) {
+      return List.of();
+    }
     if (address.getName().isEmpty()) {
       return ofObject(object);
     }
@@ -170,7 +194,7 @@ sealed class TableCopies implements Copies permits UplinkCopies {
 
   /** Returns the part of a function that the peer may receive. */
   Prefixes outgoing(String function) {
-    return Prefixes.ALL;
+    return isReplicated(function) ? Prefixes.ALL : Prefixes.NONE;
   }
 
   @Override

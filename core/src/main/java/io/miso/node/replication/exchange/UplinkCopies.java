@@ -5,10 +5,8 @@ import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
-import io.miso.node.replication.outbox.Outbox;
 import io.miso.node.site.Prefixes;
 import io.miso.node.site.SiteLink;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The replicas for the other end of an uplink. Fetches and scans read through this view, so for them the CRDTs outside the grant do not exist. */
@@ -22,12 +20,12 @@ final class UplinkCopies extends TableCopies {
 
   @Override
   public boolean maySend(ObjectKey object, String name) {
-    return link.maySend(object, name);
+    return super.maySend(object, name) && link.maySend(object, name);
   }
 
   @Override
   public boolean maySend(CrdtKey key) {
-    return link.maySend(key);
+    return super.maySend(key) && link.maySend(key);
   }
 
   private boolean maySend(CrdtAddress address) {
@@ -35,17 +33,12 @@ final class UplinkCopies extends TableCopies {
   }
 
   private boolean isGranted(CrdtKey key) {
-    return link.grant().mayRead(key);
+    return isReplicated(key.object().function()) && link.grant().mayRead(key);
   }
 
   @Override
   public @Nullable Copy of(CrdtKey key) {
     return isGranted(key) ? super.of(key) : null;
-  }
-
-  @Override
-  public Outbox.@Nullable Snapshot snapshot(CrdtKey key) {
-    return maySend(key) ? super.snapshot(key) : Outbox.Snapshot.nothing(key);
   }
 
   @Override
@@ -64,11 +57,6 @@ final class UplinkCopies extends TableCopies {
   }
 
   @Override
-  public List<Copy> asked(CrdtAddress address) {
-    return maySend(address) ? super.asked(address) : List.of();
-  }
-
-  @Override
   public boolean areSaved(CrdtAddress asked) {
     return !maySend(asked) || super.areSaved(asked);
   }
@@ -81,6 +69,8 @@ final class UplinkCopies extends TableCopies {
 
   @Override
   Prefixes outgoing(String function) {
-    return link.grant().covers(function) ? link.outgoing() : Prefixes.NONE;
+    return isReplicated(function) && link.grant().covers(function)
+        ? link.outgoing()
+        : Prefixes.NONE;
   }
 }
