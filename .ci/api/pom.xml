@@ -41,6 +41,7 @@
               <exclude>io.miso.node.engine</exclude>
               <exclude>io.miso.node.mdns</exclude>
               <exclude>io.miso.node.membership</exclude>
+              <exclude>io.miso.node.relay</exclude>
               <exclude>io.miso.node.replication</exclude>
               <exclude>io.miso.node.runtime</exclude>
               <exclude>io.miso.node.session</exclude>

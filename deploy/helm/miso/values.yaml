@@ -78,6 +78,9 @@ failover: []
 # A voter that holds no data of these functions. If only two other machines remain, also set env.MISO_FAILOVER_ALONE to "true".
 witness: ""
 
+# The functions whose writes are answered only once the near nodes have them, such as [sessions] (docs/concepts.md#waiting-for-near-peers).
+waitForNear: []
+
 # The site that these nodes form. Sites are connected by uplinks; see examples/site.yaml.
 site:
   # Empty selects the default site, which cannot have uplinks.

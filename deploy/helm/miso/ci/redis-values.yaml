@@ -2,6 +2,7 @@ redis:
   enabled: true
   function: shop
   tlsSecret: redis-tls
+waitForNear: [sessions]
 primaries:
   jobs: edge-1
   locks: edge-2

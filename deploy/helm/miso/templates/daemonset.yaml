@@ -152,6 +152,13 @@ spec:
             - name: MISO_REDIS_TLS_KEY
               value: "/etc/miso/redis/tls.key"
             {{- end }}
+            {{- with .Values.waitForNear }}
+            {{- if hasKey $.Values.env "MISO_WAIT_FOR_NEAR" }}
+            {{- fail "env.MISO_WAIT_FOR_NEAR: the chart sets this variable from waitForNear; remove it from env" }}
+            {{- end }}
+            - name: MISO_WAIT_FOR_NEAR
+              value: {{ join "," . | quote }}
+            {{- end }}
             {{- with .Values.primaries }}
             {{- if hasKey $.Values.env "MISO_PRIMARY" }}
             {{- fail "env.MISO_PRIMARY: the chart sets this variable from primaries; remove it from env" }}

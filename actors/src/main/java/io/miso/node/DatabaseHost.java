@@ -4,6 +4,7 @@ import io.miso.grpc.replication.v1.FunctionState;
 import io.miso.node.engine.Databases;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.ReplyGate;
 import io.miso.node.operation.SyncResult;
 import io.miso.node.primary.Primaries;
 import io.miso.node.replication.broadcast.Broadcasts;
@@ -14,6 +15,7 @@ import io.miso.node.settings.NodeSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** The node of a Redis server: a {@link MisoNode}, which documents the methods, or a simulated one. It is internal. */
 public interface DatabaseHost {
@@ -34,6 +36,11 @@ public interface DatabaseHost {
   boolean hasFunction(String function);
 
   Primaries primaries();
+
+  /** Returns the gate for writes to a function's databases, or null if they wait for no near peer. */
+  default @Nullable ReplyGate nearGate(String function) {
+    return null;
+  }
 
   Broadcasts broadcasts();
 

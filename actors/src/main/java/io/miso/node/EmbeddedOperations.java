@@ -19,6 +19,7 @@ import io.miso.node.operation.Outcome;
 import io.miso.node.operation.RestoreMode;
 import io.miso.node.operation.SessionId;
 import io.miso.node.operation.SessionRequest;
+import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Steps;
 import io.miso.node.operation.SyncResult;
@@ -88,6 +89,12 @@ final class EmbeddedOperations implements NodeOperations {
   @Override
   public CompletionStage<List<StepResult>> perform(CrdtKey key, Steps steps) {
     return callbacks.relay(node.perform(key, steps));
+  }
+
+  @Override
+  public CompletionStage<List<StepResult>> perform(
+      CrdtKey key, List<Step> steps, @Nullable SessionRequest request) {
+    return callbacks.relay(node.perform(key, steps, request));
   }
 
   @Override
@@ -172,6 +179,12 @@ final class EmbeddedOperations implements NodeOperations {
   @Override
   public List<Map.Entry<String, Integer>> objects(String function, String after, int limit) {
     return node.objects(function, after, limit);
+  }
+
+  @Override
+  public CompletionStage<List<Map.Entry<String, Integer>>> objectSizes(
+      String function, String after, int limit) {
+    return callbacks.relay(node.objectSizes(function, after, limit));
   }
 
   @Override

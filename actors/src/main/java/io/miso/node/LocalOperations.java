@@ -42,8 +42,14 @@ import io.miso.node.operation.UnavailableException;
 import io.miso.node.operation.Update;
 import io.miso.node.operation.Watched;
 import io.miso.node.operation.WatchedNames;
+import io.miso.node.primary.Route;
 import io.miso.node.recovery.aside.Restorer;
+import io.miso.node.relay.Call;
+import io.miso.node.relay.Call.Access;
+import io.miso.node.relay.Router;
+import io.miso.node.relay.StandbySync;
 import io.miso.node.replication.exchange.Covered;
+import io.miso.node.security.NotAllowedException;
 import io.miso.node.state.Inventory;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,7 +69,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Passes the operations of local functions directly to the responsible actors. */
+/** Passes the operations of local functions directly to the responsible actors, or to the {@link Router} if they involve other nodes. */
 public final class LocalOperations implements NodeOperations {
   private final Lives lives;
   private final StatusReport status;
@@ -71,6 +77,10 @@ public final class LocalOperations implements NodeOperations {
   private final AttachedServers attached;
   private final BatchCalls batches;
   private final Switches switches;
+  private final Router router;
+
+  /** True for the operations that the router itself calls. */
+  private final boolean isRouted;
 
   /** Null for the node's setting. */
   private final @Nullable RestoreMode mode;
@@ -91,9 +101,12 @@ public final class LocalOperations implements NodeOperations {
     this.batches = new BatchCalls();
     this.switches = new Switches();
     this.mode = null;
+    this.router = lives.current().router();
+    this.isRouted = false;
+    router.runWith(new LocalOperations(this, null, true));
   }
 
-  private LocalOperations(LocalOperations node, RestoreMode mode) {
+  private LocalOperations(LocalOperations node, @Nullable RestoreMode mode, boolean isRouted) {
     this.lives = node.lives;
     this.status = node.status;
     this.operations = node.operations;
@@ -101,6 +114,8 @@ public final class LocalOperations implements NodeOperations {
     this.batches = node.batches;
     this.switches = node.switches;
     this.mode = mode;
+    this.router = node.router;
+    this.isRouted = isRouted;
   }
 
   AttachedServers attached() {
@@ -109,7 +124,29 @@ public final class LocalOperations implements NodeOperations {
 
   @Override
   public LocalOperations withRestoreMode(RestoreMode chosen) {
-    return new LocalOperations(this, chosen);
+    return new LocalOperations(this, chosen, isRouted);
+  }
+
+  /** A leaving node refuses the call on the direct path. */
+  private boolean needsRouter(ObjectKey object, Access access) {
+    return needsRouter(object.function(), access);
+  }
+
+  private boolean needsRouter(String function, Access access) {
+    return router.takes(function, access) && !isRouted && !switches.leaving;
+  }
+
+  private <T> CompletionStage<T> route(Call<T> call) {
+    return route(call, Deadline.NONE);
+  }
+
+  private <T> CompletionStage<T> route(Call<T> call, Deadline deadline) {
+    renew(call.function());
+    CompletableFuture<T> result = router.submit(call, mode, deadline);
+    if (call.writes()) {
+      batches.begin(result);
+    }
+    return result;
   }
 
   @Override
@@ -120,6 +157,11 @@ public final class LocalOperations implements NodeOperations {
   }
 
   void update(CrdtKey key, Update update, Deadline deadline, Reply<Outcome> reply) {
+    if (needsRouter(key.object(), Access.WRITE)) {
+      reply.completeWith(route(Call.update(key, update), deadline));
+      return;
+    }
+
     submit(key, new Operation.Apply(update, deadline, null, observing(key, true, reply)));
   }
 
@@ -136,6 +178,12 @@ public final class LocalOperations implements NodeOperations {
   }
 
   void change(CrdtKey key, Update update, Reply<StepResult> reply) {
+    if (needsRouter(key.object(), Access.WRITE)) {
+      reply.completeWith(route(Call.perform(key, List.of(new Step.Change(update)), null))
+          .thenApply(results -> results.get(0)));
+      return;
+    }
+
     submit(key, new Operation.Change(update, observing(key, true, reply)));
   }
 
@@ -151,6 +199,10 @@ public final class LocalOperations implements NodeOperations {
     if (now.isPresent()) {
       return CompletableFuture.completedFuture(now.get());
     }
+    if (needsRouter(key.object(), Access.READ)) {
+      return route(Call.read(key), deadline);
+    }
+
     CompletableFuture<Outcome> future = new CompletableFuture<>();
     submit(key, new Operation.Read(deadline, observing(key, false, Reply.to(future))));
     return future;
@@ -160,6 +212,9 @@ public final class LocalOperations implements NodeOperations {
   public Optional<Outcome> readNow(CrdtKey key) {
     @Nullable CrdtHandle handle = lives.table().here(key);
     Optional<Crdt<?>> readable = handle == null ? Optional.empty() : handle.readable(lives.clock());
+    if (router.hasFailover(key.object().function())) {
+      return Optional.empty();
+    }
     if (handle != null && readable.isPresent()) {
       operations.increment();
       @Nullable ObservedOperations told = switches.observed;
@@ -173,6 +228,13 @@ public final class LocalOperations implements NodeOperations {
 
   @Override
   public CompletionStage<List<StepResult>> perform(CrdtKey key, Steps steps) {
+    if (router.isNeeded() && needsRouter(key.object(), Call.access(steps.steps()))) {
+      return route(
+          router.recordsAllWrites(key.object().function())
+              ? Call.perform(key, steps)
+              : Call.perform(key, steps.steps(), null));
+    }
+
     CompletableFuture<List<StepResult>> future = new CompletableFuture<>();
     submit(key, new Operation.Perform(steps, replyTo(key, steps.steps(), future)));
     return future;
@@ -181,6 +243,10 @@ public final class LocalOperations implements NodeOperations {
   @Override
   public CompletionStage<List<StepResult>> perform(
       CrdtKey key, List<Step> steps, @Nullable SessionRequest request) {
+    if (router.isNeeded() && needsRouter(key.object(), Call.access(steps))) {
+      return route(Call.perform(key, steps, request));
+    }
+
     CompletableFuture<List<StepResult>> future = new CompletableFuture<>();
     submit(key, new Operation.PerformOnce(steps, request, replyTo(key, steps, future)));
     return future;
@@ -198,6 +264,11 @@ public final class LocalOperations implements NodeOperations {
 
   @Override
   public CompletionStage<BatchOutcome> batch(ObjectKey object, List<BatchStep> steps) {
+    if (needsRouter(object, Access.WRITE)
+        && needsRouter(object, Call.access(steps.stream().map(BatchStep::step).toList()))) {
+      return route(Call.batch(object, steps));
+    }
+
     @Nullable ObservedOperations observer = switches.observed;
     if (observer == null) {
       return submitBatch(object, steps);
@@ -237,11 +308,19 @@ public final class LocalOperations implements NodeOperations {
   @Override
   public <T> CompletionStage<T> transact(
       ObjectKey object, Collection<String> names, Function<Transaction, T> body) {
+    if (needsRouter(object, Access.WRITE)) {
+      return route(Call.transact(object, names, body));
+    }
+
     return transact(object, names, true, body);
   }
 
   @Override
   public CompletionStage<Optional<Crdt<?>>> lookup(ObjectKey object, String name) {
+    if (!name.isEmpty() && needsRouter(object, Access.READ)) {
+      return route(Call.lookup(object, name));
+    }
+
     return transact(object, List.of(name), false, transaction -> transaction.lookup(name));
   }
 
@@ -264,6 +343,10 @@ public final class LocalOperations implements NodeOperations {
 
   @Override
   public CompletionStage<Optional<CrdtKey>> find(ObjectKey object, String name) {
+    if (needsRouter(object, Access.READ)) {
+      return route(Call.find(object, name)).thenApply(keys -> keys.stream().findFirst());
+    }
+
     if (switches.leaving) {
       return left();
     }
@@ -287,6 +370,10 @@ public final class LocalOperations implements NodeOperations {
     if (limit < 1 || limit > NamePage.MAX_SIZE) {
       return invalidPageSize(limit);
     }
+    if (needsRouter(object, Access.READ)) {
+      return route(Call.names(object, prefix, cursor, limit));
+    }
+
     if (switches.leaving) {
       return left();
     }
@@ -305,6 +392,10 @@ public final class LocalOperations implements NodeOperations {
     if (limit < 1 || limit > NamePage.MAX_SIZE) {
       return invalidPageSize(limit);
     }
+    if (needsRouter(function, Access.READ)) {
+      return route(Call.objectIds(function, prefix, cursor, limit));
+    }
+
     if (switches.leaving) {
       return left();
     }
@@ -359,6 +450,10 @@ public final class LocalOperations implements NodeOperations {
 
   @Override
   public CompletionStage<Boolean> delete(ObjectKey object, String name, Deadline deadline) {
+    if (needsRouter(object, Access.WRITE)) {
+      return route(Call.delete(object, name, null), deadline).thenApply(deleted -> deleted > 0);
+    }
+
     if (switches.leaving) {
       return left();
     }
@@ -371,6 +466,10 @@ public final class LocalOperations implements NodeOperations {
   @Override
   public CompletionStage<Integer> delete(
       ObjectKey object, String name, @Nullable SessionRequest request) {
+    if (needsRouter(object, Access.WRITE)) {
+      return route(Call.delete(object, name, request));
+    }
+
     if (switches.leaving) {
       return left();
     }
@@ -380,6 +479,10 @@ public final class LocalOperations implements NodeOperations {
 
   @Override
   public CompletionStage<Integer> deleteObject(ObjectKey object, Deadline deadline) {
+    if (needsRouter(object, Access.WRITE)) {
+      return route(Call.delete(object, "", null), deadline);
+    }
+
     if (switches.leaving) {
       return left();
     }
@@ -390,6 +493,10 @@ public final class LocalOperations implements NodeOperations {
   @Override
   public CompletionStage<Integer> expireObject(
       ObjectKey object, Update.Expire end, Deadline deadline) {
+    if (needsRouter(object, Access.WRITE)) {
+      return route(Call.expireObject(object, end), deadline);
+    }
+
     if (switches.leaving) {
       return left();
     }
@@ -399,6 +506,10 @@ public final class LocalOperations implements NodeOperations {
 
   @Override
   public CompletionStage<List<CrdtKey>> list(ObjectKey object) {
+    if (needsRouter(object, Access.READ)) {
+      return route(Call.list(object));
+    }
+
     if (switches.leaving) {
       return left();
     }
@@ -409,6 +520,7 @@ public final class LocalOperations implements NodeOperations {
 
   @Override
   public List<Map.Entry<String, Integer>> objects(String function, String after, int limit) {
+    requireReadableCopy(function);
     List<Map.Entry<String, Integer>> page = new ArrayList<>();
     lives
         .table()
@@ -420,14 +532,33 @@ public final class LocalOperations implements NodeOperations {
 
   @Override
   public SortedMap<String, Integer> objects(String function) {
+    requireReadableCopy(function);
     return new Inventory(lives::table).objects(function);
+  }
+
+  private void requireReadableCopy(String function) {
+    if (!isRouted && router.hasFailover(function)) {
+      throw new UnavailableException("cannot list the objects of function '" + function
+          + "' without waiting, because it has automatic failover; call objectSizes");
+    }
+  }
+
+  @Override
+  public CompletionStage<List<Map.Entry<String, Integer>>> objectSizes(
+      String function, String after, int limit) {
+    if (router.hasFailover(function) && needsRouter(function, Access.READ)) {
+      return route(Call.objectSizes(function, after, limit));
+    }
+    return isRouted
+        ? lives.objects().scan(() -> objects(function, after, limit))
+        : CompletableFuture.completedStage(objects(function, after, limit));
   }
 
   @Override
   public Watched watch(ObjectKey object, WatchedNames names, Runnable ready) {
     renew(object.function());
     if (!switches.leaving) {
-      return lives.objects().watch(object, names, mode, ready);
+      return router.watch(object, names, mode, ready);
     }
     Watch refused = lives.table().watch(object, names, ready);
     refused.end(new NodeLeftException());
@@ -441,6 +572,10 @@ public final class LocalOperations implements NodeOperations {
 
   @Override
   public CompletionStage<SyncResult> sync(ObjectKey object, SyncScope scope, Duration timeout) {
+    if (needsRouter(object, Access.SYNC)) {
+      return route(Call.sync(object, List.of(), scope, 0, timeout));
+    }
+
     if (switches.leaving) {
       return left();
     }
@@ -456,6 +591,9 @@ public final class LocalOperations implements NodeOperations {
   @Override
   public CompletionStage<SyncResult> deliver(
       CrdtKey key, SyncScope scope, int nodes, Duration timeout) {
+    if (needsRouter(key.object(), Access.SYNC)) {
+      return deliverAll(List.of(key), scope, nodes, timeout);
+    }
     if (switches.leaving) {
       return left();
     }
@@ -476,10 +614,14 @@ public final class LocalOperations implements NodeOperations {
       return CompletableFuture.failedStage(
           new IllegalArgumentException("a delivery report needs CRDTs of exactly one object"));
     }
+    ObjectKey object = keys.iterator().next().object();
+    if (needsRouter(object, Access.SYNC)) {
+      return route(Call.sync(object, List.copyOf(keys), scope, nodes, timeout));
+    }
     if (switches.leaving) {
       return left();
     }
-    renew(keys.iterator().next().object().function());
+    renew(object.function());
     return sync(keys.stream().flatMap(this::written).distinct().toList(), scope, nodes, timeout);
   }
 
@@ -497,6 +639,10 @@ public final class LocalOperations implements NodeOperations {
 
   /** See {@link MisoNode#deliverWrites}. */
   CompletionStage<SyncResult> deliverWrites(List<ObjectKey> objects, int nodes, Duration timeout) {
+    if (router.hasFailover(objects.get(0).function()) && needsRouter(objects.get(0), Access.SYNC)) {
+      return sync(objects.get(0), timeout);
+    }
+
     return switches.leaving
         ? left()
         : sync(objects.stream().map(Covered::localWrites).toList(), SyncScope.SITE, nodes, timeout);
@@ -504,6 +650,14 @@ public final class LocalOperations implements NodeOperations {
 
   private CompletionStage<SyncResult> sync(
       List<Covered> covered, SyncScope scope, int enough, Duration timeout) {
+    Route route = lives.node().primaries().route(covered.get(0).object().function());
+    if (route.hasFailover()) {
+      return scope == SyncScope.SITE || lives.settings().site().name().isEmpty()
+          ? StandbySync.start(route, timeout, lives.clock())
+          : CompletableFuture.failedStage(
+              new NotAllowedException(
+                  "a function with automatic failover is not replicated to other sites; use the scope 'site'"));
+    }
     Optional<Refused> refused = lives.node().durability().refusal();
     if (refused.isPresent()) {
       return CompletableFuture.failedStage(
@@ -627,7 +781,7 @@ public final class LocalOperations implements NodeOperations {
   }
 
   /**
-   * The batches in flight. They take longer than single operations, so a leaving node waits for
+   * The batches and routed writes in flight. They take longer than single operations, so a leaving node waits for
    * them. Thread-safe.
    */
   static final class BatchCalls {

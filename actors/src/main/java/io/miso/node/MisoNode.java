@@ -16,6 +16,7 @@ import io.miso.node.identity.NodeClock;
 import io.miso.node.inspection.Inspection;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.ReplyGate;
 import io.miso.node.operation.SyncResult;
 import io.miso.node.primary.Primaries;
 import io.miso.node.replication.broadcast.Broadcasts;
@@ -281,6 +282,11 @@ public final class MisoNode implements AutoCloseable, DatabaseHost {
   @Override
   public Primaries primaries() {
     return lives.node().primaries();
+  }
+
+  @Override
+  public @Nullable ReplyGate nearGate(String function) {
+    return lives.current().router().nearGate(function);
   }
 
   /** Returns true if a function runs on this node or has data here. It is internal, and serves the Redis port. */

@@ -72,7 +72,7 @@ final class ObservedOperations {
   }
 
   private static boolean isChange(Step step) {
-    return !(step instanceof Step.Look);
+    return !step.isRead();
   }
 
   private static String label(Object answer) {

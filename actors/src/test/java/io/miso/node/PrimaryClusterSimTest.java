@@ -14,6 +14,7 @@ import io.miso.node.simulation.SimulatedCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,6 +62,12 @@ final class PrimaryClusterSimTest {
     return result;
   }
 
+  private static String relayTarget(SimulatedCluster cluster, int node) {
+    return Objects.requireNonNull(cluster.node(node).route("jobs").link())
+        .identity()
+        .name();
+  }
+
   /** Returns the new value, or the message of the refusal. */
   static String add(SimulatedCluster cluster, int node) {
     Outcome outcome =
@@ -71,13 +78,13 @@ final class PrimaryClusterSimTest {
   }
 
   @Test
-  void onlyThePrimaryWrites_andTheOthersRead() {
+  void otherNodesRelayTheirWrites_andRead() {
     try (SimulatedCluster cluster = withPrimary(2)) {
       CrdtKey other = new CrdtKey(ObjectKey.defaultOf("sessions"), "ids", CrdtType.PNCOUNTER);
 
       assertThat(add(cluster, 0)).isEqualTo("1");
-      assertThat(add(cluster, 1)).contains("only node 'node-0', the primary of function 'jobs'");
-      assertThat(ClusterCalls.counter(cluster, cluster.node(1), COUNTER)).isEqualTo(1);
+      assertThat(add(cluster, 1)).isEqualTo("2");
+      assertThat(relayTarget(cluster, 1)).isEqualTo("node-0");
       ClusterCalls.done(cluster, cluster.node(1), other, new Update.CounterAdd(1));
     }
   }
@@ -91,7 +98,7 @@ final class PrimaryClusterSimTest {
 
       assertThat(set(cluster, 2, "node-1", false).getEpoch()).isEqualTo(2);
 
-      assertThat(add(cluster, 0)).contains("only node 'node-1'");
+      assertThat(relayTarget(cluster, 0)).isEqualTo("node-1");
       assertThat(add(cluster, 1)).isEqualTo("2");
     }
   }
@@ -121,7 +128,7 @@ final class PrimaryClusterSimTest {
 
       set(cluster, 0, "node-2", false);
       assertThat(add(cluster, 2)).isEqualTo("4");
-      assertThat(add(cluster, 1)).contains("only node 'node-2'");
+      assertThat(relayTarget(cluster, 1)).isEqualTo("node-2");
 
       assertThat(set(cluster, 1, "", false).getNode()).isEmpty();
       assertThat(add(cluster, 1)).containsOnlyDigits();
@@ -157,7 +164,7 @@ final class PrimaryClusterSimTest {
 
       cluster.network().heal();
       cluster.advance(A_WHILE);
-      assertThat(add(cluster, 0)).contains("only node 'node-1'");
+      assertThat(relayTarget(cluster, 0)).isEqualTo("node-1");
     }
   }
 

@@ -51,6 +51,8 @@ final class PrimaryFaultsSimTest {
   }
 
   private final Map<CrdtKey, List<Long>> ids = new HashMap<>();
+  private final Map<CrdtKey, Long> highest = new HashMap<>();
+  private final List<Long> staleIds = new ArrayList<>();
 
   static LongStream seeds() {
     return SeededCases.seeds(CASES);
@@ -84,10 +86,12 @@ final class PrimaryFaultsSimTest {
       replaceDiskOfPrimary(cluster);
 
       assertThat(ids).containsOnlyKeys(COUNTERS);
+      assertThat(staleIds)
+          .as("ids below one that was issued before their request")
+          .isEmpty();
       ids.forEach((counter, issued) -> assertThat(issued)
           .as("%s after %s", counter, faults)
           .hasSizeGreaterThan(faults.size())
-          .isSorted()
           .doesNotHaveDuplicates());
       assertThat(log.about("ERROR"))
           .isNotEmpty()
@@ -166,9 +170,14 @@ final class PrimaryFaultsSimTest {
   }
 
   private void requestId(SimulatedNode node, CrdtKey counter) {
+    long floor = highest.getOrDefault(counter, 0L);
     node.operations().add(counter, 1).thenAccept(result -> {
       if (result instanceof StepResult.Count id) {
         ids.computeIfAbsent(counter, same -> new ArrayList<>()).add(id.value());
+        highest.merge(counter, id.value(), Math::max);
+        if (id.value() <= floor) {
+          staleIds.add(id.value());
+        }
       }
     });
   }

@@ -4,6 +4,7 @@ import io.miso.grpc.replication.v1.FunctionState;
 import io.miso.node.actor.Lives;
 import io.miso.node.engine.Databases;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.ReplyGate;
 import io.miso.node.operation.SyncResult;
 import io.miso.node.primary.Primaries;
 import io.miso.node.replication.broadcast.Broadcasts;
@@ -15,6 +16,7 @@ import io.miso.node.storage.Storage;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** A simulated node as its Redis server sees it. */
 record SimulatedDatabaseHost(Lives lives, LocalOperations operations, Guard guard)
@@ -52,6 +54,11 @@ record SimulatedDatabaseHost(Lives lives, LocalOperations operations, Guard guar
   @Override
   public Primaries primaries() {
     return lives.node().primaries();
+  }
+
+  @Override
+  public @Nullable ReplyGate nearGate(String function) {
+    return lives.current().router().nearGate(function);
   }
 
   @Override

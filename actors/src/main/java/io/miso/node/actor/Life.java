@@ -11,31 +11,28 @@ import io.miso.node.membership.NodesCore;
 import io.miso.node.membership.OverlayScope;
 import io.miso.node.recovery.RecoveryCore;
 import io.miso.node.recovery.RecoveryScope;
+import io.miso.node.relay.Router;
 import io.miso.node.replication.peer.PeerCore;
 import io.miso.node.replication.peer.PeersCore;
-import io.miso.node.runtime.Core;
 import io.miso.node.runtime.Mailbox;
-import io.miso.node.runtime.Runner;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** A node under one id: its components, and its actors for peers, recovery, function discovery and node discovery. The engine outlives them. */
+/** A node under one id: its components, and its actors for peers, recovery, function discovery and node discovery. The engine and the router outlive them. */
 public record Life(
     NodeAssembly node,
     Engine objects,
+    Router router,
     Mailbox<Consumer<RecoveryCore>> recovery,
     Mailbox<Consumer<PeersCore>> peers,
     Mailbox<Consumer<FunctionsCore>> functions,
     Mailbox<Consumer<NodesCore>> nodes) {
 
   /** Runs the cores: as actors, or on the virtual clock of a simulation. */
-  interface Host extends Engine.Host {
-    /** Starts a core whose failure must stop the node. */
-    <M> Mailbox<M> startVital(String name, Function<Runner<M>, Core<M>> core);
-  }
+  interface Host extends Engine.Host, Router.Host {}
 
   /**
    * Starts the actors.
@@ -49,12 +46,18 @@ public record Life(
       Function<FunctionRow, CompletionStage<Mailbox<Consumer<FunctionsCore>>>> forgotten) {
     Engine objects = new Engine(scope, node.uses(), host);
     objects.load(node.kept().copies().take());
-    return around(objects, node, host, forgotten);
+    return around(
+        objects,
+        new Router(node.settings(), node.clock(), node.limits(), objects, host),
+        node,
+        host,
+        forgotten);
   }
 
   /** Like {@link #begin}, for an engine that is running. */
   static Life around(
       Engine objects,
+      Router router,
       NodeAssembly node,
       Host host,
       Function<FunctionRow, CompletionStage<Mailbox<Consumer<FunctionsCore>>>> forgotten) {
@@ -62,6 +65,7 @@ public record Life(
     PeerCore.Scope ofPeers = peerScope(node, objects);
     Mailbox<Consumer<PeersCore>> peers = host.startVital(
         "peers", PeersCore.of(ofPeers, node.replication().table(), listeners(discovery)));
+    router.attach(node.id(), node.primaries(), peers);
     Mailbox<Consumer<FunctionsCore>> functions = host.startVital(
         "functions",
         FunctionsCore.of(functionScope(node), listeners(node, objects, peers, forgotten)));
@@ -78,7 +82,7 @@ public record Life(
             ofPeers,
             function -> functions.tell(all -> all.held(function)),
             function -> functions.tell(all -> all.released(function)));
-    return new Life(node, objects, recovery, peers, functions, nodes);
+    return new Life(node, objects, router, recovery, peers, functions, nodes);
   }
 
   /** Stops the actors. */

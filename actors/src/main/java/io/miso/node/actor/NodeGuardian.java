@@ -136,7 +136,8 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
         new Settled(node.replication().holdTombstones(null)), RecoveryCore.TOMBSTONE_HOLD);
     node.current().switchTo(node.replication());
     ActorRef<Command> self = getContext().getSelf();
-    Life next = Life.around(old.objects(), node, nextHost(node), ran -> forgotten(self, ran));
+    Life next =
+        Life.around(old.objects(), old.router(), node, nextHost(node), ran -> forgotten(self, ran));
     // The previous identity may have been told of a function after it had written its last record.
     node.crdts().functions().forEach(node.replication()::held);
     lives.next(next);

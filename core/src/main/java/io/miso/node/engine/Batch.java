@@ -7,7 +7,6 @@ import io.miso.node.operation.BatchOutcome;
 import io.miso.node.operation.BatchStep;
 import io.miso.node.operation.RestoreMode;
 import io.miso.node.operation.SessionRequest;
-import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -23,7 +22,7 @@ record Batch(List<BatchStep> steps) implements Function<ObjectTransaction, Batch
   Request request(@Nullable RestoreMode mode, CompletableFuture<BatchOutcome> reply) {
     Set<String> names = new LinkedHashSet<>();
     steps.forEach(step -> names.add(step.key().name()));
-    boolean writes = steps.stream().anyMatch(step -> !(step.step() instanceof Step.Look));
+    boolean writes = steps.stream().anyMatch(step -> !step.step().isRead());
     boolean isBounded =
         steps.stream().anyMatch(step -> step.key().type() == CrdtType.BOUNDED_COUNTER);
     return ObjectTransaction.request(

@@ -436,6 +436,14 @@ public final class Engine {
     return attempted;
   }
 
+  /** Runs an action, which must only send a message, once every event loop has finished what it is doing now. */
+  public void afterRunningWork(Runnable action) {
+    Runnable next = Countdowns.of(shards.length, action);
+    for (Shard shard : shards) {
+      shard.tell(next);
+    }
+  }
+
   /** Runs the long work of an audit, on a worker that no caller waits for. */
   public void runAudit(Runnable work) {
     auditor.tell(() -> {

@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * The operations that a node offers to its local functions. Implementations are thread-safe and
  * never block. Unless a method says otherwise, a stage fails only because of a bug or because the
  * node has left. Any call for a function registers it on this node or renews its lease.
+ *
+ * <p>The writes of a function with a primary run on that node, and with failover also its reads (docs/primary.md). Such a write can fail with an
+ * {@link UnconfirmedException}. Only {@link #transact} is never relayed.
  */
 public interface NodeOperations {
 
@@ -209,6 +212,8 @@ public interface NodeOperations {
   /**
    * Returns the ids of a function's objects that have content on this node, each with its number of
    * CRDTs. Asks no peer.
+   *
+   * @throws UnavailableException if the function has failover; use {@link #objectSizes}
    */
   SortedMap<String, Integer> objects(String function);
 
@@ -221,6 +226,12 @@ public interface NodeOperations {
     return objects(function).tailMap(after.isEmpty() ? "" : after + '\0').entrySet().stream()
         .limit(limit)
         .toList();
+  }
+
+  /** Like {@link #objects(String, String, int)}, but asks the primary if the function has failover. */
+  default CompletionStage<List<Map.Entry<String, Integer>>> objectSizes(
+      String function, String after, int limit) {
+    return CompletableFuture.completedStage(objects(function, after, limit));
   }
 
   /**

@@ -16,9 +16,22 @@ public sealed interface Step {
     RIGHTS
   }
 
+  /** Reads like {@link Look#LOOK}, but may return a {@link StepResult.Answer}, so that another node need not send the whole state. */
+  record Ask(Question question) implements Step {}
+
+  /** Returns true if the step changes nothing. */
+  default boolean isRead() {
+    return this instanceof Look || this instanceof Ask;
+  }
+
+  /** Returns true if the CRDT's state alone answers the step. */
+  default boolean readsState() {
+    return this == Look.LOOK || this instanceof Ask;
+  }
+
   /**
    * Reads, and sets the expiry time of the CRDT, or of the map field that the question names, if that has content. It is a write that returns
-   * {@link StepResult.State} with the state before it, from which the caller extracts the answer.
+   * {@link StepResult.State} with the state before it, from which the caller extracts the answer, or else a {@link StepResult.Answer}.
    */
   record Renew(Question question, Update.Expire end) implements Step {
     /** Returns the update that sets the expiry time. */
@@ -37,7 +50,7 @@ public sealed interface Step {
   /** Returns whether all steps are reads. */
   static boolean areLooks(List<Step> steps) {
     for (Step step : steps) {
-      if (!(step instanceof Look)) {
+      if (!step.isRead()) {
         return false;
       }
     }

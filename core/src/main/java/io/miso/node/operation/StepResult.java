@@ -67,6 +67,19 @@ public sealed interface StepResult extends OperationResult {
     }
   }
 
+  /** The answer to a step's question, which the function's primary has taken from its state. */
+  record Answer(OperationResult result) implements StepResult {
+    @Override
+    public <R> R accept(ResultVisitor<R> visitor) {
+      return result.accept(visitor);
+    }
+  }
+
+  /** Returns true for the result of a read or a renewal, which can be large. */
+  static boolean isOfRead(StepResult result) {
+    return result instanceof State || result instanceof Answer;
+  }
+
   /**
    * An error.
    *

@@ -18,7 +18,7 @@ public record Steps(SessionId session, long first, long confirmed, List<Step> st
 
   /** Returns whether all steps only read the state, so any holder of the state can answer them. */
   public boolean askForTheState() {
-    return steps.stream().allMatch(step -> step == Step.Look.LOOK);
+    return steps.stream().allMatch(Step::readsState);
   }
 
   /** Returns whether all steps are reads. */

@@ -1,5 +1,6 @@
 package io.miso.node.primary;
 
+import io.miso.grpc.replication.v1.CallFrame;
 import io.miso.grpc.replication.v1.FailoverMessage;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.PrimaryMessage;
@@ -9,6 +10,7 @@ import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.replication.stream.StreamLink;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +19,9 @@ public final class PeerLink {
 
   /** The maximum {@linkplain #cost cost} of the Redis frames that the receiver has not handled. */
   public static final long WINDOW_BYTES = 1 << 20;
+
+  /** The maximum number of frames with relayed calls that the receiver has not handled. */
+  public static final int WINDOW_CALL_FRAMES = 32;
 
   /** Keeps the number of frames in a window below the limit of a stream's queue. */
   private static final int MIN_FRAME_COST = 1024;
@@ -28,6 +33,7 @@ public final class PeerLink {
   private final StreamLink stream;
   private final Queue<RedisFrame> received = new ConcurrentLinkedQueue<>();
   private final AtomicLong queuedBytes = new AtomicLong();
+  final AtomicInteger queuedCallFrames = new AtomicInteger();
   volatile boolean isSuspected;
   volatile boolean isClosed;
 
@@ -57,6 +63,10 @@ public final class PeerLink {
   /** Returns what a frame with segments takes of the window. */
   public static long cost(RedisFrame frame) {
     return Math.max(MIN_FRAME_COST, frame.getSerializedSize());
+  }
+
+  public void send(CallFrame frame) {
+    stream.send(PeerFrame.newBuilder().setCalls(frame).build());
   }
 
   public void send(RedisFrame frame) {

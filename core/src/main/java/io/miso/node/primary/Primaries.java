@@ -1,6 +1,7 @@
 package io.miso.node.primary;
 
 import io.miso.grpc.node.v1.PrimaryStatus;
+import io.miso.grpc.replication.v1.CallFrame;
 import io.miso.grpc.replication.v1.PrimaryAssignment;
 import io.miso.grpc.replication.v1.RedisFrame;
 import io.miso.node.identity.NodeId;
@@ -11,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -35,6 +37,14 @@ public final class Primaries {
 
     /** Sends a successor the function's state outside its databases, such as scripts. The action runs once that has succeeded or failed. */
     void transfer(String function, PeerLink successor, Runnable action);
+  }
+
+  /** The relay of all other clients' calls. Any thread calls the methods, and they must not block. */
+  public interface Calls {
+    /** A route or a link has changed. */
+    void changed();
+
+    void received(PeerLink link, CallFrame frame, Runnable handled);
   }
 
   private static final Port NO_PORT = new Port() {
@@ -74,6 +84,7 @@ public final class Primaries {
   private final Set<String> reserved = new HashSet<>();
   private volatile Map<String, PrimaryStatus> details = Map.of();
   private volatile Port port = NO_PORT;
+  private volatile @Nullable Calls calls;
   private volatile Runnable wake = () -> {};
   private final AtomicReference<@Nullable Runnable> doubt = new AtomicReference<>();
   private volatile List<NodeId> formerIds = List.of();
@@ -113,7 +124,7 @@ public final class Primaries {
   public synchronized List<PrimaryAssignment> close() {
     isClosed = true;
     suspendAll(Route.Kind.UNAVAILABLE, "this node is rejoining the cluster");
-    port.changed();
+    announceChange();
     return encode();
   }
 
@@ -181,6 +192,19 @@ public final class Primaries {
             .build())
         .sorted(Comparator.comparing(PrimaryStatus::getFunction))
         .toList();
+  }
+
+  /** Returns true if a function has a primary, or had one that was removed. */
+  public synchronized boolean hasHadPrimary(String function) {
+    return hasPrimary(function) || assignments.containsKey(function);
+  }
+
+  public synchronized boolean hasHadAnyPrimary() {
+    return !routes.isEmpty() || !assignments.isEmpty();
+  }
+
+  public void relayWith(Calls relay) {
+    calls = relay;
   }
 
   /** Attaches the Redis port. */
@@ -292,7 +316,7 @@ public final class Primaries {
     Map<String, Route> next = new HashMap<>(routes);
     next.compute(function, (same, before) -> route.kind() == Route.Kind.ANY_NODE ? null : route);
     routes = next;
-    port.changed();
+    announceChange();
   }
 
   /** Sets the action that tells the core of a changed link. */
@@ -348,8 +372,22 @@ public final class Primaries {
     port.received();
   }
 
+  /** Passes a frame to the relay of calls. Frames that only confirm others are outside the window, and fewer. */
+  public void received(PeerLink link, CallFrame frame) {
+    if (link.queuedCallFrames.incrementAndGet() > 2 * PeerLink.WINDOW_CALL_FRAMES) {
+      link.fail("sent more calls than this node has confirmed");
+    } else {
+      Objects.requireNonNull(calls).received(link, frame, link.queuedCallFrames::decrementAndGet);
+    }
+  }
+
+  private void announceChange() {
+    port.changed();
+    Optional.ofNullable(calls).ifPresent(Calls::changed);
+  }
+
   private void linkChanged() {
     wake.run();
-    port.changed();
+    announceChange();
   }
 }

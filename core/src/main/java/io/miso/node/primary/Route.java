@@ -37,6 +37,8 @@ public record Route(
   static final Route ANY_NODE =
       new Route(Kind.ANY_NODE, Assignment.initial("", ""), false, null, "");
 
+  private static final String ONLY_NODE = "not allowed: only node '";
+
   /** Creates a route without a gate. */
   public Route(
       Kind kind, Assignment assignment, boolean isHere, @Nullable PeerLink link, String fault) {
@@ -64,13 +66,39 @@ public record Route(
             : new Refused(
                 Reason.NOT_ALLOWED,
                 "",
-                "not allowed: only node '" + assignment.name() + "', the primary of function '"
-                    + assignment.function() + "', accepts its writes"));
+                ONLY_NODE + assignment.name() + onlyPrimary(assignment.function())));
   }
 
   /** Returns the fault as a sentence for clients. */
   public String explanation() {
-    return "function '" + assignment.function() + "' is unavailable: " + fault;
+    return unavailable(assignment.function()) + fault;
+  }
+
+  /** Returns true for the message of a {@link #refusal}, which also reaches callers in exceptions. */
+  public static boolean isRefusal(String function, String message) {
+    return !message.isEmpty()
+        && (message.startsWith(unavailable(function))
+            || (message.startsWith(ONLY_NODE) && message.endsWith(onlyPrimary(function))));
+  }
+
+  private static String unavailable(String function) {
+    return "function '" + function + "' is unavailable: ";
+  }
+
+  private static String onlyPrimary(String function) {
+    return "', the primary of function '" + function + "', accepts its writes";
+  }
+
+  /** Returns the refusal of a change to a bounded counter. */
+  public Optional<Refused> rightsRefusal() {
+    return hasFailover()
+        ? Optional.of(
+            new Refused(
+                Reason.INVALID,
+                "",
+                "function '" + assignment.function()
+                    + "' has automatic failover, which would lose the rights of a BoundedCounter with their node; keep the counter in another function"))
+        : Optional.empty();
   }
 
   PrimaryStatus status() {

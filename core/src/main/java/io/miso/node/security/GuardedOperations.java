@@ -120,7 +120,7 @@ final class GuardedOperations implements NodeOperations {
     }
     boolean mayRead = refused(Right.READ, key.object()) == null;
     List<Step> possible = steps.steps().stream()
-        .map(step -> mayRead && step instanceof Step.Look ? step : new Step.Impossible(refused))
+        .map(step -> mayRead && step.isRead() ? step : new Step.Impossible(refused))
         .toList();
     return node.perform(
         key, new Steps(steps.session(), steps.first(), steps.confirmed(), possible));
@@ -147,9 +147,8 @@ final class GuardedOperations implements NodeOperations {
     for (int i = 0; i < steps.size(); i++) {
       BatchStep step = steps.get(i);
       @Nullable
-      Refused refused = refused(
-          step.step() instanceof Step.Look ? Right.READ : Right.WRITE,
-          step.key().object());
+      Refused refused =
+          refused(step.step().isRead() ? Right.READ : Right.WRITE, step.key().object());
       if (refused != null) {
         return CompletableFuture.completedFuture(new BatchOutcome.Refused(i, refused));
       }
@@ -236,6 +235,12 @@ final class GuardedOperations implements NodeOperations {
   public List<Map.Entry<String, Integer>> objects(String function, String after, int limit) {
     require(Right.READ, function);
     return node.objects(function, after, limit);
+  }
+
+  @Override
+  public CompletionStage<List<Map.Entry<String, Integer>>> objectSizes(
+      String function, String after, int limit) {
+    return allowed(Right.READ, function, () -> node.objectSizes(function, after, limit));
   }
 
   @Override

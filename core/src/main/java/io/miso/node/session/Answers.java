@@ -274,6 +274,9 @@ public final class Answers {
 
   /** Encodes the next result of a group. Returns null if it has to be sent in parts. */
   private @Nullable Result encoded(Answered group, StepResult result) {
+    if (result instanceof StepResult.Answer answer && room.takesParts()) {
+      return wholeOrInParts(group, answer.result());
+    }
     if (!(result instanceof StepResult.State state)) {
       return room.fitting(ResultCodec.encode(result), 0);
     }
@@ -290,7 +293,11 @@ public final class Answers {
       tellings.read(type, state.state(), question, telling -> group.telling = telling);
       return null;
     }
-    Telling telling = new Telling(OperationResult.of(type, state.state(), question));
+    return wholeOrInParts(group, OperationResult.of(type, state.state(), question));
+  }
+
+  private static @Nullable Result wholeOrInParts(Answered group, OperationResult result) {
+    Telling telling = new Telling(result);
     Result whole = telling.whole(FrameRoom.FULL_BYTES);
     if (whole == null) {
       group.isInParts = true;

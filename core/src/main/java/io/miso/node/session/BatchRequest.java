@@ -13,7 +13,6 @@ import io.miso.node.operation.BatchOutcome;
 import io.miso.node.operation.BatchStep;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
-import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
 import io.miso.node.session.Session.Reply;
 import io.miso.node.session.frame.FrameRoom;
@@ -86,9 +85,9 @@ final class BatchRequest {
 
   /** Returns the CRDTs that a delivery report covers: those that the batch writes, or all if it only reads. */
   List<CrdtKey> deliveredKeys() {
-    boolean isRead = steps.stream().allMatch(step -> step.step() instanceof Step.Look);
+    boolean isRead = steps.stream().allMatch(step -> step.step().isRead());
     return steps.stream()
-        .filter(step -> isRead || !(step.step() instanceof Step.Look))
+        .filter(step -> isRead || !step.step().isRead())
         .map(BatchStep::key)
         .distinct()
         .toList();
@@ -114,7 +113,7 @@ final class BatchRequest {
     for (int i = 0; i < results.size(); i++) {
       Refusal refusal = results.get(i).getRefusal();
       if (refusal.getReason() == Refusal.Reason.TOO_LARGE
-          && !(steps.get(i).step() instanceof Step.Look)) {
+          && !steps.get(i).step().isRead()) {
         results.set(
             i,
             Result.newBuilder().setRefusal(refusal.toBuilder().setApplied(true)).build());
@@ -155,7 +154,7 @@ final class BatchRequest {
     for (int i = 0; i < steps.size(); i++) {
       StepResult result = applied.results().get(i);
       results.add(
-          small && result instanceof StepResult.State
+          small && StepResult.isOfRead(result)
               ? READ_AGAIN
               : ResultCodec.encode(
                   result, steps.get(i).key().type(), batch.getOperations(i).getOperation()));

@@ -14,7 +14,6 @@ import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.SessionId;
 import io.miso.node.operation.SessionRequest;
-import io.miso.node.operation.Step;
 import io.miso.node.operation.SyncScope;
 import io.miso.node.session.Session.Reply;
 import io.miso.node.session.frame.Failures;
@@ -95,7 +94,7 @@ final class ObjectRequests {
      * @param name the CRDT's name, or empty for the whole object
      */
     private @Nullable SessionRequest recorded(Request request, ObjectKey object, String name) {
-      if (sessions.commitOnDisk().getAsLong() == 0) {
+      if (!sessions.recordsOnDisk(instance.function())) {
         return null;
       }
       SessionRequest recorded =
@@ -176,7 +175,7 @@ final class ObjectRequests {
     List<BatchStep> steps = new ArrayList<>(batch.steps());
     for (int i = 0; i < steps.size(); i++) {
       BatchStep step = steps.get(i);
-      if (!(step.step() instanceof Step.Look)) {
+      if (!step.step().isRead()) {
         steps.set(
             i,
             new BatchStep(

@@ -72,7 +72,7 @@ final class Sequence implements OperationIntake {
       throw new SessionFault(
           Kind.INVALID, "references, confirmations: not allowed in a session with a sequence");
     }
-    boolean recordsOnDisk = sessions.commitOnDisk().getAsLong() != 0;
+    boolean recordsOnDisk = sessions.recordsOnDisk(session.instance().function());
     session.act(stream, () -> {
       if (operations.getGroupsCount() == 0) {
         session.slots().releaseUpTo(operations.getConfirmed(), forgetRecord);
@@ -105,7 +105,7 @@ final class Sequence implements OperationIntake {
       await(key, group, known.results());
       return;
     }
-    boolean isRead = steps.get(0) instanceof Step.Look;
+    boolean isRead = steps.get(0).isRead();
     if (!isRead && group.getFirst() <= slots.last()) {
       throw new SessionFault(
           Kind.INVALID,
@@ -143,7 +143,7 @@ final class Sequence implements OperationIntake {
   }
 
   private void read(CrdtKey key, Group group, List<Step> steps) {
-    Optional<Outcome> now = steps.get(0) == Step.Look.LOOK && !latest.containsKey(key)
+    Optional<Outcome> now = steps.get(0).readsState() && !latest.containsKey(key)
         ? node.readNow(key)
         : Optional.empty();
     if (now.isPresent()) {

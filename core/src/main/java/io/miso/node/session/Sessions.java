@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,6 +57,7 @@ public final class Sessions {
   private final NodeClock clock;
   private final LongSupplier ids;
   private final SessionsOnDisk disk;
+  private final Predicate<String> recordsAllWrites;
   private final long begunMs;
   private final LimitCounts refusals;
   private final Map<SessionId, Session> sessions = new ConcurrentHashMap<>();
@@ -86,6 +88,7 @@ public final class Sessions {
    * @param guard decides which callers may open a session
    * @param ids returns unique random numbers
    * @param disk decides which sessions of an earlier process can resume
+   * @param recordsAllWrites false for a function whose writes may run on another node
    */
   public Sessions(
       Supplier<NodeId> node,
@@ -97,7 +100,9 @@ public final class Sessions {
       NodeClock clock,
       LongSupplier ids,
       SessionsOnDisk disk,
+      Predicate<String> recordsAllWrites,
       LimitCounts refusals) {
+    this.recordsAllWrites = recordsAllWrites;
     this.node = node;
     this.incarnation = incarnation;
     this.name = settings.nodeName();
@@ -127,6 +132,11 @@ public final class Sessions {
   /** See {@link SessionsOnDisk#commit}. */
   LongSupplier commitOnDisk() {
     return disk.commit();
+  }
+
+  /** Returns true if the results of a function's writes are stored with its replicas, so that its sessions survive a restart. */
+  boolean recordsOnDisk(String function) {
+    return disk.commit().getAsLong() != 0 && recordsAllWrites.test(function);
   }
 
   Limits limits() {
@@ -298,6 +308,9 @@ public final class Sessions {
     return SessionToken.of(hello.getResume())
         // The former id may belong to another copy of this node.
         .filter(token -> token.node().equals(node.get()))
+        // Without the replicas' records, only this process's slots recognize a resent write.
+        .filter(token -> (token.hasSequence() && token.incarnation() == incarnation)
+            || recordsAllWrites.test(hello.getFunction()))
         .flatMap(token -> token.incarnation() == incarnation
             ? Optional.ofNullable(sessions.get(token.session()))
             : ofEarlierProcess(token, hello, stream))

@@ -686,6 +686,7 @@ public record NodeSettings(
    * @param idleAfter time without reads or writes after which a CRDT is evicted to disk
    * @param idleAfterWithFreeHeap replaces {@code idleAfter} while most of a large heap is free
    * @param primaries the name of the first primary of each function that has one
+   * @param waitForNear the functions whose writes are answered only once the near peers have them
    */
   public record Functions(
       Duration lease,
@@ -696,10 +697,35 @@ public record NodeSettings(
       Duration dropAfter,
       Duration idleAfter,
       Duration idleAfterWithFreeHeap,
-      Map<String, String> primaries) {
+      Map<String, String> primaries,
+      Set<String> waitForNear) {
 
     static final Duration AUTO_IDLE_AFTER = Duration.ofSeconds(30);
     static final Duration AUTO_IDLE_AFTER_WITH_FREE_HEAP = Duration.ofMinutes(10);
+
+    /** Without functions that wait for near peers. */
+    public Functions(
+        Duration lease,
+        Duration checkInterval,
+        Duration handoverTimeout,
+        int minCopies,
+        Duration awayAfter,
+        Duration dropAfter,
+        Duration idleAfter,
+        Duration idleAfterWithFreeHeap,
+        Map<String, String> primaries) {
+      this(
+          lease,
+          checkInterval,
+          handoverTimeout,
+          minCopies,
+          awayAfter,
+          dropAfter,
+          idleAfter,
+          idleAfterWithFreeHeap,
+          primaries,
+          Set.of());
+    }
 
     /** Without primaries. */
     public Functions(

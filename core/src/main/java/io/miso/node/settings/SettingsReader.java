@@ -15,6 +15,7 @@ import io.miso.node.settings.NodeSettings.Sessions;
 import io.miso.surroundings.HostName;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -218,7 +219,18 @@ final class SettingsReader extends SectionReader {
         positive("functions.drop-after"),
         isAuto ? Functions.AUTO_IDLE_AFTER : positive(evictAfter),
         isAuto ? Functions.AUTO_IDLE_AFTER_WITH_FREE_HEAP : positive(evictAfter),
-        primaries());
+        primaries(),
+        waitForNear());
+  }
+
+  private Set<String> waitForNear() {
+    String key = "functions.wait-for-near";
+    List<String> functions = miso.getStringList(key).stream().map(String::strip).toList();
+    if (functions.contains("")) {
+      throw new InvalidSettingsException(
+          named(key) + " must list the names of functions, but one is empty");
+    }
+    return Set.copyOf(functions);
   }
 
   private Map<String, String> primaries() {

@@ -73,6 +73,7 @@ final class NodeSettingsTest {
         Map.entry("MISO_CONSOLE_NAMES", "Edge-7.example, edge-7.lan"),
         Map.entry("MISO_SEEDS", "a:1, [::1]:2,"),
         Map.entry("MISO_PRIMARY", "jobs=a, locks = b"),
+        Map.entry("MISO_WAIT_FOR_NEAR", "sessions, carts"),
         Map.entry("MISO_CLUSTER_NAME", "test"),
         Map.entry("MISO_DATA_DIR", "/tmp/d"),
         Map.entry("MISO_EXPORT_DIR", "/tmp/e"),
@@ -91,6 +92,7 @@ final class NodeSettingsTest {
         .allSatisfy(entry -> assertThat(known).contains(entry.getKey()));
     NodeSettings settings = NodeSettings.from(environment.overrides().withFallback(REFERENCE));
     assertThat(settings.nodeName()).isEqualTo("edge-7");
+    assertThat(settings.functions().waitForNear()).containsExactlyInAnyOrder("sessions", "carts");
     assertThat(settings.functions().primaries()).isEqualTo(Map.of("jobs", "a", "locks", "b"));
     assertThat(settings.advertisedHost()).isEqualTo("10.1.2.3");
     assertThat(settings.replication().interval()).isEqualTo(Duration.ofMillis(50));

@@ -29,6 +29,7 @@ import picocli.CommandLine.Option;
       "  MISO_REDIS_TLS_CERT       PEM certificate chain of the Redis port (no TLS)",
       "  MISO_REDIS_TLS_KEY        PEM private key of that certificate",
       "  MISO_PRIMARY              first primaries, as function=node, comma-separated (none)",
+      "  MISO_WAIT_FOR_NEAR        functions whose writes wait for the near peers (none)",
       "  MISO_FAILOVER             functions that fail over automatically (none)",
       "  MISO_VOTERS               names of the nodes that decide failovers (none)",
       "  MISO_WITNESS              true if this node holds no data of these functions",

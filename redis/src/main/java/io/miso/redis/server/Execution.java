@@ -42,6 +42,8 @@ final class Execution {
   /** The gate of the route that admitted the latest run. */
   private @Nullable ReplyGate gate;
 
+  private @Nullable ReplyGate writeGate;
+
   /** The time of all runs so far. */
   private long micros;
 
@@ -124,6 +126,9 @@ final class Execution {
       }
     }
 
+    if (run.hasChanges()) {
+      writeGate = server.gates.ofWrite(session.function(), route);
+    }
     conclude(run, reply);
   }
 
@@ -285,6 +290,7 @@ final class Execution {
       session.endTransaction();
     }
     session.connection.holdFor(gate);
+    session.connection.holdFor(writeGate);
     session.reply(reply);
     if (hasWaited) {
       session.connection.askGates();

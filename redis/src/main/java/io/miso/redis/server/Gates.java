@@ -30,6 +30,12 @@ final class Gates {
     return gate;
   }
 
+  /** Returns the further gate for a command that has changed data. With failover, no client reads a peer's copy. */
+  @Nullable
+  ReplyGate ofWrite(String function, Route route) {
+    return route.hasFailover() ? null : server.context.node().nearGate(function);
+  }
+
   /** Returns true if clients may learn of a change that no command has made. A standby's copy is not for clients. */
   boolean admitsChange(String function) {
     Route route = server.primaries().route(function);

@@ -6,6 +6,7 @@ import io.miso.node.operation.LimitException;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.UnavailableException;
+import io.miso.node.operation.UnconfirmedException;
 import io.miso.node.operation.UnsavedException;
 import io.miso.node.security.NotAllowedException;
 import io.miso.redis.resp.Reply;
@@ -33,7 +34,7 @@ final class Refusals {
       reason = Reason.UNAVAILABLE;
     } else if (failure instanceof LimitException) {
       reason = Reason.LIMIT;
-    } else if (failure instanceof UnsavedException) {
+    } else if (failure instanceof UnsavedException || failure instanceof UnconfirmedException) {
       // TRYAGAIN would claim that nothing has changed.
       reason = Reason.INTERNAL;
     } else {

@@ -19,7 +19,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The clients of a function with failover, whose gate the test controls. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class HeldRepliesTest {
-  private static final TestNode A = TestNode.start(Map.of("miso.node-name", "a"));
+  private static final TestNode A = TestNode.start(Map.of(
+      "miso.node-name",
+      "a",
+      "miso.functions.wait-for-near",
+      List.of("sessions"),
+      "miso.replication.interval",
+      "1 h",
+      "miso.restore.near",
+      "5 s"));
   private static final TestNode B = A.startPeer(Map.of("miso.node-name", "b"));
 
   private final String function = TestNode.newFunction();
@@ -109,5 +117,20 @@ class HeldRepliesTest {
     gate.answer(confirms);
     assertThat(clients)
         .allMatch(client -> confirms ? client.next().equals("OK") : client.isClosedByServer());
+  }
+
+  /** A slow machine can miss the wait's deadline, so this checks only that the write is sent for its reply. */
+  @Test
+  void writeThatWaitsForNearPeers_isSentWithoutItsInterval() {
+    try (TestClient here = A.connect("sessions");
+        TestClient there = B.connect("sessions")) {
+      there.call("SET login ann");
+      here.call("GET login");
+      there.call("WAIT 1 0");
+
+      assertThat(here.call("DEL login")).endsWith("1");
+
+      there.callUntil("EXISTS login", reply -> reply.endsWith("0"));
+    }
   }
 }

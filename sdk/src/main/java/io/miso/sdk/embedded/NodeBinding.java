@@ -7,7 +7,9 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.OperationResult;
+import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Question;
+import io.miso.node.operation.Step;
 import io.miso.node.operation.TypeViews;
 import io.miso.node.operation.WatchedNames;
 import io.miso.sdk.CrdtEntry;
@@ -23,6 +25,8 @@ import io.miso.sdk.binding.OpResult;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -95,8 +99,15 @@ final class NodeBinding implements Binding {
     CrdtKey key = key(crdt);
     if (op instanceof Op.Read read) {
       Question question = NodeUpdates.question(read);
+      Optional<Outcome> now = open().readNow(key);
+      if (now.isEmpty()) {
+        return NodeCall.READ.told(
+            node.perform(key, List.of(new Step.Ask(question)), null),
+            results ->
+                answer.apply(Outcomes.answer(new Part(crdt, op), results.get(0)).told()));
+      }
       return NodeCall.READ.told(
-          open().read(key),
+          CompletableFuture.completedFuture(now.get()),
           outcome -> answer.apply(
               Outcomes.answer(OperationResult.of(key.type(), Outcomes.state(outcome), question))));
     }

@@ -2,7 +2,9 @@ package io.miso.sdk.embedded;
 
 import io.miso.node.operation.LimitException;
 import io.miso.node.operation.UnavailableException;
+import io.miso.node.operation.UnconfirmedException;
 import io.miso.node.operation.UnsavedException;
+import io.miso.node.security.NotAllowedException;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.binding.Binding;
 import java.util.concurrent.CompletionException;
@@ -47,7 +49,10 @@ enum NodeCall {
     if (cause instanceof UnavailableException) {
       return new MisoException.Unavailable(before + cause.getMessage(), cause);
     }
-    if (cause instanceof UnsavedException) {
+    if (cause instanceof NotAllowedException) {
+      return new MisoException.NotAllowed(before + cause.getMessage());
+    }
+    if (cause instanceof UnsavedException || cause instanceof UnconfirmedException) {
       return new MisoException.Unconfirmed(before + cause.getMessage(), cause);
     }
     if (cause instanceof LimitException) {

@@ -99,7 +99,7 @@ final class NodeUpdates {
     if (op instanceof Op.ReadAndRenew renewal) {
       return new Step.Renew(question(renewal.read()), end(renewal.end()));
     }
-    return op.changes() ? new Step.Change(update(op)) : Step.Look.LOOK;
+    return op instanceof Op.Read read ? new Step.Ask(question(read)) : new Step.Change(update(op));
   }
 
   static Update update(Op op) {

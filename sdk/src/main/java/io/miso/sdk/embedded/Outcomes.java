@@ -68,7 +68,7 @@ final class Outcomes {
     return answer(part, ((BatchOutcome.Applied) outcome).results().get(0)).told();
   }
 
-  private static OpResult answer(Binding.Part part, StepResult result) {
+  static OpResult answer(Binding.Part part, StepResult result) {
     Op op = part.op() instanceof Op.ReadAndRenew renewal ? renewal.read() : part.op();
     if (result instanceof StepResult.State looked && op instanceof Op.Read read) {
       return value(OperationResult.of(

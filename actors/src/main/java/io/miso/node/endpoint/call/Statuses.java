@@ -27,6 +27,8 @@ import io.miso.node.operation.DeadlinePassedException;
 import io.miso.node.operation.LimitException;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.UnavailableException;
+import io.miso.node.operation.UnconfirmedException;
+import io.miso.node.operation.UnsavedException;
 import io.miso.node.security.NotAllowedException;
 import io.miso.node.session.frame.SessionFault;
 import java.io.IOException;
@@ -174,6 +176,9 @@ public final class Statuses {
       if (cause instanceof NotAllowedException refused) {
         return new Trailers((refused.isNobody() ? Status.UNAUTHENTICATED : Status.PERMISSION_DENIED)
             .withDescription(cause.getMessage()));
+      }
+      if (cause instanceof UnconfirmedException || cause instanceof UnsavedException) {
+        return new Trailers(Status.INTERNAL.withDescription(cause.getMessage()));
       }
       if (cause instanceof DeadlinePassedException) {
         return new Trailers(Status.DEADLINE_EXCEEDED.withDescription(cause.getMessage()));

@@ -144,7 +144,7 @@ final class BatchRoute {
     List<Supplier<Object>> encoded = IntStream.range(0, calls.size())
         .<Supplier<Object>>mapToObj(i -> () -> encode(calls.get(i), results.get(i)))
         .toList();
-    boolean hasReads = results.stream().anyMatch(StepResult.State.class::isInstance);
+    boolean hasReads = results.stream().anyMatch(StepResult::isOfRead);
     return deliveries.await(request, written).thenCompose(report -> {
       Map<String, Object> members = object("results", encoded);
       members.putAll(report);

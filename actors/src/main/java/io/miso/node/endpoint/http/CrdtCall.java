@@ -47,7 +47,8 @@ record CrdtCall(
   boolean isSlowToEncode(StepResult result) {
     Question question = plan.question();
     return result instanceof StepResult.State read
-        && Tellings.isLong(read.state(), question.path());
+        ? Tellings.isLong(read.state(), question.path())
+        : StepResult.isOfRead(result);
   }
 
   /**
@@ -58,9 +59,9 @@ record CrdtCall(
   Map<String, Object> encode(StepResult step, long nowMs) {
     OperationResult result = step instanceof StepResult.State read
         ? OperationResult.of(key.type(), read.state(), plan.question())
-        : step;
+        : step instanceof StepResult.Answer answer ? answer.result() : step;
     if (result instanceof StepResult.Refused refused) {
-      boolean hasRenewed = operation.isWrite() && step instanceof StepResult.State;
+      boolean hasRenewed = operation.isWrite() && StepResult.isOfRead(step);
       throw Problem.of(refused.refused(), refused.applied() || hasRenewed);
     }
     return operation

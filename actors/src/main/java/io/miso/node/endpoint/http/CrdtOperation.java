@@ -53,10 +53,10 @@ record CrdtOperation(
   record Builder(String name, List<CrdtType> types, String summary, List<Parameter<?>> own) {
 
     CrdtOperation reads(ResultForm result, Function<Arguments, Question.What> what) {
-      return plans(
-          false,
-          result,
-          (given, path) -> new Plan(Step.Look.LOOK, new Question(path, what.apply(given))));
+      return plans(false, result, (given, path) -> {
+        Question question = new Question(path, what.apply(given));
+        return new Plan(new Step.Ask(question), question);
+      });
     }
 
     /** Defines a write that accepts a TTL. */

@@ -11,6 +11,7 @@ import io.miso.node.operation.BusyException;
 import io.miso.node.operation.LimitException;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.UnavailableException;
+import io.miso.node.operation.UnconfirmedException;
 import io.miso.node.operation.UnsavedException;
 import io.miso.node.security.NotAllowedException;
 import java.util.LinkedHashMap;
@@ -110,6 +111,8 @@ final class Problem extends RuntimeException {
       return new Problem(ProblemType.LIMIT_EXCEEDED, message);
     } else if (failure instanceof UnavailableException) {
       return new Problem(ProblemType.UNAVAILABLE, "", message, Effect.UNKNOWN);
+    } else if (failure instanceof UnconfirmedException) {
+      return new Problem(ProblemType.INTERNAL, "", message, Effect.UNKNOWN);
     } else if (failure instanceof UnsavedException) {
       return new Problem(ProblemType.INTERNAL, "", message, Effect.APPLIED);
     }

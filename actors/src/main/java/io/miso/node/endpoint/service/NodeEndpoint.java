@@ -152,8 +152,13 @@ record NodeEndpoint(
   public CompletionStage<ListObjectsResponse> listObjects(ListObjectsRequest request) {
     String function = requests.checked("function", request.getFunction());
     String defaultId = ObjectKey.defaultOf(function).objectId();
-    List<Map.Entry<String, Integer>> objects =
-        operations.objects(function, request.getAfter(), MOST_OBJECTS + 1);
+    return operations
+        .objectSizes(function, request.getAfter(), MOST_OBJECTS + 1)
+        .thenApply(objects -> page(objects, defaultId));
+  }
+
+  private static ListObjectsResponse page(
+      List<Map.Entry<String, Integer>> objects, String defaultId) {
     ListObjectsResponse.Builder response =
         ListObjectsResponse.newBuilder().setMore(objects.size() > MOST_OBJECTS);
     objects.stream()
@@ -162,7 +167,7 @@ record NodeEndpoint(
             .setObjectId(object.getKey())
             .setCrdts(object.getValue())
             .setIsDefault(object.getKey().equals(defaultId))));
-    return CompletableFuture.completedFuture(response.build());
+    return response.build();
   }
 
   @Override

@@ -100,6 +100,11 @@ public record EngineScope(
           }
 
           @Override
+          public Optional<Refused> rightsRefusal(String function) {
+            return primaries.get().route(function).rightsRefusal();
+          }
+
+          @Override
           public boolean peersInSync(CrdtKey key) {
             return replication.holdersInSync(key);
           }

@@ -61,6 +61,10 @@ public final class Changes {
 
   private final TimedChange<?> change;
   private @Nullable ReplicaId replica;
+
+  /** True after the first of several steps was applied. A primary that begins to move applies the others too, because only whole calls follow it. */
+  private boolean isAdmitted;
+
   private boolean marked;
   private boolean changedViewed;
 
@@ -152,9 +156,7 @@ public final class Changes {
     if (!UpdateRules.accepts(state(), update)) {
       return UpdateRules.notOf(type, update);
     }
-    Optional<Refused> unwritable = update instanceof Update.RightsGift
-        ? scope.environment().giftRefusal(key)
-        : scope.environment().writeRefusal(key);
+    Optional<Refused> unwritable = isAdmitted ? Optional.empty() : writeRefusal(update);
     if (unwritable.isPresent()) {
       return unwritable.get();
     }
@@ -182,6 +184,17 @@ public final class Changes {
   /** A deletion reaches the viewed replica only if this one has nothing to delete. */
   private boolean isView() {
     return !change.exists() && admission.onViewed(owner -> true) != null;
+  }
+
+  private Optional<Refused> writeRefusal(Update update) {
+    Optional<Refused> refused = update instanceof Update.RightsGift
+        ? scope.environment().giftRefusal(key)
+        : scope.environment().writeRefusal(key);
+    return refused.isEmpty()
+            && key.type() == CrdtType.BOUNDED_COUNTER
+            && !(update instanceof Update.Delete)
+        ? scope.environment().rightsRefusal(key.object().function())
+        : refused;
   }
 
   /** Applies an edit of a state of this type. Returns the refusal, or null if it was applied. */
@@ -257,6 +270,7 @@ public final class Changes {
     List<StepResult> results = new ArrayList<>(steps.size());
     results.add(perform(steps.get(0)));
     List<Step> rest = steps.subList(1, steps.size());
+    isAdmitted = results.get(0) instanceof StepResult.Count && steps.get(0) instanceof Step.Change;
     if (results.get(0) instanceof StepResult.Count first
         && amount(steps.get(0)) > 0
         && addAtOnce(first.value(), rest)) {

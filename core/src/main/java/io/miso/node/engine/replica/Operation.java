@@ -200,7 +200,7 @@ public interface Operation {
     private List<StepResult> markUnsaved(List<StepResult> results) {
       List<StepResult> marked = new ArrayList<>(results);
       for (int i = 0; i < marked.size(); i++) {
-        if (!(stepList().get(i) instanceof Step.Look)) {
+        if (!stepList().get(i).isRead()) {
           marked.set(i, unsaved(marked.get(i)));
         }
       }

@@ -95,6 +95,11 @@ public final class ReplicaUpdater {
       return writeRefusal(key);
     }
 
+    /** Returns the reason why a function cannot have bounded counters. */
+    default Optional<Refused> rightsRefusal(String function) {
+      return Optional.empty();
+    }
+
     /** Returns true if all nodes that hold the CRDT have been reachable for a while. */
     boolean peersInSync(CrdtKey key);
 

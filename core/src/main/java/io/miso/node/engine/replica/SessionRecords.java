@@ -182,7 +182,7 @@ public final class SessionRecords {
     List<StepResult> results = new ArrayList<>(steps.steps().size());
     long number = steps.first();
     for (Step step : steps.steps()) {
-      StepResult result = record != null && number <= record.last && !(step instanceof Step.Look)
+      StepResult result = record != null && number <= record.last && !step.isRead()
           ? record.result(number)
           : performer.apply(step);
       // A renewal is applied once, but its read is repeated.

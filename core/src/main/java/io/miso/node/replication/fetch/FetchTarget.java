@@ -31,6 +31,8 @@ public final class FetchTarget {
   /** True from a missed deadline until the peer's next answer. */
   volatile boolean silent;
 
+  private volatile boolean owesReceipt;
+
   private final Queue<Question> submitted = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean woken = new AtomicBoolean();
   private final Runnable wake;
@@ -47,6 +49,15 @@ public final class FetchTarget {
 
   public boolean isNearAndConnected() {
     return near && connected && !suspected;
+  }
+
+  /** Returns true from a write's missed deadline until the peer acknowledges that write, or has a new stream. */
+  public boolean owesReceipt() {
+    return owesReceipt;
+  }
+
+  public void setOwesReceipt(boolean owes) {
+    owesReceipt = owes;
   }
 
   public boolean isCaughtUp(String function) {

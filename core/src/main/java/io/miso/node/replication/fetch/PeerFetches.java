@@ -131,6 +131,7 @@ public final class PeerFetches {
     target.silent = false;
     target.suspected = false;
     target.cannotSave = false;
+    target.setOwesReceipt(false);
     target.connected = true;
     requestCatchUp(nowMs);
     sendUnsent(nowMs);

@@ -62,6 +62,7 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
   private final Voting arbiter;
   private final FailoverCore failover;
   private int syncs;
+  private final Receipts receipts;
   private int relayedSyncs;
   private CompletableFuture<VerifyResponse> verified =
       CompletableFuture.completedFuture(VerifyResponse.getDefaultInstance());
@@ -75,6 +76,7 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
     this.table = table;
     this.listeners = listeners;
     this.runner = runner;
+    this.receipts = new Receipts(scope, table, runner);
     this.arbiter = new Voting(
         new VoterScope(
             scope.directory().view().self(),
@@ -208,6 +210,10 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
     if (peer != null) {
       peer.tell(new PeerCore.Stop());
     }
+  }
+
+  public Receipts receipts() {
+    return receipts;
   }
 
   /** Asks a peer for a sign of life. */

@@ -18,7 +18,10 @@ record PrimaryReceiver(
 
   @Override
   public void frame(StreamLink link, PeerFrame frame, Runnable handled) {
-    if (frame.hasRedis()) {
+    if (frame.hasCalls()) {
+      primaries.received(peer, frame.getCalls());
+      handled.run();
+    } else if (frame.hasRedis()) {
       primaries.received(peer, frame.getRedis());
       handled.run();
     } else if (frame.hasFailover()) {

@@ -4,6 +4,7 @@ import io.miso.node.operation.LimitException;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.UnavailableException;
+import io.miso.node.operation.UnconfirmedException;
 import io.miso.node.operation.UnsavedException;
 import io.miso.node.security.NotAllowedException;
 import java.util.concurrent.CompletionException;
@@ -34,7 +35,7 @@ public final class Failures {
     if (cause instanceof UnavailableException) {
       return new Refused(Reason.UNAVAILABLE, "", String.valueOf(cause.getMessage()));
     }
-    if (cause instanceof UnsavedException) {
+    if (cause instanceof UnsavedException || cause instanceof UnconfirmedException) {
       return new Refused(Reason.INTERNAL, "", String.valueOf(cause.getMessage()));
     }
     if (cause instanceof NotAllowedException) {

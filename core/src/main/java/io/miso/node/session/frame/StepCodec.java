@@ -156,8 +156,7 @@ public final class StepCodec {
     try {
       checkDelivery(operation);
       if (operation.hasRead() || operation.hasReadEnd()) {
-        question(operation);
-        return Step.Look.LOOK;
+        return new Step.Ask(question(operation));
       }
       if (operation.hasReadRights()) {
         return Step.Look.RIGHTS;

@@ -1,0 +1,190 @@
+package io.miso.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.miso.crdt.CrdtType;
+import io.miso.crdt.PNCounter;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.NodeOperations;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.OperationResult;
+import io.miso.node.operation.Outcome.Reason;
+import io.miso.node.operation.Outcome.Refused;
+import io.miso.node.operation.Question;
+import io.miso.node.operation.Step;
+import io.miso.node.operation.StepResult;
+import io.miso.node.operation.SyncResult.NodeInfo;
+import io.miso.node.operation.UnconfirmedException;
+import io.miso.node.operation.Watched;
+import io.miso.node.operation.Watched.Seen;
+import io.miso.node.operation.WatchedNames;
+import io.miso.node.simulation.SimulatedCluster;
+import io.miso.node.simulation.SimulatedNode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The calls of SDKs on three nodes, while their function's primary moves or fails. */
+final class RelayedCallsSimTest {
+  private static final ObjectKey OBJECT = ObjectKey.defaultOf("jobs");
+  private static final CrdtKey IDS = counter("ids");
+  private static final Duration DELAY = Duration.ofMillis(3);
+  private static final Duration SECOND = Duration.ofSeconds(1);
+
+  private static CrdtKey counter(String name) {
+    return new CrdtKey(OBJECT, name, CrdtType.PNCOUNTER);
+  }
+
+  private static SimulatedCluster cluster(boolean hasFailover, long seed) {
+    SimulatedCluster cluster = hasFailover
+        ? SimulatedCluster.of(
+            3,
+            seed,
+            Map.of(
+                "miso.storage.mode",
+                "async",
+                "miso.storage.directory",
+                "unused",
+                "miso.failover.voters",
+                List.of("node-0", "node-1", "node-2"),
+                "miso.failover.functions",
+                List.of("jobs")))
+        : PrimaryClusterSimTest.cluster(3, seed, List.of("jobs=node-0"));
+    cluster
+        .nodes()
+        .forEach(from -> cluster.nodes().forEach(to -> cluster.network().delay(from, to, DELAY)));
+    cluster.advance(Duration.ofSeconds(10));
+    ClusterCalls.everybodyReads(cluster, IDS);
+    return cluster;
+  }
+
+  /** Returns the index of the primary, or of a node after it. */
+  private static int primaryPlus(SimulatedCluster cluster, int offset) {
+    return (Integer.parseInt(
+                cluster.node(0).route("jobs").assignment().name().substring("node-".length()))
+            + offset)
+        % 3;
+  }
+
+  static Stream<Arguments> moves() {
+    return SeededCases.seeds(Effort.of("miso.cases", 1, 10))
+        .boxed()
+        .flatMap(seed -> Stream.of(Arguments.of(false, seed), Arguments.of(true, seed)));
+  }
+
+  @ParameterizedTest(name = "failover {0}; replay with -Dmiso.seed={1}")
+  @MethodSource("moves")
+  void moves_neitherFailNorReorderPipelinedCalls(boolean hasFailover, long seed) {
+    try (SimulatedCluster cluster = cluster(hasFailover, seed)) {
+      List<CompletionStage<List<Long>>> rounds = new ArrayList<>();
+      for (int move = 0; move < 3; move++) {
+        var moved = PrimaryClusterSimTest.request(
+                cluster, 0, "node-" + primaryPlus(cluster, 1), false)
+            .toCompletableFuture();
+        for (int afterMove = 0; afterMove < 10; afterMove += moved.isDone() ? 1 : 0) {
+          cluster.nodes().forEach(node -> rounds.add(addAndRead(node)));
+          cluster.advance(DELAY);
+        }
+        cluster.await(moved);
+        cluster.advance(SECOND);
+      }
+
+      for (int i = 0; i < rounds.size(); i++) {
+        assertThat(cluster.await(rounds.get(i))).containsOnly(i / 3 + 1L);
+      }
+    }
+  }
+
+  private static CompletionStage<List<Long>> addAndRead(SimulatedNode node) {
+    CrdtKey key = counter(node.name());
+    return node.operations()
+        .add(key, 1)
+        .thenCombine(
+            node.operations().perform(key, List.of(new Step.Ask(Question.WHOLE)), null),
+            (added, read) -> List.of(count(added), count(read.get(0))));
+  }
+
+  private static long count(OperationResult result) {
+    if (result instanceof StepResult.State read) {
+      return ((PNCounter) read.state()).value();
+    }
+    if (result instanceof StepResult.Answer answer) {
+      return count(answer.result());
+    }
+    assertThat(result).isInstanceOf(StepResult.Count.class);
+    return ((StepResult.Count) result).value();
+  }
+
+  @Test
+  void manualPrimary_callerReadsItsWrite_alsoWithoutThePrimary() {
+    try (SimulatedCluster cluster = cluster(false, 1)) {
+      NodeOperations caller = cluster.node(1).operations();
+      cluster.await(
+          cluster.node(0).operations().setReplicationInterval("jobs", Duration.ofHours(1)));
+      cluster.await(caller.add(IDS, 1));
+      assertThat(ClusterCalls.counter(cluster, cluster.node(1), IDS)).isEqualTo(1);
+      assertThat(cluster.await(caller.sync(OBJECT, SECOND)).acknowledged())
+          .map(NodeInfo::name)
+          .containsExactlyInAnyOrder("node-0", "node-2");
+
+      cluster.network().isolate(cluster.node(0));
+
+      assertThatThrownBy(() -> cluster.await(caller.add(IDS, 1)))
+          .hasRootCauseInstanceOf(UnconfirmedException.class);
+      assertThat(cluster.await(caller.add(IDS, 1)))
+          .isInstanceOfSatisfying(
+              StepResult.Refused.class,
+              step -> assertThat(step.refused().reason()).isEqualTo(Reason.UNAVAILABLE));
+      assertThat(ClusterCalls.counter(cluster, cluster.node(1), IDS)).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void failover_repeatsReadsButNoWrite_andTheOldPrimaryShowsNothing() {
+    try (SimulatedCluster cluster = cluster(true, 1)) {
+      SimulatedNode old = cluster.node(primaryPlus(cluster, 0));
+      SimulatedNode other = cluster.node(primaryPlus(cluster, 1));
+      cluster.await(other.operations().add(IDS, 1));
+      Watched watch = old.operations().watch(OBJECT, new WatchedNames.Everything(), () -> {});
+      assertThat(events(cluster, watch)).containsExactly("ids=1");
+
+      cluster.network().isolate(old);
+      var lost = old.operations().add(IDS, 100);
+      var stale = old.operations().read(IDS);
+      var relayed = other.operations().add(counter("relayed"), 1);
+
+      assertThat(ClusterCalls.counter(cluster, other, IDS)).isEqualTo(1);
+      assertThatThrownBy(() -> cluster.await(relayed))
+          .hasRootCauseInstanceOf(UnconfirmedException.class);
+      assertThatThrownBy(() -> cluster.await(lost))
+          .hasRootCauseInstanceOf(UnconfirmedException.class);
+      assertThat(cluster.await(stale)).isInstanceOf(Refused.class);
+      assertThat(events(cluster, watch)).isEmpty();
+
+      cluster.await(other.operations().delete(OBJECT, "ids"));
+      cluster.await(other.operations().add(counter("new"), 2));
+      cluster.network().heal();
+      cluster.awaitTrue("the old primary relays", () -> old.route("jobs").link() != null);
+      assertThat(events(cluster, watch)).containsExactly("new=2", "ids deleted");
+    }
+  }
+
+  private static List<String> events(SimulatedCluster cluster, Watched watch) {
+    cluster.advance(SECOND);
+    List<String> events = new ArrayList<>();
+    for (Seen seen = watch.take(); seen != null; seen = watch.take()) {
+      events.add(seen.key().name()
+          + (seen.state() instanceof PNCounter counter ? "=" + counter.value() : " deleted"));
+    }
+    assertThat(watch.failure()).isNull();
+    return events;
+  }
+}

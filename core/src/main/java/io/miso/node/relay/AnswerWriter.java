@@ -1,0 +1,134 @@
+package io.miso.node.relay;
+
+import com.google.protobuf.MessageLite;
+import io.miso.crdt.CrdtType;
+import io.miso.crdt.Value;
+import io.miso.grpc.replication.v1.CallAnswer;
+import io.miso.grpc.replication.v1.CallResult;
+import io.miso.grpc.replication.v1.CallResult.Kind;
+import io.miso.node.codec.StateCodec;
+import io.miso.node.codec.parts.ValueCodec;
+import io.miso.node.operation.LimitException;
+import io.miso.node.operation.OperationResult;
+import io.miso.node.operation.OperationResult.Item;
+import io.miso.node.operation.Outcome.Refused;
+import io.miso.node.operation.Question;
+import io.miso.node.operation.ResultVisitor;
+import io.miso.node.operation.Step;
+import io.miso.node.operation.StepResult;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Builds one answer. It throws a {@link LimitException} before the answer takes much more than its maximum size. */
+final class AnswerWriter implements ResultVisitor<CallResult.Builder> {
+  /** What each element takes beside its content. */
+  private static final int ELEMENT_BYTES = 8;
+
+  final CallAnswer.Builder answer = CallAnswer.newBuilder();
+  private final long nowMs;
+  private final long maxBytes;
+  private long bytes;
+
+  AnswerWriter(long nowMs, long maxBytes) {
+    this.nowMs = nowMs;
+    this.maxBytes = maxBytes;
+  }
+
+  CallAnswer build() {
+    CallAnswer built = answer.build();
+    check(built.getSerializedSize());
+    return built;
+  }
+
+  /** Adds the result of a step. Of a state, it adds only what the step has asked for. */
+  void add(CrdtType type, Step step, StepResult result) {
+    Question question = step instanceof Step.Ask ask
+        ? ask.question()
+        : step instanceof Step.Renew renew ? renew.question() : null;
+    if (question != null && result instanceof StepResult.State read) {
+      answer.addResults(
+          OperationResult.of(type, read.state(), question).accept(this).setIsAnswer(true));
+    } else {
+      add(result);
+    }
+  }
+
+  void add(StepResult result) {
+    if (result instanceof StepResult.State read) {
+      charge(read.state().weight());
+      answer.addResults(of(Kind.STATE).setState(StateCodec.encode(read.state())).setNumber(nowMs));
+    } else {
+      answer.addResults(result.accept(this));
+    }
+  }
+
+  private void charge(long more) {
+    bytes += more + ELEMENT_BYTES;
+    check(bytes);
+  }
+
+  private <M extends MessageLite> M charged(M part) {
+    charge(part.getSerializedSize());
+    return part;
+  }
+
+  private void check(long size) {
+    if (size > maxBytes) {
+      throw new LimitException(
+          "the result is too large to relay from the primary, which can send " + maxBytes
+              + " bytes now; read it in pages or on the primary, or give the nodes more memory");
+    }
+  }
+
+  private static CallResult.Builder of(Kind kind) {
+    return CallResult.newBuilder().setKind(kind);
+  }
+
+  @Override
+  public CallResult.Builder done() {
+    return of(Kind.DONE);
+  }
+
+  @Override
+  public CallResult.Builder count(long value) {
+    return of(Kind.COUNT).setNumber(value);
+  }
+
+  @Override
+  public CallResult.Builder flag(boolean value) {
+    return of(Kind.FLAG).setFlag(value);
+  }
+
+  @Override
+  public CallResult.Builder values(List<Value> values) {
+    CallResult.Builder result = of(Kind.ELEMENTS);
+    values.forEach(value -> result.addValues(charged(ValueCodec.encode(value))));
+    return result;
+  }
+
+  @Override
+  public CallResult.Builder entries(List<OperationResult.Entry> entries) {
+    CallResult.Builder result = of(Kind.ENTRIES);
+    entries.forEach(entry -> result.addEntries(
+        entry.value().accept(this).setField(charged(PartCodec.encode(entry.field())))));
+    return result;
+  }
+
+  @Override
+  public CallResult.Builder range(List<Value> values, @Nullable Value next) {
+    CallResult.Builder result = values(values).setKind(Kind.RANGE);
+    return next == null ? result : result.setNext(ValueCodec.encode(next));
+  }
+
+  @Override
+  public CallResult.Builder items(List<Item> items, boolean more, int size) {
+    CallResult.Builder result = of(Kind.ITEMS).setFlag(more).setNumber(size);
+    items.forEach(item -> result.addItems(charged(PartCodec.encode(item))));
+    return result;
+  }
+
+  @Override
+  public CallResult.Builder refused(Refused refused, boolean applied) {
+    return of(Kind.REFUSED).setRefusal(PartCodec.encode(refused).setApplied(applied));
+  }
+}

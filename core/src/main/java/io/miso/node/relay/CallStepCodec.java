@@ -1,0 +1,112 @@
+package io.miso.node.relay;
+
+import io.miso.grpc.replication.v1.CallQuestion;
+import io.miso.grpc.replication.v1.CallQuestion.Kind;
+import io.miso.grpc.replication.v1.CallStep;
+import io.miso.node.codec.parts.ValueCodec;
+import io.miso.node.operation.Question;
+import io.miso.node.operation.Step;
+import java.util.Optional;
+
+/** Encodes the steps of relayed calls, with their questions. */
+final class CallStepCodec {
+  private CallStepCodec() {}
+
+  static CallStep encode(Step step) {
+    CallStep.Builder encoded = CallStep.newBuilder().setReadsRights(step == Step.Look.RIGHTS);
+    if (step instanceof Step.Change change) {
+      encoded.setUpdate(UpdateCodec.encode(change.update()));
+    } else if (step instanceof Step.Ask ask) {
+      encoded.setQuestion(encode(ask.question()));
+    } else if (step instanceof Step.Renew renew) {
+      encoded.setQuestion(encode(renew.question())).setUpdate(UpdateCodec.encode(renew.end()));
+    } else if (step instanceof Step.Impossible impossible) {
+      encoded.setRefusal(PartCodec.encode(impossible.refused()));
+    }
+    return encoded.build();
+  }
+
+  private static CallQuestion.Builder encode(Question question) {
+    CallQuestion.Builder encoded = CallQuestion.newBuilder();
+    question.path().forEach(field -> encoded.addPath(PartCodec.encode(field)));
+    Question.What what = question.what();
+    if (what instanceof Question.Whole) {
+      return encoded.setKind(Kind.WHOLE);
+    } else if (what instanceof Question.End) {
+      return encoded.setKind(Kind.END);
+    } else if (what instanceof Question.Count) {
+      return encoded.setKind(Kind.COUNT);
+    } else if (what instanceof Question.Contains contains) {
+      return encoded.setKind(Kind.CONTAINS).setValue(ValueCodec.encode(contains.value()));
+    } else if (what instanceof Question.Member member) {
+      return encoded
+          .setKind(Kind.MEMBER)
+          .setValue(ValueCodec.encode(member.member()))
+          .setReverse(member.reverse());
+    } else if (what instanceof Question.Range range) {
+      Optional.ofNullable(range.from()).map(ValueCodec::encode).ifPresent(encoded::setValue);
+      Optional.ofNullable(range.until()).map(ValueCodec::encode).ifPresent(encoded::setUntil);
+      return encoded
+          .setKind(Kind.RANGE)
+          .setPrefix(range.prefix())
+          .setWeight(range.weight())
+          .setReverse(range.reverse())
+          .setLimit(range.limit());
+    }
+    Question.Slice slice = (Question.Slice) what;
+    Optional.ofNullable(slice.after()).ifPresent(item -> encoded.setAfter(PartCodec.encode(item)));
+    return encoded
+        .setKind(Kind.SLICE)
+        .setReverse(slice.reverse())
+        .setOffset(slice.offset())
+        .setLimit(slice.limit())
+        .setMinScore(slice.minScore())
+        .setMaxScore(slice.maxScore());
+  }
+
+  static Step decode(CallStep step) {
+    if (step.hasRefusal()) {
+      return new Step.Impossible(PartCodec.decode(step.getRefusal()));
+    }
+    if (step.hasQuestion()) {
+      Question question = new Question(
+          step.getQuestion().getPathList().stream().map(PartCodec::decode).toList(),
+          decode(step.getQuestion()));
+      return step.hasUpdate()
+          ? new Step.Renew(question, UpdateCodec.expiry(step.getUpdate()))
+          : new Step.Ask(question);
+    }
+    if (step.hasUpdate()) {
+      return new Step.Change(UpdateCodec.decode(step.getUpdate()));
+    }
+    return step.getReadsRights() ? Step.Look.RIGHTS : Step.Look.LOOK;
+  }
+
+  private static Question.What decode(CallQuestion asked) {
+    return switch (asked.getKind()) {
+      case WHOLE -> new Question.Whole();
+      case END -> new Question.End();
+      case COUNT -> new Question.Count();
+      case CONTAINS -> new Question.Contains(ValueCodec.decode(asked.getValue()));
+      case MEMBER -> new Question.Member(ValueCodec.decode(asked.getValue()), asked.getReverse());
+      case RANGE ->
+        new Question.Range(
+            asked.hasValue() ? ValueCodec.decode(asked.getValue()) : null,
+            asked.hasUntil() ? ValueCodec.decode(asked.getUntil()) : null,
+            asked.getPrefix(),
+            asked.getWeight(),
+            asked.getReverse(),
+            asked.getLimit());
+      case SLICE ->
+        new Question.Slice(
+            asked.getReverse(),
+            asked.getOffset(),
+            asked.getLimit(),
+            asked.getMinScore(),
+            asked.getMaxScore(),
+            asked.hasAfter() ? PartCodec.decode(asked.getAfter()) : null);
+      case KIND_UNSPECIFIED, UNRECOGNIZED ->
+        throw new IllegalArgumentException("unknown kind of question");
+    };
+  }
+}

@@ -1,0 +1,46 @@
+package io.miso.node.relay;
+
+import io.miso.node.engine.watch.Watch;
+import io.miso.node.operation.UnavailableException;
+import io.miso.node.operation.Watched;
+import org.jspecify.annotations.Nullable;
+
+/** A watch on this node's own copy. It ends if other nodes give its function failover. */
+record PlainWatch(Router router, Watch watch) implements Watched {
+  /** Returns false if the copy must not be read. Thread-safe. */
+  boolean check() {
+    String function = watch.object().function();
+    boolean hasFailover = router.hasFailover(function);
+    if (hasFailover && router.plainWatches.remove(this)) {
+      watch.end(new UnavailableException(
+          "function '" + function + "' has changed to automatic failover; start the watch again"));
+    }
+    return !hasFailover;
+  }
+
+  @Override
+  public @Nullable Seen take() {
+    Seen seen = watch.take();
+    return check() ? seen : null;
+  }
+
+  @Override
+  public boolean isComplete() {
+    return watch.isComplete() && check();
+  }
+
+  @Override
+  public @Nullable Throwable failure() {
+    Throwable failure = watch.failure();
+    if (failure != null) {
+      router.plainWatches.remove(this);
+    }
+    return failure;
+  }
+
+  @Override
+  public void close() {
+    router.plainWatches.remove(this);
+    watch.close();
+  }
+}

@@ -1,0 +1,98 @@
+package io.miso.node.relay;
+
+import io.miso.grpc.replication.v1.CallAnswer;
+import io.miso.grpc.replication.v1.RelayedCall;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.StepResult;
+import io.miso.node.operation.UnavailableException;
+import io.miso.node.operation.Watched;
+import io.miso.node.operation.WatchedNames;
+import io.miso.node.primary.PeerLink;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** Gets a watch's pages from the primary. */
+final class RemotePages implements Pages {
+  private final Router router;
+  private final RelayPeer primary;
+  private final ObjectKey object;
+  private final Reader reader;
+  private final long number;
+
+  RemotePages(RouterCore core, PeerLink link, ObjectKey object, WatchedNames names, Reader reader) {
+    this.router = core.router;
+    this.primary = core.peer(link);
+    this.object = object;
+    this.reader = reader;
+    RelayedCall.Builder call = primary.newCall(RelayedCall.Kind.WATCH, object);
+    if (names instanceof WatchedNames.One one) {
+      call.addAllKeys(PartCodec.encode(List.of(new CrdtKey(object, one.name(), one.type()))));
+    } else if (names instanceof WatchedNames.Prefix prefix) {
+      call.setName(prefix.prefix()).setKnowsCollections(prefix.collections());
+    } else {
+      call.setKnowsCollections(((WatchedNames.Everything) names).collections());
+    }
+    this.number = primary.call(call.build(), this::answered);
+  }
+
+  /** Decodes the names that the constructor has sent. */
+  static WatchedNames names(ObjectKey object, RelayedCall call) {
+    if (call.getKeysCount() == 0) {
+      return new WatchedNames.Prefix(call.getName(), call.getKnowsCollections());
+    }
+    CrdtKey key = PartCodec.only(PartCodec.decode(object, call.getKeysList()));
+    return new WatchedNames.One(key.name(), key.type());
+  }
+
+  static void encode(Page page, AnswerWriter out) {
+    out.answer
+        .setIsComplete(page.isComplete())
+        .addAllKeys(
+            PartCodec.encode(page.events().stream().map(Watched.Seen::key).toList()));
+    page.events()
+        .forEach(seen ->
+            out.add(seen.state() == null ? StepResult.DONE : new StepResult.State(seen.state())));
+  }
+
+  private Page decode(CallAnswer answer) {
+    List<CrdtKey> keys = PartCodec.decode(object, answer.getKeysList());
+    List<StepResult> states = AnswerReader.results(answer, keys.size());
+    return new Page(
+        IntStream.range(0, keys.size())
+            .mapToObj(i -> new Watched.Seen(
+                keys.get(i), states.get(i) instanceof StepResult.State read ? read.state() : null))
+            .toList(),
+        answer.getIsComplete());
+  }
+
+  private void answered(CallAnswer answer) {
+    RuntimeException failure = CallFailures.decode(answer);
+    if (failure != null) {
+      reader.failed(failure);
+      return;
+    }
+    try {
+      reader.page(decode(answer));
+    } catch (IllegalArgumentException e) {
+      reader.failed(
+          new UnavailableException("cannot decode the primary's answer: " + e.getMessage()));
+    }
+  }
+
+  @Override
+  public void next() {
+    primary.nextPage(number, this::answered);
+  }
+
+  @Override
+  public boolean isCurrent() {
+    return !primary.link.isClosed()
+        && primary.link.equals(router.route(object.function()).link());
+  }
+
+  @Override
+  public void close() {
+    primary.cancel(number);
+  }
+}

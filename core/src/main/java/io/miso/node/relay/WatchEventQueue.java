@@ -1,0 +1,129 @@
+package io.miso.node.relay;
+
+import io.miso.crdt.Crdt;
+import io.miso.node.engine.watch.LargeMaps;
+import io.miso.node.engine.watch.LargeSets;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.Watched;
+import io.miso.node.settings.ClientMemory;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The events that a {@link RoutedWatch} has for its reader, and what the reader has been told. Thread-safe. */
+final class WatchEventQueue {
+  /** The estimated heap usage of a reported CRDT, without its name and state. */
+  private static final int KEY_BYTES = 160;
+
+  /** A CRDT that has content, as far as the reader knows. */
+  private static final class Reported {
+    private int source;
+    private long bytes;
+
+    /** Null until the CRDT is so large that readers ask for differences. */
+    private @Nullable Versions versions;
+  }
+
+  /** The confirmed states of a large CRDT. The engine's own supplier would read an unconfirmed one. */
+  private static final class Versions {
+    private Crdt<?> latest;
+    private @Nullable Crdt<?> taken;
+
+    private Versions(Crdt<?> first) {
+      this.latest = first;
+    }
+
+    private synchronized void set(Crdt<?> state) {
+      latest = state;
+    }
+
+    private synchronized Watched.Since since() {
+      Watched.Since since = new Watched.Since(taken, latest);
+      taken = latest;
+      return since;
+    }
+  }
+
+  private final ClientMemory.Account memory;
+  private final Map<CrdtKey, Reported> reported = new LinkedHashMap<>();
+  private final Deque<Watched.Seen> events = new ArrayDeque<>();
+  private int source;
+  private int completeSource = -1;
+  private boolean isComplete;
+  private long bytes;
+
+  WatchEventQueue(ClientMemory.Account memory) {
+    this.memory = memory;
+  }
+
+  /** Notes that the next pages report all CRDTs again. Those that they omit have been deleted meanwhile. */
+  synchronized void restart() {
+    source++;
+  }
+
+  synchronized void add(Pages.Page page) {
+    page.events().forEach(seen -> add(seen.key(), seen.state()));
+    if (page.isComplete() && completeSource != source) {
+      completeSource = source;
+      reported.entrySet().stream()
+          .filter(entry -> entry.getValue().source != source)
+          .map(Map.Entry::getKey)
+          .toList()
+          .forEach(key -> add(key, null));
+    }
+  }
+
+  private void add(CrdtKey key, @Nullable Crdt<?> state) {
+    Reported known = Objects.requireNonNullElseGet(reported.remove(key), Reported::new);
+    charge(-known.bytes);
+    charge(weight(state));
+    if (state == null) {
+      events.add(new Watched.Seen(key, null));
+      return;
+    }
+    if (known.versions != null && known.versions.latest.type() == state.type()) {
+      known.versions.set(state);
+    } else {
+      known.versions =
+          LargeSets.isOne(state) || LargeMaps.isOne(state) ? new Versions(state) : null;
+    }
+    known.source = source;
+    known.bytes = KEY_BYTES + key.name().length() + (known.versions == null ? 0 : state.weight());
+    charge(known.bytes);
+    reported.put(key, known);
+    events.add(
+        known.versions == null
+            ? new Watched.Seen(key, state)
+            : new Watched.Seen(key, state, known.versions::since));
+  }
+
+  synchronized Watched.@Nullable Seen poll() {
+    Watched.Seen seen = events.poll();
+    charge(seen == null ? 0 : -weight(seen.state()));
+    return seen;
+  }
+
+  synchronized boolean isComplete() {
+    isComplete = isComplete || (completeSource >= 0 && events.isEmpty());
+    return isComplete;
+  }
+
+  synchronized void clear() {
+    events.clear();
+    reported.clear();
+    completeSource = -1;
+    charge(-bytes);
+  }
+
+  private static long weight(@Nullable Crdt<?> state) {
+    return state == null ? 0 : state.weight();
+  }
+
+  private void charge(long more) {
+    bytes += more;
+    memory.add(more);
+  }
+}
