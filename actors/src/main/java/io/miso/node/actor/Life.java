@@ -12,7 +12,7 @@ import io.miso.node.membership.OverlayScope;
 import io.miso.node.recovery.RecoveryCore;
 import io.miso.node.recovery.RecoveryScope;
 import io.miso.node.relay.Router;
-import io.miso.node.replication.peer.PeerCore;
+import io.miso.node.replication.PeerScope;
 import io.miso.node.replication.peer.PeersCore;
 import io.miso.node.runtime.Mailbox;
 import java.util.List;
@@ -62,7 +62,7 @@ public record Life(
       Host host,
       Function<FunctionRow, CompletionStage<Mailbox<Consumer<FunctionsCore>>>> forgotten) {
     CompletableFuture<Mailbox<Consumer<NodesCore>>> discovery = new CompletableFuture<>();
-    PeerCore.Scope ofPeers = peerScope(node, objects);
+    PeerScope ofPeers = peerScope(node, objects);
     Mailbox<Consumer<PeersCore>> peers = host.startVital(
         "peers", PeersCore.of(ofPeers, node.replication().table(), listeners(discovery)));
     router.attach(node.id(), node.primaries(), peers);
@@ -90,8 +90,8 @@ public record Life(
     List.of(nodes, recovery, functions, peers).forEach(actor -> CoreActor.stop(context, actor));
   }
 
-  private static PeerCore.Scope peerScope(NodeAssembly node, Engine objects) {
-    return new PeerCore.Scope(
+  private static PeerScope peerScope(NodeAssembly node, Engine objects) {
+    return new PeerScope(
         node.settings(),
         node.clock(),
         node.directory(),

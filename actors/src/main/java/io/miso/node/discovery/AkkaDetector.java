@@ -3,7 +3,7 @@ package io.miso.node.discovery;
 import akka.remote.DeadlineFailureDetector;
 import akka.remote.FailureDetector;
 import akka.remote.PhiAccrualFailureDetector;
-import io.miso.node.replication.peer.Liveness;
+import io.miso.node.replication.stream.Liveness;
 import io.miso.node.settings.NodeSettings.Peers;
 import io.miso.node.settings.NodeSettings.PhiAccrual;
 import java.time.Duration;

@@ -5,7 +5,7 @@ import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.node.identity.NodeId;
 import io.miso.node.membership.Handshake.Verdict;
 import io.miso.node.replication.exchange.Frames;
-import io.miso.node.replication.peer.Liveness;
+import io.miso.node.replication.stream.Liveness;
 import io.miso.node.replication.stream.PeerFaultException;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.replication.stream.StreamLink;

@@ -3,7 +3,7 @@ package io.miso.node.recovery;
 import io.miso.grpc.replication.v1.HistoryMessage;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.node.replication.exchange.FrameCompression;
-import io.miso.node.replication.peer.Liveness;
+import io.miso.node.replication.stream.Liveness;
 import io.miso.node.replication.stream.StreamLink;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.site.SiteLink;

@@ -1,4 +1,4 @@
-/** Exchanges state with peers. This package has no classes; start with {@code peer}, which uses the other subpackages. */
+/** Exchanges state with peers. Start with {@code peer}, which uses the other subpackages. */
 @NullMarked
 package io.miso.node.replication;
 

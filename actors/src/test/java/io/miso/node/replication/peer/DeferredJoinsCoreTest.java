@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miso.node.TestNodes;
 import io.miso.node.replication.exchange.Covered;
 import io.miso.node.replication.position.Position;
+import io.miso.node.replication.sync.SyncOutcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;

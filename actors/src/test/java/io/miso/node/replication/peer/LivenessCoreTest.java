@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miso.node.SeededCases;
 import io.miso.node.TestNodes;
 import io.miso.node.discovery.AkkaDetector;
+import io.miso.node.replication.stream.Liveness;
 import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

@@ -17,6 +17,7 @@ import io.miso.node.replication.exchange.Covered;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.log.LogEntry;
 import io.miso.node.replication.stream.RecordedStream;
+import io.miso.node.replication.sync.SyncOutcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

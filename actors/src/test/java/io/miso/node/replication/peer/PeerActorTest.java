@@ -36,6 +36,7 @@ import io.miso.node.replication.peer.PeerReplication.PeerTable;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.replication.stream.RecordedStream;
 import io.miso.node.replication.stream.StreamLink;
+import io.miso.node.replication.sync.SyncAnswer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -254,7 +255,7 @@ final class PeerActorTest {
     Stream stream = attach();
     stream.row(1, "f", true);
     node.join(TestScope.COUNTER, 7);
-    List<PeerCore.SyncAnswer> answers = sync();
+    List<SyncAnswer> answers = sync();
 
     settle();
     assertThat(answers).isEmpty();
@@ -262,15 +263,15 @@ final class PeerActorTest {
         .isEqualTo(published(TestScope.COUNTER));
     stream.acknowledge();
 
-    assertThat(answers).extracting(PeerCore.SyncAnswer::acknowledged).containsExactly(true);
+    assertThat(answers).extracting(SyncAnswer::acknowledged).containsExactly(true);
   }
 
   @Test
   void syncWithoutAStream_saysSo() throws Exception {
-    List<PeerCore.SyncAnswer> answers = sync();
+    List<SyncAnswer> answers = sync();
     settle();
 
-    assertThat(answers).extracting(PeerCore.SyncAnswer::acknowledged).containsExactly(false);
+    assertThat(answers).extracting(SyncAnswer::acknowledged).containsExactly(false);
   }
 
   @Test
@@ -278,19 +279,19 @@ final class PeerActorTest {
     Stream stream = attach();
     stream.row(1, "f", true);
     node.join(TestScope.COUNTER, 7);
-    List<PeerCore.SyncAnswer> broken = sync();
+    List<SyncAnswer> broken = sync();
     settle();
     assertThat(broken).isEmpty();
 
     stream.link.onClosed(null);
     settle();
 
-    assertThat(broken).extracting(PeerCore.SyncAnswer::acknowledged).containsExactly(false);
+    assertThat(broken).extracting(SyncAnswer::acknowledged).containsExactly(false);
     attach();
-    List<PeerCore.SyncAnswer> forgotten = sync();
+    List<SyncAnswer> forgotten = sync();
     settle(); // a stop overtakes messages; whoever asks watches the actor for that
     KIT.stop(peer);
-    assertThat(forgotten).extracting(PeerCore.SyncAnswer::acknowledged).containsExactly(false);
+    assertThat(forgotten).extracting(SyncAnswer::acknowledged).containsExactly(false);
   }
 
   @Test
@@ -389,8 +390,8 @@ final class PeerActorTest {
     assertThat(heard).containsExactly(false, false);
   }
 
-  private List<PeerCore.SyncAnswer> sync() {
-    List<PeerCore.SyncAnswer> answers = new CopyOnWriteArrayList<>();
+  private List<SyncAnswer> sync() {
+    List<SyncAnswer> answers = new CopyOnWriteArrayList<>();
     peer.tell(
         new PeerCore.Sync(Covered.all(TestScope.OBJECT), answers::add, new CompletableFuture<>()));
     return answers;

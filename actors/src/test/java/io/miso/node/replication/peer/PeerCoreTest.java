@@ -23,6 +23,7 @@ import io.miso.node.replication.exchange.Covered;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.outbox.Deltas;
 import io.miso.node.replication.stream.RecordedStream;
+import io.miso.node.replication.sync.SyncWait;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;

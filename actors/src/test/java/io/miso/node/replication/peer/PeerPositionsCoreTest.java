@@ -29,6 +29,7 @@ import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.position.Position;
 import io.miso.node.replication.position.Positions;
 import io.miso.node.replication.stream.PeerIdentity;
+import io.miso.node.replication.sync.SyncOutcome;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -15,6 +15,10 @@ import io.miso.node.operation.SyncResult.NodeInfo;
 import io.miso.node.operation.SyncScope;
 import io.miso.node.replication.exchange.Covered;
 import io.miso.node.replication.peer.PeerReplication.PeerTable;
+import io.miso.node.replication.sync.SyncAnswer;
+import io.miso.node.replication.sync.SyncOutcome;
+import io.miso.node.replication.sync.SyncPlan;
+import io.miso.node.replication.sync.SyncReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -182,7 +186,7 @@ final class SyncActorTest {
   }
 
   private ActorRef<Runnable> start(Covered covered, int enough) {
-    return KIT.spawn(CoreActor.create(runner -> new SyncCore(
+    return KIT.spawn(CoreActor.create(runner -> SyncSteps.startSync(
         node.scope,
         table,
         SyncPlan.of(List.of(covered), SyncScope.SITE, List.of(), enough, TIMEOUT),
@@ -198,8 +202,8 @@ final class SyncActorTest {
 
   private static void answer(PeerCore.Sync sync, long number, boolean acknowledged) {
     sync.reply()
-        .accept(new PeerCore.SyncAnswer(
-            info(number), acknowledged ? SyncOutcome.SAVED : SyncOutcome.FAILED));
+        .accept(
+            new SyncAnswer(info(number), acknowledged ? SyncOutcome.SAVED : SyncOutcome.FAILED));
   }
 
   private static NodeInfo info(long number) {

@@ -24,6 +24,7 @@ import io.miso.node.operation.Deadline;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Update;
+import io.miso.node.replication.PeerScope;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
 import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings;
@@ -47,7 +48,7 @@ final class TestScope {
   final HeapRoom heap = new HeapRoom();
   final TestObjects running;
   final Engine objects;
-  final PeerCore.Scope scope;
+  final PeerScope scope;
 
   /** Rows of peers are taken for merged as soon as they come. */
   TestScope(ActorTestKitExtension kit, FunctionDirectory directory) {
@@ -58,7 +59,7 @@ final class TestScope {
     objects = running.engine();
     StreamedRows rows = new StreamedRows();
     rows.deliverTo(new Receiver());
-    scope = new PeerCore.Scope(
+    scope = new PeerScope(
         settings,
         clock::get,
         directory,

@@ -24,9 +24,9 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Update;
 import io.miso.node.primary.Primaries;
+import io.miso.node.replication.PeerScope;
 import io.miso.node.replication.broadcast.Broadcasts;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
-import io.miso.node.replication.peer.PeerCore;
 import io.miso.node.replication.peer.PeerReplication;
 import io.miso.node.replication.peer.PeerReplication.PeerTable;
 import io.miso.node.replication.peer.SimulatedPeers;
@@ -127,7 +127,7 @@ final class NodeLife {
         place.heap(),
         primaries);
     StreamedRows rows = new StreamedRows();
-    PeerCore.Scope ofPeers = new PeerCore.Scope(
+    PeerScope ofPeers = new PeerScope(
         settings,
         clock,
         directory,

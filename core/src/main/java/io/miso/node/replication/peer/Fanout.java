@@ -21,6 +21,7 @@ import io.miso.node.replication.log.LogWriter;
 import io.miso.node.replication.peer.PeerReplication.PeerTable;
 import io.miso.node.replication.position.Joined;
 import io.miso.node.replication.position.Position;
+import io.miso.node.replication.shipping.ReplicationLog;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.runtime.Mailbox;
 import io.miso.node.settings.NodeSettings;

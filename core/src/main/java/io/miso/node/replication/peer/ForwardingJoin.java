@@ -10,6 +10,7 @@ import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.engine.table.LocalChange;
 import io.miso.node.engine.table.OrderedCopies;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.replication.shipping.ReplicationLog;
 import io.miso.node.replication.stream.PeerIdentity;
 import java.util.Collection;
 import java.util.LinkedHashSet;

@@ -36,8 +36,18 @@ import io.miso.node.replication.position.Feeds;
 import io.miso.node.replication.position.Joined;
 import io.miso.node.replication.position.Positions;
 import io.miso.node.replication.position.Reports;
+import io.miso.node.replication.rights.PeerRights;
+import io.miso.node.replication.shipping.BatchRateLimiter;
+import io.miso.node.replication.shipping.Outage;
+import io.miso.node.replication.shipping.Pacing;
+import io.miso.node.replication.shipping.Shipping;
+import io.miso.node.replication.stream.Liveness;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.replication.stream.StreamLink;
+import io.miso.node.replication.sync.SyncOutcome;
+import io.miso.node.replication.sync.SyncWait;
+import io.miso.node.replication.uplink.PeerUplink;
+import io.miso.node.replication.uplink.UplinkPacing;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.site.SiteLink;
 import java.time.Duration;
@@ -60,12 +70,13 @@ import org.jspecify.annotations.Nullable;
  * except that it writes frames to the stream; time is an input. Unacknowledged changes survive a
  * broken stream, but pending requests do not.
  */
-public final class Peer {
+public final class Peer implements PeerRights.Link, PeerUplink.Link {
 
   /** The services that this state machine needs from its environment. */
-  public interface Effects extends Feeds.Effects {
+  public interface Effects extends Pacing.Timer, Feeds.Effects {
 
     /** Schedules a call of {@link Peer#wake} after the delay. */
+    @Override
     void wakeAfter(long ms);
 
     /** Returns true if the current call runs on an event loop, and so must not read replicas to send them. */
@@ -387,6 +398,7 @@ public final class Peer {
     fetches.flush(nowMs);
   }
 
+  @Override
   public PeerIdentity identity() {
     return identity;
   }
@@ -401,6 +413,7 @@ public final class Peer {
   }
 
   /** Returns true if this is the current stream. Events of earlier streams are ignored. */
+  @Override
   public boolean uses(StreamLink link) {
     return link == stream.link();
   }
@@ -511,6 +524,7 @@ public final class Peer {
   }
 
   /** Handles a change of this node's membership record. */
+  @Override
   public void ownRow(FunctionRow changed, long nowMs) {
     traffic.ownRow(changed);
     send(rows.row(changed, nowMs));
@@ -522,6 +536,7 @@ public final class Peer {
   }
 
   /** Sends a frame if there is a stream. */
+  @Override
   public void send(PeerFrame frame) {
     stream.send(shipping.prepare(frame));
   }
@@ -578,7 +593,8 @@ public final class Peer {
   }
 
   /** Returns true if changes have waited long for the peer, or if either node lacks much. */
-  boolean isBehind(long nowMs) {
+  @Override
+  public boolean isBehind(long nowMs) {
     long intervalMs = uplink == null ? 0 : uplink.terms().interval().toMillis();
     return feeds.isScanning()
         || incomingBulk.status(nowMs).isPresent()
@@ -632,7 +648,8 @@ public final class Peer {
   }
 
   /** Returns the open requests for rights. They are sent again on a stream that replaces the current one. */
-  RightsExchange rights() {
+  @Override
+  public RightsExchange rights() {
     return rights;
   }
 
@@ -962,7 +979,8 @@ public final class Peer {
     verification.streamEnded();
   }
 
-  boolean reachable(long nowMs) {
+  @Override
+  public boolean reachable(long nowMs) {
     return stream.reachability(nowMs) == Reachability.REACHABLE;
   }
 }

@@ -3,6 +3,7 @@ package io.miso.node.replication.peer;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.identity.NodeId;
+import io.miso.node.replication.PeerScope;
 import io.miso.node.replication.broadcast.BroadcastLink;
 import io.miso.node.replication.broadcast.Broadcasts;
 import io.miso.node.replication.broadcast.Neighbour;
@@ -16,15 +17,14 @@ import org.jspecify.annotations.Nullable;
 final class PeerBroadcasts {
   private record Open(StreamLink stream, BroadcastLink link) {}
 
-  private final PeerCore.Scope scope;
+  private final PeerScope scope;
   private final Broadcasts node;
   private final Peer peer;
   private final Runner<PeerCore.Command> runner;
   private final Executor actor;
   private @Nullable Open open;
 
-  PeerBroadcasts(
-      PeerCore.Scope scope, Broadcasts node, Peer peer, Runner<PeerCore.Command> runner) {
+  PeerBroadcasts(PeerScope scope, Broadcasts node, Peer peer, Runner<PeerCore.Command> runner) {
     this.scope = scope;
     this.node = node;
     this.peer = peer;

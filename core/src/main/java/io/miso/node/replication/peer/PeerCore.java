@@ -11,22 +11,17 @@ import io.miso.grpc.replication.v1.Goodbye;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RelayRequest;
 import io.miso.node.codec.MalformedStateException;
-import io.miso.node.engine.Engine;
-import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtTable;
-import io.miso.node.engine.table.Durability;
 import io.miso.node.engine.table.Intake;
 import io.miso.node.engine.table.Intake.Incoming;
-import io.miso.node.function.FunctionDirectory;
-import io.miso.node.function.FunctionDiscoveryStrategy;
 import io.miso.node.function.Topology;
-import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.SyncResult.NodeInfo;
 import io.miso.node.primary.PrimaryHost;
+import io.miso.node.replication.PeerScope;
 import io.miso.node.replication.audit.DigestTable;
 import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.exchange.Covered;
@@ -36,20 +31,25 @@ import io.miso.node.replication.exchange.ReceivedStates;
 import io.miso.node.replication.fetch.Fetches;
 import io.miso.node.replication.log.LogEntry;
 import io.miso.node.replication.outbox.PeerTraffic;
-import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
 import io.miso.node.replication.peer.PeerReplication.PeerTable;
 import io.miso.node.replication.position.Feeds;
 import io.miso.node.replication.position.Joined;
 import io.miso.node.replication.position.LogMark;
+import io.miso.node.replication.rights.PeerRights;
+import io.miso.node.replication.shipping.PendingJoins;
 import io.miso.node.replication.stream.PeerFaultException;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.replication.stream.StreamLink;
+import io.miso.node.replication.stream.UplinkLiveness;
+import io.miso.node.replication.sync.SyncAnswer;
+import io.miso.node.replication.sync.SyncOutcome;
+import io.miso.node.replication.sync.SyncReport;
+import io.miso.node.replication.sync.SyncWait;
+import io.miso.node.replication.uplink.PeerUplink;
 import io.miso.node.runtime.Core;
 import io.miso.node.runtime.Mailbox;
 import io.miso.node.runtime.Routine;
 import io.miso.node.runtime.Runner;
-import io.miso.node.settings.LimitCounts;
-import io.miso.node.settings.NodeSettings;
 import io.miso.node.site.Prefixes;
 import io.miso.node.site.SiteLink;
 import java.time.Duration;
@@ -60,12 +60,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -185,13 +183,6 @@ public final class PeerCore implements Core<PeerCore.Command> {
     }
   }
 
-  /** The outcome of a sync with this peer. */
-  record SyncAnswer(NodeInfo node, SyncOutcome outcome) {
-    boolean acknowledged() {
-      return outcome == SyncOutcome.SAVED;
-    }
-  }
-
   /** Like {@link Sync}, for all tombstones of a function. */
   record SyncTombstones(
       String function, Consumer<SyncAnswer> reply, CompletableFuture<Void> cancelled)
@@ -264,7 +255,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
 
   private static final Duration READ_POLL = Duration.ofMillis(50);
 
-  private final Scope scope;
+  private final PeerScope scope;
   private final PeersCore.Listeners listeners;
   private final Runner<Command> runner;
   private final PeerTraffic traffic;
@@ -292,7 +283,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
   private boolean isStreamCounted;
 
   private PeerCore(
-      Scope scope,
+      PeerScope scope,
       PeerTable table,
       PeerIdentity identity,
       PeersCore.Listeners listeners,
@@ -309,7 +300,9 @@ public final class PeerCore implements Core<PeerCore.Command> {
     this.fanout = new Fanout(scope.directory(), table, scope.settings().replication());
     this.joins = new ForwardingJoin(scope.objects(), scope.durability(), fanout);
     SiteLink link = identity.uplink();
-    this.uplink = link == null ? null : new PeerUplink(scope, table, identity.id(), link);
+    this.uplink = link == null
+        ? null
+        : new PeerUplink(scope, table::isInSync, table.childFunctions, identity.id(), link);
     this.copies = copiesFor(identity, scope.objects().table());
     this.peer = new Peer(
         scope.settings(),
@@ -396,7 +389,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
   }
 
   static Function<Runner<Command>, Core<Command>> of(
-      Scope scope, PeerTable table, PeerIdentity identity, PeersCore.Listeners listeners) {
+      PeerScope scope, PeerTable table, PeerIdentity identity, PeersCore.Listeners listeners) {
     PendingJoins pendingJoins = table.newPendingJoins(identity.id());
     return runner -> new PeerCore(scope, table, identity, listeners, pendingJoins, runner);
   }
@@ -874,25 +867,4 @@ public final class PeerCore implements Core<PeerCore.Command> {
       return canSave;
     }
   }
-
-  /**
-   * The dependencies shared by all peer actors of a node.
-   *
-   * @param rows receives the membership records that peers send
-   * @param liveness creates the failure detector for one peer
-   * @param firstRound completes when a function need no longer wait for the first discovery round;
-   *     always completes within a bounded time
-   */
-  public record Scope(
-      NodeSettings settings,
-      NodeClock clock,
-      FunctionDirectory directory,
-      FunctionDiscoveryStrategy.Receiver rows,
-      Engine objects,
-      Supplier<Liveness> liveness,
-      Function<String, CompletionStage<Void>> firstRound,
-      Durability durability,
-      LimitCounts limits,
-      HeapRoom heap,
-      PeerEvents events) {}
 }

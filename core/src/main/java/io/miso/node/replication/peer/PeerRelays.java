@@ -13,12 +13,15 @@ import io.miso.node.function.UnmetMembers;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.SyncResult;
+import io.miso.node.replication.PeerScope;
 import io.miso.node.replication.exchange.Covered;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.peer.PeerReplication.PeerTable;
-import io.miso.node.replication.peer.SyncPlan.Role;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.replication.stream.StreamLink;
+import io.miso.node.replication.sync.SyncPlan;
+import io.miso.node.replication.sync.SyncPlan.Role;
+import io.miso.node.replication.sync.SyncReport;
 import io.miso.node.runtime.Mailbox;
 import io.miso.node.site.SiteLink;
 import io.miso.node.site.SiteNames;
@@ -47,7 +50,7 @@ final class PeerRelays {
 
   private record Open(RelayRequest request, long deadlineMs, Consumer<Optional<SyncReport>> then) {}
 
-  private final PeerCore.Scope scope;
+  private final PeerScope scope;
   private final PeerTable table;
   private final Peer peer;
   private final Executor actor;
@@ -57,7 +60,7 @@ final class PeerRelays {
   private long lastRequest;
   private int serving;
 
-  PeerRelays(PeerCore.Scope scope, PeerTable table, Peer peer, Executor actor) {
+  PeerRelays(PeerScope scope, PeerTable table, Peer peer, Executor actor) {
     this.scope = scope;
     this.table = table;
     this.peer = peer;

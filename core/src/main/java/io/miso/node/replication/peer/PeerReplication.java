@@ -27,6 +27,7 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.RestoreMode;
 import io.miso.node.primary.Primaries;
 import io.miso.node.primary.Route;
+import io.miso.node.replication.PeerScope;
 import io.miso.node.replication.broadcast.Broadcasts;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.exchange.RightsExchange;
@@ -35,7 +36,15 @@ import io.miso.node.replication.fetch.FetchTarget;
 import io.miso.node.replication.fetch.Fetches;
 import io.miso.node.replication.position.Joined;
 import io.miso.node.replication.position.Positions;
+import io.miso.node.replication.rights.PeerRights;
+import io.miso.node.replication.rights.RemoteNodes;
+import io.miso.node.replication.rights.RightsRoutes;
+import io.miso.node.replication.shipping.Outage;
+import io.miso.node.replication.shipping.PendingJoins;
+import io.miso.node.replication.shipping.ReplicationLog;
+import io.miso.node.replication.stream.OpenStreams;
 import io.miso.node.replication.stream.PeerIdentity;
+import io.miso.node.replication.uplink.ChildFunctions;
 import io.miso.node.runtime.Mailbox;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.site.SiteLink;
@@ -89,7 +98,7 @@ public final class PeerReplication implements Replication {
    */
   public void started(
       Mailbox<Consumer<PeersCore>> started,
-      PeerCore.Scope ofPeers,
+      PeerScope ofPeers,
       Consumer<String> firstHeld,
       Consumer<String> lastReleased) {
     table.fetches.complete(new Fetches(
@@ -376,7 +385,7 @@ public final class PeerReplication implements Replication {
    * The peers' mailboxes by node id, so that a delta reaches its peer without an intermediate
    * actor. Thread-safe.
    */
-  public static final class PeerTable {
+  public static final class PeerTable implements RightsRoutes.Peers {
     private static final int MOST_REMEMBERED = 20;
 
     private final ConcurrentHashMap<NodeId, Mailbox<PeerCore.Command>> peers =
@@ -394,7 +403,7 @@ public final class PeerReplication implements Replication {
     final ReplicationLog log;
 
     final OpenStreams streams;
-    final RemoteNodes remoteNodes = new RemoteNodes();
+    private final RemoteNodes remoteNodes = new RemoteNodes();
     final ChildFunctions childFunctions = new ChildFunctions();
 
     /** Completes when the node has started. */
@@ -432,6 +441,20 @@ public final class PeerReplication implements Replication {
 
     public Primaries primaries() {
       return primaries;
+    }
+
+    @Override
+    public RemoteNodes remoteNodes() {
+      return remoteNodes;
+    }
+
+    @Override
+    public boolean onRights(NodeId peer, Consumer<PeerRights> action) {
+      Mailbox<PeerCore.Command> mailbox = get(peer);
+      if (mailbox != null) {
+        mailbox.tell(new PeerCore.OnRights(action));
+      }
+      return mailbox != null;
     }
 
     public Positions positions() {
@@ -497,6 +520,7 @@ public final class PeerReplication implements Replication {
     }
 
     /** Returns the identity that a node announced when it last connected. */
+    @Override
     public @Nullable PeerIdentity identity(NodeId node) {
       return identities.get(node);
     }

@@ -16,11 +16,14 @@ import io.miso.node.operation.SyncResult;
 import io.miso.node.operation.SyncScope;
 import io.miso.node.operation.UnavailableException;
 import io.miso.node.primary.PrimaryCore;
+import io.miso.node.replication.PeerScope;
 import io.miso.node.replication.exchange.Covered;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.peer.PeerReplication.PeerTable;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.replication.stream.StreamLink;
+import io.miso.node.replication.sync.SyncPlan;
+import io.miso.node.replication.sync.SyncReport;
 import io.miso.node.runtime.Core;
 import io.miso.node.runtime.Mailbox;
 import io.miso.node.runtime.Runner;
@@ -54,7 +57,7 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
       Consumer<KnownNodes> introduced,
       Consumer<PeerIdentity> departed) {}
 
-  private final PeerCore.Scope scope;
+  private final PeerScope scope;
   private final PeerTable table;
   private final Listeners listeners;
   private final Runner<Consumer<PeersCore>> runner;
@@ -68,10 +71,7 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
       CompletableFuture.completedFuture(VerifyResponse.getDefaultInstance());
 
   private PeersCore(
-      PeerCore.Scope scope,
-      PeerTable table,
-      Listeners listeners,
-      Runner<Consumer<PeersCore>> runner) {
+      PeerScope scope, PeerTable table, Listeners listeners, Runner<Consumer<PeersCore>> runner) {
     this.scope = scope;
     this.table = table;
     this.listeners = listeners;
@@ -105,7 +105,7 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
   }
 
   public static Function<Runner<Consumer<PeersCore>>, Core<Consumer<PeersCore>>> of(
-      PeerCore.Scope scope, PeerTable table, Listeners listeners) {
+      PeerScope scope, PeerTable table, Listeners listeners) {
     return runner -> new PeersCore(scope, table, listeners, runner);
   }
 
@@ -310,7 +310,7 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
   private CompletableFuture<SyncReport> start(SyncPlan plan, Consumer<PeersCore> ended) {
     CompletableFuture<SyncReport> report = new CompletableFuture<>();
     runner.whenOver(
-        runner.<Runnable>start("sync", own -> new SyncCore(scope, table, plan, report, own)),
+        runner.<Runnable>start("sync", own -> SyncSteps.startSync(scope, table, plan, report, own)),
         ended);
     return report;
   }

@@ -3,6 +3,7 @@ package io.miso.node.replication.peer;
 import io.miso.node.function.FunctionView;
 import io.miso.node.identity.NodeId;
 import io.miso.node.primary.PrimaryHost;
+import io.miso.node.replication.PeerScope;
 import io.miso.node.replication.peer.PeerReplication.PeerTable;
 import io.miso.node.runtime.Mailbox;
 import io.miso.node.runtime.Runner;
@@ -12,7 +13,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Runs the logic of primaries in the actor of {@link PeersCore}. */
-record PeersPrimaryHost(PeerCore.Scope scope, PeerTable table, Runner<Consumer<PeersCore>> runner)
+record PeersPrimaryHost(PeerScope scope, PeerTable table, Runner<Consumer<PeersCore>> runner)
     implements PrimaryHost {
 
   @Override

@@ -4,6 +4,7 @@ import io.miso.node.engine.loop.Countdowns;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.replication.PeerScope;
 import io.miso.node.replication.fetch.FetchTarget;
 import io.miso.node.replication.peer.PeerReplication.PeerTable;
 import io.miso.node.runtime.Mailbox;
@@ -43,14 +44,14 @@ public final class Receipts {
     private boolean isOver;
   }
 
-  private final PeerCore.Scope scope;
+  private final PeerScope scope;
   private final PeerTable table;
   private final Runner<Consumer<PeersCore>> runner;
 
   /** The next round of each audience that has one running. */
   private final Map<Audience, Round> next = new HashMap<>();
 
-  Receipts(PeerCore.Scope scope, PeerTable table, Runner<Consumer<PeersCore>> runner) {
+  Receipts(PeerScope scope, PeerTable table, Runner<Consumer<PeersCore>> runner) {
     this.scope = scope;
     this.table = table;
     this.runner = runner;

@@ -7,6 +7,8 @@ import io.miso.node.function.Connections;
 import io.miso.node.function.FunctionDirectory;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.replication.sync.SyncPlan;
+import io.miso.node.replication.sync.SyncReport;
 import io.miso.node.runtime.Mailbox;
 import io.miso.node.site.SiteNames;
 import java.time.Duration;

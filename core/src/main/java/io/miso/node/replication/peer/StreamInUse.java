@@ -8,6 +8,8 @@ import io.miso.grpc.replication.v1.Goodbye;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.node.replication.exchange.FrameCompression;
 import io.miso.node.replication.outbox.PeerTraffic;
+import io.miso.node.replication.shipping.Pacing;
+import io.miso.node.replication.stream.Liveness;
 import io.miso.node.replication.stream.StreamLink;
 import org.jspecify.annotations.Nullable;
 

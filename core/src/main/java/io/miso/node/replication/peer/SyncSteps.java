@@ -6,10 +6,15 @@ import io.miso.grpc.replication.v1.RelayRequest;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.SyncResult.NodeInfo;
+import io.miso.node.replication.PeerScope;
 import io.miso.node.replication.exchange.Covered;
-import io.miso.node.replication.peer.PeerCore.SyncAnswer;
 import io.miso.node.replication.peer.PeerReplication.PeerTable;
 import io.miso.node.replication.stream.PeerIdentity;
+import io.miso.node.replication.sync.SyncAnswer;
+import io.miso.node.replication.sync.SyncCore;
+import io.miso.node.replication.sync.SyncOutcome;
+import io.miso.node.replication.sync.SyncPlan;
+import io.miso.node.replication.sync.SyncReport;
 import io.miso.node.runtime.Mailbox;
 import io.miso.node.runtime.Runner;
 import java.time.Duration;
@@ -25,7 +30,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** The two things that a sync asks of a peer's actor: to deliver the data, and to relay the wait. Each step ends exactly once, in the sync's actor. */
-final class SyncSteps {
+final class SyncSteps implements SyncCore.Steps {
   /** A gateway starts to keep a function a round trip after its first use. */
   private static final Duration RETRY = Duration.ofMillis(50);
 
@@ -57,13 +62,35 @@ final class SyncSteps {
     this.deadlineMs = clock.steadyMillis() + plan.timeout().toMillis();
   }
 
-  NodeInfo describe(NodeId node) {
+  /** Starts a sync with the peers of a table. */
+  static SyncCore startSync(
+      PeerScope scope,
+      PeerTable table,
+      SyncPlan plan,
+      CompletableFuture<SyncReport> reply,
+      Runner<Runnable> runner) {
+    return new SyncCore(
+        scope,
+        over -> new SyncSteps(table, plan, scope.clock(), runner, over),
+        plan,
+        reply,
+        runner);
+  }
+
+  @Override
+  public void afterJoins(Runnable action) {
+    table.log.afterJoins(action);
+  }
+
+  @Override
+  public NodeInfo describe(NodeId node) {
     PeerIdentity identity = table.identity(node);
     return identity == null ? new NodeInfo(node.hex(), node.hex(), "") : identity.info();
   }
 
   /** Delivers the covered data to a peer. */
-  void deliver(NodeId node, Consumer<SyncAnswer> then) {
+  @Override
+  public void deliver(NodeId node, Consumer<SyncAnswer> then) {
     step(node, new SyncAnswer(describe(node), SyncOutcome.FAILED), then, (peer, done) -> {
       if (plan.isOfTombstones()) {
         peer.tell(new PeerCore.SyncTombstones(plan.function(), done, over));
@@ -81,7 +108,8 @@ final class SyncSteps {
   }
 
   /** Like {@link #deliver}, for a node that is about to want the function if it does not yet. */
-  void deliverToGateway(NodeId node, Consumer<SyncAnswer> then) {
+  @Override
+  public void deliverToGateway(NodeId node, Consumer<SyncAnswer> then) {
     deliver(node, answer -> {
       if (answer.outcome() == SyncOutcome.UNANNOUNCED) {
         runner.tellAfter(then, RETRY, () -> deliverToGateway(node, then));
@@ -96,7 +124,9 @@ final class SyncSteps {
    *
    * @param then receives nothing if the node does not answer
    */
-  void relay(NodeId node, RelayRequest.Builder request, Consumer<Optional<SyncReport>> then) {
+  @Override
+  public void relay(
+      NodeId node, RelayRequest.Builder request, Consumer<Optional<SyncReport>> then) {
     long leftMs = deadlineMs - clock.steadyMillis();
     RelayRequest complete = PeerRelays.withSubject(request, plan, table.identity(node))
         .setTimeoutMs((int) Math.max(1, leftMs - leftMs / MARGIN_PARTS))

@@ -4,6 +4,7 @@ import io.miso.grpc.replication.v1.FunctionEntry;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.RelayRequest;
 import io.miso.node.function.FunctionView;
+import io.miso.node.replication.PeerScope;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -15,13 +16,13 @@ final class TombstoneCatchUp {
   /** A request that times out is repeated. The peer then sends only the remaining tombstones. */
   private static final int TIMEOUT_MS = 30_000;
 
-  private final PeerCore.Scope scope;
+  private final PeerScope scope;
   private final Peer peer;
   private final PeerRelays relays;
   private final Set<String> received = new HashSet<>();
   private final Map<String, Long> deadlinesMs = new HashMap<>();
 
-  TombstoneCatchUp(PeerCore.Scope scope, Peer peer, PeerRelays relays) {
+  TombstoneCatchUp(PeerScope scope, Peer peer, PeerRelays relays) {
     this.scope = scope;
     this.peer = peer;
     this.relays = relays;

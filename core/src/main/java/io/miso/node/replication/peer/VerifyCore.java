@@ -7,6 +7,7 @@ import io.miso.grpc.node.v1.VerifyResponse;
 import io.miso.node.function.Connections;
 import io.miso.node.function.FunctionView;
 import io.miso.node.identity.NodeId;
+import io.miso.node.replication.PeerScope;
 import io.miso.node.replication.peer.PeerReplication.PeerTable;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.runtime.Core;
@@ -32,7 +33,7 @@ final class VerifyCore implements Core<Runnable> {
   private int running;
 
   VerifyCore(
-      PeerCore.Scope scope,
+      PeerScope scope,
       PeerTable table,
       String function,
       Duration timeout,
@@ -74,7 +75,7 @@ final class VerifyCore implements Core<Runnable> {
   }
 
   /** Returns true for the other end of a former uplink, if its site is linked through other nodes now. */
-  private static boolean hasMoved(PeerIdentity node, PeerCore.Scope scope) {
+  private static boolean hasMoved(PeerIdentity node, PeerScope scope) {
     SiteLink link = node.uplink();
     Connections connections = scope.directory().topology().connections();
     return link != null

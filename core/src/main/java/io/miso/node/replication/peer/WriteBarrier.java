@@ -1,6 +1,7 @@
 package io.miso.node.replication.peer;
 
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.replication.PeerScope;
 import io.miso.node.runtime.Runner;
 import java.time.Duration;
 import java.util.Set;
@@ -11,7 +12,7 @@ final class WriteBarrier {
   /** A peer that is far behind gets its messages before the writes, so that they neither go stale nor overflow their queue. */
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  private final PeerCore.Scope scope;
+  private final PeerScope scope;
   private final Peer peer;
   private final Runner<PeerCore.Command> runner;
   private final Set<String> functions;
@@ -21,7 +22,7 @@ final class WriteBarrier {
 
   /** @param done runs once, in a later message of the actor */
   WriteBarrier(
-      PeerCore.Scope scope,
+      PeerScope scope,
       Peer peer,
       Runner<PeerCore.Command> runner,
       Set<String> functions,

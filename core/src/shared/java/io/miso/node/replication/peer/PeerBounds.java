@@ -2,6 +2,7 @@ package io.miso.node.replication.peer;
 
 import io.miso.node.replication.outbox.DueStates;
 import io.miso.node.replication.outbox.Outbox;
+import io.miso.node.replication.shipping.FetchAnswers;
 import io.miso.node.settings.NodeSettings;
 import java.util.Optional;
 

@@ -4,6 +4,7 @@ import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.PeerStatus.Reachability;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.replication.PeerScope;
 import io.miso.node.replication.exchange.Covered;
 import io.miso.node.replication.fetch.FetchTarget;
 import io.miso.node.replication.outbox.Outbox;
@@ -25,17 +26,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The peers of one node without actors, and what is looked at from outside. */
 public final class SimulatedPeers {
-  private final PeerCore.Scope scope;
+  private final PeerScope scope;
   private final PeerTable table;
   private final SimulatedRunner.Later later;
   private final Mailbox<Consumer<PeersCore>> peers;
 
   /** @param beside runs what else there is of the node */
   public SimulatedPeers(
-      PeerCore.Scope scope,
-      PeerTable table,
-      SimulatedRunner<?> beside,
-      SimulatedRunner.Later later) {
+      PeerScope scope, PeerTable table, SimulatedRunner<?> beside, SimulatedRunner.Later later) {
     this.scope = scope;
     this.table = table;
     this.later = later;
