@@ -8,8 +8,8 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import redis.clients.jedis.Jedis;
 
-/** Runs {@code redis-benchmark -r 100000 -c 50}. */
-final class RedisBenchmarkTool {
+/** Runs {@code redis-benchmark -r 100000}. */
+public final class RedisBenchmarkTool {
   private static final int KEYS = 100_000;
 
   private RedisBenchmarkTool() {}
@@ -21,11 +21,19 @@ final class RedisBenchmarkTool {
    */
   static double requestsPerSecond(int port, String command, int pipeline, int requests)
       throws IOException, InterruptedException {
+    return requestsPerSecond(port, command, 50, pipeline, requests);
+  }
+
+  /** Like the method above, with another number of clients than 50. */
+  public static double requestsPerSecond(
+      int port, String command, int clients, int pipeline, int requests)
+      throws IOException, InterruptedException {
     String options = String.format(
         Locale.ROOT,
-        "redis-benchmark -h 127.0.0.1 -p %d -r %d -c 50 -P %d -n %d -t %s --csv",
+        "redis-benchmark -h 127.0.0.1 -p %d -r %d -c %d -P %d -n %d -t %s --csv",
         port,
         KEYS,
+        clients,
         pipeline,
         requests,
         command);
@@ -39,7 +47,7 @@ final class RedisBenchmarkTool {
   }
 
   /** Returns the sum of the counters that {@code INCR} uses. */
-  static long sumOfCounters(int port) {
+  public static long sumOfCounters(int port) {
     String[] keys = IntStream.range(0, KEYS)
         .mapToObj(key -> String.format(Locale.ROOT, "counter:%012d", key))
         .toArray(String[]::new);

@@ -1,0 +1,113 @@
+package io.miso.bench.failover;
+
+import java.io.IOException;
+import io.miso.bench.comparison.Daemon;
+import io.miso.bench.comparison.MeasuredProcess;
+import io.miso.bench.comparison.Ports;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import redis.clients.jedis.Jedis;
+
+/** Three Valkey servers with append-only files, and three Sentinels. */
+final class SentinelSet implements ServerSet {
+  static final String PROGRAM = "valkey-server";
+
+  private static final int SIZE = 3;
+  private static final String MASTER = "bench";
+  private static final Pattern READY = Pattern.compile("Ready to accept connections|\\+monitor");
+
+  private final List<Server> servers = new ArrayList<>();
+  private final List<Server> sentinels = new ArrayList<>();
+
+  SentinelSet() throws Exception {
+    for (int i = 0; i < SIZE; i++) {
+      servers.add(
+          start(List.of("save ''", "appendonly yes", "repl-diskless-sync-delay 0"), List.of()));
+    }
+    int primary = servers.get(0).port();
+    servers.subList(1, SIZE).forEach(replica -> follow(replica, primary));
+    // After a split vote, the default failover-timeout would delay the next attempt by six minutes.
+    List<String> monitoring = List.of(
+        "sentinel monitor " + MASTER + " " + Server.HOST + " " + primary + " 2",
+        "sentinel down-after-milliseconds " + MASTER + " 5000",
+        "sentinel failover-timeout " + MASTER + " 10000");
+    for (int i = 0; i < SIZE; i++) {
+      sentinels.add(start(monitoring, List.of("--sentinel")));
+    }
+  }
+
+  private static Server start(List<String> settings, List<String> options) throws Exception {
+    int port = Ports.free();
+    return new Server(port, () -> launch(port, settings, options));
+  }
+
+  private static MeasuredProcess launch(int port, List<String> settings, List<String> options)
+      throws IOException {
+    Path data = Daemon.directory();
+    List<String> command = new ArrayList<>(List.of(
+        PROGRAM,
+        Files.write(data.resolve("server.conf"), settings).toString(),
+        "--bind",
+        Server.HOST,
+        "--port",
+        Integer.toString(port),
+        "--dir",
+        data.toString()));
+    command.addAll(options);
+    return MeasuredProcess.start(PROGRAM, new ProcessBuilder(command), READY).telling(line -> {});
+  }
+
+  private static void follow(Server replica, int primary) {
+    try (Jedis client = replica.connect()) {
+      client.replicaof(Server.HOST, primary);
+    }
+  }
+
+  @Override
+  public Optional<Server> settledPrimary() {
+    int port = primaryPort(sentinels.get(0));
+    return sentinels.stream()
+            .allMatch(sentinel -> primaryPort(sentinel) == port && isSettled(sentinel))
+        ? servers.stream().filter(server -> server.port() == port).findFirst()
+        : Optional.empty();
+  }
+
+  private static boolean isSettled(Server sentinel) {
+    try (Jedis client = sentinel.connect()) {
+      return client.sentinelSentinels(MASTER).size() == SIZE - 1
+          && client.sentinelReplicas(MASTER).stream()
+                  .filter(replica -> "slave".equals(replica.get("flags"))
+                      && "ok".equals(replica.get("master-link-status")))
+                  .count()
+              == SIZE - 1;
+    }
+  }
+
+  private static int primaryPort(Server sentinel) {
+    try (Jedis client = sentinel.connect()) {
+      return Integer.parseInt(client.sentinelGetMasterAddrByName(MASTER).get(1));
+    }
+  }
+
+  @Override
+  public int clientPort(int client, Server failing) {
+    return primaryPort(sentinels.get(client % SIZE));
+  }
+
+  /** Demotes the server at once. The Sentinels would take another ten seconds or more. */
+  @Override
+  public void replace(Server failed) throws Exception {
+    failed.replace();
+    follow(failed, primaryPort(sentinels.get(0)));
+  }
+
+  @Override
+  public void close() {
+    sentinels.forEach(Server::close);
+    servers.forEach(Server::close);
+  }
+}
