@@ -148,7 +148,18 @@ final class VotingSimTest {
     assertThat(first.status().getDifferingNodesList()).containsExactly("c");
   }
 
-  @Test
+  @Test void aLateVoter_causesOneWarningOnEachNode() {
+try (RecordedLog log = new RecordedLog()) {
+VoterSite site = new VoterSite(1);
+site.add("a", VOTERS); site.add("b", VOTERS);
+site.advance(EVENTUALLY_MS);
+site.add("c", VOTERS).maxWriteMs = 600;
+site.awaitVoters(VOTERS);
+assertThat(log.about("WARN")).hasSize(2).allMatch(line -> line.contains("waiting for c"));
+}
+}
+
+@Test
   void aLostMajority_needsAReset() {
     VoterSite site = VoterSite.ofThree(1);
     VoterMachine survivor = site.machines.get(2);
