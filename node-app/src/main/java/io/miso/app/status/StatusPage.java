@@ -64,8 +64,9 @@ public record StatusPage(StatusResponse status) {
       lines.add("redis      " + redis(status.getRedis()));
     }
     security().ifPresent(each -> lines.add("security   " + each));
-    VoterLines voters = new VoterLines(status.getVoters()); voters.problems().forEach(problem -> lines.add("voters     " + problem));
-if (status.getHeap().getFull()) {
+    VoterLines voters = new VoterLines(status.getVoters());
+    voters.problems().forEach(problem -> lines.add("voters     " + problem));
+    if (status.getHeap().getFull()) {
       lines.add("heap       " + heap());
     }
     lines.add("");
@@ -73,8 +74,10 @@ if (status.getHeap().getFull()) {
     if (status.getPrimariesCount() > 0) {
       section(lines, "primaries", PrimaryLines.table(status.getPrimariesList()));
     }
-    if (status.hasVoters()) { section(lines, "voters", voters.table()); }
-if (status.getRedis().getUnsafeUsesCount() > 0) {
+    if (status.hasVoters()) {
+      section(lines, "voters", voters.table());
+    }
+    if (status.getRedis().getUnsafeUsesCount() > 0) {
       section(
           lines,
           "unsafe without a primary",
@@ -191,11 +194,20 @@ if (status.getRedis().getUnsafeUsesCount() > 0) {
           here(function)
               + (function.getCatchingUp() ? ", catching up" : "")
               + (function.getPartial() ? ", partial" : ""),
-          function.getInterestedPeersCount() == 0
-              ? "-"
-              : String.join(", ", function.getInterestedPeersList()));
+          replicatedTo(function));
     }
     return table;
+  }
+
+  private String replicatedTo(FunctionStatus function) {
+    if (status.getPrimariesList().stream()
+        .anyMatch(primary ->
+            primary.getAutomatic() && primary.getFunction().equals(function.getFunction()))) {
+      return "(see primaries)";
+    }
+    return function.getInterestedPeersCount() == 0
+        ? "-"
+        : String.join(", ", function.getInterestedPeersList());
   }
 
   static String unacknowledged(PeerStatus peer) {

@@ -188,4 +188,25 @@ final class StatusPageTest {
     assertThat(StatusPage.uptime(Duration.ofSeconds(61))).isEqualTo("1 min 1 s");
     assertThat(StatusPage.uptime(Duration.ofMinutes(125))).isEqualTo("2 h 5 min");
   }
+
+  @Test
+  void functionWithFailover_showsItsCopiesAndItsLastFailover() {
+    StatusResponse.Builder status = StatusResponse.newBuilder();
+    status.addFunctionsBuilder().setFunction("jobs");
+    status
+        .addPrimariesBuilder()
+        .setFunction("jobs")
+        .setNode("b")
+        .setEpoch(4)
+        .setAutomatic(true)
+        .setStandby("c")
+        .addCandidates("a")
+        .setLastFailoverMs(1_000)
+        .setLastFailoverFrom("a");
+    status.addPrimariesBuilder().setFunction("locks").setNode("a");
+
+    assertThat(String.join("\n", new StatusPage(status.build()).lines()))
+        .contains("(see primaries)", "(manual)")
+        .containsPattern("jobs +b +4 +c +a +1970-01-01T00:00:01Z from a");
+  }
 }
