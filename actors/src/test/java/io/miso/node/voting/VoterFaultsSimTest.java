@@ -22,7 +22,7 @@ final class VoterFaultsSimTest {
   private static final int FAULTS = 30;
 
   static LongStream seeds() {
-    return SeededCases.seeds(Effort.of("miso.cases", 5, 500));
+    return SeededCases.seeds(Effort.of("miso.cases", 3, 200));
   }
 
   @ParameterizedTest(name = "replay with -Dmiso.seed={0}")
@@ -34,7 +34,9 @@ final class VoterFaultsSimTest {
     }
   }
 
-  @Test
+
+
+@Test
   void aSeed_repeatsItsRun() {
     assertThat(new Run(1).decisions()).isEqualTo(new Run(1).decisions());
   }

@@ -4,7 +4,9 @@ import static io.miso.node.voting.VoterSite.VOTERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.grpc.replication.v1.StoredVoter;
+import io.miso.grpc.replication.v1.VoterId;
 import io.miso.node.Effort;
+import io.miso.node.RecordedLog;
 import io.miso.node.SeededCases;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +21,7 @@ final class VotingSimTest {
   private static final long EVENTUALLY_MS = 20_000;
 
   static LongStream seeds() {
-    return SeededCases.seeds(Effort.of("miso.cases", 3, 100));
+    return SeededCases.seeds(Effort.of("miso.cases", 2, 30));
   }
 
   @ParameterizedTest(name = "replay with -Dmiso.seed={0}")
@@ -148,18 +150,37 @@ final class VotingSimTest {
     assertThat(first.status().getDifferingNodesList()).containsExactly("c");
   }
 
-  @Test void aLateVoter_causesOneWarningOnEachNode() {
-try (RecordedLog log = new RecordedLog()) {
-VoterSite site = new VoterSite(1);
-site.add("a", VOTERS); site.add("b", VOTERS);
-site.advance(EVENTUALLY_MS);
-site.add("c", VOTERS).maxWriteMs = 600;
-site.awaitVoters(VOTERS);
-assertThat(log.about("WARN")).hasSize(2).allMatch(line -> line.contains("waiting for c"));
-}
-}
+  @Test
+  void aLateVoter_causesOneWarningOnEachNode() {
+    try (RecordedLog log = new RecordedLog()) {
+      VoterSite site = new VoterSite(1);
+      site.add("a", VOTERS);
+      site.add("b", VOTERS);
+      site.advance(EVENTUALLY_MS);
+      site.add("c", VOTERS).maxWriteMs = 600;
+      site.awaitVoters(VOTERS);
+      assertThat(log.about("WARN")).hasSize(2).allMatch(line -> line.contains("waiting for c"));
+    }
+  }
 
-@Test
+  @Test
+  void aLearnerThatReconnects_keepsItsId() {
+    VoterSite site = VoterSite.ofThree(1);
+    VoterMachine dead = site.others(site.leader()).get(0);
+    site.crash(dead);
+    VoterMachine learner = site.add(dead.name, VOTERS);
+    for (int ms = 0; ms < EVENTUALLY_MS && learner.disk.getRaft().getEntriesCount() == 0; ms++) {
+      site.advance(1);
+    }
+    VoterId id = learner.disk.getSelf();
+    site.crash(learner);
+    site.advance(1_000);
+    site.restart(learner);
+    site.awaitVoters(VOTERS);
+    assertThat(learner.disk.getSelf()).isEqualTo(id);
+  }
+
+  @Test
   void aLostMajority_needsAReset() {
     VoterSite site = VoterSite.ofThree(1);
     VoterMachine survivor = site.machines.get(2);

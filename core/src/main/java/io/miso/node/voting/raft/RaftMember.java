@@ -13,6 +13,7 @@ import io.microraft.report.RaftLogStats;
 import io.microraft.report.RaftNodeReport;
 import io.microraft.transport.Transport;
 import io.miso.grpc.replication.v1.ArbiterEntry;
+import io.miso.grpc.replication.v1.RaftEntry;
 import io.miso.grpc.replication.v1.RaftEnvelope;
 import io.miso.grpc.replication.v1.RaftEnvelope.Kind;
 import io.miso.grpc.replication.v1.RaftMembers;
@@ -62,6 +63,7 @@ public final class RaftMember {
   private final RaftNode node;
   private final Map<Slot, CompletableFuture<Ordered<ArbiterEntry>>> writes = new HashMap<>();
   private int waitingWrites;
+  private boolean isRemoved;
   private long leaderHeardMs;
 
   /** Starts a member. If it votes, it asks the others at once whether they need a leader. */
@@ -115,9 +117,9 @@ public final class RaftMember {
     return store.hasDiscardedLog() || state().getTerm() != node.getTerm().getTerm();
   }
 
-  /** Returns true if this member has applied its own removal, or could not start from its state. */
+  /** Returns true if this member knows of its own removal, or could not start from its state. */
   public boolean hasEnded() {
-    return node.getStatus() == RaftNodeStatus.TERMINATED;
+    return isRemoved || node.getStatus() == RaftNodeStatus.TERMINATED;
   }
 
   public Optional<VoterId> leader() {
@@ -171,7 +173,11 @@ public final class RaftMember {
         }
       }
       case APPEND_REQUEST, SNAPSHOT_REQUEST -> {
-        if (message.getKind() == Kind.APPEND_REQUEST || message.getIsFromLeader()) {
+        if (commitsOwnRemoval(message)) {
+          // A learner that was added again gets later entries too, which the library does not
+          // expect.
+          isRemoved = true;
+        } else if (message.getKind() == Kind.APPEND_REQUEST || message.getIsFromLeader()) {
           if (message.getTerm() >= term) {
             leaderHeardMs = host.clock().steadyMillis();
           }
@@ -193,6 +199,14 @@ public final class RaftMember {
             .setLogIndex(committed)
             .setLogTerm(store.termAt(committed))
             .build();
+  }
+
+  private boolean commitsOwnRemoval(RaftEnvelope request) {
+    return request.getEntriesList().stream()
+        .filter(entry -> entry.getIndex() <= request.getCommitIndex())
+        .map(RaftEntry::getChange)
+        .anyMatch(change ->
+            change.getSubject().equals(self) && !change.getResult().getAllList().contains(self));
   }
 
   private void handle(RaftEnvelope envelope) {
