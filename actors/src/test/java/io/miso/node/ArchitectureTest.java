@@ -50,7 +50,8 @@ final class ArchitectureTest {
   static final ArchRule metricsAndTracesAreForWhoHasThem = noClasses()
       .that(DescribedPredicate.not(DescribedPredicate.describe(
           "measure or trace a node",
-          type -> Set.of("NodeMetrics", "NamingMeters", "SiteMeters", "NodeTracing")
+          type -> Set.of(
+                  "NodeMetrics", "NamingMeters", "SiteMeters", "FailoverSeries", "NodeTracing")
               .contains(outermost(type).getSimpleName()))))
       .should()
       .dependOnClassesThat()

@@ -49,6 +49,9 @@ final class CoreSimTest {
   private static final int CASES_WITH_DATABASES = Effort.of("miso.databases", 9, 45);
   private static final int CASES_WITH_A_PRIMARY = Effort.of("miso.primaries", 2, 50);
 
+  /** Not every run has a failover. */
+  private static final int CASES_WITH_FAILOVER = Effort.of("miso.primaries", 5, 50);
+
   /** For each of wrong clocks, scarce stocks, spread stocks, old backups and large reads. */
   private static final int CASES_OF_A_VARIANT = Effort.of("miso.variant-cases", 3, 8);
 
@@ -139,7 +142,7 @@ final class CoreSimTest {
       }
     };
     runs(
-        CASES_WITH_A_PRIMARY,
+        CASES_WITH_FAILOVER,
         seed -> run(seed, settings, keepingDisks),
         report -> assertThat(report.idsAfterMoves).as("failovers").isPositive());
   }
