@@ -70,7 +70,7 @@ final class FeedReceiver {
         case SCAN_START -> startScan(next());
         case SCAN_END -> {
           var unused = next();
-          copy.setComplete(true);
+          copy.setComplete(true); FailoverCore.LOG.info("this node has a new copy of function '{}'", role.function);
         }
         case COMMIT, SCAN_PAGE -> applyRecords();
         case UNRECOGNIZED -> fail("an item has an unknown kind");
