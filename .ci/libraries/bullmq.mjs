@@ -1,4 +1,4 @@
-// client.mjs HOST MACHINE FOLDER: adds and runs jobs until FOLDER has a file "stop", and lists both kinds there.
+// bullmq.mjs HOST MACHINE FOLDER: adds and runs jobs until FOLDER has a file "stop", and lists both kinds there.
 import { appendFileSync, existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Queue, Worker } from 'bullmq';

@@ -1,0 +1,55 @@
+"""Injects faults into the primary, while applications use all three nodes."""
+
+import sys
+import time
+from pathlib import Path
+
+from applications import Applications, redis
+from cluster import NAMES, print_logs
+from nodes import seconds_until
+from voters import Voters
+
+WORK = Path(sys.argv[1])
+ALL = list(NAMES)
+FAULTS = ("kill", "freeze", "stop", "outage")
+
+
+def inject(fault: str, voters: Voters, applications: Applications) -> None:
+    """Injects a fault and repairs it."""
+    primary, standby = voters.await_copies(ALL)
+    others = [name for name in NAMES if name != primary]
+    print(f"{fault} of {primary}, with the standby {standby}")
+    if fault == "stop":
+        voters.restart(primary, is_killed=False)
+    elif fault == "outage":
+        last = next(name for name in others if name != standby)
+        with voters.fault("kill", primary, standby), voters.fault("kill", standby, primary):
+            host = voters.hosts[last]
+            seconds_until(lambda: "LOADING" in redis(last, host, "PING"), "commands fail")
+            time.sleep(3)  # The libraries reconnect to the loading function.
+    else:
+        with voters.fault(fault, primary, standby):
+            print(f"  all subscribers receive after {applications.await_messages(others):.1f} s")
+            applications.await_jobs(others)
+
+
+def main(rounds: int) -> None:
+    """Requires that every program works again after each fault, without a restart."""
+    voters = Voters(WORK)
+    voters.await_copies(ALL)
+    with Applications(WORK, voters.hosts) as applications:
+        applications.start()
+        applications.await_messages(ALL)
+        applications.await_jobs(ALL)
+        for fault in FAULTS * rounds:
+            inject(fault, voters, applications)
+            applications.await_messages(ALL)
+            applications.await_jobs(ALL)
+        applications.check_jobs(len(FAULTS) * rounds)
+
+
+try:
+    main(int(sys.argv[2]))
+except AssertionError:
+    print_logs(WORK)
+    raise

@@ -1,0 +1,136 @@
+"""Runs the programs of this folder against the function "jobs", and checks what they record."""
+
+import subprocess
+import uuid
+from pathlib import Path
+
+from nodes import PATIENCE_SECONDS, seconds_until
+
+CHANNELS = ("news", "__keyevent@0__:sadd")
+JAVA = ["java", "-Xmx48m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", ".:jars/*"]
+SUBSCRIBERS = {
+    "ioredis": ["node", "ioredis.mjs"],
+    "lettuce": [*JAVA, "Lettuce"],
+    "go-redis": ["./goredis"],
+}
+QUEUES = ("bullmq", "sidekiq/backlog", "sidekiq/live")
+LIBRARY = """#!lua name=probes
+redis.register_function('probe', function(keys)
+  redis.call('SADD', keys[1], redis.call('INCR', 'probes'))
+  return redis.call('PUBLISH', 'news', keys[1])
+end)"""
+MIN_NEW_JOBS = 20
+
+
+def lines(file: Path) -> list[str]:
+    return file.read_text().splitlines() if file.exists() else []
+
+
+def redis(machine: str, host: str, *command: str) -> str:
+    """Returns the reply or the error, or nothing if the connection ends."""
+    client = ["ip", "netns", "exec", machine, "redis-cli", "-h", host]
+    words = [*client, "--user", "jobs", "--pass", "any", *command]
+    done = subprocess.run(words, check=False, capture_output=True, timeout=PATIENCE_SECONDS)
+    return done.stdout.decode().strip()
+
+
+class Applications:
+    """All programs on each of some machines, which are network namespaces."""
+
+    def __init__(self, work: Path, hosts: dict[str, str]) -> None:
+        """`hosts` has the address under which each machine reaches its node."""
+        self._programs = work / "libraries"
+        self._records = work / "records"
+        self._hosts = hosts
+        self._workers: list[subprocess.Popen[bytes]] = []
+        self._subscribers: list[subprocess.Popen[bytes]] = []
+        for queue in QUEUES:
+            (self._records / queue).mkdir(parents=True)
+
+    def start(self) -> None:
+        """Sets the parameter and loads the library only once, so both must survive failovers."""
+        first = next(iter(self._hosts.items()))
+        assert redis(*first, "CONFIG", "SET", "notify-keyspace-events", "Es") == "OK"
+        assert redis(*first, "FUNCTION", "LOAD", LIBRARY) == "probes"
+        for machine, host in self._hosts.items():
+            bullmq = ["node", "bullmq.mjs", host, machine, str(self._records / "bullmq")]
+            sidekiq = [
+                *("env", f"REDIS_URL=redis://jobs:any@{host}", f"MACHINE={machine}"),
+                f"RECORDS={self._records / 'sidekiq'}",
+                *("sidekiq", "--require", "./worker.rb", "--queue", "live", "--concurrency", "1"),
+            ]
+            self._workers.append(self._start("bullmq", machine, bullmq))
+            self._workers.append(self._start("sidekiq", machine, sidekiq))
+            for name, program in SUBSCRIBERS.items():
+                command = [*program, host, str(self._records / f"{name}-{machine}"), *CHANNELS]
+                self._subscribers.append(self._start(name, machine, command))
+
+    def _start(self, name: str, machine: str, command: list[str]) -> subprocess.Popen[bytes]:
+        with (self._records / f"{name}-{machine}.log").open("w") as log:
+            entered = ["ip", "netns", "exec", machine, *command]
+            return subprocess.Popen(entered, cwd=self._programs, stdout=log, stderr=log)
+
+    def await_messages(self, machines: list[str]) -> float:
+        """Returns the seconds until each subscriber there has a new message and a new event."""
+        probe = uuid.uuid4().hex
+        expected = {f"{channel} {probe}" for channel in CHANNELS}
+        files = [self._records / f"{name}-{each}" for name in SUBSCRIBERS for each in machines]
+
+        def have_received() -> bool:
+            self._assert_running()
+            redis(machines[0], self._hosts[machines[0]], "FCALL", "probe", "1", probe)
+            return all(expected <= set(lines(file)) for file in files)
+
+        return seconds_until(have_received, f"the subscribers on {machines} receive", pause=0.2)
+
+    def await_jobs(self, machines: list[str]) -> None:
+        """Waits until each producer and each worker there has handled further jobs."""
+        files = [
+            self._records / queue / f"{kind}-{machine}"
+            for queue in ("bullmq", "sidekiq/live")
+            for kind in ("added", "completed")
+            for machine in machines
+        ]
+        targets = {file: len(lines(file)) + MIN_NEW_JOBS for file in files}
+
+        def have_worked() -> bool:
+            self._assert_running()
+            return all(len(lines(file)) >= target for file, target in targets.items())
+
+        seconds_until(have_worked, f"the queues on {machines} work", pause=0.2)
+
+    def _assert_running(self) -> None:
+        for process in self._workers + self._subscribers:
+            assert process.poll() is None, f"{process.args!r} has ended"
+
+    def check_jobs(self, faults: int) -> None:
+        """Drains the queues, and compares the completed jobs with the acknowledged ones."""
+        for library in ("bullmq", "sidekiq"):
+            (self._records / library / "stop").touch()
+        for worker in self._workers:
+            assert worker.wait(2 * PATIENCE_SECONDS) == 0, f"{worker.args!r} has failed"
+        lost = {queue: self._lost(queue) for queue in QUEUES}
+        assert not lost["bullmq"] and not lost["sidekiq/backlog"], f"lost jobs: {lost}"
+        # Sidekiq fetches with BRPOP. As on Redis, a job is gone if that reply does not arrive.
+        assert len(lost["sidekiq/live"]) <= faults * len(self._hosts), f"lost jobs: {lost}"
+
+    def _lost(self, queue: str) -> set[str]:
+        added, completed = (
+            [job for file in (self._records / queue).glob(f"{kind}-*") for job in lines(file)]
+            for kind in ("added", "completed")
+        )
+        lost = set(added) - set(completed)
+        repeated = len(completed) - len(set(completed))
+        print(f"{queue}: {len(added)} acknowledged jobs, {len(lost)} lost, {repeated} repeated")
+        return lost
+
+    def __enter__(self) -> "Applications":
+        return self
+
+    def __exit__(self, failure: object, *_: object) -> None:
+        for process in self._workers + self._subscribers:
+            process.kill()
+            process.wait()
+        if failure:
+            for log in sorted(self._records.glob("*.log")):
+                print(f"--- {log.stem}", *lines(log)[-8:], sep="\n")
