@@ -226,7 +226,14 @@ final class Leading implements FailoverState {
   private boolean awaitsClients() {
     return role.time.since(sinceMs) < MAX_CLIENTS_MS
         && !(role.haveClientsMoved()
-            && followers.all().stream().allMatch(feed -> feed.report().getHaveClientsMoved()));
+            && followers.all().stream().allMatch(this::hasNoClientsToMove));
+  }
+
+  /** A failed primary may be frozen, and closes its connections if it is not. */
+  private boolean hasNoClientsToMove(CommitFeed feed) {
+    return feed.report().getHaveClientsMoved()
+        || (role.assignment().isForced()
+            && feed.link.identity().name().equals(role.roles().value().getLastFailoverFrom()));
   }
 
   @Override

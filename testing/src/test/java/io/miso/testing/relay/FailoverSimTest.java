@@ -45,6 +45,20 @@ final class FailoverSimTest {
   }
 
   @Test
+  void newPrimary_doesNotWaitForTheClientsOfASilentPredecessor() {
+    try (FailoverCluster nodes = threeDataNodes()) {
+      int old = nodes.awaitCopies(2);
+      int standby = nodes.standby();
+      nodes.cluster.network().isolate(nodes.cluster.node(old));
+      nodes.await(
+          "the promotion", () -> !nodes.status(standby).getLastFailoverFrom().isEmpty());
+      nodes.pass(Duration.ofMillis(500));
+
+      assertThat(nodes.primary()).isEqualTo(standby);
+    }
+  }
+
+  @Test
   void plannedMoves_failNoCommand() {
     try (FailoverCluster nodes = threeDataNodes()) {
       int first = nodes.awaitCopies(2);
