@@ -298,7 +298,7 @@ final class NodeLauncher {
         lives.clock(),
         random::nextLong,
         lives.node().storage().map(Storage::sessions).orElse(SessionsOnDisk.NONE),
-        lives.current().router()::recordsAllWrites,
+        lives.current().router()::recordingEpoch,
         lives.node().limits());
     system.every(settings.functions().checkInterval(), sessions::sweep);
     return sessions;

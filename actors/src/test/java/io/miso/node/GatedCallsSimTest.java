@@ -1,5 +1,6 @@
 package io.miso.node;
 
+import io.miso.grpc.node.v1.SetPrimaryRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -236,6 +237,37 @@ final class GatedCallsSimTest {
     assertThat(resumes(first, restarted, "other", true)).isTrue();
   }
 
+  @Test
+  void sessionOnAManualPrimary_survivesARestart_unlessThePrimaryWasElsewhereMeanwhile() {
+    Sessions first = sessions(1);
+    Sessions restarted = sessions(2);
+    setPrimary("node-0");
+    assertThat(resumes(first, restarted, "manual", true)).isTrue();
+    assertThat(resumes(first, first, "manual", false)).isTrue();
+    Hello.Builder hello =
+        Hello.newBuilder().setProtocolVersion(1).setFunction("manual").setSequence(true);
+    hello.setResume(greet(first, hello).getToken());
+
+    setPrimary("node-1");
+    assertThat(resumes(first, restarted, "manual", true)).isFalse();
+    setPrimary("node-0");
+    assertThat(greet(restarted, hello).getResumed()).isFalse();
+    setPrimary("");
+    assertThat(resumes(first, restarted, "manual", true)).isTrue();
+  }
+
+  private void setPrimary(String node) {
+    cluster.advanceUntil(SECOND.multipliedBy(5), () -> false);
+    cluster.await(cluster
+        .node(0)
+        .operations()
+        .setPrimary(SetPrimaryRequest.newBuilder()
+            .setFunction("manual")
+            .setNode(node)
+            .setTimeoutMs(10_000)
+            .build()));
+  }
+
   private Sessions sessions(long incarnation) {
     SimulatedNode node = cluster.node(0);
     SessionsOnDisk keepsAll = new SessionsOnDisk() {
@@ -267,7 +299,7 @@ final class GatedCallsSimTest {
         node.clock(),
         new Random(incarnation)::nextLong,
         keepsAll,
-        ((SimulatedDatabaseHost) node.databaseHost()).lives().current().router()::recordsAllWrites,
+        ((SimulatedDatabaseHost) node.databaseHost()).lives().current().router()::recordingEpoch,
         new LimitCounts());
   }
 

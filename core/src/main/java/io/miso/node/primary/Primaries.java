@@ -194,9 +194,17 @@ public final class Primaries {
         .toList();
   }
 
-  /** Returns true if a function has a primary, or had one that was removed. */
-  public synchronized boolean hasHadPrimary(String function) {
-    return hasPrimary(function) || assignments.containsKey(function);
+  /** Returns a function's epoch, which is 0 if it has never had a primary. Returns -1 if its primary is another node. */
+  public synchronized long localEpoch(String function, NodeId self) {
+    Assignment known = assignments.get(function);
+    if (known == null || !known.hasPrimary()) {
+      return known == null ? 0 : known.epoch();
+    }
+    if (known.node() == null) {
+      // The node that the settings name claims the first epoch.
+      return known.name().equals(nodeName) ? 1 : -1;
+    }
+    return self.equals(known.node()) ? known.epoch() : -1;
   }
 
   public synchronized boolean hasHadAnyPrimary() {

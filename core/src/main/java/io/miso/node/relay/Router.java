@@ -121,8 +121,15 @@ public final class Router implements Primaries.Calls {
 
   /** Returns true if this node's replicas have the results of all writes of a function's sessions. They lack those that were relayed, or that a failover has erased. */
   public boolean recordsAllWrites(String function) {
-    return !isNeeded
-        || !(mayHaveFailover(function) || identity().primaries().hasHadPrimary(function));
+    return recordingEpoch(function) >= 0;
+  }
+
+  /** Returns the epoch of a function's primary if this node {@linkplain #recordsAllWrites records all writes} in it, and otherwise -1. */
+  public long recordingEpoch(String function) {
+    if (!isNeeded) {
+      return 0;
+    }
+    return mayHaveFailover(function) ? -1 : identity().primaries().localEpoch(function, nodeId());
   }
 
   /** Returns the gate for writes to a function's databases, or null if they wait for no near peer. */

@@ -56,6 +56,7 @@ final class Session {
   private final Instance instance;
   private final String owner;
   private final boolean hasSequence;
+  private final long epoch;
   private final Slots slots = new Slots();
   private @Nullable Stream stream;
   private long withoutStreamSinceMs;
@@ -115,8 +116,11 @@ final class Session {
    * Creates a session.
    *
    * @param owner the name of the caller that started it
+   * @param epoch that of its function's primary when it began; -1 if this node did not record its writes
    */
-  Session(SessionId id, NodeId node, Instance instance, String owner, boolean hasSequence) {
+  Session(
+      SessionId id, NodeId node, Instance instance, String owner, boolean hasSequence, long epoch) {
+    this.epoch = epoch;
     this.hasSequence = hasSequence;
     this.id = id;
     this.node = node;
@@ -135,6 +139,10 @@ final class Session {
 
   Instance instance() {
     return instance;
+  }
+
+  long epoch() {
+    return epoch;
   }
 
   boolean hasSequence() {

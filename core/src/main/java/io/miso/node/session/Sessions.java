@@ -28,8 +28,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,7 +57,7 @@ public final class Sessions {
   private final NodeClock clock;
   private final LongSupplier ids;
   private final SessionsOnDisk disk;
-  private final Predicate<String> recordsAllWrites;
+  private final ToLongFunction<String> recordingEpoch;
   private final long begunMs;
   private final LimitCounts refusals;
   private final Map<SessionId, Session> sessions = new ConcurrentHashMap<>();
@@ -88,7 +88,7 @@ public final class Sessions {
    * @param guard decides which callers may open a session
    * @param ids returns unique random numbers
    * @param disk decides which sessions of an earlier process can resume
-   * @param recordsAllWrites false for a function whose writes may run on another node
+   * @param recordingEpoch returns the epoch of a function's primary, or -1 if its writes may run on another node
    */
   public Sessions(
       Supplier<NodeId> node,
@@ -100,9 +100,9 @@ public final class Sessions {
       NodeClock clock,
       LongSupplier ids,
       SessionsOnDisk disk,
-      Predicate<String> recordsAllWrites,
+      ToLongFunction<String> recordingEpoch,
       LimitCounts refusals) {
-    this.recordsAllWrites = recordsAllWrites;
+    this.recordingEpoch = recordingEpoch;
     this.node = node;
     this.incarnation = incarnation;
     this.name = settings.nodeName();
@@ -136,7 +136,7 @@ public final class Sessions {
 
   /** Returns true if the results of a function's writes are stored with its replicas, so that its sessions survive a restart. */
   boolean recordsOnDisk(String function) {
-    return disk.commit().getAsLong() != 0 && recordsAllWrites.test(function);
+    return disk.commit().getAsLong() != 0 && recordingEpoch.applyAsLong(function) >= 0;
   }
 
   Limits limits() {
@@ -310,7 +310,8 @@ public final class Sessions {
         .filter(token -> token.node().equals(node.get()))
         // Without the replicas' records, only this process's slots recognize a resent write.
         .filter(token -> (token.hasSequence() && token.incarnation() == incarnation)
-            || recordsAllWrites.test(hello.getFunction()))
+            || (token.epoch() >= 0
+                && token.epoch() == recordingEpoch.applyAsLong(hello.getFunction())))
         .flatMap(token -> token.incarnation() == incarnation
             ? Optional.ofNullable(sessions.get(token.session()))
             : ofEarlierProcess(token, hello, stream))
@@ -335,7 +336,8 @@ public final class Sessions {
   }
 
   private SessionToken token(Session session) {
-    return new SessionToken(session.node(), incarnation, session.id(), session.hasSequence());
+    return new SessionToken(
+        session.node(), incarnation, session.id(), session.hasSequence(), session.epoch());
   }
 
   private Session begin(SessionId id, Hello hello, boolean hasSequence, Session.Stream stream) {
@@ -362,7 +364,8 @@ public final class Sessions {
         node.get(),
         new Instance(hello.getFunction(), replica, hello.getNodeName()),
         owner,
-        hasSequence);
+        hasSequence,
+        recordingEpoch.applyAsLong(hello.getFunction()));
     session.attach(stream);
     sessions.put(session.id(), session);
     instances.merge(session.instance(), 1, Integer::sum);
@@ -399,14 +402,17 @@ public final class Sessions {
 
   /**
    * Names a session and the node that has it. It is opaque to clients. A session with a sequence has a
-   * token that is one byte longer, so that a node without sequences does not resume it.
+   * token that is one byte longer, so that a node without sequences does not resume it. The epoch is omitted if it is 0, as in release 0.4.
    */
-  record SessionToken(NodeId node, long incarnation, SessionId session, boolean hasSequence) {
+  record SessionToken(
+      NodeId node, long incarnation, SessionId session, boolean hasSequence, long epoch) {
     private static final int BYTES = 5 * Long.BYTES;
 
     /** Parses a token. Returns empty if the bytes are not one. */
     static Optional<SessionToken> of(ByteString bytes) {
-      if (bytes.size() != BYTES && bytes.size() != BYTES + 1) {
+      boolean hasEpoch = bytes.size() >= BYTES + Long.BYTES;
+      int size = bytes.size() - (hasEpoch ? Long.BYTES : 0);
+      if (size != BYTES && size != BYTES + 1) {
         return Optional.empty();
       }
       ByteBuffer buffer = bytes.asReadOnlyByteBuffer();
@@ -414,17 +420,22 @@ public final class Sessions {
           new NodeId(buffer.getLong(), buffer.getLong()),
           buffer.getLong(),
           new SessionId(buffer.getLong(), buffer.getLong()),
-          buffer.hasRemaining()));
+          size > BYTES,
+          hasEpoch ? buffer.getLong() : 0));
     }
 
     ByteString toBytes() {
-      return ByteString.copyFrom(ByteBuffer.allocate(hasSequence ? BYTES + 1 : BYTES)
+      ByteBuffer buffer = ByteBuffer.allocate(
+              BYTES + (epoch == 0 ? 0 : Long.BYTES) + (hasSequence ? 1 : 0))
           .putLong(node.high())
           .putLong(node.low())
           .putLong(incarnation)
           .putLong(session.high())
-          .putLong(session.low())
-          .rewind());
+          .putLong(session.low());
+      if (epoch != 0) {
+        buffer.putLong(epoch);
+      }
+      return ByteString.copyFrom(buffer.rewind());
     }
   }
 }
