@@ -25,6 +25,9 @@ final class Farewell {
 
   private static final Duration PRIMARIES_TIMEOUT = Duration.ofSeconds(8);
 
+  /** A write that waits for a silent primary must not use up the time for all other changes. */
+  private static final Duration CALLS_TIMEOUT = Duration.ofMillis(500);
+
   private final Lives lives;
   private final LocalOperations operations;
 
@@ -39,10 +42,17 @@ final class Farewell {
    */
   CompletionStage<Void> drained() {
     Life life = lives.current();
-    return operations
-        .batches()
-        .settled()
-        .thenCompose(settled -> drained(life, key -> key.type() == CrdtType.BOUNDED_COUNTER))
+    CompletableFuture<?> calls = operations.batches().settled().toCompletableFuture();
+    return calls
+        .thenApply(settled -> true)
+        .completeOnTimeout(false, CALLS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .thenCompose(areSettled -> areSettled
+            ? drained(life)
+            : drained(life).thenCompose(sent -> calls).thenCompose(settled -> drained(life)));
+  }
+
+  private static CompletionStage<Void> drained(Life life) {
+    return drained(life, key -> key.type() == CrdtType.BOUNDED_COUNTER)
         .thenCompose(told -> life.objects()
             .handOverRights()
             .completeOnTimeout(null, RIGHTS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))

@@ -1,5 +1,6 @@
 package io.miso.node;
 
+import io.miso.node.operation.Outcome;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -159,9 +160,11 @@ final class RelayedCallsSimTest {
       cluster.network().isolate(old);
       var lost = old.operations().add(IDS, 100);
       var stale = old.operations().read(IDS);
+      var beforeIt = other.operations().read(counter("relayed"));
       var relayed = other.operations().add(counter("relayed"), 1);
 
       assertThat(ClusterCalls.counter(cluster, other, IDS)).isEqualTo(1);
+      assertThat(cluster.await(beforeIt)).isInstanceOf(Outcome.Done.class);
       assertThatThrownBy(() -> cluster.await(relayed))
           .hasRootCauseInstanceOf(UnconfirmedException.class);
       assertThatThrownBy(() -> cluster.await(lost))

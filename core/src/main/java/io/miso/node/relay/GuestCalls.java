@@ -116,7 +116,9 @@ final class GuestCalls {
   }
 
   private CallAnswer encode(long maxBytes, boolean hasWritten, Consumer<AnswerWriter> content) {
-    long ownLimit = core.router.memory.isExceeded() ? SMALL_ANSWER_BYTES : peer.maxAnswerBytes();
+    // The answer to a pop is the only copy of its element.
+    long ownLimit =
+        !hasWritten && core.router.memory.isExceeded() ? SMALL_ANSWER_BYTES : peer.maxAnswerBytes();
     AnswerWriter out = new AnswerWriter(core.router.clock.millis(), Math.min(maxBytes, ownLimit));
     try {
       content.accept(out);

@@ -110,7 +110,7 @@ final class Lane {
   private <T> boolean dispatch(RoutedCall<T> call) {
     Route route = core.router.route(call.function());
     Destination destination = Destination.of(call, route);
-    if (call.number < lastEndedWrite) {
+    if (call.writes() && call.number < lastEndedWrite) {
       call.refuse(OVERTAKEN);
     } else if (destination instanceof Destination.None none) {
       call.refuse(none.reason());
