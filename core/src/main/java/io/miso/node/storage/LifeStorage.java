@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -323,8 +324,10 @@ final class LifeStorage implements Durability {
 
   /** Takes the changes of the closed commit. */
   void take() {
+    Predicate<CrdtHandle> hasRecentState =
+        replica -> dirty.neededEntry(replica) >= journal.youngStart();
     for (QueuedChange change : taken.changed) {
-      change.take(dirty.neededEntry(change.replica()) >= journal.youngStart());
+      change.take(hasRecentState);
     }
   }
 
@@ -347,7 +350,7 @@ final class LifeStorage implements Durability {
   }
 
   private void stageChange(QueuedChange change, JournalEntry entry) {
-    CrdtKey key = change.replica().key();
+    CrdtKey key = change.key();
     Published published = change.latest();
     Crdt<?> delta = change.delta();
     Encodable body = delta == null ? published : Encodable.of(delta);
@@ -406,8 +409,8 @@ final class LifeStorage implements Durability {
 
   /** An expiry needs no record, but its tombstone needs a number of its own. */
   private static boolean hasExpired(QueuedChange change) {
-    return change.latest().isTombstone()
-        && change.replica().durable().isLive()
+    return change.wasLive()
+        && change.latest().isTombstone()
         && !change.replica().isReleased();
   }
 
@@ -448,9 +451,9 @@ final class LifeStorage implements Durability {
   private void journaled(QueuedChange change, long position) {
     CrdtHandle replica = change.replica();
     Crdt<?> delta = change.delta();
-    noteShrinking(replica, change.latest());
+    noteShrinking(change);
     // An expiry raises the number without a record.
-    long lastEntry = replica.durable().isLive() ? replica.number() : dirty.neededEntry(replica);
+    long lastEntry = change.wasLive() ? replica.number() : dirty.neededEntry(replica);
     if (lastEntry < journal.youngStart()) {
       journal.countReplica(delta == null ? change.latest().weight() : 0);
     }
@@ -461,17 +464,18 @@ final class LifeStorage implements Durability {
     }
   }
 
-  /** Has the space freed that a large state gives up. Must precede {@link CrdtHandle#saved}. */
-  private void noteShrinking(CrdtHandle replica, Published next) {
-    Published before = replica.durable();
-    if (before.weight() <= QueuedChange.MAX_SMALL_WEIGHT) {
+  /** Has the space freed that a large state gives up. */
+  private void noteShrinking(QueuedChange change) {
+    long before = change.savedWeight();
+    if (before <= QueuedChange.MAX_SMALL_WEIGHT) {
       return;
     }
-    journal.countDeleted(Math.max(0, before.weight() - next.weight()));
+    long after = change.latest().weight();
+    journal.countDeleted(Math.max(0, before - after));
     // A small state that keeps changing would keep its large checkpoint forever.
-    if (before.weight() > Math.max(CheckpointBatch.PART_WEIGHT, 2 * next.weight())
-        && replica.mayHaveCheckpoint()) {
-      checkpointer.request(List.of(replica), () -> {});
+    if (before > Math.max(CheckpointBatch.PART_WEIGHT, 2 * after)
+        && change.replica().mayHaveCheckpoint()) {
+      checkpointer.request(List.of(change.replica()), () -> {});
     }
   }
 

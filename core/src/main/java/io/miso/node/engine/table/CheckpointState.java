@@ -60,7 +60,9 @@ public abstract class CheckpointState {
 
   /** Notes that a later version is about to become the durable one. */
   final synchronized void outdateCheckpoint() {
-    checkpoint &= ~CURRENT;
+    if ((checkpoint & CURRENT) != 0) {
+      checkpoint &= ~CURRENT;
+    }
   }
 
   /** Notes that the replica was evicted or dropped, so that it must not be checkpointed again. */

@@ -268,7 +268,7 @@ public class CrdtHandle extends CheckpointState implements Watchable, TombstoneR
       // If the commit closes meanwhile, it still gets this change, because it needs the monitor.
       queued.add(delta, previous.version(), latest);
     } else {
-      QueuedChange change = new QueuedChange(this, delta, previous, latest);
+      QueuedChange change = new QueuedChange(this, key, delta, previous, latest);
       replica.queued = change;
       durability().changed(change);
     }
@@ -303,7 +303,7 @@ public class CrdtHandle extends CheckpointState implements Watchable, TombstoneR
   }
 
   private synchronized void setDurable(QueuedChange change) {
-    ExpandedReplica replica = expanded();
+    ExpandedReplica replica = expanded(change.key());
     assert change.latest().version() >= replica.durable.version()
         : "a commit undoes a saved change of " + key();
     if (change.isNewVersion()) {

@@ -38,8 +38,9 @@ final class ExpandedReplica {
   /** The same instance as {@link #published}, unless a change is {@link #queued}. */
   volatile Published durable;
 
-  /** The replica's part of its latest commit, until that is on disk. */
-  volatile @Nullable QueuedChange queued;
+  /** The replica's part of its latest commit, until that is on disk. Readers hold the monitor too. */
+  @Nullable
+  QueuedChange queued;
 
   volatile Extras extras = NO_EXTRAS;
 

@@ -7,6 +7,8 @@ import io.miso.crdt.Crdt;
 import io.miso.crdt.DeltaSeries;
 import io.miso.node.engine.debounce.Versions;
 import io.miso.node.engine.replica.Published;
+import io.miso.node.operation.CrdtKey;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,18 +79,33 @@ public final class QueuedChange {
   }
 
   private final CrdtHandle replica;
-  private final boolean collects;
+  private final CrdtKey key;
+
+  // These describe the version that the changes replace, which is the durable one when their commit
+  // begins. Reading them from the replica would cost the thread that commits several cache misses.
+  private final long savedVersion;
+  private final int savedWeight;
+  private final boolean wasLive;
+
   private Published latest;
   private @Nullable Collected collected;
   private @Nullable Commit commit;
   private @Nullable Crdt<?> takenDelta;
   private boolean isNewVersion;
 
-  QueuedChange(CrdtHandle replica, @Nullable Crdt<?> delta, Published previous, Published latest) {
+  QueuedChange(
+      CrdtHandle replica,
+      CrdtKey key,
+      @Nullable Crdt<?> delta,
+      Published previous,
+      Published latest) {
     this.replica = replica;
-    this.collects = previous.weight() > MAX_WEIGHT_WITHOUT_DELTAS;
+    this.key = key;
+    this.savedVersion = previous.version();
+    this.savedWeight = Math.toIntExact(previous.weight());
+    this.wasLive = previous.isLive();
     this.latest = latest;
-    add(delta, previous.version(), latest);
+    add(delta, savedVersion, latest);
   }
 
   /** Assigns the changes to a commit. {@link Durability#changed} calls this. */
@@ -102,7 +119,7 @@ public final class QueuedChange {
 
   /** @param delta null if the content is unchanged, or changed by something other than a join */
   void add(@Nullable Crdt<?> delta, long from, Published next) {
-    if (delta != null && collects) {
+    if (delta != null && savedWeight > MAX_WEIGHT_WITHOUT_DELTAS) {
       Collected before = collected;
       Collected added = Collected.of(delta, from, next);
       collected = before == null ? added : before.and(added);
@@ -114,6 +131,20 @@ public final class QueuedChange {
     return replica;
   }
 
+  public CrdtKey key() {
+    return key;
+  }
+
+  /** Returns the weight of the state before the changes. */
+  public long savedWeight() {
+    return savedWeight;
+  }
+
+  /** Returns true if the replica had content before the changes. */
+  public boolean wasLive() {
+    return wasLive;
+  }
+
   public Published latest() {
     return latest;
   }
@@ -121,21 +152,22 @@ public final class QueuedChange {
   /**
    * Works out what the closed commit has to write. All earlier commits must be on disk. Storage calls {@link CrdtHandle#saved} once this one is.
    *
-   * @param hasRecentState true if the journal's young half has a state of the replica. Otherwise a small state is written whole, which spares it a checkpoint.
+   * @param hasRecentState tests whether the journal's young half has a state of the replica. Otherwise a small state is written whole, which spares it a checkpoint.
    */
-  public void take(boolean hasRecentState) {
+  public void take(Predicate<CrdtHandle> hasRecentState) {
     Collected changes;
     synchronized (replica) {
-      assert !isOpen() : "an open commit takes the changes of " + replica.key();
+      assert !isOpen() : "an open commit takes the changes of " + key;
       changes = collected;
     }
-    Published saved = replica.durable();
-    isNewVersion = latest.version() != saved.version();
+    assert replica.durable().version() == savedVersion && replica.durable().isLive() == wasLive
+        : "an earlier commit of " + key + " is missing";
+    isNewVersion = latest.version() != savedVersion;
     if (isNewVersion
         && changes != null
-        && (hasRecentState || !latest.isSmall())
-        && changes.leadsFromTo(saved.version(), latest.version())) {
-      Crdt<?> joined = changes.joined(saved);
+        && (!latest.isSmall() || hasRecentState.test(replica))
+        && changes.leadsFromTo(savedVersion, latest.version())) {
+      Crdt<?> joined = changes.joined(replica.durable());
       takenDelta = 2 * joined.weight() < latest.weight() ? joined : null;
     }
   }

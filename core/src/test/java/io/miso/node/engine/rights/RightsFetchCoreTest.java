@@ -186,7 +186,7 @@ final class RightsFetchCoreTest {
     }
     copy.join(large);
     QueuedChange change = disk.closeCommit().get(0);
-    change.take(true);
+    change.take(any -> true);
     handle.saved(change);
     copy.join(large.increment(RICH, 2_000).state());
     ReplicaId claimed = copy.claim();

@@ -82,7 +82,7 @@ final class QueuedChangeTest {
   private static QueuedChange save(List<QueuedChange> commit) {
     assertThat(commit).hasSize(1);
     QueuedChange change = commit.get(0);
-    change.take(true);
+    change.take(any -> true);
     change.replica().saved(change);
     return change;
   }
