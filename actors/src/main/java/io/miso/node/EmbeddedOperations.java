@@ -273,7 +273,10 @@ final class EmbeddedOperations implements NodeOperations {
     return node.setPrimary(request);
   }
 
-@Override public CompletionStage<Void> resetVoters() { return node.resetVoters(); }
+  @Override
+  public CompletionStage<Void> resetVoters() {
+    return node.resetVoters();
+  }
 
   @Override
   public CompletionStage<VerifyResponse> verify(String function, Duration timeout) {

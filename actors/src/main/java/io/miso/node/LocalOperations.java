@@ -756,7 +756,15 @@ public final class LocalOperations implements NodeOperations {
     return reply;
   }
 
-@Override public CompletionStage<Void> resetVoters() { if (switches.leaving) { return left(); } CompletableFuture<Void> reply = new CompletableFuture<>(); lives.peers().tell(peers -> peers.arbiter().reset(reply)); return reply; }
+  @Override
+  public CompletionStage<Void> resetVoters() {
+    if (switches.leaving) {
+      return left();
+    }
+    CompletableFuture<Void> reply = new CompletableFuture<>();
+    lives.peers().tell(peers -> peers.arbiter().reset(reply));
+    return reply;
+  }
 
   @Override
   public CompletionStage<VerifyResponse> verify(String function, Duration timeout) {

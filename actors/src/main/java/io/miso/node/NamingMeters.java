@@ -13,7 +13,11 @@ import java.util.Set;
 /** Gauges for the faults and roles that the status names. The status lists only so many, which bounds the number of series. Not thread-safe. */
 final class NamingMeters {
 
-  record Series(String name, String description, Tags tags, long value) { Series(String name, String description, Tags tags) { this(name, description, tags, 1); } }
+  record Series(String name, String description, Tags tags, long value) {
+    Series(String name, String description, Tags tags) {
+      this(name, description, tags, 1);
+    }
+  }
 
   private final Map<Series, Meter> meters = new HashMap<>();
 

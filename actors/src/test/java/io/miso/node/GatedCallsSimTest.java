@@ -1,11 +1,11 @@
 package io.miso.node;
 
-import io.miso.grpc.node.v1.SetPrimaryRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Value;
+import io.miso.grpc.node.v1.SetPrimaryRequest;
 import io.miso.grpc.session.v1.ClientFrame;
 import io.miso.grpc.session.v1.Hello;
 import io.miso.grpc.session.v1.Welcome;

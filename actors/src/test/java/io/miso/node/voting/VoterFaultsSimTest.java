@@ -34,9 +34,7 @@ final class VoterFaultsSimTest {
     }
   }
 
-
-
-@Test
+  @Test
   void aSeed_repeatsItsRun() {
     assertThat(new Run(1).decisions()).isEqualTo(new Run(1).decisions());
   }

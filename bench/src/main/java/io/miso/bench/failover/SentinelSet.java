@@ -1,9 +1,9 @@
 package io.miso.bench.failover;
 
-import java.io.IOException;
 import io.miso.bench.comparison.Daemon;
 import io.miso.bench.comparison.MeasuredProcess;
 import io.miso.bench.comparison.Ports;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -33,7 +33,10 @@ final class Server implements AutoCloseable {
     signal(fault == Fault.KILL ? "KILL" : "STOP");
   }
 
-void replace() throws Exception { close(); process = launcher.call(); }
+  void replace() throws Exception {
+    close();
+    process = launcher.call();
+  }
 
   private void signal(String name) throws IOException, InterruptedException {
     MeasuredProcess.output(List.of("sh", "-c", "kill -" + name + " " + process.pid()));

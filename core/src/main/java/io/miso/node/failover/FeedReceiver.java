@@ -70,7 +70,8 @@ final class FeedReceiver {
         case SCAN_START -> startScan(next());
         case SCAN_END -> {
           var unused = next();
-          copy.setComplete(true); FailoverCore.LOG.info("this node has a new copy of function '{}'", role.function);
+          copy.setComplete(true);
+          FailoverCore.LOG.info("this node has a new copy of function '{}'", role.function);
         }
         case COMMIT, SCAN_PAGE -> applyRecords();
         case UNRECOGNIZED -> fail("an item has an unknown kind");

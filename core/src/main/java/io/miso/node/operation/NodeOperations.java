@@ -356,8 +356,11 @@ public interface NodeOperations {
         new UnsupportedOperationException("this implementation has no primaries"));
   }
 
-/** Starts a new group of voters after a majority is lost for good (docs/voters.md). Fails with an {@link UnavailableException} if the voters have a majority, or if one is missing. */
-default CompletionStage<Void> resetVoters() { return CompletableFuture.failedStage(new UnsupportedOperationException("this implementation has no voters")); }
+  /** Starts a new group of voters after a majority is lost for good (docs/voters.md). Fails with an {@link UnavailableException} if the voters have a majority, or if one is missing. */
+  default CompletionStage<Void> resetVoters() {
+    return CompletableFuture.failedStage(
+        new UnsupportedOperationException("this implementation has no voters"));
+  }
 
   /**
    * Lists, restores or discards one page of the values that this node has set aside (docs/backup.md). Fails with an {@link UnavailableException} while another call is running, or if the node cannot access the files.

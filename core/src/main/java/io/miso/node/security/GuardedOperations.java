@@ -341,7 +341,10 @@ final class GuardedOperations implements NodeOperations {
     return allowed(Right.OPERATE, "", () -> node.setPrimary(request));
   }
 
-@Override public CompletionStage<Void> resetVoters() { return allowed(Right.OPERATE, "", node::resetVoters); }
+  @Override
+  public CompletionStage<Void> resetVoters() {
+    return allowed(Right.OPERATE, "", node::resetVoters);
+  }
 
   @Override
   public CompletionStage<VerifyResponse> verify(String function, Duration timeout) {

@@ -46,15 +46,23 @@ final class Admission {
     Optional<VoterId> learner = members.getAllList().stream()
         .filter(member -> !members.getVotingList().contains(member))
         .findFirst();
-    Optional<VoterId> newcomer = present.stream().filter(node -> isWanted(node) && !hasPresentMember(node.getName())).findFirst();
-if (learner.isEmpty()) { newcomer.ifPresentOrElse(leader::addLearner, this::shrink); }
-else if (present.contains(learner.get()) && isWanted(learner.get())) { advance(learner.get()); }
-else if (!isWanted(learner.get()) || newcomer.isPresent() || members.getVotingCount() > wanted.size()) {
-// An absent learner may only be reconnecting, so it stays unless it blocks another change.
-leader.remove(learner.get()); }
-}
+    Optional<VoterId> newcomer = present.stream()
+        .filter(node -> isWanted(node) && !hasPresentMember(node.getName()))
+        .findFirst();
+    if (learner.isEmpty()) {
+      newcomer.ifPresentOrElse(leader::addLearner, this::shrink);
+    } else if (present.contains(learner.get()) && isWanted(learner.get())) {
+      advance(learner.get());
+    } else if (!isWanted(learner.get())
+        || newcomer.isPresent()
+        || members.getVotingCount() > wanted.size()) {
+      // An absent learner may only be reconnecting, so it stays unless it blocks another change.
+      leader.remove(learner.get());
+    }
+  }
 
-private void advance(VoterId learner) { if (leader.hasCaughtUp(learner)) {
+  private void advance(VoterId learner) {
+    if (leader.hasCaughtUp(learner)) {
       surplus()
           .filter(member -> !present.contains(member) && members.getAllCount() > wanted.size())
           .findFirst()

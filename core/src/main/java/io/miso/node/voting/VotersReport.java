@@ -21,8 +21,8 @@ final class VotersReport {
   /** Starts and elections take less time. */
   private static final long WARN_AFTER_MS = 15_000;
 
-/** The steps of a recovery take less time. */
-private static final long MIN_FAULT_MS = 5_000;
+  /** The steps of a recovery take less time. */
+  private static final long MIN_FAULT_MS = 5_000;
 
   private static final String ELECTING = "the voters are electing a leader";
 
@@ -32,7 +32,9 @@ private static final long MIN_FAULT_MS = 5_000;
   private final LocalVoter voter;
   private final Founding founding;
   private String logged = "";
-  private long leaderSeenMs; private String fault = ""; private long faultSinceMs;
+  private long leaderSeenMs;
+  private String fault = "";
+  private long faultSinceMs;
 
   VotersReport(
       VoterScope scope, VoterDisk disk, VoterLinks links, LocalVoter voter, Founding founding) {
@@ -117,14 +119,19 @@ private static final long MIN_FAULT_MS = 5_000;
         : "this node reaches no majority of the voters; not voting: " + String.join(", ", absent);
   }
 
-  void log(Optional<VoterLeader> leader, VotersStatus status) { if (!status.getFault().equals(fault)) { fault = status.getFault(); faultSinceMs = scope.nowMs(); }
-if (leader.isPresent()) {
+  void log(Optional<VoterLeader> leader, VotersStatus status) {
+    if (!status.getFault().equals(fault)) {
+      fault = status.getFault();
+      faultSinceMs = scope.nowMs();
+    }
+    if (leader.isPresent()) {
       leaderSeenMs = scope.nowMs();
       logOnce(
           Level.INFO,
           "the voters are " + String.join(", ", votingNames(leader.get())) + "; their leader is "
               + status.getLeader());
-    } else if (scope.nowMs() - leaderSeenMs > WARN_AFTER_MS && scope.nowMs() - faultSinceMs > MIN_FAULT_MS) {
+    } else if (scope.nowMs() - leaderSeenMs > WARN_AFTER_MS
+        && scope.nowMs() - faultSinceMs > MIN_FAULT_MS) {
       logOnce(
           Level.WARN,
           "no failover is possible: " + status.getFault() + ". Run 'miso voters' for details.");

@@ -98,7 +98,8 @@ final class Examination {
           .ifPresent(told -> findings.add(addresses.of(told, hasOthers)));
     }
     findings.addAll(PeerCheck.of(status));
-    findings.addAll(PrimaryCheck.of(status)); findings.addAll(FailoverCheck.of(status));
+    findings.addAll(PrimaryCheck.of(status));
+    findings.addAll(FailoverCheck.of(status));
     findings.addAll(SetAsideCheck.of(status.getSetAside()));
     if (status.hasSite()) {
       findings.addAll(SiteCheck.of(status.getSite()));

@@ -50,8 +50,10 @@ final class PrimaryCheck {
 
   /** A takeover from a running node would leave two primaries. */
   private static String remedy(PrimaryStatus primary, StatusResponse status) {
-    if (primary.getAutomatic()) { return "start or reconnect its primary or standby, a second node with data, and a majority of the voters (docs/failover.md)"; }
-String own = status.getNode().getName();
+    if (primary.getAutomatic()) {
+      return "start or reconnect its primary or standby, a second node with data, and a majority of the voters (docs/failover.md)";
+    }
+    String own = status.getNode().getName();
     boolean isRunning = own.equals(primary.getNode())
         || status.getPeersList().stream()
             .anyMatch(peer -> peer.getNode().getName().equals(primary.getNode())

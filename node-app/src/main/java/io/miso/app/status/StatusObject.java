@@ -31,8 +31,10 @@ record StatusObject(StatusResponse status) {
     all.put(
         "primaries",
         status.getPrimariesList().stream().map(PrimaryLines::members).toList());
-    if (status.hasVoters()) { all.put("voters", new VoterLines(status.getVoters()).members()); }
-all.put("peers", status.getPeersList().stream().map(StatusObject::peer).toList());
+    if (status.hasVoters()) {
+      all.put("voters", new VoterLines(status.getVoters()).members());
+    }
+    all.put("peers", status.getPeersList().stream().map(StatusObject::peer).toList());
     if (status.hasSite()) {
       all.put("site", new SiteObject(status.getSite()).all());
     }

@@ -1,7 +1,5 @@
 package io.miso.node.endpoint.service;
 
-import io.miso.grpc.node.v1.ResetVotersRequest;
-import io.miso.grpc.node.v1.ResetVotersResponse;
 import io.miso.crdt.BoundedCounter;
 import io.miso.crdt.CrdtType;
 import io.miso.grpc.node.v1.CrdtEntry;
@@ -14,6 +12,8 @@ import io.miso.grpc.node.v1.ListResponse;
 import io.miso.grpc.node.v1.NodeService;
 import io.miso.grpc.node.v1.ObjectEntry;
 import io.miso.grpc.node.v1.PrimaryStatus;
+import io.miso.grpc.node.v1.ResetVotersRequest;
+import io.miso.grpc.node.v1.ResetVotersResponse;
 import io.miso.grpc.node.v1.SetAsideRequest;
 import io.miso.grpc.node.v1.SetAsideResponse;
 import io.miso.grpc.node.v1.SetPrimaryRequest;
@@ -206,7 +206,10 @@ record NodeEndpoint(
     return operations.setPrimary(request);
   }
 
-@Override public CompletionStage<ResetVotersResponse> resetVoters(ResetVotersRequest request) { return operations.resetVoters().thenApply(begun -> ResetVotersResponse.getDefaultInstance()); }
+  @Override
+  public CompletionStage<ResetVotersResponse> resetVoters(ResetVotersRequest request) {
+    return operations.resetVoters().thenApply(begun -> ResetVotersResponse.getDefaultInstance());
+  }
 
   @Override
   public CompletionStage<VerifyResponse> verify(VerifyRequest request) {
