@@ -20,6 +20,7 @@ SHARE_OF_PRIMARIES = 0.9
 
 def survive(voters: Voters, clients: Clients, fault: str, hits_primary: bool) -> bool:
     """Requires replies during a fault, with no operator. Returns true after a failover."""
+    voters.await_voters()
     primary, standby = voters.await_copies(list(NAMES))
     victim, partner = (primary, standby) if hits_primary else (standby, primary)
     (third,) = set(NAMES) - {primary, standby}

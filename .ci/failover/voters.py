@@ -26,12 +26,25 @@ class Voters(Cluster):
             run(f"mount -t tmpfs -o size={DISK_SIZE} none {disk}")
         super().__init__(work, {"MISO_VOTERS": ",".join(NAMES), "MISO_FAILOVER": "jobs"})
 
-    def roles(self, name: str) -> dict[str, Any]:
-        """Returns a node's view of the function. Unlike `miso status`, this starts no JVM."""
+    def _status(self, name: str) -> Any:
+        """Unlike `miso status`, this starts no JVM."""
         with closing(http.client.HTTPConnection("127.0.0.1", 8558, timeout=30)) as console:
             inside(name, console.connect)
             console.request("GET", "/console/data/node")
-            views = json.load(console.getresponse())["primaries"]
+            return json.load(console.getresponse())
+
+    def await_voters(self) -> None:
+        """Waits until all nodes vote. One that has lost its disk must first be admitted."""
+
+        def all_vote(name: str) -> bool:
+            voters = self._status(name)["voters"]
+            return not voters["fault"] and all(n["state"] == "voting" for n in voters["nodes"])
+
+        seconds_until(lambda: all(map(all_vote, NAMES)), "all nodes vote", pause=0.25)
+
+    def roles(self, name: str) -> dict[str, Any]:
+        """Returns a node's view of the function."""
+        views = self._status(name)["primaries"]
         return views[0] if views else {"fault": "no roles yet"}
 
     def await_copies(self, names: list[str]) -> tuple[str, str]:
