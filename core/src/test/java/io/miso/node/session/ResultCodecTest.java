@@ -24,6 +24,7 @@ final class ResultCodecTest {
         new StepResult.Element(null),
         new StepResult.Member(null, 0),
         new StepResult.State(CrdtType.GSET.empty()),
+        new StepResult.Answer(new OperationResult.Values(List.of())),
         StepResult.of(REFUSED));
 
     assertThat(all).hasExactlyElementsOfTypes(StepResult.class.getPermittedSubclasses());

@@ -26,6 +26,7 @@ import io.miso.node.storage.store.KeyValueStore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -223,7 +224,9 @@ final class JournalCoreTest {
     second.commit();
 
     KeyValueStore store = DiskStore.open(disk.mount());
-    assertThat(Scans.page(store, Keys.ALL, 100).entries()).hasSize(2 * Keys.Meta.values().length);
+    assertThat(Scans.page(store, Keys.ALL, 100).entries())
+        .as("two copies of the metadata of a node that is no voter")
+        .hasSize(2 * EnumSet.complementOf(EnumSet.of(Keys.Meta.VOTER)).size());
   }
 
   /** Some writes fail after they have taken effect. */
