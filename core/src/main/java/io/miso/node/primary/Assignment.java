@@ -31,6 +31,12 @@ public record Assignment(
       .thenComparing(Assignment::isForced)
       .thenComparing(Assignment::node, Comparator.nullsFirst(Comparator.naturalOrder()));
 
+  /** Creates the assignment of a manual primary. */
+  public Assignment(
+      String function, long epoch, String name, @Nullable NodeId node, boolean isForced) {
+    this(function, epoch, name, node, isForced, false);
+  }
+
   /** @param name the primary that the settings name; empty for none */
   static Assignment initial(String function, String name) {
     return new Assignment(function, 0, name, null, false, false);

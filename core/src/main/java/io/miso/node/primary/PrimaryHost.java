@@ -26,8 +26,10 @@ public interface PrimaryHost {
   /** Returns the time of a monotonic clock. */
   long nowMs();
 
-  /** Returns the time of the wall clock. */
-  long unixMs();
+  /** Returns the Unix time, or 0 if the host has no such clock. */
+  default long unixMs() {
+    return 0;
+  }
 
   /** Returns true once the first round of peer discovery has ended. */
   boolean hasDiscoveredPeers();
