@@ -1,11 +1,12 @@
-"""Generates the protobuf classes in src/miso/_wire when the package is built.
+"""Generates src/miso/_wire and src/miso/_blocking when the package is built.
 
-In a checkout they are generated from src/main/protobuf; a source archive already contains them. To
-generate them without a build, install grpcio-tools and run ``python hatch_build.py``.
+Their sources are src/main/protobuf and src/miso/_aio. A source archive already contains both
+packages. To generate them without a build, install grpcio-tools and run ``python hatch_build.py``.
 """
 
 from __future__ import annotations
 
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -46,8 +47,39 @@ message ResultColumns {
 }
 """
 
+# These replacements, in this order, turn a module of the asyncio API into one of the blocking API.
+TO_BLOCKING = (
+    ("ask.answer(await way.send(ask))", "way.ask(ask)"),
+    ("await ", ""),
+    ("async def ", "def "),
+    ("async for ", "for "),
+    ("async with", "with"),
+    ("__aexit__", "__exit__"),
+    ("AsyncIterator", "Iterator"),
+    ("AsyncContextManager", "ContextManager"),
+    ("_aio_calls", "_blocking_calls"),
+)
+
 
 def generate(root: Path) -> None:
+    generate_wire(root)
+    generate_blocking(root / "src" / "miso")
+
+
+def generate_blocking(package: Path) -> None:
+    target = package / "_blocking"
+    if target.exists():
+        shutil.rmtree(target)
+    target.mkdir()
+    for source in (package / "_aio").glob("*.py"):
+        text = source.read_text("utf-8")
+        for old, new in TO_BLOCKING:
+            text = text.replace(old, new)
+        notice = f"# Generated from _aio/{source.name} by hatch_build.py. Do not edit.\n"
+        (target / source.name).write_text(notice + text, "utf-8")
+
+
+def generate_wire(root: Path) -> None:
     texts = {name: (CONTRACT / path).read_text("utf-8") for name, path in FILES.items()}
     for old, new in CHANGES:
         if not any(old in text for text in texts.values()):
@@ -70,7 +102,7 @@ def generate(root: Path) -> None:
         )
 
 
-class WireCode(BuildHookInterface[Any]):
+class GeneratedCode(BuildHookInterface[Any]):
     PLUGIN_NAME = "custom"
 
     def dependencies(self) -> list[str]:

@@ -7,13 +7,13 @@ from typing import Any
 
 import pytest
 
-from miso import _blocking_collections, aio, blocking
+from miso import aio, blocking
 
-MODULES = (blocking.__name__, _blocking_collections.__name__)
+MODULES = ("miso.blocking", "miso._blocking")
 NAMES = [
     name
     for name, each in vars(blocking).items()
-    if inspect.isclass(each) and each.__module__ in MODULES and name[0] != "_"
+    if inspect.isclass(each) and each.__module__.startswith(MODULES) and name[0] != "_"
 ]
 
 #: These wait, or do not, in a way of their own.

@@ -1,23 +1,29 @@
-"""Sorted sets, lists, logs and HyperLogLogs of the blocking API."""
+"""Sorted sets, lists, logs and HyperLogLogs."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from typing import TYPE_CHECKING, TypeVar
+from collections.abc import AsyncIterator
+from typing import TypeVar
 
-from . import _collections as operations
-from ._blocking_base import _Complete, _scanned, _Typed, _Way
-from ._collections import SliceScan, end_of, slice_of
-from ._items import ItemReader, LogEntry, Page, ScoredMember, list_element, log_entry, scored_member
-from ._places import Place, read_count
-from ._wire import session_pb2 as wire
-from .elements import ElementType
+from .. import _collections as operations
+from .._aio_calls import Watch, _Complete, _Way
+from .._collections import SliceScan, end_of, slice_of
+from .._items import (
+    ItemReader,
+    LogEntry,
+    Page,
+    ScoredMember,
+    list_element,
+    log_entry,
+    scored_member,
+)
+from .._places import Place, read_count
+from .._wire import session_pb2 as wire
+from ..elements import ElementType
+from .base import _scanned, _Typed
 
-if TYPE_CHECKING:
-    from .blocking import Watch
-
-E = TypeVar("E")
 T = TypeVar("T")
+E = TypeVar("E")
 
 
 class _Sliced(_Typed[E, Page[T]]):
@@ -25,19 +31,19 @@ class _Sliced(_Typed[E, Page[T]]):
 
     __slots__ = ()
 
-    def size(self) -> int:
+    async def size(self) -> int:
         """Returns the number of elements, without reading them."""
-        return self._way.ask(self._place.size())
+        return await self._way.ask(self._place.size())
 
-    def value(self) -> Page[T]:
+    async def value(self) -> Page[T]:
         """Returns one :class:`Page` of the content. Use ``scan`` for all of a large collection."""
-        return self._value()
+        return await self._value()
 
     def watch(self, complete: _Complete | None = None) -> Watch[Page[T]]:
         """Watches the result of :meth:`value`; see :meth:`GCounter.watch`."""
         return self._way.watch(self._place, self._of, complete)
 
-    def _items(self, read_item: ItemReader[T], wanted: wire.Slice) -> Iterator[T]:
+    def _items(self, read_item: ItemReader[T], wanted: wire.Slice) -> AsyncIterator[T]:
         return _scanned(self._way, SliceScan(self._place, self._of, read_item, wanted))
 
 
@@ -49,37 +55,43 @@ class SortedSet(_Sliced[E, ScoredMember[E]]):
 
     __slots__ = ()
 
-    def put(self, member: E, score: float) -> bool:
+    async def put(self, member: E, score: float) -> bool:
         """Adds a member or replaces its score; returns whether it is new on this node."""
-        return self._way.ask(operations.put(self._place, self._of._for_write(member), score))
+        return await self._way.ask(operations.put(self._place, self._of._for_write(member), score))
 
-    def add(self, member: E, amount: float = 1) -> float:
+    async def add(self, member: E, amount: float = 1) -> float:
         """Adds to the score of a member, which is 0 if it is absent; returns the new score."""
-        return self._way.ask(operations.add_score(self._place, self._of._for_write(member), amount))
+        return await self._way.ask(
+            operations.add_score(self._place, self._of._for_write(member), amount)
+        )
 
-    def remove(self, member: E) -> bool:
+    async def remove(self, member: E) -> bool:
         """Removes a member; returns whether this node had it."""
-        return self._way.ask(operations.remove_member(self._place, self._of.encode(member)))
+        return await self._way.ask(operations.remove_member(self._place, self._of.encode(member)))
 
-    def score(self, member: E) -> float | None:
+    async def score(self, member: E) -> float | None:
         """Returns the score of a member, or None if it is absent."""
-        return self._way.ask(operations.score(self._place, self._of.encode(member)))
+        return await self._way.ask(operations.score(self._place, self._of.encode(member)))
 
-    def rank(self, member: E) -> int | None:
+    async def rank(self, member: E) -> int | None:
         """Returns the position of a member, where 0 has the lowest score; None if it is absent."""
-        return self._way.ask(operations.rank(self._place, self._of.encode(member), reverse=False))
+        return await self._way.ask(
+            operations.rank(self._place, self._of.encode(member), reverse=False)
+        )
 
-    def reverse_rank(self, member: E) -> int | None:
+    async def reverse_rank(self, member: E) -> int | None:
         """Returns the position of a member, where 0 has the highest score; None if it is absent."""
-        return self._way.ask(operations.rank(self._place, self._of.encode(member), reverse=True))
+        return await self._way.ask(
+            operations.rank(self._place, self._of.encode(member), reverse=True)
+        )
 
-    def top(self, count: int) -> list[ScoredMember[E]]:
+    async def top(self, count: int) -> list[ScoredMember[E]]:
         """Returns up to ``count`` members with the highest scores, highest first."""
-        return [*self._items(scored_member, end_of(count, reverse=True))]
+        return [item async for item in self._items(scored_member, end_of(count, reverse=True))]
 
-    def bottom(self, count: int) -> list[ScoredMember[E]]:
+    async def bottom(self, count: int) -> list[ScoredMember[E]]:
         """Returns up to ``count`` members with the lowest scores, lowest first."""
-        return [*self._items(scored_member, end_of(count, reverse=False))]
+        return [item async for item in self._items(scored_member, end_of(count, reverse=False))]
 
     def scan(
         self,
@@ -88,7 +100,7 @@ class SortedSet(_Sliced[E, ScoredMember[E]]):
         *,
         reverse: bool = False,
         limit: int | None = None,
-    ) -> Iterator[ScoredMember[E]]:
+    ) -> AsyncIterator[ScoredMember[E]]:
         """Iterates over the members from the lowest score, and fetches them page by page.
 
         A scan is not a snapshot: a member whose score changes may be skipped or returned twice.
@@ -101,16 +113,16 @@ class SortedSet(_Sliced[E, ScoredMember[E]]):
         wanted = slice_of(reverse, limit, min_score=min_score, max_score=max_score)
         return self._items(scored_member, wanted)
 
-    def pop_min(self) -> ScoredMember[E] | None:
+    async def pop_min(self) -> ScoredMember[E] | None:
         """Removes and returns the member with the lowest score, if any.
 
         Nodes that pop concurrently can return the same member.
         """
-        return self._way.ask(operations.pop_member(self._place, self._of, last=False))
+        return await self._way.ask(operations.pop_member(self._place, self._of, last=False))
 
-    def pop_max(self) -> ScoredMember[E] | None:
+    async def pop_max(self) -> ScoredMember[E] | None:
         """Like :meth:`pop_min`, for the highest score."""
-        return self._way.ask(operations.pop_member(self._place, self._of, last=True))
+        return await self._way.ask(operations.pop_member(self._place, self._of, last=True))
 
 
 class List(_Sliced[E, E]):
@@ -118,36 +130,36 @@ class List(_Sliced[E, E]):
 
     __slots__ = ()
 
-    def push_back(self, element: E) -> int:
+    async def push_back(self, element: E) -> int:
         """Adds an element at the end, and returns the new length on this node."""
         plain = self._of._for_write(element)
-        return self._way.ask(operations.push(self._place, plain, front=False))
+        return await self._way.ask(operations.push(self._place, plain, front=False))
 
-    def push_front(self, element: E) -> int:
+    async def push_front(self, element: E) -> int:
         """Adds an element at the start, and returns the new length on this node."""
         plain = self._of._for_write(element)
-        return self._way.ask(operations.push(self._place, plain, front=True))
+        return await self._way.ask(operations.push(self._place, plain, front=True))
 
-    def pop_front(self) -> E | None:
+    async def pop_front(self) -> E | None:
         """Removes and returns the first element, if any.
 
         Nodes that pop concurrently can return the same element.
         """
-        return self._way.ask(self._place.pop(self._of))
+        return await self._way.ask(self._place.pop(self._of))
 
-    def pop_back(self) -> E | None:
+    async def pop_back(self) -> E | None:
         """Like :meth:`pop_front`, for the last element."""
-        return self._way.ask(self._place.pop(self._of, last=True))
+        return await self._way.ask(self._place.pop(self._of, last=True))
 
-    def first(self, count: int) -> list[E]:
+    async def first(self, count: int) -> list[E]:
         """Returns up to ``count`` elements from the start."""
-        return [*self._items(list_element, end_of(count, reverse=False))]
+        return [item async for item in self._items(list_element, end_of(count, reverse=False))]
 
-    def last(self, count: int) -> list[E]:
+    async def last(self, count: int) -> list[E]:
         """Returns up to ``count`` elements from the end, in the order of the list."""
-        return [*self._items(list_element, end_of(count, reverse=True))][::-1]
+        return [item async for item in self._items(list_element, end_of(count, reverse=True))][::-1]
 
-    def scan(self, *, reverse: bool = False, limit: int | None = None) -> Iterator[E]:
+    def scan(self, *, reverse: bool = False, limit: int | None = None) -> AsyncIterator[E]:
         """Iterates over the elements, and fetches them page by page.
 
         Pages are found by position, so a push or pop at the end where the scan started can make it
@@ -165,18 +177,18 @@ class Log(_Sliced[E, LogEntry[E]]):
         super().__init__(way, place, of)
         self._max_length = operations.checked_max_length(max_length)
 
-    def append(self, element: E) -> str:
+    async def append(self, element: E) -> str:
         """Appends an entry, removes the oldest ones beyond the cap, and returns the new id."""
         plain = self._of._for_write(element)
-        return self._way.ask(operations.append(self._place, plain, self._max_length))
+        return await self._way.ask(operations.append(self._place, plain, self._max_length))
 
-    def latest(self, count: int) -> list[LogEntry[E]]:
+    async def latest(self, count: int) -> list[LogEntry[E]]:
         """Returns up to ``count`` entries, newest first."""
-        return [*self._items(log_entry, end_of(count, reverse=True))]
+        return [item async for item in self._items(log_entry, end_of(count, reverse=True))]
 
     def scan(
         self, after: str | None = None, *, reverse: bool = False, limit: int | None = None
-    ) -> Iterator[LogEntry[E]]:
+    ) -> AsyncIterator[LogEntry[E]]:
         """Iterates over the entries from the oldest, and fetches them page by page.
 
         An entry that arrives late from another node can have an id that the scan has passed.
@@ -193,13 +205,13 @@ class HyperLogLog(_Typed[E, int]):
 
     __slots__ = ()
 
-    def add(self, element: E) -> None:
+    async def add(self, element: E) -> None:
         """Counts an element. One that is added several times, on any nodes, counts once."""
-        self._way.ask(self._place.add_element(self._of.encode(element)))
+        await self._way.ask(self._place.add_element(self._of.encode(element)))
 
-    def count(self) -> int:
+    async def count(self) -> int:
         """Returns the estimate on this node, or 0 if nothing was added."""
-        return self._way.ask(self._place.value(read_count))
+        return await self._way.ask(self._place.value(read_count))
 
     def watch(self, complete: _Complete | None = None) -> Watch[int]:
         """Watches the estimate; see :meth:`GCounter.watch`."""

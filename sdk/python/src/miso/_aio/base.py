@@ -1,42 +1,20 @@
-"""The base classes of the CRDTs in the asyncio API."""
+"""The base classes of the CRDTs."""
 
 from __future__ import annotations
 
-import asyncio
-from abc import ABC, abstractmethod
-from collections.abc import AsyncIterator, Callable
+from collections.abc import AsyncIterator
 from datetime import datetime, timedelta
-from typing import TYPE_CHECKING, Any, Generic, TypeVar
+from typing import Any, Generic, TypeVar
 
-from . import _ends as ends
-from ._durations import Duration
-from ._places import Ask, Place
-from ._scans import Pages
-from .elements import ANY, ElementType
+from .. import _ends as ends
+from .._aio_calls import _Way
+from .._durations import Duration
+from .._places import Place
+from .._scans import Pages
+from ..elements import ANY, ElementType
 
-if TYPE_CHECKING:
-    from .aio import Watch
-
-T = TypeVar("T")
 E = TypeVar("E")
 V = TypeVar("V")
-_Complete = Callable[[], object]
-
-
-class _Way(ABC):
-    """How operations get to the node."""
-
-    async def ask(self, ask: Ask[T]) -> T:
-        return ask.answer(await self.send(ask))
-
-    @abstractmethod
-    def send(self, ask: Ask[Any]) -> asyncio.Future[Any]:
-        """Queues an operation; returns the future of its undecoded result or its error."""
-
-    @abstractmethod
-    def watch(
-        self, place: Place, of: ElementType[Any], complete: _Complete | None, changes: bool = False
-    ) -> Watch[Any]: ...
 
 
 class _Bound:
@@ -51,26 +29,52 @@ class _Bound:
 
 
 class _Expiring(_Bound, Generic[V]):
+    """A CRDT that can expire.
+
+    After its expiry time the CRDT reads on every node as if it had never been written, and all
+    earlier writes are discarded. The next write creates a new CRDT without a TTL. If several nodes
+    set an expiry time concurrently, the latest time wins. A field of a map expires with the map, or
+    earlier if it has its own TTL. A field of a nested map cannot have its own TTL.
+    """
+
     __slots__ = ()
 
     _of: ElementType[Any] = ANY
 
     async def expire_after(self, seconds: Duration) -> bool:
+        """Sets the TTL, counted from when the node applies the operation.
+
+        :param seconds: the TTL, in seconds or as a ``timedelta``
+        :return: whether the CRDT existed; an expired CRDT is not revived
+        """
         return await self._way.ask(self._place.expire(ends.after(seconds)))
 
     async def expire_at(self, moment: datetime) -> bool:
+        """Sets the expiry time; returns whether the CRDT existed.
+
+        :param moment: a timezone-aware time; if it is in the past, the CRDT expires immediately
+        """
         return await self._way.ask(self._place.expire(ends.at(moment)))
 
     async def persist(self) -> bool:
+        """Removes the TTL; returns whether the CRDT existed."""
         return await self._way.ask(self._place.expire(ends.NEVER))
 
     async def expires_at(self) -> datetime | None:
+        """Returns the expiry time in UTC, or None if the CRDT has no TTL or does not exist."""
         return await self._way.ask(self._place.end())
 
     async def ttl(self) -> timedelta | None:
+        """Returns the remaining time by this machine's clock, or None if there is no TTL."""
         return await self._way.ask(self._place.ttl())
 
     async def get_and_renew(self, ttl: Duration) -> V:
+        """Returns the value, and sets the TTL in the same operation.
+
+        An absent CRDT returns its empty value, and is not created.
+
+        :param ttl: in seconds or as a ``timedelta``
+        """
         value: V = await self._way.ask(self._place.renew(ends.after(ttl), self._of))
         return value
 
