@@ -136,7 +136,11 @@ public final class LocalOperations implements NodeOperations {
     return router.takes(function, access) && !isRouted && !switches.leaving;
   }
 
-  private <T> CompletionStage<T> route(Call<T> call) {
+  private RecordedWrites recorded() {
+return new RecordedWrites(lives.table());
+}
+
+private <T> CompletionStage<T> route(Call<T> call) {
     return route(call, Deadline.NONE);
   }
 
@@ -229,7 +233,10 @@ public final class LocalOperations implements NodeOperations {
   @Override
   public CompletionStage<List<StepResult>> perform(CrdtKey key, Steps steps) {
     if (router.isNeeded() && needsRouter(key.object(), Call.access(steps.steps()))) {
-      return route(
+      if (recorded().include(key, steps)) {
+ return router.answerFromRecord(Call.perform(key, steps), mode);
+}
+return route(
           router.recordsAllWrites(key.object().function())
               ? Call.perform(key, steps)
               : Call.perform(key, steps.steps(), null));
@@ -244,7 +251,10 @@ public final class LocalOperations implements NodeOperations {
   public CompletionStage<List<StepResult>> perform(
       CrdtKey key, List<Step> steps, @Nullable SessionRequest request) {
     if (router.isNeeded() && needsRouter(key.object(), Call.access(steps))) {
-      return route(Call.perform(key, steps, request));
+      if (recorded().include(key, request)) {
+ return router.answerFromRecord(Call.perform(key, steps, request), mode);
+}
+return route(Call.perform(key, steps, router.recordsAllWrites(key.object().function()) ? request : null));
     }
 
     CompletableFuture<List<StepResult>> future = new CompletableFuture<>();
@@ -266,7 +276,8 @@ public final class LocalOperations implements NodeOperations {
   public CompletionStage<BatchOutcome> batch(ObjectKey object, List<BatchStep> steps) {
     if (needsRouter(object, Access.WRITE)
         && needsRouter(object, Call.access(steps.stream().map(BatchStep::step).toList()))) {
-      return route(Call.batch(object, steps));
+      Call<BatchOutcome> call = Call.batch(object, steps);
+return recorded().include(steps) ? router.answerFromRecord(call, mode) : route(call);
     }
 
     @Nullable ObservedOperations observer = switches.observed;
@@ -467,7 +478,8 @@ public final class LocalOperations implements NodeOperations {
   public CompletionStage<Integer> delete(
       ObjectKey object, String name, @Nullable SessionRequest request) {
     if (needsRouter(object, Access.WRITE)) {
-      return route(Call.delete(object, name, request));
+      Call<Integer> call = Call.delete(object, name, request);
+return recorded().includeDeletion(object, name, request) ? router.answerFromRecord(call, mode) : route(call);
     }
 
     if (switches.leaving) {

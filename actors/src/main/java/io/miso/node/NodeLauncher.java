@@ -287,6 +287,10 @@ final class NodeLauncher {
   }
 
   private Sessions sessions(Lives lives, NodeOperations operations, Guard guard, String address) {
+    // A resent write must find the records that the event loops are installing.
+    CompletableFuture<Void> installed = new CompletableFuture<>();
+    lives.objects().afterRunningWork(() -> installed.complete(null));
+    CompletableFuture.anyOf(installed, lives.over().toCompletableFuture()).join();
     SecureRandom random = new SecureRandom();
     Sessions sessions = new Sessions(
         lives::id,

@@ -1,5 +1,8 @@
 package io.miso.node;
 
+import io.miso.grpc.session.v1.ServerFrame;
+import io.miso.grpc.session.v1.Operations;
+import io.miso.grpc.session.v1.Group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -56,7 +59,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class GatedCallsSimTest {
   private static final ObjectKey OBJECT = ObjectKey.defaultOf("jobs");
   private static final CrdtKey IDS = new CrdtKey(OBJECT, "ids", CrdtType.PNCOUNTER);
-  private static final Update ADD = new Update.CounterAdd(1);
+  private static final int COUNTER = io.miso.grpc.session.v1.CrdtType.PNCOUNTER_VALUE;
+private static final Update ADD = new Update.CounterAdd(1);
   private static final Duration SECOND = Duration.ofSeconds(1);
 
   private final SimulatedCluster cluster = SimulatedCluster.of(
@@ -256,7 +260,73 @@ final class GatedCallsSimTest {
     assertThat(resumes(first, restarted, "manual", true)).isTrue();
   }
 
-  private void setPrimary(String node) {
+  @ParameterizedTest
+@CsvSource({"true, true", "true, false", "false, true", "false, false"})
+void resentWrites_runOnce_ifThePrimaryChangesAfterTheResumption(boolean hasSequence, boolean isReachable) {
+setPrimary("node-0");
+Hello.Builder hello = Hello.newBuilder().setProtocolVersion(1).setFunction("manual").setSequence(hasSequence);
+SessionStream first = open(sessions(1), hello);
+hello.setResume(welcome(first).getToken());
+List<ServerFrame> results = addTwiceAndDelete(first, hasSequence);
+SessionStream resumed = open(sessions(2), hello);
+assertThat(welcome(resumed).getResumed()).isTrue();
+
+setPrimary("node-1");
+if (!isReachable) {
+cluster.advance(SECOND);
+cluster.network().isolate(cluster.node(1));
+cluster.advance(SECOND.multipliedBy(20));
+}
+
+assertThat(addTwiceAndDelete(resumed, hasSequence)).isEqualTo(results);
+CrdtKey counter = new CrdtKey(ObjectKey.defaultOf("manual"), "n", CrdtType.PNCOUNTER);
+assertThat(ClusterCalls.counter(cluster, cluster.node(1), counter)).isEqualTo(2);
+}
+
+@Test
+void sessionWithoutASequence_doesNotResume_whileItsWriteWaitsForThePrimary() {
+setPrimary("node-0");
+Sessions sessions = sessions(1);
+Hello.Builder hello = Hello.newBuilder().setProtocolVersion(1).setFunction("manual");
+SessionStream first = open(sessions, hello);
+hello.setResume(welcome(first).getToken());
+
+first.take(addition(false));
+
+assertThat(greet(sessions, hello).getResumed()).isFalse();
+cluster.advance(SECOND);
+assertThat(greet(sessions, hello).getResumed()).isTrue();
+}
+
+private static ClientFrame addition(boolean hasSequence) {
+Operations.Builder operations = Operations.newBuilder();
+Group.Builder group = operations.addGroupsBuilder().setFirst(1).addAdditions(1);
+if (hasSequence) {
+group.setName("n").setTypeValue(COUNTER);
+} else {
+operations.addReferencesBuilder().getNameBuilder().setName("n").setTypeValue(COUNTER);
+}
+return ClientFrame.newBuilder().setOperations(operations).build();
+}
+
+/** Sends an operation, a batch and a deletion, and returns their answers. */
+private List<ServerFrame> addTwiceAndDelete(SessionStream stream, boolean hasSequence) {
+ClientFrame.Builder batch = ClientFrame.newBuilder();
+for (String name : List.of("n", "doomed")) {
+batch.getRequestBuilder().setNumber(1).getBatchBuilder().addOperationsBuilder().setName(name).setTypeValue(COUNTER).getOperationBuilder().setAdd(1);
+}
+ClientFrame.Builder deletion = ClientFrame.newBuilder();
+deletion.getRequestBuilder().setNumber(2).getDeleteNameBuilder().setName("doomed");
+List<ServerFrame> answers = new ArrayList<>();
+for (ClientFrame frame : List.of(addition(hasSequence), batch.build(), deletion.build())) {
+stream.take(frame);
+cluster.advance(SECOND);
+answers.add(Objects.requireNonNull(stream.next()));
+}
+return answers;
+}
+
+private void setPrimary(String node) {
     cluster.advanceUntil(SECOND.multipliedBy(5), () -> false);
     cluster.await(cluster
         .node(0)
@@ -310,9 +380,17 @@ final class GatedCallsSimTest {
     return greet(after, hello.setResume(greet(before, hello).getToken())).getResumed();
   }
 
-  private static Welcome greet(Sessions sessions, Hello.Builder hello) {
-    SessionStream stream = new SessionStream(sessions, Caller.OPERATOR, Runnable::run);
-    stream.take(ClientFrame.newBuilder().setHello(hello).build());
-    return Objects.requireNonNull(stream.next()).getWelcome();
-  }
+private static Welcome greet(Sessions sessions, Hello.Builder hello) {
+return welcome(open(sessions, hello));
+}
+
+private static SessionStream open(Sessions sessions, Hello.Builder hello) {
+SessionStream stream = new SessionStream(sessions, Caller.OPERATOR, Runnable::run);
+stream.take(ClientFrame.newBuilder().setHello(hello).build());
+return stream;
+}
+
+private static Welcome welcome(SessionStream stream) {
+return Objects.requireNonNull(stream.next()).getWelcome();
+}
 }

@@ -1,5 +1,6 @@
 package io.miso.node.relay;
 
+import io.miso.node.operation.UnconfirmedException;
 import io.miso.grpc.replication.v1.CallFrame;
 import io.miso.node.engine.Engine;
 import io.miso.node.identity.NodeClock;
@@ -147,7 +148,14 @@ public final class Router implements Primaries.Calls {
     return routed.result;
   }
 
-  /** See {@link NodeOperations#watch}. */
+  /** Answers a resent write that this node has applied, wherever the primary is now. With failover, this node's record says nothing about the function's data. */
+public <T> CompletionStage<T> answerFromRecord(Call<T> call, @Nullable RestoreMode mode) {
+return hasFailover(call.function())
+ ? CompletableFuture.failedStage(new UnconfirmedException("a write to function '" + call.function() + "' is unconfirmed: the function has changed to automatic failover"))
+ : call.local.apply(operations(mode), Deadline.NONE);
+}
+
+/** See {@link NodeOperations#watch}. */
   public Watched watch(
       ObjectKey object, WatchedNames names, @Nullable RestoreMode mode, Runnable ready) {
     if (mayHaveFailover(object.function())) {

@@ -12,7 +12,6 @@ import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
-import io.miso.node.operation.SessionId;
 import io.miso.node.operation.SessionRequest;
 import io.miso.node.operation.SyncScope;
 import io.miso.node.session.Session.Reply;
@@ -34,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class ObjectRequests {
   private final Sessions sessions;
   private final Session.Instance instance;
-  private final SessionId session;
+  private final Session session;
   private final KeyCodec keys;
   private final FrameRoom room;
   private final NodeOperations node;
@@ -49,7 +48,7 @@ final class ObjectRequests {
       Sessions sessions, NodeOperations node, Session session, KeyCodec keys, FrameRoom room) {
     this.sessions = sessions;
     this.instance = session.instance();
-    this.session = session.id();
+    this.session = session;
     this.keys = keys;
     this.room = room;
     this.node = node;
@@ -94,11 +93,11 @@ final class ObjectRequests {
      * @param name the CRDT's name, or empty for the whole object
      */
     private @Nullable SessionRequest recorded(Request request, ObjectKey object, String name) {
-      if (!sessions.recordsOnDisk(instance.function())) {
+      if (!sessions.recordsOnDisk(session)) {
         return null;
       }
       SessionRequest recorded =
-          new SessionRequest(session, request.getNumber(), request.getConfirmed());
+          new SessionRequest(session.id(), request.getNumber(), request.getConfirmed());
       forget = () -> node.confirmed(object, name, recorded);
       return recorded;
     }

@@ -177,13 +177,16 @@ final class References implements OperationIntake {
 
   private void send(BoundCrdt bound, CrdtKey key, BoundCrdt.Asked asked) {
     bound.underWay.add(asked);
-    session.act(
-        by,
-        () -> node.perform(key, asked.steps)
-            .whenComplete((results, failure) -> inStream.accept(() -> {
-              asked.results = failure == null ? results : all(asked.steps.steps(), failed(failure));
-              answerFirst(bound, key);
-            })));
+    session.act(by, () -> {
+      session.unfinishedGroups.incrementAndGet();
+      node.perform(key, asked.steps).whenComplete((results, failure) -> {
+        session.unfinishedGroups.decrementAndGet();
+        inStream.accept(() -> {
+          asked.results = failure == null ? results : all(asked.steps.steps(), failed(failure));
+          answerFirst(bound, key);
+        });
+      });
+    });
   }
 
   private void answerFirst(BoundCrdt bound, CrdtKey key) {

@@ -72,7 +72,7 @@ final class Sequence implements OperationIntake {
       throw new SessionFault(
           Kind.INVALID, "references, confirmations: not allowed in a session with a sequence");
     }
-    boolean recordsOnDisk = sessions.recordsOnDisk(session.instance().function());
+    boolean recordsOnDisk = sessions.recordsOnDisk(session);
     session.act(stream, () -> {
       if (operations.getGroupsCount() == 0) {
         session.slots().releaseUpTo(operations.getConfirmed(), forgetRecord);

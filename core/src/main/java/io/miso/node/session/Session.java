@@ -10,6 +10,7 @@ import io.miso.node.settings.Limit;
 import io.miso.node.settings.LimitCounts;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -58,6 +59,10 @@ final class Session {
   private final boolean hasSequence;
   private final long epoch;
   private final Slots slots = new Slots();
+
+  /** The groups that have no result yet, if the session has no sequence. */
+  final AtomicInteger unfinishedGroups = new AtomicInteger();
+
   private @Nullable Stream stream;
   private long withoutStreamSinceMs;
   private long toldCommit;
@@ -147,6 +152,11 @@ final class Session {
 
   boolean hasSequence() {
     return hasSequence;
+  }
+
+  /** Without a sequence, only a finished write has a record. One that still waits for a primary could be relayed, and so could its repetition. */
+  boolean recognizesResentWrites() {
+    return epoch == 0 || unfinishedGroups.get() == 0;
   }
 
   /** May be used only within {@link #act}. */

@@ -134,9 +134,9 @@ public final class Sessions {
     return disk.commit();
   }
 
-  /** Returns true if the results of a function's writes are stored with its replicas, so that its sessions survive a restart. */
-  boolean recordsOnDisk(String function) {
-    return disk.commit().getAsLong() != 0 && recordingEpoch.applyAsLong(function) >= 0;
+  /** Returns true if a session's writes may have records on disk. A change of the primary does not end that, because a resent write must still find its record. */
+  boolean recordsOnDisk(Session session) {
+    return disk.commit().getAsLong() != 0 && session.epoch() >= 0;
   }
 
   Limits limits() {
@@ -316,6 +316,7 @@ public final class Sessions {
             ? Optional.ofNullable(sessions.get(token.session()))
             : ofEarlierProcess(token, hello, stream))
         .filter(session -> session.node().equals(node.get()))
+        .filter(Session::recognizesResentWrites)
         .filter(session -> session.instance().function().equals(hello.getFunction()))
         .filter(session -> session.owner().equals(guard.provenName(stream.caller())));
   }
