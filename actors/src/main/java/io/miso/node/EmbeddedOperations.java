@@ -58,6 +58,11 @@ final class EmbeddedOperations implements NodeOperations {
   }
 
   @Override
+  public NodeOperations forClient(Object client) {
+    return new EmbeddedOperations(node.forClient(client), callbacks);
+  }
+
+  @Override
   public CompletionStage<Outcome> update(CrdtKey key, Update update, Deadline deadline) {
     Callbacks.Relay<Outcome> reply = callbacks.newRelay();
     node.update(key, update, deadline, reply);

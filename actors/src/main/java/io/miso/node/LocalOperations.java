@@ -85,6 +85,9 @@ public final class LocalOperations implements NodeOperations {
   /** Null for the node's setting. */
   private final @Nullable RestoreMode mode;
 
+  /** See {@link #forClient}. */
+  private final Object client;
+
   /** Shared by the operations in all modes. */
   private static final class Switches {
     /** Null if there is no observer. */
@@ -101,12 +104,14 @@ public final class LocalOperations implements NodeOperations {
     this.batches = new BatchCalls();
     this.switches = new Switches();
     this.mode = null;
+    this.client = new Object();
     this.router = lives.current().router();
     this.isRouted = false;
-    router.runWith(new LocalOperations(this, null, true));
+    router.runWith(new LocalOperations(this, null, client, true));
   }
 
-  private LocalOperations(LocalOperations node, @Nullable RestoreMode mode, boolean isRouted) {
+  private LocalOperations(
+      LocalOperations node, @Nullable RestoreMode mode, Object client, boolean isRouted) {
     this.lives = node.lives;
     this.status = node.status;
     this.operations = node.operations;
@@ -114,6 +119,7 @@ public final class LocalOperations implements NodeOperations {
     this.batches = node.batches;
     this.switches = node.switches;
     this.mode = mode;
+    this.client = client;
     this.router = node.router;
     this.isRouted = isRouted;
   }
@@ -124,7 +130,12 @@ public final class LocalOperations implements NodeOperations {
 
   @Override
   public LocalOperations withRestoreMode(RestoreMode chosen) {
-    return new LocalOperations(this, chosen, isRouted);
+    return new LocalOperations(this, chosen, client, isRouted);
+  }
+
+  @Override
+  public LocalOperations forClient(Object other) {
+    return new LocalOperations(this, mode, other, isRouted);
   }
 
   /** A leaving node refuses the call on the direct path. */
@@ -137,16 +148,16 @@ public final class LocalOperations implements NodeOperations {
   }
 
   private RecordedWrites recorded() {
-return new RecordedWrites(lives.table());
-}
+    return new RecordedWrites(lives.table());
+  }
 
-private <T> CompletionStage<T> route(Call<T> call) {
+  private <T> CompletionStage<T> route(Call<T> call) {
     return route(call, Deadline.NONE);
   }
 
   private <T> CompletionStage<T> route(Call<T> call, Deadline deadline) {
     renew(call.function());
-    CompletableFuture<T> result = router.submit(call, mode, deadline);
+    CompletableFuture<T> result = router.submit(call, client, mode, deadline);
     if (call.writes()) {
       batches.begin(result);
     }
@@ -204,7 +215,10 @@ private <T> CompletionStage<T> route(Call<T> call) {
       return CompletableFuture.completedFuture(now.get());
     }
     if (needsRouter(key.object(), Access.READ)) {
-      return route(Call.read(key), deadline);
+      // Like readNow, a read of this node's own copy waits for no write.
+      LocalOperations reader =
+          router.hasFailover(key.object().function()) ? this : forClient(new Object());
+      return reader.route(Call.read(key), deadline);
     }
 
     CompletableFuture<Outcome> future = new CompletableFuture<>();
@@ -234,9 +248,9 @@ private <T> CompletionStage<T> route(Call<T> call) {
   public CompletionStage<List<StepResult>> perform(CrdtKey key, Steps steps) {
     if (router.isNeeded() && needsRouter(key.object(), Call.access(steps.steps()))) {
       if (recorded().include(key, steps)) {
- return router.answerFromRecord(Call.perform(key, steps), mode);
-}
-return route(
+        return router.answerFromRecord(Call.perform(key, steps), mode);
+      }
+      return route(
           router.recordsAllWrites(key.object().function())
               ? Call.perform(key, steps)
               : Call.perform(key, steps.steps(), null));
@@ -252,9 +266,10 @@ return route(
       CrdtKey key, List<Step> steps, @Nullable SessionRequest request) {
     if (router.isNeeded() && needsRouter(key.object(), Call.access(steps))) {
       if (recorded().include(key, request)) {
- return router.answerFromRecord(Call.perform(key, steps, request), mode);
-}
-return route(Call.perform(key, steps, router.recordsAllWrites(key.object().function()) ? request : null));
+        return router.answerFromRecord(Call.perform(key, steps, request), mode);
+      }
+      return route(Call.perform(
+          key, steps, router.recordsAllWrites(key.object().function()) ? request : null));
     }
 
     CompletableFuture<List<StepResult>> future = new CompletableFuture<>();
@@ -277,7 +292,7 @@ return route(Call.perform(key, steps, router.recordsAllWrites(key.object().funct
     if (needsRouter(object, Access.WRITE)
         && needsRouter(object, Call.access(steps.stream().map(BatchStep::step).toList()))) {
       Call<BatchOutcome> call = Call.batch(object, steps);
-return recorded().include(steps) ? router.answerFromRecord(call, mode) : route(call);
+      return recorded().include(steps) ? router.answerFromRecord(call, mode) : route(call);
     }
 
     @Nullable ObservedOperations observer = switches.observed;
@@ -479,7 +494,9 @@ return recorded().include(steps) ? router.answerFromRecord(call, mode) : route(c
       ObjectKey object, String name, @Nullable SessionRequest request) {
     if (needsRouter(object, Access.WRITE)) {
       Call<Integer> call = Call.delete(object, name, request);
-return recorded().includeDeletion(object, name, request) ? router.answerFromRecord(call, mode) : route(call);
+      return recorded().includeDeletion(object, name, request)
+          ? router.answerFromRecord(call, mode)
+          : route(call);
     }
 
     if (switches.leaving) {

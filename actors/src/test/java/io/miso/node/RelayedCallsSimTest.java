@@ -149,6 +149,23 @@ final class RelayedCallsSimTest {
   }
 
   @Test
+  void manualPrimary_readWaitsOnlyForTheWritesOfItsOwnClient() {
+    try (SimulatedCluster cluster = cluster(false, 1)) {
+      NodeOperations writer = cluster.node(1).operations().forClient("writer");
+      NodeOperations other = cluster.node(1).operations().forClient("other");
+      List<Step> read = List.of(new Step.Ask(Question.WHOLE));
+      cluster.network().delay(cluster.node(1), cluster.node(0), SECOND);
+
+      var write = writer.add(IDS, 1).toCompletableFuture();
+      var own = writer.perform(IDS, read, null);
+
+      assertThat(count(cluster.await(other.perform(IDS, read, null)).get(0))).isZero();
+      assertThat(write).isNotDone();
+      assertThat(count(cluster.await(own).get(0))).isEqualTo(1);
+    }
+  }
+
+  @Test
   void failover_repeatsReadsButNoWrite_andTheOldPrimaryShowsNothing() {
     try (SimulatedCluster cluster = cluster(true, 1)) {
       SimulatedNode old = cluster.node(primaryPlus(cluster, 0));

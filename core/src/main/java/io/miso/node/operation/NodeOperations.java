@@ -34,6 +34,15 @@ public interface NodeOperations {
     return this;
   }
 
+  /**
+   * Returns the same operations for one client. On their way to a primary, its calls keep their order, and do not wait for those of other clients.
+   *
+   * @param client any object that equals only the same client's
+   */
+  default NodeOperations forClient(Object client) {
+    return this;
+  }
+
   /** Applies a local update. It is acknowledged from memory and replicated within the interval. */
   default CompletionStage<Outcome> update(CrdtKey key, Update update) {
     return update(key, update, Deadline.NONE);

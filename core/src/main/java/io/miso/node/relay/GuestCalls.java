@@ -86,7 +86,7 @@ final class GuestCalls {
       }
     }));
     if (routed.admit(encoded.getSerializedSize())) {
-      core.add(routed);
+      core.add(routed, peer.link);
     }
   }
 

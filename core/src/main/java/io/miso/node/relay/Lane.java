@@ -14,7 +14,7 @@ import java.util.Queue;
 import java.util.Set;
 
 /**
- * The calls for one name from one node, in order. They are pipelined while the route stays the same.
+ * The calls for one name from one client, in order. They are pipelined while the route stays the same.
  *
  * <p>Invariant: all running attempts have the same route and destination, and no attempt starts after a later write has ended.
  */

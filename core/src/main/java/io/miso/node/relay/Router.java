@@ -1,6 +1,5 @@
 package io.miso.node.relay;
 
-import io.miso.node.operation.UnconfirmedException;
 import io.miso.grpc.replication.v1.CallFrame;
 import io.miso.node.engine.Engine;
 import io.miso.node.identity.NodeClock;
@@ -12,6 +11,7 @@ import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.ReplyGate;
 import io.miso.node.operation.RestoreMode;
+import io.miso.node.operation.UnconfirmedException;
 import io.miso.node.operation.Watched;
 import io.miso.node.operation.WatchedNames;
 import io.miso.node.primary.PeerLink;
@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -138,24 +139,25 @@ public final class Router implements Primaries.Calls {
     return nearGates.get(function);
   }
 
-  /** Runs a call where its function is served. Cancelling the future ends the wait. */
+  /** Runs a call where its function is served, after the same client's earlier calls for its name. Cancelling the future ends the wait. */
   public <T> CompletableFuture<T> submit(
-      Call<T> call, @Nullable RestoreMode mode, Deadline deadline) {
+      Call<T> call, Object client, @Nullable RestoreMode mode, Deadline deadline) {
     RoutedCall<T> routed = new RoutedCall<>(this, call, mode, deadline, null);
     if (routed.admit(0)) {
-      core.tell(actor -> actor.add(routed));
+      core.tell(actor -> actor.add(routed, client));
     }
     return routed.result;
   }
 
   /** Answers a resent write that this node has applied, wherever the primary is now. With failover, this node's record says nothing about the function's data. */
-public <T> CompletionStage<T> answerFromRecord(Call<T> call, @Nullable RestoreMode mode) {
-return hasFailover(call.function())
- ? CompletableFuture.failedStage(new UnconfirmedException("a write to function '" + call.function() + "' is unconfirmed: the function has changed to automatic failover"))
- : call.local.apply(operations(mode), Deadline.NONE);
-}
+  public <T> CompletionStage<T> answerFromRecord(Call<T> call, @Nullable RestoreMode mode) {
+    return hasFailover(call.function())
+        ? CompletableFuture.failedStage(new UnconfirmedException("a write to function '"
+            + call.function() + "' is unconfirmed: the function has changed to automatic failover"))
+        : call.local.apply(operations(mode), Deadline.NONE);
+  }
 
-/** See {@link NodeOperations#watch}. */
+  /** See {@link NodeOperations#watch}. */
   public Watched watch(
       ObjectKey object, WatchedNames names, @Nullable RestoreMode mode, Runnable ready) {
     if (mayHaveFailover(object.function())) {

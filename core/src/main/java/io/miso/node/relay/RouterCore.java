@@ -16,15 +16,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** The actor of a {@link Router}. It owns the lanes, the streams and the sources of watches. */
 final class RouterCore implements Core<Consumer<RouterCore>> {
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(20);
 
-  /** Each origin has its own lanes, or two nodes that take each other for the primary would wait for each other. */
-  private record LaneKey(
-      ObjectKey object, String name, @Nullable PeerLink origin) {}
+  /** A peer counts as one client. It needs its own lanes, or two nodes that take each other for the primary would wait for each other. */
+  private record LaneKey(ObjectKey object, String name, Object client) {}
 
   final Router router;
   final Set<RoutedWatch> watches = new LinkedHashSet<>();
@@ -59,10 +57,10 @@ final class RouterCore implements Core<Consumer<RouterCore>> {
     return router.clock.steadyMillis();
   }
 
-  void add(RoutedCall<?> routed) {
+  void add(RoutedCall<?> routed, Object client) {
     Object key = routed.call.name.isEmpty()
         ? routed
-        : new LaneKey(routed.call.object, routed.call.name, routed.origin);
+        : new LaneKey(routed.call.object, routed.call.name, client);
     lanes.computeIfAbsent(key, same -> new Lane(this, () -> lanes.remove(key))).add(routed);
     checkLater();
   }

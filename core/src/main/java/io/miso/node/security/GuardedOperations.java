@@ -70,6 +70,11 @@ final class GuardedOperations implements NodeOperations {
     return new GuardedOperations(node.withRestoreMode(mode), guard, caller);
   }
 
+  @Override
+  public NodeOperations forClient(Object client) {
+    return new GuardedOperations(node.forClient(client), guard, caller);
+  }
+
   private @Nullable Refused refused(Right right, ObjectKey object) {
     @Nullable String refusal = guard.refusal(caller.get(), right, object.function());
     return refusal == null ? null : new Refused(Reason.NOT_ALLOWED, "", refusal);

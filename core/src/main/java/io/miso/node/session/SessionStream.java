@@ -276,6 +276,7 @@ public final class SessionStream implements Session.Stream {
     Sessions.Begun begun = sessions.open(hello, this);
     session = begun.session();
     knowsMoving = hello.getMoving();
+    node = node.forClient(session.id());
     node = switch (hello.getRestoreMode()) {
       case RESTORE_MODE_NEAR -> node.withRestoreMode(RestoreMode.NEAR);
       case RESTORE_MODE_READS -> node.withRestoreMode(RestoreMode.READS);

@@ -157,7 +157,8 @@ public final class EmbeddedMiso {
         () -> {});
   }
 
-  private static NodeOperations in(RestoreMode mode, NodeOperations operations) {
+  private static NodeOperations in(RestoreMode mode, NodeOperations node) {
+    NodeOperations operations = node.forClient(new Object());
     return mode == RestoreMode.NODE_DEFAULT
         ? operations
         : operations.withRestoreMode(io.miso.node.operation.RestoreMode.valueOf(mode.name()));

@@ -52,7 +52,7 @@ final class WaitingCallers {
           if (answer instanceof CompletionStage<?> stage) {
             waitFor(method.getName() + " on " + node, stage.toCompletableFuture(), arguments);
           }
-          return answer;
+          return answer instanceof NodeOperations view ? of(node, view) : answer;
         });
   }
 

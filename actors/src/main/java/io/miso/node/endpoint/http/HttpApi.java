@@ -166,7 +166,7 @@ public final class HttpApi {
         segments,
         RequestArguments.of(route, http, body),
         caller,
-        guard.guarded(node, () -> caller));
+        guard.guarded(node.forClient(new Object()), () -> caller));
     String refusal = guard.mayUse(caller, request.function());
     if (refusal != null) {
       throw new Problem(ProblemType.NOT_ALLOWED, refusal);
