@@ -20,6 +20,7 @@ public record ObjectKey(String function, String objectId) {
 
   private static final String DATABASE_PREFIX = "db";
   private static final String LIBRARIES_ID = "redis-libraries";
+  private static final String POP_REPLIES_ID = "redis-pop-replies";
   private static final int DEFAULT_ID_CHARS = 64;
 
   /** The result of the latest {@link #defaultOf}. Replication asks for it once per CRDT, and hashing costs more than most operations. */
@@ -50,14 +51,19 @@ public record ObjectKey(String function, String objectId) {
     return new ObjectKey(function, LIBRARIES_ID);
   }
 
+  /** Returns the object in which the Redis port stores the replies to recent pops, if the function has failover. */
+  public static ObjectKey popReplies(String function) {
+    return new ObjectKey(function, POP_REPLIES_ID);
+  }
+
   /** Returns true if the id is one of {@code db0} to {@code db15}. */
   public boolean isDatabase() {
     return databaseIndex() >= 0;
   }
 
-  /** Returns true for the databases and the {@link #libraries}. These objects share an event loop, so one transaction can span them. */
+  /** Returns true for the databases, the {@link #libraries} and the {@link #popReplies}. These objects share an event loop, so one transaction can span them. */
   public boolean isOnDatabaseLoop() {
-    return isDatabase() || objectId.equals(LIBRARIES_ID);
+    return isDatabase() || objectId.equals(LIBRARIES_ID) || objectId.equals(POP_REPLIES_ID);
   }
 
   /** Returns the index of a {@link #database}, or -1 for any other object. */

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,6 +70,7 @@ public final class Connection {
   private int stalledSeconds;
   private boolean hasDiscardedInput;
   private boolean hasLostReplies;
+  private boolean awaitsLastReply;
   private boolean isScheduled;
   private boolean isServing;
 
@@ -127,6 +129,11 @@ public final class Connection {
     return sentBytes;
   }
 
+  /** Returns the size of all output so far, sent or not. */
+  public long outputPosition() {
+    return sentBytes + output.size();
+  }
+
   /** Returns the heap usage of this connection, as of its last turn. */
   public long bufferedBytes() {
     return accountedBytes;
@@ -135,7 +142,7 @@ public final class Connection {
   /** Makes all further output wait for a gate, which is asked at the end of the turn. Replies during a long script contain no data, and do not wait. */
   public void holdFor(@Nullable ReplyGate gate) {
     if (gate != null && !isClosing && !owner.isPolling()) {
-      held.add(gate, sentBytes + output.size());
+      held.add(gate, outputPosition());
     }
   }
 
@@ -229,6 +236,19 @@ public final class Connection {
     resume();
   }
 
+  /** Like {@link #closeAfterReplies}, with one more encoded reply, which may be empty. The stage must not fail. */
+  public void closeAfter(CompletionStage<ByteBuffer> lastReply) {
+    isClosing = true;
+    awaitsLastReply = true;
+    lastReply.thenAccept(reply -> owner.context().execute(() -> {
+      awaitsLastReply = false;
+      if (!isClosed) {
+        output.add(reply);
+        serve(false);
+      }
+    }));
+  }
+
   /** Handles the requests that have arrived, sends their replies, and closes the connection. */
   void drain() {
     serve(wantsInput());
@@ -259,6 +279,9 @@ public final class Connection {
       owner.refusedPipeline();
       hasDiscardedInput = true;
       closeAfterReplies();
+    } else if (isClosing && !hasSendableOutput()) {
+      // The client has all replies, and has only left its end open.
+      abort();
     } else {
       evict();
     }
@@ -266,10 +289,14 @@ public final class Connection {
 
   private boolean isWaitingForReader() {
     return isClosing
-        ? hasDiscardedInput && held.isEmpty()
+        ? hasDiscardedInput && !expectsOutput()
         : (handler.isReady() || handler.isRelayed())
             && Math.min(input.size(), output.size()) >= maxQueuedBytes()
             && hasSendableOutput();
+  }
+
+  private boolean expectsOutput() {
+    return awaitsLastReply || !held.isEmpty();
   }
 
   private int sendableBytes() {
@@ -431,6 +458,8 @@ public final class Connection {
       // After a failover, clients must reconnect, and would take an error for a refusal.
       if (failed.equals(owner.context().node().databases().diskGate())) {
         writer.write(NOT_DURABLE, 2);
+      } else {
+        handler.repliesLost();
       }
     }
   }
@@ -441,7 +470,7 @@ public final class Connection {
         && (handler.isBlocked() || (handler.isReady() && !hasBacklog))) {
       isClosing = true;
     }
-    if (isClosing && output.isEmpty() && held.isEmpty() && !endpoint.hasUnsentBytes()) {
+    if (isClosing && output.isEmpty() && !expectsOutput() && !endpoint.hasUnsentBytes()) {
       endpoint.shutdown();
       if (isInputOver || !hasDiscardedInput) {
         abort();

@@ -27,6 +27,9 @@ public interface RequestHandler extends RequestParser.Limits {
   /** Returns the heap usage of all state that the client can grow, such as queued commands and subscriptions. */
   long bufferedBytes();
 
+  /** Runs after the gate of a function with failover has failed. The connection has dropped the held output, and is closing. */
+  default void repliesLost() {}
+
   /** Releases the client's state. The connection calls this once. */
   void closed();
 }

@@ -21,6 +21,13 @@ public final class Relay implements Tunnel {
      * @param wasRecalled true if the primary has executed all requests before a {@link #recall}
      */
     void returned(ClientState state, boolean wasRecalled);
+
+    /**
+     * Closes the connection, because the tunnel has ended without returning the session.
+     *
+     * @param receivedBytes the size of the replies that have arrived
+     */
+    void ended(long receivedBytes);
   }
 
   /** The limit for the requests, and that for the replies, which the other end has not taken. One request may exceed it. */
@@ -122,7 +129,7 @@ public final class Relay implements Tunnel {
       returned(ClientState.parseFrom(state));
     } else if (segment.getSignal() == Signal.CLOSE) {
       isOver = true;
-      connection.closeAfterReplies();
+      owner.ended(receivedBytes);
     }
   }
 
@@ -140,8 +147,10 @@ public final class Relay implements Tunnel {
   /** The requests in flight may have been executed, so the client gets no error that it could take for a refusal. */
   @Override
   public void broken() {
-    close();
-    connection.closeAfterReplies();
+    if (!isOver) {
+      close();
+      owner.ended(receivedBytes);
+    }
   }
 
   /** Ends the tunnel, because the connection has ended. */

@@ -100,7 +100,7 @@ final class Execution {
     Run run = new Run(server, session, current, block != null);
     Reply reply;
     try {
-      reply = timedCommit(run);
+      reply = timedCommit(run, route);
     } catch (NotReadyException e) {
       transaction = current;
       suspend();
@@ -143,16 +143,16 @@ final class Execution {
     });
   }
 
-  private Reply timedCommit(Run run) {
+  private Reply timedCommit(Run run, Route route) {
     long start = server.clock.steadyMicros();
     try {
-      return commit(run);
+      return commit(run, route);
     } finally {
       micros += server.clock.steadyMicros() - start;
     }
   }
 
-  private Reply commit(Run run) {
+  private Reply commit(Run run, Route route) {
     // The time of an interrupted script must not advance.
     if (server.context.busyScript() == null) {
       run.transaction.begin();
@@ -163,6 +163,9 @@ final class Execution {
     if (run.hasChanges() && !session.hasRoomFor(reply)) {
       // A pop would otherwise lose its elements.
       throw new DiscardedException(Session.TOO_LARGE);
+    }
+    if (route.gate() != null && run.hasChanges() && PopReplies.isPop(command())) {
+      server.popReplies.store(run, reply);
     }
     session.selected = call.selected();
     session.postponePushes();

@@ -9,6 +9,7 @@ import io.miso.redis.command.Command;
 import io.miso.redis.command.Flag;
 import io.miso.redis.net.Connections;
 import io.miso.redis.relay.Guest;
+import io.miso.redis.relay.Relay;
 import io.miso.redis.relay.Requests;
 import io.miso.redis.resp.RedisException;
 import java.io.IOException;
@@ -55,6 +56,7 @@ final class Routing {
         session.connection.unread(args);
         session.relay.recall();
       } else {
+        session.hasRelayedPop = PopReplies.isPop(command);
         session.relay.send(args);
       }
       return true;
@@ -107,14 +109,37 @@ final class Routing {
     } else if (session.connection.awaitsGate()) {
       session.movesAfterGate = true;
     } else {
-      ClientState state = SessionStates.take(server, session).build();
+      // The function may get failover while the tunnel is open.
+      String popRecord = server.popReplies.newRecord();
+      ClientState state =
+          SessionStates.take(server, session).setPopRecord(popRecord).build();
       session.servedBy = route.assignment().node();
       session.relay = server.tunnels.open(
           requireNonNull(route.link()),
           session.connection,
           state,
-          (last, wasRecalled) -> returned(session, last, wasRecalled ? null : route));
+          owner(session, route, popRecord));
     }
+  }
+
+  private Relay.Owner owner(Session session, Route opened, String popRecord) {
+    return new Relay.Owner() {
+      @Override
+      public void returned(ClientState state, boolean wasRecalled) {
+        Routing.this.returned(session, state, wasRecalled ? null : opened);
+      }
+
+      @Override
+      public void ended(long receivedBytes) {
+        if (session.hasRelayedPop
+            && route(session).hasFailover()
+            && !session.connection.isClosing()) {
+          server.popReplies.recover(session, popRecord, receivedBytes);
+        } else {
+          session.connection.closeAfterReplies();
+        }
+      }
+    };
   }
 
   /** Moves a session that has no request: a guest of a former primary, or a listener. */
@@ -186,6 +211,7 @@ final class Routing {
       ClientState state = guest.takeState();
       Session session = open(guest, connections);
       session.guest = guest;
+      session.popRecord = state.getPopRecord();
       session.logIn(Login.ofGuest(state));
       restore(session, state);
       session.connection.resume();
@@ -205,9 +231,10 @@ final class Routing {
     Route route = route(session);
     if (isTakenOver(session, route.assignment())) {
       if (session.relay != null) {
-        session.relay.close();
+        session.relay.broken();
+      } else {
+        session.connection.closeAfterReplies();
       }
-      session.connection.closeAfterReplies();
       return;
     }
     if (session.relay != null || route.kind() == Route.Kind.WAITING) {

@@ -55,6 +55,7 @@ public final class Server {
   final Gates gates = new Gates(this);
   final ParameterExchange parameters = new ParameterExchange(this);
   final Tunnels tunnels;
+  final PopReplies popReplies;
   final UnsafeUses unsafeUses;
   private final DatabaseHost node;
   private final Map<Long, Session> sessions = new LinkedHashMap<>();
@@ -82,6 +83,7 @@ public final class Server {
     this.databases = node.databases();
     this.primaries = node.primaries();
     this.unsafeUses = new UnsafeUses(node.settings().nodeName());
+    this.popReplies = new PopReplies(this, node.nodeId());
     this.tunnels = new Tunnels(context, new PeerEvents());
     context
         .config()

@@ -67,6 +67,12 @@ final class Session implements Client, RequestHandler {
   @Nullable
   Guest guest;
 
+  /** The name under which this node {@linkplain PopReplies stores} the reply to the latest pop; empty if there is none yet. */
+  String popRecord = "";
+
+  /** True if the last request that was relayed is a pop. */
+  boolean hasRelayedPop;
+
   /** True while the next request waits for its function's primary. */
   boolean isHeld;
 
@@ -357,6 +363,14 @@ final class Session implements Client, RequestHandler {
         + (queue == null ? 0 : queue.bytes())
         + (running == null ? 0 : running.bytes())
         + (relay == null ? 0 : relay.bufferedBytes());
+  }
+
+  @Override
+  public void repliesLost() {
+    // A guest's own node asks for the record.
+    if (guest == null && !popRecord.isEmpty()) {
+      server.popReplies.recover(this, popRecord, connection.outputPosition());
+    }
   }
 
   @Override

@@ -68,6 +68,22 @@ final class ConnectionTurnTest {
     assertThat(pipeline.isWatched).isTrue();
   }
 
+  @Test
+  void clientThatLeavesItsEndOpenAfterAllReplies_isNotReportedAsEvicted() throws IOException {
+    Pipeline pipeline = new Pipeline(1);
+    Connection connection = connections.add(pipeline);
+    connection.closeAfterReplies();
+    connection.ready(true);
+
+    for (int second = 0; second < 10; second++) {
+      assertThat(connection.bufferedBytes()).isPositive();
+      connection.checkProgress();
+    }
+
+    assertThat(connection.bufferedBytes()).isZero();
+    assertThat(connections.statistics().evictedClients.get()).isZero();
+  }
+
   @BeforeEach
   void start() {
     ServerContext context = new ServerContext();
