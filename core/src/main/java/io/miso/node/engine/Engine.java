@@ -18,6 +18,7 @@ import io.miso.node.engine.object.Listing;
 import io.miso.node.engine.object.LoadGroup;
 import io.miso.node.engine.object.LoadGroup.Purpose;
 import io.miso.node.engine.object.ObjectCore;
+import io.miso.node.engine.object.ObjectErasure;
 import io.miso.node.engine.object.ObjectReplay;
 import io.miso.node.engine.object.Replica;
 import io.miso.node.engine.object.Request;
@@ -521,6 +522,16 @@ public final class Engine {
     Runnable next = Countdowns.of(byObject.size() + 1, () -> result.complete(isWhole.get()));
     byObject.forEach((key, own) ->
         onObject(key, object -> ObjectReplay.start(object, own, () -> isWhole.set(false), next)));
+    next.run();
+  }
+
+  /** Removes replicas of a frozen function, and leaves no tombstones. */
+  public void erase(List<CrdtKey> keys, Runnable done) {
+    Map<ObjectKey, List<CrdtKey>> byObject = new LinkedHashMap<>();
+    keys.forEach(
+        key -> byObject.computeIfAbsent(key.object(), same -> new ArrayList<>()).add(key));
+    Runnable next = Countdowns.of(byObject.size() + 1, done);
+    byObject.forEach((key, own) -> onObject(key, object -> ObjectErasure.start(object, own, next)));
     next.run();
   }
 

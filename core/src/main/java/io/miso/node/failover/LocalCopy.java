@@ -210,13 +210,11 @@ final class LocalCopy {
       endChange();
       return;
     }
-    scope.then(
-        scope.engine().scan(() -> replicas.nextKeys(ERASED_PER_STEP)),
-        keys -> replay(
-            keys.stream()
-                .map(key -> new Incoming(key, key.type().empty(), true))
-                .toList(),
-            wereIntact -> scope.whenSaved(() -> eraseRest(replicas))));
+    scope.then(scope.engine().scan(() -> replicas.nextKeys(ERASED_PER_STEP)), keys -> {
+      CompletableFuture<Boolean> erased = new CompletableFuture<>();
+      copy.enqueueReplay(erased, () -> scope.engine().erase(keys, () -> erased.complete(true)));
+      scope.then(erased, done -> scope.whenSaved(() -> eraseRest(replicas)));
+    });
   }
 
   private void replay(List<Incoming> records, Consumer<Boolean> next) {

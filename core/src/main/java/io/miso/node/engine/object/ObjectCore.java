@@ -358,18 +358,23 @@ public final class ObjectCore implements CrdtHandle.Owner {
     }
     backlog().repaired(name);
     scope().replication().losesData(function.name);
+    discardEvicted(damaged.digests(), successor);
+    return true;
+  }
+
+  /** Removes evicted replicas without loading them, in one commit with the changes of an action. */
+  void discardEvicted(List<Digest> evicted, Runnable successor) {
     scope().durability().atOnce(() -> {
-      for (CrdtKey crdt : damaged.keys()) {
-        replicas.hide(crdt);
-        scope().durability().stored().discard(crdt);
+      for (Digest each : evicted) {
+        replicas.hide(each.key());
+        scope().durability().stored().discard(each.key());
       }
       successor.run();
     });
-    for (Digest each : damaged.digests()) {
+    for (Digest each : evicted) {
       forgetEvicted(each);
       shard().dropped.add(this, each.key());
     }
-    return true;
   }
 
   private void forgetEvicted(Digest replica) {

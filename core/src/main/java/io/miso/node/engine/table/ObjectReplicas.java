@@ -65,7 +65,7 @@ public final class ObjectReplicas {
     }
   }
 
-  boolean isHidden(CrdtKey crdt) {
+  public boolean isHidden(CrdtKey crdt) {
     Map<CrdtKey, Integer> all = hidden;
     return all != null && all.containsKey(crdt);
   }
