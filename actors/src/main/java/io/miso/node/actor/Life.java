@@ -68,7 +68,7 @@ public record Life(
     router.attach(node.id(), node.primaries(), peers);
     Mailbox<Consumer<FunctionsCore>> functions = host.startVital(
         "functions",
-        FunctionsCore.of(functionScope(node), listeners(node, objects, peers, forgotten)));
+        FunctionsCore.of(functionScope(node, objects), listeners(node, objects, peers, forgotten)));
     Mailbox<Consumer<RecoveryCore>> recovery = host.startVital(
         "recovery",
         RecoveryCore.of(recoveryScope(node, objects, peers, listeners(discovery), functions)));
@@ -113,7 +113,7 @@ public record Life(
         peer -> nodes.join().tell(all -> all.departed(peer)));
   }
 
-  private static FunctionScope functionScope(NodeAssembly node) {
+  private static FunctionScope functionScope(NodeAssembly node, Engine objects) {
     return new FunctionScope(
         node.id(),
         node.incarnation(),
@@ -121,6 +121,7 @@ public record Life(
         node.settings(),
         node.uses(),
         node.directory(),
+        objects.table().ordered(),
         node.rows(),
         node.limits());
   }

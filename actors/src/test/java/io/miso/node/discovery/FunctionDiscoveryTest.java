@@ -11,6 +11,7 @@ import io.miso.node.ActorTestKitExtension;
 import io.miso.node.ExpectedLog;
 import io.miso.node.TestNodes;
 import io.miso.node.actor.CoreActor;
+import io.miso.node.engine.table.OrderedCopies;
 import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.FunctionScope;
 import io.miso.node.function.FunctionUse;
@@ -382,7 +383,16 @@ final class FunctionDiscoveryTest {
 
   private ActorRef<Consumer<FunctionsCore>> start(NodeSettings of) throws Exception {
     ActorRef<Consumer<FunctionsCore>> discovery = KIT.spawn(CoreActor.create(FunctionsCore.of(
-        new FunctionScope(SELF, 1, before, of, uses, directory, strategy, new LimitCounts()),
+        new FunctionScope(
+            SELF,
+            1,
+            before,
+            of,
+            uses,
+            directory,
+            new OrderedCopies(() -> {}),
+            strategy,
+            new LimitCounts()),
         new FunctionsCore.Listeners(
             this::handOver, ended::add, holding::contains, gone::add, this::forgotten))));
     settle(discovery);

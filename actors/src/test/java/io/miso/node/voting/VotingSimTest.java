@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What the voters do after each kind of failure. All times are simulated. */
+/** The voters' reaction to each kind of failure. All times are simulated. */
 final class VotingSimTest {
   private static final long PROMPTLY_MS = 500;
   private static final long EVENTUALLY_MS = 20_000;

@@ -6,7 +6,7 @@ import java.util.stream.IntStream;
 import redis.clients.jedis.Jedis;
 
 /**
- * What the clients saw of one failover.
+ * One failover, as the clients saw it.
  *
  * @param failoverMs the longest time that a client had no acknowledgement while the old primary was away
  * @param replacementMs the same while its replacement started and copied the data

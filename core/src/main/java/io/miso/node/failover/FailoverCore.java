@@ -132,7 +132,7 @@ public final class FailoverCore {
     FailoverRole role = new FailoverRole(this, known);
     roles.put(function, role);
     scope.core().replace(role);
-    scope.directory().setOrdered(roles.keySet());
+
     scope.losesData().accept(function);
     checkRollback(role);
     scheduleTick();
@@ -160,7 +160,7 @@ public final class FailoverCore {
 
   void ended(FailoverRole role) {
     roles.remove(role.function);
-    scope.directory().setOrdered(roles.keySet());
+
     scope.losesData().accept(role.function);
     scope.engine().unrestore(role.function);
     scope.core().resumeManual(role.function, role.roles().epoch() + 1);

@@ -3,7 +3,6 @@ package io.miso.node.failover;
 import io.miso.grpc.replication.v1.FailoverNode;
 import io.miso.node.engine.Engine;
 import io.miso.node.engine.table.Durability;
-import io.miso.node.function.FunctionDirectory;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.NodeLeftException;
@@ -20,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * What failover needs from its node.
+ * The parts of a node that failover uses.
  *
  * @param host runs tasks in the one actor that calls this package
  * @param losesData reports that a function's positions in ordinary replication are void
@@ -32,7 +31,7 @@ public record FailoverScope(
     Arbiter arbiter,
     Engine engine,
     Durability durability,
-    FunctionDirectory directory,
+
     NodeClock clock,
     Consumer<String> losesData) {
   NodeSettings settings() {

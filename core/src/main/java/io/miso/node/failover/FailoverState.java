@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a node does for a function with failover in one epoch. A new epoch begins with {@link Following}, {@link Activating} or {@link Ending}. Within an epoch,
+ * A node's behaviour for a function with failover in one epoch. A new epoch begins with {@link Following}, {@link Activating} or {@link Ending}. Within an epoch,
  * {@link Activating} leads to {@link Leading}, and back only if the copy proves to be outdated.
  */
 sealed interface FailoverState permits Following, Activating, Leading, Ending {

@@ -3,7 +3,6 @@ package io.miso.node.function;
 import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.node.identity.NodeId;
 import java.util.Map;
-import java.util.Set;
 
 /** The latest {@link FunctionView}, readable from any thread. Only the function discovery actor replaces it. */
 public final class FunctionDirectory {
@@ -13,8 +12,6 @@ public final class FunctionDirectory {
   private final boolean hadSiteTombstones;
   private volatile FunctionView view;
   private volatile Others others;
-  private volatile Set<String> ordered = Set.of();
-  private volatile Runnable orderedChanged = () -> {};
 
   /** The cached table of the other nodes in a view. */
   private record Others(FunctionView of, FunctionTable table) {}
@@ -101,19 +98,5 @@ public final class FunctionDirectory {
   public void publish(FunctionView latest) {
     view = latest;
     changed.run();
-  }
-
-  /** Takes the functions with failover out of ordinary replication. The view follows shortly. */
-  public void setOrdered(Set<String> functions) {
-    ordered = Set.copyOf(functions);
-    orderedChanged.run();
-  }
-
-  Set<String> ordered() {
-    return ordered;
-  }
-
-  void onOrderedChange(Runnable listener) {
-    orderedChanged = listener;
   }
 }

@@ -18,5 +18,6 @@ public record FunctionScope(
     NodeSettings settings,
     FunctionUses uses,
     FunctionDirectory directory,
+    FailoverFunctions failover,
     FunctionDiscoveryStrategy strategy,
     LimitCounts limits) {}

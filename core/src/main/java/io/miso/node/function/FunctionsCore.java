@@ -72,8 +72,8 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
     if (scope.directory().hadSiteTombstones()) {
       own.setHasSiteTombstones();
     }
-    scope.directory().onOrderedChange(() -> runner.tell(FunctionsCore::orderedChanged));
-    own.setOrdered(scope.directory().ordered());
+    scope.failover().onChange(() -> runner.tell(FunctionsCore::orderedChanged));
+    own.setOrdered(scope.failover().names());
     this.rows = new FunctionRows(
         scope.directory().view(),
         scope.directory().absences(),
@@ -110,7 +110,7 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
   }
 
   private void orderedChanged() {
-    publishIf(own.setOrdered(scope.directory().ordered()));
+    publishIf(own.setOrdered(scope.failover().names()));
   }
 
   /** Handles the first call of a function since its lease ended. */

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds one answer. It throws a {@link LimitException} before the answer takes much more than its maximum size. */
 final class AnswerWriter implements ResultVisitor<CallResult.Builder> {
-  /** What each element takes beside its content. */
+  /** The size of an element without its content. */
   private static final int ELEMENT_BYTES = 8;
 
   final CallAnswer.Builder answer = CallAnswer.newBuilder();
@@ -40,7 +40,7 @@ final class AnswerWriter implements ResultVisitor<CallResult.Builder> {
     return built;
   }
 
-  /** Adds the result of a step. Of a state, it adds only what the step has asked for. */
+  /** Adds the result of a step. If the step has a question, the answer replaces the whole state. */
   void add(CrdtType type, Step step, StepResult result) {
     Question question = step instanceof Step.Ask ask
         ? ask.question()

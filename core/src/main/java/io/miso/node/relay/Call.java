@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One call of {@link NodeOperations}, which can run here or on the primary. The factories have the parameters of those methods. Immutable. */
 public final class Call<T> {
-  /** What a call does with its function's data. */
+  /** A call's use of its function's data. */
   public enum Access {
     READ,
     WRITE,

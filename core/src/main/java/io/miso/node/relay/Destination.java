@@ -5,7 +5,7 @@ import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.primary.PeerLink;
 import io.miso.node.primary.Route;
 
-/** Where a route sends a call. */
+/** The node to which a route sends a call. */
 sealed interface Destination {
   /** The destinations without details. */
   enum Fixed implements Destination {

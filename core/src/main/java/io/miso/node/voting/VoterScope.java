@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * What a voter needs from its node.
+ * The parts of a node that a voter uses.
  *
  * @param hasDiscoveredPeers true once the first round of peer discovery has ended
  */

@@ -150,6 +150,7 @@ final class NodeLife {
                 settings,
                 uses,
                 directory,
+                copies.ordered(),
                 new Rows(rows),
                 new LimitCounts()),
             new FunctionsCore.Listeners(

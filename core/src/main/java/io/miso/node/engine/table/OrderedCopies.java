@@ -1,13 +1,20 @@
 package io.miso.node.engine.table;
 
 import io.miso.grpc.replication.v1.StoredCopy;
+import io.miso.node.function.FailoverFunctions;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
-/** The functions that have failover, or once had it. Thread-safe. */
-public final class OrderedCopies {
+/**
+ * The functions that have failover, or once had it. This stored table alone decides whether a function is outside ordinary replication, and the node's membership
+ * record follows it. A route only says how a command is served now. Thread-safe.
+ */
+public final class OrderedCopies implements FailoverFunctions {
   private final Runnable changed;
+  private volatile Runnable listener = () -> {};
 
   /** It is replaced, and never changed. */
   private volatile Map<String, OrderedCopy> copies = Map.of();
@@ -21,9 +28,21 @@ public final class OrderedCopies {
   public synchronized OrderedCopy obtain(StoredCopy initial) {
     Map<String, OrderedCopy> next = new TreeMap<>(copies);
     OrderedCopy copy = next.computeIfAbsent(
-        initial.getRoles().getFunction(), same -> new OrderedCopy(initial, changed));
+        initial.getRoles().getFunction(),
+        same -> new OrderedCopy(initial, changed, () -> listener.run()));
     copies = Collections.unmodifiableMap(next);
+    listener.run();
     return copy;
+  }
+
+  @Override
+  public Set<String> names() {
+    return copies.keySet().stream().filter(this::contains).collect(Collectors.toSet());
+  }
+
+  @Override
+  public void onChange(Runnable next) {
+    listener = next;
   }
 
   public Map<String, OrderedCopy> all() {

@@ -26,6 +26,7 @@ public final class OrderedCopy {
   public record Recording(long term, Consumer<FeedItem> sink) {}
 
   private final Runnable changed;
+  private final Runnable releaseChanged;
   private final AtomicReference<StoredCopy> state;
   private final AtomicReference<CompletableFuture<?>> lastReplay =
       new AtomicReference<>(CompletableFuture.completedFuture(true));
@@ -33,9 +34,10 @@ public final class OrderedCopy {
   private volatile boolean isFrozen = true;
   private volatile boolean isFollowerFull;
 
-  OrderedCopy(StoredCopy initial, Runnable changed) {
+  OrderedCopy(StoredCopy initial, Runnable changed, Runnable releaseChanged) {
     this.state = new AtomicReference<>(initial);
     this.changed = changed;
+    this.releaseChanged = releaseChanged;
   }
 
   /** Returns the latest state, which may not be on disk yet. */
@@ -45,8 +47,12 @@ public final class OrderedCopy {
 
   /** Changes the state. Call this within {@link Durability#atOnce}, which orders it with the changes of the replicas. */
   public void update(UnaryOperator<StoredCopy.Builder> change) {
+    boolean wasReleased = state().getIsReleased();
     state.updateAndGet(before -> change.apply(before.toBuilder()).build());
     changed.run();
+    if (state().getIsReleased() != wasReleased) {
+      releaseChanged.run();
+    }
   }
 
   /** Lets the engine change the replicas. All earlier changes must be on disk. Call this within {@link Durability#atOnce}, or a commit that is closing could miss the term. */

@@ -96,7 +96,6 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
             arbiter,
             scope.objects(),
             scope.durability(),
-            scope.directory(),
             scope.clock(),
             table.positions()::discard),
         (delay, task) -> later("failover", delay, task));

@@ -2,7 +2,7 @@ package io.miso.node.replication.shipping;
 
 /** Decides when the next batch may be sent to one peer. Pure. */
 public interface Pacing {
-  /** Wakes the peer when a wait is over. */
+  /** Wakes the peer when a wait has ended. */
   public interface Timer {
     void wakeAfter(long ms);
   }

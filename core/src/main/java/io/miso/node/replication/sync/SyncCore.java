@@ -34,7 +34,7 @@ import java.util.function.Function;
  * node or site, a peer that has one continues the wait (docs/adr/0047-sites.md).
  */
 public final class SyncCore implements Core<Runnable> {
-  /** What a sync asks of the peers' actors. Each step ends exactly once, in the sync's actor. */
+  /** A sync's requests to the peers' actors. Each step ends exactly once, in the sync's actor. */
   public interface Steps {
     NodeInfo describe(NodeId node);
 

@@ -1,4 +1,4 @@
-/** What a stream to another site needs beyond one to a peer: admission, membership records and pacing. */
+/** The additional parts of a stream to another site: admission, membership records and pacing. */
 @NullMarked
 package io.miso.node.replication.uplink;
 
