@@ -43,9 +43,11 @@ final class Farewell {
   CompletionStage<Void> drained() {
     Life life = lives.current();
     CompletableFuture<?> calls = operations.batches().settled().toCompletableFuture();
-    return calls
-        .thenApply(settled -> true)
-        .completeOnTimeout(false, CALLS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+    CompletableFuture<Boolean> inTime = calls.thenApply(settled -> true);
+    CompletableFuture<Void> timer =
+        lives.clock().after(CALLS_TIMEOUT.toMillis(), () -> inTime.complete(false));
+    return inTime
+        .whenComplete((areSettled, failure) -> timer.cancel(false))
         .thenCompose(areSettled -> areSettled
             ? drained(life)
             : drained(life).thenCompose(sent -> calls).thenCompose(settled -> drained(life)));

@@ -1,8 +1,5 @@
 package io.miso.node;
 
-import io.miso.grpc.session.v1.ServerFrame;
-import io.miso.grpc.session.v1.Operations;
-import io.miso.grpc.session.v1.Group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,7 +7,10 @@ import io.miso.crdt.CrdtType;
 import io.miso.crdt.Value;
 import io.miso.grpc.node.v1.SetPrimaryRequest;
 import io.miso.grpc.session.v1.ClientFrame;
+import io.miso.grpc.session.v1.Group;
 import io.miso.grpc.session.v1.Hello;
+import io.miso.grpc.session.v1.Operations;
+import io.miso.grpc.session.v1.ServerFrame;
 import io.miso.grpc.session.v1.Welcome;
 import io.miso.node.operation.BatchStep;
 import io.miso.node.operation.CrdtKey;
@@ -31,6 +31,7 @@ import io.miso.node.operation.WatchedNames;
 import io.miso.node.primary.ManualGate;
 import io.miso.node.primary.Primaries;
 import io.miso.node.primary.Route;
+import io.miso.node.relay.RouterMemory;
 import io.miso.node.security.Caller;
 import io.miso.node.security.Guard;
 import io.miso.node.session.SessionStream;
@@ -40,6 +41,7 @@ import io.miso.node.settings.LimitCounts;
 import io.miso.node.simulation.SimulatedCluster;
 import io.miso.node.simulation.SimulatedNode;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -60,7 +62,7 @@ final class GatedCallsSimTest {
   private static final ObjectKey OBJECT = ObjectKey.defaultOf("jobs");
   private static final CrdtKey IDS = new CrdtKey(OBJECT, "ids", CrdtType.PNCOUNTER);
   private static final int COUNTER = io.miso.grpc.session.v1.CrdtType.PNCOUNTER_VALUE;
-private static final Update ADD = new Update.CounterAdd(1);
+  private static final Update ADD = new Update.CounterAdd(1);
   private static final Duration SECOND = Duration.ofSeconds(1);
 
   private final SimulatedCluster cluster = SimulatedCluster.of(
@@ -221,6 +223,50 @@ private static final Update ADD = new Update.CounterAdd(1);
   }
 
   @Test
+  void primaryThatIsShortOfMemory_refusesALargeRead_butReturnsAPoppedElement() {
+    CrdtKey list = new CrdtKey(OBJECT, "list", CrdtType.LIST);
+    Value job = Value.of("x".repeat(10_000));
+    cluster.await(on(1).change(list, new Update.Push(job, false)));
+    gate.hold();
+    var read = on(1).read(list);
+    var pop = on(1).change(list, new Update.Pop(false));
+    cluster.advance(SECOND);
+
+    RouterMemory.fill(host(0).lives().current().router());
+    gate.answer(true);
+
+    assertThatThrownBy(() -> cluster.await(read)).hasMessageContaining("too large to relay");
+    assertThat(cluster.await(pop)).isEqualTo(new StepResult.Element(job));
+  }
+
+  @Test
+  void leavingNode_sendsItsChanges_whileARelayedWriteIsStuck() {
+    CrdtKey other = new CrdtKey(ObjectKey.defaultOf("other"), "n", CrdtType.PNCOUNTER);
+    ClusterCalls.everybodyReads(cluster, other);
+    cluster.await(on(1).update(other, ADD));
+    cluster.await(on(1).sync(other.object(), SECOND));
+    cluster.await(on(1).update(other, ADD));
+    gate.hold();
+    SimulatedDatabaseHost leaving = host(1);
+    var stuck = leaving.operations().update(IDS, ADD);
+    cluster.advance(SECOND);
+    assertThat(ClusterCalls.counter(cluster, cluster.node(0), other)).isEqualTo(1);
+
+    var drained = cluster.call(new Farewell(leaving.lives(), leaving.operations())::drained);
+    cluster.advance(SECOND);
+
+    assertThat(ClusterCalls.counter(cluster, cluster.node(0), other)).isEqualTo(2);
+    assertThat(drained).isNotDone();
+    gate.answer(true);
+    cluster.await(drained);
+    assertThat(stuck).isCompleted();
+  }
+
+  private SimulatedDatabaseHost host(int node) {
+    return (SimulatedDatabaseHost) cluster.node(node).databaseHost();
+  }
+
+  @Test
   void watchOfTheOwnCopy_endsWhenTheFunctionGetsFailover() {
     Watched watch =
         on(1).watch(ObjectKey.defaultOf("other"), new WatchedNames.Everything(), () -> {});
@@ -261,72 +307,82 @@ private static final Update ADD = new Update.CounterAdd(1);
   }
 
   @ParameterizedTest
-@CsvSource({"true, true", "true, false", "false, true", "false, false"})
-void resentWrites_runOnce_ifThePrimaryChangesAfterTheResumption(boolean hasSequence, boolean isReachable) {
-setPrimary("node-0");
-Hello.Builder hello = Hello.newBuilder().setProtocolVersion(1).setFunction("manual").setSequence(hasSequence);
-SessionStream first = open(sessions(1), hello);
-hello.setResume(welcome(first).getToken());
-List<ServerFrame> results = addTwiceAndDelete(first, hasSequence);
-SessionStream resumed = open(sessions(2), hello);
-assertThat(welcome(resumed).getResumed()).isTrue();
+  @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+  void resentWrites_runOnce_ifThePrimaryChangesAfterTheResumption(
+      boolean hasSequence, boolean isReachable) {
+    setPrimary("node-0");
+    Hello.Builder hello =
+        Hello.newBuilder().setProtocolVersion(1).setFunction("manual").setSequence(hasSequence);
+    SessionStream first = open(sessions(1), hello);
+    hello.setResume(welcome(first).getToken());
+    List<ServerFrame> results = addTwiceAndDelete(first, hasSequence);
+    SessionStream resumed = open(sessions(2), hello);
+    assertThat(welcome(resumed).getResumed()).isTrue();
 
-setPrimary("node-1");
-if (!isReachable) {
-cluster.advance(SECOND);
-cluster.network().isolate(cluster.node(1));
-cluster.advance(SECOND.multipliedBy(20));
-}
+    setPrimary("node-1");
+    if (!isReachable) {
+      cluster.advance(SECOND);
+      cluster.network().isolate(cluster.node(1));
+      cluster.advance(SECOND.multipliedBy(20));
+    }
 
-assertThat(addTwiceAndDelete(resumed, hasSequence)).isEqualTo(results);
-CrdtKey counter = new CrdtKey(ObjectKey.defaultOf("manual"), "n", CrdtType.PNCOUNTER);
-assertThat(ClusterCalls.counter(cluster, cluster.node(1), counter)).isEqualTo(2);
-}
+    assertThat(addTwiceAndDelete(resumed, hasSequence)).isEqualTo(results);
+    CrdtKey counter = new CrdtKey(ObjectKey.defaultOf("manual"), "n", CrdtType.PNCOUNTER);
+    assertThat(ClusterCalls.counter(cluster, cluster.node(1), counter)).isEqualTo(2);
+  }
 
-@Test
-void sessionWithoutASequence_doesNotResume_whileItsWriteWaitsForThePrimary() {
-setPrimary("node-0");
-Sessions sessions = sessions(1);
-Hello.Builder hello = Hello.newBuilder().setProtocolVersion(1).setFunction("manual");
-SessionStream first = open(sessions, hello);
-hello.setResume(welcome(first).getToken());
+  @Test
+  void sessionWithoutASequence_doesNotResume_whileItsWriteWaitsForThePrimary() {
+    setPrimary("node-0");
+    Sessions sessions = sessions(1);
+    Hello.Builder hello = Hello.newBuilder().setProtocolVersion(1).setFunction("manual");
+    SessionStream first = open(sessions, hello);
+    hello.setResume(welcome(first).getToken());
 
-first.take(addition(false));
+    first.take(addition(false));
 
-assertThat(greet(sessions, hello).getResumed()).isFalse();
-cluster.advance(SECOND);
-assertThat(greet(sessions, hello).getResumed()).isTrue();
-}
+    assertThat(greet(sessions, hello).getResumed()).isFalse();
+    cluster.advance(SECOND);
+    assertThat(greet(sessions, hello).getResumed()).isTrue();
+  }
 
-private static ClientFrame addition(boolean hasSequence) {
-Operations.Builder operations = Operations.newBuilder();
-Group.Builder group = operations.addGroupsBuilder().setFirst(1).addAdditions(1);
-if (hasSequence) {
-group.setName("n").setTypeValue(COUNTER);
-} else {
-operations.addReferencesBuilder().getNameBuilder().setName("n").setTypeValue(COUNTER);
-}
-return ClientFrame.newBuilder().setOperations(operations).build();
-}
+  private static ClientFrame addition(boolean hasSequence) {
+    Operations.Builder operations = Operations.newBuilder();
+    Group.Builder group = operations.addGroupsBuilder().setFirst(1).addAdditions(1);
+    if (hasSequence) {
+      group.setName("n").setTypeValue(COUNTER);
+    } else {
+      operations.addReferencesBuilder().getNameBuilder().setName("n").setTypeValue(COUNTER);
+    }
+    return ClientFrame.newBuilder().setOperations(operations).build();
+  }
 
-/** Sends an operation, a batch and a deletion, and returns their answers. */
-private List<ServerFrame> addTwiceAndDelete(SessionStream stream, boolean hasSequence) {
-ClientFrame.Builder batch = ClientFrame.newBuilder();
-for (String name : List.of("n", "doomed")) {
-batch.getRequestBuilder().setNumber(1).getBatchBuilder().addOperationsBuilder().setName(name).setTypeValue(COUNTER).getOperationBuilder().setAdd(1);
-}
-ClientFrame.Builder deletion = ClientFrame.newBuilder();
-deletion.getRequestBuilder().setNumber(2).getDeleteNameBuilder().setName("doomed");
-List<ServerFrame> answers = new ArrayList<>();
-for (ClientFrame frame : List.of(addition(hasSequence), batch.build(), deletion.build())) {
-stream.take(frame);
-cluster.advance(SECOND);
-answers.add(Objects.requireNonNull(stream.next()));
-}
-return answers;
-}
+  /** Sends an operation, a batch and a deletion, and returns their answers. */
+  private List<ServerFrame> addTwiceAndDelete(SessionStream stream, boolean hasSequence) {
+    ClientFrame.Builder batch = ClientFrame.newBuilder();
+    for (String name : List.of("n", "doomed")) {
+      batch
+          .getRequestBuilder()
+          .setNumber(1)
+          .getBatchBuilder()
+          .addOperationsBuilder()
+          .setName(name)
+          .setTypeValue(COUNTER)
+          .getOperationBuilder()
+          .setAdd(1);
+    }
+    ClientFrame.Builder deletion = ClientFrame.newBuilder();
+    deletion.getRequestBuilder().setNumber(2).getDeleteNameBuilder().setName("doomed");
+    List<ServerFrame> answers = new ArrayList<>();
+    for (ClientFrame frame : List.of(addition(hasSequence), batch.build(), deletion.build())) {
+      stream.take(frame);
+      cluster.advance(SECOND);
+      answers.add(Objects.requireNonNull(stream.next()));
+    }
+    return answers;
+  }
 
-private void setPrimary(String node) {
+  private void setPrimary(String node) {
     cluster.advanceUntil(SECOND.multipliedBy(5), () -> false);
     cluster.await(cluster
         .node(0)
@@ -369,7 +425,7 @@ private void setPrimary(String node) {
         node.clock(),
         new Random(incarnation)::nextLong,
         keepsAll,
-        ((SimulatedDatabaseHost) node.databaseHost()).lives().current().router()::recordingEpoch,
+        host(0).lives().current().router()::recordingEpoch,
         new LimitCounts());
   }
 
@@ -380,17 +436,17 @@ private void setPrimary(String node) {
     return greet(after, hello.setResume(greet(before, hello).getToken())).getResumed();
   }
 
-private static Welcome greet(Sessions sessions, Hello.Builder hello) {
-return welcome(open(sessions, hello));
-}
+  private static Welcome greet(Sessions sessions, Hello.Builder hello) {
+    return welcome(open(sessions, hello));
+  }
 
-private static SessionStream open(Sessions sessions, Hello.Builder hello) {
-SessionStream stream = new SessionStream(sessions, Caller.OPERATOR, Runnable::run);
-stream.take(ClientFrame.newBuilder().setHello(hello).build());
-return stream;
-}
+  private static SessionStream open(Sessions sessions, Hello.Builder hello) {
+    SessionStream stream = new SessionStream(sessions, Caller.OPERATOR, Runnable::run);
+    stream.take(ClientFrame.newBuilder().setHello(hello).build());
+    return stream;
+  }
 
-private static Welcome welcome(SessionStream stream) {
-return Objects.requireNonNull(stream.next()).getWelcome();
-}
+  private static Welcome welcome(SessionStream stream) {
+    return Objects.requireNonNull(stream.next()).getWelcome();
+  }
 }

@@ -236,6 +236,45 @@ final class FailoverSimTest {
   }
 
   @Test
+  void stoppingPrimary_prefersItsStandby_toAPeerWithAnEarlierName() {
+    try (FailoverCluster nodes = threeDataNodes()) {
+      for (String next : List.of("node-2", "node-1")) {
+        nodes.cluster.await(nodes.setPrimary(nodes.awaitCopies(2), next, false));
+      }
+      assertThat(List.of(nodes.awaitCopies(2), nodes.standby())).containsExactly(1, 2);
+
+      nodes.cluster.await(nodes.cluster.node(1).movePrimaries(Duration.ofSeconds(8)));
+      nodes.pass(Duration.ofSeconds(2));
+
+      assertThat(nodes.primary()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void scanToAStalledDisk_doesNotKeepAnotherNodeFromBecomingTheStandby() {
+    try (FailoverCluster nodes = new FailoverCluster(
+        1,
+        index -> Map.of("miso.failover.witness", index > 0, "miso.failover.serve-alone", true))) {
+      nodes.call(
+          nodes.awaitCopies(0),
+          "EVAL \"for i = 1, 30 do redis.call('SET', i, string.rep('x', 60000)) end return 1\" 0");
+      nodes.restart(1, Map.of("miso.failover.witness", false));
+      nodes
+          .cluster
+          .network()
+          .delay(nodes.cluster.node(1), nodes.cluster.node(0), Duration.ofMillis(200));
+      nodes.await(
+          "the first page", () -> nodes.cluster.node(1).copies(FailoverCluster.FUNCTION) > 0);
+      nodes.cluster.disk(1).stall();
+
+      nodes.restart(2, Map.of("miso.failover.witness", false));
+
+      nodes.await("a standby", () -> nodes.status(0).getStandby().equals("node-2"));
+      assertThat(nodes.stored(2)).hasSize(30);
+    }
+  }
+
+  @Test
   void fullHeapOfAFollower_refusesOnlyGrowth() {
     try (FailoverCluster nodes = threeDataNodes()) {
       int primary = nodes.awaitCopies(2);
