@@ -10,23 +10,31 @@ import java.util.function.Consumer;
 
 /**
  * Cuts the records of one function into entries. Adjacent records of one object stay in one entry if they fit, and otherwise those of each transaction. A
- * transaction that exceeds a batch takes several entries, and such a delta is split into {@link Parts}.
+ * transaction that exceeds its limit takes several entries, and a delta that exceeds a batch is then split into {@link Parts}.
  */
 public final class LogWriter {
   private final String function;
   private final long batchBytes;
+  private final long transactionBytes;
   private final List<LogEntry> entries = new ArrayList<>();
   private final List<LogRecord> entry = new ArrayList<>();
   private long entryWeight;
 
-  private LogWriter(String function, long batchBytes) {
+  private LogWriter(String function, long batchBytes, long transactionBytes) {
     this.function = function;
     this.batchBytes = batchBytes;
+    this.transactionBytes = transactionBytes;
   }
 
   /** Encodes records. Only an entry with a single value that cannot be split is larger than a batch. */
   public static List<LogEntry> write(String function, List<LogRecord> records, long batchBytes) {
-    LogWriter writer = new LogWriter(function, batchBytes);
+    return write(function, records, batchBytes, batchBytes);
+  }
+
+  /** Like the method above, but a transaction on several CRDTs stays in one entry up to a larger size. */
+  public static List<LogEntry> write(
+      String function, List<LogRecord> records, long batchBytes, long transactionBytes) {
+    LogWriter writer = new LogWriter(function, batchBytes, transactionBytes);
     forEachRun(records, LogWriter::areOfOneObject, writer::addObject);
     writer.finishEntry();
     return writer.entries;
@@ -40,7 +48,8 @@ public final class LogWriter {
   }
 
   private void addTransaction(List<LogRecord> records) {
-    if (tryAdd(records, batchBytes)) {
+    boolean mayExceedBatch = records.size() > 1 && records.size() <= LogEntry.MAX_ATOMIC_RECORDS;
+    if (tryAdd(records, mayExceedBatch ? transactionBytes : batchBytes)) {
       return;
     }
     List<LogRecord> small =

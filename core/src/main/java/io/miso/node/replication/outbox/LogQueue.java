@@ -102,7 +102,7 @@ public final class LogQueue {
   /** Queues an entry of local changes. It is split if this peer takes smaller batches than others. */
   public void append(LogEntry entry) {
     long position = backlog.nextPosition();
-    List<LogEntry> entries = entry.weight() <= bounds.batchBytes()
+    List<LogEntry> entries = entry.weight() <= bounds.transactionBytes()
         ? List.of(entry)
         : LogWriter.write(entry.function(), entry.records(), bounds.batchBytes());
     entries.forEach(each -> add(new Queued.Entry(position, each, false)));

@@ -60,8 +60,10 @@ public final class Outbox {
    * @param batchBytes the size of one batch; larger states are sent in parts
    * @param pendingBytes the maximum total size of the unsent log entries
    * @param resendMs the time after which an unacknowledged batch or unanswered question is resent
+   * @param transactionBytes the size up to which a transaction stays whole, in a batch of its own
    */
-  public record Bounds(int window, long batchBytes, long pendingBytes, long resendMs) {
+  public record Bounds(
+      int window, long batchBytes, long pendingBytes, long resendMs, long transactionBytes) {
 
     /** The heap used by a small replica, including its names and bookkeeping. */
     private static final int BYTES_OF_ENTRY = 1024;
@@ -70,6 +72,18 @@ public final class Outbox {
 
     /** More than a scan ever queues, so that a scan cannot cause the next one. */
     private static final int MIN_STATES = 10 * LogEntry.MAX_RECORDS;
+
+    /** Creates bounds under which no transaction exceeds a batch. */
+    public Bounds(int window, long batchBytes, long pendingBytes, long resendMs) {
+      this(window, batchBytes, pendingBytes, resendMs, batchBytes);
+    }
+
+    /** A transaction may take the memory of a full window of batches, unless it would crowd the queue. */
+    public static long maxTransactionBytes(NodeSettings.Replication settings) {
+      return Math.max(
+          settings.batchBytes(),
+          Math.min(settings.window() * settings.batchBytes(), settings.pendingBytes() / 4));
+    }
 
     /** Returns the number of due states that may wait. */
     long maxStates() {
@@ -95,7 +109,8 @@ public final class Outbox {
           settings.window(),
           Math.min(settings.batchBytes(), maxFrameBytes / 4),
           settings.pendingBytes(),
-          settings.resendAfter().toMillis());
+          settings.resendAfter().toMillis(),
+          Math.min(maxTransactionBytes(settings), maxFrameBytes / 4));
     }
   }
 

@@ -18,6 +18,7 @@ import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.log.LogEntry;
 import io.miso.node.replication.log.LogRecord;
 import io.miso.node.replication.log.LogWriter;
+import io.miso.node.replication.outbox.Outbox;
 import io.miso.node.replication.peer.PeerReplication.PeerTable;
 import io.miso.node.replication.position.Joined;
 import io.miso.node.replication.position.Position;
@@ -48,11 +49,13 @@ final class Fanout {
   private final FunctionDirectory directory;
   private final PeerTable table;
   private final long batchBytes;
+  private final long transactionBytes;
 
   Fanout(FunctionDirectory directory, PeerTable table, NodeSettings.Replication settings) {
     this.directory = directory;
     this.table = table;
     this.batchBytes = settings.batchBytes();
+    this.transactionBytes = Outbox.Bounds.maxTransactionBytes(settings);
   }
 
   private Connections connections() {
@@ -274,7 +277,13 @@ final class Fanout {
       List<LongConsumer> messages) {
     assert changes.stream().allMatch(LocalChange::isOnDisk)
         : "a change of " + function + " is sent before it is on disk";
-    addEntries(function, changes, peers, batchBytes, isRelayed, messages);
+    addEntries(
+        function,
+        changes,
+        peers,
+        records -> LogWriter.write(function, records, batchBytes, transactionBytes),
+        isRelayed,
+        messages);
   }
 
   private void addForUplinks(
@@ -289,7 +298,7 @@ final class Fanout {
         function,
         changes,
         uplinks.stream().map(UplinkState::node).toList(),
-        maxWeight,
+        records -> LogWriter.write(function, records, maxWeight),
         true,
         messages);
   }
@@ -341,7 +350,7 @@ final class Fanout {
       String function,
       List<LocalChange> changes,
       List<NodeId> nodes,
-      long maxWeight,
+      Function<List<LogRecord>, List<LogEntry>> writer,
       boolean isRelayed,
       List<LongConsumer> messages) {
     List<Mailbox<PeerCore.Command>> targets =
@@ -351,7 +360,7 @@ final class Fanout {
     }
     List<LogRecord> records = new ArrayList<>(changes.size());
     changes.forEach(change -> records.add(toRecord(change)));
-    List<LogEntry> entries = List.copyOf(LogWriter.write(function, records, maxWeight));
+    List<LogEntry> entries = List.copyOf(writer.apply(records));
     if (!entries.isEmpty()) {
       messages.add(index ->
           targets.forEach(peer -> peer.tell(new PeerCore.Append(entries, index, isRelayed))));

@@ -49,6 +49,18 @@ final class LogWriterTest {
   }
 
   @Test
+  void transactionAboveABatch_takesAnEntryOfItsOwn_upToItsLimit() {
+    add("a", 2, false);
+    add("a", 20, true);
+    add("a", 21, true);
+    long weight = records.get(0).weight();
+
+    assertThat(LogWriter.write("f", records, 10 * weight, 20 * weight))
+        .map(LogEntry::size)
+        .containsExactly(2, 20, 10, 10, 1);
+  }
+
+  @Test
   void transactionThatFitsIntoABatch_staysWhole_beyondTheLimitsForAnObject() {
     add("a", 30_000, true);
 
