@@ -14,8 +14,8 @@ ALL = list(NAMES)
 FAULTS = ("kill", "freeze", "stop", "outage")
 
 
-def inject(fault: str, voters: Voters, applications: Applications) -> None:
-    """Injects a fault and repairs it."""
+def inject(fault: str, voters: Voters, applications: Applications) -> list[str]:
+    """Injects a fault and repairs it. Returns the machines whose workers may lose a reply."""
     primary, standby = voters.await_copies(ALL)
     others = [name for name in NAMES if name != primary]
     print(f"{fault} of {primary}, with the standby {standby}")
@@ -31,6 +31,7 @@ def inject(fault: str, voters: Voters, applications: Applications) -> None:
         with voters.fault(fault, primary, standby):
             print(f"  all subscribers receive after {applications.await_messages(others):.1f} s")
             applications.await_jobs(others)
+    return {"stop": [], "outage": ALL}.get(fault, [primary])
 
 
 def main(rounds: int) -> None:
@@ -42,10 +43,11 @@ def main(rounds: int) -> None:
         applications.await_messages(ALL)
         applications.await_jobs(ALL)
         for fault in FAULTS * rounds:
-            inject(fault, voters, applications)
+            exposed = inject(fault, voters, applications)
             applications.await_messages(ALL)
             applications.await_jobs(ALL)
-        applications.check_jobs(len(FAULTS) * rounds)
+            applications.check_fetches(exposed)
+        applications.check_jobs()
 
 
 try:

@@ -44,6 +44,7 @@ class Applications:
         self._hosts = hosts
         self._workers: list[subprocess.Popen[bytes]] = []
         self._subscribers: list[subprocess.Popen[bytes]] = []
+        self._excused: set[str] = set()
         for queue in QUEUES:
             (self._records / queue).mkdir(parents=True)
 
@@ -57,7 +58,8 @@ class Applications:
             sidekiq = [
                 *("env", f"REDIS_URL=redis://jobs:any@{host}", f"MACHINE={machine}"),
                 f"RECORDS={self._records / 'sidekiq'}",
-                *("sidekiq", "--require", "./worker.rb", "--queue", "live", "--concurrency", "1"),
+                *("sidekiq", "--require", "./worker.rb", "--concurrency", "1"),
+                *("--queue", f"live-{machine}"),
             ]
             self._workers.append(self._start("bullmq", machine, bullmq))
             self._workers.append(self._start("sidekiq", machine, sidekiq))
@@ -103,16 +105,32 @@ class Applications:
         for process in self._workers + self._subscribers:
             assert process.poll() is None, f"{process.args!r} has ended"
 
-    def check_jobs(self, faults: int) -> None:
+    def check_fetches(self, exposed: list[str]) -> None:
+        """Requires that Sidekiq has run all live jobs so far, after a fault has ended.
+
+        Each exposed worker may lack one job, because no node could deliver the reply to its BRPOP.
+        """
+        for machine in self._hosts:
+            lost = self._skipped_jobs(machine) - self._excused
+            assert len(lost) <= (machine in exposed), f"{machine} has lost the jobs {lost}"
+            self._excused |= lost
+
+    def _skipped_jobs(self, machine: str) -> set[str]:
+        """A worker runs its jobs in order, so it has skipped those before a completed one."""
+        added = lines(self._records / "sidekiq/live" / f"added-{machine}")
+        completed = self._records / "sidekiq/live" / f"completed-{machine}"
+        seconds_until(lambda: added[-1] in lines(completed), f"{machine} catches up", pause=0.2)
+        return set(added) - set(lines(completed))
+
+    def check_jobs(self) -> None:
         """Drains the queues, and compares the completed jobs with the acknowledged ones."""
         for library in ("bullmq", "sidekiq"):
             (self._records / library / "stop").touch()
         for worker in self._workers:
             assert worker.wait(2 * PATIENCE_SECONDS) == 0, f"{worker.args!r} has failed"
         lost = {queue: self._lost(queue) for queue in QUEUES}
-        assert not lost["bullmq"] and not lost["sidekiq/backlog"], f"lost jobs: {lost}"
-        # Sidekiq fetches with BRPOP. As on Redis, a job is gone if that reply does not arrive.
-        assert len(lost["sidekiq/live"]) <= faults * len(self._hosts), f"lost jobs: {lost}"
+        lost["sidekiq/live"] -= self._excused
+        assert not any(lost.values()), f"lost jobs: {lost}"
 
     def _lost(self, queue: str) -> set[str]:
         added, completed = (

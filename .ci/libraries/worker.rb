@@ -1,9 +1,10 @@
 # Adds and runs Sidekiq jobs until the folder $RECORDS has a file "stop", and lists both kinds there under the name $MACHINE.
-# The jobs of the queue "live" run at once, and those of "backlog" wait until the end.
+# The "live" jobs run at once, and the "backlog" waits until the end. Each machine has its own queues, so a lost job shows which worker has lost it.
 require 'sidekiq/api'
 
 MACHINE, RECORDS = ENV.values_at('MACHINE', 'RECORDS')
 PAUSE_SECONDS = 0.05
+BURST = 4
 
 Redis.silence_deprecations = true if defined?(Redis)
 
@@ -19,22 +20,29 @@ class Mail
   end
 end
 
-def add(queue, id)
-  Mail.set(queue: queue).perform_async(queue, id)
-  record(queue, 'added', id)
+def add(queue, ids)
+  Sidekiq::Client.push_bulk('class' => Mail, 'queue' => "#{queue}-#{MACHINE}", 'args' => ids.map { |id| [queue, id] })
+  ids.each { |id| record(queue, 'added', id) }
 rescue StandardError => e
   raise unless e.class.name.match?(/Connect|Timeout/) || e.message.match?(/LOADING|EXECABORT/)
+end
+
+# Keeps the worker busy, so that a fault is likely to meet a pop.
+def add_burst(number)
+  ids = Array.new(BURST) { |index| "#{MACHINE}-#{number}-#{index}" }
+  add('live', ids)
+  add('backlog', ids.take(1))
 end
 
 def produce
   (0..).each do |number|
     break if File.exist?("#{RECORDS}/stop")
 
-    %w[live backlog].each { |queue| add(queue, "#{MACHINE}-#{number}") }
+    add_burst(number)
     sleep PAUSE_SECONDS
   end
-  nil while Sidekiq.redis { |redis| redis.call('RPOPLPUSH', 'queue:backlog', 'queue:live') }
-  sleep 1 until Sidekiq::Queue.new('live').size.zero?
+  nil while Sidekiq.redis { |redis| redis.call('RPOPLPUSH', "queue:backlog-#{MACHINE}", "queue:live-#{MACHINE}") }
+  sleep 1 until Sidekiq::Queue.new("live-#{MACHINE}").size.zero?
   Process.kill('TERM', Process.pid)
 end
 

@@ -1,12 +1,24 @@
 package io.miso.redis.server;
 
-import io.miso.redis.resp.Reply;
-import io.miso.redis.command.Command;
-import io.miso.node.operation.Update;
+import io.miso.crdt.ByteValue;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
-import io.miso.crdt.Value;
 import io.miso.crdt.LWWRegister;
+import io.miso.crdt.Value;
+import io.miso.node.engine.TransactionRefusedException;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.Update;
+import io.miso.node.security.RejectionLog;
+import io.miso.redis.command.Command;
+import io.miso.redis.resp.ByteQueue;
+import io.miso.redis.resp.Reply;
+import io.miso.redis.resp.ReplyWriter;
+import java.nio.ByteBuffer;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
  * Lets the reply to a pop survive a failover, because it is the only copy of the element (docs/adr/0050-failover.md).
  *
@@ -15,7 +27,21 @@ import io.miso.crdt.LWWRegister;
  */
 final class PopReplies {
   private static final Logger LOG = LoggerFactory.getLogger(PopReplies.class);
-  private static final Set<String> POPS = Set.of("lpop", "rpop", "blpop", "brpop", "lmpop", "blmpop", "zpopmin", "zpopmax", "bzpopmin", "bzpopmax", "zmpop", "bzmpop", "spop", "getdel");
+  private static final Set<String> POPS = Set.of(
+      "lpop",
+      "rpop",
+      "blpop",
+      "brpop",
+      "lmpop",
+      "blmpop",
+      "zpopmin",
+      "zpopmax",
+      "bzpopmin",
+      "bzpopmax",
+      "zmpop",
+      "bzmpop",
+      "spop",
+      "getdel");
 
   /** Longer than a failover, and than the timeouts of clients. */
   private static final Update.Expire TTL = new Update.Expire(60_000, true);
@@ -23,7 +49,8 @@ final class PopReplies {
   private static final int MAX_REPLY_BYTES = 512 * 1024;
 
   private final Server server;
-  private final RejectionLog unstored = new RejectionLog(LOG, "a failover could lose the reply to a pop");
+  private final RejectionLog unstored =
+      new RejectionLog(LOG, "a failover could lose the reply to a pop");
   private final String prefix;
   private long lastRecord;
 
@@ -48,7 +75,8 @@ final class PopReplies {
     ByteQueue encoded = new ByteQueue();
     encoded.add(ByteBuffer.allocate(Long.BYTES).putLong(0, session.connection.outputPosition()));
     if (session.replyMode != Session.ReplyMode.ON
-        || !new ReplyWriter(encoded, Long.BYTES + MAX_REPLY_BYTES).write(reply, session.protocol())) {
+        || !new ReplyWriter(encoded, Long.BYTES + MAX_REPLY_BYTES)
+            .write(reply, session.protocol())) {
       return;
     }
     if (session.popRecord.isEmpty()) {
@@ -58,7 +86,10 @@ final class PopReplies {
     encoded.head(bytes.length).get(bytes);
     run.transaction.expect(true, true);
     try {
-      run.transaction.update(ObjectKey.popReplies(session.function()), session.popRecord, CrdtType.LWW_REGISTER,
+      run.transaction.update(
+          ObjectKey.popReplies(session.function()),
+          session.popRecord,
+          CrdtType.LWW_REGISTER,
           new Update.Lasting(new Update.RegisterAssign(Value.of(bytes)), TTL));
     } catch (TransactionRefusedException e) {
       // Pops must continue on a full node, because they free its memory.
@@ -72,7 +103,10 @@ final class PopReplies {
    * @param position the size of the output that the client gets in any case, as the primary has counted it
    */
   void recover(Session session, String record, long position) {
-    session.connection.closeAfter(server.context.node().operations()
+    session.connection.closeAfter(server
+        .context
+        .node()
+        .operations()
         .lookup(ObjectKey.popReplies(session.function()), record)
         .handle((found, failure) -> {
           if (failure != null) {
@@ -85,9 +119,9 @@ final class PopReplies {
   /** Returns the part of a stored reply from a position on; nothing if the position is outside it. */
   private static ByteBuffer rest(@Nullable Crdt<?> record, long position) {
     if (record instanceof LWWRegister register
-        && register.value().orElse(null) instanceof BytesValue value
-        && value.size() > Long.BYTES) {
-      ByteBuffer reply = ByteBuffer.wrap(value.toByteArray());
+        && register.value().orElse(null) instanceof ByteValue value
+        && value.length() > Long.BYTES) {
+      ByteBuffer reply = ByteBuffer.wrap(value.bytes());
       long delivered = position - reply.getLong();
       if (delivered >= 0 && delivered < reply.remaining()) {
         return reply.position(Long.BYTES + (int) delivered);
