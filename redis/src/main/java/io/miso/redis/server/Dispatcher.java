@@ -161,7 +161,7 @@ final class Dispatcher {
   /** Returns the error if a client's token does not allow a command, or null. */
   static @Nullable String checkPermission(Session session, Command command) {
     boolean isDenied = (!session.login().mayWrite() && needsWriteAccess(command))
-        || (command.has(Flag.ADMIN) && !session.isOperator());
+        || (command.has(Flag.ADMIN) && !session.authorizeOperator());
     return isDenied
         ? "NOPERM User " + session.function() + " has no permissions to run the '" + command.name()
             + "' command"

@@ -49,6 +49,11 @@ final class Logins {
   }
 
   boolean isOperator(Login login) {
+    return guard.mayOperate(login.caller());
+  }
+
+  /** Like {@link #isOperator}, but reports a client that lacks the permission. */
+  boolean authorizeOperator(Login login) {
     return guard.refusalOfOperator(login.caller()).isEmpty();
   }
 }

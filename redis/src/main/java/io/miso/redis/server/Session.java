@@ -136,6 +136,10 @@ final class Session implements Client, RequestHandler {
     return server.logins.isOperator(login);
   }
 
+  boolean authorizeOperator() {
+    return server.logins.authorizeOperator(login);
+  }
+
   Login login() {
     return login;
   }

@@ -139,6 +139,28 @@ final class LoginsTest {
   }
 
   @Test
+  void info_isNotReportedAsARefusal_unlikeAnOperatorsCommand() throws IOException {
+    try (TestNode tolerant = TestNode.start(Map.of(
+            "miso.security.directory",
+            authority.node("two").toString(),
+            "miso.security.peer-host",
+            "127.0.0.1",
+            "miso.security.peer-port",
+            0,
+            "miso.security.open-to",
+            List.of("functions")));
+        TestClient client = tolerant.connect()) {
+      client.call("AUTH", "shop", token("shop"));
+
+      assertThat(client.call("INFO")).contains("miso_peers");
+      assertThat(tolerant.node().guard().tolerated()).isEmpty();
+
+      client.call("CONFIG RESETSTAT");
+      assertThat(tolerant.node().guard().tolerated()).hasSize(1);
+    }
+  }
+
+  @Test
   void revokedToken_endsItsConnection() throws IOException {
     String token = token("shop");
     assertThat(redis.call("AUTH", "shop", token)).isEqualTo("OK");
