@@ -27,7 +27,8 @@ import picocli.CommandLine.Parameters;
     name = "verify",
     description = {
       "Compare a node's data with that of its peers and uplinks, and repair the differences.",
-      "Exits with 1 if a peer differed or could not be compared, or if no peer shares the data."
+      "Exits with 1 if a peer differed or could not be compared, or if no peer shares the data.",
+      "Functions with failover are not compared; 'miso primary' shows which nodes have their data."
     })
 public final class VerifyCommand implements Callable<Integer> {
   private static final int MAX_SECONDS = 600;
