@@ -52,6 +52,7 @@
               <exclude>io.miso.node.storage.recovery</exclude>
               <exclude>io.miso.node.storage.store</exclude>
               <exclude>io.miso.node.transport</exclude>
+              <exclude>io.miso.node.trigger</exclude>
               <exclude>io.miso.node.voting</exclude>
               <exclude>io.miso.node.failover</exclude>
               <!-- The internal classes beside FunctionView, Disk and DiskException. -->

@@ -6,6 +6,8 @@ import io.miso.grpc.node.v1.SetAsideRequest;
 import io.miso.grpc.node.v1.SetAsideResponse;
 import io.miso.grpc.node.v1.SetPrimaryRequest;
 import io.miso.grpc.node.v1.StatusResponse;
+import io.miso.grpc.node.v1.TriggerRequest;
+import io.miso.grpc.node.v1.TriggerResponse;
 import io.miso.grpc.node.v1.VerifyResponse;
 import io.miso.node.operation.BatchOutcome;
 import io.miso.node.operation.BatchStep;
@@ -276,6 +278,11 @@ final class EmbeddedOperations implements NodeOperations {
   @Override
   public CompletionStage<PrimaryStatus> setPrimary(SetPrimaryRequest request) {
     return node.setPrimary(request);
+  }
+
+  @Override
+  public CompletionStage<TriggerResponse> trigger(TriggerRequest request) {
+    return node.trigger(request);
   }
 
   @Override

@@ -24,6 +24,7 @@ final class Farewell {
   private static final Duration RIGHTS_TIMEOUT = Duration.ofSeconds(1);
 
   private static final Duration PRIMARIES_TIMEOUT = Duration.ofSeconds(8);
+  private static final Duration TRIGGERS_TIMEOUT = Duration.ofSeconds(9);
 
   /** A write that waits for a silent primary must not use up the time for all other changes. */
   private static final Duration CALLS_TIMEOUT = Duration.ofMillis(500);
@@ -72,8 +73,16 @@ final class Farewell {
         });
   }
 
-  /** Moves this node's primaries to peers. The stage never fails. */
-  CompletionStage<Done> primariesMoved() {
+  /** Moves this node's primaries and the delivery of its triggers to peers. The stage never fails. */
+  CompletionStage<Done> rolesMoved() {
+    CompletionStage<Void> triggers = lives.triggers().leave();
+    return lives.triggers().status().isEmpty()
+        ? primariesMoved()
+        : within("finishing the requests of triggers", TRIGGERS_TIMEOUT, triggers)
+            .thenCombine(primariesMoved(), (one, other) -> other);
+  }
+
+  private CompletionStage<Done> primariesMoved() {
     if (lives.over().toCompletableFuture().isDone()
         || lives.node().primaries().status().isEmpty()) {
       return CompletableFuture.completedStage(Done.getInstance());

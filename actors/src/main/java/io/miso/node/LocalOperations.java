@@ -6,6 +6,8 @@ import io.miso.grpc.node.v1.SetAsideRequest;
 import io.miso.grpc.node.v1.SetAsideResponse;
 import io.miso.grpc.node.v1.SetPrimaryRequest;
 import io.miso.grpc.node.v1.StatusResponse;
+import io.miso.grpc.node.v1.TriggerRequest;
+import io.miso.grpc.node.v1.TriggerResponse;
 import io.miso.grpc.node.v1.VerifyResponse;
 import io.miso.node.actor.Life;
 import io.miso.node.actor.Lives;
@@ -783,6 +785,11 @@ public final class LocalOperations implements NodeOperations {
     CompletableFuture<PrimaryStatus> reply = new CompletableFuture<>();
     lives.peers().tell(peers -> peers.primary().change(request, reply));
     return reply;
+  }
+
+  @Override
+  public CompletionStage<TriggerResponse> trigger(TriggerRequest request) {
+    return switches.leaving ? left() : lives.triggers().serve(request);
   }
 
   @Override

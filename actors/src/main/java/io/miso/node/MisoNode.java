@@ -483,7 +483,7 @@ public final class MisoNode implements AutoCloseable, DatabaseHost {
   public void handOverTo(Address successor) {
     if (leaving.compareAndSet(false, true)) {
       left.complete(Done.getInstance());
-      farewell.primariesMoved().toCompletableFuture().join();
+      farewell.rolesMoved().toCompletableFuture().join();
       CompletionStage<?> detached = attached.shutDown();
       handOver
           .begin(successor, listening::unbind)
@@ -524,11 +524,11 @@ public final class MisoNode implements AutoCloseable, DatabaseHost {
    * Leaves the cluster. Sessions get their outstanding responses before anything is refused. Their
    * clients then wait for the next node at this address, and no call fails if it starts soon. This
    * takes at most four seconds, usually far less, plus
-   * eight if a successor for a primary is behind. Each phase of a coordinated shutdown allows five.
+   * eight if a successor for a primary is behind, or a trigger's receiver is slow. Each phase of a coordinated shutdown allows five.
    */
   private CompletionStage<Done> leave() {
     if (leaving.compareAndSet(false, true)) {
-      var unused = farewell.primariesMoved().thenRun(this::stopServing);
+      var unused = farewell.rolesMoved().thenRun(this::stopServing);
     }
     return left;
   }

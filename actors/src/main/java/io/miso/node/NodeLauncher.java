@@ -51,6 +51,7 @@ import io.miso.node.transport.Listening;
 import io.miso.node.transport.OpenConnections;
 import io.miso.node.transport.PeerDoor;
 import io.miso.node.transport.PeerRequests;
+import io.miso.node.trigger.HttpWebhooks;
 import io.miso.surroundings.Address;
 import java.io.IOException;
 import java.net.BindException;
@@ -255,7 +256,11 @@ final class NodeLauncher {
 
   private void begin(NodeAssembly node) {
     try {
-      system.begin(NodeGuardian.create(node, started, EventLoops.of(system.system())));
+      system.begin(NodeGuardian.create(
+          node,
+          started,
+          EventLoops.of(system.system()),
+          new HttpWebhooks(settings.triggers(), node.clock())));
     } catch (RuntimeException e) {
       node.storage().ifPresent(Storage::close);
       throw e;

@@ -72,6 +72,7 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
   private final Map<String, OfPeer> peers = new HashMap<>();
   private final NamingMeters faults = new NamingMeters();
   private final SiteMeters sites = new SiteMeters();
+  private final TriggerMeters triggers = new TriggerMeters();
   private final List<Meter> fixed = new ArrayList<>();
   private final Operations operations = new Operations();
   private final Peers exchange = new Peers();
@@ -131,6 +132,7 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
         exchange.meters.forEach(from::remove);
         faults.show(StatusResponse.getDefaultInstance(), from);
         sites.remove(from);
+        triggers.show(List.of(), from);
         fixed.clear();
         peers.clear();
       }
@@ -274,6 +276,7 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
     latest = seen;
     operations.look();
     faults.show(seen.status(), into);
+    triggers.show(seen.status().getTriggersList(), into);
     if (seen.status().hasSite()) {
       sites.show(seen.status().getSite(), into);
     }

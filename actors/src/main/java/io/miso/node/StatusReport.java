@@ -21,6 +21,7 @@ import io.miso.node.engine.table.ChangeNumbers;
 import io.miso.node.function.FunctionView;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.storage.Storage;
 import java.util.ArrayList;
@@ -75,6 +76,7 @@ public final class StatusReport {
               .setUptimeMs(uptimeMs)
               .addAllFunctions(functions(node))
               .addAllPrimaries(node.primaries().status())
+              .addAllTriggers(lives.triggers().status())
               .addAllPeers(withAbsentHolders(node, statuses, uptimeMs))
               .setOperations(operations)
               .addAllLimits(limits(node))
@@ -195,6 +197,7 @@ public final class StatusReport {
     FunctionView view = node.directory().view();
     Set<String> names = new TreeSet<>(node.crdts().functions());
     names.addAll(view.wantedBy(node.id()));
+    names.remove(ObjectKey.TRIGGER_FUNCTION);
     return names.stream().map(name -> function(node, name, view)).toList();
   }
 

@@ -51,7 +51,12 @@ final class ArchitectureTest {
       .that(DescribedPredicate.not(DescribedPredicate.describe(
           "measure or trace a node",
           type -> Set.of(
-                  "NodeMetrics", "NamingMeters", "SiteMeters", "FailoverSeries", "NodeTracing")
+                  "NodeMetrics",
+                  "NamingMeters",
+                  "SiteMeters",
+                  "TriggerMeters",
+                  "FailoverSeries",
+                  "NodeTracing")
               .contains(outermost(type).getSimpleName()))))
       .should()
       .dependOnClassesThat()

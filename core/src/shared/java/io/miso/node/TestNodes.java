@@ -71,6 +71,7 @@ public final class TestNodes {
         base.direct(),
         base.redis(),
         base.site(),
-        base.failover());
+        base.failover(),
+        base.triggers());
   }
 }

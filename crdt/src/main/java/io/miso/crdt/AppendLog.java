@@ -4,6 +4,7 @@ import io.miso.crdt.LogIndex.Row;
 import io.miso.crdt.LogKey.Section;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -194,6 +195,40 @@ public final class AppendLog extends CellCrdt<AppendLog> {
       writeMarks(edit, lastId(), maxDeletedId());
     }
     return edit.finish();
+  }
+
+  /** Removes the entries in some cells. Unlike {@link #trim}, this does not sort the log. */
+  Mutation<AppendLog> removeCells(ReplicaId replica, List<Live<Cell>> entries) {
+    CellEdit<AppendLog> edit = edit(replica);
+    LogId marked = mark(LAST_MARK);
+    LogId last = marked;
+    for (Live<Cell> cell : entries) {
+      edit.remove(cell.write().key());
+      last = LogId.max(last, entryIn(cell).id());
+    }
+    return (last.equals(marked) ? edit : writeMarks(edit, last, maxDeletedId())).finish();
+  }
+
+  static boolean isEntry(Live<Cell> cell) {
+    return cell.write().key() instanceof ByteValue;
+  }
+
+  static Entry entryIn(Live<Cell> cell) {
+    return new Entry(
+        Objects.requireNonNull(LogKey.decode(cell.write().key())).id(),
+        cell.write().value());
+  }
+
+  /** Returns the entry that has a dot, or null. */
+  public @Nullable Entry entryOf(Dot dot) {
+    Live<Cell> cell = store().dots().get(dot);
+    return cell != null && isEntry(cell) ? entryIn(cell) : null;
+  }
+
+  /** Returns the cells of the counter of appends. */
+  List<Live<Cell>> appendCounts() {
+    Slot slot = store().slot(ADDED);
+    return slot == null ? List.of() : slot.cells();
   }
 
   /** Removes all entries with these ids. */

@@ -184,6 +184,15 @@ final class Dots<E extends Dots.Entry> implements Iterable<E> {
         && entry.key() <= range.last();
   }
 
+  /** Returns the number of entries in a run of dots. */
+  int count(DotRange range) {
+    if (only != null) {
+      return isIn(only, range) ? 1 : 0;
+    }
+    int index = indexOf(range.replica());
+    return index < 0 ? 0 : tries[index].count(range.first(), range.last());
+  }
+
   /** Returns the sum of the entries of a run of dots. */
   long sum(DotRange range) {
     if (only != null) {

@@ -23,6 +23,7 @@ import io.miso.app.terminal.UserFailure;
 import io.miso.app.terminal.UserFailure.Misuse;
 import io.miso.app.transfer.ExportCommand;
 import io.miso.app.transfer.ImportCommand;
+import io.miso.app.trigger.TriggerCommand;
 import io.miso.sdk.MisoException;
 import java.util.List;
 import java.util.ServiceLoader;
@@ -77,6 +78,7 @@ final class Commands implements Runnable {
       "verify",
       "primary",
       "voters",
+      "trigger",
       "export",
       "import",
       "backup",
@@ -152,6 +154,7 @@ final class Commands implements Runnable {
       case "verify" -> new VerifyCommand();
       case "primary" -> new PrimaryCommand();
       case "voters" -> new VotersCommand();
+      case "trigger" -> new TriggerCommand();
       case "export" -> new ExportCommand();
       case "import" -> new ImportCommand();
       case "backup" -> new BackupCommand();

@@ -23,6 +23,8 @@ import io.miso.node.settings.NodeSettings.Storage.Mode;
 import io.miso.node.storage.MemoryDisk;
 import io.miso.node.storage.Storage;
 import io.miso.node.storage.StoredNode;
+import io.miso.node.trigger.Verdict;
+import io.miso.node.trigger.Webhooks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -34,6 +36,10 @@ import java.util.random.RandomGenerator;
 
 /** The production actors of one node in a TestKit system; what the simulated cluster needs of this package. */
 public final class SimulatedActors {
+  /** Fails every request of a trigger. */
+  public static final Webhooks NO_RECEIVERS =
+      (request, answered) -> answered.accept(Verdict.unavailable("the simulation has no receiver"));
+
   private final NodeAssembly node;
   private final CompletableFuture<Lives> started = new CompletableFuture<>();
 
@@ -55,6 +61,20 @@ public final class SimulatedActors {
       RandomGenerator random,
       PeerTransport transport,
       List<PeerFinder> finders) {
+    return spawn(kit, id, disk, settings, clock, random, transport, finders, NO_RECEIVERS);
+  }
+
+  /** Like the method above, with the receivers of triggers. */
+  public static SimulatedActors spawn(
+      ActorTestKit kit,
+      NodeId id,
+      MemoryDisk disk,
+      NodeSettings settings,
+      NodeClock clock,
+      RandomGenerator random,
+      PeerTransport transport,
+      List<PeerFinder> finders,
+      Webhooks webhooks) {
     Optional<Storage> storage = storage(id, disk, settings.storage().mode(), clock.millis());
     SimulatedActors actors = new SimulatedActors(NodeAssembly.of(
         storage.map(Storage::node).orElseGet(() -> StoredNode.inMemory(id)),
@@ -66,7 +86,7 @@ public final class SimulatedActors {
         own -> finders,
         new LimitCounts()));
     actors.node.setAside().load();
-    kit.spawn(NodeGuardian.create(actors.node, actors.started), "node");
+    kit.spawn(NodeGuardian.create(actors.node, actors.started, null, webhooks), "node");
     return actors;
   }
 
@@ -174,6 +194,11 @@ public final class SimulatedActors {
         .peers()
         .tell(peers -> peers.primary().leave(timeout, () -> moved.complete(Done.getInstance())));
     return moved;
+  }
+
+  /** Leaves the delivery of triggers to peers, as its shutdown does. */
+  public CompletionStage<?> moveTriggers() {
+    return started.join().triggers().leave();
   }
 
   /** Says goodbye to every peer. */

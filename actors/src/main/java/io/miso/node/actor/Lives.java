@@ -10,6 +10,7 @@ import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
 import io.miso.node.replication.peer.PeersCore;
 import io.miso.node.runtime.Mailbox;
 import io.miso.node.settings.NodeSettings;
+import io.miso.node.trigger.Triggers;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -22,9 +23,11 @@ import java.util.function.Consumer;
 public final class Lives {
   private final Mailbox<NodeGuardian.Command> guardian;
   private final CompletableFuture<Void> over = new CompletableFuture<>();
+  private final Triggers triggers;
   private volatile Life current;
 
-  Lives(Mailbox<NodeGuardian.Command> guardian, Life first) {
+  Lives(Mailbox<NodeGuardian.Command> guardian, Life first, Triggers triggers) {
+    this.triggers = triggers;
     this.guardian = guardian;
     this.current = first;
   }
@@ -71,6 +74,10 @@ public final class Lives {
 
   public Mailbox<Consumer<PeersCore>> peers() {
     return current.peers();
+  }
+
+  public Triggers triggers() {
+    return triggers;
   }
 
   void next(Life life) {

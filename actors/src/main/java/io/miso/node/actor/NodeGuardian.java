@@ -18,6 +18,9 @@ import io.miso.node.recovery.EarlierLives;
 import io.miso.node.recovery.RecoveryCore;
 import io.miso.node.runtime.Mailbox;
 import io.miso.node.storage.Committing;
+import io.miso.node.trigger.HttpWebhooks;
+import io.miso.node.trigger.Triggers;
+import io.miso.node.trigger.Webhooks;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -67,14 +70,17 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   /** Returns the guardian of a simulated node, whose dispatcher has one thread and also runs the engine. */
   public static Behavior<Command> create(NodeAssembly node, CompletableFuture<Lives> started) {
-    return create(node, started, null);
+    return create(node, started, null, new HttpWebhooks(node.settings().triggers(), node.clock()));
   }
 
-  /** Returns the guardian of a node whose engine runs on event loops. */
+  /** Returns the guardian of a node whose engine runs on event loops, or of a simulated one if they are null. */
   public static Behavior<Command> create(
-      NodeAssembly node, CompletableFuture<Lives> started, @Nullable EventLoops loops) {
+      NodeAssembly node,
+      CompletableFuture<Lives> started,
+      @Nullable EventLoops loops,
+      Webhooks webhooks) {
     return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-      NodeGuardian guardian = new NodeGuardian(context, timers, node, loops);
+      NodeGuardian guardian = new NodeGuardian(context, timers, node, loops, webhooks);
       started.complete(guardian.lives);
       return guardian;
     }));
@@ -84,7 +90,8 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       NodeAssembly node,
-      @Nullable EventLoops loops) {
+      @Nullable EventLoops loops,
+      Webhooks webhooks) {
     super(context);
     this.timers = timers;
     this.loops = loops;
@@ -95,13 +102,17 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
             "storage",
             storageDispatcher(context.getSystem().settings().config()))));
     ActorRef<Command> self = context.getSelf();
+    Triggers triggers = LifeTriggers.create(node, this::life, webhooks);
+    EngineActors host = nextHost(node);
     this.lives = new Lives(
         self::tell,
         Life.begin(
             node,
             node.engineScope(node.current(), EngineScope.Observer.NOBODY),
-            nextHost(node),
-            ran -> forgotten(self, ran)));
+            host,
+            ran -> forgotten(self, ran)),
+        triggers);
+    host.startWorker("triggers", triggers::runBy);
     node.storage()
         .ifPresent(disk ->
             new EarlierLives(disk, lives.objects(), () -> lives.node().replication()).merge());
@@ -117,6 +128,10 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
         .onMessage(Settled.class, this::onSettled)
         .onSignal(PostStop.class, signal -> onPostStop())
         .build();
+  }
+
+  private Life life() {
+    return lives.current();
   }
 
   private Behavior<Command> onLeave() {
@@ -135,6 +150,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     timers.startSingleTimer(
         new Settled(node.replication().holdTombstones(null)), RecoveryCore.TOMBSTONE_HOLD);
     node.current().switchTo(node.replication());
+    node.primaries().passTriggerFramesTo(lives.triggers());
     ActorRef<Command> self = getContext().getSelf();
     Life next =
         Life.around(old.objects(), old.router(), node, nextHost(node), ran -> forgotten(self, ran));

@@ -38,7 +38,10 @@ public final class SimulatedLife implements Life.Host {
         command -> {
           throw new UnsupportedOperationException("there is no guardian for " + command);
         },
-        life);
+        life,
+        LifeTriggers.create(node, () -> life, (request, answered) -> {
+          throw new AssertionError("the actor of triggers does not run");
+        }));
   }
 
   @Override

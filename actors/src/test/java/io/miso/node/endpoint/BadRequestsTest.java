@@ -95,6 +95,7 @@ final class BadRequestsTest {
         NODE_SERVICE + "Verify",
         NODE_SERVICE + "ResetVoters",
         NODE_SERVICE + "SetAside",
+        NODE_SERVICE + "Trigger",
         EXPIRY + "Expire",
         EXPIRY + "ExpireObject",
         EXPIRY + "GetEnd",

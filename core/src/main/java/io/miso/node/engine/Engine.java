@@ -488,6 +488,29 @@ public final class Engine {
     return watch;
   }
 
+  /**
+   * Loads names, and passes them to a visitor in groups that fit into memory. Unlike a transaction, this asks no peer. One commit has all changes to a group.
+   *
+   * @param visitor returns false to skip the remaining names
+   * @param done must only send a message
+   */
+  public void visit(
+      ObjectKey key, List<String> names, Predicate<LoadedNames> visitor, Runnable done) {
+    onObject(
+        key,
+        object -> object.whenLoaded(names, Purpose.REQUEST, (loaded, rest) -> {
+          LoadedNames group = new LoadedNames(object, loaded);
+          AtomicBoolean continues = new AtomicBoolean();
+          scope.durability().atOnce(() -> continues.set(visitor.test(group)));
+          group.release();
+          if (continues.get() && !rest.isEmpty()) {
+            visit(key, rest, visitor, done);
+          } else {
+            done.run();
+          }
+        }));
+  }
+
   /** Joins states that this node does not acknowledge. */
   public void join(Collection<Incoming> states, Runnable joined) {
     join(states, JoinReport.NONE, joined);

@@ -87,6 +87,7 @@ public final class Handshake {
         .setHello(CAPABILITIES.toBuilder()
             .setChecksHistory(true)
             .setKnowsFailover(true)
+            .setKnowsTriggers(true)
             .setUptimeMs(uptimeMs.getAsLong())
             .setHasRedisPort(settings.redis().port().isPresent())
             .setProtocolVersion(PROTOCOL_VERSION)

@@ -6,6 +6,8 @@ import io.miso.grpc.node.v1.SetAsideRequest;
 import io.miso.grpc.node.v1.SetAsideResponse;
 import io.miso.grpc.node.v1.SetPrimaryRequest;
 import io.miso.grpc.node.v1.StatusResponse;
+import io.miso.grpc.node.v1.TriggerRequest;
+import io.miso.grpc.node.v1.TriggerResponse;
 import io.miso.grpc.node.v1.VerifyResponse;
 import java.time.Duration;
 import java.util.Collection;
@@ -377,5 +379,13 @@ public interface NodeOperations {
   default CompletionStage<SetAsideResponse> setAside(SetAsideRequest request) {
     return CompletableFuture.failedStage(
         new UnsupportedOperationException("this implementation sets no values aside"));
+  }
+
+  /**
+   * Changes a trigger, or lists its dead letters (docs/triggers.md). Fails with an {@link IllegalArgumentException} if the request is invalid, and with an {@link IllegalStateException} if the trigger's state does not allow it.
+   */
+  default CompletionStage<TriggerResponse> trigger(TriggerRequest request) {
+    return CompletableFuture.failedStage(
+        new UnsupportedOperationException("this implementation has no triggers"));
   }
 }

@@ -18,6 +18,9 @@ public record ObjectKey(String function, String objectId) {
   /** The number of databases of a function. */
   public static final int DATABASES = 16;
 
+  /** The reserved function in which triggers record what they have delivered. It stays within its site. */
+  public static final String TRIGGER_FUNCTION = "miso:triggers";
+
   private static final String DATABASE_PREFIX = "db";
   private static final String LIBRARIES_ID = "redis-libraries";
   private static final String POP_REPLIES_ID = "redis-pop-replies";

@@ -5,6 +5,7 @@ import io.miso.grpc.replication.v1.FailoverMessage;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.PrimaryMessage;
 import io.miso.grpc.replication.v1.RedisFrame;
+import io.miso.grpc.replication.v1.TriggerFrame;
 import io.miso.node.replication.stream.PeerFaultException;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.replication.stream.StreamLink;
@@ -63,6 +64,14 @@ public final class PeerLink {
   /** Returns what a frame with segments takes of the window. */
   public static long cost(RedisFrame frame) {
     return Math.max(MIN_FRAME_COST, frame.getSerializedSize());
+  }
+
+  public boolean knowsTriggers() {
+    return stream.knowsTriggers();
+  }
+
+  public void send(TriggerFrame.Builder frame) {
+    stream.send(PeerFrame.newBuilder().setTrigger(frame).build());
   }
 
   public void send(CallFrame frame) {

@@ -4,6 +4,7 @@ import io.miso.grpc.node.v1.PrimaryStatus;
 import io.miso.grpc.replication.v1.CallFrame;
 import io.miso.grpc.replication.v1.PrimaryAssignment;
 import io.miso.grpc.replication.v1.RedisFrame;
+import io.miso.grpc.replication.v1.TriggerFrame;
 import io.miso.node.identity.NodeId;
 import io.miso.node.replication.stream.PeerIdentity;
 import java.util.Collection;
@@ -47,6 +48,11 @@ public final class Primaries {
     void received(PeerLink link, CallFrame frame, Runnable handled);
   }
 
+  /** Takes the frames about triggers. Any thread calls it, and it must not block. */
+  public interface TriggerFrames {
+    void received(PeerLink link, TriggerFrame frame, Runnable handled);
+  }
+
   private static final Port NO_PORT = new Port() {
     @Override
     public void changed() {}
@@ -85,6 +91,7 @@ public final class Primaries {
   private volatile Map<String, PrimaryStatus> details = Map.of();
   private volatile Port port = NO_PORT;
   private volatile @Nullable Calls calls;
+  private volatile TriggerFrames triggers = (link, frame, handled) -> handled.run();
   private volatile Runnable wake = () -> {};
   private final AtomicReference<@Nullable Runnable> doubt = new AtomicReference<>();
   private volatile List<NodeId> formerIds = List.of();
@@ -213,6 +220,10 @@ public final class Primaries {
 
   public void relayWith(Calls relay) {
     calls = relay;
+  }
+
+  public void passTriggerFramesTo(TriggerFrames receiver) {
+    triggers = receiver;
   }
 
   /** Attaches the Redis port. */
@@ -387,6 +398,10 @@ public final class Primaries {
     } else {
       Objects.requireNonNull(calls).received(link, frame, link.queuedCallFrames::decrementAndGet);
     }
+  }
+
+  public void received(PeerLink link, TriggerFrame frame, Runnable handled) {
+    triggers.received(link, frame, handled);
   }
 
   private void announceChange() {

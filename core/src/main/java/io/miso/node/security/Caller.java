@@ -1,5 +1,6 @@
 package io.miso.node.security;
 
+import io.miso.node.operation.ObjectKey;
 import java.security.PublicKey;
 import java.time.Instant;
 import java.util.Set;
@@ -50,6 +51,9 @@ public record Caller(
 
   /** Returns whether the caller may read and write a function's objects. */
   public boolean mayWrite(String function) {
+    if (function.equals(ObjectKey.TRIGGER_FUNCTION)) {
+      return isOperator();
+    }
     return !isNobody()
         && (name.equals(function) || writes.contains(function) || writes.contains(ALL));
   }

@@ -1,6 +1,7 @@
 package io.miso.node.settings;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import io.miso.surroundings.Variables;
@@ -25,7 +26,8 @@ public record NodeEnvironment(Config overrides, List<String> unknown) {
     TEXT,
     LIST,
     INTEGER,
-    MILLISECONDS
+    MILLISECONDS,
+    OBJECT
   }
 
   private record Key(String path, Kind kind) {}
@@ -61,6 +63,10 @@ public record NodeEnvironment(Config overrides, List<String> unknown) {
       Map.entry("MISO_WITNESS", new Key("miso.failover.witness", Kind.TEXT)),
       Map.entry("MISO_FAILOVER_ALONE", new Key("miso.failover.serve-alone", Kind.TEXT)),
       Map.entry("MISO_FAILOVER_TIMEOUT", new Key("miso.failover.timeout", Kind.TEXT)),
+      Map.entry("MISO_TRIGGERS", new Key("miso.triggers.definitions", Kind.OBJECT)),
+      Map.entry("MISO_TRIGGER_SECRET", new Key("miso.triggers.secret", Kind.TEXT)),
+      Map.entry("MISO_TRIGGER_CA_FILE", new Key("miso.triggers.ca-file", Kind.TEXT)),
+      Map.entry("MISO_TRIGGER_DELIVER", new Key("miso.triggers.deliver", Kind.TEXT)),
       Map.entry("MISO_MANAGEMENT_PORT", new Key("miso.management-port", Kind.INTEGER)),
       Map.entry("MISO_CONSOLE", new Key("miso.console.access", Kind.TEXT)),
       Map.entry("MISO_CONSOLE_NAMES", new Key("miso.console.names", Kind.LIST)),
@@ -149,6 +155,7 @@ public record NodeEnvironment(Config overrides, List<String> unknown) {
   private static Object value(String name, String text, Kind kind) {
     return switch (kind) {
       case TEXT -> text;
+      case OBJECT -> object(name, text);
       case LIST ->
         Arrays.stream(text.split(","))
             .map(String::strip)
@@ -164,6 +171,16 @@ public record NodeEnvironment(Config overrides, List<String> unknown) {
       return Long.parseLong(text);
     } catch (NumberFormatException e) {
       throw new InvalidSettingsException(name + " must be a whole number, not '" + text + "'", e);
+    }
+  }
+
+  @SuppressWarnings("UnusedException") // the parser quotes the text, which may have a secret
+  private static Map<String, Object> object(String name, String text) {
+    try {
+      return ConfigFactory.parseString(text).resolve().root().unwrapped();
+    } catch (ConfigException e) {
+      throw new InvalidSettingsException(
+          name + " must be an object in JSON or HOCON; put URLs and patterns in double quotes");
     }
   }
 }

@@ -3,6 +3,7 @@ package io.miso.node.settings;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import io.miso.grpc.node.v1.TriggerSpec;
 import io.miso.node.operation.RestoreMode;
 import io.miso.node.site.Prefixes;
 import io.miso.node.site.UplinkTerms;
@@ -51,7 +52,70 @@ public record NodeSettings(
     Direct direct,
     Redis redis,
     Site site,
-    Failover failover) {
+    Failover failover,
+    Triggers triggers) {
+  /**
+   * With the default {@link Triggers}.
+   *
+   * @deprecated use {@link #from(Config)}, which does not change when a release adds settings
+   */
+  @Deprecated
+  public NodeSettings(
+      String nodeName,
+      String clusterName,
+      String grpcHost,
+      int grpcPort,
+      String advertisedHost,
+      int managementPort,
+      Path exportDirectory,
+      Storage storage,
+      Limits limits,
+      Replication replication,
+      Restore restore,
+      Functions functions,
+      Sessions sessions,
+      Duration defaultSyncTimeout,
+      Discovery discovery,
+      Peers peers,
+      LogFormat logFormat,
+      String logLevel,
+      Connections connections,
+      Console console,
+      Security security,
+      Engine engine,
+      Direct direct,
+      Redis redis,
+      Site site,
+      Failover failover) {
+    this(
+        nodeName,
+        clusterName,
+        grpcHost,
+        grpcPort,
+        advertisedHost,
+        managementPort,
+        exportDirectory,
+        storage,
+        limits,
+        replication,
+        restore,
+        functions,
+        sessions,
+        defaultSyncTimeout,
+        discovery,
+        peers,
+        logFormat,
+        logLevel,
+        connections,
+        console,
+        security,
+        engine,
+        direct,
+        redis,
+        site,
+        failover,
+        Triggers.defaults());
+  }
 
   /**
    * With the default {@link Failover}.
@@ -985,6 +1049,32 @@ public record NodeSettings(
     /** Returns the defaults of {@code reference.conf}. */
     public static Failover defaults() {
       return new FailoverReader(ConfigFactory.defaultReference().getConfig("miso")).read("");
+    }
+  }
+
+  /**
+   * Triggers (docs/triggers.md).
+   *
+   * @param definitions by name, with their secrets
+   * @param delivers false if this node leaves the delivery to its peers
+   * @param caFile the authorities of receivers; empty for those of the JDK
+   */
+  public record Triggers(
+      Map<String, TriggerSpec> definitions,
+      boolean delivers,
+      Optional<Path> caFile,
+      Duration maxBackoff,
+      Duration gapTimeout,
+      long maxEventBytes) {
+    /** Returns the defaults of {@code reference.conf}. */
+    public static Triggers defaults() {
+      return new TriggerReader(ConfigFactory.defaultReference().getConfig("miso")).read();
+    }
+
+    /** Omits the secrets. */
+    @Override
+    public String toString() {
+      return "Triggers" + definitions.keySet();
     }
   }
 

@@ -73,7 +73,8 @@ final class SettingsReader extends SectionReader {
         direct(),
         new RedisReader(miso).read(),
         new SiteReader(miso).read(),
-        new FailoverReader(miso).read(name));
+        new FailoverReader(miso).read(name),
+        new TriggerReader(miso).read());
     FailoverReader.checkCombinations(settings);
     return settings;
   }

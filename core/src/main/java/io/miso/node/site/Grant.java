@@ -58,7 +58,8 @@ public record Grant(Set<String> functions, Prefixes readable, Prefixes writable)
   }
 
   public boolean covers(String function) {
-    return functions.isEmpty() || functions.contains(function);
+    return (functions.isEmpty() || functions.contains(function))
+        && !function.equals(ObjectKey.TRIGGER_FUNCTION);
   }
 
   /** Returns true if the whole object is readable. */

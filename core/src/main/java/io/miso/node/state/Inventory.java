@@ -37,7 +37,10 @@ public final class Inventory {
 
   /** Returns the functions for which the node has data, sorted. */
   public List<String> functions() {
-    return table.get().functions().stream().sorted().toList();
+    return table.get().functions().stream()
+        .filter(function -> !function.equals(ObjectKey.TRIGGER_FUNCTION))
+        .sorted()
+        .toList();
   }
 
   /** Returns the ids of all objects of a function, each with the number of its CRDTs. They must fit into memory. */

@@ -2,6 +2,7 @@ package io.miso.node.storage;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.miso.crdt.Crdt;
+import io.miso.grpc.replication.v1.StoredTriggers;
 import io.miso.grpc.replication.v1.StoredVoter;
 import io.miso.grpc.storage.v1.StoredHistory;
 import io.miso.grpc.storage.v1.StoredPositions;
@@ -263,6 +264,17 @@ final class LifeStorage implements Durability {
   @Override
   public void storeVoter(StoredVoter state) {
     storage.records().setVoter(state);
+    storage.knowsMore();
+  }
+
+  @Override
+  public StoredTriggers triggers() {
+    return storage.records().triggers();
+  }
+
+  @Override
+  public void storeTriggers(StoredTriggers state) {
+    storage.records().setTriggers(state);
     storage.knowsMore();
   }
 

@@ -4,6 +4,7 @@ import io.miso.grpc.replication.v1.FunctionState;
 import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.replication.v1.KnownNodes;
 import io.miso.grpc.replication.v1.PrimaryAssignment;
+import io.miso.grpc.replication.v1.StoredTriggers;
 import io.miso.grpc.replication.v1.StoredVoter;
 import io.miso.grpc.storage.v1.AbsentNode;
 import io.miso.grpc.storage.v1.EarlierLife;
@@ -38,6 +39,7 @@ final class NodeRecords {
   private volatile List<PrimaryAssignment> primaries;
   private volatile Supplier<StoredHistory> history;
   private volatile StoredVoter voter;
+  private volatile StoredTriggers triggers;
   private volatile boolean incomplete;
   private volatile boolean isStopped;
 
@@ -60,6 +62,7 @@ final class NodeRecords {
     this.peers = stored.node()::getPeers;
     this.primaries = stored.node().getPrimariesList();
     this.voter = stored.node().getVoter();
+    this.triggers = stored.node().getTriggers();
     StoredHistory before = historyOf(stored);
     this.history = () -> before;
     stored.node().getRedisParametersList().forEach(this::setRedisParameters);
@@ -95,6 +98,14 @@ final class NodeRecords {
 
   void setVoter(StoredVoter state) {
     voter = state;
+  }
+
+  StoredTriggers triggers() {
+    return triggers;
+  }
+
+  void setTriggers(StoredTriggers state) {
+    triggers = state;
   }
 
   void setStopped() {
@@ -199,6 +210,9 @@ final class NodeRecords {
             record.addAbsent(AbsentNode.newBuilder().setNodeId(absent.toBytes()).setHours(hours)));
     if (voter.hasSelf()) {
       record.setVoter(voter);
+    }
+    if (triggers.getDefinitionsCount() > 0) {
+      record.setTriggers(triggers);
     }
     sessions.into(record);
     return record.build();

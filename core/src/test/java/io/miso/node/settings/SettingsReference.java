@@ -1,5 +1,6 @@
 package io.miso.node.settings;
 
+import com.typesafe.config.Config;
 import static java.util.Comparator.comparingInt;
 import static java.util.stream.Collectors.joining;
 
@@ -132,11 +133,11 @@ final class SettingsReference {
 
   private static String table(
       String header, Predicate<Setting> selected, Function<Setting, List<String>> cells) {
-    return ConfigFactory.parseFile(SOURCE)
-        .getConfig("miso")
-        .withoutPath("dispatcher")
-        .entrySet()
-        .stream()
+    Config miso = ConfigFactory.parseFile(SOURCE).getConfig("miso").withoutPath("dispatcher");
+    // The entries omit empty objects.
+    return Stream.concat(
+            miso.entrySet().stream(),
+            Stream.of(Map.entry("triggers.definitions", miso.getValue("triggers.definitions"))))
         .sorted(Map.Entry.comparingByValue(comparingInt(value -> value.origin().lineNumber())))
         .map(entry -> new Setting(entry.getKey(), entry.getValue()))
         .filter(selected)

@@ -2,9 +2,12 @@ package io.miso.node.simulation;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.miso.node.SimulatedActors;
 import io.miso.node.operation.Deadline;
 import io.miso.node.settings.NodeSettings.Seed;
 import io.miso.node.storage.MemoryDisk;
+import io.miso.node.trigger.Verdict;
+import io.miso.node.trigger.Webhooks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -48,6 +52,7 @@ public final class SimulatedCluster implements AutoCloseable {
   private final Map<Integer, SimulatedClock> clocks = new HashMap<>();
   private final Map<Integer, MemoryDisk> disks = new HashMap<>();
   private final Map<Integer, Config> ownSettings = new HashMap<>();
+  private volatile Webhooks receivers = SimulatedActors.NO_RECEIVERS;
 
   private SimulatedCluster(long seed, Config overrides) {
     this.random = new Random(seed);
@@ -299,6 +304,15 @@ public final class SimulatedCluster implements AutoCloseable {
   /** Returns the virtual time as Unix time in milliseconds. */
   public long millis() {
     return time.millis();
+  }
+
+  /** Sets what answers the requests of all triggers. It runs on the actors' thread. */
+  public void answerTriggersWith(Webhooks webhooks) {
+    receivers = webhooks;
+  }
+
+  void post(Webhooks.Request request, Consumer<Verdict> answered) {
+    receivers.post(request, answered);
   }
 
   WaitingCallers callers() {

@@ -68,7 +68,8 @@ public final class SimulatedNode implements LocalNode {
         cluster.clock(index),
         new Random(cluster.random().nextLong()),
         cluster.network().transportOf(address),
-        List.of(new StaticFinder(seeds.isEmpty() ? settings.discovery().seeds() : seeds)));
+        List.of(new StaticFinder(seeds.isEmpty() ? settings.discovery().seeds() : seeds)),
+        cluster::post);
     return new SimulatedNode(
         name, address, kit, actors, cluster.callers(), settings, cluster.clock(index));
   }
@@ -162,6 +163,11 @@ public final class SimulatedNode implements LocalNode {
   /** Moves the node's primaries to peers, as its shutdown does. */
   public CompletionStage<?> movePrimaries(Duration timeout) {
     return actors.movePrimaries(timeout);
+  }
+
+  /** Leaves the delivery of triggers to peers, as its shutdown does. */
+  public CompletionStage<?> moveTriggers() {
+    return actors.moveTriggers();
   }
 
   /** Returns why the node's storage makes it not ready; empty if it does not. */

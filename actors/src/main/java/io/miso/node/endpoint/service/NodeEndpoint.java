@@ -23,6 +23,8 @@ import io.miso.grpc.node.v1.StatusRequest;
 import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.grpc.node.v1.SyncRequest;
 import io.miso.grpc.node.v1.SyncResponse;
+import io.miso.grpc.node.v1.TriggerRequest;
+import io.miso.grpc.node.v1.TriggerResponse;
 import io.miso.grpc.node.v1.VerifyRequest;
 import io.miso.grpc.node.v1.VerifyResponse;
 import io.miso.node.codec.SyncCodec;
@@ -42,6 +44,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -204,6 +207,20 @@ record NodeEndpoint(
     requireTimeout(request.getTimeoutMs());
     var unused = requests.checked("function", request.getFunction());
     return operations.setPrimary(request);
+  }
+
+  @Override
+  public CompletionStage<TriggerResponse> trigger(TriggerRequest request) {
+    return operations.trigger(request).exceptionallyCompose(failure -> {
+      Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+      if (cause instanceof IllegalArgumentException) {
+        throw Statuses.invalid("trigger", String.valueOf(cause.getMessage()));
+      }
+      if (cause instanceof IllegalStateException) {
+        throw Statuses.notThisKind(String.valueOf(cause.getMessage()));
+      }
+      return CompletableFuture.failedStage(failure);
+    });
   }
 
   @Override

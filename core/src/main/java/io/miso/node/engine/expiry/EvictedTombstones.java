@@ -97,7 +97,8 @@ public final class EvictedTombstones {
       if (scope.table().here(key) != null) {
         continue;
       }
-      if (scope.tombstones().mayGo(key, each.number(), holders)) {
+      if (scope.tombstones().mayGo(key, each.number(), holders)
+          && !scope.table().listeners().need(key, each.number())) {
         due.computeIfAbsent(key.object(), object -> new ArrayList<>()).add(key.name());
       } else {
         scope.table().keepEvictedTombstone(function, each.number());

@@ -10,6 +10,7 @@ import io.miso.node.engine.object.LifeCycle.Event;
 import io.miso.node.engine.object.LoadGroup.Purpose;
 import io.miso.node.engine.replica.Operation;
 import io.miso.node.engine.replica.Published;
+import io.miso.node.engine.table.ChangeListeners;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.Durability;
 import io.miso.node.engine.table.HeapEstimate;
@@ -106,9 +107,13 @@ public final class ObjectCore implements CrdtHandle.Owner {
     return function.shard.scope;
   }
 
-  /** Returns false if only the function's primary may drop a tombstone. */
+  /** Returns false if only the function's primary may drop a tombstone, or if a listener still needs it. */
   public boolean mayDrop(Replica replica) {
-    return !isFrozen() || replica.published().transientState().isEmpty();
+    if (isFrozen()) {
+      return replica.published().transientState().isEmpty();
+    }
+    ChangeListeners listeners = scope().table().listeners();
+    return !listeners.hasAny() || !listeners.need(replica.key(), replica.tombstoneNumber());
   }
 
   /** See {@link io.miso.node.engine.table.OrderedCopies#isFrozen}. */
@@ -561,6 +566,10 @@ public final class ObjectCore implements CrdtHandle.Owner {
     shard().sessions.load(replica, saved.sessions());
     replicas.add(replica);
     contentChanged(replica, Published.empty(saved.key().type(), false));
+    if (state.expires()) {
+      // A deadline may have passed while the node was down.
+      scope().table().listeners().announce(replica, saved.key(), ChangeListeners.Cause.UNNUMBERED);
+    }
     shard().expiries.schedule(replica);
     if (saved.key().type() == CrdtType.BOUNDED_COUNTER) {
       shard().balancer.changed(replica);
@@ -799,7 +808,7 @@ public final class ObjectCore implements CrdtHandle.Owner {
       return;
     }
     if (!mayDrop(replica)) {
-      // The primary may yet send a delta for it.
+
       return;
     }
     replica.on(Event.DROP);

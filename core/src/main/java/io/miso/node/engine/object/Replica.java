@@ -10,6 +10,7 @@ import io.miso.node.engine.replica.Changes;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.ReplicaUpdater;
 import io.miso.node.engine.replica.SessionRecords;
+import io.miso.node.engine.table.ChangeListeners;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.SavedCrdt;
 import io.miso.node.engine.types.NameFields;
@@ -133,6 +134,10 @@ public final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
     Published before = published();
     if (before.isLive() && !next.isLive()) {
       HiddenValues.beforeEmptied(this, next);
+    }
+    ChangeListeners listeners = object().scope().table().listeners();
+    if (listeners.hasAny()) {
+      listeners.publishing(this, key, before, next, object().shard().clock.millis());
     }
     boolean isChange = next.version() != before.version() || (before.isLive() && !next.isLive());
     if (isChange && !object().scope().durability().keeps()) {

@@ -216,6 +216,16 @@ public final class Changes {
     }
   }
 
+  /** Like {@link #edit}, for the node's own bookkeeping. No limit applies, because freeing a full heap may depend on it. */
+  public <S extends Crdt<?>> @Nullable Refused editWithoutLimits(Class<S> type, Edit<S> edit) {
+    Refused refused = scope.environment().writeRefusal(key).orElse(null);
+    if (refused == null) {
+      ReplicaId writer = writer();
+      applyToCells(edit.apply(type.cast(visible()), writer), writer);
+    }
+    return refused;
+  }
+
   private boolean hasEventOf(ReplicaId writer, Mutation<? extends Crdt<?>> mutation) {
     return Crdt.exceeds(mutation.delta(), visible(), writer);
   }

@@ -90,8 +90,13 @@ public final class ChangeCursor {
 
   /** Returns a cursor over every replica of a function, for an exact copy. */
   public static ChangeCursor ofAll(CrdtTable table, String function, long nowMs) {
-    ChangeCursor cursor =
-        of(table, function, Prefixes.ALL, new Selection(ChangeNumbers.NONE, false), nowMs);
+    return ofAll(table, function, Prefixes.ALL, ChangeNumbers.NONE, nowMs);
+  }
+
+  /** Returns a cursor that also finds the tombstones that no peer needs. */
+  public static ChangeCursor ofAll(
+      CrdtTable table, String function, Prefixes prefixes, long above, long nowMs) {
+    ChangeCursor cursor = of(table, function, prefixes, new Selection(above, false), nowMs);
     cursor.findsUnsharedTombstones = true;
     return cursor;
   }

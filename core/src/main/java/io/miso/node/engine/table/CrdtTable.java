@@ -40,12 +40,14 @@ public final class CrdtTable {
   private final Watches watches;
   private final NameIndex names = new NameIndex(this);
   private final TableScans scans = new TableScans(this);
+  private final ChangeListeners listeners = new ChangeListeners();
 
   /** No evicted replica has an expiry event before this time. */
   private final AtomicLong nextEvictedDueMs = new AtomicLong(Deadlines.NEVER);
 
   private final ExpiryDebt expiryDebt = new ExpiryDebt();
 
+  private volatile @Nullable Durability attached;
   private volatile StoredReplicas stored = StoredReplicas.NONE;
   private volatile OrderedCopies ordered = Durability.NONE.orderedCopies();
   private volatile ChangeNumbers numbers = new ChangeNumbers(Durability.NONE);
@@ -192,6 +194,10 @@ public final class CrdtTable {
     return names;
   }
 
+  public ChangeListeners listeners() {
+    return listeners;
+  }
+
   public TableScans scans() {
     return scans;
   }
@@ -311,8 +317,12 @@ public final class CrdtTable {
     eras.keySet().retainAll(functions.keySet());
   }
 
-  /** Sets the storage that numbers the changes, and to which replicas are evicted. Call this first. */
+  /** Sets the storage that numbers the changes, and to which replicas are evicted. Call this first; a repetition has no effect. */
   public void attach(Durability durability) {
+    if (durability.equals(attached)) {
+      return;
+    }
+    attached = durability;
     stored = durability.stored();
     ordered = durability.orderedCopies();
     numbers = new ChangeNumbers(durability);

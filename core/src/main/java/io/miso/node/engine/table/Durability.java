@@ -1,5 +1,6 @@
 package io.miso.node.engine.table;
 
+import io.miso.grpc.replication.v1.StoredTriggers;
 import io.miso.grpc.replication.v1.StoredVoter;
 import io.miso.grpc.storage.v1.StoredHistory;
 import io.miso.grpc.storage.v1.StoredPositions;
@@ -95,6 +96,13 @@ public interface Durability extends HybridClock.HighWater {
 
   /** Has the next commit store the node's state as a voter. */
   default void storeVoter(StoredVoter state) {}
+
+  default StoredTriggers triggers() {
+    return StoredTriggers.getDefaultInstance();
+  }
+
+  /** Has the next commit store the node's triggers. */
+  default void storeTriggers(StoredTriggers state) {}
 
   /** Returns the stored positions of the functions with failover. Without storage, each call returns a new, empty table. */
   default OrderedCopies orderedCopies() {

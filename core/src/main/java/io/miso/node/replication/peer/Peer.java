@@ -727,6 +727,7 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
           CALLS,
           VOTING,
           FAILOVER,
+          TRIGGER,
           RIGHTS_REQUEST,
           RIGHTS_ANSWER,
           RIGHTS_INVITATION,

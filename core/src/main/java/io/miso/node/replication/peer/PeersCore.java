@@ -16,6 +16,7 @@ import io.miso.node.operation.SyncResult;
 import io.miso.node.operation.SyncScope;
 import io.miso.node.operation.UnavailableException;
 import io.miso.node.primary.PrimaryCore;
+import io.miso.node.primary.PrimaryHost;
 import io.miso.node.replication.PeerScope;
 import io.miso.node.replication.exchange.Covered;
 import io.miso.node.replication.exchange.Frames;
@@ -333,6 +334,11 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
         .flush(function)
         .thenRun(() -> runner.tell(
             peers -> peers.drain(key -> key.object().function().equals(function), handedOver)));
+  }
+
+  /** See {@link PrimaryHost#deliver}. */
+  public void deliver(String function, NodeId peer, Consumer<PrimaryHost.Delivery> result) {
+    new PeersPrimaryHost(scope, table, runner).deliver(function, peer, result);
   }
 
   /** See {@link io.miso.node.operation.NodeOperations#verify}. */

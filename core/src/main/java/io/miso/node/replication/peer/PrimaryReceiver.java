@@ -8,7 +8,7 @@ import io.miso.node.runtime.Mailbox;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Takes the frames about primaries and relayed clients out of a stream, and passes the others on. */
+/** Takes the frames about primaries, triggers and relayed clients out of a stream, and passes the others on. */
 record PrimaryReceiver(
     PeerLink peer,
     Primaries primaries,
@@ -28,6 +28,8 @@ record PrimaryReceiver(
       core.tell(peers -> peers.failover().received(frame.getFailover(), peer));
       // The feed's window limits what can wait for the actor.
       handled.run();
+    } else if (frame.hasTrigger()) {
+      primaries.received(peer, frame.getTrigger(), handled);
     } else if (frame.hasPrimary()) {
       core.tell(peers -> {
         peers.primary().received(frame.getPrimary(), peer);

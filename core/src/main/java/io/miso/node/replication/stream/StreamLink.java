@@ -32,6 +32,7 @@ public final class StreamLink implements StreamHandler {
   private @Nullable PeerStream stream;
   private volatile @Nullable Goodbye farewell;
   private volatile boolean checksHistory;
+  private volatile boolean knowsTriggers;
   private volatile boolean followsRecovery;
   private final AtomicLong frames = new AtomicLong();
 
@@ -69,6 +70,7 @@ public final class StreamLink implements StreamHandler {
     frames.incrementAndGet();
     if (frame.hasHello()) {
       checksHistory = frame.getHello().getChecksHistory();
+      knowsTriggers = frame.getHello().getKnowsTriggers();
     }
     if (frame.hasGoodbye()) {
       farewell = frame.getGoodbye();
@@ -117,6 +119,11 @@ public final class StreamLink implements StreamHandler {
   /** Returns true if the peer's Hello has announced the history check. */
   public boolean checksHistory() {
     return checksHistory;
+  }
+
+  /** Returns true if the peer's Hello has announced triggers. */
+  public boolean knowsTriggers() {
+    return knowsTriggers;
   }
 
   /** Notes that this node has just recovered from old data. */

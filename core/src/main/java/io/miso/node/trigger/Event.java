@@ -1,0 +1,17 @@
+package io.miso.node.trigger;
+
+import io.miso.crdt.LogProgress;
+
+/** Something that a receiver is told about a key. */
+sealed interface Event {
+  Key key();
+
+  /** Returns the id, which is the same on every node and at every attempt. */
+  String id();
+
+  /** An entry of a log. */
+  record Added(Key key, String id, LogProgress.Item item) implements Event {}
+
+  /** The latest state of any other type. */
+  record Changed(Key key, String id, KeyState state) implements Event {}
+}

@@ -1,0 +1,70 @@
+package io.miso.node.trigger;
+
+import io.miso.grpc.replication.v1.TriggerFrame;
+import io.miso.grpc.replication.v1.TriggerReport;
+import io.miso.grpc.replication.v1.TriggerReport.Role;
+import io.miso.node.engine.table.ChangeNumbers;
+import io.miso.node.identity.NodeId;
+import io.miso.node.primary.PeerLink;
+import org.jspecify.annotations.Nullable;
+
+/** What this node and one peer have told each other about a trigger, on one stream. */
+final class Member {
+  final PeerLink link;
+
+  /** Null until the peer's first report. */
+  private @Nullable TriggerReport theirs;
+
+  private @Nullable TriggerReport sent;
+
+  /** The number of this node's latest barrier at the peer. */
+  long barrier;
+
+  /** The position at which this node passes the peer's latest barrier. */
+  private long barrierPosition;
+
+  private long passedBarrier;
+
+  Member(PeerLink link) {
+    this.link = link;
+  }
+
+  NodeId id() {
+    return link.identity().id();
+  }
+
+  boolean hasReported() {
+    return theirs != null;
+  }
+
+  TriggerReport report() {
+    return theirs == null ? TriggerReport.getDefaultInstance() : theirs;
+  }
+
+  boolean is(Role role) {
+    return theirs != null && theirs.getRole() == role;
+  }
+
+  void received(TriggerReport report, ChangeNumbers numbers) {
+    if (report.getBarrier() != report().getBarrier()) {
+      barrierPosition = numbers.cut();
+    }
+    theirs = report;
+  }
+
+  /** Sends this node's report if it has changed. */
+  void send(TriggerReport own, long position) {
+    if (own.getRole() == Role.DELIVERING && position >= barrierPosition) {
+      passedBarrier = report().getBarrier();
+    }
+    TriggerReport next = own.toBuilder()
+        .setSeenClaim(report().getClaim())
+        .setBarrier(barrier)
+        .setPassedBarrier(passedBarrier)
+        .build();
+    if (!next.equals(sent)) {
+      sent = next;
+      link.send(TriggerFrame.newBuilder().setReport(next));
+    }
+  }
+}

@@ -1,0 +1,67 @@
+package io.miso.node.trigger;
+
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.util.Set;
+
+/**
+ * The outcome of a request.
+ *
+ * @param error has no part of the URL, and nothing that the receiver has sent but its status
+ * @param pauseMs for how long the receiver wants no request
+ */
+public record Verdict(Kind kind, String error, long pauseMs) {
+  /** These statuses say nothing about the events: the receiver is overloaded, absent or misconfigured. */
+  private static final Set<Integer> ABOUT_RECEIVER =
+      Set.of(401, 403, 404, 405, 407, 408, 410, 415, 429, 502, 503, 504);
+
+  private static final long MAX_PAUSE_MS = 3_600_000;
+
+  /** What follows from an outcome. */
+  public enum Kind {
+    DELIVERED,
+    /** The events are sent again, however long that takes. */
+    UNAVAILABLE,
+    /** One of the events may be the cause, and can become a dead letter. */
+    REJECTED
+  }
+
+  /**
+   * Judges a response.
+   *
+   * @param retryAfter the header, or empty
+   * @param timeMs the Unix time
+   */
+  public static Verdict of(int status, String retryAfter, long timeMs) {
+    if (status / 100 == 2) {
+      return new Verdict(Kind.DELIVERED, "", 0);
+    }
+    String error = "the receiver responded with status " + status;
+    if (status / 100 == 3) {
+      return unavailable(error + ", but triggers follow no redirect");
+    }
+    return new Verdict(
+        ABOUT_RECEIVER.contains(status) ? Kind.UNAVAILABLE : Kind.REJECTED,
+        error,
+        Math.max(0, Math.min(MAX_PAUSE_MS, pauseMs(retryAfter.strip(), timeMs))));
+  }
+
+  public static Verdict unavailable(String error) {
+    return new Verdict(Kind.UNAVAILABLE, error, 0);
+  }
+
+  private static long pauseMs(String retryAfter, long timeMs) {
+    if (retryAfter.matches("[0-9]{0,15}")) {
+      return 1_000 * Long.parseLong("0" + retryAfter);
+    }
+    try {
+      return DateTimeFormatter.RFC_1123_DATE_TIME
+              .parse(retryAfter, Instant::from)
+              .toEpochMilli()
+          - timeMs;
+    } catch (DateTimeException invalid) {
+      return 0;
+    }
+  }
+}

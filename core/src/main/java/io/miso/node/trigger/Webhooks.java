@@ -1,0 +1,20 @@
+package io.miso.node.trigger;
+
+import com.google.protobuf.ByteString;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** Posts requests to receivers. */
+@FunctionalInterface
+public interface Webhooks {
+  /** A signed request. The timeout applies to the whole exchange. */
+  record Request(URI url, Map<String, String> headers, ByteString body, Duration timeout) {}
+
+  /** Starts a request without blocking. The action runs once, on any thread. */
+  void post(Request request, Consumer<Verdict> answered);
+
+  /** Abandons the requests in flight. */
+  default void close() {}
+}

@@ -1,0 +1,183 @@
+package io.miso.crdt;
+
+import io.miso.crdt.LogProgress.Count;
+import io.miso.crdt.LogProgress.Item;
+import io.miso.crdt.LogProgress.Step;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import org.jspecify.annotations.Nullable;
+
+/** One {@linkplain LogProgress#read read}. It merges the unread ranges of dots by the ids of their entries, and compares each writer's entries with its count of appends. */
+final class LogRead {
+  /** The first unread entry of a range, the cells after it, and the range's end. */
+  private record Head(Item item, Iterator<Live<Cell>> cells, long last) {
+    DotRange rest() {
+      return new DotRange(item.dot().replica(), item.dot().sequence(), last);
+    }
+  }
+
+  private final AppendLog log;
+  private final LogProgress before;
+  private final CausalContext unread;
+  private final Map<ReplicaId, AppendRun> runs;
+  private final Map<ReplicaId, Count> counts;
+  private final PriorityQueue<Head> heads = new PriorityQueue<>(
+      Comparator.comparing((Head head) -> head.item().entry().id())
+          .thenComparing(head -> head.item().dot()));
+
+  /** The ranges that stay unread. */
+  private final List<DotRange> left = new ArrayList<>();
+
+  private @Nullable Dot gap;
+  private long trimmed;
+  private long remaining;
+
+  LogRead(AppendLog log, LogProgress before, boolean skipsGaps) {
+    this.log = log;
+    this.before = before;
+    this.unread = log.context().minus(before.passed());
+    this.runs = AppendRun.allOf(log);
+    this.counts = new HashMap<>(before.counts());
+    findHeads(skipsGaps);
+  }
+
+  /** A gap also holds back the later replica ids of its node, which follow in the order of the ranges. */
+  private void findHeads(boolean skipsGaps) {
+    Dot missing = null;
+    for (DotRange range : unread.ranges()) {
+      if (missing == null || !isSameNode(missing.replica(), range.replica())) {
+        missing = missingBefore(range);
+      }
+      Head head = head(log.store().dots().within(range), range.last());
+      if (gap == null && head != null) {
+        gap = missing;
+      }
+      if (missing != null && !skipsGaps) {
+        left.add(range);
+      } else if (head != null) {
+        heads.add(head);
+      }
+    }
+  }
+
+  /** The dots before a run belong to a deleted log, and never arrive if its tombstone was dropped. */
+  private @Nullable Dot missingBefore(DotRange range) {
+    AppendRun run = runs.get(range.replica());
+    long reached = Math.max(
+        before.passed().max(range.replica()), run == null ? 0 : run.dots().first() - 1);
+    return range.first() - 1 > reached ? new Dot(range.replica(), reached + 1) : null;
+  }
+
+  private static boolean isSameNode(ReplicaId one, ReplicaId other) {
+    return one.nodeHigh() == other.nodeHigh() && one.nodeLow() == other.nodeLow();
+  }
+
+  private static @Nullable Head head(Iterator<Live<Cell>> cells, long last) {
+    while (cells.hasNext()) {
+      Live<Cell> cell = cells.next();
+      if (AppendLog.isEntry(cell)) {
+        return new Head(new Item(cell.dot(), AppendLog.entryIn(cell)), cells, last);
+      }
+    }
+    return null;
+  }
+
+  Step take(int maxItems, long maxWeight) {
+    unread.replicas().forEach(this::followRun);
+    List<Item> items = new ArrayList<>();
+    for (long weight = 0; items.size() < maxItems && !heads.isEmpty(); ) {
+      weight += heads.element().item().entry().payload().weight();
+      if (weight > maxWeight && !items.isEmpty()) {
+        break;
+      }
+      items.add(next());
+    }
+    heads.forEach(head -> left.add(head.rest()));
+    CausalContext rest = CausalContext.ofRanges(left);
+    CausalContext passed = before.passed().join(unread.minus(rest));
+    unread.replicas().forEach(writer -> balance(writer, passed, rest));
+    return new Step(
+        items,
+        new LogProgress(passed, before.kept(), counts),
+        trimmed,
+        remaining,
+        !heads.isEmpty(),
+        gap);
+  }
+
+  private Item next() {
+    Head head = heads.remove();
+    Head following = head(head.cells(), head.last());
+    if (following != null) {
+      heads.add(following);
+    }
+    Dot dot = head.item().dot();
+    counts.computeIfPresent(
+        dot.replica(),
+        (writer, count) ->
+            dot.sequence() < count.run() ? count : new Count(count.run(), count.entries() + 1));
+    return head.item();
+  }
+
+  /** Starts to count a writer's new run. A writer that deletes the log also deletes its total, so the loss is then estimated from the dots. */
+  private void followRun(ReplicaId writer) {
+    AppendRun run = runs.get(writer);
+    Count count = counts.get(writer);
+    if (run == null) {
+      if (!log.isLive() && (count != null || before.passed().max(writer) == 0)) {
+        trimmed += size(upTo(unread, writer, Long.MAX_VALUE)) / AppendRun.DOTS_PER_APPEND;
+        counts.remove(writer);
+      }
+    } else if (count == null || count.run() < run.dots().first()) {
+      if (count != null) {
+        CausalContext ended = upTo(unread, writer, run.dots().first() - 1);
+        trimmed += Math.max(0, size(ended) / AppendRun.DOTS_PER_APPEND - cells(ended));
+      }
+      // The first parts of a large log can be read before its count has arrived.
+      long read = (size(before.passed().intersect(CausalContext.of(run.dots()))) + 1)
+          / AppendRun.DOTS_PER_APPEND;
+      counts.put(writer, new Count(run.dots().first(), Math.min(read, run.total())));
+    }
+  }
+
+  /** Counts the appends as trimmed that were not read, and can be neither among the unread cells nor on their way. */
+  private void balance(ReplicaId writer, CausalContext passed, CausalContext rest) {
+    AppendRun run = runs.get(writer);
+    Count count = counts.get(writer);
+    long cells = cells(upTo(rest, writer, Long.MAX_VALUE));
+    if (run == null
+        || count == null
+        || count.run() != run.dots().first()
+        || run.total() <= count.entries()) {
+      remaining += cells;
+      return;
+    }
+    long owed = run.total() - count.entries();
+    long lost = Math.max(
+        0, owed - cells - size(CausalContext.of(run.dots()).minus(passed).minus(rest)));
+    counts.put(writer, new Count(count.run(), count.entries() + lost));
+    trimmed += lost;
+    remaining += owed - lost;
+  }
+
+  private static CausalContext upTo(CausalContext dots, ReplicaId writer, long last) {
+    return last < 1
+        ? CausalContext.empty()
+        : CausalContext.of(new DotRange(writer, 1, last)).intersect(dots);
+  }
+
+  private static long size(CausalContext dots) {
+    return dots.ranges().stream()
+        .mapToLong(range -> range.last() - range.first() + 1)
+        .sum();
+  }
+
+  private long cells(CausalContext dots) {
+    return dots.ranges().stream().mapToLong(log.store().dots()::count).sum();
+  }
+}

@@ -1,0 +1,93 @@
+package io.miso.crdt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+final class LogProgressTest {
+  private static final ReplicaId SHOP = new ReplicaId(1, 1, 1);
+  private static final ReplicaId HUB = new ReplicaId(2, 2, 1);
+
+  private AppendLog log = AppendLog.empty();
+  private LogProgress progress = LogProgress.NONE;
+  private long appended;
+  private long trimmed;
+
+  /** Returns the delta. */
+  private AppendLog append(ReplicaId writer, int entries) {
+    AppendLog before = log;
+    for (int i = 0; i < entries; i++) {
+      log = log.append(writer, new LogId(++appended, 0), Value.of("sale")).state();
+    }
+    return log.changesSince(before);
+  }
+
+  private List<Long> read(AppendLog replica, int max, boolean skipsGaps) {
+    LogProgress.Step step = progress.read(replica, max, Long.MAX_VALUE, skipsGaps);
+    progress = step.next();
+    trimmed += step.trimmed();
+    return step.items().stream().map(item -> item.entry().id().ms()).toList();
+  }
+
+  @Test
+  void entriesBehindAGap_wait_andASkippedGapIsStillRead() {
+    append(SHOP, 2);
+    AppendLog later = append(SHOP, 1).join(append(new ReplicaId(1, 1, 2), 1)).join(append(HUB, 1));
+
+    assertThat(read(later, 9, false)).containsExactly(5L);
+    assertThat(read(later, 9, true)).containsExactly(3L, 4L);
+    assertThat(read(log, 9, false)).containsExactly(1L, 2L);
+    assertThat(trimmed).isZero();
+  }
+
+  @Test
+  void deletedLog_countsItsUnreadEntries_andItsSuccessorWaitsForNothing() {
+    for (ReplicaId deleter : List.of(SHOP, HUB)) {
+      append(SHOP, 5);
+      assertThat(read(log, 2, false)).hasSize(2);
+      log = log.clear(deleter).state();
+      assertThat(read(log, 9, false)).isEmpty();
+    }
+    assertThat(trimmed).isEqualTo(6);
+    progress = LogProgress.NONE;
+    assertThat(read(append(SHOP, 1), 9, false)).containsExactly(11L);
+  }
+
+  @Test
+  void consuming_leavesOlderAndUnreadEntries_andTheLastId() {
+    append(SHOP, 1);
+    progress = LogProgress.atEnd(log);
+    append(SHOP, 3);
+    assertThat(read(log, 2, false)).containsExactly(2L, 3L);
+    assertThat(progress.consume(log, HUB, 9).state().size()).isEqualTo(2);
+    assertThat(read(log, 2, false)).containsExactly(4L);
+    assertThat(progress.consume(log, HUB, 9).state().lastId()).isEqualTo(new LogId(4, 0));
+  }
+
+  @Test
+  void inAnyOrderOfArrival_eachEntryIsReadOnceInOrder_orCounted() {
+    Random random = new Random(1);
+    AppendLog replica = AppendLog.empty();
+    List<Long> all = new ArrayList<>();
+    for (int round = 0; round < 300; round++) {
+      AppendLog before = log;
+      append(SHOP, 1 + random.nextInt(20));
+      log =
+          log.trim(SHOP, random.nextBoolean() ? 0 : random.nextInt(log.size())).state();
+      List<AppendLog> parts = new ArrayList<>();
+      log.changesSince(before).chunks(200).forEachRemaining(parts::add);
+      Collections.shuffle(parts, random);
+      for (AppendLog part : parts) {
+        replica = replica.join(part);
+        all.addAll(read(replica, random.nextInt(6), false));
+      }
+    }
+    all.addAll(read(replica, Integer.MAX_VALUE, false));
+    assertThat(all).isSorted().doesNotHaveDuplicates();
+    assertThat(trimmed).isPositive().isEqualTo(appended - all.size());
+  }
+}
