@@ -305,6 +305,7 @@ testBoth("a watch tells after a broken connection what is gone, and of two the n
       value: { kind: { $case: "count", value: 1n } } as const,
       unfinished: false,
       difference: undefined,
+      known: [],
     }));
     sent(core);
     core.received({ commit: 0n, frame: { $case: "changes", value: { watch: 1n, changes, complete: true, refusal: undefined } } }, 0);

@@ -24,7 +24,7 @@ function objectWith(result: Result, response?: Response["kind"], type: CrdtType 
     requireOpen: () => {},
     submit: (call: Call) => void call.result(result),
     ask: (question: Question) => question.response({ number: 1n, kind: response }),
-    watch: (_: unknown, watcher: Watcher) => watcher.changed({ name: "n", type, value: result, unfinished: false, difference: undefined }),
+    watch: (_: unknown, watcher: Watcher) => watcher.changed({ name: "n", type, value: result, unfinished: false, difference: undefined, known: [] }),
     unwatch: () => {},
   };
   return new StatefulObject(new Direct(session as Session), 1_000, "f", "o");

@@ -48,7 +48,7 @@ class Watched {
   }
 
   private tell(part: { value?: Result; unfinished?: boolean; difference?: Difference }): void {
-    const change: Change = { name: "s", type: TYPES.ORSet, value: undefined, unfinished: false, difference: undefined, ...part };
+    const change: Change = { name: "s", type: TYPES.ORSet, value: undefined, known: [], unfinished: false, difference: undefined, ...part };
     this.watches.changes({ watch: 1n, changes: [change], complete: false, refusal: undefined });
   }
 
@@ -114,7 +114,7 @@ class WatchedMap {
 
   differs(difference: Partial<Difference>, unfinished = false): void {
     const nothing = { beginning: false, added: [], removed: [], changedFields: [], removedFields: [], fieldUnfinished: false };
-    const change: Change = { name: "m", type: TYPES.ORMap, value: undefined, unfinished, difference: { ...nothing, ...difference } };
+    const change: Change = { name: "m", type: TYPES.ORMap, value: undefined, known: [], unfinished, difference: { ...nothing, ...difference } };
     for (let watch = 1n; watch <= this.begun; watch++) {
       this.watches.changes({ watch, changes: [change], complete: false, refusal: undefined });
     }

@@ -1,5 +1,5 @@
 import type { MisoError } from "../errors";
-import type { Change, Changes, Difference, Watch } from "../generated/miso/session/v1/session";
+import { type Change, type Changes, CrdtType, type Difference, type Item, type Watch } from "../generated/miso/session/v1/session";
 import { Differences } from "./differences";
 import type { Endings } from "./endings";
 import { FRAME_BYTES, encodeFrame } from "./frames";
@@ -29,6 +29,8 @@ class Watching {
   private readonly parts = new Parts();
   /** Of sets and maps of which it is told what changed, until they are those of one moment. */
   private readonly unfinished = new Map<string, Differences>();
+  /** The last page of each log. The node omits their entries from the next page. */
+  private readonly pages = new Map<string, Item[]>();
   private isComplete = false;
 
   constructor(
@@ -39,6 +41,7 @@ class Watching {
   lost(): void {
     this.isSent = false;
     this.parts.clear();
+    this.pages.clear();
     this.unfinished.clear();
     this.seen = new Set();
   }
@@ -50,7 +53,7 @@ class Watching {
       } else if (change.unfinished) {
         this.parts.add(change.value!);
       } else {
-        this.changed(this.parts.isEmpty ? change : { ...change, value: this.parts.joined(change.value!) });
+        this.changed(this.parts.isEmpty ? this.withKnownEntries(change) : { ...change, value: this.parts.joined(change.value!) });
       }
     }
     if (complete && this.seen) {
@@ -61,6 +64,22 @@ class Watching {
       this.isComplete = true;
       this.watcher.complete();
     }
+  }
+
+  private withKnownEntries(change: Change): Change {
+    if (change.type !== CrdtType.APPEND_LOG) {
+      return change;
+    }
+    const kind = change.value?.kind;
+    if (kind?.$case !== "items") {
+      this.pages.delete(change.name);
+      return change;
+    }
+    const before = this.pages.get(change.name) ?? [];
+    const items = [...kind.value.items];
+    change.known.forEach(({ start, at, count }) => items.splice(at, 0, ...before.slice(start, start + count)));
+    this.pages.set(change.name, items);
+    return { ...change, known: [], value: { kind: { $case: "items", value: { ...kind.value, items } } } };
   }
 
   private differs(change: Change, difference: Difference): void {

@@ -182,6 +182,7 @@ class Session:
                 moving=True,
                 differences=True,
                 map_differences=True,
+                known_entries=True,
                 sequence=True,
                 collections=True,
                 dialled_port=dialled_port,

@@ -43,12 +43,15 @@ class Watching:
         self._parts: list[wire.Result] = []
         #: Of sets and maps of which it is told what changed, until they are those of one moment.
         self._unfinished: dict[tuple[str, wire.CrdtType], Differences] = {}
+        #: The last page of each log. The node omits their entries from the next page.
+        self._pages: dict[str, wire.Items] = {}
         self._is_complete = False
 
     def lost(self) -> None:
         """The stream is gone; the next one tells all values again."""
         self._parts.clear()
         self._unfinished.clear()
+        self._pages.clear()
         self._seen = set()
         self.is_sent = False
 
@@ -63,7 +66,7 @@ class Watching:
             if len(self._parts) > 1:
                 change = wire.Change(name=change.name, type=change.type, value=joined(self._parts))
             self._parts.clear()
-            self._changed(change)
+            self._changed(self._with_known_entries(change))
         if told.complete and self._seen is not None:
             seen, self._seen = self._seen, None
             for name, kind in [key for key in self._told if key not in seen]:
@@ -73,6 +76,19 @@ class Watching:
         if told.complete and not self._is_complete:
             self._is_complete = True
             self.watcher.complete()
+
+    def _with_known_entries(self, change: wire.Change) -> wire.Change:
+        if change.type != wire.APPEND_LOG:
+            return change
+        before = self._pages.pop(change.name, wire.Items()).items
+        if not change.value.HasField("items"):
+            return change
+        news = change.value.items
+        items = list(news.items)
+        for run in change.known:
+            items[run.at : run.at] = before[run.start : run.start + run.count]
+        page = self._pages[change.name] = wire.Items(items=items, more=news.more, size=news.size)
+        return wire.Change(name=change.name, type=change.type, value=wire.Result(items=page))
 
     def _differs(self, change: wire.Change) -> None:
         key = change.name, change.type

@@ -46,6 +46,8 @@ public interface DatabaseHost {
 
   CompletionStage<SyncResult> deliverWrites(List<ObjectKey> objects, int nodes, Duration timeout);
 
+  CompletionStage<SyncResult> deliverToParent(List<ObjectKey> objects, int nodes, Duration timeout);
+
   List<FunctionState> redisParameters();
 
   void storeRedisParameters(FunctionState parameters);

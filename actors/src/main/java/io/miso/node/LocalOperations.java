@@ -51,6 +51,7 @@ import io.miso.node.relay.Call.Access;
 import io.miso.node.relay.Router;
 import io.miso.node.relay.StandbySync;
 import io.miso.node.replication.exchange.Covered;
+import io.miso.node.replication.sync.SyncPlan;
 import io.miso.node.security.NotAllowedException;
 import io.miso.node.state.Inventory;
 import java.time.Duration;
@@ -666,6 +667,23 @@ public final class LocalOperations implements NodeOperations {
         .map(CrdtHandle::key)
         .filter(stored -> TypeViews.of(stored.type()).contains(key.type()));
     return Stream.concat(Stream.of(key), viewed).map(Covered::only);
+  }
+
+  /** See {@link MisoNode#deliverToParent}. */
+  CompletionStage<SyncResult> deliverToParent(
+      List<ObjectKey> objects, int nodes, Duration timeout) {
+    List<Covered> covered = objects.stream().map(Covered::all).toList();
+    // Without a parent, the sync would count the peers of this site.
+    if (SyncPlan.otherSites(
+            covered,
+            SyncScope.PARENT,
+            lives.node().directory(),
+            lives.settings().site())
+        .isEmpty()) {
+      return CompletableFuture.failedStage(new NotAllowedException(
+          "this site has no parent, because none of its nodes has MISO_UPLINKS"));
+    }
+    return switches.leaving ? left() : sync(covered, SyncScope.PARENT, nodes, timeout);
   }
 
   /** See {@link MisoNode#deliverWrites}. */

@@ -22,6 +22,7 @@ import io.miso.node.primary.Primaries;
 import io.miso.node.replication.broadcast.Broadcasts;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
 import io.miso.node.security.Guard;
+import io.miso.node.security.NotAllowedException;
 import io.miso.node.settings.ClientMemory;
 import io.miso.node.settings.Names;
 import io.miso.node.settings.NodeSettings;
@@ -321,6 +322,13 @@ public final class MisoNode implements AutoCloseable, DatabaseHost {
   public CompletionStage<SyncResult> deliverWrites(
       List<ObjectKey> objects, int nodes, Duration timeout) {
     return operations.deliverWrites(objects, nodes, timeout);
+  }
+
+  /** Waits until some nodes of the parent site have what this node has of some objects of one function. Fails with {@link NotAllowedException} if there is no parent. */
+  @Override
+  public CompletionStage<SyncResult> deliverToParent(
+      List<ObjectKey> objects, int nodes, Duration timeout) {
+    return operations.deliverToParent(objects, nodes, timeout);
   }
 
   /** Returns a read-only view of the node's contents, for monitoring. */

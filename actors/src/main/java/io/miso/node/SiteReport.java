@@ -87,6 +87,7 @@ final class SiteReport {
         .setUnconfirmed(isUnconfirmed ? crdtsOf(site::replicates) : 0)
         .setRemoved(record.getIsRemoved())
         .addAllFunctions(record.getFunctionsList())
+        .addAllEditedFunctions(node.replication().table().childFunctions().editedBy(site.key()))
         .addAllReadable(record.getGrant().getReadableList())
         .addAllWritable(record.getGrant().getWritableList())
         .addAllReadableKeys(texts(record.getGrant().getReadableKeysList()))

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -285,6 +286,18 @@ public final class AppendLog extends CellCrdt<AppendLog> {
     return LogIndex.view(
         index().sections(Section.GROUP, Section.GROUP),
         row -> new LogGroup(this, row.key().group()));
+  }
+
+  /** Returns true if one of some replicas has written the last request of a consumer. This also works on a delta. */
+  public boolean hasConsumerOn(Predicate<ReplicaId> replicas) {
+    for (Row row : index().sections(Section.CONSUMER, Section.CONSUMER)) {
+      for (Live<Cell> cell : row.slot().cells()) {
+        if (replicas.test(cell.dot().replica())) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   /** Returns a consumer group, or null if there is none of that name. */

@@ -73,6 +73,12 @@ record SimulatedDatabaseHost(Lives lives, LocalOperations operations, Guard guar
   }
 
   @Override
+  public CompletionStage<SyncResult> deliverToParent(
+      List<ObjectKey> objects, int nodes, Duration timeout) {
+    return operations.deliverToParent(objects, nodes, timeout);
+  }
+
+  @Override
   public List<FunctionState> redisParameters() {
     return lives.node().storage().map(Storage::redisParameters).orElse(List.of());
   }

@@ -105,6 +105,19 @@ final class SiteCertificatesTest {
     }
   }
 
+  @Test
+  void site_getsTheFunctionsOfItsCertificate_beforeTheirFirstCall() throws Exception {
+    try (MisoNode shop =
+        node(site(SHOP), "site.name = shop-17", "site.uplinks = [\"" + hubAddress() + "\"]")) {
+      NodeCalls.await(shop, () -> {
+        assertThat(status(shop).getFunctionsList())
+            .singleElement()
+            .matches(function -> function.getCrdts() == 1);
+        return null;
+      });
+    }
+  }
+
   private static void assertReadOnly(MisoNode shop, CrdtKey key) throws Exception {
     for (Update update : List.of(new Update.CounterAdd(1), new Update.Delete())) {
       assertThat(NodeCalls.result(shop.operations().update(key, update)))

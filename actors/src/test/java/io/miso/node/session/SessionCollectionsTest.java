@@ -23,6 +23,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Update;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -97,13 +98,47 @@ final class SessionCollectionsTest {
     }
   }
 
+  @Test
+  void watchOfALog_omitsSentEntries_onlyIfTheClientKeepsThem() {
+    for (boolean keeps : List.of(true, false)) {
+      String function = "keeps-" + keeps;
+      append(function);
+      try (SessionClient client = connect(function, true, keeps)) {
+        assertThat(firstChange(client).getValue().getItems().getItemsCount()).isEqualTo(1);
+        append(function);
+
+        Change change = Stream.generate(client::next)
+            .flatMap(frame -> frame.getChanges().getChangesList().stream())
+            .findFirst()
+            .orElseThrow();
+
+        assertThat(change.getValue().getItems().getItemsCount()).isEqualTo(keeps ? 1 : 2);
+        assertThat(change.getKnownCount()).isEqualTo(keeps ? 1 : 0);
+      }
+    }
+  }
+
+  private static void append(String function) {
+    node.operations()
+        .change(
+            new CrdtKey(ObjectKey.defaultOf(function), "sales", io.miso.crdt.CrdtType.LOG),
+            new Update.Append(io.miso.crdt.Value.of("tea"), 0))
+        .toCompletableFuture()
+        .join();
+  }
+
   private static SessionClient connect(String function, boolean collections) {
+    return connect(function, collections, false);
+  }
+
+  private static SessionClient connect(String function, boolean collections, boolean keepsEntries) {
     SessionClient client = new SessionClient(node);
     client.say(ClientFrame.newBuilder()
         .setHello(Hello.newBuilder()
             .setProtocolVersion(1)
             .setFunction(function)
             .setParts(true)
+            .setKnownEntries(keepsEntries)
             .setCollections(collections)));
     assertThat(client.next().getWelcome().getRevision()).isEqualTo(2);
     return client;

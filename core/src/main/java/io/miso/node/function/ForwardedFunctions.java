@@ -2,6 +2,7 @@ package io.miso.node.function;
 
 import io.miso.node.identity.NodeId;
 import io.miso.node.settings.NodeSettings;
+import io.miso.node.site.SiteNames;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -14,6 +15,11 @@ final class ForwardedFunctions {
     view.sites().children().forEach(child -> kept.addAll(child.functions()));
     if (!settings.uplinks().isEmpty()) {
       kept.addAll(settings.functions());
+      NeighbourSite parent = view.sites().get(SiteNames.PARENT);
+      if (parent != null) {
+        // The parent has taken these from the site's certificate.
+        kept.addAll(parent.grant().functions());
+      }
       view.rows().values().stream()
           .flatMap(row -> row.getFunctionsList().stream())
           .filter(entry -> entry.getRuns() || entry.getHolds())

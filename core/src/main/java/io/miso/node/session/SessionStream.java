@@ -262,6 +262,7 @@ public final class SessionStream implements Session.Stream {
           limits.getWatches(),
           inStream,
           sessions.refusals(),
+          sessions.sentEntriesBudget(),
           sessions.watchesOf(),
           sessions.guard().provenName(caller));
     }

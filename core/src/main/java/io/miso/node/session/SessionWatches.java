@@ -10,6 +10,7 @@ import io.miso.grpc.session.v1.Result;
 import io.miso.grpc.session.v1.Watch;
 import io.miso.node.engine.watch.LargeMaps;
 import io.miso.node.engine.watch.LargeSets;
+import io.miso.node.engine.watch.SentEntries;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
@@ -30,6 +31,7 @@ import io.miso.node.session.frame.StepCodec;
 import io.miso.node.session.frame.StepCodec.KeyCodec;
 import io.miso.node.session.frame.Tellings;
 import io.miso.node.session.frame.Tellings.Telling;
+import io.miso.node.settings.ClientMemory;
 import io.miso.node.settings.Limit;
 import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.Shares;
@@ -71,7 +73,10 @@ final class SessionWatches {
     /** The large sets and maps that are sent as differences. */
     private final Map<CrdtKey, Following> followed = new HashMap<>();
 
-    Open(long number, Watched watched) {
+    private final SentEntries sent;
+
+    Open(long number, Watched watched, SentEntries sent) {
+      this.sent = sent;
       this.number = number;
       this.watched = watched;
     }
@@ -84,6 +89,7 @@ final class SessionWatches {
   private final int most;
   private final Consumer<Runnable> inStream;
   private final LimitCounts limits;
+  private final ClientMemory.Account sentEntriesBudget;
   private final Shares ofFunction;
   private final String function;
   private final Map<Long, Open> open = new HashMap<>();
@@ -112,6 +118,7 @@ final class SessionWatches {
       int most,
       Consumer<Runnable> inStream,
       LimitCounts refusals,
+      ClientMemory.Account sentEntriesBudget,
       Shares ofFunction,
       String function) {
     this.node = node;
@@ -121,6 +128,7 @@ final class SessionWatches {
     this.most = most;
     this.inStream = inStream;
     this.limits = refusals;
+    this.sentEntriesBudget = sentEntriesBudget;
     this.ofFunction = ofFunction;
     this.function = function;
     this.followings = new Followings(tellings, ready::add);
@@ -158,7 +166,7 @@ final class SessionWatches {
         WatchedNames names = names(watch);
         // A late signal from an earlier watch with this number is harmless: it finds no change.
         Watched watched = node.watch(object, names, () -> inStream.accept(() -> ready.add(number)));
-        open.put(number, new Open(number, watched));
+        open.put(number, new Open(number, watched, new SentEntries(sentEntriesBudget)));
       } catch (FieldFault fault) {
         ofFunction.give(function, 1);
         refuse(number, fault.refused());
@@ -176,13 +184,17 @@ final class SessionWatches {
     if (ended != null) {
       ofFunction.give(function, 1);
       ended.watched.close();
+      ended.sent.clear();
       ended.followed.values().forEach(followings::end);
     }
   }
 
   /** Closes all watches, because the stream has closed. */
   void close() {
-    open.values().forEach(each -> each.watched.close());
+    open.values().forEach(each -> {
+      each.watched.close();
+      each.sent.clear();
+    });
     ofFunction.give(function, open.size());
     open.clear();
     ready.clear();
@@ -235,6 +247,7 @@ final class SessionWatches {
     }
     if (failure != null) {
       open.remove(from.number);
+      from.sent.clear();
       ofFunction.give(function, 1);
       from.followed.values().forEach(followings::end);
       frame.setRefusal(ResultCodec.refusal(Failures.refused(failure)));
@@ -284,6 +297,9 @@ final class SessionWatches {
     Change change = change(seen.key());
     CrdtType type = seen.key().type();
     Crdt<?> state = seen.state();
+    if (type == CrdtType.LOG && room.takesParts() && room.keepsEntries()) {
+      return newEntries(from.sent, change, state);
+    }
     if (state != null && room.takesParts()) {
       return begin(from, change, type, state);
     }
@@ -291,6 +307,20 @@ final class SessionWatches {
     return change.toBuilder()
         .setValue(room.fitting(value(type, state), besides))
         .build();
+  }
+
+  private static Change newEntries(SentEntries sent, Change change, @Nullable Crdt<?> log) {
+    Change.Builder news = change.toBuilder();
+    if (log == null) {
+      sent.forget(change.getName());
+      return news.setValue(DONE).build();
+    }
+    SentEntries.News next = sent.next(
+        change.getName(), (OperationResult.Items) OperationResult.of(CrdtType.LOG, log, WHOLE));
+    next.known()
+        .forEach(run ->
+            news.addKnownBuilder().setStart(run.start()).setAt(run.at()).setCount(run.count()));
+    return news.setValue(ResultCodec.encode(next.page())).build();
   }
 
   private static Change change(CrdtKey key) {

@@ -5,6 +5,7 @@ import io.miso.grpc.node.v1.NodeLabel;
 import io.miso.grpc.session.v1.Hello;
 import io.miso.grpc.session.v1.Limits;
 import io.miso.grpc.session.v1.Welcome;
+import io.miso.node.engine.watch.SentEntries;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.NodeOperations;
@@ -54,6 +55,7 @@ public final class Sessions {
   private final Shares sessionsOf;
   private final Shares watchesOf;
   private final ClientMemory.Account referenceBudget;
+  private final ClientMemory.Account sentEntriesBudget;
   private final NodeClock clock;
   private final LongSupplier ids;
   private final SessionsOnDisk disk;
@@ -115,6 +117,7 @@ public final class Sessions {
     this.watchesOf = new Shares(settings.security().watches());
     long referenceBytes = Runtime.getRuntime().maxMemory() / 8;
     this.referenceBudget = refusals.clientMemory().open(referenceBytes, referenceBytes / 4 * 3);
+    this.sentEntriesBudget = SentEntries.account(refusals.clientMemory());
     this.clock = clock;
     this.ids = ids;
     this.disk = disk;
@@ -150,6 +153,10 @@ public final class Sessions {
 
   ClientMemory.Account referenceBudget() {
     return referenceBudget;
+  }
+
+  ClientMemory.Account sentEntriesBudget() {
+    return sentEntriesBudget;
   }
 
   Names names() {

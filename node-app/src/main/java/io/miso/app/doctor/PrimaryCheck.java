@@ -20,7 +20,7 @@ final class PrimaryCheck {
     for (PrimaryStatus primary : status.getPrimariesList()) {
       findings.add(of(primary, status));
       status.getSite().getChildrenList().stream()
-          .filter(child -> !primary.getAutomatic() && mayWrite(child, primary.getFunction()))
+          .filter(child -> !primary.getAutomatic() && edits(child, primary.getFunction()))
           .findFirst()
           .ifPresent(child -> findings.add(of(primary, child)));
     }
@@ -28,8 +28,10 @@ final class PrimaryCheck {
     return findings;
   }
 
-  private static boolean mayWrite(NeighbourSite child, String function) {
-    return child.getFunctionsList().contains(function)
+  /** Concurrent entries of a stream all stay, so a site that only appends needs no primary. */
+  private static boolean edits(NeighbourSite child, String function) {
+    return child.getEditedFunctionsList().contains(function)
+        && child.getFunctionsList().contains(function)
         && child.getWritableCount() + child.getWritableKeysCount() > 0;
   }
 

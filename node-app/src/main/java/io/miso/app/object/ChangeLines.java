@@ -11,6 +11,7 @@ import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
 import io.miso.sdk.MapValue;
 import io.miso.sdk.MisoException;
+import io.miso.sdk.Page;
 import io.miso.sdk.StatefulObject;
 import io.miso.sdk.Watcher;
 import io.miso.sdk.binding.CrdtKind;
@@ -18,6 +19,7 @@ import io.miso.sdk.binding.proxy.Families;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -42,9 +44,14 @@ final class ChangeLines implements Watcher<CrdtChange> {
   /** The last line shown for each name. A map may change without changing the requested key. */
   private final Map<String, String> shown = new HashMap<>();
 
+  /** The entries of each log's last page. */
+  private final Map<String, Set<?>> pages = new HashMap<>();
+
+  private final boolean omitsKnownEntries;
   private long left;
 
-  ChangeLines(StatefulObject object, ReadCommand command, long count) {
+  ChangeLines(StatefulObject object, ReadCommand command, long count, boolean omitsKnownEntries) {
+    this.omitsKnownEntries = omitsKnownEntries;
     this.object = object;
     this.command = command;
     this.left = count;
@@ -69,7 +76,7 @@ final class ChangeLines implements Watcher<CrdtChange> {
       boolean isNews = before == null ? found.value().isPresent() : !line.equals(before);
       if (isNews) {
         shown.put(name, line);
-        write(name, found, line);
+        write(name, omitsKnownEntries ? withoutKnownEntries(name, found) : found);
       }
     } catch (MisoException.LimitExceeded e) {
       if (asked == null) {
@@ -113,7 +120,20 @@ final class ChangeLines implements Watcher<CrdtChange> {
         .map(kind -> new FoundValue(kind, Optional.of(Families.value(map, key, kind))));
   }
 
-  private void write(String name, FoundValue found, String line) {
+  private FoundValue withoutKnownEntries(String name, FoundValue found) {
+    Set<?> known = Objects.requireNonNullElse(pages.remove(name), Set.of());
+    if (found.kind() != CrdtKind.APPEND_LOG
+        || !(found.value().orElse(null) instanceof Page<?> page)) {
+      return found;
+    }
+    pages.put(name, Set.copyOf(page.items()));
+    List<?> added =
+        page.items().stream().filter(entry -> !known.contains(entry)).toList();
+    return new FoundValue(found.kind(), Optional.of(new Page<>(added, page.totalSize())));
+  }
+
+  private void write(String name, FoundValue found) {
+    String line = found.value().map(ValueLines::inOne).orElse(DELETED);
     boolean isRead = command.output.print(
         () -> List.of(command.name() == null ? Printable.of(name) + "  " + line : line),
         () -> List.of(ValueLines.members(

@@ -159,6 +159,11 @@ public abstract class ReadCommand implements Callable<Integer> {
         description = "Exit after this many lines. Default: no limit.")
     private long count = Long.MAX_VALUE;
 
+    @Option(
+        names = "--new-entries",
+        description = "Omit the entries of a log or stream that were already printed.")
+    private boolean omitsKnownEntries;
+
     @Override
     public Integer call() {
       if (count <= 0) {
@@ -166,7 +171,7 @@ public abstract class ReadCommand implements Callable<Integer> {
       }
       @Nullable String asked = name();
       return FunctionObject.use(where, object -> {
-        ChangeLines lines = new ChangeLines(object.object(), this, count);
+        ChangeLines lines = new ChangeLines(object.object(), this, count, omitsKnownEntries);
         var watch = object.object().watch(asked == null ? "" : asked, lines);
         try {
           lines.end().get();

@@ -25,6 +25,9 @@ final class PrimaryCheckTest {
         .setName("shop")
         .addFunctions("jobs")
         .addWritableKeys("shop:");
+    assertThat(PrimaryCheck.of(status.build())).as("it only appends").hasSize(1);
+
+    status.getSiteBuilder().getChildrenBuilder(2).addEditedFunctions("jobs");
 
     assertThat(PrimaryCheck.of(status.build()).toString())
         .contains("the site 'shop' writes to function 'jobs'");

@@ -6,6 +6,7 @@ import static io.miso.redis.admin.InfoText.label;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.node.engine.DatabaseFigures;
+import io.miso.node.site.SiteOverview;
 import io.miso.redis.command.Client;
 import io.miso.redis.command.Command;
 import io.miso.redis.context.Durations;
@@ -229,6 +230,9 @@ record InfoReport(
             status.getPeersList().stream()
                 .filter(peer -> peer.getReachability() == PeerStatus.Reachability.REACHABLE)
                 .count());
+    if (status.getSite().hasParent()) {
+      addUplink(text, SiteOverview.of(status.getSite()));
+    }
     // Like the node's status, the details of peers are only for operators.
     int listed = isOperator ? status.getPeersCount() : 0;
     for (int i = 0; i < listed; i++) {
@@ -240,6 +244,19 @@ record InfoReport(
               + peer.getUnacknowledged() + ",behind_ms=" + peer.getOldestUnacknowledgedMs());
     }
     return text.reply();
+  }
+
+  private static void addUplink(InfoText text, SiteOverview site) {
+    SiteOverview.Entry parent = site.sites().get(0);
+    text.add("miso_site", site.name())
+        .add("miso_uplink", parent.state().label())
+        .add("miso_uplink_offline_ms", parent.site().getOfflineMs());
+    // A node that goes through a peer's uplink does not know that peer's queue.
+    if (parent.site().getLinksCount() > 0 || !parent.site().getOnline()) {
+      text.add("miso_unsent_keys", parent.unacknowledged())
+          .add("miso_unsent_is_upper_bound", parent.isUnacknowledgedABound())
+          .add("miso_oldest_unsent_ms", parent.max(PeerStatus::getOldestUnacknowledgedMs));
+    }
   }
 
   private void keyspace(InfoText text) {

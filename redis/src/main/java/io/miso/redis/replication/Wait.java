@@ -4,6 +4,8 @@ import io.miso.node.identity.NodeClock;
 import io.miso.node.operation.BusyException;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.SyncResult;
+import io.miso.node.operation.SyncScope;
+import io.miso.node.security.NotAllowedException;
 import io.miso.redis.context.ServerContext;
 import io.miso.redis.resp.RedisException;
 import java.time.Duration;
@@ -14,7 +16,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of {@code WAIT}. The node's delivery does not wait for disconnected peers, so this repeats it until enough peers have acknowledged or the
+ * One call of {@code WAIT} or {@code WAITPARENT}. The node's delivery does not wait for disconnected peers, so this repeats it until enough peers have acknowledged or the
  * time is up. Only the event loop may use it.
  */
 final class Wait {
@@ -33,6 +35,7 @@ final class Wait {
   private final ServerContext context;
   private final NodeClock clock = NodeClock.system();
   private final List<ObjectKey> databases;
+  private final SyncScope scope;
   private final int wanted;
   private final long timeoutMs;
   private final long startMs = clock.steadyMillis();
@@ -43,7 +46,13 @@ final class Wait {
   private long pauseMs = MIN_PAUSE_MS;
 
   /** @param timeoutMs 0 for no timeout */
-  Wait(ServerContext context, List<ObjectKey> databases, long wanted, long timeoutMs) {
+  Wait(
+      ServerContext context,
+      List<ObjectKey> databases,
+      SyncScope scope,
+      long wanted,
+      long timeoutMs) {
+    this.scope = scope;
     this.context = context;
     this.databases = databases;
     this.wanted = (int) Math.max(0, Math.min(Integer.MAX_VALUE, wanted));
@@ -73,7 +82,10 @@ final class Wait {
   private void startRound() {
     if (!result.isDone()) {
       Duration timeout = Duration.ofMillis(Math.max(1, Math.min(roundMs, remainingMs())));
-      round = context.node().deliverWrites(databases, wanted, timeout).toCompletableFuture();
+      round = (scope == SyncScope.PARENT
+              ? context.node().deliverToParent(databases, wanted, timeout)
+              : context.node().deliverWrites(databases, wanted, timeout))
+          .toCompletableFuture();
       round.whenComplete((outcome, failure) -> context.execute(() -> roundEnded(outcome, failure)));
     }
   }
@@ -81,7 +93,8 @@ final class Wait {
   private void roundEnded(@Nullable SyncResult outcome, @Nullable Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     if (cause != null && !(cause instanceof BusyException)) {
-      result.completeExceptionally(new RedisException("TRYAGAIN " + cause.getMessage()));
+      String code = cause instanceof NotAllowedException ? "ERR " : "TRYAGAIN ";
+      result.completeExceptionally(new RedisException(code + cause.getMessage()));
       return;
     }
     peers = Math.max(peers, outcome == null ? 0 : outcome.acknowledged().size());

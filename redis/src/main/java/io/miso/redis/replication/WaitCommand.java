@@ -1,8 +1,10 @@
 package io.miso.redis.replication;
 
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.SyncScope;
 import io.miso.redis.command.Call;
 import io.miso.redis.command.Client;
+import io.miso.redis.command.CommandTable;
 import io.miso.redis.command.Flag;
 import io.miso.redis.command.KeySpec;
 import io.miso.redis.context.ServerContext;
@@ -15,7 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** {@code WAIT}: counts the peers that have acknowledged a client's writes. */
+/** {@code WAIT} and {@code WAITPARENT}: count the peers, or the nodes of the parent site, that have acknowledged a client's writes. */
 public final class WaitCommand {
   /** The results of a client's earlier calls. */
   private static final class History {
@@ -34,21 +36,37 @@ public final class WaitCommand {
   }
 
   public static void register(ServerContext context) {
-    context
-        .table()
-        .group("generic")
-        .add(
-            "wait",
-            3,
-            KeySpec.NONE,
-            new WaitCommand(context)::run,
-            "Waits until a number of peers have this connection's writes, and returns how many do.",
-            "Counts only peers that have acknowledged the writes. It does not prevent concurrent writes on them.",
-            Flag.BLOCKING);
+    WaitCommand commands = new WaitCommand(context);
+    CommandTable.Group group = context.table().group("generic");
+    group.add(
+        "wait",
+        3,
+        KeySpec.NONE,
+        call -> commands.run(call, SyncScope.SITE, call.integer(1)),
+        "Waits until a number of peers have this connection's writes, and returns how many do.",
+        "Counts only peers that have acknowledged the writes. It does not prevent concurrent writes on them.",
+        Flag.BLOCKING);
+    group.add(
+        "waitparent",
+        3,
+        KeySpec.NONE,
+        commands::runForParent,
+        "Waits until a number of nodes of the parent site have this connection's writes, and returns how many do. Only MISO has this command.",
+        "Covers only the keys that the site shares with its parent.",
+        Flag.BLOCKING,
+        Flag.NOSCRIPT,
+        Flag.NO_MULTI);
   }
 
-  private Reply run(Call call) {
-    long wanted = call.integer(1);
+  private Reply runForParent(Call call) {
+    return run(
+        call,
+        SyncScope.PARENT,
+        call.integer(
+            1, 1, Integer.MAX_VALUE, "ERR the number of nodes must be a positive integer"));
+  }
+
+  private Reply run(Call call, SyncScope scope, long wanted) {
     long timeoutMs = call.integer(
         2, Long.MIN_VALUE, Long.MAX_VALUE, "ERR timeout is not an integer or out of range");
     if (timeoutMs < 0) {
@@ -63,10 +81,11 @@ public final class WaitCommand {
       return Reply.of(history == null || client.writtenDatabases() != 0 ? 0 : history.peers);
     }
     int selected = call.db().index();
-    return call.defer(() -> start(client, selected, wanted, timeoutMs));
+    return call.defer(() -> start(client, selected, scope, wanted, timeoutMs));
   }
 
-  private CompletionStage<Reply> start(Client client, int selected, long wanted, long timeoutMs) {
+  private CompletionStage<Reply> start(
+      Client client, int selected, SyncScope scope, long wanted, long timeoutMs) {
     History history = historyOf(client);
     history.databases |= client.writtenDatabases();
     history.peers = 0;
@@ -77,10 +96,10 @@ public final class WaitCommand {
         .filter(index -> (bits & (1 << index)) != 0)
         .mapToObj(index -> ObjectKey.database(client.function(), index))
         .toList();
-    Wait wait = new Wait(context, databases, wanted, timeoutMs);
+    Wait wait = new Wait(context, databases, scope, wanted, timeoutMs);
     history.latest = wait;
     return wait.start().thenApply(peers -> {
-      history.peers = peers;
+      history.peers = scope == SyncScope.SITE ? peers : 0;
       return Reply.of(peers);
     });
   }

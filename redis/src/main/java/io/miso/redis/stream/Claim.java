@@ -27,6 +27,7 @@ final class Claim {
   private static final long MAX_COUNT = Long.MAX_VALUE / 16;
 
   private final Call call;
+  private final Polls polls;
   private final String consumer;
   private final long nowMs;
   private final long minIdleMs;
@@ -45,7 +46,8 @@ final class Claim {
   private boolean returnsIds;
   private LogId lastRead = LogId.MIN;
 
-  private Claim(Call call) {
+  private Claim(Call call, Polls polls) {
+    this.polls = polls;
     this.call = call;
     this.consumer = call.text(3);
     this.nowMs = call.db().nowMs();
@@ -63,9 +65,9 @@ final class Claim {
   }
 
   /** Executes {@code XCLAIM}. */
-  static Reply byIds(Call call) {
+  static Reply byIds(Call call, Polls polls) {
     ConsumerGroup group = ConsumerGroup.ofCommand(call);
-    Claim claim = new Claim(call);
+    Claim claim = new Claim(call, polls);
     List<LogId> ids = new ArrayList<>();
     for (int i = FIRST_ID; i < call.size(); i++) {
       LogId id = StreamIds.parse(call.text(i), 0);
@@ -122,8 +124,8 @@ final class Claim {
   }
 
   /** Executes {@code XAUTOCLAIM}. */
-  static Reply byScan(Call call) {
-    Claim claim = new Claim(call);
+  static Reply byScan(Call call, Polls polls) {
+    Claim claim = new Claim(call, polls);
     LogId start = StreamIds.start(call.text(FIRST_ID));
     int count = claim.parseScanOptions();
     ConsumerGroup group = ConsumerGroup.ofCommand(call);
@@ -187,7 +189,11 @@ final class Claim {
     if (lastRead.isAfter(before.lastRead())) {
       group.edit((state, writer) -> state.moveTo(writer, lastRead, state.entriesRead()));
     }
-    group.touch(call, consumer, !claimed.isEmpty());
+    if (claimed.isEmpty()) {
+      group.poll(call, consumer, polls);
+    } else {
+      group.touch(call, consumer, true);
+    }
     group.putPending(claimed.values());
     group.acknowledge(dropped);
     return returnsIds

@@ -34,7 +34,7 @@ final class ConsumerGroup {
   /** An upper bound for the size of a pending entry without its names. */
   private static final int PENDING_BYTES = 100;
 
-  /** A request without entries does not rewrite a consumer that was seen this recently, so fast polling causes few writes. */
+  /** A request that makes no entry pending does not rewrite a consumer that was seen this recently. */
   private static final long SEEN_RESOLUTION_MS = 100;
 
   private final Database db;
@@ -148,6 +148,15 @@ final class ConsumerGroup {
     put(new LogGroup.Consumer(consumer, nowMs, isActive ? nowMs : earlierMs));
     if (before == null) {
       call.notify(EventClass.STREAM, "xgroup-createconsumer", key);
+    }
+  }
+
+  /** Records a request that returned no entry. It writes only if it has to create the consumer. */
+  void poll(Call call, String consumer, Polls polls) {
+    if (state().consumer(consumer) == null) {
+      touch(call, consumer, false);
+    } else {
+      polls.record(call, key, name, consumer);
     }
   }
 

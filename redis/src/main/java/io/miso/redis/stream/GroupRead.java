@@ -22,13 +22,15 @@ final class GroupRead {
   private record Source(Reply key, ConsumerGroup group, LogId after) {}
 
   private final Call call;
+  private final Polls polls;
   private final ReadOptions options;
   private final String consumer;
 
   /** The maximum number of entries from each stream. */
   private final int count;
 
-  private GroupRead(Call call) {
+  private GroupRead(Call call, Polls polls) {
+    this.polls = polls;
     this.call = call;
     this.options = ReadOptions.parse(call, true);
     this.consumer = options.consumer();
@@ -36,8 +38,8 @@ final class GroupRead {
     this.count = options.count() == 0 ? share : (int) Math.min(share, options.count());
   }
 
-  static Reply run(Call call) {
-    return new GroupRead(call).read();
+  static Reply run(Call call, Polls polls) {
+    return new GroupRead(call, polls).read();
   }
 
   private Reply read() {
@@ -87,13 +89,14 @@ final class GroupRead {
     LogGroup before = group.state();
     List<AppendLog.Entry> entries =
         before.unread(options.needsAck() ? Math.min(count, group.pendingCapacity()) : count);
-    // A write wakes the other blocked clients, so a client that stays blocked must not write again.
-    if (!entries.isEmpty() || !call.isUnblocking()) {
-      group.touch(call, consumer, !entries.isEmpty() && options.needsAck());
-    }
     if (entries.isEmpty()) {
+      // A client that stays blocked has made no new request.
+      if (!call.isUnblocking()) {
+        group.poll(call, consumer, polls);
+      }
       return null;
     }
+    group.touch(call, consumer, options.needsAck());
     if (options.needsAck()) {
       group.putPending(entries.stream()
           .map(AppendLog.Entry::id)
@@ -123,7 +126,11 @@ final class GroupRead {
             new LogGroup.Pending(each.id(), consumer, call.db().nowMs(), each.deliveries() + 1));
       }
     }
-    group.touch(call, consumer, false);
+    if (delivered.isEmpty()) {
+      group.poll(call, consumer, polls);
+    } else {
+      group.touch(call, consumer, false);
+    }
     group.putPending(delivered);
     return StreamReplies.each(replies, Supplier::get);
   }

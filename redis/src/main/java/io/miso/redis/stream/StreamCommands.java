@@ -31,8 +31,9 @@ public final class StreamCommands {
     registerWrites(group);
     registerGroups(group);
     registerConsumers(group);
-    registerDeliveries(group);
-    registerInspection(group);
+    Polls polls = new Polls();
+    registerDeliveries(group, polls);
+    registerInspection(group, polls);
   }
 
   /** Writes a stream with its counters and consumer groups to a key that does not exist. */
@@ -205,12 +206,12 @@ public final class StreamCommands {
         "A consumer that reads concurrently stays, with the entries of that read.");
   }
 
-  private static void registerDeliveries(CommandTable.Group group) {
+  private static void registerDeliveries(CommandTable.Group group, Polls polls) {
     group.write(
         "xreadgroup",
         -7,
         AFTER_STREAMS,
-        GroupRead::run,
+        call -> GroupRead.run(call, polls),
         "Delivers a group's unread entries, or a consumer's pending ones, and can wait for unread ones.",
         "Progress and pending entries replicate. Nodes that read concurrently can deliver the same entry. An entry that arrives late from a peer is still delivered.",
         BLOCKING);
@@ -226,7 +227,7 @@ public final class StreamCommands {
         "xclaim",
         -6,
         KeySpec.FIRST,
-        Claim::byIds,
+        call -> Claim.byIds(call, polls),
         "Transfers pending entries to a consumer.",
         CLAIMS,
         FAST);
@@ -234,20 +235,21 @@ public final class StreamCommands {
         "xautoclaim",
         -6,
         KeySpec.FIRST,
-        Claim::byScan,
+        call -> Claim.byScan(call, polls),
         "Finds idle pending entries, and transfers them to a consumer.",
         CLAIMS,
         FAST);
   }
 
-  private static void registerInspection(CommandTable.Group group) {
+  private static void registerInspection(CommandTable.Group group, Polls polls) {
     group.read(
         "xpending",
         -3,
         KeySpec.FIRST,
         PendingList::run,
         "Summarizes or lists the entries that a group has delivered and that are not acknowledged.");
-    group.read("xinfo|stream", -3, SECOND, StreamInfo::stream, "Describes a stream.");
+    group.read(
+        "xinfo|stream", -3, SECOND, call -> StreamInfo.stream(call, polls), "Describes a stream.");
     group.read(
         "xinfo|groups",
         3,
@@ -255,7 +257,11 @@ public final class StreamCommands {
         StreamInfo::groups,
         "Describes the consumer groups of a stream.");
     group.read(
-        "xinfo|consumers", 4, SECOND, StreamInfo::consumers, "Describes the consumers of a group.");
+        "xinfo|consumers",
+        4,
+        SECOND,
+        call -> StreamInfo.consumers(call, polls),
+        "Describes the consumers of a group.");
     group.read(
         "xinfo|position",
         4,

@@ -24,16 +24,17 @@ final class StreamInfo {
     return log;
   }
 
-  static Reply consumers(Call call) {
+  static Reply consumers(Call call, Polls polls) {
     existing(call);
     LogGroup group = ConsumerGroup.ofSubcommand(call).state();
     long nowMs = call.db().nowMs();
+    Polls.OfStream seen = polls.of(call, call.key(2));
     return StreamReplies.each(
         group.consumers(),
         each -> new ReplyMap()
             .put("name", Reply.text(each.name()))
             .put("pending", pendingOf(group, each).size())
-            .put("idle", since(each.seenMs(), nowMs))
+            .put("idle", since(seen.lastMs(group, each), nowMs))
             .put("inactive", since(each.activeMs(), nowMs))
             .reply());
   }
@@ -79,7 +80,7 @@ final class StreamInfo {
     return number == null ? Reply.NULL : Reply.of(number);
   }
 
-  static Reply stream(Call call) {
+  static Reply stream(Call call, Polls polls) {
     AppendLog log = existing(call);
     Progress progress = new Progress(log);
     List<AppendLog.Entry> entries = log.entries();
@@ -99,8 +100,10 @@ final class StreamInfo {
           .reply();
     }
     long count = fullCount(call);
+    Polls.OfStream seen = polls.of(call, call.key(2));
     return info.put("entries", StreamReplies.entries(StreamReplies.first(count, entries)))
-        .put("groups", StreamReplies.each(log.groups(), group -> full(group, progress, count)))
+        .put(
+            "groups", StreamReplies.each(log.groups(), group -> full(group, progress, seen, count)))
         .reply();
   }
 
@@ -118,18 +121,21 @@ final class StreamInfo {
     return count < 0 ? DEFAULT_COUNT : count;
   }
 
-  private static Reply full(LogGroup group, Progress progress, long count) {
+  private static Reply full(LogGroup group, Progress progress, Polls.OfStream seen, long count) {
     List<LogGroup.Pending> pending = StreamReplies.first(count, group.pending());
     return withProgress(new ReplyMap().put("name", Reply.text(group.name())), group, progress)
         .put("pel-count", group.pending().size())
         .put(
             "pending",
             StreamReplies.each(pending, each -> PendingList.details(each, each.deliveredMs())))
-        .put("consumers", StreamReplies.each(group.consumers(), each -> full(group, each, count)))
+        .put(
+            "consumers",
+            StreamReplies.each(
+                group.consumers(), each -> full(group, each, seen.lastMs(group, each), count)))
         .reply();
   }
 
-  private static Reply full(LogGroup group, LogGroup.Consumer consumer, long count) {
+  private static Reply full(LogGroup group, LogGroup.Consumer consumer, long seenMs, long count) {
     List<LogGroup.Pending> pending = pendingOf(group, consumer);
     Reply listed = StreamReplies.each(
         StreamReplies.first(count, pending),
@@ -139,7 +145,7 @@ final class StreamInfo {
             Reply.of(each.deliveries())));
     return new ReplyMap()
         .put("name", Reply.text(consumer.name()))
-        .put("seen-time", consumer.seenMs())
+        .put("seen-time", seenMs)
         .put("active-time", consumer.activeMs())
         .put("pel-count", pending.size())
         .put("pending", listed)

@@ -87,6 +87,27 @@ class TwoNodesTest {
   }
 
   @Test
+  void idleConsumer_isSeenByItsNode_andReplicatesNothing() {
+    Stream.of(
+            "XGROUP CREATE s g 0 MKSTREAM",
+            "XREADGROUP GROUP g w BLOCK 120 STREAMS s >",
+            "WAIT 1 0")
+        .forEach(here::call);
+    String stored = there.call("XINFO STREAM s FULL");
+    assertThat(here.call("XINFO STREAM s FULL")).isEqualTo(stored);
+
+    Stream.of(
+            "XREADGROUP GROUP g w STREAMS s >",
+            "XREADGROUP GROUP g w STREAMS s 0",
+            "XAUTOCLAIM s g w 0 0",
+            "WAIT 1 0")
+        .forEach(here::call);
+
+    assertThat(there.call("XINFO STREAM s FULL")).isEqualTo(stored);
+    assertThat(here.call("XINFO STREAM s FULL")).isNotEqualTo(stored);
+  }
+
+  @Test
   void info_countsThePeersThatReplicateTheFunction() {
     assertThat(here.call("INFO replication")).contains("connected_slaves:1");
     try (TestClient alone = FIRST.connect(TestNode.newFunction())) {

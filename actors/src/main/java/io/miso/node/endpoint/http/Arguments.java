@@ -49,15 +49,24 @@ final class Arguments {
     Map<String, Object> given = new HashMap<>();
     for (Pair<String, String> pair : query.toList()) {
       String name = pair.first();
-      boolean isNumber = DIGITS.matcher(pair.second()).matches()
-          && parameters.stream()
-              .anyMatch(each -> each.name().equals(name) && each.type().isInteger());
-      Value value = isNumber ? Value.number(pair.second()) : Value.of(pair.second());
+      Value value = parameters.stream()
+          .filter(each -> each.name().equals(name))
+          .findFirst()
+          .map(each -> typed(each.type(), pair.second()))
+          .orElseGet(() -> Value.of(pair.second()));
       if (given.put(name, value) != null) {
         throw Problem.invalid("query", "has the parameter " + Problem.quote(name) + " twice");
       }
     }
     return new Arguments(parameters, given, "");
+  }
+
+  /** Text that does not fit the type stays text, which the type's decoder then rejects. */
+  private static Value typed(JsonType<?> type, String text) {
+    if (type.equals(JsonType.BOOLEAN) && (text.equals("true") || text.equals("false"))) {
+      return Value.of(Boolean.parseBoolean(text));
+    }
+    return type.isInteger() && DIGITS.matcher(text).matches() ? Value.number(text) : Value.of(text);
   }
 
   private static String known(List<Parameter<?>> parameters) {

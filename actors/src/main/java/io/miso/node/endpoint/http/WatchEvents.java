@@ -5,10 +5,12 @@ import static io.miso.node.endpoint.http.JsonWriter.object;
 import akka.util.ByteString;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
+import io.miso.node.engine.watch.SentEntries;
 import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Question;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes the server-sent events of a watch. */
@@ -39,12 +41,37 @@ final class WatchEvents {
    * @param state null if the CRDT has no content
    */
   static ByteString change(String name, CrdtType type, @Nullable Crdt<?> state) {
-    Map<String, Object> data = object("name", name, "type", type.label(), "exists", state != null);
+    return change(
+        name,
+        type,
+        state != null,
+        () -> ResultValues.whole(
+            type, OperationResult.of(type, state == null ? type.empty() : state, Question.WHOLE)));
+  }
+
+  /** Returns the event for a log's latest state, without the entries that earlier events had. */
+  static ByteString newEntries(String name, @Nullable Crdt<?> log, SentEntries sent) {
+    if (log == null) {
+      sent.forget(name);
+      return change(name, CrdtType.LOG, null);
+    }
+    SentEntries.News news = sent.next(
+        name, (OperationResult.Items) OperationResult.of(CrdtType.LOG, log, Question.WHOLE));
+    return change(name, CrdtType.LOG, true, () -> {
+      Map<String, Object> members = ResultValues.whole(CrdtType.LOG, news.page());
+      members.put(
+          "omitted", news.known().stream().mapToInt(SentEntries.Run::count).sum());
+      return members;
+    });
+  }
+
+  private static ByteString change(
+      String name, CrdtType type, boolean exists, Supplier<Map<String, Object>> value) {
+    Map<String, Object> data = object("name", name, "type", type.label(), "exists", exists);
     try {
       Map<String, Object> withValue = object();
       withValue.putAll(data);
-      withValue.putAll(ResultValues.whole(
-          type, OperationResult.of(type, state == null ? type.empty() : state, Question.WHOLE)));
+      withValue.putAll(value.get());
       return event(
           "change", JsonWriter.line(withValue, MAX_DATA_BYTES).orElseThrow(WatchEvents::tooLarge));
     } catch (Problem problem) {

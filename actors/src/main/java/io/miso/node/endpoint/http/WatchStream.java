@@ -11,6 +11,7 @@ import akka.stream.stage.TimerGraphStageLogic;
 import akka.util.ByteString;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
+import io.miso.node.engine.watch.SentEntries;
 import io.miso.node.operation.Watched;
 import io.miso.node.operation.WatchedNames;
 import io.miso.node.session.frame.Tellings;
@@ -61,6 +62,7 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
     private @Nullable Watched watched;
 
     private ByteString unsent = ByteString.emptyByteString();
+    private final @Nullable SentEntries sent = watches.sentEntries(request);
     private long chargedBytes;
     private boolean isEncoding;
     private boolean hasSentChange;
@@ -148,6 +150,10 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
     private void encode(Watched.Seen seen) {
       Crdt<?> state = seen.state();
       CrdtType type = seen.key().type();
+      if (sent != null && type == CrdtType.LOG) {
+        hold(WatchEvents.newEntries(seen.key().name(), state, sent));
+        return;
+      }
       Supplier<ByteString> event = () -> WatchEvents.change(seen.key().name(), type, state);
       if (state == null || !Tellings.isLong(state, List.of())) {
         hold(event.get());
@@ -196,6 +202,9 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
 
     private void release() {
       watches.remove(request, wake);
+      if (sent != null) {
+        sent.clear();
+      }
       if (watched != null) {
         watched.close();
         watched = null;

@@ -10,9 +10,11 @@ import akka.http.javadsl.model.headers.RawHeader;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import io.miso.crdt.CrdtType;
+import io.miso.node.engine.watch.SentEntries;
 import io.miso.node.operation.NodeLeftException;
 import io.miso.node.operation.WatchedNames;
 import io.miso.node.security.Guard;
+import io.miso.node.settings.ClientMemory;
 import io.miso.node.settings.Limit;
 import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings;
@@ -25,10 +27,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The routes of watches, and the register of the open ones. Thread-safe. */
 final class Watches {
+  private static final Parameter<Boolean> NEW_ENTRIES = Parameter.optional(
+      "newEntries",
+      JsonType.BOOLEAN,
+      "Omits the entries of a log that the watch has already sent.");
+
   private final Guard guard;
+  private final ClientMemory.Account sentEntriesBudget;
   private final ConnectionGuard connections;
   private final LimitCounts refusals;
   private final int maxPerOwner;
@@ -41,6 +50,7 @@ final class Watches {
 
   Watches(NodeSettings settings, Guard guard, ConnectionGuard connections, LimitCounts refusals) {
     this.guard = guard;
+    this.sentEntriesBudget = SentEntries.account(refusals.clientMemory());
     this.connections = connections;
     this.refusals = refusals;
     this.maxPerOwner = settings.sessions().watches();
@@ -54,14 +64,14 @@ final class Watches {
             List.of(Route.FUNCTION, Route.OBJECT, Route.TYPE, Route.NAME, "watch"),
             Types.ALL,
             "Streams the value and its changes as server-sent events.",
-            List.of(),
+            List.of(NEW_ENTRIES),
             request -> new WatchedNames.One(request.name(), request.type())),
         route(
             "watchObject",
             List.of(Route.FUNCTION, Route.OBJECT, "watch"),
             List.of(),
             "Streams the object's values and their changes as server-sent events.",
-            List.of(ObjectRoutes.PREFIX),
+            List.of(ObjectRoutes.PREFIX, NEW_ENTRIES),
             request -> {
               String prefix = request.arguments().get(ObjectRoutes.PREFIX, "");
               return prefix.isEmpty()
@@ -147,6 +157,12 @@ final class Watches {
   /** Adds heap to the account of the watch's connection, or releases it if the amount is negative. */
   void charge(Request request, long bytes) {
     var unused = connections.charge(request.http(), bytes);
+  }
+
+  /** Returns null if the client wants the whole last page of a log in each event. */
+  @Nullable
+  SentEntries sentEntries(Request request) {
+    return request.arguments().get(NEW_ENTRIES, false) ? new SentEntries(sentEntriesBudget) : null;
   }
 
   Duration checkInterval() {

@@ -370,6 +370,21 @@ final class HttpApiTest {
   }
 
   @Test
+  void watchOfALog_canOmitTheEntriesThatItHasSent() throws IOException {
+    NODE.post("tail/-/Log/sales/append", "{'element':'tea'}");
+    try (Events news = NODE.watch("tail/-/Log/sales/watch?newEntries=true");
+        Events pages = NODE.watch("tail/-/Log/sales/watch")) {
+      for (Events events : List.of(news, pages)) {
+        assertThat(events.next()).contains("tea");
+        assertThat(events.next()).isEqualTo("ready {}");
+      }
+      NODE.post("tail/-/Log/sales/append", "{'element':'jam'}");
+      assertThat(news.next()).contains("jam", "'size':2", "'omitted':1").doesNotContain("tea");
+      assertThat(pages.next()).contains("tea", "jam");
+    }
+  }
+
+  @Test
   void watchOfAPrefix_replacesAValueThatIsTooLargeAndContinues() throws IOException {
     NODE.post("large/-/PNCounter/other/add", "");
     for (String letter : List.of("a", "b")) {

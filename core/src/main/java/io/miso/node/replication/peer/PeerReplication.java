@@ -495,6 +495,10 @@ public final class PeerReplication implements Replication {
       return broadcasts;
     }
 
+    public ChildFunctions childFunctions() {
+      return childFunctions;
+    }
+
     @Nullable
     Mailbox<PeerCore.Command> get(NodeId node) {
       return peers.get(node);

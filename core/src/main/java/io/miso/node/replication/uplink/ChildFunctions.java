@@ -1,6 +1,10 @@
 package io.miso.node.replication.uplink;
 
+import io.miso.crdt.AppendLog;
+import io.miso.crdt.ReplicaId;
+import io.miso.node.engine.table.Intake.Incoming;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,6 +20,30 @@ public final class ChildFunctions {
 
   /** For each site, the time at which it last used each function. Each inner map is its own lock, so sites do not wait for each other. */
   private final Map<String, Map<String, Long>> bySite = new ConcurrentHashMap<>();
+
+  /** For each site, those of its counted functions in which it has done more than add or remove entries of logs. */
+  private final Map<String, Set<String>> edited = new ConcurrentHashMap<>();
+
+  /** Returns the functions in which a site has done more than add or remove entries of logs, sorted. */
+  public List<String> editedBy(String site) {
+    return edited.getOrDefault(site, Set.of()).stream().sorted().toList();
+  }
+
+  /** Notes the admitted states of a site. A full state can also have the consumers of this site. */
+  void received(String site, List<Incoming> states, Predicate<ReplicaId> isOfOtherSite) {
+    Set<String> functions = edited.computeIfAbsent(site, same -> ConcurrentHashMap.newKeySet());
+    for (Incoming each : states) {
+      String function = each.key().object().function();
+      if (!functions.contains(function)
+          && (!(each.state() instanceof AppendLog log) || log.hasConsumerOn(isOfOtherSite))) {
+        functions.add(function);
+        Map<String, Long> counted = bySite.getOrDefault(site, new HashMap<>());
+        synchronized (counted) {
+          functions.retainAll(counted.keySet());
+        }
+      }
+    }
+  }
 
   /** Counts functions for a site. Returns false, and counts none, if new ones among them would exceed the limit. */
   boolean admit(

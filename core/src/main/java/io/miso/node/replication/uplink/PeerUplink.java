@@ -1,6 +1,7 @@
 package io.miso.node.replication.uplink;
 
 import com.google.protobuf.ByteString;
+import io.miso.crdt.ReplicaId;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.replication.v1.GoneNode;
@@ -240,6 +241,15 @@ public final class PeerUplink {
       written.add(object.function());
     }
     count(written);
+    if (!link.isToParent()) {
+      childFunctions.received(link.site(), states, this::isOfOtherSite);
+    }
+  }
+
+  private boolean isOfOtherSite(ReplicaId writer) {
+    NodeId node = new NodeId(writer.nodeHigh(), writer.nodeLow());
+    FunctionView site = scope.directory().view();
+    return site.row(node) == null && !site.isGone(node);
   }
 
   /** Counts functions towards a child's limit. */

@@ -37,6 +37,7 @@ public final class FrameRoom {
   private boolean takesDifferences;
   private boolean takesMapDifferences;
   private boolean knowsCollections;
+  private boolean keepsEntries;
 
   /** @param mostBytes the maximum size of a frame */
   public FrameRoom(int mostBytes, LimitCounts refusals) {
@@ -55,6 +56,7 @@ public final class FrameRoom {
     takesDifferences = hello.getDifferences();
     takesMapDifferences = hello.getMapDifferences();
     knowsCollections = hello.getCollections();
+    keepsEntries = hello.getKnownEntries();
   }
 
   /** Returns true if the client knows sorted sets, lists, logs and HyperLogLogs. */
@@ -75,6 +77,11 @@ public final class FrameRoom {
   /** Returns true if the client accepts maps with many fields as differences. */
   public boolean takesMapDifferences() {
     return takesMapDifferences;
+  }
+
+  /** Returns true if the client keeps the last page of each watched log. */
+  public boolean keepsEntries() {
+    return keepsEntries;
   }
 
   /**

@@ -156,6 +156,7 @@ public final class SessionCore {
             .setMoving(true)
             .setDifferences(true)
             .setMapDifferences(true)
+            .setKnownEntries(true)
             .setSequence(true)
             .setCollections(true)
             .setRestoreMode(

@@ -46,6 +46,7 @@ public final class WatchFeed implements Feed {
   private @Nullable Set<Key> seen = new HashSet<>();
 
   private final Parts parts = new Parts();
+  private final LogPages logs = new LogPages();
 
   /**
    * The differences of large sets and maps, collected until they add up to a consistent snapshot.
@@ -96,6 +97,7 @@ public final class WatchFeed implements Feed {
   /** Handles the loss of the stream. The next stream sends all values again. */
   void lost() {
     parts.clear();
+    logs.clear();
     unfinished.clear();
     seen = new HashSet<>();
   }
@@ -111,7 +113,7 @@ public final class WatchFeed implements Feed {
         continue;
       }
       Change change = parts.isEmpty()
-          ? next
+          ? logs.completed(next)
           : next.toBuilder().setValue(parts.joined(next.getValue())).build();
       Key key = new Key(change.getName(), change.getTypeValue());
       if (seen != null) {

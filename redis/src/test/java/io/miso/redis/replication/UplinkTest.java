@@ -1,0 +1,87 @@
+package io.miso.redis.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miso.redis.TestClient;
+import io.miso.redis.TestNode;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** What the Redis clients of a shop and of its parent see of their uplink. */
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class UplinkTest {
+  private final TestNode hub = TestNode.start(Map.of());
+  private final TestNode shop = TestNode.start(Map.of(
+      "miso.site.name",
+      "shop",
+      "miso.site.keys",
+      List.of("shop:"),
+      "miso.site.uplinks",
+      List.of("127.0.0.1:" + hub.node().peerPort())));
+  private final TestClient cloud = hub.connect();
+  private final TestClient till = shop.connect();
+
+  @AfterEach
+  void stop() {
+    till.close();
+    cloud.close();
+    shop.close();
+    hub.close();
+  }
+
+  @Test
+  void waitParentAndInfo_showWhatHasLeftTheShop() {
+    write("XADD shop:sales * item tea");
+    assertThat(cloud.call("XLEN shop:sales")).isEqualTo("1");
+    till.callUntil(
+        "INFO miso",
+        info -> info.contains("miso_uplink:online") && info.contains("miso_unsent_keys:0"));
+    assertThat(till.call("WAITPARENT 0 0")).contains("must be a positive integer");
+    assertThat(cloud.call("WAITPARENT 1 0")).contains("ERR this site has no parent");
+    assertThat(cloud.call("INFO miso")).doesNotContain("miso_uplink");
+
+    hub.close();
+    till.call("XADD shop:sales * item jam");
+
+    assertThat(till.call("WAITPARENT 1 50")).isEqualTo("0");
+    till.callUntil(
+        "INFO miso",
+        info -> info.contains("miso_uplink:offline") && info.contains("miso_unsent_keys:1"));
+  }
+
+  @Test
+  void hub_noticesAShopThatDoesMoreThanAppend() {
+    write("XADD shop:sales * item tea");
+    cloud.call("XGROUP CREATE shop:sales g 0");
+    cloud.call("XREADGROUP GROUP g cloud STREAMS shop:sales >");
+    till.callUntil("XINFO CONSUMERS shop:sales g", consumers -> consumers.contains("cloud"));
+    write("XADD shop:sales MAXLEN 1 * item jam");
+    assertThat(editedFunctions()).isEmpty();
+
+    write("XREADGROUP GROUP g till STREAMS shop:sales >");
+    assertThat(editedFunctions()).hasSize(1);
+
+    till.call("AUTH jobs unused");
+    write("SET shop:lock mine NX");
+    assertThat(editedFunctions()).contains("jobs");
+  }
+
+  private void write(String command) {
+    till.call(command);
+    assertThat(till.call("WAITPARENT 1 0")).isEqualTo("1");
+  }
+
+  private List<String> editedFunctions() {
+    return hub.node()
+        .operations()
+        .status()
+        .toCompletableFuture()
+        .join()
+        .getSite()
+        .getChildren(0)
+        .getEditedFunctionsList();
+  }
+}
