@@ -123,7 +123,7 @@ public final class AppendLog extends CellCrdt<AppendLog> {
 
   private boolean hasWriterBesides(ReplicaId own) {
     for (ReplicaId other : context().replicas()) {
-      if (other.nodeHigh() != own.nodeHigh() || other.nodeLow() != own.nodeLow()) {
+      if (!other.hasNodeOf(own)) {
         return true;
       }
     }
@@ -171,9 +171,34 @@ public final class AppendLog extends CellCrdt<AppendLog> {
   private Mutation<AppendLog> appendEntry(ReplicaId replica, LogId id, Value payload) {
     CellEdit<AppendLog> edit = edit(replica);
     collectOrphans(edit);
-    return edit.assign(LogKey.encodeEntry(id, edit.nextDot()), 0, payload)
+    Mutation<AppendLog> append = edit.assign(LogKey.encodeEntry(id, edit.nextDot()), 0, payload)
         .increment(ADDED, Value.of(1))
         .finish();
+    Live<Cell> earlier = countOfPredecessor(replica);
+    return earlier == null
+        ? append
+        : new Mutation<>(
+            append.state(),
+            append.delta().join(create(Cells.of(earlier), CausalContext.of(earlier.dot()))));
+  }
+
+  /**
+   * Returns the count of the node's previous replica id, if this one has not appended yet. A peer that gets it with the first append can tell whether it lacks entries from
+   * before the node's restart. A cell that expires must not travel without its metadata.
+   */
+  private @Nullable Live<Cell> countOfPredecessor(ReplicaId replica) {
+    DotRange only = context().onlyRange();
+    if ((only != null && only.replica().equals(replica)) || expires()) {
+      return null;
+    }
+    Live<Cell> latest = null;
+    for (Live<Cell> cell : appendCounts()) {
+      if (cell.write().kind() == Cell.Kind.CONTRIBUTION
+          && cell.dot().replica().hasNodeOf(replica)) {
+        latest = cell;
+      }
+    }
+    return latest != null && latest.dot().replica().birth() < replica.birth() ? latest : null;
   }
 
   /** Removes some cells that a peer wrote for a group while the group was removed. Each call starts at another cell. */

@@ -50,7 +50,7 @@ final class LogRead {
   private void findHeads(boolean skipsGaps) {
     Dot missing = null;
     for (DotRange range : unread.ranges()) {
-      if (missing == null || !isSameNode(missing.replica(), range.replica())) {
+      if (missing == null || !missing.replica().hasNodeOf(range.replica())) {
         missing = missingBefore(range);
       }
       Head head = head(log.store().dots().within(range), range.last());
@@ -71,10 +71,6 @@ final class LogRead {
     long reached = Math.max(
         before.passed().max(range.replica()), run == null ? 0 : run.dots().first() - 1);
     return range.first() - 1 > reached ? new Dot(range.replica(), reached + 1) : null;
-  }
-
-  private static boolean isSameNode(ReplicaId one, ReplicaId other) {
-    return one.nodeHigh() == other.nodeHigh() && one.nodeLow() == other.nodeLow();
   }
 
   private static @Nullable Head head(Iterator<Live<Cell>> cells, long last) {

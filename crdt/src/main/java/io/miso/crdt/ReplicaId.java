@@ -27,6 +27,10 @@ public record ReplicaId(long nodeHigh, long nodeLow, long birth) implements Comp
     }
   }
 
+  boolean hasNodeOf(ReplicaId other) {
+    return nodeHigh == other.nodeHigh && nodeLow == other.nodeLow;
+  }
+
   /** Derives the id under which this replica writes in an expiring map field. The sequence number is that of an otherwise unused dot, so each id is unique. */
   ReplicaId fieldId(long sequence) {
     return new ReplicaId(nodeHigh, Hash.of(nodeLow, birth), sequence);

@@ -90,4 +90,17 @@ final class LogProgressTest {
     assertThat(all).isSorted().doesNotHaveDuplicates();
     assertThat(trimmed).isPositive().isEqualTo(appended - all.size());
   }
+
+  @Test
+  void entriesAfterARestart_waitForTheUnsentOnesFromBefore() {
+    AppendLog replica = append(SHOP, 1);
+    assertThat(read(replica, 9, false)).containsExactly(1L);
+    append(SHOP, 2);
+    Mutation<AppendLog> restarted =
+        log.append(new ReplicaId(1, 1, 2), new LogId(4, 0), Value.of("sale"));
+
+    assertThat(read(replica.join(restarted.delta()), 9, false)).isEmpty();
+    assertThat(read(restarted.state(), 9, false)).containsExactly(2L, 3L, 4L);
+    assertThat(trimmed).isZero();
+  }
 }

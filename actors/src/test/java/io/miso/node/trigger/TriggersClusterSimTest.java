@@ -1,5 +1,6 @@
 package io.miso.node.trigger;
 
+import io.miso.grpc.node.v1.TriggerRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +14,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Update;
 import io.miso.node.storage.MemoryDisk;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -101,6 +103,7 @@ final class TriggersClusterSimTest {
   }
 
   @Test
+  @Tag("long")
   void expiryOfAField_isDeliveredAfterATakeover() {
     try (Chain chain = new Chain(2, 0)) {
       chain.add(Chain.spec());
@@ -203,6 +206,7 @@ final class TriggersClusterSimTest {
   }
 
   @Test
+  @Tag("long")
   void shopThatIsRestoredWhileItSells_losesAndRepeatsNothing() {
     try (Chain chain = new Chain(1, 1)) {
       chain.add(Chain.spec().setBatch(10).setConsume(true));
@@ -224,6 +228,7 @@ final class TriggersClusterSimTest {
   }
 
   @Test
+  @Tag("long")
   void whileThePrimaryIsDown_anotherNodeDelivers_andThePrimaryConsumesLater() {
     try (Chain chain =
         new Chain(1, 2, 1, Map.of("miso.functions.primaries", List.of("pos=node-1")))) {
@@ -241,6 +246,7 @@ final class TriggersClusterSimTest {
   }
 
   @Test
+  @Tag("long")
   void withFailover_theNextPrimaryContinues() {
     try (Chain chain = new Chain(
         1,
@@ -270,6 +276,7 @@ final class TriggersClusterSimTest {
   }
 
   @Test
+  @Tag("long")
   void configuration_addsChangesAndRemovesATrigger_andAnOldOneUndoesNothing() {
     try (Chain chain = new Chain(1, 2, 0, configured("http://127.0.0.1/old?token=1"))) {
       chain.append(0, "sales", 3);
@@ -296,6 +303,7 @@ final class TriggersClusterSimTest {
   }
 
   @Test
+  @Tag("long")
   void replacedPattern_deliversTheNewlySelectedKeys_fromANodeThatMayDeliver() {
     try (Chain chain = new Chain(2, 0)) {
       restart(chain, 0, Map.of("miso.triggers.deliver", false));
@@ -333,6 +341,7 @@ final class TriggersClusterSimTest {
   }
 
   @Test
+  @Tag("long")
   void restartedNode_thatMeetsItsPeerLate_repeatsNothing() {
     try (Chain chain = new Chain(2, 0)) {
       chain.add(Chain.spec());
@@ -345,6 +354,49 @@ final class TriggersClusterSimTest {
       chain.cluster.network().heal();
       chain.awaitEntries("sales");
       chain.assertNoRepeats();
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void shopThatRestartsWithABacklog_andKeepsSelling_keepsItsOrder() {
+    try (Chain chain = new Chain(1, 1)) {
+      chain.add(Chain.spec().setBatch(500));
+      chain.cluster.network().isolate(chain.cluster.node(1));
+      chain.append(1, "sales", 2_000);
+      chain.crash(1);
+      chain.cluster.network().heal();
+      chain
+          .cluster
+          .network()
+          .delay(chain.cluster.node(0), chain.cluster.node(1), Duration.ofMillis(400));
+      chain.start(1);
+      for (int sale = 0; sale < 50; sale++) {
+        chain.append(1, "sales", 1);
+        chain.pass(100);
+      }
+      chain.awaitEntries("sales");
+      assertThat(chain.figures().getTrimmed()).isZero();
+    }
+  }
+
+  @Test
+  void triggerInAShop_deliversTheCloudsChanges_andStaysInTheShop() {
+    try (Chain chain = new Chain(1, 1)) {
+      chain.cluster.await(chain
+          .at(1)
+          .trigger(TriggerRequest.newBuilder()
+              .setAction(Action.ADD)
+              .setName("prices")
+              .setSpec(Chain.spec())
+              .build()));
+      chain.append(0, "prices", 3);
+      chain.awaitEntries("prices");
+      chain.pass(3_000);
+      assertThat(chain.triggers(0)).isEmpty();
+      assertThat(chain.cluster.node(0).copies(ObjectKey.TRIGGER_FUNCTION)).isZero();
+      assertThat(chain.cluster.await(chain.at(1).status()).getSite().toString())
+          .doesNotContain(ObjectKey.TRIGGER_FUNCTION);
     }
   }
 

@@ -3,6 +3,7 @@ package io.miso.node.engine;
 import io.miso.crdt.CrdtType;
 import io.miso.node.engine.object.ObjectCore;
 import io.miso.node.engine.object.Replica;
+import io.miso.node.engine.object.UnsentChanges;
 import io.miso.node.engine.replica.Changes;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.operation.CrdtKey;
@@ -52,7 +53,11 @@ public final class LoadedNames {
     return refused;
   }
 
+  /** Makes the changes reach peers in one frame, and ends the work on the replicas. */
   void release() {
+    if (used.size() > 1) {
+      UnsentChanges.changedTogether(used);
+    }
     used.forEach(object::reconsider);
   }
 }
