@@ -146,14 +146,53 @@ public final class ObjectCore implements CrdtHandle.Owner {
     return shard().hasher.hash(replicas, name);
   }
 
-  /** Returns the replica of a name that is not evicted, and creates an absent one if necessary. {@link #settle} must follow. */
+  /**
+   * Returns the replica of a name that is not evicted, and creates an absent one if necessary. {@link #settle} must follow.
+   *
+   * <p>In a database, a new replica replaces one of another type that only remembers the name's fetch. As a namesake, that one would keep it from ever becoming a record.
+   */
   public Replica obtain(CrdtKey crdt, boolean isFetched) {
-    Replica replica = find(crdt);
-    if (replica == null) {
-      replica = new Replica(this, crdt, Published.empty(crdt.type(), isFetched), LifeCycle.ABSENT);
-      replicas.add(replica);
+    Replica first = (Replica) any(crdt.name());
+    if (first == null) {
+      return addAbsent(crdt, isFetched);
     }
+    if (first.type() == crdt.type() || !onlyRemembersFetch(first)) {
+      return obtainBeside(crdt, isFetched);
+    }
+    Replica successor = newAbsent(crdt, isFetched);
+    replicas.replace(first, successor);
+    function.collectable.remove(first);
+    shard().absent.remove(first);
+    shard().absent.add(successor);
+    return successor;
+  }
+
+  /** Like {@link #obtain}, but replaces no replica, because the caller may have uncommitted changes to it. */
+  public Replica obtainBeside(CrdtKey crdt, boolean isFetched) {
+    Replica known = find(crdt);
+    return known == null ? addAbsent(crdt, isFetched) : known;
+  }
+
+  /**
+   * Outside databases, reads have a type, and other threads answer them from its absent replica. A transaction keeps its bounded counters to ask for rights, even if it has
+   * discarded its changes.
+   */
+  private boolean onlyRemembersFetch(Replica replica) {
+    return key().isDatabase()
+        && replica.type() != CrdtType.BOUNDED_COUNTER
+        && shard().absent.contains(replica)
+        && replica.sessions() == null
+        && !replica.hasEverHadNamesakes();
+  }
+
+  private Replica addAbsent(CrdtKey crdt, boolean isFetched) {
+    Replica replica = newAbsent(crdt, isFetched);
+    replicas.add(replica);
     return replica;
+  }
+
+  private Replica newAbsent(CrdtKey crdt, boolean isFetched) {
+    return new Replica(this, crdt, Published.empty(crdt.type(), isFetched), LifeCycle.ABSENT);
   }
 
   public Backlog backlog() {
@@ -828,7 +867,7 @@ public final class ObjectCore implements CrdtHandle.Owner {
       backlog.removed(replica);
     }
     if (hasResults) {
-      shard().sessions.move(replica, obtain(crdt, replica.isFetched()));
+      shard().sessions.move(replica, obtainBeside(crdt, replica.isFetched()));
     } else {
       shard().sessions.forget(replica);
     }

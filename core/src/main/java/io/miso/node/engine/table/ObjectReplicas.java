@@ -171,6 +171,12 @@ public final class ObjectReplicas {
     byName.add(namesakes.get(0));
   }
 
+  /** Replaces the only replica of a name, so that a reader finds one of the two. */
+  public void replace(CrdtHandle replica, CrdtHandle successor) {
+    assert replica.namesakes().isEmpty() : replica.key() + " has namesakes";
+    byName.replace(replica, successor);
+  }
+
   public void remove(CrdtHandle replica) {
     List<CrdtHandle> others = new ArrayList<>(replica.namesakes());
     others.remove(replica);

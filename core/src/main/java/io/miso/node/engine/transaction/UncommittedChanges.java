@@ -181,11 +181,18 @@ public final class UncommittedChanges {
     CrdtHandle any = any(name);
     Replica replica = any != null && any.type() == type
         ? (Replica) any
-        : object.obtain(
-            new CrdtKey(object.key(), name, type),
-            any == null ? newNamesAreFetched : any.isFetched());
+        : obtain(new CrdtKey(object.key(), name, type), any);
     Part known = find(replica);
     return known == null ? add(new Part(replica, name)) : known;
+  }
+
+  /** @param any the result of {@link #any}, which the new replica may replace */
+  private Replica obtain(CrdtKey crdt, @Nullable CrdtHandle any) {
+    if (any != null && has(any)) {
+      return object.obtainBeside(crdt, any.isFetched());
+    }
+    lastFound = null;
+    return object.obtain(crdt, any == null ? newNamesAreFetched : any.isFetched());
   }
 
   private Part add(Part part) {

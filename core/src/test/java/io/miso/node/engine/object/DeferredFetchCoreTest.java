@@ -1,13 +1,16 @@
 package io.miso.node.engine.object;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miso.crdt.CountingRegister;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Value;
 import io.miso.node.engine.DatabaseTransaction;
 import io.miso.node.engine.NotReadyException;
+import io.miso.node.engine.TransactionRefusedException;
 import io.miso.node.engine.types.Edit;
+import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Update;
 import java.util.function.Consumer;
@@ -96,6 +99,62 @@ final class DeferredFetchCoreTest {
     assertThat(waits(true, each -> each.delete(DATABASE, "deleted"))).isFalse();
     node.replication.isCaughtUp = false;
     assertThat(waits(false, each -> each.read(DATABASE, "later"))).isTrue();
+  }
+
+  @Test
+  void keyThatIsWrittenAfterAMiss_becomesARecord_andStaysFetched() {
+    node.replication.hasTargets = false;
+    miss("cached");
+    writeBlindly("cached", (state, writer) -> state.assign(writer, 1, Value.of("page")));
+
+    assertIsFetchedRecord("cached");
+  }
+
+  @Test
+  void keyThatArrivesAfterAMiss_becomesARecord_andStaysFetched() {
+    miss("cached");
+    node.join(
+        string("cached"),
+        CountingRegister.empty().increment(TestEngine.PEER, Value.of(1)).state());
+
+    assertIsFetchedRecord("cached");
+  }
+
+  @Test
+  void miss_isRemembered_afterAnotherTypeHasChangedNothing() {
+    miss("absent");
+    assertThat(waits(true, each -> setTtl(each, "absent"))).isFalse();
+
+    assertThat(waits(false, each -> each.read(DATABASE, "absent"))).isFalse();
+    assertThat(node.replication.asked).hasSize(1);
+  }
+
+  @Test
+  void transactionAfterAMiss_cannotCreateTwoTypes() {
+    miss("name");
+
+    assertThat(waits(true, each -> {
+          var unused = each.update(DATABASE, "name", CrdtType.PNCOUNTER, new Update.CounterAdd(1));
+          assertThatThrownBy(
+                  () -> each.update(DATABASE, "name", CrdtType.GCOUNTER, new Update.CounterAdd(1)))
+              .isInstanceOf(TransactionRefusedException.class);
+        }))
+        .isFalse();
+    assertThat(node.value(new CrdtKey(DATABASE, "name", CrdtType.PNCOUNTER))).isEqualTo(1);
+  }
+
+  private void miss(String name) {
+    assertThat(waits(false, each -> each.read(DATABASE, name))).isTrue();
+    node.replication.asked.get(0).proceed().run();
+  }
+
+  private void assertIsFetchedRecord(String name) {
+    assertThat(node.replica(string(name)).isRecord()).isTrue();
+    assertThat(node.replica(string(name)).isFetched()).isTrue();
+  }
+
+  private static CrdtKey string(String name) {
+    return new CrdtKey(DATABASE, name, CrdtType.COUNTING_REGISTER);
   }
 
   private static TestEngine caughtUp(String settings) {
