@@ -191,6 +191,11 @@ public final class AppendLog extends CellCrdt<AppendLog> {
     if ((only != null && only.replica().equals(replica)) || expires()) {
       return null;
     }
+    long sequence = context().max(replica);
+    Live<Cell> last = sequence == 0 ? null : store().dots().get(new Dot(replica, sequence));
+    if (last != null && last.write().kind() == Cell.Kind.CONTRIBUTION) {
+      return null;
+    }
     Live<Cell> latest = null;
     for (Live<Cell> cell : appendCounts()) {
       if (cell.write().kind() == Cell.Kind.CONTRIBUTION

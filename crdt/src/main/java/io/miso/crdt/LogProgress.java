@@ -6,7 +6,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The progress of a reader that keeps no state in its {@link AppendLog}. It refers to dots, so it is valid on every replica, and finds entries that arrive late. Its size depends
@@ -43,7 +42,7 @@ public record LogProgress(CausalContext passed, CausalContext kept, Map<ReplicaI
    * @param trimmed the entries that this read found to have been removed unread
    * @param remaining an estimate of the unread entries after the items
    * @param hasMore true if another read of the same state returns items
-   * @param gap a dot that the replica lacks although it has later entries of that writer
+   * @param gaps for each node, the first dot that the replica lacks although it has later entries
    */
   public record Step(
       List<Item> items,
@@ -51,7 +50,7 @@ public record LogProgress(CausalContext passed, CausalContext kept, Map<ReplicaI
       long trimmed,
       long remaining,
       boolean hasMore,
-      @Nullable Dot gap) {}
+      Set<Dot> gaps) {}
 
   /** Returns the progress for which exactly the present entries are unread, and none was trimmed. */
   public static LogProgress atStart(AppendLog log) {
@@ -84,10 +83,10 @@ public record LogProgress(CausalContext passed, CausalContext kept, Map<ReplicaI
    * Reads the next entries, each writer's in the order of its appends. The time does not depend on the size of the log.
    *
    * @param maxWeight limits the payloads, unless there is only one
-   * @param skipsGaps true to read entries whose predecessors have not arrived
+   * @param skipped the gaps for which later entries no longer wait
    */
-  public Step read(AppendLog log, int maxItems, long maxWeight, boolean skipsGaps) {
-    return new LogRead(log, withoutFormerWriters(log), skipsGaps).take(maxItems, maxWeight);
+  public Step read(AppendLog log, int maxItems, long maxWeight, Set<Dot> skipped) {
+    return new LogRead(log, withoutFormerWriters(log), skipped).take(maxItems, maxWeight);
   }
 
   /** A log that is deleted or expires again and again has new writers each time. */

@@ -6,10 +6,12 @@ import io.miso.crdt.LogProgress.Step;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** One {@linkplain LogProgress#read read}. It merges the unread ranges of dots by the ids of their entries, and compares each writer's entries with its count of appends. */
@@ -33,31 +35,31 @@ final class LogRead {
   /** The ranges that stay unread. */
   private final List<DotRange> left = new ArrayList<>();
 
-  private @Nullable Dot gap;
+  private final Set<Dot> gaps = new HashSet<>();
   private long trimmed;
   private long remaining;
 
-  LogRead(AppendLog log, LogProgress before, boolean skipsGaps) {
+  LogRead(AppendLog log, LogProgress before, Set<Dot> skipped) {
     this.log = log;
     this.before = before;
     this.unread = log.context().minus(before.passed());
     this.runs = AppendRun.allOf(log);
     this.counts = new HashMap<>(before.counts());
-    findHeads(skipsGaps);
+    findHeads(skipped);
   }
 
   /** A gap also holds back the later replica ids of its node, which follow in the order of the ranges. */
-  private void findHeads(boolean skipsGaps) {
+  private void findHeads(Set<Dot> skipped) {
     Dot missing = null;
     for (DotRange range : unread.ranges()) {
       if (missing == null || !missing.replica().hasNodeOf(range.replica())) {
         missing = missingBefore(range);
       }
       Head head = head(log.store().dots().within(range), range.last());
-      if (gap == null && head != null) {
-        gap = missing;
+      if (missing != null && head != null) {
+        gaps.add(missing);
       }
-      if (missing != null && !skipsGaps) {
+      if (missing != null && !skipped.contains(missing)) {
         left.add(range);
       } else if (head != null) {
         heads.add(head);
@@ -103,7 +105,7 @@ final class LogRead {
         trimmed,
         remaining,
         !heads.isEmpty(),
-        gap);
+        gaps);
   }
 
   private Item next() {

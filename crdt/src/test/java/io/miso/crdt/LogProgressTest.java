@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 final class LogProgressTest {
@@ -27,7 +28,8 @@ final class LogProgressTest {
   }
 
   private List<Long> read(AppendLog replica, int max, boolean skipsGaps) {
-    LogProgress.Step step = progress.read(replica, max, Long.MAX_VALUE, skipsGaps);
+    LogProgress.Step step = progress.read(
+        replica, max, Long.MAX_VALUE, skipsGaps ? Set.of(new Dot(SHOP, 1)) : Set.of());
     progress = step.next();
     trimmed += step.trimmed();
     return step.items().stream().map(item -> item.entry().id().ms()).toList();
@@ -102,5 +104,12 @@ final class LogProgressTest {
     assertThat(read(replica.join(restarted.delta()), 9, false)).isEmpty();
     assertThat(read(restarted.state(), 9, false)).containsExactly(2L, 3L, 4L);
     assertThat(trimmed).isZero();
+  }
+
+  @Test
+  void skippingOneWritersGap_leavesAnothersInPlace() {
+    append(SHOP, 1);
+    append(HUB, 1);
+    assertThat(read(append(SHOP, 1).join(append(HUB, 1)), 9, true)).containsExactly(3L);
   }
 }

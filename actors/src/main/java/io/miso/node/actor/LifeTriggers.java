@@ -26,7 +26,8 @@ record LifeTriggers(Supplier<Life> life) implements TriggerHost {
             node.durability(),
             new LifeTriggers(life),
             webhooks),
-        node.id());
+        node.id(),
+        node.kept().copies().functions());
     node.primaries().passTriggerFramesTo(triggers);
     return triggers;
   }

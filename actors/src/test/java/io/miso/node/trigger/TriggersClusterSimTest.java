@@ -1,6 +1,5 @@
 package io.miso.node.trigger;
 
-import io.miso.grpc.node.v1.TriggerRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,7 +8,9 @@ import io.miso.crdt.Field;
 import io.miso.crdt.Value;
 import io.miso.grpc.node.v1.DeadLetter;
 import io.miso.grpc.node.v1.TriggerFigures;
+import io.miso.grpc.node.v1.TriggerRequest;
 import io.miso.grpc.node.v1.TriggerRequest.Action;
+import io.miso.grpc.node.v1.TriggerStatus;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Update;
@@ -289,9 +290,10 @@ final class TriggersClusterSimTest {
       assertThat(chain.triggers(1).get(0).getUrl()).endsWith("/new");
       chain.stop(1);
       chain.cluster.replaceDisk(1);
-      chain.cluster.restart(1, chain.hubWith(configured("http://127.0.0.1/new")));
+      chain.cluster.restart(1, chain.hubWith(configured("http://127.0.0.1/old?token=1")));
       chain.down.clear();
-      chain.pass(8_000);
+      chain.pass(35_000);
+      assertThat(chain.triggers(1).get(0).getUrl()).endsWith("/new");
       restart(chain, 0, configured("http://127.0.0.1/new"));
       chain.append(0, "sales", 3);
       chain.awaitEntries("sales");
@@ -397,6 +399,115 @@ final class TriggersClusterSimTest {
       assertThat(chain.cluster.node(0).copies(ObjectKey.TRIGGER_FUNCTION)).isZero();
       assertThat(chain.cluster.await(chain.at(1).status()).getSite().toString())
           .doesNotContain(ObjectKey.TRIGGER_FUNCTION);
+    }
+  }
+
+  @Test
+  void eventThatCrashesTheReceiver_becomesADeadLetter_onlyWhileOthersSucceed() {
+    try (Chain chain = new Chain(1, 0)) {
+      chain.receiver.status = event -> event.key().equals("bad") ? 502 : 200;
+      chain.receiver.retryAfter = "5";
+      chain.add(Chain.spec().setAttempts(1));
+      chain.append(0, "bad", 1);
+      chain.pass(12_000);
+      assertThat(chain.figures().getDeadLetters()).isZero();
+      assertThat(chain.figures().getLastError()).contains("'bad'", "at entry");
+      chain.count(0, "good");
+      chain.pass(500);
+      assertThat(chain.receiver.accepted).hasSize(1);
+      chain.await("a dead letter", () -> chain.figures().getDeadLetters() == 1);
+
+      chain.ask(Action.REPLACE, Chain.spec().setKeys("good").setAttempts(1));
+      chain.append(0, "bad", 1);
+      chain.receiver.status = event -> event.value().equals("0") ? 500 : 200;
+      chain.ask(Action.RETRY);
+      chain.pass(2_000);
+      assertThat(chain.receiver.of("bad")).isEmpty();
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void logThatNeverDrains_showsTheAgeOfItsBacklog() {
+    try (Chain chain = new Chain(1, 0)) {
+      chain.receiver.delayMs = 200;
+      chain.add(Chain.spec());
+      chain.append(0, "sales", 10);
+      for (int second = 0; second < 30; second++) {
+        chain.append(0, "sales", 5);
+        chain.pass(1_000);
+      }
+      assertThat(chain.figures().getLagMs()).isBetween(1_000L, 12_000L);
+      chain.awaitEntries("sales");
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void receipt_outlastsItsTombstone_andThenExpires_andAPurgedLogIsCounted() {
+    try (Chain chain = new Chain(1, 1)) {
+      chain.add(Chain.spec());
+      chain.count(1, "gone");
+      chain.pass(3_000);
+      chain.crash(1);
+      chain.delete(0, "gone");
+      chain.receiver.status = event -> event.key().equals("brief") ? 503 : 200;
+      chain.append(0, "brief", 3);
+      chain.write(0, "brief", CrdtType.LOG, new Update.Expire(1_000, true));
+      chain.pass(3_000);
+      chain.cluster.jumpClock(0, Duration.ofHours(3));
+      chain.await("the entries are counted", () -> chain.figures().getTrimmed() == 3);
+      chain.ask(Action.REPLACE, Chain.spec().setKeys("*"));
+      chain.pass(3_000);
+      assertThat(chain.receiver.values("gone")).containsExactly("1", "");
+
+      chain.cluster.jumpClock(1, Duration.ofHours(3));
+      chain.start(1);
+      chain.await(
+          "the tombstones are dropped", () -> chain.cluster.node(0).copies(Chain.FUNCTION) == 0);
+      chain.pass(1_000);
+      chain.cluster.jumpClock(0, Duration.ofHours(3));
+      chain.cluster.jumpClock(1, Duration.ofHours(3));
+      chain.await(
+          "only the totals stay",
+          () -> chain.cluster.node(0).copies(ObjectKey.TRIGGER_FUNCTION) == 1);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void configurationOnANodeWithoutTheData_deliversNoOlderData() {
+    try (Chain chain = new Chain(2, 0)) {
+      chain.append(1, "sales", 3);
+      restart(chain, 0, configured("http://127.0.0.1/"));
+      chain.append(1, "sales", 1);
+      chain.pass(5_000);
+      assertThat(chain.receiver.values("sales")).containsExactly("3");
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void retryOnTheOtherSideOfAPartition_undoesNeitherAChangeNorARemoval() {
+    try (Chain chain = new Chain(2, 0)) {
+      chain.add(Chain.spec());
+      for (Action action : List.of(Action.REPLACE, Action.REMOVE)) {
+        chain.cluster.network().isolate(chain.cluster.node(1));
+        chain.ask(action, Chain.spec().setBatch(5));
+        chain.pass(1_000);
+        chain.cluster.await(chain
+            .at(1)
+            .trigger(TriggerRequest.newBuilder()
+                .setAction(Action.RETRY)
+                .setName("sales")
+                .build()));
+        chain.cluster.network().heal();
+        chain.pass(40_000);
+        for (int hub = 0; hub < 2; hub++) {
+          assertThat(chain.triggers(hub).stream().map(TriggerStatus::getBatch).toList())
+              .isEqualTo(action == Action.REMOVE ? List.of() : List.of(5));
+        }
+      }
     }
   }
 

@@ -92,7 +92,7 @@ final class Attempt {
       } else if (snapshot == null || events.size() >= maxEvents || bytes >= MAX_BYTES) {
         unused.add(task);
       } else if (snapshot.isDamaged()) {
-        fail(task, "a key is damaged on this node's disk; see 'miso status'");
+        fail(task, "the key is damaged on this node's disk; see 'miso status'");
       } else {
         bytes += add(
             task,
@@ -109,7 +109,7 @@ final class Attempt {
 
   private Plan plan(Task task, Snapshot snapshot, Receipt receipt, int maxEvents) {
     NodeSettings.Triggers settings = scope.settings.triggers();
-    boolean skipsGaps = task.gap != null && gapWaitMs(task) <= 0;
+
     Plan plan = new Plan(
         trigger.definition(),
         task.key,
@@ -119,19 +119,24 @@ final class Attempt {
         new Plan.Limits(
             Math.min(maxEvents, 1 + MAX_BYTES / CloudEvents.envelopeBytes(task.key)),
             Math.min(MAX_BYTES, settings.maxEventBytes()),
-            skipsGaps,
+            task.gapsOpenSince(scope.nowMs() - settings.gapTimeout().toMillis()),
+            trigger.selection().contains(task.key),
             scope.clock.millis()));
-    if (!skipsGaps && !Objects.equals(plan.gap, task.gap)) {
-      task.gapSinceMs = scope.nowMs();
+    task.setGaps(plan.gaps, scope.nowMs());
+    if (plan.dots.isEmpty()) {
+      plan.countTrimmed(task.unreadEntries);
     }
-    task.gap = plan.gap;
+    task.unreadEntries =
+        plan.dots.isEmpty() || plan.isRetry ? 0 : plan.events.size() + plan.remaining;
     task.isLog = snapshot.log() != null;
     task.pending = plan.events.size() + plan.remaining;
     return plan;
   }
 
   private long gapWaitMs(Task task) {
-    return task.gapSinceMs + scope.settings.triggers().gapTimeout().toMillis() - scope.nowMs();
+    return task.oldestGapMs().orElseThrow()
+        + scope.settings.triggers().gapTimeout().toMillis()
+        - scope.nowMs();
   }
 
   /** Adds a plan to the request, and returns the size of its events. */
@@ -165,7 +170,7 @@ final class Attempt {
   }
 
   private void answered(Verdict verdict) {
-    deliverer.answered(verdict);
+    deliverer.answered(verdict, events.get(0).key());
     if (verdict.kind() != Verdict.Kind.DELIVERED) {
       withdraw((task, plan) -> failed(task, plan, verdict));
     }
@@ -183,17 +188,24 @@ final class Attempt {
   }
 
   private void failed(Task task, Plan plan, Verdict verdict) {
+    boolean isRejected = verdict.kind() == Verdict.Kind.REJECTED
+        || (verdict.kind() == Verdict.Kind.BROKEN
+            && (plan.isRetry || deliverer.successes() > task.successesAtFailure));
+    task.successesAtFailure = deliverer.successes();
     task.maxEvents = Math.max(1, events.size() / 2);
-    if (verdict.kind() == Verdict.Kind.UNAVAILABLE) {
-      fail(task, verdict.error());
-    } else if (events.size() > 1) {
+    if (isRejected && events.size() > 1) {
       task.failures = 0;
-      fail(task, verdict.error());
-    } else if (++task.rejections < trigger.definition().getSpec().getAttempts() && !plan.isRetry) {
-      fail(task, verdict.error());
-    } else if (reject(task, plan, verdict.error())) {
-      plans.put(task, plan);
+    } else if (isRejected
+        && (plan.isRetry || ++task.rejections >= trigger.definition().getSpec().getAttempts())) {
+      if (reject(task, plan, verdict.error())) {
+        plans.put(task, plan);
+      }
+      return;
     }
+    String entry = plan.events.get(0) instanceof Event.Added added
+        ? ", at entry " + added.item().entry().id()
+        : "";
+    fail(task, verdict.error() + entry, verdict.pauseMs());
   }
 
   /** Makes a plan's only event a dead letter. If there is no room for one, fails the task and returns false. */
@@ -210,12 +222,17 @@ final class Attempt {
   }
 
   private void fail(Task task, String error) {
+    fail(task, error, 0);
+  }
+
+  private void fail(Task task, String error, long minPauseMs) {
     long backoffMs = Math.min(
         scope.settings.triggers().maxBackoff().toMillis(), MIN_BACKOFF_MS << task.failures);
     task.failures = Math.min(MAX_DOUBLINGS, task.failures + 1);
-    task.error = error;
-    trigger.notices.failing(error);
-    queue.delayOrPostpone(task, backoffMs - scope.random.nextLong(backoffMs / 4 + 1));
+    task.error = task.key.label() + ": " + error;
+    trigger.notices.failing(task.error);
+    queue.delayOrPostpone(
+        task, Math.max(minPauseMs, backoffMs - scope.random.nextLong(backoffMs / 4 + 1)));
   }
 
   private void record() {
@@ -245,13 +262,16 @@ final class Attempt {
     task.failures = 0;
     task.rejections = 0;
     task.pending = plan.remaining;
+    task.unreadEntries = plan.remaining;
+    task.successesAtFailure = Long.MAX_VALUE;
+    task.passed(plan.passed(), began, plan.dots);
     task.maxEvents = (int) Math.min(Integer.MAX_VALUE, 2L * task.maxEvents);
     if (!plan.isLatest) {
       task.later = task.later.min(began);
     }
     if (plan.hasMore) {
       queue.requeue(task);
-    } else if (plan.gap != null) {
+    } else if (!plan.gaps.isEmpty()) {
 
       queue.delayOrPostpone(task, gapWaitMs(task));
     } else {

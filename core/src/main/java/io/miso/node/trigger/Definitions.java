@@ -1,5 +1,6 @@
 package io.miso.node.trigger;
 
+import com.dynatrace.hash4j.hashing.Hashing;
 import com.google.protobuf.ByteString;
 import io.miso.grpc.node.v1.TriggerSpec;
 import io.miso.grpc.replication.v1.StoredTriggers;
@@ -9,15 +10,21 @@ import io.miso.node.identity.NodeId;
 import io.miso.node.settings.TriggerSpecs;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The triggers that this node knows. It merges, stores and announces their definitions, and has a {@link Trigger} for each that is not removed. */
 final class Definitions {
+  private static final Logger LOG = LoggerFactory.getLogger(Triggers.class);
+  private static final int MAX_SUPERSEDED = 16;
+
   /** A node that has missed more removals brings the oldest triggers back. */
   private static final int MAX_REMOVED = 200;
 
@@ -39,6 +46,14 @@ final class Definitions {
   private final Map<String, TriggerDefinition> all = new TreeMap<>();
   private final Map<String, Trigger> triggers = new TreeMap<>();
   private final Set<Long> retired = new TreeSet<>();
+
+  /** The configured triggers that this start has created, and that no peer had. */
+  private final Set<String> onlyHere = new HashSet<>();
+
+  /** True if this node cannot tell whether its configuration has changed. */
+  private final boolean wasEmpty;
+
+  private Set<String> heldAtStart = Set.of();
   private Map<String, TriggerSpec> applied;
   private StoredTriggers stored;
   private long nextStoreMs = Long.MIN_VALUE;
@@ -49,10 +64,12 @@ final class Definitions {
     this.peers = peers;
     this.stored = scope.durability.triggers();
     this.applied = stored.getConfiguredMap();
+    this.wasEmpty = stored.getDefinitionsCount() == 0;
   }
 
   /** Opens the stored triggers, and the configured ones that are new here. These have the lowest version, because the peers may have them already. */
-  void load(NodeId self) {
+  void load(NodeId self, Set<String> held) {
+    heldAtStart = Set.copyOf(held);
     retired.addAll(stored.getRetiredList());
     for (TriggerDefinition each : stored.getDefinitionsList()) {
       // A baseline cannot continue, because the earlier states of the logs were only in memory.
@@ -69,6 +86,7 @@ final class Definitions {
     scope.settings.triggers().definitions().forEach((name, spec) -> {
       if (!all.containsKey(name) && scope.mayDeliver()) {
         adopt(fresh(name, spec, self).setIsConfigured(true).build(), self);
+        onlyHere.add(name);
       }
     });
   }
@@ -76,24 +94,55 @@ final class Definitions {
   /** Applies what has changed in this node's configuration. A node that restarts with its old one during a rolling update thus undoes nothing. */
   void applyConfiguration() {
     Map<String, TriggerSpec> configured = scope.settings.triggers().definitions();
-    configured.forEach((name, spec) -> {
-      TriggerDefinition known = get(name);
-      if (scope.mayDeliver()
-          && !spec.equals(applied.get(name))
-          && !(spec.equals(known.getSpec()) && known.getIsConfigured())) {
-        change((spec.getFunction().equals(known.getSpec().getFunction())
-                ? known.toBuilder().setSpec(spec)
-                : fresh(name, spec, scope.self()))
-            .setIsConfigured(true));
-      }
-    });
+    if (scope.mayDeliver()) {
+      configured.forEach(this::apply);
+    }
     for (String name : applied.keySet()) {
       if (!configured.containsKey(name) && get(name).getIsConfigured()) {
-        remove(name);
+        change(get(name).toBuilder().clearSpec());
       }
     }
     applied = scope.mayDeliver() ? configured : Map.of();
     store();
+  }
+
+  private void apply(String name, TriggerSpec spec) {
+    TriggerDefinition known = get(name);
+    NodeId starter = starterFor(spec.getFunction());
+    if (spec.equals(known.getSpec()) && known.getIsConfigured()) {
+      if (onlyHere.remove(name) && !known.getIsStarted() && !starter.equals(scope.self())) {
+        change(fresh(name, spec, starter).setIsConfigured(true));
+      }
+    } else if (spec.equals(applied.get(name))
+        || (wasEmpty && known.getSupersededList().contains(hash(spec)))) {
+      LOG.warn(
+          "ignoring this node's configuration of trigger '{}', because the site has changed or removed it since. Update the configuration, or set the trigger with 'miso trigger add'.",
+          name);
+    } else {
+      change((spec.getFunction().equals(known.getSpec().getFunction())
+              ? known.toBuilder().setSpec(spec)
+              : fresh(name, spec, starter))
+          .setIsConfigured(true));
+    }
+  }
+
+  /** To a node that has started without a function's data, all of it would look new. */
+  private NodeId starterFor(String function) {
+    return peers.reachable().stream()
+        .map(link -> link.identity().id())
+        .filter(peer -> !heldAtStart.contains(function)
+            && scope.host.view().holdingPeers(function).contains(peer))
+        .findFirst()
+        .orElse(scope.self());
+  }
+
+  private static long hash(TriggerSpec spec) {
+    return Hashing.xxh3_64().hashBytesToLong(spec.toByteArray());
+  }
+
+  /** Returns true if only removals are left. */
+  boolean isIdle() {
+    return triggers.isEmpty() && retired.isEmpty();
   }
 
   Collection<TriggerDefinition> all() {
@@ -127,25 +176,43 @@ final class Definitions {
   }
 
   void change(TriggerDefinition.Builder next) {
-    merge(next.setVersion(Math.max(next.getVersion(), nextVersion(next.getName())))
-        .build());
-  }
-
-  void remove(String name) {
-    change(TriggerDefinition.newBuilder().setName(name));
+    TriggerDefinition known = get(next.getName());
+    next.setVersion(Math.max(next.getVersion(), nextVersion(next.getName()))).clearSuperseded();
+    if (!next.getSpec().equals(known.getSpec())) {
+      next.setSpecVersion(next.getVersion());
+      if (known.getIsConfigured() && known.hasSpec()) {
+        next.addSuperseded(hash(known.getSpec()));
+      }
+    }
+    known.getSupersededList().stream().limit(MAX_SUPERSEDED).forEach(next::addSuperseded);
+    merge(next.build());
   }
 
   void merge(TriggerDefinition other) {
     TriggerDefinition known = all.get(other.getName());
     TriggerDefinition next = known == null || PRECEDENCE.compare(other, known) > 0 ? other : known;
-    if (known != null
-        && known.getGeneration() == other.getGeneration()
-        && (known.getIsStarted() || other.getIsStarted())) {
-      next = started(next);
+    if (known != null && known.getGeneration() == other.getGeneration()) {
+      next = combine(next, next.equals(known) ? other : known);
+    } else {
+      onlyHere.remove(other.getName());
     }
     if (!next.equals(known)) {
       adopt(next, scope.self());
     }
+  }
+
+  /** Merges two definitions of one generation. A removal wins, because it has deleted the ledger. */
+  private static TriggerDefinition combine(TriggerDefinition later, TriggerDefinition earlier) {
+    TriggerDefinition.Builder both =
+        later.toBuilder().setIsStarted(later.getIsStarted() || earlier.getIsStarted());
+    if (earlier.getSpecVersion() > later.getSpecVersion()) {
+      both.setSpec(earlier.getSpec())
+          .setSpecVersion(earlier.getSpecVersion())
+          .setIsConfigured(earlier.getIsConfigured())
+          .clearSuperseded()
+          .addAllSuperseded(earlier.getSupersededList());
+    }
+    return (later.hasSpec() && earlier.hasSpec() ? both : both.clearSpec()).build();
   }
 
   private static TriggerDefinition started(TriggerDefinition definition) {
@@ -212,6 +279,7 @@ final class Definitions {
         isDeleting = false;
         if (isDeleted) {
           retired.remove(generation);
+          store();
         }
       });
     }

@@ -5,6 +5,7 @@ import io.miso.grpc.node.v1.TriggerSpec;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /** One period in which this node delivers a trigger's events. It decides when the next {@link Attempt} starts. */
 final class Deliverer {
@@ -28,6 +29,8 @@ final class Deliverer {
   private boolean isStopping;
   private boolean wasRetry;
   private int failuresInARow;
+  private long successes;
+  private @Nullable Key lastFailed;
   private int keysPerRead = KeyScan.PAGE_KEYS;
   private long nextRequestMs = Long.MIN_VALUE;
   private long timerMs = Long.MAX_VALUE;
@@ -138,13 +141,23 @@ final class Deliverer {
     }
   }
 
-  void answered(Verdict verdict) {
+  long successes() {
+    return successes;
+  }
+
+  /** A request for a pause applies to all keys only if the previous request has failed too, for another key. */
+  void answered(Verdict verdict, Key first) {
     if (verdict.kind() == Verdict.Kind.DELIVERED) {
+      successes++;
+      lastFailed = null;
       failuresInARow = 0;
     } else {
       failuresInARow = Math.min(OUTAGE_FAILURES, failuresInARow + 1);
       trigger.notices.requestFailed();
-      pause(verdict.pauseMs());
+      if (lastFailed != null && !lastFailed.equals(first)) {
+        pause(verdict.pauseMs());
+      }
+      lastFailed = first;
     }
   }
 

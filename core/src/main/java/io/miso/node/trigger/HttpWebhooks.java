@@ -130,17 +130,15 @@ public final class HttpWebhooks implements Webhooks {
     } catch (HttpConnectTimeoutException | ConnectException e) {
       decided.accept(Verdict.unavailable("cannot connect to the receiver"));
     } catch (HttpTimeoutException e) {
-      decided.accept(new Verdict(
-          Verdict.Kind.REJECTED,
-          "the receiver did not respond within " + request.timeout().toMillis() + " ms",
-          0));
+      decided.accept(Verdict.broken(
+          "the receiver did not respond within " + request.timeout().toMillis() + " ms"));
     } catch (SSLException e) {
       decided.accept(
           Verdict.unavailable(
               "TLS with the receiver failed; check the name and the dates in its certificate, and MISO_TRIGGER_CA_FILE"));
     } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
       // The message can quote the response, and so a credential that the receiver has echoed.
-      decided.accept(Verdict.unavailable(
+      decided.accept(Verdict.broken(
           "the connection ended without a valid response (" + e.getClass().getSimpleName() + ")"));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

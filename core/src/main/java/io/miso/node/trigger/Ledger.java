@@ -21,6 +21,7 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.Update;
 import io.miso.node.site.Prefixes;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -52,9 +53,12 @@ final class Ledger {
   private static final Value TRIMMED = Value.of("trimmed");
   private static final Update NO_TTL = new Update.Expire(Deadlines.NEVER, false);
 
-  /** A receipt outlasts the entries that an expired log retains. By then, every running node's position has also passed the deletion. */
+  /** The receipt of a deleted key must outlast its tombstone, which can wait for an offline site. This TTL applies only if a crash hides the drop. */
   private static final Update DELETED_TTL =
-      new Update.Expire(Deadlines.RETENTION_MS + 600_000, true);
+      new Update.Expire(Duration.ofDays(90).toMillis(), true);
+
+  /** Once one node has dropped a tombstone, the others follow within this time. */
+  private static final long DROPPED_TTL_MS = Duration.ofHours(1).toMillis();
 
   /**
    * A change of one receipt.
@@ -208,6 +212,23 @@ final class Ledger {
       }
     }
     return null;
+  }
+
+  /** Lets the receipts of keys expire whose tombstones were dropped. If the disk refuses that, their long TTL stays. */
+  void expire(List<Key> keys, Runnable then) {
+    visit(
+        keys.stream().map(Key::receiptName).distinct().toList(),
+        (loaded, name) -> {
+          Crdt<?> register = state(loaded, name, CrdtType.MV_REGISTER);
+          long endMs = scope.clock.millis() + DROPPED_TTL_MS;
+          if (receiptIn(register).expires() && register.endMs() > endMs) {
+            var unused = loaded.change(
+                name,
+                CrdtType.MV_REGISTER,
+                changes -> changes.make(new Update.Expire(endMs, false)));
+          }
+        },
+        then);
   }
 
   ChangeCursor changesAbove(long number) {

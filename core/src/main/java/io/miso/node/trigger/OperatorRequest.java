@@ -59,7 +59,7 @@ final class OperatorRequest {
         case RESUME -> change(known().setIsPaused(false));
         case RETRY -> change(known().setVersion(version).setRetryVersion(version));
         case DISCARD -> change(known().setVersion(version).setDiscardVersion(version));
-        case REMOVE -> change(unconfigured().clear().setName(name));
+        case REMOVE -> change(unconfigured().clearSpec());
         case LIST_DEAD_LETTERS -> listLetters(trigger().ledger);
         case UNRECOGNIZED ->
           throw new IllegalArgumentException("this release does not know the action");
@@ -84,7 +84,8 @@ final class OperatorRequest {
   }
 
   private TriggerDefinition.Builder unconfigured() {
-    if (scope.settings.triggers().definitions().containsKey(name) && known().getIsConfigured()) {
+    if (known().getSpec().equals(scope.settings.triggers().definitions().get(name))
+        && known().getIsConfigured()) {
       throw new IllegalStateException("trigger '" + name
           + "' comes from the configuration; change it there, and restart the nodes");
     }

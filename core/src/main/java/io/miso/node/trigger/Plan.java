@@ -1,6 +1,7 @@
 package io.miso.node.trigger;
 
 import io.miso.crdt.AppendLog;
+import io.miso.crdt.CausalContext;
 import io.miso.crdt.Dot;
 import io.miso.crdt.LogProgress;
 import io.miso.grpc.node.v1.DeadLetter;
@@ -8,13 +9,20 @@ import io.miso.grpc.replication.v1.TriggerDefinition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Compares one key with its receipt: the events that are due next, and what to record once the receiver has them. It keeps no reference to a log, which may be evicted during the request. Pure. */
 final class Plan {
 
-  /** The share of a request that is left for this key, and the time as Unix time. */
-  record Limits(int events, long weight, boolean skipsGaps, long timeMs) {}
+  /**
+   * The circumstances of a plan.
+   *
+   * @param events the share of the request that is left for this key
+   * @param isSelected false if only the key's dead letters are still of interest
+   * @param timeMs the Unix time
+   */
+  record Limits(int events, long weight, Set<Dot> skippedGaps, boolean isSelected, long timeMs) {}
 
   final List<Event> events = new ArrayList<>();
 
@@ -31,8 +39,10 @@ final class Plan {
   long remaining;
 
   /** See {@link LogProgress.Step}. */
-  @Nullable
-  Dot gap;
+  Set<Dot> gaps = Set.of();
+
+  /** All dots of the log. */
+  final CausalContext dots;
 
   private final TriggerDefinition definition;
   private final Key key;
@@ -61,6 +71,7 @@ final class Plan {
     this.limits = limits;
     this.isLog = snapshot.log() != null;
     AppendLog log = snapshot.entries();
+    this.dots = log.context();
     this.ids = new EventIds(definition.getSpec().getFunction(), key);
     planState(
         KeyState.of(snapshot.values(), limits.timeMs()),
@@ -96,7 +107,7 @@ final class Plan {
                 ? new Event.Changed(
                     key,
                     letters.get(0).details().getEventId(),
-                    new KeyState(null, false, before.fingerprint()))
+                    new KeyState(null, state != null, before.fingerprint()))
                 : new Event.Changed(key, ids.ofState(state, before), state));
       }
     }
@@ -140,17 +151,25 @@ final class Plan {
   }
 
   private void planEntries(AppendLog log) {
-    if (!isLog) {
+    if (!isLog || !limits.isSelected()) {
       return;
     }
     LogProgress.Step step =
-        before.log().read(log, limits.events(), limits.weight(), limits.skipsGaps());
+        before.log().read(log, limits.events(), limits.weight(), limits.skippedGaps());
     step.items().forEach(item -> events.add(new Event.Added(key, ids.ofEntry(item.dot()), item)));
     after = after.with(step.next());
     trimmed = step.trimmed();
     remaining = step.remaining();
     hasMore = step.hasMore();
-    gap = step.gap();
+    gaps = step.gaps();
+  }
+
+  CausalContext passed() {
+    return after.log().passed();
+  }
+
+  void countTrimmed(long entries) {
+    trimmed += entries;
   }
 
   /** Returns true if {@link #reject} would not add to the number of dead letters. */

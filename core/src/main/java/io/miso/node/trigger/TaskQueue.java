@@ -204,9 +204,10 @@ final class TaskQueue {
       if (task.isFailing()) {
         return Optional.of(task.error);
       }
-      if (task.gap != null && scope.nowMs() - task.gapSinceMs > NOTABLE_GAP_MS) {
+      if (task.oldestGapMs().orElse(Long.MAX_VALUE) < scope.nowMs() - NOTABLE_GAP_MS) {
         return Optional.of(
-            "entries wait for earlier ones of their writer, which have not arrived (miso.triggers.gap-timeout)");
+            task.key.label()
+                + ": entries wait for earlier ones of their writer, which have not arrived (miso.triggers.gap-timeout)");
       }
     }
     return Optional.empty();

@@ -36,6 +36,7 @@ final class Trigger {
   final Election election;
   private final Barrier barrier = new Barrier(this);
   private final Runnable started;
+  private final DroppedKeys dropped;
   private final ChangeListeners.Listener ofData = new DataListener();
   private final ChangeListeners.Listener ofLedger =
       (replica, crdt, cause) -> ledgerChanging(crdt, cause);
@@ -60,6 +61,7 @@ final class Trigger {
     this.requests = new CloudEvents(definition.getSpec(), scope.settings);
     this.ledger = new Ledger(scope, definition.getGeneration());
 
+    this.dropped = new DroppedKeys(ledger);
     this.notices = new Notices(definition.getName(), scope.clock);
     this.election = new Election(scope, definition.getGeneration());
   }
@@ -138,6 +140,7 @@ final class Trigger {
 
   /** Does the periodic work. {@link #decide} must follow. */
   void tick() {
+    dropped.expireReceipts();
     if (scope.mayDeliver()) {
       scope.host.engine().renew(function);
       scope.host.engine().renew(ObjectKey.TRIGGER_FUNCTION);
@@ -345,8 +348,15 @@ final class Trigger {
     }
 
     @Override
+    public void dropped(CrdtKey crdt) {
+      if (scope.mayDeliver() && selection.contains(crdt.object(), crdt.name())) {
+        dropped.add(Key.of(crdt));
+      }
+    }
+
+    @Override
     public boolean needs(CrdtKey crdt, long number) {
-      return number > position
+      return (number > position || dropped.isFull())
           && scope.mayDeliver()
           && selection.contains(crdt.object(), crdt.name());
     }

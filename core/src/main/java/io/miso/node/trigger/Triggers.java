@@ -15,6 +15,7 @@ import io.miso.node.runtime.Runner;
 import io.miso.node.settings.TriggerSpecs;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -50,12 +51,12 @@ public final class Triggers implements Core<Runnable>, Primaries.TriggerFrames {
   private boolean isTicking;
 
   /** Starts to follow the engine's changes. Call this before the engine starts, which may find expired data. */
-  public Triggers(TriggerScope scope, NodeId self) {
+  public Triggers(TriggerScope scope, NodeId self, Set<String> heldFunctions) {
     this.scope = scope;
     this.peers = new SitePeers(scope);
     this.definitions = new Definitions(scope, peers);
     this.startedMs = scope.nowMs();
-    definitions.load(self);
+    definitions.load(self, heldFunctions);
   }
 
   /** Returns the core for an actor. */
@@ -179,8 +180,10 @@ public final class Triggers implements Core<Runnable>, Primaries.TriggerFrames {
     }
   }
 
+  /** Removals need no tick: a peer that has missed one announces its trigger, and gets the removal in return. */
   private void keepTicking() {
-    if (!isTicking && !definitions.all().isEmpty()) {
+    if (!isTicking
+        && (phase == Phase.SERVING ? !definitions.isIdle() : !definitions.all().isEmpty())) {
       isTicking = true;
       scope.later(this, TICK_MS, this::tick);
     }

@@ -14,7 +14,10 @@ import java.util.Set;
 public record Verdict(Kind kind, String error, long pauseMs) {
   /** These statuses say nothing about the events: the receiver is overloaded, absent or misconfigured. */
   private static final Set<Integer> ABOUT_RECEIVER =
-      Set.of(401, 403, 404, 405, 407, 408, 410, 415, 429, 502, 503, 504);
+      Set.of(401, 403, 404, 405, 407, 408, 410, 415, 429, 503);
+
+  /** A gateway reports these if the function has crashed or hung. */
+  private static final Set<Integer> OF_GATEWAY = Set.of(502, 504);
 
   private static final long MAX_PAUSE_MS = 3_600_000;
 
@@ -23,6 +26,8 @@ public record Verdict(Kind kind, String error, long pauseMs) {
     DELIVERED,
     /** The events are sent again, however long that takes. */
     UNAVAILABLE,
+    /** The receiver has crashed or hung. That counts as a rejection if it accepts other requests meanwhile. */
+    BROKEN,
     /** One of the events may be the cause, and can become a dead letter. */
     REJECTED
   }
@@ -41,14 +46,19 @@ public record Verdict(Kind kind, String error, long pauseMs) {
     if (status / 100 == 3) {
       return unavailable(error + ", but triggers follow no redirect");
     }
+    Kind fault = OF_GATEWAY.contains(status) ? Kind.BROKEN : Kind.REJECTED;
     return new Verdict(
-        ABOUT_RECEIVER.contains(status) ? Kind.UNAVAILABLE : Kind.REJECTED,
+        ABOUT_RECEIVER.contains(status) ? Kind.UNAVAILABLE : fault,
         error,
         Math.max(0, Math.min(MAX_PAUSE_MS, pauseMs(retryAfter.strip(), timeMs))));
   }
 
   public static Verdict unavailable(String error) {
     return new Verdict(Kind.UNAVAILABLE, error, 0);
+  }
+
+  static Verdict broken(String error) {
+    return new Verdict(Kind.BROKEN, error, 0);
   }
 
   private static long pauseMs(String retryAfter, long timeMs) {

@@ -154,6 +154,7 @@ public record EngineScope(
       }
     }
     heap.left();
+    table.listeners().dropped(key);
     observer.dropped(key, last);
   }
 

@@ -23,6 +23,9 @@ public final class ChangeListeners {
     /** Announces a change before it is published, and so before it gets its number. */
     void changing(CrdtHandle replica, CrdtKey key, Cause cause);
 
+    /** Reports that a replica has left this node. */
+    default void dropped(CrdtKey key) {}
+
     /** Returns true if a tombstone with this number must stay. */
     default boolean needs(CrdtKey key, long number) {
       return false;
@@ -74,6 +77,12 @@ public final class ChangeListeners {
     List<Listener> listeners = of(key.object().function());
     for (int i = 0; i < listeners.size(); i++) {
       listeners.get(i).changing(replica, key, cause);
+    }
+  }
+
+  public void dropped(CrdtKey key) {
+    if (hasAny) {
+      of(key.object().function()).forEach(listener -> listener.dropped(key));
     }
   }
 
