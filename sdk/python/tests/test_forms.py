@@ -3,6 +3,9 @@
 from __future__ import annotations
 
 import inspect
+import runpy
+import shutil
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -36,6 +39,16 @@ def test_both_have(name: str) -> None:
         )
         waits = "self._way.ask" in inspect.getsource(here[method])
         assert inspect.iscoroutinefunction(awaited) or not waits
+
+
+def test_generated_modules_are_current(tmp_path: Path) -> None:
+    package = Path(blocking.__file__).parent
+    shutil.copytree(package / "_aio", tmp_path / "_aio")
+    build = runpy.run_path(str(Path(__file__).parents[1] / "hatch_build.py"))
+    build["generate_blocking"](tmp_path)
+    for expected in (tmp_path / "_blocking").iterdir():
+        actual = package / "_blocking" / expected.name
+        assert actual.read_text("utf-8") == expected.read_text("utf-8"), "run hatch_build.py"
 
 
 def test_names() -> None:

@@ -47,7 +47,9 @@ from ._aio_calls import _Direct
 from ._looped import LoopedSession
 from ._pipelines import Execution
 from ._settings import Options, named, settings
+from .batches import BatchCrdts as BatchCrdts
 from .batches import PipelineObjects
+from .elements import ANY as ANY
 from .elements import Elements as Elements
 from .elements import ElementType as ElementType
 from .elements import element_type as element_type

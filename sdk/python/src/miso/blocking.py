@@ -36,7 +36,9 @@ from ._blocking_calls import _Direct
 from ._pipelines import Execution
 from ._settings import Options, named, settings
 from ._worker import Answer, ThreadedSession
+from .batches import BatchCrdts as BatchCrdts
 from .batches import PipelineObjects
+from .elements import ANY as ANY
 from .elements import Elements as Elements
 from .elements import ElementType as ElementType
 from .elements import element_type as element_type
