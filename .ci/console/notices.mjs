@@ -23,6 +23,8 @@ const CASES = [
     ['Function my jobs is unavailable', 'No failover is possible', 'All 3 nodes agree'], /majority of the voters\.$/],
   [{ primaries: [failedOver], voters: { nodes: [{ name: 'edge-3', state: 'waiting' }] }, absences: [] }, {},
     ['edge-3 does not vote', 'Function jobs has no standby', 'Function jobs has failed over', 'All 3 nodes agree']],
+  [{ triggers: ['active', 'paused', 'waiting'].map((state) => ({ name: state, state, function: 'f', lagMs: 90_000 })), absences: [] }, {},
+    ['Trigger active is behind', 'Trigger waiting is waiting', 'All 3 nodes agree']],
   [{ site: parent('online'), absences: [] }, {}, ['This node has no uplink', 'All 3 nodes of this site agree']],
   [{ site: parent('removed'), absences: [] }, {}, ['The parent site cloud is offline', 'All 3 nodes of this site agree']],
 ];

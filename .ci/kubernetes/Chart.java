@@ -24,6 +24,9 @@ final class Chart {
       Map.entry("{security: {open: true}, failover: [jobs]}", "at least three"),
       Map.entry("{security: {open: true}, voters: [a, b, c], witness: d}", "one of the voters"),
       Map.entry("{security: {open: true}, voters: [a, b, c], storage: {volume: emptyDir}}", "remember its votes"),
+      Map.entry("triggers: {definitions: {a: {function: f, keys: k, url: 'http://f'}}}", "triggers.existingSecret"),
+      Map.entry("triggers: {existingSecret: s, definitions: {a: {function: f, url: 'http://f'}}}", "/triggers/definitions/a"),
+      Map.entry("{triggers: {existingSecret: s}, env: {MISO_TRIGGER_SECRET: x}}", "env.MISO_TRIGGER_SECRET"),
       Map.entry("netwrk: pod", "netwrk"),
       Map.entry("network: hots", "/network"),
       Map.entry("storage: {volume: pvc}", "/storage/volume"),
@@ -69,7 +72,7 @@ final class Chart {
     checked.refusals();
     checked.securityFiles();
     checked.redisPort();
-    checked.sites();
+    checked.sitesAndTriggers();
     checked.warning();
     checked.archive();
     checked.manifests(args.length > 2 && args[2].equals("--write"));
@@ -131,8 +134,9 @@ final class Chart {
     }
   }
 
-  private void sites() throws IOException {
+  private void sitesAndTriggers() throws IOException {
     Map<String, List<String>> expected = Map.of(
+        "triggers.yaml", List.of("MISO_TRIGGERS\\s+value: .*shop-\\*:sales", "secretKeyRef:\\s+name: \"trigger-secret\"", "configMap:\\s+name: \"receiver-ca\""),
         "hub.yaml", List.of("type: LoadBalancer", "ports:\\s+- name: uplinks\\s+port: 443\\s+targetPort: peers\\s+protocol: TCP\\s+---", "- ports:\\s+- port: peers"),
         "site.yaml", List.of("MISO_SITE\\s+value: \"shop-17\"", "MISO_UPLINKS\\s+value: \"hub.example.com:443\"", "MISO_SITE_PREFIXES\\s+value: \"shop-17/,catalog/\"",
             "MISO_SITE_FUNCTIONS\\s+value: \"orders\"", "MISO_UPLINK_BANDWIDTH\\s+value: \"64 KiB\"", "MISO_UPLINK_INTERVAL\\s+value: \"1 s\""),

@@ -74,6 +74,26 @@ class Node:
     def thaw(self) -> None:
         self._process.send_signal(signal.SIGCONT)
 
+    def heap_bytes(self) -> int:
+        """Returns the live heap after a full collection."""
+        jcmd = f"{os.environ['JAVA_HOME']}/bin/jcmd" if "JAVA_HOME" in os.environ else "jcmd"
+        output = subprocess.check_output([jcmd, str(self._process.pid), "GC.class_histogram"])
+        return int(output.split()[-1])
+
+    def disk_bytes(self) -> int:
+        # du fails if a file is deleted meanwhile, but still prints the sum.
+        command = ["du", "-sB1", str(self.home / ".local/state/miso")]
+        return int(subprocess.run(command, check=False, capture_output=True).stdout.split()[0])
+
+    def trigger(self, arguments: str) -> str:
+        """Runs `miso trigger`, and returns its output."""
+        done = self.run("trigger", *arguments.split())
+        assert done.returncode == 0, done.stderr
+        return done.stdout.decode()
+
+    def triggers(self) -> list[Any]:
+        return [json.loads(line) for line in self.trigger("list --json").splitlines()]
+
     def lose_disk(self) -> None:
         shutil.rmtree(self.home / ".local/state/miso")
 

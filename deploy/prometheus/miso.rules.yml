@@ -131,3 +131,35 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is refusing requests because of {{ $labels.limit }}"
           description: "A function exceeds this limit and receives errors. Change the function, or raise the setting."
+
+      - alert: MisoTriggerLags
+        expr: max by (trigger) (miso_trigger_lag_seconds) > 300 unless max by (trigger) (miso_trigger_paused) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Trigger {{ $labels.trigger }} is over five minutes behind"
+          description: "`miso trigger list` shows its last error. Check the receiver, or use larger batches."
+
+      - alert: MisoTriggerStopped
+        expr: max by (trigger) (miso_trigger_delivering) == 0 unless max by (trigger) (miso_trigger_paused) == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Trigger {{ $labels.trigger }} has no delivering node"
+          description: "Start a node that has its function and may deliver."
+
+      - alert: MisoTriggerDeadLetters
+        expr: max by (trigger) (miso_trigger_dead_letters) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Trigger {{ $labels.trigger }} has dead letters"
+          description: "Its receiver has rejected events. Fix it, and run `miso trigger retry`."
+
+      - alert: MisoTriggerLostEntries
+        expr: sum by (trigger) (increase(miso_trigger_trimmed_total[15m])) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Trigger {{ $labels.trigger }} has lost entries"
+          description: "They were trimmed before their delivery. Raise MAXLEN, or let the trigger remove entries with --consume."

@@ -216,3 +216,45 @@ tests:
       - eval_time: 20m
         alertname: MisoFailedOver
         exp_alerts: []
+
+  - interval: 1m
+    input_series:
+      - {series: 'miso_trigger_lag_seconds{trigger="sales"}', values: "400x20"}
+      - {series: 'miso_trigger_delivering{trigger="sales"}', values: "0x20"}
+      - {series: 'miso_trigger_paused{trigger="sales"}', values: "0x20"}
+      - {series: 'miso_trigger_dead_letters{trigger="sales"}', values: "2x20"}
+      - {series: 'miso_trigger_trimmed_total{trigger="sales"}', values: "0+1x20"}
+      - {series: 'miso_trigger_lag_seconds{trigger="paused"}', values: "400x20"}
+      - {series: 'miso_trigger_delivering{trigger="paused"}', values: "0x20"}
+      - {series: 'miso_trigger_paused{trigger="paused"}', values: "1x20"}
+      - {series: 'miso_trigger_dead_letters{trigger="paused"}', values: "0x20"}
+      - {series: 'miso_trigger_trimmed_total{trigger="paused"}', values: "7x20"}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: MisoTriggerLags
+        exp_alerts:
+          - exp_labels: {severity: warning, trigger: sales}
+            exp_annotations:
+              summary: "Trigger sales is over five minutes behind"
+              description: "`miso trigger list` shows its last error. Check the receiver, or use larger batches."
+      - eval_time: 10m
+        alertname: MisoTriggerStopped
+        exp_alerts:
+          - exp_labels: {severity: critical, trigger: sales}
+            exp_annotations:
+              summary: "Trigger sales has no delivering node"
+              description: "Start a node that has its function and may deliver."
+      - eval_time: 10m
+        alertname: MisoTriggerDeadLetters
+        exp_alerts:
+          - exp_labels: {severity: warning, trigger: sales}
+            exp_annotations:
+              summary: "Trigger sales has dead letters"
+              description: "Its receiver has rejected events. Fix it, and run `miso trigger retry`."
+      - eval_time: 10m
+        alertname: MisoTriggerLostEntries
+        exp_alerts:
+          - exp_labels: {severity: critical, trigger: sales}
+            exp_annotations:
+              summary: "Trigger sales has lost entries"
+              description: "They were trimmed before their delivery. Raise MAXLEN, or let the trigger remove entries with --consume."

@@ -81,6 +81,15 @@ witness: ""
 # The functions whose writes are answered only once the near nodes have them, such as [sessions] (docs/concepts.md#waiting-for-near-peers).
 waitForNear: []
 
+# Post changes to functions (docs/triggers.md).
+triggers:
+  # By name, for example: sales: {function: pos, keys: "shop-*:sales", url: "http://gateway.openfaas:8080/function/accounts", batch: 100}
+  definitions: {}
+  # A Secret whose key `secret` signs the requests: "whsec_" and 24 to 64 bytes in base64. The definitions need it.
+  existingSecret: ""
+  # A ConfigMap whose key `ca.crt` has the authorities of https receivers. Empty for the JDK's.
+  caConfigMap: ""
+
 # The site that these nodes form. Sites are connected by uplinks; see examples/site.yaml.
 site:
   # Empty selects the default site, which cannot have uplinks.

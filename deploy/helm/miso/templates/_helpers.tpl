@@ -93,3 +93,31 @@ app.kubernetes.io/part-of: miso
 {{- $name := printf "miso-node.%s" .Release.Namespace -}}
 miso-node,{{ if regexMatch "^(miso|default)$|^[^-]+-[^-]" .Release.Namespace }}{{ $name }},{{ end }}{{ $name }}.svc,{{ $name }}.svc.{{ .Values.clusterDomain }}
 {{- end }}
+
+{{/* The node's variables for the section triggers, as YAML. */}}
+{{- define "miso.triggerVariables" -}}
+{{- $triggers := .Values.triggers | default dict }}
+{{- if and $triggers.definitions (not $triggers.existingSecret) }}
+{{- fail "triggers.existingSecret: name a Secret whose key 'secret' signs the requests of the triggers" }}
+{{- end }}
+{{- range $name, $value := dict "MISO_TRIGGERS" $triggers.definitions "MISO_TRIGGER_SECRET" $triggers.existingSecret "MISO_TRIGGER_CA_FILE" $triggers.caConfigMap }}
+{{- if and $value (hasKey $.Values.env $name) }}
+{{- fail (printf "env.%s: the chart sets this variable from the section triggers; remove it from env" $name) }}
+{{- end }}
+{{- end }}
+{{- with $triggers.definitions }}
+- name: MISO_TRIGGERS
+  value: {{ toJson . | replace "$" "$$" | quote }}
+{{- end }}
+{{- with $triggers.existingSecret }}
+- name: MISO_TRIGGER_SECRET
+  valueFrom:
+    secretKeyRef:
+      name: {{ quote . }}
+      key: secret
+{{- end }}
+{{- if $triggers.caConfigMap }}
+- name: MISO_TRIGGER_CA_FILE
+  value: "/etc/miso/triggers/ca.crt"
+{{- end }}
+{{- end }}

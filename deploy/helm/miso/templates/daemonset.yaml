@@ -207,6 +207,9 @@ spec:
               value: {{ . | quote }}
             {{- end }}
             {{- end }}
+            {{- with include "miso.triggerVariables" . }}
+            {{- trim . | nindent 12 }}
+            {{- end }}
             {{- with include "miso.siteVariables" . }}
             {{- trim . | nindent 12 }}
             {{- end }}
@@ -284,6 +287,11 @@ spec:
               mountPath: /etc/miso/redis
               readOnly: true
             {{- end }}
+            {{- if (.Values.triggers).caConfigMap }}
+            - name: trigger-ca
+              mountPath: /etc/miso/triggers
+              readOnly: true
+            {{- end }}
             # The JVM writes to it.
             - name: tmp
               mountPath: /tmp
@@ -317,6 +325,11 @@ spec:
                       path: ca.d/chart.crt
                     - key: revoked
                       path: revoked.d/chart
+        {{- end }}
+        {{- with (.Values.triggers).caConfigMap }}
+        - name: trigger-ca
+          configMap:
+            name: {{ quote . }}
         {{- end }}
         {{- with $redisTls }}
         - name: redis-tls

@@ -1,0 +1,7 @@
+security:
+  open: true
+triggers:
+  existingSecret: trigger-secret
+  caConfigMap: receiver-ca
+  definitions:
+    sales: {function: pos, keys: "shop-*:sales", url: "https://accounts.example.com/", batch: 100, consume: true}
