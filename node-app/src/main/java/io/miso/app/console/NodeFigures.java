@@ -4,6 +4,7 @@ import io.miso.app.status.PrimaryLines;
 import io.miso.app.status.StatusPage;
 import io.miso.app.status.VoterLines;
 import io.miso.app.terminal.JsonLine;
+import io.miso.app.trigger.TriggerObject;
 import io.miso.grpc.node.v1.FunctionStatus;
 import io.miso.grpc.node.v1.LimitStatus;
 import io.miso.grpc.node.v1.NodeLabel;
@@ -61,6 +62,9 @@ record NodeFigures(StatusResponse status, History history) {
     members.put(
         "primaries",
         status.getPrimariesList().stream().map(PrimaryLines::members).toList());
+    members.put(
+        "triggers",
+        status.getTriggersList().stream().map(TriggerObject::members).toList());
     if (status.hasVoters()) {
       members.put("voters", new VoterLines(status.getVoters()).members());
     }

@@ -38,6 +38,7 @@ record PageFile(String resource, ContentType type) {
       script("sites.js"),
       script("table.js"),
       script("text.js"),
+      script("triggers.js"),
       script("verdict.js"),
       Map.entry("/uplot.css", new PageFile(UPLOT + "min.css", STYLE)),
       Map.entry("/uplot.js", new PageFile(UPLOT + "iife.min.js", SCRIPT)));

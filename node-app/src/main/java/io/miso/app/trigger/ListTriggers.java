@@ -55,7 +55,7 @@ final class ListTriggers implements Runnable {
     }
     output.print(
         () -> triggers.isEmpty() ? List.of("no triggers") : lines(triggers),
-        () -> triggers.stream().map(ListTriggers::members).toList());
+        () -> triggers.stream().map(TriggerObject::members).toList());
   }
 
   private static List<String> lines(List<TriggerStatus> triggers) {
@@ -93,27 +93,6 @@ final class ListTriggers implements Runnable {
       }
     }
     return Stream.concat(table.lines("").stream(), errors.stream()).toList();
-  }
-
-  private static Map<String, Object> members(TriggerStatus trigger) {
-    Map<String, Object> members = new LinkedHashMap<>();
-    members.put("name", trigger.getName());
-    members.put("function", trigger.getFunction());
-    members.put("keys", trigger.getKeys());
-    members.put("objects", trigger.getObjects());
-    members.put("url", trigger.getUrl());
-    members.put("batch", trigger.getBatch());
-    members.put("consume", trigger.getConsume());
-    members.put("configured", trigger.getConfigured());
-    members.put("state", trigger.getState());
-    members.put("node", trigger.getNode());
-    members.put("delivered", trigger.getFigures().getDelivered());
-    members.put("pending", trigger.getFigures().getPending());
-    members.put("lagMs", trigger.getFigures().getLagMs());
-    members.put("deadLetters", trigger.getFigures().getDeadLetters());
-    members.put("trimmed", trigger.getFigures().getTrimmed());
-    members.put("lastError", trigger.getFigures().getLastError());
-    return members;
   }
 
   private void showLetters() {

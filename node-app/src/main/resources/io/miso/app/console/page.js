@@ -4,6 +4,7 @@ import { cell, fill } from './table.js';
 import { silence, verdict } from './verdict.js';
 import { showPrimaries, showVoters } from './primaries.js';
 import { showSites } from './sites.js';
+import { showTriggers } from './triggers.js';
 import { showPlots } from './plots.js';
 import { showRedis } from './redis.js';
 import { search, showList, showValue } from './lists.js';
@@ -97,6 +98,7 @@ async function showNode() {
     : data.peersInAll > data.peers.length ? `${count(data.peersInAll - data.peers.length)} more nodes are not shown. Unreachable nodes are listed first.` : '';
   showPrimaries(find('primaries'), data.primaries);
   showVoters(find('voters'), data.voters);
+  showTriggers(find('triggers'), data.triggers);
   showSites(find('sites'), data.site);
   fill(find('refused').tBodies[0], data.refused.map((limit) => ({
     key: limit.setting,

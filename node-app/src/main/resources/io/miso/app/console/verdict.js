@@ -4,6 +4,7 @@ import { count, duration, miso, notice, problem, several, text, time } from './t
 import { dataNotices, functionNotices, recoveryNotices } from './faults.js';
 import { failoverNotices } from './primaries.js';
 import { siteNotices } from './sites.js';
+import { triggerNotices } from './triggers.js';
 
 const BEHIND_MS = 5_000;
 const RETURN_SHOWN_MS = 10 * 60_000;
@@ -97,6 +98,7 @@ export function verdict(data, startedAt) {
     ...sites.problems,
     ...recoveryNotices(data),
     ...failoverNotices(data),
+    ...triggerNotices(data.triggers),
   ];
   if (ownData.length > 0) return problems;
   return [...problems, ...sites.summary, ...(behind.length > 0 ? [] : overall(data)), ...returns(data, startedAt).slice(0, MAX_NOTICES)];

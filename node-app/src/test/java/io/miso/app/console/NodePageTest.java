@@ -76,6 +76,7 @@ final class NodePageTest {
         "/lists.js",
         "/plots.js",
         "/primaries.js",
+        "/triggers.js",
         "/redis.js",
         "/sites.js",
         "/table.js",

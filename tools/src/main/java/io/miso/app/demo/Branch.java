@@ -1,7 +1,7 @@
 package io.miso.app.demo;
 
 import io.miso.sdk.BoundedCounter;
-import io.miso.sdk.GCounter;
+import io.miso.sdk.CrdtLog;
 import io.miso.sdk.Miso;
 import io.miso.sdk.StatefulObject;
 import io.miso.surroundings.Address;
@@ -34,9 +34,9 @@ final class Branch implements AutoCloseable {
     return shared().getBoundedCounter("stock");
   }
 
-  /** Returns a shop's count of sales, which only that shop and the cloud replicate. */
-  GCounter salesOf(String shop) {
-    return miso.statefulObject(shop + "/till").getGCounter("sales");
+  /** Returns a shop's log of sales, which only that shop and the cloud replicate. */
+  CrdtLog<String> salesOf(String shop) {
+    return miso.statefulObject(shop + "/till").getLog("sales");
   }
 
   /** Serves customers who want one item each, and returns how many got one. */
@@ -44,7 +44,7 @@ final class Branch implements AutoCloseable {
     int sold = 0;
     for (int i = 0; i < customers; i++) {
       if (stock().trySubtract(1)) {
-        salesOf(site).add(1);
+        salesOf(site).append("bicycle");
         sold++;
       }
     }

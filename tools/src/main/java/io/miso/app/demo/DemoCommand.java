@@ -75,7 +75,7 @@ public final class DemoCommand implements Tool, Callable<Integer> {
   @Option(
       names = "--sites",
       description =
-          "Show a cloud and two shops instead: one shop goes offline, sells its share of the stock, and catches up. Takes no other option.")
+          "Show a cloud and two shops instead: one shop goes offline, sells its share of the stock, and catches up. A function in the cloud processes the sales. Takes no other option.")
   private boolean sites;
 
   /** The released name of {@code --partition}. */

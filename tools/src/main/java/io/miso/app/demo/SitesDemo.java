@@ -1,5 +1,6 @@
 package io.miso.app.demo;
 
+import io.miso.node.settings.TriggerSpecs;
 import io.miso.app.child.Relay;
 import io.miso.app.connection.NodeConnection;
 import io.miso.app.demo.Cluster.Member;
@@ -20,7 +21,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Shows a cloud and two shops, one of which goes offline, sells its share of the stock and catches
- * up. That shop's uplink passes through a relay in this process. Every claim is checked before it
+ * up. A trigger posts all sales to a function in the cloud. That shop's uplink passes through a relay in this process. Every claim is checked before it
  * is printed.
  */
 record SitesDemo(Progress progress) {
@@ -39,8 +40,21 @@ record SitesDemo(Progress progress) {
    */
   List<Member> play(Cluster cluster) {
     progress.line("Three sites: a cloud, and two shops that only dial out to it");
-    Address hub =
-        cluster.startDaemons(Map.of(CLOUD, Map.of("MISO_SITE", CLOUD))).get(0);
+    try (InvoiceFunction function = new InvoiceFunction()) {
+      play(cluster, function);
+    }
+    return List.of();
+  }
+
+  private void play(Cluster cluster, InvoiceFunction function) {
+    Map<String, String> variables = Map.of(
+        "MISO_SITE",
+        CLOUD,
+        "MISO_TRIGGERS",
+        function.trigger(),
+        "MISO_TRIGGER_SECRET",
+        TriggerSpecs.newSecret());
+    Address hub = cluster.startDaemons(Map.of(CLOUD, variables)).get(0);
     try (Relay uplink = new Relay(hub.port())) {
       List<Address> shops = cluster.startDaemons(Map.of(
           FIRST, shop(FIRST, new Address(uplink.host(), uplink.port())),
@@ -54,13 +68,13 @@ record SitesDemo(Progress progress) {
         play.sellOffline();
         uplink.open();
         play.catchUp();
+        play.invoice(function);
       }
     } catch (MisoException e) {
       throw UserFailure.from(e);
     } catch (IOException e) {
       throw new UserFailure("cannot close the relay of the uplink: " + e.getMessage(), e);
     }
-    return List.of();
   }
 
   private static Map<String, String> shop(String name, Address parent) {
@@ -120,15 +134,24 @@ record SitesDemo(Progress progress) {
       require(acknowledged.equals(List.of(FIRST, SECOND)), "sync reached only " + acknowledged);
       await(
           "the cloud counts " + sold + " sales",
-          () -> cloud.salesOf(FIRST).getValue() + cloud.salesOf(SECOND).getValue() == sold);
-      require(
-          second.salesOf(FIRST).getValue() == 0, SECOND + " has received the sales of " + FIRST);
+          () -> cloud.salesOf(FIRST).size() + cloud.salesOf(SECOND).size() == sold);
+      require(second.salesOf(FIRST).size() == 0, SECOND + " has received the sales of " + FIRST);
       progress.line("");
       progress.line(
           "All sites agree, and nothing was oversold: of %d bicycles, %d are sold and %d left."
               .formatted(2 * SHARE, sold, left));
       progress.line(
           "The cloud has the sales of both shops; " + SECOND + " has none of " + FIRST + "'s.");
+    }
+
+    void invoice(InvoiceFunction function) {
+      await(
+          "the cloud's function has an invoice for each sale",
+          () -> function.invoicesOf(FIRST) == SHARE
+              && function.invoicesOf(SECOND) == CUSTOMERS_OF_SECOND);
+      progress.line(
+          "A trigger ran the cloud's function for each sale: it wrote %d invoices, %d for the offline sales."
+              .formatted(SHARE + CUSTOMERS_OF_SECOND, SHARE));
     }
 
     private SyncResult syncAll() {

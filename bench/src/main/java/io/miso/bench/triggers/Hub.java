@@ -1,0 +1,96 @@
+package io.miso.bench.triggers;
+
+import java.time.Duration;
+import io.miso.node.settings.TriggerSpecs;
+import java.util.function.ObjIntConsumer;
+import java.net.URI;
+import java.util.Locale;
+import java.io.IOException;
+import java.util.Map;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.miso.bench.comparison.Daemon;
+import io.miso.bench.comparison.MeasuredProcess;
+import io.miso.bench.comparison.Ports;
+import io.miso.bench.report.Report;
+import io.miso.grpc.node.v1.NodeServiceGrpc;
+import io.miso.grpc.node.v1.TriggerRequest;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.Pipeline;
+import redis.clients.jedis.StreamEntryID;
+
+/** A daemon with the default settings, other keys, and a trigger on the keys {@code shop-*:sales}. */
+final class Hub implements AutoCloseable {
+  static final int BATCH = 100;
+  private static final int PIPELINE = 1_000;
+  private static final Map<String, String> SALE = Map.of("receipt", "x".repeat(200));
+
+  private final MeasuredProcess daemon;
+  private final ManagedChannel channel;
+  private final Jedis redis;
+  private final int otherKeys;
+
+  Hub(int otherKeys, URI receiver) throws IOException {
+    int port = Ports.free();
+    String trigger = "{sales {function = redis, keys = \"shop-*:sales\", batch = %d, url = \"%s\"}}"
+        .formatted(BATCH, receiver);
+    this.daemon = Daemon.start(
+        new ProcessBuilder(Daemon.command()),
+        Daemon.directory(),
+        Map.of(
+            "MISO_REDIS_PORT",
+            Integer.toString(port),
+            "MISO_TRIGGERS",
+            trigger,
+            "MISO_TRIGGER_SECRET",
+            TriggerSpecs.newSecret()));
+    this.channel = NettyChannelBuilder.forAddress("127.0.0.1", daemon.port())
+        .usePlaintext()
+        .build();
+    this.redis = new Jedis("127.0.0.1", port, 120_000);
+    this.otherKeys = otherKeys;
+    // These keys share the pattern's prefix, so an index of names cannot skip them.
+    send(otherKeys, (pipeline, i) -> pipeline.set("shop-" + i + ":stock", "1"));
+    Report.require("the number of keys", redis.dbSize(), otherKeys);
+  }
+
+  Jedis redis() {
+    return redis;
+  }
+
+  Duration cpu() {
+    return daemon.cpu();
+  }
+
+  void sell(String key, int count) {
+    send(count, (pipeline, i) -> pipeline.xadd(key, StreamEntryID.NEW_ENTRY, SALE));
+  }
+
+  void trigger(TriggerRequest.Action action) {
+    var unused = NodeServiceGrpc.newBlockingStub(channel)
+        .trigger(TriggerRequest.newBuilder().setName("sales").setAction(action).build());
+  }
+
+  private void send(int count, ObjIntConsumer<Pipeline> command) {
+    try (Pipeline pipeline = redis.pipelined()) {
+      for (int i = 1; i <= count; i++) {
+        command.accept(pipeline, i);
+        if (i % PIPELINE == 0) {
+          pipeline.sync();
+        }
+      }
+    }
+  }
+
+  @Override
+  public String toString() {
+    return String.format(Locale.ROOT, "%,d other keys", otherKeys);
+  }
+
+  @Override
+  public void close() {
+    redis.close();
+    channel.shutdownNow();
+    daemon.close();
+  }
+}

@@ -1,0 +1,31 @@
+package io.miso.app.trigger;
+
+import java.util.Map;
+import java.util.LinkedHashMap;
+import io.miso.grpc.node.v1.TriggerStatus;
+
+/** The JSON form of a trigger, for the command line and the console. */
+public final class TriggerObject {
+  private TriggerObject() {}
+
+  public static Map<String, Object> members(TriggerStatus trigger) {
+    Map<String, Object> members = new LinkedHashMap<>();
+    members.put("name", trigger.getName());
+    members.put("function", trigger.getFunction());
+    members.put("keys", trigger.getKeys());
+    members.put("objects", trigger.getObjects());
+    members.put("url", trigger.getUrl());
+    members.put("batch", trigger.getBatch());
+    members.put("consume", trigger.getConsume());
+    members.put("configured", trigger.getConfigured());
+    members.put("state", trigger.getState());
+    members.put("node", trigger.getNode());
+    members.put("delivered", trigger.getFigures().getDelivered());
+    members.put("pending", trigger.getFigures().getPending());
+    members.put("lagMs", trigger.getFigures().getLagMs());
+    members.put("deadLetters", trigger.getFigures().getDeadLetters());
+    members.put("trimmed", trigger.getFigures().getTrimmed());
+    members.put("lastError", trigger.getFigures().getLastError());
+    return members;
+  }
+}
