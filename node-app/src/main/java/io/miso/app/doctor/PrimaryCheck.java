@@ -30,7 +30,7 @@ final class PrimaryCheck {
 
   /** Concurrent entries of a stream all stay, so a site that only appends needs no primary. */
   private static boolean edits(NeighbourSite child, String function) {
-    return child.getEditedFunctionsList().contains(function)
+    return !child.getAppendOnlyFunctionsList().contains(function)
         && child.getFunctionsList().contains(function)
         && child.getWritableCount() + child.getWritableKeysCount() > 0;
   }

@@ -24,10 +24,11 @@ final class PrimaryCheckTest {
         .addChildrenBuilder()
         .setName("shop")
         .addFunctions("jobs")
+        .addAppendOnlyFunctions("jobs")
         .addWritableKeys("shop:");
     assertThat(PrimaryCheck.of(status.build())).as("it only appends").hasSize(1);
 
-    status.getSiteBuilder().getChildrenBuilder(2).addEditedFunctions("jobs");
+    status.getSiteBuilder().getChildrenBuilder(2).clearAppendOnlyFunctions();
 
     assertThat(PrimaryCheck.of(status.build()).toString())
         .contains("the site 'shop' writes to function 'jobs'");

@@ -70,8 +70,9 @@ final class InfoCommand {
       return text.reply();
     }
     boolean isOperator = call.client().isOperator();
+    // Stale figures of the uplink could claim that unsent data has left the site.
     return call.isNested()
-        ? InfoReport.addStatus(text, status, isOperator)
+        ? InfoReport.addStatus(text, status.toBuilder().clearSite().build(), isOperator)
         : call.defer(() ->
             refreshStatus().thenApply(current -> InfoReport.addStatus(text, current, isOperator)));
   }

@@ -42,7 +42,7 @@ final class Wait {
   private final CompletableFuture<Integer> result = new CompletableFuture<>();
   private @Nullable CompletableFuture<SyncResult> round;
   private int peers;
-  private long roundMs = FIRST_ROUND_MS;
+  private long roundMs;
   private long pauseMs = MIN_PAUSE_MS;
 
   /** @param timeoutMs 0 for no timeout */
@@ -53,6 +53,8 @@ final class Wait {
       long wanted,
       long timeoutMs) {
     this.scope = scope;
+    // A round ends by itself if the uplink is down, and a new one would resend data on a slow link.
+    this.roundMs = scope == SyncScope.PARENT ? MAX_ROUND_MS : FIRST_ROUND_MS;
     this.context = context;
     this.databases = databases;
     this.wanted = (int) Math.max(0, Math.min(Integer.MAX_VALUE, wanted));

@@ -151,9 +151,11 @@ final class ConsumerGroup {
     }
   }
 
-  /** Records a request that returned no entry. It writes only if it has to create the consumer. */
+  /** Records a request that returned no entry. A consumer with pending entries is still written, so that no client of another node removes it as dead. */
   void poll(Call call, String consumer, Polls polls) {
-    if (state().consumer(consumer) == null) {
+    LogGroup group = state();
+    if (group.consumer(consumer) == null
+        || !group.pendingOf(consumer, LogId.MIN, LogId.MAX).isEmpty()) {
       touch(call, consumer, false);
     } else {
       polls.record(call, key, name, consumer);

@@ -108,6 +108,20 @@ class TwoNodesTest {
   }
 
   @Test
+  void consumerWithPendingEntries_isSeenByAllNodes() {
+    Stream.of(
+            "XADD s * a 1",
+            "XGROUP CREATE s g 0",
+            "XREADGROUP GROUP g w STREAMS s >",
+            "XREADGROUP GROUP g w BLOCK 120 STREAMS s >",
+            "XREADGROUP GROUP g w STREAMS s >",
+            "WAIT 1 0")
+        .forEach(here::call);
+
+    assertThat(there.call("XINFO STREAM s FULL")).isEqualTo(here.call("XINFO STREAM s FULL"));
+  }
+
+  @Test
   void info_countsThePeersThatReplicateTheFunction() {
     assertThat(here.call("INFO replication")).contains("connected_slaves:1");
     try (TestClient alone = FIRST.connect(TestNode.newFunction())) {

@@ -43,6 +43,10 @@ final class UplinkTest {
     assertThat(cloud.call("WAITPARENT 1 0")).contains("ERR this site has no parent");
     assertThat(cloud.call("INFO miso")).doesNotContain("miso_uplink");
 
+    till.call("MULTI");
+    till.call("INFO miso");
+    assertThat(till.call("EXEC")).contains("miso_peers").doesNotContain("miso_uplink");
+
     hub.close();
     till.call("XADD shop:sales * item jam");
 
@@ -59,14 +63,16 @@ final class UplinkTest {
     cloud.call("XREADGROUP GROUP g cloud STREAMS shop:sales >");
     till.callUntil("XINFO CONSUMERS shop:sales g", consumers -> consumers.contains("cloud"));
     write("XADD shop:sales MAXLEN 1 * item jam");
-    assertThat(editedFunctions()).isEmpty();
+    assertThat(appendOnlyFunctions()).containsExactly("redis");
 
     write("XREADGROUP GROUP g till STREAMS shop:sales >");
-    assertThat(editedFunctions()).hasSize(1);
+    assertThat(appendOnlyFunctions()).isEmpty();
 
     till.call("AUTH jobs unused");
+    write("XADD shop:jobs * job 1");
+    assertThat(appendOnlyFunctions()).containsExactly("jobs");
     write("SET shop:lock mine NX");
-    assertThat(editedFunctions()).contains("jobs");
+    assertThat(appendOnlyFunctions()).isEmpty();
   }
 
   private void write(String command) {
@@ -74,7 +80,7 @@ final class UplinkTest {
     assertThat(till.call("WAITPARENT 1 0")).isEqualTo("1");
   }
 
-  private List<String> editedFunctions() {
+  private List<String> appendOnlyFunctions() {
     return hub.node()
         .operations()
         .status()
@@ -82,6 +88,6 @@ final class UplinkTest {
         .join()
         .getSite()
         .getChildren(0)
-        .getEditedFunctionsList();
+        .getAppendOnlyFunctionsList();
   }
 }

@@ -46,7 +46,8 @@ final class WatchEvents {
         type,
         state != null,
         () -> ResultValues.whole(
-            type, OperationResult.of(type, state == null ? type.empty() : state, Question.WHOLE)));
+            type, OperationResult.of(type, state == null ? type.empty() : state, Question.WHOLE)),
+        () -> {});
   }
 
   /** Returns the event for a log's latest state, without the entries that earlier events had. */
@@ -57,16 +58,25 @@ final class WatchEvents {
     }
     SentEntries.News news = sent.next(
         name, (OperationResult.Items) OperationResult.of(CrdtType.LOG, log, Question.WHOLE));
-    return change(name, CrdtType.LOG, true, () -> {
-      Map<String, Object> members = ResultValues.whole(CrdtType.LOG, news.page());
-      members.put(
-          "omitted", news.known().stream().mapToInt(SentEntries.Run::count).sum());
-      return members;
-    });
+    return change(
+        name,
+        CrdtType.LOG,
+        true,
+        () -> {
+          Map<String, Object> members = ResultValues.whole(CrdtType.LOG, news.page());
+          members.put(
+              "omitted", news.known().stream().mapToInt(SentEntries.Run::count).sum());
+          return members;
+        },
+        () -> sent.forget(name));
   }
 
   private static ByteString change(
-      String name, CrdtType type, boolean exists, Supplier<Map<String, Object>> value) {
+      String name,
+      CrdtType type,
+      boolean exists,
+      Supplier<Map<String, Object>> value,
+      Runnable ifUnsent) {
     Map<String, Object> data = object("name", name, "type", type.label(), "exists", exists);
     try {
       Map<String, Object> withValue = object();
@@ -75,6 +85,7 @@ final class WatchEvents {
       return event(
           "change", JsonWriter.line(withValue, MAX_DATA_BYTES).orElseThrow(WatchEvents::tooLarge));
     } catch (Problem problem) {
+      ifUnsent.run();
       data.put("problem", problem.json());
       return event("change", JsonWriter.line(data));
     }

@@ -21,12 +21,14 @@ public final class ChildFunctions {
   /** For each site, the time at which it last used each function. Each inner map is its own lock, so sites do not wait for each other. */
   private final Map<String, Map<String, Long>> bySite = new ConcurrentHashMap<>();
 
-  /** For each site, those of its counted functions in which it has done more than add or remove entries of logs. */
+  /** For each site, those of its counted functions in which it has sent another type than a log, or has read a log as a consumer. */
   private final Map<String, Set<String>> edited = new ConcurrentHashMap<>();
 
-  /** Returns the functions in which a site has done more than add or remove entries of logs, sorted. */
-  public List<String> editedBy(String site) {
-    return edited.getOrDefault(site, Set.of()).stream().sorted().toList();
+  /** Returns those of a site's functions that it has not edited. */
+  public List<String> appendOnly(String site, List<String> functions) {
+    return functions.stream()
+        .filter(Predicate.not(edited.getOrDefault(site, Set.of())::contains))
+        .toList();
   }
 
   /** Notes the admitted states of a site. A full state can also have the consumers of this site. */
