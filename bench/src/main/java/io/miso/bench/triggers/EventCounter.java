@@ -1,22 +1,24 @@
 package io.miso.bench.triggers;
 
-import java.util.Set;
-import java.io.StringReader;
-import java.util.concurrent.TimeUnit;
-import java.net.URI;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.concurrent.ConcurrentHashMap;
-import java.net.InetSocketAddress;
 import com.google.gson.stream.JsonReader;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.miso.bench.report.Report;
+import java.io.IOException;
+import java.io.StringReader;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 
 /** The receiver. It parses each batch, and counts the distinct events. */
 final class EventCounter implements AutoCloseable {
-  private final HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+  private final HttpServer server =
+      HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
   private final Set<String> ids = ConcurrentHashMap.newKeySet();
   private final Semaphore arrived = new Semaphore(0);
 

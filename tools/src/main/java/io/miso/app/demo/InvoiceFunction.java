@@ -1,22 +1,23 @@
 package io.miso.app.demo;
 
-import java.io.IOException;
-import java.util.HashMap;
-import java.util.concurrent.ConcurrentHashMap;
-import java.net.InetSocketAddress;
-import java.util.Map;
-import io.miso.app.terminal.UserFailure;
-import java.util.Objects;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.miso.app.terminal.UserFailure;
+import io.miso.surroundings.Address;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** The cloud's function in {@link SitesDemo}. A trigger posts each sale to it, and it writes one invoice per event id. */
 final class InvoiceFunction implements AutoCloseable {
   private static final JsonFactory JSON = new JsonFactory();
-  private static final String HOST = "127.0.0.1";
 
   private final HttpServer server;
 
@@ -25,7 +26,7 @@ final class InvoiceFunction implements AutoCloseable {
 
   InvoiceFunction() {
     try {
-      server = HttpServer.create(new InetSocketAddress(HOST, 0), 0);
+      server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     } catch (IOException e) {
       throw new UserFailure(
           "the function cannot open a port on the loopback address: " + e.getMessage(), e);
@@ -36,8 +37,10 @@ final class InvoiceFunction implements AutoCloseable {
 
   /** Returns the value of {@code MISO_TRIGGERS} that sends the sales of all shops here. */
   String trigger() {
-    return "{invoices {function = %s, objects = \"shop-*/till\", existing = true, url = \"http://%s:%d/\"}}"
-        .formatted(Branch.FUNCTION, HOST, server.getAddress().getPort());
+    InetSocketAddress bound = server.getAddress();
+    return "{invoices {function = %s, objects = \"shop-*/till\", existing = true, url = \"http://%s/\"}}"
+        .formatted(
+            Branch.FUNCTION, new Address(bound.getAddress().getHostAddress(), bound.getPort()));
   }
 
   long invoicesOf(String shop) {
