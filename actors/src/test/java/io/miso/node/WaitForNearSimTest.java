@@ -4,7 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.CrdtType;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.SessionId;
+import io.miso.node.operation.Step;
+import io.miso.node.operation.Steps;
+import io.miso.node.operation.Update;
 import io.miso.node.simulation.SimulatedCluster;
 import java.time.Duration;
 import java.util.List;
@@ -79,6 +84,21 @@ final class WaitForNearSimTest {
     cluster.advance(Duration.ofMinutes(1));
     addMs(VISITS);
     assertThat(visitsOn(2)).isEqualTo(4);
+  }
+
+  @Test
+  void resentWrite_waitsLikeItsFirstAttempt() {
+    NodeOperations node = cluster.node(0).operations();
+    Steps add =
+        new Steps(new SessionId(1, 1), 1, 0, List.of(new Step.Change(new Update.CounterAdd(1))));
+    cluster.network().delay(cluster.node(0), cluster.node(1), Duration.ofMillis(100));
+    var first = node.perform(VISITS, add);
+    cluster.advance(Duration.ofMillis(20));
+
+    cluster.await(node.perform(VISITS, add));
+
+    assertThat(first).isCompleted();
+    assertThat(visitsOn(1)).isEqualTo(1);
   }
 
   @Test

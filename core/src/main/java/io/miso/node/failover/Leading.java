@@ -216,7 +216,8 @@ final class Leading implements FailoverState {
       return Optional.empty();
     }
     return Optional.of(role.ofPrimary(
-            followers.all().stream().anyMatch(CommitFeed::isStarted)
+            followers.all().stream()
+                    .anyMatch(feed -> feed.isStarted() || feed.fault().isEmpty())
                 ? "is preparing a standby"
                 : "has no standby; start another node with storage, or set MISO_FAILOVER_ALONE=true")
         + role.votersFault());

@@ -154,7 +154,11 @@ public final class Router implements Primaries.Calls {
     return hasFailover(call.function())
         ? CompletableFuture.failedStage(new UnconfirmedException("a write to function '"
             + call.function() + "' is unconfirmed: the function has changed to automatic failover"))
-        : call.local.apply(operations(mode), Deadline.NONE);
+        : call.local.apply(operations(mode), Deadline.NONE).thenCompose(result -> {
+          CompletableFuture<T> received = new CompletableFuture<>();
+          whenReceived(call.object, null, () -> received.complete(result));
+          return received;
+        });
   }
 
   /** See {@link NodeOperations#watch}. */

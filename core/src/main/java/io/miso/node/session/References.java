@@ -177,10 +177,11 @@ final class References implements OperationIntake {
 
   private void send(BoundCrdt bound, CrdtKey key, BoundCrdt.Asked asked) {
     bound.underWay.add(asked);
+    int writes = asked.steps.areLooks() ? 0 : 1;
     session.act(by, () -> {
-      session.unfinishedGroups.incrementAndGet();
+      session.unfinishedGroups.addAndGet(writes);
       node.perform(key, asked.steps).whenComplete((results, failure) -> {
-        session.unfinishedGroups.decrementAndGet();
+        session.unfinishedGroups.addAndGet(-writes);
         inStream.accept(() -> {
           asked.results = failure == null ? results : all(asked.steps.steps(), failed(failure));
           answerFirst(bound, key);

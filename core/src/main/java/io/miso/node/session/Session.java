@@ -60,7 +60,7 @@ final class Session {
   private final long epoch;
   private final Slots slots = new Slots();
 
-  /** The groups that have no result yet, if the session has no sequence. */
+  /** The groups of writes that have no result yet, if the session has no sequence. */
   final AtomicInteger unfinishedGroups = new AtomicInteger();
 
   private @Nullable Stream stream;

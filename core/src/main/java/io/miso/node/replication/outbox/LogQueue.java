@@ -104,7 +104,8 @@ public final class LogQueue {
     long position = backlog.nextPosition();
     List<LogEntry> entries = entry.weight() <= bounds.transactionBytes()
         ? List.of(entry)
-        : LogWriter.write(entry.function(), entry.records(), bounds.batchBytes());
+        : LogWriter.write(
+            entry.function(), entry.records(), bounds.batchBytes(), bounds.transactionBytes());
     entries.forEach(each -> add(new Queued.Entry(position, each, false)));
   }
 
@@ -227,7 +228,9 @@ public final class LogQueue {
     removeLaterParts(queued);
     List<LogRecord> records = queued.entry.records();
     List<LogRecord> current = new ArrayList<>(records.size());
-    long room = bounds.batchBytes() - queued.entry.weight();
+    long weight = queued.entry.weight();
+    long room =
+        (weight > bounds.batchBytes() ? bounds.transactionBytes() : bounds.batchBytes()) - weight;
     for (int i = 0; i < records.size(); i++) {
       LogRecord record = records.get(i);
       if (!outdated.get(i)) {

@@ -21,6 +21,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A delta that extends a deadline may arrive after the value has expired on the peer. */
 final class LateRenewalCoreTest {
@@ -56,8 +58,15 @@ final class LateRenewalCoreTest {
     assertThat(review.outdated(entry(WHOLE, Versions.upTo(2)), 9_000).isEmpty()).isTrue();
   }
 
-  @Test
-  void lateRenewal_isReplacedByTheWholeState_withinItsTransaction() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void lateRenewal_isReplacedByTheWholeState_withinItsTransaction(boolean exceedsABatch) {
+    long batchBytes = exceedsABatch ? entry(WHOLE, Versions.upTo(2)).weight() : 1 << 20;
+    Outbox outbox = new Outbox(
+        new Outbox.Bounds(2, batchBytes, 1 << 20, 60_000, 1 << 20),
+        false,
+        review,
+        new RecordedLosses());
     copies.put(OTHER, PLAIN, true);
     outbox
         .log()
