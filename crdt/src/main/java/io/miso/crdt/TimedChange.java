@@ -205,12 +205,12 @@ public final class TimedChange<S extends Crdt<S>> {
         : WriteTimes.NONE;
     S change = cast(expiredWritesOf(newMembers).withMetadata(renewed, times));
     // Each renewed lifetime is a later version of a pending one, so the two need no join.
-    commit(
-        change,
-        visible
-            .withMetadata(
-                renewed.withObserved(pending.observed().orElse(null)), visible.writeTimes())
-            .join(change));
+    S withRenewed = visible.withMetadata(
+        renewed.withObserved(pending.observed().orElse(null)), visible.writeTimes());
+    boolean onlyRenews =
+        newMembers.isEmpty() && times.size() == 0 && renewed.observed().isEmpty();
+    assert !onlyRenews || withRenewed.join(change).equals(withRenewed) : "a renewal has content";
+    commit(change, onlyRenews ? withRenewed : withRenewed.join(change));
   }
 
   /** Returns those of the replicas and the setter that are in no pending lifetime. */

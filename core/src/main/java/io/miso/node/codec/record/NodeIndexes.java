@@ -30,10 +30,17 @@ public final class NodeIndexes {
   @GuardedBy("this")
   private int lastIndex;
 
+  /** The result of the last lookup. Threads may race, because an entry is immutable. */
+  private @Nullable Entry recent;
+
   NodeIndexes() {}
 
   public void write(RecordBuffer out, ReplicaId replica) {
-    Entry known = entries.get(slotOf(replica));
+    Entry known = recent;
+    if (known == null || !isOf(replica, known)) {
+      known = entries.get(slotOf(replica));
+      recent = known;
+    }
     // Another thread may just have taken an empty slot for another node.
     int index = known != null && isOf(replica, known) ? known.index() : add(replica);
     out.putVarint(index);

@@ -17,6 +17,7 @@ import java.util.Objects;
  */
 public final class RecordBuffer {
   private static final int MAX_VARINT_BYTES = 10;
+  private static final long CONTINUATION_BITS = 0x8080_8080_8080_8080L;
   private static final int MAX_ASCII = 0x7F;
 
   /** For a longer string, the JDK's encoder is faster, although it allocates. */
@@ -49,23 +50,29 @@ public final class RecordBuffer {
     return this;
   }
 
-  /** Most numbers take one byte. The loop has its own method, so that the compiler inlines this one. */
+  /** Most numbers take one byte. Longer ones have their own method, so that the compiler inlines this one. */
   public RecordBuffer putVarint(long value) {
     return (value & ~0x7FL) == 0 ? putByte((int) value) : putLongVarint(value);
   }
 
   private RecordBuffer putLongVarint(long value) {
     reserve(MAX_VARINT_BYTES);
-    byte[] target = bytes;
-    int end = size;
-    long rest = value;
-    while ((rest & ~0x7FL) != 0) {
-      target[end++] = (byte) (rest | 0x80);
-      rest >>>= 7;
-    }
-    target[end] = (byte) rest;
-    size = end + 1;
+    int length = CodedOutputStream.computeUInt64SizeNoTag(value);
+    long continuations =
+        CONTINUATION_BITS >>> (Long.SIZE - Byte.SIZE * Math.min(Long.BYTES, length - 1));
+    // All ten bytes are written, and those beyond the length stay outside the content.
+    RecordReader.FIXED.set(bytes, size, sevenBitsPerByte(value) | continuations);
+    bytes[size + Long.BYTES] = (byte) (value >>> 56);
+    bytes[size + Long.BYTES + 1] = 1;
+    size += length;
     return this;
+  }
+
+  /** Spreads the low 56 bits over eight bytes: into groups of 28, then of 14, then of 7. */
+  private static long sevenBitsPerByte(long value) {
+    long halves = (value & 0x0000_0000_0FFF_FFFFL) | (value & 0x00FF_FFFF_F000_0000L) << 4;
+    long quarters = (halves & 0x0000_3FFF_0000_3FFFL) | (halves & 0x0FFF_C000_0FFF_C000L) << 2;
+    return (quarters & 0x007F_007F_007F_007FL) | (quarters & 0x3F80_3F80_3F80_3F80L) << 1;
   }
 
   public RecordBuffer putSigned(long value) {
