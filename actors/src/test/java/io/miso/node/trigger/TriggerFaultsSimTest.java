@@ -35,7 +35,7 @@ final class TriggerFaultsSimTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void rollingRestarts_repeatNothing(long seed) {
-    try (Run run = new Run(seed, false)) {
+    try (Run run = new Run(seed)) {
       for (int restart = 0; restart < 2 * run.hubs; restart++) {
         run.write(4);
         run.chain.stop(restart % run.hubs);
@@ -52,7 +52,7 @@ final class TriggerFaultsSimTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void crashesAndPartitions_loseNothing(long seed) {
-    try (Run run = new Run(seed, true)) {
+    try (Run run = new Run(seed)) {
       for (int fault = 0; fault < 25; fault++) {
         run.write(3);
         run.fault();
@@ -74,14 +74,8 @@ final class TriggerFaultsSimTest {
     private final int hubs;
     private final boolean consumes;
     private final Chain chain;
-    private final boolean reusesNames;
 
-    /** The counters below this number are no longer written. */
-    private int firstCounter;
-
-    /** @param reusesNames true to write deleted keys again, after which a handover may repeat a state (docs/triggers.md) */
-    Run(long seed, boolean reusesNames) {
-      this.reusesNames = reusesNames;
+    Run(long seed) {
       random = new SplittableRandom(seed);
       hubs = 2 + random.nextInt(2);
       consumes = seed % 2 == 1;
@@ -100,7 +94,7 @@ final class TriggerFaultsSimTest {
         }
         int node = random.nextInt(hubs + SHOPS);
         if (!chain.down.contains(node)) {
-          change(node, "count-" + (firstCounter + random.nextInt(COUNTERS)));
+          change(node, "count-" + random.nextInt(COUNTERS));
         }
         chain.pass(random.nextInt(random.nextInt(8) == 0 ? 12_000 : 500));
       }
@@ -108,7 +102,7 @@ final class TriggerFaultsSimTest {
 
     private void change(int node, String key) {
       switch (random.nextInt(5)) {
-        case 0 -> chain.delete(node, reusesNames ? key : "count-" + firstCounter++);
+        case 0 -> chain.delete(node, key);
         case 1 ->
           chain.write(
               node, key, CrdtType.PNCOUNTER, new Update.Expire(1 + random.nextInt(8_000), true));
@@ -147,7 +141,7 @@ final class TriggerFaultsSimTest {
       }
       chain.pass(15_000);
       chain.await("each missed entry is counted", () -> chain.figures().getTrimmed() >= missed());
-      IntStream.range(0, firstCounter + COUNTERS)
+      IntStream.range(0, COUNTERS)
           .forEach(key -> chain.await(
               "the latest state of count-" + key + " arrives", () -> hasLatest("count-" + key)));
       if (consumes) {

@@ -1,0 +1,46 @@
+package io.miso.node.trigger;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miso.crdt.ORSet;
+import io.miso.crdt.ReplicaId;
+import io.miso.crdt.TimedChange;
+import io.miso.crdt.Value;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class KeyStateTest {
+  private static final ReplicaId OLD = new ReplicaId(1, 1, 1);
+  private static final ReplicaId NEW = new ReplicaId(2, 2, 1);
+
+  @Test
+  void anEarlierTombstone_doesNotChangeTheFingerprint() {
+    ORSet tombstone = add(ORSet.empty(), OLD, "milk", 1_000).delete().state();
+    ORSet rewritten = add(ORSet.empty(), NEW, "tea", 70_000);
+
+    assertThat(rewritten.join(tombstone).digest()).isNotEqualTo(rewritten.digest());
+    assertThat(fingerprint(rewritten.join(tombstone))).isEqualTo(fingerprint(rewritten));
+  }
+
+  @Test
+  void eachWrite_changesTheFingerprint() {
+    ORSet first = add(ORSet.empty(), NEW, "tea", 2_000);
+    ORSet sameTime = add(first, NEW, "milk", 2_000);
+    ORSet sameValue = add(first, NEW, "tea", 3_000);
+    ORSet late = add(first, OLD, "tea", 1_000);
+
+    assertThat(List.of(first, sameTime, sameValue, late))
+        .map(KeyStateTest::fingerprint)
+        .doesNotHaveDuplicates();
+  }
+
+  private static ORSet add(ORSet state, ReplicaId writer, String element, long timeMs) {
+    TimedChange<ORSet> change = TimedChange.of(state, TimedChange.Context.at(timeMs));
+    change.write(state.add(writer, Value.of(element)), writer);
+    return change.state();
+  }
+
+  private static long fingerprint(ORSet state) {
+    return KeyState.fingerprintOf(state, 100_000);
+  }
+}
