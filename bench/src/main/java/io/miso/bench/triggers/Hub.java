@@ -1,12 +1,5 @@
 package io.miso.bench.triggers;
 
-import java.time.Duration;
-import io.miso.node.settings.TriggerSpecs;
-import java.util.function.ObjIntConsumer;
-import java.net.URI;
-import java.util.Locale;
-import java.io.IOException;
-import java.util.Map;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.miso.bench.comparison.Daemon;
@@ -15,6 +8,13 @@ import io.miso.bench.comparison.Ports;
 import io.miso.bench.report.Report;
 import io.miso.grpc.node.v1.NodeServiceGrpc;
 import io.miso.grpc.node.v1.TriggerRequest;
+import io.miso.node.settings.TriggerSpecs;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.ObjIntConsumer;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
 import redis.clients.jedis.StreamEntryID;

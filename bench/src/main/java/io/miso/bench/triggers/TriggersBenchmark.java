@@ -1,16 +1,16 @@
 package io.miso.bench.triggers;
 
-import java.util.LinkedHashMap;
-import java.time.Duration;
-import java.util.function.ToDoubleFunction;
-import java.util.Map;
-import java.util.Set;
-import java.security.GeneralSecurityException;
 import io.miso.bench.comparison.Arguments;
 import io.miso.bench.comparison.Wait;
 import io.miso.bench.report.Report;
 import io.miso.bench.report.Turns;
 import io.miso.grpc.node.v1.TriggerRequest.Action;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.ToDoubleFunction;
 import redis.clients.jedis.StreamEntryID;
 
 /** Measures how fast a trigger delivers a backlog, and whether other keys raise the cost of an event. */

@@ -1,8 +1,8 @@
 package io.miso.app.trigger;
 
-import java.util.Map;
-import java.util.LinkedHashMap;
 import io.miso.grpc.node.v1.TriggerStatus;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /** The JSON form of a trigger, for the command line and the console. */
 public final class TriggerObject {

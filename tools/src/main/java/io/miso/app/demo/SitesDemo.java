@@ -1,11 +1,11 @@
 package io.miso.app.demo;
 
-import io.miso.node.settings.TriggerSpecs;
 import io.miso.app.child.Relay;
 import io.miso.app.connection.NodeConnection;
 import io.miso.app.demo.Cluster.Member;
 import io.miso.app.process.Stopwatch;
 import io.miso.app.terminal.UserFailure;
+import io.miso.node.settings.TriggerSpecs;
 import io.miso.node.site.SiteOverview;
 import io.miso.node.site.SiteOverview.State;
 import io.miso.sdk.MisoException;
