@@ -229,8 +229,11 @@ final class Examination {
     if (settings.discovery().methods().contains(DiscoveryMethod.MDNS)) {
       findings.add(new MdnsCheck(network).of(MdnsCheck.PORT));
     }
+    boolean hasResponded = isNodeThere
+        && address.port() == settings.grpcPort()
+        && network.isBoundBy(settings.grpcHost(), address.host());
     findings.addAll(new PortCheck(question, LIMIT)
-        .of(settings.grpcHost(), settings.grpcPort(), settings.managementPort()));
+        .of(settings.grpcHost(), settings.grpcPort(), settings.managementPort(), hasResponded));
     findings.addAll(PortCheck.ofDirectPort(
         settings.grpcHost(), settings.direct().port().orElse(0), isNodeThere));
     findings.addAll(new RedisCheck(settings, isNodeThere, LIMIT).findings());

@@ -25,8 +25,10 @@ record PortCheck(NodeQuestion question, Duration limit) {
    *
    * @param host the configured host of both ports
    * @param port 0 is always free
+   * @param hasResponded whether a node has already responded at the gRPC port. It is not asked
+   *     again, because it would log a request without a token as a rejected client.
    */
-  List<Finding> of(String host, int port, int managementPort) {
+  List<Finding> of(String host, int port, int managementPort, boolean hasResponded) {
     InetAddress address;
     try (ServerSocket probe = new ServerSocket()) {
       address = InetAddress.getByName(host);
@@ -35,7 +37,7 @@ record PortCheck(NodeQuestion question, Duration limit) {
       return List.of(foreign("MISO_GRPC_HOST", host));
     }
     return List.of(
-        of(address, port, "MISO_GRPC_PORT", this::isNode),
+        of(address, port, "MISO_GRPC_PORT", occupant -> hasResponded || isNode(occupant)),
         of(address, managementPort, "MISO_MANAGEMENT_PORT", this::isManagement));
   }
 

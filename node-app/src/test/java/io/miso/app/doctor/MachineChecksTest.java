@@ -58,12 +58,12 @@ final class MachineChecksTest {
         new NodeQuestion(Clock.systemUTC(), Duration.ofMillis(300)), Duration.ofMillis(300));
     try (ServerSocket taken = new ServerSocket(0, 9, InetAddress.getLoopbackAddress())) {
       int port = taken.getLocalPort();
-      List<Finding> findings = check.of("127.0.0.1", port, port);
+      List<Finding> findings = check.of("127.0.0.1", port, port, false);
       assertThat(findings).extracting(Finding::isFault).containsExactly(true, true);
       assertThat(findings.get(0).line()).contains("port " + port + " (MISO_GRPC_PORT) is in use");
       assertThat(findings.get(1).line()).contains("MISO_MANAGEMENT_PORT");
     }
-    assertThat(check.of("127.0.0.1", 0, 0)).noneMatch(Finding::isFault);
+    assertThat(check.of("127.0.0.1", 0, 0, false)).noneMatch(Finding::isFault);
   }
 
   @Test
@@ -89,7 +89,7 @@ final class MachineChecksTest {
     management.start();
     try (StandIn node = StandIn.with(StatusResponse.getDefaultInstance(), Instant.EPOCH)) {
       List<Finding> findings = new PortCheck(new NodeQuestion(Clock.systemUTC(), LIMIT), LIMIT)
-          .of("127.0.0.1", node.address().port(), management.getAddress().getPort());
+          .of("127.0.0.1", node.address().port(), management.getAddress().getPort(), false);
       assertThat(findings)
           .allSatisfy(each ->
               assertThat(each.line()).startsWith("OK").endsWith("is in use by a running node"));
@@ -99,9 +99,22 @@ final class MachineChecksTest {
   }
 
   @Test
+  void examinedNode_isNotAskedAgainWithoutAToken() throws IOException {
+    try (StandIn node = StandIn.with(StatusResponse.getDefaultInstance(), Instant.EPOCH)) {
+      Map<String, String> variables = Map.of(
+          "MISO_OVERLAY_DISCOVERY_NODE_TYPE", "config",
+          "MISO_GRPC_PORT", "" + node.address().port(),
+          "MISO_MANAGEMENT_PORT", "0");
+      assertThat(new Examination(node.address(), variables).findings())
+          .anyMatch(each -> each.line().endsWith("(MISO_GRPC_PORT) is in use by a running node"));
+      assertThat(node.statusRequests()).isEqualTo(1);
+    }
+  }
+
+  @Test
   void hostToBind_ofAnotherMachine_isAFault() {
     PortCheck check = new PortCheck(new NodeQuestion(Clock.systemUTC(), LIMIT), LIMIT);
-    assertThat(line(check.of("192.0.2.77", 1, 1)))
+    assertThat(line(check.of("192.0.2.77", 1, 1, false)))
         .startsWith("FAULT")
         .contains("MISO_GRPC_HOST '192.0.2.77' is not an address of this machine");
   }

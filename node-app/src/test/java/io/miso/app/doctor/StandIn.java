@@ -18,6 +18,7 @@ import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** A node on this machine that tells the status and the time that a test wants. */
 final class StandIn implements AutoCloseable {
@@ -25,28 +26,34 @@ final class StandIn implements AutoCloseable {
       Metadata.Key.of("date", Metadata.ASCII_STRING_MARSHALLER);
 
   private final Server server;
+  private final AtomicInteger statusRequests;
 
-  private StandIn(Server server) {
+  private StandIn(Server server, AtomicInteger statusRequests) {
     this.server = server;
+    this.statusRequests = statusRequests;
   }
 
   static StandIn with(StatusResponse status, Instant now) throws IOException {
-    return new StandIn(builder()
-        .addService(new NodeServiceGrpc.NodeServiceImplBase() {
-          @Override
-          public void status(StatusRequest request, StreamObserver<StatusResponse> answer) {
-            answer.onNext(status);
-            answer.onCompleted();
-          }
-        })
-        .intercept(dated(now))
-        .build()
-        .start());
+    AtomicInteger requests = new AtomicInteger();
+    return new StandIn(
+        builder()
+            .addService(new NodeServiceGrpc.NodeServiceImplBase() {
+              @Override
+              public void status(StatusRequest request, StreamObserver<StatusResponse> answer) {
+                requests.incrementAndGet();
+                answer.onNext(status);
+                answer.onCompleted();
+              }
+            })
+            .intercept(dated(now))
+            .build()
+            .start(),
+        requests);
   }
 
   /** It speaks gRPC, and no service of a node. */
   static StandIn withoutServices() throws IOException {
-    return new StandIn(builder().build().start());
+    return new StandIn(builder().build().start(), new AtomicInteger());
   }
 
   private static NettyServerBuilder builder() {
@@ -71,6 +78,10 @@ final class StandIn implements AutoCloseable {
             headers);
       }
     };
+  }
+
+  int statusRequests() {
+    return statusRequests.get();
   }
 
   Address address() {
