@@ -71,7 +71,7 @@ public final class VerifyCommand implements Callable<Integer> {
     if (!results.stream().allMatch(Result.EQUAL::equals)) {
       throw new UserFailure(
           "some peers differed or could not be compared; run the command again to confirm that they are equal."
-              + " If a child site keeps differing, it has read-only data that its parent has lost (docs/sites.md)");
+              + " If a child site keeps differing, it has read-only data that its parent has lost (docs/recovery.md)");
     }
     return 0;
   }
