@@ -2,15 +2,16 @@ package io.miso.node.trigger;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.miso.crdt.AppendLog;
 import io.miso.crdt.ArrayValue;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.ObjectValue;
 import io.miso.crdt.Value;
 import io.miso.grpc.node.v1.TriggerSpec;
+import io.miso.node.engine.types.ByteStrings;
 import io.miso.node.engine.types.JsonValues;
 import io.miso.node.engine.types.LogPayloads;
 import io.miso.node.inspection.ReadableValue;
@@ -18,7 +19,6 @@ import io.miso.node.operation.KeyNames;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.TriggerSpecs;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.security.GeneralSecurityException;
@@ -28,6 +28,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds a trigger's requests: CloudEvents 1.0 in structured mode, signed according to Standard Webhooks. Names and values appear only in the body. */
 final class CloudEvents {
-  private static final JsonFactory JSON = new JsonFactory();
+
   private static final String HMAC = "HmacSHA256";
   private static final int ENVELOPE_BYTES = 350;
 
@@ -115,9 +116,8 @@ final class CloudEvents {
   }
 
   private ByteString body(List<Event> events) {
-    ByteString.Output bytes = ByteString.newOutput(events.size() * ENVELOPE_BYTES);
     Map<Key, Subject> subjects = new HashMap<>();
-    try (JsonGenerator json = JSON.createGenerator(bytes)) {
+    return UnsafeByteOperations.unsafeWrap(ByteStrings.json(json -> {
       if (spec.getBatch() > 1) {
         json.writeStartArray();
       }
@@ -127,10 +127,7 @@ final class CloudEvents {
       if (spec.getBatch() > 1) {
         json.writeEndArray();
       }
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot write JSON to memory", e);
-    }
-    return bytes.toByteString();
+    }));
   }
 
   private Subject subject(Key key) {
@@ -170,7 +167,7 @@ final class CloudEvents {
     if (event instanceof Event.Added added) {
       writeEntry(added.item().entry(), subject.isRedisKey(), json);
     } else if (event instanceof Event.Changed changed && changed.state().value() != null) {
-      writeState(changed.state().value(), json);
+      writeState(changed.state(), json);
     }
     json.writeEndObject();
     json.writeEndObject();
@@ -199,13 +196,14 @@ final class CloudEvents {
     JsonValues.write(element, json);
   }
 
-  private void writeState(Crdt<?> value, JsonGenerator json) throws IOException {
+  private void writeState(KeyState state, JsonGenerator json) throws IOException {
+    Crdt<?> value = Objects.requireNonNull(state.value());
     json.writeStringField("type", value.type().label());
     if (value.weight() > maxEventBytes) {
       json.writeBooleanField("omitted", true);
     } else {
       json.writeFieldName("value");
-      ReadableValue.write(value, json);
+      json.writeRawValue(state.json());
     }
     ReadableValue.writeExpiry(value.endMs(), json);
   }

@@ -1,32 +1,41 @@
 package io.miso.node.trigger;
 
 import com.dynatrace.hash4j.hashing.Hashing;
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.miso.crdt.BoundedCounter;
 import io.miso.crdt.Crdt;
+import io.miso.crdt.VisibleWrites;
 import io.miso.crdt.WriteTimes;
 import io.miso.node.engine.replica.Published;
+import io.miso.node.engine.types.ByteStrings;
 import io.miso.node.inspection.ReadableValue;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a key that is not a log shows at one time.
+ * The visible state of a key that is not a log.
  *
  * @param value null if the key was deleted or has expired
  * @param fingerprint differs after each visible change; never 0. It ignores deleted writes, because only some nodes may still have had their tombstone when the key was written again.
+ * @param hashedJson the value's JSON, if the fingerprint needed it
  */
-record KeyState(@Nullable Crdt<?> value, boolean hasExpired, long fingerprint) {
+record KeyState(
+    @Nullable Crdt<?> value,
+    boolean hasExpired,
+    long fingerprint,
+    @Nullable ByteString hashedJson) {
   /** The state of a key that expired so long ago that nothing identifies its writes. */
   static final KeyState PURGED = new KeyState(null, true, 2);
 
-  /** A larger value is identified by its digest, which takes constant time but includes deleted writes. */
+  /** A larger value is identified by its writes, because rendering it at each change would take too long. */
   private static final long MAX_HASHED_WEIGHT = 1 << 20;
 
-  private static final JsonFactory JSON = new JsonFactory();
+  KeyState(@Nullable Crdt<?> value, boolean hasExpired, long fingerprint) {
+    this(value, hasExpired, fingerprint, null);
+  }
 
   /** Returns null if the key has no replica. */
   static @Nullable KeyState of(List<Published> replicas, long timeMs) {
@@ -37,9 +46,9 @@ record KeyState(@Nullable Crdt<?> value, boolean hasExpired, long fingerprint) {
       Crdt<?> state = replica.state();
       Crdt<?> visible = state.at(timeMs);
       if (visible.isLive()) {
-        return new KeyState(visible, false, fingerprintOf(visible, timeMs));
+        return ofValue(visible, timeMs);
       }
-      tombstones += state.isEmpty() ? 0 : state.digest();
+      tombstones += state.isEmpty() ? 0 : digestOf(state);
       lastWriteMs = Math.max(lastWriteMs, lastWriteMs(state));
       hasExpired |= state.expires() && state.asOf(0).isLive();
     }
@@ -50,37 +59,60 @@ record KeyState(@Nullable Crdt<?> value, boolean hasExpired, long fingerprint) {
         null, hasExpired, hash(lastWriteMs == WriteTimes.UNKNOWN ? tombstones : lastWriteMs, 0));
   }
 
-  static long fingerprintOf(Crdt<?> visible, long timeMs) {
+  static KeyState ofValue(Crdt<?> visible, long timeMs) {
     long lastWriteMs = lastWriteMs(visible);
-    if (lastWriteMs == WriteTimes.UNKNOWN || visible.weight() > MAX_HASHED_WEIGHT) {
+    if (lastWriteMs == WriteTimes.UNKNOWN) {
       // The expiry of a field changes only the next deadline.
-      return hash(visible.digest(), visible.nextMs(timeMs));
+      return new KeyState(visible, false, hash(digestOf(visible), visible.nextMs(timeMs)));
     }
+    if (visible.weight() > MAX_HASHED_WEIGHT) {
+      VisibleWrites writes = VisibleWrites.of(visible);
+      if (writes.weight() > MAX_HASHED_WEIGHT) {
+        return new KeyState(
+            visible, false, hash(writes.digest(), hash(visible.endMs(), lastWriteMs)));
+      }
+    }
+    byte[] json = render(visible);
     // The times distinguish a value from an equal earlier one.
-    return Hashing.xxh3_64()
+    long fingerprint = Hashing.xxh3_64()
             .hashStream()
             .putInt(visible.type().number())
-            .putByteArray(json(visible))
+            .putByteArray(json)
             .putLong(visible.endMs())
             .putLong(lastWriteMs)
             .putLong(
                 visible.writers().stream().mapToLong(visible.writeTimes()::get).sum())
             .getAsLong()
         | 1;
+    return new KeyState(visible, false, fingerprint, UnsafeByteOperations.unsafeWrap(json));
+  }
+
+  /** Returns the value as JSON. The key must have one. */
+  String json() {
+    return hashedJson == null
+        ? new String(render(Objects.requireNonNull(value)), StandardCharsets.UTF_8)
+        : hashedJson.toStringUtf8();
+  }
+
+  /** A bounded counter has no write times. Its live generations identify it, or the last one if all are deleted. */
+  static long digestOf(Crdt<?> state) {
+    if (!(state instanceof BoundedCounter counter)) {
+      return state.digest();
+    }
+    List<BoundedCounter> generations = counter.beginnings();
+    return generations.stream()
+        .filter(BoundedCounter::isLive)
+        .reduce((one, other) -> one.join(other))
+        .orElse(generations.get(generations.size() - 1))
+        .digest();
   }
 
   private static long lastWriteMs(Crdt<?> state) {
     return state.writeTimes().toMap().values().stream().reduce(WriteTimes.UNKNOWN, Math::max);
   }
 
-  private static byte[] json(Crdt<?> visible) {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (JsonGenerator json = JSON.createGenerator(bytes)) {
-      ReadableValue.write(visible, json);
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot write JSON to memory", e);
-    }
-    return bytes.toByteArray();
+  private static byte[] render(Crdt<?> visible) {
+    return ByteStrings.json(json -> ReadableValue.write(visible, json));
   }
 
   private static long hash(long one, long other) {

@@ -2,6 +2,8 @@ package io.miso.node.trigger;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miso.crdt.BoundedCounter;
+import io.miso.crdt.Crdt;
 import io.miso.crdt.ORSet;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.TimedChange;
@@ -34,13 +36,37 @@ class KeyStateTest {
         .doesNotHaveDuplicates();
   }
 
+  @Test
+  void boundedCounter_ignoresADeletedGeneration() {
+    BoundedCounter tombstone =
+        BoundedCounter.empty().increment(OLD, 5, 2_000).state().delete().state();
+    BoundedCounter rewritten = BoundedCounter.empty().increment(NEW, 5, 70_000).state();
+    BoundedCounter deleted = rewritten.delete().state();
+
+    assertThat(fingerprint(rewritten.join(tombstone))).isEqualTo(fingerprint(rewritten));
+    assertThat(KeyState.digestOf(rewritten)).isEqualTo(rewritten.digest());
+    assertThat(KeyState.digestOf(deleted.join(tombstone))).isEqualTo(deleted.digest());
+  }
+
+  @Test
+  void largeValue_ignoresATombstone_evenOneThatMakesItLarge() {
+    ORSet tombstone = add(ORSet.empty(), OLD, "milk", 1_000).delete().state();
+    for (int length = (1 << 20) - 100; length <= 1 << 20; length += 20) {
+      ORSet large = add(ORSet.empty(), NEW, "x".repeat(length), 70_000);
+
+      assertThat(fingerprint(large))
+          .isEqualTo(fingerprint(large.join(tombstone)))
+          .isNotEqualTo(fingerprint(add(large, NEW, "tea", 70_000)));
+    }
+  }
+
   private static ORSet add(ORSet state, ReplicaId writer, String element, long timeMs) {
     TimedChange<ORSet> change = TimedChange.of(state, TimedChange.Context.at(timeMs));
     change.write(state.add(writer, Value.of(element)), writer);
     return change.state();
   }
 
-  private static long fingerprint(ORSet state) {
-    return KeyState.fingerprintOf(state, 100_000);
+  private static long fingerprint(Crdt<?> state) {
+    return KeyState.ofValue(state, 100_000).fingerprint();
   }
 }

@@ -16,6 +16,11 @@ public final class ByteStrings {
 
   private static final JsonFactory JSON = new JsonFactory();
 
+  /** Writes one JSON value. */
+  public interface JsonContent {
+    void writeTo(JsonGenerator json) throws IOException;
+  }
+
   private ByteStrings() {}
 
   /** Returns null if the bytes are not valid UTF-8. */
@@ -39,9 +44,14 @@ public final class ByteStrings {
     if (value instanceof ByteValue bytes) {
       return bytes.bytes();
     }
+    return json(json -> JsonValues.write(value, json));
+  }
+
+  /** Returns JSON text in UTF-8. */
+  public static byte[] json(JsonContent content) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (JsonGenerator json = JSON.createGenerator(bytes)) {
-      JsonValues.write(value, json);
+      content.writeTo(json);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write JSON to memory", e);
     }
