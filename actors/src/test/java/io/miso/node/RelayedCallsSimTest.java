@@ -3,8 +3,10 @@ package io.miso.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.miso.crdt.AppendLog;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.PNCounter;
+import io.miso.crdt.Value;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
@@ -17,6 +19,7 @@ import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.SyncResult.NodeInfo;
 import io.miso.node.operation.UnconfirmedException;
+import io.miso.node.operation.Update;
 import io.miso.node.operation.Watched;
 import io.miso.node.operation.Watched.Seen;
 import io.miso.node.operation.WatchedNames;
@@ -197,12 +200,33 @@ final class RelayedCallsSimTest {
     }
   }
 
+  @Test
+  void relayedWatchOfALog_transfersOnlyTheNewEntries() {
+    try (SimulatedCluster cluster = cluster(true, 1)) {
+      SimulatedNode primary = cluster.node(primaryPlus(cluster, 0));
+      SimulatedNode other = cluster.node(primaryPlus(cluster, 1));
+      CrdtKey sales = new CrdtKey(OBJECT, "sales", CrdtType.LOG);
+      cluster.await(primary
+          .operations()
+          .update(sales, new Update.Append(Value.of("x".repeat(60_000)), 0)));
+      Watched watch = other.operations().watch(OBJECT, new WatchedNames.Everything(), () -> {});
+      assertThat(events(cluster, watch)).hasSize(1);
+
+      cluster.network().slow(primary, other, 20_000);
+      for (int size = 2; size < 5; size++) {
+        cluster.await(primary.operations().update(sales, new Update.Append(Value.of("tea"), 0)));
+        assertThat(events(cluster, watch)).containsExactly("sales=" + size);
+      }
+    }
+  }
+
   private static List<String> events(SimulatedCluster cluster, Watched watch) {
     cluster.advance(SECOND);
     List<String> events = new ArrayList<>();
     for (Seen seen = watch.take(); seen != null; seen = watch.take()) {
-      events.add(seen.key().name()
-          + (seen.state() instanceof PNCounter counter ? "=" + counter.value() : " deleted"));
+      String value = seen.state() instanceof PNCounter counter ? "=" + counter.value() : " deleted";
+      events.add(
+          seen.key().name() + (seen.state() instanceof AppendLog log ? "=" + log.size() : value));
     }
     assertThat(watch.failure()).isNull();
     return events;

@@ -2,7 +2,12 @@ package io.miso.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miso.crdt.CrdtType;
+import io.miso.crdt.Value;
 import io.miso.node.MisoNode;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.Update;
 import io.miso.sdk.Miso;
 import io.miso.sdk.StatefulObject;
 import io.miso.sdk.embedded.EmbeddedMiso;
@@ -11,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -194,5 +200,29 @@ final class CollectionsCommandLineTest {
         Files.writeString(directory.resolve("file"), String.join("\n", lines).replace('\'', '"'));
 
     assertFails(1, message, "import " + file);
+  }
+
+  @Test
+  void watchOfALog_repeatsItsEntries_unlessAskedForNewOnes() {
+    miso("add app sales first -o till --type Log");
+
+    assertThat(watchWhileAppending("")).hasSize(2).allMatch(line -> line.contains("first"));
+    List<String> lines = watchWhileAppending(" --new-entries");
+    assertThat(lines.get(0)).contains("first");
+    assertThat(lines.get(1)).contains("later").doesNotContain("first");
+  }
+
+  private List<String> watchWhileAppending(String option) {
+    CompletableFuture<String> output = CompletableFuture.supplyAsync(
+        () -> miso("watch app sales -o till --count 2 --json" + option));
+    CrdtKey key = new CrdtKey(new ObjectKey("app", "till"), "sales", CrdtType.LOG);
+    MisoProcess.await("two lines", () -> {
+      node.operations()
+          .update(key, new Update.Append(Value.of("later"), 0))
+          .toCompletableFuture()
+          .join();
+      return output.isDone();
+    });
+    return output.join().lines().filter(line -> line.startsWith("{")).toList();
   }
 }

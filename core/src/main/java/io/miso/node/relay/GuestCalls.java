@@ -23,10 +23,24 @@ final class GuestCalls {
   /** An answer of this size is sent even while memory is short. */
   private static final long SMALL_ANSWER_BYTES = 1 << 10;
 
+  private record GuestWatch(LocalPages pages, RelayedLogs sent) {
+    void next(boolean peerHasLogs) {
+      if (!peerHasLogs) {
+        sent.clear();
+      }
+      pages.next();
+    }
+
+    void close() {
+      pages.close();
+      sent.clear();
+    }
+  }
+
   private final RouterCore core;
   private final RelayPeer peer;
   private final Map<Long, CompletableFuture<?>> calls = new HashMap<>();
-  private final Map<Long, LocalPages> watches = new HashMap<>();
+  private final Map<Long, GuestWatch> watches = new HashMap<>();
 
   GuestCalls(RouterCore core, RelayPeer peer) {
     this.core = core;
@@ -38,7 +52,7 @@ final class GuestCalls {
     if (message.hasCall()) {
       start(number, message.getCall());
     } else if (message.hasNextPage()) {
-      Optional.ofNullable(watches.get(number)).ifPresent(LocalPages::next);
+      Optional.ofNullable(watches.get(number)).ifPresent(watch -> watch.next(message.getHasLogs()));
     } else if (message.hasCancel()) {
       Optional.ofNullable(calls.remove(number)).ifPresent(call -> call.cancel(false));
       endWatch(number);
@@ -98,21 +112,21 @@ final class GuestCalls {
       return;
     }
     long maxBytes = call.getMaxAnswerBytes();
-    watches.put(
-        number,
-        new LocalPages(
-            core, route, object, RemotePages.names(object, call), null, new Pages.Reader() {
-              @Override
-              public void page(Pages.Page page) {
-                send(number, encode(maxBytes, false, out -> RemotePages.encode(page, out)));
-              }
+    RelayedLogs sent = new RelayedLogs(core.router.memory);
+    LocalPages pages = new LocalPages(
+        core, route, object, RemotePages.names(object, call), null, new Pages.Reader() {
+          @Override
+          public void page(Pages.Page page) {
+            send(number, encode(maxBytes, false, out -> RemotePages.encode(page, sent, out)));
+          }
 
-              @Override
-              public void failed(Throwable cause) {
-                endWatch(number);
-                send(number, CallFailures.encode(cause));
-              }
-            }));
+          @Override
+          public void failed(Throwable cause) {
+            endWatch(number);
+            send(number, CallFailures.encode(cause));
+          }
+        });
+    watches.put(number, new GuestWatch(pages, sent));
   }
 
   private CallAnswer encode(long maxBytes, boolean hasWritten, Consumer<AnswerWriter> content) {
@@ -136,17 +150,17 @@ final class GuestCalls {
   }
 
   private void endWatch(long number) {
-    Optional.ofNullable(watches.remove(number)).ifPresent(LocalPages::close);
+    Optional.ofNullable(watches.remove(number)).ifPresent(GuestWatch::close);
   }
 
   void routesChanged() {
-    List.copyOf(watches.values()).forEach(LocalPages::poll);
+    List.copyOf(watches.values()).forEach(watch -> watch.pages().poll());
   }
 
   void close() {
     calls.values().forEach(call -> call.cancel(false));
     calls.clear();
-    watches.values().forEach(LocalPages::close);
+    watches.values().forEach(GuestWatch::close);
     watches.clear();
   }
 }

@@ -61,9 +61,9 @@ final class RelayPeer {
     return lastNumber;
   }
 
-  void nextPage(long watch, Consumer<CallAnswer> answered) {
+  void nextPage(long watch, boolean hasLogs, Consumer<CallAnswer> answered) {
     awaited.put(watch, answered);
-    send(CallMessage.newBuilder().setNumber(watch).setNextPage(true));
+    send(CallMessage.newBuilder().setNumber(watch).setNextPage(true).setHasLogs(hasLogs));
   }
 
   void cancel(long number) {

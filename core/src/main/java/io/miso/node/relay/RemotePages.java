@@ -1,5 +1,6 @@
 package io.miso.node.relay;
 
+import io.miso.crdt.Crdt;
 import io.miso.grpc.replication.v1.CallAnswer;
 import io.miso.grpc.replication.v1.RelayedCall;
 import io.miso.node.operation.CrdtKey;
@@ -9,8 +10,8 @@ import io.miso.node.operation.UnavailableException;
 import io.miso.node.operation.Watched;
 import io.miso.node.operation.WatchedNames;
 import io.miso.node.primary.PeerLink;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /** Gets a watch's pages from the primary. */
 final class RemotePages implements Pages {
@@ -19,12 +20,15 @@ final class RemotePages implements Pages {
   private final ObjectKey object;
   private final Reader reader;
   private final long number;
+  private final RelayedLogs logs;
+  private boolean hasLogs;
 
   RemotePages(RouterCore core, PeerLink link, ObjectKey object, WatchedNames names, Reader reader) {
     this.router = core.router;
     this.primary = core.peer(link);
     this.object = object;
     this.reader = reader;
+    this.logs = new RelayedLogs(router.memory);
     RelayedCall.Builder call = primary.newCall(RelayedCall.Kind.WATCH, object);
     if (names instanceof WatchedNames.One one) {
       call.addAllKeys(PartCodec.encode(List.of(new CrdtKey(object, one.name(), one.type()))));
@@ -45,25 +49,32 @@ final class RemotePages implements Pages {
     return new WatchedNames.One(key.name(), key.type());
   }
 
-  static void encode(Page page, AnswerWriter out) {
+  static void encode(Page page, RelayedLogs sent, AnswerWriter out) {
     out.answer
         .setIsComplete(page.isComplete())
         .addAllKeys(
             PartCodec.encode(page.events().stream().map(Watched.Seen::key).toList()));
-    page.events()
-        .forEach(seen ->
-            out.add(seen.state() == null ? StepResult.DONE : new StepResult.State(seen.state())));
+    for (Watched.Seen seen : page.events()) {
+      Crdt<?> delta = sent.deltaTo(seen);
+      Crdt<?> state = delta == null ? seen.state() : delta;
+      out.add(state == null ? StepResult.DONE : new StepResult.State(state));
+      out.answer.getResultsBuilder(out.answer.getResultsCount() - 1).setIsDelta(delta != null);
+    }
+    sent.keep(page);
   }
 
-  private Page decode(CallAnswer answer) {
+  static Page decode(ObjectKey object, CallAnswer answer, RelayedLogs received) {
     List<CrdtKey> keys = PartCodec.decode(object, answer.getKeysList());
     List<StepResult> states = AnswerReader.results(answer, keys.size());
-    return new Page(
-        IntStream.range(0, keys.size())
-            .mapToObj(i -> new Watched.Seen(
-                keys.get(i), states.get(i) instanceof StepResult.State read ? read.state() : null))
-            .toList(),
-        answer.getIsComplete());
+    List<Watched.Seen> events = new ArrayList<>();
+    for (int i = 0; i < keys.size(); i++) {
+      Crdt<?> state = states.get(i) instanceof StepResult.State read ? read.state() : null;
+      if (state != null && answer.getResults(i).getIsDelta()) {
+        state = received.join(keys.get(i), state);
+      }
+      events.add(new Watched.Seen(keys.get(i), state));
+    }
+    return new Page(events, answer.getIsComplete());
   }
 
   private void answered(CallAnswer answer) {
@@ -73,7 +84,9 @@ final class RemotePages implements Pages {
       return;
     }
     try {
-      reader.page(decode(answer));
+      Page page = decode(object, answer, logs);
+      hasLogs = logs.keep(page);
+      reader.page(page);
     } catch (IllegalArgumentException e) {
       reader.failed(
           new UnavailableException("cannot decode the primary's answer: " + e.getMessage()));
@@ -82,7 +95,7 @@ final class RemotePages implements Pages {
 
   @Override
   public void next() {
-    primary.nextPage(number, this::answered);
+    primary.nextPage(number, hasLogs, this::answered);
   }
 
   @Override
@@ -93,6 +106,7 @@ final class RemotePages implements Pages {
 
   @Override
   public void close() {
+    logs.clear();
     primary.cancel(number);
   }
 }

@@ -1,0 +1,74 @@
+package io.miso.node.relay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miso.crdt.AppendLog;
+import io.miso.crdt.CrdtType;
+import io.miso.crdt.LogId;
+import io.miso.crdt.ReplicaId;
+import io.miso.crdt.Value;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.Watched;
+import io.miso.node.settings.ClientMemory;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+final class RelayedLogsTest {
+  private static final CrdtKey KEY =
+      new CrdtKey(new ObjectKey("pos", "till"), "sales", CrdtType.LOG);
+  private static final ReplicaId SHOP = new ReplicaId(1, 1, 1);
+
+  private final ClientMemory.Account memory = new ClientMemory().open(400_000);
+  private final RelayedLogs sent = new RelayedLogs(memory);
+  private final RelayedLogs received = new RelayedLogs(memory);
+
+  @Test
+  void laterPages_haveOnlyTheChanges() {
+    AppendLog log = append(AppendLog.empty(), SHOP, 100);
+    assertThat(relay(log)).isGreaterThan(20_000);
+    assertThat(relay(append(log, SHOP, 1))).isLessThan(500);
+
+    AppendLog reloaded = append(AppendLog.empty(), SHOP, 102);
+    assertThat(relay(reloaded)).isLessThan(500);
+    assertThat(relay(reloaded.trim(SHOP, 5).state())).isLessThan(200);
+  }
+
+  @Test
+  void logThatStartsAgain_replacesTheKeptOne_andADeletionFreesIt() {
+    relay(append(AppendLog.empty(), SHOP, 3));
+    relay(append(AppendLog.empty(), new ReplicaId(1, 1, 2), 1));
+    relay(null);
+
+    assertThat(memory.bytes()).isZero();
+  }
+
+  @Test
+  void withoutMemory_theWholeLogIsSent() {
+    AppendLog log = append(AppendLog.empty(), SHOP, 500);
+    relay(log);
+
+    assertThat(relay(append(log, SHOP, 1))).isGreaterThan(100_000);
+    assertThat(memory.bytes()).isZero();
+  }
+
+  /** Checks that the state arrives, and returns the size of the answer. */
+  private int relay(@Nullable AppendLog log) {
+    AnswerWriter out = new AnswerWriter(0, 1 << 20);
+    RemotePages.encode(new Pages.Page(List.of(new Watched.Seen(KEY, log)), true), sent, out);
+    Pages.Page page = RemotePages.decode(KEY.object(), out.build(), received);
+    received.keep(page);
+    assertThat(page.events().get(0).state()).isEqualTo(log);
+    return out.build().getSerializedSize();
+  }
+
+  private static AppendLog append(AppendLog before, ReplicaId writer, int entries) {
+    AppendLog log = before;
+    for (int i = 0; i < entries; i++) {
+      log = log.append(writer, new LogId(log.size() + 1L, 0), Value.of("x".repeat(200)))
+          .state();
+    }
+    return log;
+  }
+}
