@@ -7,12 +7,15 @@ import static io.miso.node.replication.peer.TestPeer.nameRange;
 import static io.miso.node.replication.peer.TestPeer.names;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miso.crdt.CrdtType;
 import io.miso.grpc.node.v1.BulkTransfer;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.replication.v1.Batch;
 import io.miso.grpc.replication.v1.CatchUp;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.PeerFrame.FrameCase;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.exchange.Covered;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.log.LogEntry;
@@ -231,6 +234,25 @@ final class LogReplicationCoreTest {
     }
     assertThat(received).containsExactlyInAnyOrderElementsOf(nameRange(500, 1_500));
 
+    assertThat(node.received()).isEmpty();
+    assertThat(synced).containsExactly(SyncOutcome.SAVED);
+  }
+
+  @Test
+  void syncOfADatabaseDuringAScan_sendsNoKeyTwice() {
+    ObjectKey database = ObjectKey.database("f", 0);
+    for (String name : nameRange(0, 1_500)) {
+      node.replicas.put(new CrdtKey(database, name, CrdtType.PNCOUNTER), TestPeer.counted(1));
+    }
+    node.connect();
+    List<String> received = new ArrayList<>(acknowledgeOne());
+
+    sync(Covered.all(database));
+    while (synced.isEmpty()) {
+      received.addAll(acknowledgeOne());
+    }
+
+    assertThat(received).hasSize(1_500).doesNotHaveDuplicates();
     assertThat(node.received()).isEmpty();
     assertThat(synced).containsExactly(SyncOutcome.SAVED);
   }

@@ -466,7 +466,7 @@ public final class Feeds {
             || feed.progress.joins.forward(covered, feed::queueIfPresent))) {
       feed.progress.refused.stream().filter(covered).forEach(feed::queue);
       outbox.whenAcknowledged(covered, over);
-    } else if (!covered.onlyLocalWrites() || feed == null) {
+    } else if (feed == null || !(covered.onlyLocalWrites() || isLeftToScan(covered, feed))) {
       syncByNumber(covered, covered(function), over, now);
     } else if (isFull) {
       over.accept(false);
@@ -474,6 +474,15 @@ public final class Feeds {
       // A scan is cheaper than a second pass over a database.
       whenCovered(function, Purpose.DELIVERY, over, now);
     }
+  }
+
+  /** A single CRDT or an SDK's object overtakes a scan. A database would send most of the scan's keys a second time. */
+  private boolean isLeftToScan(Covered covered, Feed feed) {
+    Progress.State state = feed.progress.state();
+    return covered.crdt() == null
+        && covered.object().isDatabase()
+        && !isFull
+        && (state == Progress.State.BEHIND || state == Progress.State.SCANNING);
   }
 
   private void syncByNumber(Covered covered, long above, Consumer<Boolean> over, long now) {
