@@ -11,7 +11,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer, get } from 'node:http';
 import { createInterface } from 'node:readline';
-import { chromium } from 'playwright-core';
+import { openPage } from './browser.mjs';
 import { checkNotices } from './notices.mjs';
 import { redisClient } from './redis.mjs';
 
@@ -26,13 +26,9 @@ assert.equal((await told.next()).value, 'filled');
 const redis = await redisClient(redisAddress);
 const peerRedis = await redisClient(peerRedisAddress);
 
-const browser = await chromium.launch({ executablePath: browserPath, args: ['--disable-quic', '--disable-sync', '--no-first-run'] });
-const page = await browser.newPage({ viewport: { width: 1280, height: 900 } });
-page.setDefaultTimeout(PATIENCE_MS);
+const { browser, page, faults } = await openPage(browserPath, PATIENCE_MS);
 
-const faults = [];
 const asked = new Set();
-page.on('pageerror', (error) => faults.push(String(error)));
 page.on('console', (message) => message.type() === 'error' && faults.push(message.text()));
 page.on('request', (request) => asked.add(new URL(request.url()).origin));
 

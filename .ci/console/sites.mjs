@@ -4,17 +4,11 @@
 //     PROCESS        of the child's node, which is stopped
 //     SCREENSHOTS    a folder, or nothing
 import assert from 'node:assert/strict';
-import { chromium } from 'playwright-core';
+import { openPage } from './browser.mjs';
 
 const [browserPath, parent, child, childProcess, pictures] = process.argv.slice(2);
 
-const browser = await chromium.launch({ executablePath: browserPath, args: ['--disable-quic', '--disable-sync', '--no-first-run'] });
-const page = await browser.newPage({ viewport: { width: 1280, height: 900 } });
-page.setDefaultTimeout(40_000);
-const faults = [];
-page.on('pageerror', (error) => faults.push(String(error)));
-
-const sees = (selector, text) => page.locator(selector).filter({ hasText: text }).first().waitFor();
+const { browser, page, faults, sees } = await openPage(browserPath, 40_000);
 
 async function picture(name) {
   if (!pictures) return;

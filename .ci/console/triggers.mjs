@@ -1,4 +1,4 @@
-// What the console shows of a trigger whose receiver is unavailable, then rejects an event, and then accepts it.
+// Checks how the console shows a trigger whose receiver is unavailable, then rejects an event, and then accepts it.
 //   triggers.mjs BROWSER CONSOLE MISO NODE SCREENSHOTS
 //     MISO, NODE   the command, and the gRPC address of the console's node
 //     SCREENSHOTS  a folder, or nothing
@@ -7,7 +7,7 @@ import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { promisify } from 'node:util';
-import { chromium } from 'playwright-core';
+import { openPage } from './browser.mjs';
 
 const [browserPath, address, command, node, pictures] = process.argv.slice(2);
 const miso = (line) => promisify(execFile)(command, [...line.split(' '), '--node', node]);
@@ -16,12 +16,7 @@ let status = 503;
 const receiver = createServer((request, response) => request.resume().on('end', () => response.writeHead(status).end())).listen(0, '127.0.0.1');
 await once(receiver, 'listening');
 
-const browser = await chromium.launch({ executablePath: browserPath, args: ['--disable-quic', '--disable-sync', '--no-first-run'] });
-const page = await browser.newPage({ viewport: { width: 1280, height: 900 } });
-page.setDefaultTimeout(60_000);
-const faults = [];
-page.on('pageerror', (error) => faults.push(String(error)));
-const sees = (selector, text) => page.locator(selector).filter({ hasText: text }).first().waitFor();
+const { browser, page, faults, sees } = await openPage(browserPath, 60_000);
 
 try {
   await miso(`trigger add sales --function pos --objects <img>* --attempts 1 --url http://127.0.0.1:${receiver.address().port}/accounts?key=private`);
