@@ -63,6 +63,20 @@ final class TriggerCommandTest {
       assertThat(node.operations().status().toCompletableFuture().join().toString())
           .doesNotContain("whsec_", "hidden", ObjectKey.TRIGGER_FUNCTION);
 
+      String second = "add second --function pos --consume --url http://127.0.0.1:"
+          + receiver.getAddress().getPort();
+      assertThat(run(node, second + " --keys shop-*:returns").output())
+          .contains("added")
+          .doesNotContain("warning");
+      assertThat(run(node, second + " --replace --objects *").output())
+          .contains("replaced")
+          .doesNotContain("warning");
+      for (String keys : List.of("shop-1*", "shop-1:sales")) {
+        assertThat(run(node, second + " --replace --keys " + keys).output())
+            .contains("warning: trigger 'sales' may select the same keys");
+      }
+      assertThat(run(node, "remove second").status()).isZero();
+
       assertThat(run(node, "remove sales").status()).isZero();
       assertThat(run(node, "list").output()).contains("no triggers");
       assertThat(run(node, "pause sales").status()).isOne();

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 /** Executes one request of an operator. A change succeeds once this node has stored it, and the reachable peers have had time to. */
 final class OperatorRequest {
   private static final long CATCH_UP_TIMEOUT_MS = 20_000;
+  private static final long REPORT_TIMEOUT_MS = 2_000;
 
   private final TriggerScope scope;
   private final Definitions definitions;
@@ -151,12 +152,25 @@ final class OperatorRequest {
     definitions.change(next);
     peers.confirm(() -> scope.durability.whenSafe(isSaved -> scope.execute(() -> {
       if (isSaved) {
-        reply.complete(TriggerResponse.getDefaultInstance());
+        respond(scope.nowMs() + REPORT_TIMEOUT_MS);
       } else {
         reply.completeExceptionally(new UnsavedException(
             "the change has taken effect, but this node cannot write it to its disk"));
       }
     })));
+  }
+
+  private void respond(long latestMs) {
+    Trigger defined = request.hasSpec() ? definitions.trigger(name).orElse(null) : null;
+    if (defined == null) {
+      reply.complete(TriggerResponse.getDefaultInstance());
+    } else if (Warnings.awaitPrimary(defined) && scope.nowMs() < latestMs) {
+      scope.later(this, Triggers.TICK_MS, () -> respond(latestMs));
+    } else {
+      reply.complete(TriggerResponse.newBuilder()
+          .addAllWarnings(Warnings.of(defined, definitions.triggers()))
+          .build());
+    }
   }
 
   private void listLetters(Ledger ledger) {

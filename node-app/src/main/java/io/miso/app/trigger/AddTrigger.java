@@ -1,9 +1,11 @@
 package io.miso.app.trigger;
 
 import io.miso.app.terminal.FileError;
+import io.miso.app.terminal.Printable;
 import io.miso.app.terminal.UserFailure;
 import io.miso.grpc.node.v1.TriggerRequest;
 import io.miso.grpc.node.v1.TriggerRequest.Action;
+import io.miso.grpc.node.v1.TriggerResponse;
 import io.miso.grpc.node.v1.TriggerSpec;
 import io.miso.node.settings.TriggerSpecs;
 import io.miso.surroundings.Variables;
@@ -96,12 +98,15 @@ final class AddTrigger extends TriggerChange {
     String given = givenSecret();
     boolean generates = given.isEmpty() && !replaces;
     String secret = generates ? TriggerSpecs.newSecret() : given;
-    var unused = ask(
+    TriggerResponse response = ask(
         node,
         TriggerRequest.newBuilder()
             .setAction(replaces ? Action.REPLACE : Action.ADD)
             .setName(name)
             .setSpec(spec().setSecret(secret)));
+    response
+        .getWarningsList()
+        .forEach(warning -> System.err.println(Printable.of("miso: warning: " + warning)));
     String result = "trigger '" + name + "' " + (replaces ? "replaced" : "added");
     output.print(
         () -> generates ? List.of(result, "secret: " + secret) : List.of(result),
