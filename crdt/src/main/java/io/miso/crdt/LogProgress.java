@@ -6,17 +6,26 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The progress of a reader that keeps no state in its {@link AppendLog}. It refers to dots, so it is valid on every replica, and finds entries that arrive late. Its size depends
- * only on the number of writers and of kept entries. It is internal, and serves triggers.
+ * The progress of a reader that keeps no state in its {@link AppendLog}. It refers to dots, so it is valid on every replica, and finds entries that arrive late. It lists the
+ * recent replica ids of each node, and older ones only while the log has entries of theirs. It is internal, and serves triggers.
  *
  * @param passed the dots that need not be read
  * @param kept the passed dots whose entries {@link #consume} leaves in the log
+ * @param retired if such a writer is not in {@code passed}, its removed entries are accounted for, and any others are unread
  */
-public record LogProgress(CausalContext passed, CausalContext kept, Map<ReplicaId, Count> counts) {
+public record LogProgress(
+    CausalContext passed,
+    CausalContext kept,
+    Map<ReplicaId, Count> counts,
+    RetiredWriters retired) {
   public static final LogProgress NONE =
-      new LogProgress(CausalContext.empty(), CausalContext.empty(), Map.of());
+      new LogProgress(CausalContext.empty(), CausalContext.empty(), Map.of(), RetiredWriters.NONE);
+
+  /** This many ids of each node stay listed, because their last appends may still be in flight. */
+  private static final int RECENT_IDS = 8;
 
   /** Up to this many writers stay although the log lacks them, because the replica may only be behind. */
   private static final int MAX_UNKNOWN_WRITERS = 64;
@@ -55,15 +64,16 @@ public record LogProgress(CausalContext passed, CausalContext kept, Map<ReplicaI
   /** Returns the progress for which exactly the present entries are unread, and none was trimmed. */
   public static LogProgress atStart(AppendLog log) {
     Map<ReplicaId, Count> counts = new HashMap<>();
-    AppendRun.allOf(log)
-        .forEach((writer, run) -> counts.put(
-            writer,
-            new Count(
-                run.dots().first(),
-                run.total()
-                    - entries(log, CausalContext.of(run.dots()), Integer.MAX_VALUE)
-                        .size())));
-    return new LogProgress(CausalContext.empty(), CausalContext.empty(), counts);
+    AppendRun.allOf(log).forEach((writer, run) -> counts.put(writer, countRemoved(log, run)));
+    return new LogProgress(
+        CausalContext.empty(), CausalContext.empty(), counts, RetiredWriters.NONE);
+  }
+
+  private static Count countRemoved(AppendLog log, AppendRun run) {
+    return new Count(
+        run.dots().first(),
+        run.total()
+            - entries(log, CausalContext.of(run.dots()), Integer.MAX_VALUE).size());
   }
 
   /** Returns the progress that neither reads nor consumes the present entries. */
@@ -71,7 +81,7 @@ public record LogProgress(CausalContext passed, CausalContext kept, Map<ReplicaI
     Map<ReplicaId, Count> counts = new HashMap<>();
     AppendRun.allOf(log)
         .forEach((writer, run) -> counts.put(writer, new Count(run.dots().first(), run.total())));
-    return new LogProgress(log.context(), log.context(), counts);
+    return new LogProgress(log.context(), log.context(), counts, RetiredWriters.NONE);
   }
 
   /** Builds the index that a read needs, which later states inherit. */
@@ -86,36 +96,147 @@ public record LogProgress(CausalContext passed, CausalContext kept, Map<ReplicaI
    * @param skipped the gaps for which later entries no longer wait
    */
   public Step read(AppendLog log, int maxItems, long maxWeight, Set<Dot> skipped) {
-    return new LogRead(log, withoutFormerWriters(log), skipped).take(maxItems, maxWeight);
+    return new LogRead(log, withoutFormerWriters(log).withRetiredWriters(log), skipped)
+        .take(maxItems, maxWeight);
   }
 
   /** A log that is deleted or expires again and again has new writers each time. */
   private LogProgress withoutFormerWriters(AppendLog log) {
-    if (passed.replicas().size() <= log.context().replicas().size() + MAX_UNKNOWN_WRITERS) {
+    Set<ReplicaId> former = new HashSet<>(passed.replicas());
+    former.addAll(counts.keySet());
+    if (former.size() <= log.context().replicas().size() + MAX_UNKNOWN_WRITERS) {
       return this;
     }
-    Set<ReplicaId> former = new HashSet<>(passed.replicas());
     log.context().replicas().forEach(former::remove);
+    return retire(former, log);
+  }
+
+  /** Lists the retired writers of a log again, each up to its first entry. */
+  private LogProgress withRetiredWriters(AppendLog log) {
+    if (retired.latest().isEmpty()) {
+      return this;
+    }
+    Map<ReplicaId, Count> all = new HashMap<>(counts);
+    AppendRun.allOf(log).forEach((writer, run) -> {
+      if (isRetired(writer)) {
+        all.computeIfAbsent(writer, same -> countRemoved(log, run));
+      }
+    });
+    return new LogProgress(passedIn(log), kept, all, retired);
+  }
+
+  /** Returns the dots that need not be read, including those of a log's retired writers. */
+  public CausalContext passedIn(AppendLog log) {
+    List<DotRange> removed = new ArrayList<>();
+    for (ReplicaId writer : log.context().replicas()) {
+      if (isRetired(writer)) {
+        Dot first = firstEntry(log, writer);
+        long last = first == null ? log.context().max(writer) : first.sequence() - 1;
+        if (last > 0) {
+          removed.add(new DotRange(writer, 1, last));
+        }
+      }
+    }
+    return passed.join(CausalContext.ofRanges(removed).intersect(log.context()));
+  }
+
+  private boolean isRetired(ReplicaId writer) {
+    return retired.contains(writer) && passed.max(writer) == 0;
+  }
+
+  /** Retires the old ids that have no entries left. An unread id holds back the later ids of its node. */
+  LogProgress withoutFinishedWriters(AppendLog log) {
+    List<ReplicaId> writers = log.context().replicas();
+    Set<ReplicaId> finished = new HashSet<>();
+    ReplicaId unread = null;
+    for (int i = 0; i + RECENT_IDS < writers.size(); i++) {
+      ReplicaId writer = writers.get(i);
+      if (log.context().exceeds(passed, writer)) {
+        unread = writer;
+      } else if (precedes(writer, writers.get(i + RECENT_IDS), log)
+          && (unread == null || !unread.hasNodeOf(writer))
+          && !passed.exceeds(log.context(), writer)
+          && firstEntry(log, writer) == null) {
+        finished.add(writer);
+      }
+    }
+    return finished.isEmpty() ? this : retire(finished, log);
+  }
+
+  /** A node that was restored from a backup can write under a lower id than before. */
+  private static boolean precedes(ReplicaId writer, ReplicaId higher, AppendLog log) {
+    return writer.hasNodeOf(higher)
+        && log.writeTimes().get(writer) <= log.writeTimes().get(higher);
+  }
+
+  private LogProgress retire(Set<ReplicaId> writers, AppendLog log) {
     Map<ReplicaId, Count> rest = new HashMap<>(counts);
-    rest.keySet().removeAll(former);
-    return new LogProgress(passed.without(former), kept.without(former), rest);
+    rest.keySet().removeAll(writers);
+    return new LogProgress(
+        passed.without(writers),
+        kept.without(writers),
+        rest,
+        retired.limitedFor(log.context().replicas()).plus(writers));
+  }
+
+  private static @Nullable Dot firstEntry(AppendLog log, ReplicaId writer) {
+    List<Live<Cell>> first =
+        entries(log, CausalContext.of(new DotRange(writer, 1, log.context().max(writer))), 1);
+    return first.isEmpty() ? null : first.get(0).dot();
+  }
+
+  /** Returns the appends of the writers that a purge has removed. No later read can count them. */
+  public static Map<ReplicaId, Count> purgedAppends(AppendLog before, AppendLog after) {
+    Map<ReplicaId, Count> appends = new HashMap<>(atEnd(before).counts);
+    after.context().replicas().forEach(appends::remove);
+    return appends;
+  }
+
+  /** Counts the unread ones of some {@link #purgedAppends} as trimmed. Their dots stay unread, because a peer that has renewed the TTL sends them again. */
+  public Step countPurged(Map<ReplicaId, Count> appends) {
+    Map<ReplicaId, Count> next = new HashMap<>(counts);
+    List<ReplicaId> unlisted = new ArrayList<>();
+    long trimmed = 0;
+    for (Map.Entry<ReplicaId, Count> each : appends.entrySet()) {
+      Count all = each.getValue();
+      Count known = counts.get(each.getKey());
+      if (known != null) {
+        Count reached = known.max(all);
+        trimmed += reached.entries - (reached.run == known.run ? known.entries : 0);
+        next.put(each.getKey(), reached);
+      } else if (!retired.contains(each.getKey())) {
+        trimmed += all.entries;
+        unlisted.add(each.getKey());
+      }
+    }
+    return new Step(
+        List.of(),
+        new LogProgress(passed, kept, next, retired.plus(unlisted)),
+        trimmed,
+        0,
+        false,
+        Set.of());
   }
 
   /** Merges the progress of concurrent readers. */
   public LogProgress merge(LogProgress other) {
     Map<ReplicaId, Count> both = new HashMap<>(counts);
     other.counts.forEach((writer, count) -> both.merge(writer, count, Count::max));
-    return new LogProgress(passed.join(other.passed), kept.join(other.kept), both);
+    return new LogProgress(
+        passed.join(other.passed),
+        kept.join(other.kept),
+        both,
+        retired.plus(other.retired.latest()));
   }
 
   /** Protects an entry from {@link #consume}. */
   public LogProgress keep(Dot dot) {
-    return new LogProgress(passed, kept.plus(dot), counts);
+    return new LogProgress(passed, kept.plus(dot), counts, retired);
   }
 
   /** Undoes {@link #keep}. */
   public LogProgress release(Dot dot) {
-    return new LogProgress(passed, kept.minus(CausalContext.of(dot)), counts);
+    return new LogProgress(passed, kept.minus(CausalContext.of(dot)), counts, retired);
   }
 
   /** Returns true if {@link #consume} would remove an entry. */

@@ -101,7 +101,8 @@ final class LogRead {
     unread.replicas().forEach(writer -> balance(writer, passed, rest));
     return new Step(
         items,
-        new LogProgress(passed, before.kept(), counts),
+        new LogProgress(passed, before.kept(), counts, before.retired())
+            .withoutFinishedWriters(log),
         trimmed,
         remaining,
         !heads.isEmpty(),

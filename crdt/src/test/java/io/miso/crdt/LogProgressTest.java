@@ -112,4 +112,53 @@ final class LogProgressTest {
     append(HUB, 1);
     assertThat(read(append(SHOP, 1).join(append(HUB, 1)), 9, true)).containsExactly(3L);
   }
+
+  @Test
+  void aYearOfRestarts_leavesTheProgressSmall_andALateEntryOfAnOldIdIsStillRead() {
+    append(SHOP, 1);
+    progress = LogProgress.atEnd(log);
+    for (int day = 2; day <= 365; day++) {
+      append(new ReplicaId(1, 1, day), 2);
+      assertThat(read(log, 9, false)).containsExactly(appended - 1, appended);
+      log = progress.consume(log, new ReplicaId(2, 2, day), 9).state();
+    }
+    assertThat(progress.passed().rangeCount()).isEqualTo(17);
+    assertThat(progress.counts()).hasSize(9);
+    assertThat(progress.retired().latest()).hasSize(2);
+
+    append(new ReplicaId(1, 1, 5), 2);
+    assertThat(read(log, 1, false)).containsExactly(appended - 1);
+    assertThat(read(log, 9, false)).containsExactly(appended);
+    assertThat(read(log, 9, false)).isEmpty();
+    assertThat(progress.passedIn(log)).isEqualTo(log.context());
+    assertThat(progress.consume(log, HUB, 9).state().size()).isOne();
+    assertThat(trimmed).isZero();
+  }
+
+  @Test
+  void backlogOfManyRestarts_isReadOrCounted() {
+    for (int day = 1; day <= 30; day++) {
+      append(new ReplicaId(1, 1, day), 2);
+    }
+    log = log.trim(HUB, 25).state();
+    for (long id = 26; id <= 60; id++) {
+      assertThat(read(log, 1, false)).containsExactly(id);
+      log = progress.consume(log, HUB, 9).state();
+    }
+    assertThat(trimmed).isEqualTo(25);
+  }
+
+  @Test
+  void purgedEntries_areCountedOnce_andReadIfTheyReturn() {
+    append(SHOP, 3);
+    assertThat(read(log, 1, false)).containsExactly(1L);
+    append(HUB, 2);
+    var appends = LogProgress.purgedAppends(log, AppendLog.empty());
+
+    assertThat(progress.countPurged(appends).trimmed()).isEqualTo(4);
+    progress = progress.countPurged(appends).next();
+    assertThat(progress.countPurged(appends).trimmed()).isZero();
+    assertThat(read(log, 9, false)).containsExactly(2L, 3L, 4L, 5L);
+    assertThat(trimmed).isZero();
+  }
 }

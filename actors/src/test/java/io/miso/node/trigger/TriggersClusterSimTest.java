@@ -511,6 +511,97 @@ final class TriggersClusterSimTest {
     }
   }
 
+  @Test
+  void logThatExpiresAgainAndAgainDuringAPause_hasEachEntryDeliveredOrCountedOnce() {
+    try (Chain chain = new Chain(2, 0)) {
+      chain.add(Chain.spec());
+      for (int lifetime = 0; lifetime < 8; lifetime++) {
+        chain.append(0, "brief", 2);
+        chain.write(0, "brief", CrdtType.LOG, new Update.Expire(1_000, true));
+        chain.pass(1_500);
+        if (lifetime == 1) {
+          chain.ask(Action.PAUSE);
+        }
+      }
+      chain.pass(12_000);
+      assertThat(chain.figures().getTrimmed()).isEqualTo(6);
+
+      chain.ask(Action.RESUME);
+      chain.pass(2_000);
+      assertThat(chain.receiver.values("brief")).hasSize(10).doesNotHaveDuplicates();
+      assertThat(chain.figures().getTrimmed()).isEqualTo(6);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void logThatExpiresWhileTheHubIsDown_isCounted() {
+    try (Chain chain = new Chain(1, 0)) {
+      chain.add(Chain.spec());
+      chain.ask(Action.PAUSE);
+      chain.append(0, "brief", 3);
+      chain.write(0, "brief", CrdtType.LOG, new Update.Expire(60_000, true));
+      chain.crash(0);
+      chain.cluster.jumpClock(0, Duration.ofHours(3));
+      chain.start(0);
+      chain.pass(1_000);
+      chain.await("the entries are counted", () -> chain.figures().getTrimmed() == 3);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void logThatArrivesAfterItsExpiry_isDelivered() {
+    try (Chain chain = new Chain(2, 1)) {
+      chain.add(Chain.spec());
+      chain.append(2, "brief", 3);
+      chain.cluster.network().isolate(chain.cluster.node(2));
+      chain.append(2, "late", 3);
+      chain.write(2, "late", CrdtType.LOG, new Update.Expire(3_000, true));
+      chain.pass(20_000);
+      chain.cluster.network().heal();
+      chain.awaitEntries("late");
+      chain.await(
+          "the expired log is dropped", () -> chain.cluster.node(0).copies(Chain.FUNCTION) == 1);
+      chain.assertNoRepeats();
+    }
+  }
+
+  @Test
+  void consumeWithAPrimaryThatDoesNotDeliver_getsAWarning() {
+    try (Chain chain = new Chain(
+        1,
+        2,
+        0,
+        Map.of(
+            "miso.functions.primaries", List.of("pos=node-1"), "miso.triggers.deliver", false))) {
+      assertThat(chain.ask(Action.ADD, Chain.spec().setConsume(true)).getWarningsList())
+          .singleElement()
+          .asString()
+          .contains("no node can consume", "node-1");
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void shopThatCrashesEachDay_hasNothingRepeatedOrCountedAsTrimmed() {
+    try (Chain chain = new Chain(2, 1)) {
+      chain.add(Chain.spec().setConsume(true));
+      for (int day = 1; day <= 14; day++) {
+        chain.append(2, "sales", 2);
+        chain.awaitEntries("sales");
+        chain.crash(2);
+        chain.start(2);
+        if (day % 6 == 0) {
+          restart(chain, chain.deliverer(), Map.of());
+        }
+      }
+      chain.await("the shop's log is empty", () -> chain.length(2, "sales") == 0);
+      chain.assertNoRepeats();
+      assertThat(chain.figures().getTrimmed()).isZero();
+    }
+  }
+
   private static Map<String, ?> configured(String url) {
     return Map.of(
         "miso.triggers.secret",

@@ -5,6 +5,7 @@ import io.miso.node.engine.object.HiddenValues;
 import io.miso.node.engine.object.Replica;
 import io.miso.node.engine.object.Shard;
 import io.miso.node.engine.replica.Published;
+import io.miso.node.engine.replica.Transition;
 import io.miso.node.engine.table.Durability;
 import io.miso.node.engine.transaction.UncommittedChanges;
 import io.miso.node.operation.ObjectKey;
@@ -91,18 +92,14 @@ public final class Databases {
       return;
     }
     boolean lostContent = before.isLive() && !after.isLive();
-    long nowMs = shard.clock.millis();
     if (lostContent && HiddenValues.isHidden(replica)) {
       return;
     }
-    if (after.joinedVersion() != before.joinedVersion()) {
-      listener.changed(replica.key(), before, after, Cause.PEER);
-    } else if (lostContent && before.nextMs() <= nowMs) {
-      listener.changed(replica.key(), before, after, Cause.EXPIRY);
-    } else if (after.version() != before.version() && (before.isLive() || after.isLive())) {
-      listener.changed(replica.key(), before, after, Cause.LOCAL);
-    } else if (after.isLive() && before.nextMs() <= nowMs && after.nextMs() > nowMs) {
-      listener.changed(replica.key(), before, after, Cause.LOCAL);
+    switch (Transition.between(before, after, shard.clock.millis())) {
+      case JOINED -> listener.changed(replica.key(), before, after, Cause.PEER);
+      case EXPIRED -> listener.changed(replica.key(), before, after, Cause.EXPIRY);
+      case WRITTEN, PARTLY_EXPIRED -> listener.changed(replica.key(), before, after, Cause.LOCAL);
+      case REAPPEARED, NONE -> {}
     }
   }
 }

@@ -91,6 +91,10 @@ final class Attempt {
         queue.complete(task, 0);
       } else if (snapshot == null || events.size() >= maxEvents || bytes >= MAX_BYTES) {
         unused.add(task);
+      } else if (trigger.purged.contains(task.key)) {
+        // A read may retire the purged writers, so the count comes first.
+        trigger.purged.count();
+        queue.delay(task, COMMIT_WAIT_MS);
       } else if (snapshot.isDamaged()) {
         fail(task, "the key is damaged on this node's disk; see 'miso status'");
       } else {
@@ -123,11 +127,6 @@ final class Attempt {
             trigger.selection().contains(task.key),
             scope.clock.millis()));
     task.setGaps(plan.gaps, scope.nowMs());
-    if (plan.dots.isEmpty()) {
-      plan.countTrimmed(task.unreadEntries);
-    }
-    task.unreadEntries =
-        plan.dots.isEmpty() || plan.isRetry ? 0 : plan.events.size() + plan.remaining;
     task.isLog = snapshot.log() != null;
     task.pending = plan.events.size() + plan.remaining;
     return plan;
@@ -262,9 +261,8 @@ final class Attempt {
     task.failures = 0;
     task.rejections = 0;
     task.pending = plan.remaining;
-    task.unreadEntries = plan.remaining;
     task.successesAtFailure = Long.MAX_VALUE;
-    task.passed(plan.passed(), began, plan.dots);
+    task.passed(plan.unread, began, plan.dots);
     task.maxEvents = (int) Math.min(Integer.MAX_VALUE, 2L * task.maxEvents);
     if (!plan.isLatest) {
       task.later = task.later.min(began);

@@ -2,7 +2,7 @@ package io.miso.node.trigger;
 
 import io.miso.crdt.LogProgress;
 
-/** Something that a receiver is told about a key. */
+/** A change of a key, as a receiver gets it. */
 sealed interface Event {
   Key key();
 

@@ -8,7 +8,7 @@ import io.miso.node.identity.NodeId;
 import io.miso.node.primary.PeerLink;
 import org.jspecify.annotations.Nullable;
 
-/** What this node and one peer have told each other about a trigger, on one stream. */
+/** The reports that this node and one peer have exchanged about a trigger, on one stream. */
 final class Member {
   final PeerLink link;
 

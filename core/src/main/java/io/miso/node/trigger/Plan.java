@@ -44,6 +44,9 @@ final class Plan {
   /** All dots of the log. */
   final CausalContext dots;
 
+  /** Those of them that are still unread after the events. */
+  final CausalContext unread;
+
   private final TriggerDefinition definition;
   private final Key key;
   private final Receipt before;
@@ -88,6 +91,7 @@ final class Plan {
     if (!after.equals(Receipt.NONE) && snapshot.hasReplicas()) {
       after = after.expiring(!snapshot.isLive(limits.timeMs()));
     }
+    this.unread = dots.minus(after.log().passedIn(log));
     this.consumes =
         definition.getSpec().getConsume() && after.log().canConsume(log.at(limits.timeMs()));
   }
@@ -162,14 +166,6 @@ final class Plan {
     remaining = step.remaining();
     hasMore = step.hasMore();
     gaps = step.gaps();
-  }
-
-  CausalContext passed() {
-    return after.log().passed();
-  }
-
-  void countTrimmed(long entries) {
-    trimmed += entries;
   }
 
   /** Returns true if {@link #reject} would not add to the number of dead letters. */

@@ -5,6 +5,7 @@ import io.miso.crdt.CausalContext;
 import io.miso.crdt.DotRange;
 import io.miso.crdt.LogProgress;
 import io.miso.crdt.ReplicaId;
+import io.miso.crdt.RetiredWriters;
 import io.miso.grpc.replication.v1.TriggerReceipt;
 import io.miso.grpc.replication.v1.WriterNumbers;
 import java.util.HashMap;
@@ -13,7 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What a trigger has delivered of one key. It refers to no node's commit numbers, so every node of the site can continue from it.
+ * A trigger's progress on one key. It refers to no node's commit numbers, so every node of the site can continue from it.
  *
  * @param fingerprint of the last delivered {@link KeyState}; 0 if there is none, or if it is unknown which was the last
  * @param hasValue true if the receiver may think that the key has a value
@@ -54,6 +55,7 @@ record Receipt(long fingerprint, boolean hasValue, LogProgress log, boolean expi
     new TreeMap<>(log.counts())
         .forEach(
             (writer, count) -> encoded.addCounts(numbers(writer, count.run(), count.entries())));
+    log.retired().latest().forEach(writer -> encoded.addRetired(numbers(writer, 0, 0)));
     return encoded.build().toByteArray();
   }
 
@@ -67,7 +69,12 @@ record Receipt(long fingerprint, boolean hasValue, LogProgress log, boolean expi
     return new Receipt(
         encoded.getFingerprint(),
         encoded.getHasValue(),
-        new LogProgress(dots(encoded.getPassedList()), dots(encoded.getKeptList()), counts),
+        new LogProgress(
+            dots(encoded.getPassedList()),
+            dots(encoded.getKeptList()),
+            counts,
+            RetiredWriters.NONE.plus(
+                encoded.getRetiredList().stream().map(Receipt::writer).toList())),
         encoded.getExpires());
   }
 

@@ -42,9 +42,6 @@ final class Task {
   /** The deliverer's number of successful requests at the last failure. */
   long successesAtFailure = Long.MAX_VALUE;
 
-  /** The undelivered entries at the last read. An expired log is purged without a trace of them. */
-  long unreadEntries;
-
   /** Since when each gap in the log has been open. */
   private Map<Dot, Long> gaps = Map.of();
 
@@ -80,9 +77,9 @@ final class Task {
   }
 
   /** Advances {@link #since} for a log that always has undelivered entries, once those of an earlier read are delivered. */
-  void passed(CausalContext delivered, Since readAt, CausalContext read) {
-    if (milestone != null && delivered.containsAll(milestone.dots())) {
-      if (!delivered.containsAll(read) && milestone.point().number() >= since.number()) {
+  void passed(CausalContext unread, Since readAt, CausalContext read) {
+    if (milestone != null && unread.intersect(milestone.dots()).isEmpty()) {
+      if (!unread.isEmpty() && milestone.point().number() >= since.number()) {
         since = milestone.point();
       }
       milestone = null;

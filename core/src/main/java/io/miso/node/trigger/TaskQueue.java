@@ -49,7 +49,7 @@ final class TaskQueue {
     this.wake = wake;
   }
 
-  /** Ends the waits that are over, and takes a page of changes and of the scan if there is room. */
+  /** Resumes the tasks that are due, and takes a page of changes and of the scan if there is room. */
   void refill() {
     long nowMs = scope.nowMs();
     while (!waiting.isEmpty() && waiting.first().dueMs <= nowMs) {

@@ -1,5 +1,6 @@
 package io.miso.node.trigger;
 
+import io.miso.crdt.AppendLog;
 import io.miso.crdt.CrdtType;
 import io.miso.grpc.node.v1.TriggerFigures;
 import io.miso.grpc.node.v1.TriggerSpec;
@@ -34,6 +35,7 @@ final class Trigger {
   final ChangedKeys changes = new ChangedKeys();
   final Notices notices;
   final Election election;
+  final PurgedLogs purged;
   private final Barrier barrier = new Barrier(this);
   private final Runnable started;
   private final DroppedKeys dropped;
@@ -62,6 +64,7 @@ final class Trigger {
     this.ledger = new Ledger(scope, definition.getGeneration());
 
     this.dropped = new DroppedKeys(ledger);
+    this.purged = new PurgedLogs(this);
     this.notices = new Notices(definition.getName(), scope.clock);
     this.election = new Election(scope, definition.getGeneration());
   }
@@ -140,6 +143,7 @@ final class Trigger {
 
   /** Does the periodic work. {@link #decide} must follow. */
   void tick() {
+    purged.count();
     dropped.expireReceipts();
     if (scope.mayDeliver()) {
       scope.host.engine().renew(function);
@@ -198,7 +202,7 @@ final class Trigger {
                 .anyMatch(member -> member.id().toBytes().equals(definition.getStarter())));
   }
 
-  private boolean hasCaughtUp(String name) {
+  boolean hasCaughtUp(String name) {
     return (scope.host.view().wantsHere(name) || scope.route(name).hasFailover())
         && !scope.host.isCatchingUp(name);
   }
@@ -345,6 +349,11 @@ final class Trigger {
           cause == Cause.UNNUMBERED
               ? new Since(replica.number() - 1, scope.nowMs())
               : scope.now()));
+    }
+
+    @Override
+    public void purging(CrdtKey crdt, AppendLog before, AppendLog after) {
+      purged.add(Key.of(crdt), before, after);
     }
 
     @Override

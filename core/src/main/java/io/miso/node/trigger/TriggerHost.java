@@ -6,7 +6,7 @@ import io.miso.node.identity.NodeId;
 import io.miso.node.primary.Primaries;
 import java.util.function.Consumer;
 
-/** What triggers need from their node. The results refer to the node's present id. Callbacks run on any thread. */
+/** The services that triggers need from their node. The results refer to the node's present id. Callbacks run on any thread. */
 public interface TriggerHost {
   Engine engine();
 

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** What all triggers of a node share, with the access to their actor. */
+/** The resources that all triggers of a node share, with the access to their actor. */
 public final class TriggerScope {
   final NodeSettings settings;
   final NodeClock clock;

@@ -21,7 +21,7 @@ public record Verdict(Kind kind, String error, long pauseMs) {
 
   private static final long MAX_PAUSE_MS = 3_600_000;
 
-  /** What follows from an outcome. */
+  /** The classes of outcomes, which decide how a request is retried. */
   public enum Kind {
     DELIVERED,
     /** The events are sent again, however long that takes. */

@@ -280,7 +280,7 @@ public final class Connection {
       hasDiscardedInput = true;
       closeAfterReplies();
     } else if (isClosing && !hasSendableOutput()) {
-      // The client has all replies, and has only left its end open.
+      // The client has all replies, and has not closed its socket yet.
       abort();
     } else {
       evict();

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What the Redis clients of a shop and of its parent see of their uplink. */
+/** Tests the uplink as the Redis clients of a shop and of its parent see it. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class UplinkTest {
   private final TestNode hub = TestNode.start(Map.of());

@@ -2,6 +2,7 @@ package io.miso.node.engine.object;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
+import io.miso.crdt.Deadlines;
 import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.debounce.Versions;
 import io.miso.node.engine.loop.Countdowns;
@@ -467,9 +468,14 @@ public final class ObjectCore implements CrdtHandle.Owner {
     Crdt<?> state = theirs.state();
     return scope().collected().isNoNews(theirs.key(), state)
         || (state.expires()
-            && state
-                .cleared(shard().clock.millis() - scope().tombstones().restMs())
-                .isEmpty());
+            && state.cleared(shard().clock.millis() - graceMs(theirs)).isEmpty());
+  }
+
+  /** Returns for how long after its expiry a state is accepted. A trigger delivers a log's entries until they are purged. */
+  private long graceMs(Incoming theirs) {
+    boolean isAwaited = theirs.key().type() == CrdtType.LOG
+        && scope().table().listeners().need(theirs.key(), Long.MAX_VALUE);
+    return Math.max(scope().tombstones().restMs(), isAwaited ? Deadlines.RETENTION_MS : 0);
   }
 
   /** Runs an action once the replicas of the names are in memory, or as many of them as fit. */

@@ -2,6 +2,7 @@ package io.miso.node.engine.object;
 
 import static java.util.Objects.requireNonNull;
 
+import io.miso.crdt.AppendLog;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.node.engine.debounce.Versions;
@@ -207,6 +208,11 @@ public final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
   @Override
   public boolean isSuperseded(Crdt<?> state) {
     return HiddenValues.isSuperseded(this, state);
+  }
+
+  @Override
+  public void purging(CrdtKey key, AppendLog before, AppendLog after) {
+    object().scope().table().listeners().purging(this, key, before, after);
   }
 
   private void warnOfConflict() {

@@ -1,5 +1,6 @@
 package io.miso.node.engine.replica;
 
+import io.miso.crdt.AppendLog;
 import io.miso.crdt.CountingMap;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.ORMap;
@@ -77,6 +78,9 @@ public final class ReplicaUpdater {
     default boolean isSuperseded(Crdt<?> state) {
       return false;
     }
+
+    /** Announces that expired entries are about to be purged. */
+    default void purging(CrdtKey key, AppendLog before, AppendLog after) {}
 
     /** Returns true if a peer may have part of this replica. */
     boolean isShared();
@@ -416,6 +420,14 @@ public final class ReplicaUpdater {
   }
 
   private Crdt<?> purged(Crdt<?> state) {
+    Crdt<?> rest = retained(state);
+    if (state instanceof AppendLog log && !rest.context().equals(log.context())) {
+      target.purging(key, log, (AppendLog) rest);
+    }
+    return rest;
+  }
+
+  private Crdt<?> retained(Crdt<?> state) {
     if (scope.environment().isFrozen(key)) {
       return state;
     }

@@ -1,6 +1,8 @@
 package io.miso.node.engine.table;
 
+import io.miso.crdt.AppendLog;
 import io.miso.node.engine.replica.Published;
+import io.miso.node.engine.replica.Transition;
 import io.miso.node.operation.CrdtKey;
 import java.util.HashMap;
 import java.util.List;
@@ -23,19 +25,20 @@ public final class ChangeListeners {
     /** Announces a change before it is published, and so before it gets its number. */
     void changing(CrdtHandle replica, CrdtKey key, Cause cause);
 
+    /** Announces the purge of expired entries from a log that this listener {@link #needs}. */
+    default void purging(CrdtKey key, AppendLog before, AppendLog after) {}
+
     /** Reports that a replica has left this node. */
     default void dropped(CrdtKey key) {}
 
-    /** Returns true if a tombstone with this number must stay. */
+    /** Returns true if the listener has yet to handle a change with this number. A tombstone then stays. */
     default boolean needs(CrdtKey key, long number) {
       return false;
     }
   }
 
   /** It is replaced, and never changed. */
-  private volatile Map<String, List<Listener>> byFunction = Map.of();
-
-  private volatile boolean hasAny;
+  private volatile Map<String, List<Listener>> byFunction = new HashMap<>();
 
   public synchronized void add(String function, Listener listener) {
     set(function, Stream.concat(of(function).stream(), Stream.of(listener)).toList());
@@ -49,7 +52,6 @@ public final class ChangeListeners {
     Map<String, List<Listener>> next = new HashMap<>(byFunction);
     next.compute(function, (same, before) -> listeners.isEmpty() ? null : listeners);
     byFunction = next;
-    hasAny = !next.isEmpty();
   }
 
   private List<Listener> of(String function) {
@@ -57,19 +59,17 @@ public final class ChangeListeners {
   }
 
   public boolean hasAny() {
-    return hasAny;
+    return !byFunction.isEmpty();
   }
 
   /** Announces a replica's next version, unless that only purges a tombstone or has the same content. */
   public void publishing(
       CrdtHandle replica, CrdtKey key, Published before, Published next, long nowMs) {
-    if (next.joinedVersion() != before.joinedVersion()) {
-      announce(replica, key, Cause.PEER);
-    } else if (next.isLive() ? next.version() != before.version() : before.isLive()) {
-      announce(replica, key, Cause.LOCAL);
-    } else if (next.isLive()
-        && (!before.isLive() || (before.nextMs() <= nowMs && next.nextMs() > nowMs))) {
-      announce(replica, key, Cause.UNNUMBERED);
+    switch (Transition.between(before, next, nowMs)) {
+      case JOINED -> announce(replica, key, Cause.PEER);
+      case WRITTEN, EXPIRED -> announce(replica, key, Cause.LOCAL);
+      case PARTLY_EXPIRED, REAPPEARED -> announce(replica, key, Cause.UNNUMBERED);
+      case NONE -> {}
     }
   }
 
@@ -80,15 +80,26 @@ public final class ChangeListeners {
     }
   }
 
+  /** Announces a purge. The state before it may include a change that the replica has not published yet. */
+  public void purging(CrdtHandle replica, CrdtKey key, AppendLog before, AppendLog after) {
+    for (Listener listener : of(key.object().function())) {
+      boolean isNumbered =
+          replica.durable().transientState().context().containsAll(before.context());
+      if (listener.needs(key, isNumbered ? replica.number() : Long.MAX_VALUE)) {
+        listener.purging(key, before, after);
+      }
+    }
+  }
+
   public void dropped(CrdtKey key) {
-    if (hasAny) {
+    if (hasAny()) {
       of(key.object().function()).forEach(listener -> listener.dropped(key));
     }
   }
 
   /** Returns true if a listener still needs a tombstone. */
   public boolean need(CrdtKey key, long number) {
-    return hasAny
+    return hasAny()
         && of(key.object().function()).stream().anyMatch(listener -> listener.needs(key, number));
   }
 }
