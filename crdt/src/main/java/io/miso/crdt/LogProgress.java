@@ -132,7 +132,10 @@ public record LogProgress(
       if (isRetired(writer)) {
         Dot first = firstEntry(log, writer);
         long last = first == null ? log.context().max(writer) : first.sequence() - 1;
-        if (last > 0) {
+        // An entry behind a gap must wait, and a passed dot next to it would hide the gap.
+        if (last > 0
+            && (first == null
+                || log.context().containsAll(CausalContext.of(new DotRange(writer, 1, last))))) {
           removed.add(new DotRange(writer, 1, last));
         }
       }

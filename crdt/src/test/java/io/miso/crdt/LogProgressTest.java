@@ -136,6 +136,22 @@ final class LogProgressTest {
   }
 
   @Test
+  void lateEntriesOfARetiredId_waitBehindAGap() {
+    for (int day = 2; day <= 12; day++) {
+      append(new ReplicaId(1, 1, day), 1);
+      assertThat(read(log, 9, false)).hasSize(1);
+      log = progress.consume(log, HUB, 9).state();
+    }
+    assertThat(progress.retired().contains(SHOP)).isTrue();
+    AppendLog hub = log;
+    append(SHOP, 2);
+
+    assertThat(read(hub.join(append(SHOP, 1)), 9, false)).isEmpty();
+    assertThat(read(log, 9, false)).containsExactly(12L, 13L, 14L);
+    assertThat(trimmed).isZero();
+  }
+
+  @Test
   void backlogOfManyRestarts_isReadOrCounted() {
     for (int day = 1; day <= 30; day++) {
       append(new ReplicaId(1, 1, day), 2);
