@@ -8,19 +8,31 @@ import static io.miso.node.replication.peer.TestPeer.names;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.CrdtType;
+import io.miso.crdt.ORSet;
+import io.miso.crdt.ReplicaId;
+import io.miso.crdt.Value;
 import io.miso.grpc.node.v1.BulkTransfer;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.replication.v1.Batch;
 import io.miso.grpc.replication.v1.CatchUp;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.PeerFrame.FrameCase;
+import io.miso.node.TestNodes;
+import io.miso.node.engine.table.Durability;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.exchange.Covered;
 import io.miso.node.replication.exchange.Frames;
+import io.miso.node.replication.exchange.SummaryExchange;
 import io.miso.node.replication.log.LogEntry;
+import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.replication.stream.RecordedStream;
 import io.miso.node.replication.sync.SyncOutcome;
+import io.miso.node.site.Grant;
+import io.miso.node.site.SiteLink;
+import io.miso.node.site.UplinkTerms;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -254,6 +266,50 @@ final class LogReplicationCoreTest {
 
     assertThat(received).hasSize(1_500).doesNotHaveDuplicates();
     assertThat(node.received()).isEmpty();
+    assertThat(synced).containsExactly(SyncOutcome.SAVED);
+  }
+
+  @Test
+  void syncOfADatabaseDuringAScan_doesNotWaitForTheUplinksNextRound() {
+    Duration hour = Duration.ofHours(1);
+    SiteLink uplink =
+        new SiteLink(true, "cloud", Grant.ALL, new UplinkTerms(hour, hour, hour, 0, false));
+    TestPeer shop = new TestPeer("", TestNodes.peer(2).across(uplink), Durability.NONE);
+    ObjectKey database = ObjectKey.database("f", 0);
+    shop.replicas.put(new CrdtKey(database, "sales", CrdtType.PNCOUNTER), TestPeer.counted(1));
+    shop.connect();
+    assertThat(shop.received()).containsExactly("sales");
+    shop.take(shop.report(TestPeer.TOKEN + 1));
+    assertThat(shop.received()).isEmpty();
+
+    shop.peer.sync(Covered.all(database), synced::add, shop.nowMs);
+
+    assertThat(shop.received()).containsExactly("sales");
+    assertThat(synced).containsExactly(SyncOutcome.SAVED);
+  }
+
+  @Test
+  void syncOfADatabase_overtakesAScanThatKeepsFailing() throws Exception {
+    PeerIdentity narrow = new PeerIdentity(
+        TestNodes.id(2), 1, "narrow", TestNodes.peer(2).address(), 16 * 1024, true);
+    TestPeer sender = new TestPeer("", narrow, Durability.NONE);
+    sender.replicas.put(
+        new CrdtKey(TestPeer.OBJECT, "large", CrdtType.OR_SET),
+        ORSet.empty().add(new ReplicaId(9, 9, 1), Value.of("x".repeat(30_000))).state());
+    sender.connect();
+    for (int scan = 0; scan < 2; scan++) {
+      assertThat(sender.received()).isEmpty();
+      sender.take(Frames.summaryAnswer(SummaryExchange.answer(
+          sender.wire.frames(FrameCase.SUMMARY_REQUEST).get(scan).getSummaryRequest(),
+          Copies.in(node.replicas.table))));
+      sender.passSeconds(1);
+    }
+    ObjectKey database = ObjectKey.database("f", 0);
+    sender.replicas.put(new CrdtKey(database, "sales", CrdtType.PNCOUNTER), TestPeer.counted(1));
+
+    sender.peer.sync(Covered.all(database), synced::add, sender.nowMs);
+
+    assertThat(sender.received()).containsExactly("sales");
     assertThat(synced).containsExactly(SyncOutcome.SAVED);
   }
 

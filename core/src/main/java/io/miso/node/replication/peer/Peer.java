@@ -962,7 +962,7 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
   /** A pause starts a timer. Only an uplink needs one with an empty outbox, because it sends in rounds. */
   private boolean pauses(long nowMs, boolean isUrgent) {
     return (uplink != null || !outbox.isDrained())
-        && pace.waits(nowMs, isUrgent || outbox.isAwaited(), effects);
+        && pace.waits(nowMs, isUrgent || feeds.isAwaited(), effects);
   }
 
   /** Queues everything in flight, including requests, for the next stream. */

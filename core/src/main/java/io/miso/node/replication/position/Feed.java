@@ -190,6 +190,10 @@ final class Feed {
     }
   }
 
+  boolean hasFailedScans() {
+    return failedScans > 0;
+  }
+
   void refused(CrdtKey key) {
     if (ofTombstones != null && ofTombstones.awaited.test(key)) {
       ofTombstones.wasRefused = true;
@@ -265,7 +269,7 @@ final class Feed {
     return switch (progress.state()) {
       case UNKNOWN ->
         peer.onlyHolds(progress.function) || (isAwaited && peer.isUnwanted(progress.function));
-      case BEHIND, SCANNING -> peer.isFull() || failedScans > 0;
+      case BEHIND, SCANNING -> peer.isFull() || hasFailedScans();
       case TAILING -> !progress.refused.isEmpty();
     };
   }

@@ -68,6 +68,8 @@ public final class Feeds {
     CATCH_UP,
     /** For all changes. It fails if the peer's heap is full. */
     DELIVERY,
+    /** Like {@link #DELIVERY}, and batches are sent without a pause. */
+    SYNC,
     TOMBSTONES
   }
 
@@ -283,7 +285,9 @@ public final class Feeds {
   public void setFull(boolean full) {
     isFull = full;
     refusals = full ? refusals : 0;
-    endWaits(wait -> full && wait.purpose() == Purpose.DELIVERY, false);
+    endWaits(
+        wait -> full && (wait.purpose() == Purpose.DELIVERY || wait.purpose() == Purpose.SYNC),
+        false);
   }
 
   /** Notes that a log entry of the function has entered the outbox. */
@@ -472,8 +476,14 @@ public final class Feeds {
       over.accept(false);
     } else {
       // A scan is cheaper than a second pass over a database.
-      whenCovered(function, Purpose.DELIVERY, over, now);
+      whenCovered(function, Purpose.SYNC, over, now);
     }
+  }
+
+  /** Returns true if a caller waits for the peer, which makes sending urgent. */
+  public boolean isAwaited() {
+    return outbox.isAwaited()
+        || (!waits.isEmpty() && waits.stream().anyMatch(wait -> wait.purpose() == Purpose.SYNC));
   }
 
   /** A single CRDT or an SDK's object overtakes a scan. A database would send most of the scan's keys a second time. */
@@ -482,6 +492,7 @@ public final class Feeds {
     return covered.crdt() == null
         && covered.object().isDatabase()
         && !isFull
+        && !feed.hasFailedScans()
         && (state == Progress.State.BEHIND || state == Progress.State.SCANNING);
   }
 
