@@ -2,6 +2,7 @@
 
 import subprocess
 import uuid
+from collections import Counter
 from pathlib import Path
 
 from nodes import PATIENCE_SECONDS, seconds_until
@@ -13,7 +14,8 @@ SUBSCRIBERS = {
     "lettuce": [*JAVA, "Lettuce"],
     "go-redis": ["./goredis"],
 }
-QUEUES = ("bullmq", "sidekiq/backlog", "sidekiq/live")
+SHARED = "sidekiq/shared"
+QUEUES = ("bullmq", "sidekiq/backlog", "sidekiq/live", SHARED)
 LIBRARY = """#!lua name=probes
 redis.register_function('probe', function(keys)
   redis.call('SADD', keys[1], redis.call('INCR', 'probes'))
@@ -43,8 +45,9 @@ class Applications:
         self._records = work / "records"
         self._hosts = hosts
         self._workers: list[subprocess.Popen[bytes]] = []
-        self._subscribers: list[subprocess.Popen[bytes]] = []
-        self._excused: set[str] = set()
+        # Unlike the workers, these do not end by themselves.
+        self._listeners: list[subprocess.Popen[bytes]] = []
+        self._excused: dict[str, set[str]] = {queue: set() for queue in QUEUES}
         for queue in QUEUES:
             (self._records / queue).mkdir(parents=True)
 
@@ -59,13 +62,15 @@ class Applications:
                 *("env", f"REDIS_URL=redis://jobs:any@{host}", f"MACHINE={machine}"),
                 f"RECORDS={self._records / 'sidekiq'}",
                 *("sidekiq", "--require", "./worker.rb", "--concurrency", "1"),
-                *("--queue", f"live-{machine}"),
             ]
+            worker = [*sidekiq, "--queue", f"live-{machine}"]
+            competitor = ["env", "ONLY_WORKS=true", *sidekiq, "--queue", "shared"]
             self._workers.append(self._start("bullmq", machine, bullmq))
-            self._workers.append(self._start("sidekiq", machine, sidekiq))
+            self._workers.append(self._start("sidekiq", machine, worker))
+            self._listeners.append(self._start("sidekiq-shared", machine, competitor))
             for name, program in SUBSCRIBERS.items():
                 command = [*program, host, str(self._records / f"{name}-{machine}"), *CHANNELS]
-                self._subscribers.append(self._start(name, machine, command))
+                self._listeners.append(self._start(name, machine, command))
 
     def _start(self, name: str, machine: str, command: list[str]) -> subprocess.Popen[bytes]:
         with (self._records / f"{name}-{machine}.log").open("w") as log:
@@ -89,7 +94,7 @@ class Applications:
         """Waits until each producer and each worker there has handled further jobs."""
         files = [
             self._records / queue / f"{kind}-{machine}"
-            for queue in ("bullmq", "sidekiq/live")
+            for queue in ("bullmq", "sidekiq/live", SHARED)
             for kind in ("added", "completed")
             for machine in machines
         ]
@@ -102,18 +107,30 @@ class Applications:
         seconds_until(have_worked, f"the queues on {machines} work", pause=0.2)
 
     def _assert_running(self) -> None:
-        for process in self._workers + self._subscribers:
+        for process in self._workers + self._listeners:
             assert process.poll() is None, f"{process.args!r} has ended"
 
     def check_fetches(self, exposed: list[str]) -> None:
-        """Requires that Sidekiq has run all live jobs so far, after a fault has ended.
+        """Requires that Sidekiq has run all live and shared jobs so far, after a fault.
 
         Each exposed worker may lack one job, because no node could deliver the reply to its BRPOP.
         """
         for machine in self._hosts:
-            lost = self._skipped_jobs(machine) - self._excused
+            lost = self._skipped_jobs(machine) - self._excused["sidekiq/live"]
             assert len(lost) <= (machine in exposed), f"{machine} has lost the jobs {lost}"
-            self._excused |= lost
+            self._excused["sidekiq/live"] |= lost
+        self._excused[SHARED] |= self._await_shared_jobs(max_lost=len(exposed))
+
+    def _await_shared_jobs(self, max_lost: int) -> set[str]:
+        """Waits for the jobs so far, and returns those that are still missing."""
+        missing = set(self._jobs(SHARED, "added")) - self._excused[SHARED]
+
+        def have_run() -> bool:
+            missing.difference_update(self._jobs(SHARED, "completed"))
+            return len(missing) <= max_lost
+
+        seconds_until(have_run, f"at most {max_lost} shared jobs are missing", pause=0.2)
+        return missing
 
     def _skipped_jobs(self, machine: str) -> set[str]:
         """A worker runs its jobs in order, so it has skipped those before a completed one."""
@@ -128,15 +145,18 @@ class Applications:
             (self._records / library / "stop").touch()
         for worker in self._workers:
             assert worker.wait(2 * PATIENCE_SECONDS) == 0, f"{worker.args!r} has failed"
-        lost = {queue: self._lost(queue) for queue in QUEUES}
-        lost["sidekiq/live"] -= self._excused
+        self._await_shared_jobs(max_lost=0)
+        lost = {queue: self._lost(queue) - self._excused[queue] for queue in QUEUES}
         assert not any(lost.values()), f"lost jobs: {lost}"
+        runs = Counter(self._jobs(SHARED, "completed"))
+        repeated = [job for job, count in runs.items() if count > 1]
+        assert not repeated, f"jobs that two pops have returned: {repeated}"
+
+    def _jobs(self, queue: str, kind: str) -> list[str]:
+        return [job for file in (self._records / queue).glob(f"{kind}-*") for job in lines(file)]
 
     def _lost(self, queue: str) -> set[str]:
-        added, completed = (
-            [job for file in (self._records / queue).glob(f"{kind}-*") for job in lines(file)]
-            for kind in ("added", "completed")
-        )
+        added, completed = self._jobs(queue, "added"), self._jobs(queue, "completed")
         lost = set(added) - set(completed)
         repeated = len(completed) - len(set(completed))
         print(f"{queue}: {len(added)} acknowledged jobs, {len(lost)} lost, {repeated} repeated")
@@ -146,7 +166,7 @@ class Applications:
         return self
 
     def __exit__(self, failure: object, *_: object) -> None:
-        for process in self._workers + self._subscribers:
+        for process in self._workers + self._listeners:
             process.kill()
             process.wait()
         if failure:

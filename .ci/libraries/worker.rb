@@ -1,10 +1,12 @@
 # Adds and runs Sidekiq jobs until the folder $RECORDS has a file "stop", and lists both kinds there under the name $MACHINE.
 # The "live" jobs run at once, and the "backlog" waits until the end. Each machine has its own queues, so a lost job shows which worker has lost it.
+# The "shared" jobs of all machines are in one queue, for which further workers compete. Those workers have $ONLY_WORKS, and add no jobs.
 require 'sidekiq/api'
 
 MACHINE, RECORDS = ENV.values_at('MACHINE', 'RECORDS')
 PAUSE_SECONDS = 0.05
 BURST = 4
+PUSH_ONCE = "return redis.call('SADD', KEYS[1], ARGV[1]) == 1 and redis.call('LPUSH', KEYS[2], unpack(ARGV))"
 
 Redis.silence_deprecations = true if defined?(Redis)
 
@@ -20,8 +22,18 @@ class Mail
   end
 end
 
-def add(queue, ids)
+def push(queue, ids)
   Sidekiq::Client.push_bulk('class' => Mail, 'queue' => "#{queue}-#{MACHINE}", 'args' => ids.map { |id| [queue, id] })
+end
+
+# The library resends an unanswered push. This one ignores the repetition, so a job runs twice only if two pops have returned it.
+def push_once(queue, ids)
+  jobs = ids.map { |id| Sidekiq.dump_json('class' => 'Mail', 'queue' => queue, 'jid' => id, 'args' => [queue, id]) }
+  Sidekiq.redis { |redis| redis.call('EVAL', PUSH_ONCE, 2, 'pushed', "queue:#{queue}", *jobs) }
+end
+
+def add(queue, ids)
+  queue == 'shared' ? push_once(queue, ids) : push(queue, ids)
   ids.each { |id| record(queue, 'added', id) }
 rescue StandardError => e
   raise unless e.class.name.match?(/Connect|Timeout/) || e.message.match?(/LOADING|EXECABORT/)
@@ -31,6 +43,7 @@ end
 def add_burst(number)
   ids = Array.new(BURST) { |index| "#{MACHINE}-#{number}-#{index}" }
   add('live', ids)
+  add('shared', ids)
   add('backlog', ids.take(1))
 end
 
@@ -48,5 +61,5 @@ end
 
 Sidekiq.configure_server do |config|
   config.logger.level = Logger::WARN
-  config.on(:startup) { Thread.new { produce }.abort_on_exception = true }
+  config.on(:startup) { Thread.new { produce }.abort_on_exception = true } unless ENV.key?('ONLY_WORKS')
 end
