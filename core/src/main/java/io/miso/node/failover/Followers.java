@@ -17,6 +17,9 @@ final class Followers {
   /** A candidate with a longer backlog would delay replies if it became the standby. */
   private static final long MAX_READY_LAG_BYTES = 4 * FeedWindow.BYTES;
 
+  /** The standby leads the candidate by at most this fraction of the commits that it keeps. */
+  private static final int LEAD_DIVISOR = 4;
+
   private final FailoverRole role;
   private final Map<NodeId, CommitFeed> feeds = new TreeMap<>();
   private long lastSession;
@@ -65,6 +68,22 @@ final class Followers {
     return feeds.values().stream()
         .filter(feed -> test.test(feed) && feed.fault().isEmpty())
         .count();
+  }
+
+  /**
+   * Returns the last commit that the standby can get without leaving the candidate behind, which would then need a scan after a failover. A node that has failed,
+   * or is already further behind, sets no limit.
+   */
+  long paceOf(CommitFeed standby) {
+    RecentCommits recent = role.copy.recent;
+    return feeds.values().stream()
+        .filter(feed -> !feed.equals(standby)
+            && feed.saved() != CommitFeed.NO_POSITION
+            && feed.fault().isEmpty())
+        .mapToLong(feed -> recent.lastWithin(feed.saved(), role.retainedBytes() / LEAD_DIVISOR))
+        .filter(limit -> limit >= standby.queuedUpTo())
+        .max()
+        .orElse(recent.head().getSequence());
   }
 
   /** Returns the other nodes that could become the standby at once. */

@@ -158,7 +158,8 @@ final class Leading implements FailoverState {
     long unneeded = confirmed;
     for (CommitFeed feed : followers.all()) {
       if (feed.node().equals(awaited)) {
-        feed.send(head, gate.probe(), this::header);
+        boolean isUrgent = gate.hasReplyOlderThan(scope.timeoutMs());
+        feed.send(isUrgent ? head : followers.paceOf(feed), gate.probe(), this::header);
       } else if (feed.isDue(CANDIDATE_INTERVAL_MS)) {
         feed.send(confirmed, 0, this::header);
       }

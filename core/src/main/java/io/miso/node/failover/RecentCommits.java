@@ -53,6 +53,25 @@ final class RecentCommits {
     return entry == null ? 0 : endOffset - entry.offset();
   }
 
+  /** Returns the last commit that begins within so many bytes after a sequence number; that number itself if its successor is not here. */
+  long lastWithin(long sequence, long bytes) {
+    if (after(sequence) == null) {
+      return sequence;
+    }
+    long excess = bytesAfter(sequence) - bytes;
+    long low = sequence + 1;
+    long high = head.getSequence();
+    while (low < high) {
+      long middle = (low + high) >>> 1;
+      if (bytesAfter(middle) > excess) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+
   /** Discards the oldest commits, at most up to a sequence number, until the rest fits. */
   void trim(long maxBytes, long upTo) {
     while (first() < upTo && bytesAfter(first()) > maxBytes) {

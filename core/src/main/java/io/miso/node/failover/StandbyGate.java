@@ -108,10 +108,11 @@ final class StandbyGate implements ReplyGate {
 
   /** Returns true if the oldest reply has waited this long for the local disk. */
   boolean isDiskSlowerThan(long maxMs) {
-    Batch oldest = batches.peek();
-    return oldest != null
-        && oldest.commit == UNCOMMITTED
-        && role.time.since(oldest.sinceMs) > maxMs;
+    return hasReplyOlderThan(maxMs) && batches.element().commit == UNCOMMITTED;
+  }
+
+  boolean hasReplyOlderThan(long maxMs) {
+    return !batches.isEmpty() && role.time.since(batches.element().sinceMs) > maxMs;
   }
 
   /** @param isCovered true if the standby had everything after the last request was admitted */

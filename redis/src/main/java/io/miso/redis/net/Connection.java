@@ -30,6 +30,9 @@ public final class Connection {
 
   private static final int MAX_READ_AHEAD_BYTES = 256 * 1024;
 
+  /** A pipeline pauses this far ahead of its held replies. Replies to writes are too short for the output's limit to keep it from outrunning a standby. */
+  private static final int MAX_UNCONFIRMED_INPUT_BYTES = 1024 * 1024;
+
   /** The estimated heap usage of an idle client: its socket, parser, session and login. */
   private static final int BASE_BYTES = 2048;
 
@@ -77,6 +80,7 @@ public final class Connection {
   /** True if the input may contain complete requests. */
   private boolean hasBacklog;
 
+  private boolean isAheadOfGate;
   private boolean isInputOver;
   private boolean isClosing;
   private boolean isClosed;
@@ -142,7 +146,7 @@ public final class Connection {
   /** Makes all further output wait for a gate, which is asked at the end of the turn. Replies during a long script contain no data, and do not wait. */
   public void holdFor(@Nullable ReplyGate gate) {
     if (gate != null && !isClosing && !owner.isPolling()) {
-      held.add(gate, outputPosition());
+      held.add(gate, outputPosition(), inputPosition());
     }
   }
 
@@ -295,6 +299,11 @@ public final class Connection {
             && hasSendableOutput();
   }
 
+  /** Returns the size of the consumed input. It is exact only between turns. */
+  private long inputPosition() {
+    return receivedBytes - input.size();
+  }
+
   private boolean expectsOutput() {
     return awaitsLastReply || !held.isEmpty();
   }
@@ -321,6 +330,7 @@ public final class Connection {
     updateLimit();
     try {
       releaseHeldReplies();
+      isAheadOfGate = held.unconfirmedInput(inputPosition()) > MAX_UNCONFIRMED_INPUT_BYTES;
       handleInput(reads ? read() : owner.noInput());
       if (!isClosed) {
         flush();
@@ -408,9 +418,9 @@ public final class Connection {
     return request;
   }
 
-  /** Many clients write a whole pipeline before they read, so requests pause only when a lot of output has accumulated. */
+  /** Many clients write a whole pipeline before they read, so unread output pauses requests only when a lot of it has accumulated. */
   private boolean acceptsRequests() {
-    return !isClosing && handler.isReady() && hasRoomForReplies();
+    return !isClosing && !isAheadOfGate && handler.isReady() && hasRoomForReplies();
   }
 
   /** A blocked client is still read, so that its disconnection is noticed. So is a closing one, which may read only after it has sent everything. */

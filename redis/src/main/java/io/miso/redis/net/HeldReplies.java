@@ -15,13 +15,15 @@ final class HeldReplies {
   private static final class Hold {
     private final ReplyGate gate;
     private final long from;
+    private final long inputPosition;
 
     /** Null until the gate has answered. */
     private volatile @Nullable Boolean isAnswerable;
 
-    private Hold(ReplyGate gate, long from) {
+    private Hold(ReplyGate gate, long from, long inputPosition) {
       this.gate = gate;
       this.from = from;
+      this.inputPosition = inputPosition;
     }
   }
 
@@ -31,13 +33,13 @@ final class HeldReplies {
   private final List<Hold> unasked = new ArrayList<>(0);
 
   /** Makes the output from a position on wait for a gate. */
-  void add(ReplyGate gate, long from) {
+  void add(ReplyGate gate, long from, long inputPosition) {
     for (int i = 0; i < unasked.size(); i++) {
       if (unasked.get(i).gate.equals(gate)) {
         return;
       }
     }
-    Hold hold = new Hold(gate, from);
+    Hold hold = new Hold(gate, from, inputPosition);
     holds.add(hold);
     unasked.add(hold);
   }
@@ -76,6 +78,11 @@ final class HeldReplies {
   /** Returns the position of the first byte that is held. There must be a hold. */
   long from() {
     return holds.element().from;
+  }
+
+  /** Returns how much input the connection has consumed since its oldest hold. */
+  long unconfirmedInput(long inputPosition) {
+    return holds.isEmpty() ? 0 : inputPosition - holds.element().inputPosition;
   }
 
   long heapBytes() {
