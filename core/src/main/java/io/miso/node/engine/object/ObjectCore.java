@@ -157,7 +157,10 @@ public final class ObjectCore implements CrdtHandle.Owner {
     if (first == null) {
       return addAbsent(crdt, isFetched);
     }
-    if (first.type() == crdt.type() || !onlyRemembersFetch(first)) {
+    if (first.type() == crdt.type()) {
+      return first;
+    }
+    if (!onlyRemembersFetch(first)) {
       return obtainBeside(crdt, isFetched);
     }
     Replica successor = newAbsent(crdt, isFetched);
@@ -853,7 +856,6 @@ public final class ObjectCore implements CrdtHandle.Owner {
       return;
     }
     if (!mayDrop(replica)) {
-
       return;
     }
     replica.on(Event.DROP);
