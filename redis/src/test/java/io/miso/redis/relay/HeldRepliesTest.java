@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,6 +35,15 @@ class HeldRepliesTest {
   private final TestClient local = A.connect(function);
   private final TestClient relayed = B.connect(function);
   private final ManualGate gate = ManualGate.serve(A.node().primaries(), function, 1);
+
+  @BeforeAll
+  static void awaitLinks() {
+    for (TestNode each : List.of(A, B)) {
+      try (TestClient client = each.connect()) {
+        client.callUntil("PING", reply -> !each.node().primaries().links().isEmpty());
+      }
+    }
+  }
 
   @BeforeEach
   void relay() {
