@@ -148,7 +148,8 @@ public final class RequestParser {
   private boolean fillBulk(ByteBuffer input) {
     int count = Math.min(input.remaining(), bulkLength - bulkFilled);
     if (bulkFilled + count > bulk.length) {
-      bulk = Arrays.copyOf(bulk, (int) Math.min(bulkLength, 2L * (bulkFilled + count)));
+      int capacity = (int) Math.min(bulkLength, 2L * (bulkFilled + count));
+      bulk = bulkFilled == 0 ? new byte[capacity] : Arrays.copyOf(bulk, capacity);
     }
     input.get(bulk, bulkFilled, count);
     bulkFilled += count;
@@ -172,8 +173,17 @@ public final class RequestParser {
     int start = input.position();
     int limit = input.limit();
     int end = start;
-    while (end < limit && input.get(end) != '\r') {
-      end++;
+    long value = 0;
+    int digits = 0;
+    for (; end < limit; end++) {
+      byte next = input.get(end);
+      if (next == '\r') {
+        break;
+      }
+      if (end > start && next >= '0' && next <= '9') {
+        value = value * 10 + next - '0';
+        digits++;
+      }
     }
     if (end - start > MAX_LINE_BYTES) {
       throw new ProtocolException(tooLong);
@@ -184,16 +194,11 @@ public final class RequestParser {
     input.position(end + 2);
     boolean isNegative = input.get(start + 1) == '-';
     int first = isNegative ? start + 2 : start + 1;
-    if (end <= first || end - first > MAX_DIGITS || (input.get(first) == '0' && end > start + 2)) {
+    if (digits == 0
+        || digits != end - first
+        || digits > MAX_DIGITS
+        || (input.get(first) == '0' && end > start + 2)) {
       return INVALID;
-    }
-    long value = 0;
-    for (int i = first; i < end; i++) {
-      int digit = input.get(i) - '0';
-      if (digit < 0 || digit > 9) {
-        return INVALID;
-      }
-      value = value * 10 + digit;
     }
     return isNegative ? -value : value;
   }

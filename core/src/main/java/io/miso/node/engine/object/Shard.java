@@ -129,6 +129,10 @@ public final class Shard {
   private volatile boolean stopped;
   private @Nullable Listener listener;
 
+  // The last lookup, because consecutive requests mostly use the same object.
+  private @Nullable ObjectKey lastKey;
+  private @Nullable ObjectCore lastFound;
+
   public Shard(
       LoopPlace place,
       EngineScope scope,
@@ -258,7 +262,9 @@ public final class Shard {
     if (stopped) {
       return STOPPED;
     }
-    return functions.containsKey(key.function()) || uses.local(key.function()).isPresent()
+    return find(key) != null
+            || functions.containsKey(key.function())
+            || uses.local(key.function()).isPresent()
         ? null
         : new Refused(
             Reason.LIMIT,
@@ -316,9 +322,14 @@ public final class Shard {
   }
 
   @Nullable
+  @SuppressWarnings("ReferenceEquality") // an equal key only costs a lookup
   public ObjectCore find(ObjectKey key) {
-    Function function = functions.get(key.function());
-    return function == null ? null : function.objects.get(key.objectId());
+    if (key != lastKey || lastFound == null) {
+      Function function = functions.get(key.function());
+      lastKey = key;
+      lastFound = function == null ? null : function.objects.get(key.objectId());
+    }
+    return lastFound;
   }
 
   /** Returns an object, and creates it if necessary. {@link ObjectCore#release} must follow. */
@@ -338,7 +349,7 @@ public final class Shard {
   void remove(ObjectCore object) {
     Function function = object.function;
     if (function.objects.remove(object.key().objectId(), object)) {
-
+      lastFound = null;
       scope.table().close(object.replicas);
       if (function.objects.isEmpty()) {
         functions.remove(function.name);
