@@ -75,6 +75,15 @@ final class UplinkTest {
     assertThat(appendOnlyFunctions()).isEmpty();
   }
 
+  @Test
+  void popOfTheParentsElement_isAnEdit() {
+    write("XADD shop:sales * item tea");
+    cloud.call("RPUSH shop:jobs a b");
+    till.callUntil("LLEN shop:jobs", "2"::equals);
+    write("LPOP shop:jobs");
+    assertThat(appendOnlyFunctions()).isEmpty();
+  }
+
   private void write(String command) {
     till.call(command);
     assertThat(till.call("WAITPARENT 1 0")).isEqualTo("1");

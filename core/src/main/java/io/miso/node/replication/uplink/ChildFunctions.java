@@ -21,7 +21,7 @@ public final class ChildFunctions {
   /** For each site, the time at which it last used each function. Each inner map is its own lock, so sites do not wait for each other. */
   private final Map<String, Map<String, Long>> bySite = new ConcurrentHashMap<>();
 
-  /** For each site, those of its counted functions in which it has sent another type than a log, or has read a log as a consumer. */
+  /** For each site, those of its counted functions in which it has changed another type than a log, or has read a log as a consumer. */
   private final Map<String, Set<String>> edited = new ConcurrentHashMap<>();
 
   /** Returns those of a site's functions that it has not edited. */
@@ -31,13 +31,12 @@ public final class ChildFunctions {
         .toList();
   }
 
-  /** Notes the admitted states of a site. A full state can also have the consumers of this site. */
+  /** Notes the admitted states of a site. */
   void received(String site, List<Incoming> states, Predicate<ReplicaId> isOfOtherSite) {
     Set<String> functions = edited.computeIfAbsent(site, same -> ConcurrentHashMap.newKeySet());
     for (Incoming each : states) {
       String function = each.key().object().function();
-      if (!functions.contains(function)
-          && (!(each.state() instanceof AppendLog log) || log.hasConsumerOn(isOfOtherSite))) {
+      if (!functions.contains(function) && isEdit(each, isOfOtherSite)) {
         functions.add(function);
         Map<String, Long> counted = bySite.getOrDefault(site, new HashMap<>());
         synchronized (counted) {
@@ -45,6 +44,14 @@ public final class ChildFunctions {
         }
       }
     }
+  }
+
+  /** A scan can return this site's own data, so a full state counts only if another site has written to it. */
+  private static boolean isEdit(Incoming theirs, Predicate<ReplicaId> isOfOtherSite) {
+    if (theirs.state() instanceof AppendLog log) {
+      return log.hasConsumerOn(isOfOtherSite);
+    }
+    return !theirs.isFull() || theirs.state().replicas().stream().anyMatch(isOfOtherSite);
   }
 
   /** Counts functions for a site. Returns false, and counts none, if new ones among them would exceed the limit. */
