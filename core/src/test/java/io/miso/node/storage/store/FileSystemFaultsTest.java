@@ -10,7 +10,6 @@ import io.miso.node.storage.DataDirectory;
 import io.miso.node.storage.Turns;
 import io.miso.node.storage.store.TracedDisk.Call;
 import io.miso.surroundings.Address;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,18 +62,15 @@ final class FileSystemFaultsTest {
     TracedDisk disk = new TracedDisk(mount);
     int acknowledged = 0;
     int seed = 0;
-    try (BufferedReader lines = Files.newBufferedReader(trace)) {
-      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        Call call = Call.parse(line);
-        if (disk.isTargetOf(call)) {
-          int cuts = call.name().endsWith("sync") ? Effort.of("miso.cuts", 1, 10) : 0;
-          for (int cut = 0; cut < cuts; cut++) {
-            cutPower(disk, seed++, acknowledged, call);
-          }
-          disk.apply(call);
-        } else if (call.name().equals("write") && call.text(1).equals(ACKNOWLEDGED)) {
-          acknowledged++;
+    for (Call call : TracedDisk.calls(trace)) {
+      if (disk.isTargetOf(call)) {
+        int cuts = call.name().endsWith("sync") ? Effort.of("miso.cuts", 1, 10) : 0;
+        for (int cut = 0; cut < cuts; cut++) {
+          cutPower(disk, seed++, acknowledged, call);
         }
+        disk.apply(call);
+      } else if (call.prints(ACKNOWLEDGED)) {
+        acknowledged++;
       }
     }
     assertThat(acknowledged).isEqualTo(STARTS * BATCHES_PER_START).isLessThan(seed);
@@ -87,10 +83,7 @@ final class FileSystemFaultsTest {
     Path mount = Files.createDirectory(root.toRealPath().resolve("mount"));
     Path trace = trace(Crash.class, TracedDisk.STRACE_OPTIONS, kind.name(), mount.toString());
     TracedDisk disk = new TracedDisk(mount);
-    Files.readAllLines(trace).stream()
-        .map(Call::parse)
-        .filter(disk::isTargetOf)
-        .forEach(disk::apply);
+    TracedDisk.calls(trace).stream().filter(disk::isTargetOf).forEach(disk::apply);
 
     for (int seed = 0; seed < 8; seed++) {
       Path image = root.resolve("image-" + seed);
@@ -187,6 +180,7 @@ final class FileSystemFaultsTest {
       store.write(batch(1));
       store.write(batch(2));
       scheduler.runAll();
+      TracedDisk.endTrace();
       Runtime.getRuntime().halt(0);
     }
   }
@@ -212,6 +206,7 @@ final class FileSystemFaultsTest {
           }
         }
       }
+      TracedDisk.endTrace();
     }
 
     private static void backUp(KeyValueStore store, Path target) throws IOException {

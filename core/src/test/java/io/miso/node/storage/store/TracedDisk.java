@@ -5,9 +5,12 @@ import static java.util.Objects.requireNonNull;
 import io.miso.node.storage.store.PageCache.Directory;
 import io.miso.node.storage.store.PageCache.File;
 import io.miso.node.storage.store.PageCache.Inode;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -25,11 +28,14 @@ final class TracedDisk {
       "--string-limit=9999999",
       "--trace=/^(openat|write|pwrite64|lseek|ftruncate|f(data)?sync|rmdir|(mkdir|unlink|rename)(at2?)?)$");
 
+  /** What the traced process prints before it exits. */
+  private static final String END = "end of the trace";
+
   private static final Pattern LINE = Pattern.compile("\\d+ +(\\w+)\\((.*)\\) += (\\d+)[^=]*");
 
   /** A system call, without the arguments {@code AT_FDCWD}. */
   record Call(String name, List<String> arguments, long result) {
-    static Call parse(String line) {
+    private static Call parse(String line) {
       Matcher parts = LINE.matcher(line);
       if (!parts.matches()) {
         throw new AssertionError("unexpected output of strace: " + line);
@@ -58,6 +64,10 @@ final class TracedDisk {
       return new String(bytes(index), StandardCharsets.UTF_8);
     }
 
+    boolean prints(String text) {
+      return name.equals("write") && number(0) == 1 && text(1).equals(text);
+    }
+
     /** Returns a numeric argument, or the number of a descriptor. */
     int number(int index) {
       return Integer.parseInt(arguments.get(index).replaceFirst("<.*", ""));
@@ -72,6 +82,27 @@ final class TracedDisk {
   /** @param mount a directory that was empty when the trace began */
   TracedDisk(Path mount) {
     this.mount = mount;
+  }
+
+  /** Called by the traced process before it exits. The exit kills the other threads, and strace prints incomplete lines for them. */
+  static void endTrace() {
+    System.out.print(END);
+    System.out.flush();
+  }
+
+  /** Returns the calls before {@link #endTrace}. */
+  static List<Call> calls(Path trace) throws IOException {
+    List<Call> calls = new ArrayList<>();
+    try (BufferedReader lines = Files.newBufferedReader(trace)) {
+      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        Call call = Call.parse(line);
+        if (call.prints(END)) {
+          return calls;
+        }
+        calls.add(call);
+      }
+    }
+    throw new AssertionError("the trace is incomplete");
   }
 
   boolean isTargetOf(Call call) {
