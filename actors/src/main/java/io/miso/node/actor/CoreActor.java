@@ -271,21 +271,14 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
     timers.put(timer.name, timer);
   }
 
+  /** Akka's scheduler rounds a delay up to its tick and counts from the next one, so short delays use the JDK's. A test's own scheduler gets all timers. */
   private void schedule(Timer<M> timer, Duration delay) {
-    timer.next = context.scheduleOnce(delay, self.actor().unsafeUpcast(), timer);
-  }
-
-  /** Akka's scheduler rounds a delay up to its tick and counts from the next one, so short delays use the JDK's. */
-  @Override
-  public void tellAfterExactly(Object name, Duration delay, M message) {
-    Timer<M> timer = new Timer<>(name, message, null);
     if (delay.compareTo(MAX_EXACT) > 0
         || !(context.getSystem().classicSystem().scheduler()
             instanceof LightArrayRevolverScheduler)) {
-      start(timer, delay);
+      timer.next = context.scheduleOnce(delay, self.actor().unsafeUpcast(), timer);
       return;
     }
-    register(timer);
     // The callback must not keep a stopped core in memory.
     ActorMailbox<M> own = self;
     timer.exact =

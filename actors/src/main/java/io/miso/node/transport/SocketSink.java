@@ -1,5 +1,6 @@
 package io.miso.node.transport;
 
+import akka.Done;
 import akka.stream.Attributes;
 import akka.stream.Inlet;
 import akka.stream.SinkShape;
@@ -7,10 +8,10 @@ import akka.stream.stage.AbstractInHandler;
 import akka.stream.stage.AsyncCallback;
 import akka.stream.stage.GraphStage;
 import akka.stream.stage.GraphStageLogic;
-import akka.stream.stage.TimerGraphStageLogic;
 import akka.util.ByteString;
+import io.miso.node.identity.ExactTimers;
 import java.io.IOException;
-import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Writes to the socket of an {@link Http1Tunnel}, and ends the connection's output afterwards. Akka
@@ -41,7 +42,8 @@ final class SocketSink extends GraphStage<SinkShape<ByteString>> {
     return new Logic();
   }
 
-  private final class Logic extends TimerGraphStageLogic {
+  private final class Logic extends GraphStageLogic {
+    private final AsyncCallback<Done> retry = createAsyncCallback(due -> write());
     private ByteString unsent = ByteString.emptyByteString();
     private long backoffMs = MIN_BACKOFF_MS;
 
@@ -56,7 +58,9 @@ final class SocketSink extends GraphStage<SinkShape<ByteString>> {
 
         @Override
         public void onUpstreamFinish() {
-          write();
+          if (unsent.isEmpty()) {
+            completeStage();
+          }
         }
       });
     }
@@ -70,11 +74,6 @@ final class SocketSink extends GraphStage<SinkShape<ByteString>> {
     }
 
     @Override
-    public void onTimer(Object timer) {
-      write();
-    }
-
-    @Override
     public void postStop() {
       connection.endOutput();
     }
@@ -82,7 +81,8 @@ final class SocketSink extends GraphStage<SinkShape<ByteString>> {
     private void write() {
       try {
         if (!flush()) {
-          scheduleOnce("write", Duration.ofMillis(backoffMs));
+          var unused = ExactTimers.schedule(
+              backoffMs, TimeUnit.MILLISECONDS, () -> retry.invoke(Done.done()));
           backoffMs = Math.min(MAX_BACKOFF_MS, 2 * backoffMs);
         } else if (isClosed(in)) {
           completeStage();

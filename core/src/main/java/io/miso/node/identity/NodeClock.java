@@ -33,7 +33,7 @@ public interface NodeClock {
   }
 
   /**
-   * Runs a short action after a precise delay. Akka's timers fire two or more ticks (20 ms) late. Completing or cancelling the result prevents the action.
+   * Runs a short action after a precise delay. Akka's timers fire up to two ticks late. Completing or cancelling the result prevents the action.
    */
   default CompletableFuture<Void> after(long delayMs, Runnable action) {
     return ExactTimers.after(delayMs, TimeUnit.MILLISECONDS, action);

@@ -11,7 +11,7 @@ import java.util.function.Function;
  */
 public interface Runner<M> extends Mailbox<M> {
   /**
-   * Sends the core a message after a delay.
+   * Sends the core a message after a delay. It is late by about a millisecond, or by up to 100 ms if the delay exceeds half a second.
    *
    * @param timer the timer's key; a later call with the same key replaces this timer
    */
@@ -19,11 +19,6 @@ public interface Runner<M> extends Mailbox<M> {
 
   /** Sends the core a message repeatedly, with a fixed delay between messages. */
   void tellEvery(Object timer, Duration interval, M message);
-
-  /** Like {@link #tellAfter}, whose message may come 20 ms late. This one is late by about a millisecond, and costs more. */
-  default void tellAfterExactly(Object timer, Duration delay, M message) {
-    tellAfter(timer, delay, message);
-  }
 
   /** Cancels a timer. None of its messages is handled afterwards. */
   void cancel(Object timer);

@@ -40,10 +40,8 @@ final class WaitingCalls {
 
   private void lookLater() {
     if (!looking.get() && looking.compareAndSet(false, true)) {
-      materializer
-          .system()
-          .scheduler()
-          .scheduleOnce(LOOK_INTERVAL, this::look, materializer.executionContext());
+      var unused = clock.after(
+          LOOK_INTERVAL.toMillis(), () -> materializer.executionContext().execute(this::look));
     }
   }
 

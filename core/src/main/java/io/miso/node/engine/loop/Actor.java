@@ -62,7 +62,7 @@ public final class Actor implements Core<Runnable> {
       tell(task);
       return;
     }
-    withRunner(own -> own.tellAfterExactly(timer, delay, task));
+    withRunner(own -> own.tellAfter(timer, delay, task));
   }
 
   public void tellEvery(Object timer, Duration interval, Runnable task) {

@@ -42,7 +42,7 @@ final class PeerBroadcasts {
         actor,
         peer::send,
         (functions, done) -> new WriteBarrier(scope, peer, runner, functions, done).start(),
-        (delay, action) -> runner.tellAfterExactly(this, delay, core -> action.run()));
+        (delay, action) -> runner.tellAfter(this, delay, core -> action.run()));
     open = new Open(
         stream, BroadcastLink.open(node, target, scope.settings().replication().pendingBytes()));
   }

@@ -731,7 +731,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
     @Override
     public void wakeAfter(long ms) {
       RoutineCommand wake = core -> core.peer.wake(core.now());
-      runner.tellAfterExactly("wake", Duration.ofMillis(ms), wake);
+      runner.tellAfter("wake", Duration.ofMillis(ms), wake);
     }
 
     @Override
