@@ -203,7 +203,7 @@ final class CloudEvents {
       json.writeBooleanField("omitted", true);
     } else {
       json.writeFieldName("value");
-      json.writeRawValue(state.json());
+      ByteStrings.writeJson(state.json(), json);
     }
     ReadableValue.writeExpiry(value.endMs(), json);
   }

@@ -10,7 +10,6 @@ import io.miso.crdt.WriteTimes;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.types.ByteStrings;
 import io.miso.node.inspection.ReadableValue;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -88,10 +87,10 @@ record KeyState(
   }
 
   /** Returns the value as JSON. The key must have one. */
-  String json() {
+  ByteString json() {
     return hashedJson == null
-        ? new String(render(Objects.requireNonNull(value)), StandardCharsets.UTF_8)
-        : hashedJson.toStringUtf8();
+        ? UnsafeByteOperations.unsafeWrap(render(Objects.requireNonNull(value)))
+        : hashedJson;
   }
 
   /** A bounded counter has no write times. Its live generations identify it, or the last one if all are deleted. */

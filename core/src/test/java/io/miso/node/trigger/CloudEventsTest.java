@@ -7,6 +7,7 @@ import io.miso.crdt.AppendLog;
 import io.miso.crdt.Dot;
 import io.miso.crdt.LogId;
 import io.miso.crdt.LogProgress;
+import io.miso.crdt.ORSet;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.Value;
 import io.miso.grpc.node.v1.TriggerSpec;
@@ -60,5 +61,14 @@ final class CloudEventsTest {
     assertThat(Stream.of("7", "Thu, 01 Jan 1970 00:01:00 GMT", "999999999", "soon", "-1", "")
             .map(header -> Verdict.of(429, header, 0).pauseMs()))
         .containsExactly(7_000L, 60_000L, 3_600_000L, 0L, 0L, 0L);
+  }
+
+  @Test
+  void state_hasItsValueInPlace() {
+    ORSet set = ORSet.empty().add(new ReplicaId(1, 2, 3), Value.of("thé")).state();
+    Event event = new Event.Changed(new Key("db0", "cart"), "1", KeyState.ofValue(set, 0));
+
+    assertThat(events.request(List.of(event), 0).body().toStringUtf8())
+        .endsWith(",\"value\":[\"thé\"]}}");
   }
 }

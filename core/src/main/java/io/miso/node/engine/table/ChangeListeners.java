@@ -82,10 +82,13 @@ public final class ChangeListeners {
 
   /** Announces a purge. The state before it may include a change that the replica has not published yet. */
   public void purging(CrdtHandle replica, CrdtKey key, AppendLog before, AppendLog after) {
+    if (!need(key, Long.MAX_VALUE)) {
+      return;
+    }
+    boolean isNumbered = replica.durable().transientState().context().containsAll(before.context());
+    long number = isNumbered ? replica.number() : Long.MAX_VALUE;
     for (Listener listener : of(key.object().function())) {
-      boolean isNumbered =
-          replica.durable().transientState().context().containsAll(before.context());
-      if (listener.needs(key, isNumbered ? replica.number() : Long.MAX_VALUE)) {
+      if (listener.needs(key, number)) {
         listener.purging(key, before, after);
       }
     }

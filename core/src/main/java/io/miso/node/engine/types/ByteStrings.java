@@ -2,11 +2,13 @@ package io.miso.node.engine.types;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.miso.crdt.ByteValue;
 import io.miso.crdt.Value;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
@@ -56,5 +58,13 @@ public final class ByteStrings {
       throw new UncheckedIOException("cannot write JSON to memory", e);
     }
     return bytes.toByteArray();
+  }
+
+  /** Copies an encoded value to a generator of {@link #json}. */
+  public static void writeJson(ByteString value, JsonGenerator json) throws IOException {
+    // The generator takes raw values only as text, so it just writes the separator.
+    json.writeRawValue("");
+    json.flush();
+    value.writeTo((OutputStream) json.getOutputTarget());
   }
 }
