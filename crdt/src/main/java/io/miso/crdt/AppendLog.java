@@ -182,13 +182,25 @@ public final class AppendLog extends CellCrdt<AppendLog> {
             append.delta().join(create(Cells.of(earlier), CausalContext.of(earlier.dot()))));
   }
 
+  /** Adds {@link #countOfPredecessor} to a delta of the visible part of this log. That count may have expired, but a trigger still delivers its entries. */
+  AppendLog withPredecessor(AppendLog delta, ReplicaId replica) {
+    Live<Cell> earlier = countOfPredecessor(replica);
+    return earlier == null
+            || delta.context().contains(earlier.dot())
+            || delta.appendCounts().isEmpty()
+            || !delta.isLive()
+        ? delta
+        : delta.join(
+            create(Cells.of(earlier), CausalContext.of(earlier.dot()), deadlines(), writeTimes()));
+  }
+
   /**
    * Returns the count of the node's previous replica id, if this one has not appended yet. A peer that gets it with the first append can tell whether it lacks entries from
-   * before the node's restart. A cell that expires must not travel without its metadata.
+   * before the node's restart. {@link TimedChange} adds the cell's write time and lifetime.
    */
   private @Nullable Live<Cell> countOfPredecessor(ReplicaId replica) {
     DotRange only = context().onlyRange();
-    if ((only != null && only.replica().equals(replica)) || expires()) {
+    if (only != null && only.replica().equals(replica)) {
       return null;
     }
     long sequence = context().max(replica);
@@ -260,6 +272,13 @@ public final class AppendLog extends CellCrdt<AppendLog> {
   List<Live<Cell>> appendCounts() {
     Slot slot = store().slot(ADDED);
     return slot == null ? List.of() : slot.cells();
+  }
+
+  /** Returns true if a replica's first writes may have been removals of entries, or the use of another replica's group. */
+  boolean mayHaveConsumed(ReplicaId replica) {
+    return store().slot(MARKS) != null
+        || index().sections(Section.GROUP, Section.GROUP).stream()
+            .anyMatch(row -> !row.slot().first().dot().replica().equals(replica));
   }
 
   /** Removes all entries with these ids. */

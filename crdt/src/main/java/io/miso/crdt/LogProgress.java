@@ -33,7 +33,7 @@ public record LogProgress(
   /**
    * The appends of one writer that were read or found missing.
    *
-   * @param run the sequence number of the writer's first entry since the log was last deleted
+   * @param run the sequence number of the writer's first entry since the log was last deleted; 0 if no run is known yet
    */
   public record Count(long run, long entries) {
     private Count max(Count other) {
@@ -64,9 +64,13 @@ public record LogProgress(
   /** Returns the progress for which exactly the present entries are unread, and none was trimmed. */
   public static LogProgress atStart(AppendLog log) {
     Map<ReplicaId, Count> counts = new HashMap<>();
-    AppendRun.allOf(log).forEach((writer, run) -> counts.put(writer, countRemoved(log, run)));
-    return new LogProgress(
-        CausalContext.empty(), CausalContext.empty(), counts, RetiredWriters.NONE);
+    Map<ReplicaId, AppendRun> runs = AppendRun.allOf(log);
+    runs.forEach((writer, run) -> counts.put(writer, countRemoved(log, run)));
+    CausalContext deleted = CausalContext.empty();
+    for (ReplicaId writer : log.context().replicas()) {
+      deleted = deleted.join(DeletedAppends.of(log, writer, runs.get(writer)).dots());
+    }
+    return new LogProgress(deleted, CausalContext.empty(), counts, RetiredWriters.NONE);
   }
 
   private static Count countRemoved(AppendLog log, AppendRun run) {
@@ -132,10 +136,8 @@ public record LogProgress(
       if (isRetired(writer)) {
         Dot first = firstEntry(log, writer);
         long last = first == null ? log.context().max(writer) : first.sequence() - 1;
-        // An entry behind a gap must wait, and a passed dot next to it would hide the gap.
-        if (last > 0
-            && (first == null
-                || log.context().containsAll(CausalContext.of(new DotRange(writer, 1, last))))) {
+        // A passed dot would hide a gap before it, for which the node's later entries must wait.
+        if (last > 0 && hasNoGap(log, writer, last)) {
           removed.add(new DotRange(writer, 1, last));
         }
       }
@@ -143,11 +145,21 @@ public record LogProgress(
     return passed.join(CausalContext.ofRanges(removed).intersect(log.context()));
   }
 
+  /** The dots before a run belong to a deleted log, and may never arrive. */
+  private static boolean hasNoGap(AppendLog log, ReplicaId writer, long last) {
+    CausalContext missing = CausalContext.of(new DotRange(writer, 1, last)).minus(log.context());
+    if (missing.isEmpty()) {
+      return true;
+    }
+    AppendRun run = AppendRun.allOf(log).get(writer);
+    return run != null && missing.max(writer) < run.dots().first();
+  }
+
   private boolean isRetired(ReplicaId writer) {
     return retired.contains(writer) && passed.max(writer) == 0;
   }
 
-  /** Retires the old ids that have no entries left. An unread id holds back the later ids of its node. */
+  /** Retires the old ids that have neither entries nor gaps. An unread id holds back the later ids of its node. */
   LogProgress withoutFinishedWriters(AppendLog log) {
     List<ReplicaId> writers = log.context().replicas();
     Set<ReplicaId> finished = new HashSet<>();
@@ -159,7 +171,8 @@ public record LogProgress(
       } else if (precedes(writer, writers.get(i + RECENT_IDS), log)
           && (unread == null || !unread.hasNodeOf(writer))
           && !passed.exceeds(log.context(), writer)
-          && firstEntry(log, writer) == null) {
+          && firstEntry(log, writer) == null
+          && hasNoGap(log, writer, log.context().max(writer))) {
         finished.add(writer);
       }
     }
@@ -195,6 +208,14 @@ public record LogProgress(
     return appends;
   }
 
+  /** Returns how many entries a purge has removed of the writers that have written since a time. */
+  public static long purgedEntries(AppendLog before, AppendLog after, long sinceMs) {
+    List<DotRange> purged = before.context().minus(after.context()).ranges().stream()
+        .filter(range -> before.writeTimes().get(range.replica()) >= sinceMs)
+        .toList();
+    return entries(before, CausalContext.ofRanges(purged), Integer.MAX_VALUE).size();
+  }
+
   /** Counts the unread ones of some {@link #purgedAppends} as trimmed. Their dots stay unread, because a peer that has renewed the TTL sends them again. */
   public Step countPurged(Map<ReplicaId, Count> appends) {
     Map<ReplicaId, Count> next = new HashMap<>(counts);
@@ -209,7 +230,11 @@ public record LogProgress(
         next.put(each.getKey(), reached);
       } else if (!retired.contains(each.getKey())) {
         trimmed += all.entries;
-        unlisted.add(each.getKey());
+        if (next.size() < MAX_UNKNOWN_WRITERS) {
+          next.put(each.getKey(), all);
+        } else {
+          unlisted.add(each.getKey());
+        }
       }
     }
     return new Step(

@@ -23,6 +23,8 @@ final class LogRead {
     }
   }
 
+  private static final Count NO_RUN = new Count(0, 0);
+
   private final AppendLog log;
   private final LogProgress before;
   private final CausalContext unread;
@@ -86,6 +88,7 @@ final class LogRead {
   }
 
   Step take(int maxItems, long maxWeight) {
+    heads.forEach(head -> startCount(head.item().dot().replica()));
     unread.replicas().forEach(this::followRun);
     List<Item> items = new ArrayList<>();
     for (long weight = 0; items.size() < maxItems && !heads.isEmpty(); ) {
@@ -97,7 +100,9 @@ final class LogRead {
     }
     heads.forEach(head -> left.add(head.rest()));
     CausalContext rest = CausalContext.ofRanges(left);
-    CausalContext passed = before.passed().join(unread.minus(rest));
+    CausalContext read = unread.minus(rest);
+    CausalContext passed = before.passed().join(read);
+    read.replicas().forEach(writer -> countDeleted(writer, read));
     unread.replicas().forEach(writer -> balance(writer, passed, rest));
     return new Step(
         items,
@@ -123,25 +128,44 @@ final class LogRead {
     return head.item();
   }
 
-  /** Starts to count a writer's new run. A writer that deletes the log also deletes its total, so the loss is then estimated from the dots. */
+  /** The first parts of a large log can be read before its total has arrived. */
+  private void startCount(ReplicaId writer) {
+    if (before.passed().max(writer) == 0) {
+      counts.putIfAbsent(writer, NO_RUN);
+    }
+  }
+
+  /** Starts to count a writer's new run. */
   private void followRun(ReplicaId writer) {
     AppendRun run = runs.get(writer);
     Count count = counts.get(writer);
-    if (run == null) {
-      if (!log.isLive() && (count != null || before.passed().max(writer) == 0)) {
-        trimmed += size(upTo(unread, writer, Long.MAX_VALUE)) / AppendRun.DOTS_PER_APPEND;
-        counts.remove(writer);
-      }
-    } else if (count == null || count.run() < run.dots().first()) {
-      if (count != null) {
-        CausalContext ended = upTo(unread, writer, run.dots().first() - 1);
-        trimmed += Math.max(0, size(ended) / AppendRun.DOTS_PER_APPEND - cells(ended));
-      }
-      // The first parts of a large log can be read before its count has arrived.
-      long read = (size(before.passed().intersect(CausalContext.of(run.dots()))) + 1)
+    if (run != null && (count == null || count.run() < run.dots().first())) {
+      long passed = (size(before.passed().intersect(CausalContext.of(run.dots()))) + 1)
           / AppendRun.DOTS_PER_APPEND;
+      long read = count == null ? passed : Math.min(passed, count.entries());
       counts.put(writer, new Count(run.dots().first(), Math.min(read, run.total())));
     }
+  }
+
+  /** Estimates how many of the dots that this read has passed were entries of a deleted log. */
+  private void countDeleted(ReplicaId writer, CausalContext read) {
+    AppendRun run = runs.get(writer);
+    DeletedAppends deleted = DeletedAppends.of(log, writer, run);
+    CausalContext dots = deleted.dots().intersect(read);
+    long lost = (size(dots) - cells(dots)) / AppendRun.DOTS_PER_APPEND;
+    if (lost > 0
+        && (before.counts().containsKey(writer) || deleted.hasReset() || isNewAppender(writer))) {
+      trimmed += lost;
+      if (run == null) {
+        // If the total arrives after all, it includes these.
+        Count count = counts.getOrDefault(writer, NO_RUN);
+        counts.put(writer, new Count(count.run(), count.entries() + lost));
+      }
+    }
+  }
+
+  private boolean isNewAppender(ReplicaId writer) {
+    return before.passed().max(writer) == 0 && !log.mayHaveConsumed(writer);
   }
 
   /** Counts the appends as trimmed that were not read, and can be neither among the unread cells nor on their way. */

@@ -320,6 +320,11 @@ public final class TimedChange<S extends Crdt<S>> {
     Crdt<?> change = after.consistsOf(content.store(), content.context(), lifetimes, relevant)
         ? after
         : content.withMetadata(lifetimes, relevant);
+    if (writer != null
+        && state instanceof AppendLog log
+        && log.deadlines().anyPassed(context.nowMs())) {
+      change = log.withPredecessor((AppendLog) change, writer);
+    }
     commit(cast(change), cast(after));
   }
 

@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class LogProgressTest {
   private static final ReplicaId SHOP = new ReplicaId(1, 1, 1);
+  private static final ReplicaId RESTARTED = new ReplicaId(1, 1, 2);
   private static final ReplicaId HUB = new ReplicaId(2, 2, 1);
 
   private AppendLog log = AppendLog.empty();
@@ -176,5 +180,115 @@ final class LogProgressTest {
     assertThat(progress.countPurged(appends).trimmed()).isZero();
     assertThat(read(log, 9, false)).containsExactly(2L, 3L, 4L, 5L);
     assertThat(trimmed).isZero();
+  }
+
+  /** Appends with a TTL of a second, and returns the delta. */
+  private AppendLog appendAt(ReplicaId writer, long timeMs) {
+    TimedChange<AppendLog> change = TimedChange.of(log, TimedChange.Context.at(timeMs));
+    change.write(
+        change.visible().append(writer, new LogId(++appended, 0), Value.of("sale")),
+        writer,
+        timeMs + 1_000);
+    log = change.state();
+    return change.delta();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1_500, 5_000})
+  void withATtl_entriesAfterARestart_waitForTheUnsentOnes_evenIfThoseHaveExpired(long restartMs) {
+    appendAt(SHOP, 1_000);
+    AppendLog delta = appendAt(RESTARTED, restartMs);
+
+    assertThat(read(delta, 9, false)).isEmpty();
+    assertThat(read(log, 9, false)).containsExactly(1L, 2L);
+    assertThat(trimmed).isZero();
+    assertThat(log.join(delta)).isEqualTo(log);
+    assertThat(delta.at(restartMs).entriesAdded()).isEqualTo(log.at(restartMs).entriesAdded());
+    assertThat(delta.at(restartMs + 1_000).isLive()).isFalse();
+  }
+
+  @Test
+  void partOfARetiredIdWithoutEntries_hidesNoGap() {
+    progress = new LogProgress(
+        CausalContext.empty(),
+        CausalContext.empty(),
+        Map.of(),
+        RetiredWriters.NONE.plus(List.of(SHOP)));
+    append(SHOP, 2);
+
+    assertThat(read(appendAt(RESTARTED, 1_000), 9, false)).isEmpty();
+    assertThat(read(log, 9, false)).containsExactly(1L, 2L, 3L);
+    assertThat(trimmed).isZero();
+  }
+
+  @Test
+  void skippedGap_staysSkipped_whenItsIdGetsOld() {
+    append(SHOP, 1);
+    log = append(SHOP, 1);
+    assertThat(read(log, 9, true)).hasSize(1);
+    for (int day = 2; day <= 12; day++) {
+      log = progress.consume(log, HUB, 9).state();
+      append(new ReplicaId(1, 1, day), 1);
+      assertThat(read(log, 9, false)).hasSize(1);
+    }
+  }
+
+  @Test
+  void acrossDeletionsAndRestarts_eachEntryIsReadOrCounted() {
+    for (int seed = 0; seed < 500; seed++) {
+      Random random = new Random(seed);
+      log = AppendLog.empty();
+      progress = LogProgress.NONE;
+      appended = 0;
+      trimmed = 0;
+      ReplicaId writer = SHOP;
+      long read = 0;
+      for (int step = 0; step < 20; step++) {
+        switch (random.nextInt(7)) {
+          case 0 -> writer = new ReplicaId(1, 1, writer.birth() + 1);
+          case 1, 2 -> log = log.clear(writer).state();
+          case 3 -> read += read(log, random.nextInt(4), false).size();
+          default -> append(writer, 1 + random.nextInt(4));
+        }
+      }
+      read += read(log, Integer.MAX_VALUE, false).size();
+      assertThat(trimmed).as("seed %d", seed).isEqualTo(appended - read);
+    }
+  }
+
+  @Test
+  void neitherADeletionBeforeTheStart_norAConsumersWrites_count() {
+    append(SHOP, 3);
+    log = log.clear(SHOP).state();
+    append(SHOP, 6);
+    progress = LogProgress.atStart(log);
+    assertThat(read(log, 9, false)).hasSize(6);
+    for (int entry = 0; entry < 6; entry++) {
+      log = progress.consume(log, HUB, 1).state();
+    }
+    append(HUB, 1);
+
+    assertThat(read(log, 9, false)).hasSize(1);
+    assertThat(trimmed).isZero();
+  }
+
+  @Test
+  void trimmedLog_thatIsReadBeforeItsLastPartArrives_isCounted() {
+    append(SHOP, 50);
+    log = log.trim(SHOP, 30).state();
+    int read = read(log.chunks(200).next(), 99, false).size();
+
+    assertThat(read(log, 99, false)).hasSize(20 - read);
+    assertThat(trimmed).isEqualTo(30);
+  }
+
+  @Test
+  void partsThatArePurgedOnArrival_areAllCounted() {
+    for (ReplicaId writer : List.of(RESTARTED, RESTARTED, SHOP)) {
+      LogProgress.Step step =
+          progress.countPurged(LogProgress.purgedAppends(append(writer, 2), AppendLog.empty()));
+      progress = step.next();
+      assertThat(step.trimmed()).isEqualTo(2);
+    }
   }
 }
