@@ -30,6 +30,7 @@ final class SiteMeters {
   private final NamingMeters named = new NamingMeters();
   private final Traffic sent = new Traffic(PeerStatus::getFrameBytesSent);
   private final Traffic received = new Traffic(PeerStatus::getFrameBytesReceived);
+  private final AtomicLong discarded = new AtomicLong();
   private volatile SiteOverview overview = SiteOverview.of(SiteStatus.getDefaultInstance());
   private volatile boolean hasUplink;
 
@@ -59,6 +60,7 @@ final class SiteMeters {
     overview = SiteOverview.of(status);
     hasUplink = status.getUplinkFault().isEmpty();
     List<PeerStatus> uplinks = SiteOverview.uplinks(status);
+    discarded.set(status.getDiscardedEntries());
     sent.count(uplinks);
     received.count(uplinks);
     if (totals.isEmpty()) {
@@ -85,6 +87,11 @@ final class SiteMeters {
           .description("1 while this node has an uplink to the parent site")
           .register(registry));
     }
+    totals.add(
+        FunctionCounter.builder("miso.uplink.discarded.entries", discarded, AtomicLong::doubleValue)
+            .description(
+                "Stream entries that expired or were deleted, and may not have reached the parent site")
+            .register(registry));
     totals.add(FunctionCounter.builder("miso.uplink.sent", sent.total, AtomicLong::doubleValue)
         .description("Bytes sent to other sites, after compression")
         .baseUnit("bytes")

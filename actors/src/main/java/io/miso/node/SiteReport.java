@@ -58,6 +58,7 @@ final class SiteReport {
     SiteStatus.Builder status = SiteStatus.newBuilder()
         .setName(settings.name())
         .addAllUplinks(settings.uplinks().stream().map(Object::toString).toList())
+        .setDiscardedEntries(node.crdts().discardedEntries().total())
         .setUplinkFault(topology.uplinkFault());
     if (view.hasParent()) {
       status.setParent(NeighbourSite.newBuilder()

@@ -170,6 +170,10 @@ final class Chain implements AutoCloseable {
         .isInstanceOf(Outcome.Done.class);
   }
 
+  void expire(int node, String log, long ttlMs) {
+    write(node, log, CrdtType.LOG, new Update.Expire(ttlMs, true));
+  }
+
   void count(int node, String key) {
     write(node, key, CrdtType.PNCOUNTER, new Update.CounterAdd(1));
   }

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -91,12 +92,24 @@ final class TriggerFaultsSimTest {
         if (!chain.down.contains(shop)) {
           chain.append(shop, "sales-" + shop, 1 + random.nextInt(20));
           chain.append(shop, "capped", 1 + random.nextInt(2 * CAP), CAP);
+          endLogs(shop);
         }
         int node = random.nextInt(hubs + SHOPS);
         if (!chain.down.contains(node)) {
           change(node, "count-" + random.nextInt(COUNTERS));
         }
         chain.pass(random.nextInt(random.nextInt(8) == 0 ? 12_000 : 500));
+      }
+    }
+
+    /** One shop's sales have a TTL, and each shop has a log that it deletes now and then. */
+    private void endLogs(int shop) {
+      if (shop > hubs) {
+        chain.expire(shop, "sales-" + shop, 3_600_000);
+      }
+      chain.append(shop, "deleted-" + shop, 1 + random.nextInt(CAP));
+      if (random.nextBoolean()) {
+        chain.delete(shop, "deleted-" + shop);
       }
     }
 
@@ -166,8 +179,10 @@ final class TriggerFaultsSimTest {
     }
 
     int missed() {
-      return chain.appended("capped").size()
-          - chain.receiver.firstValues("capped").size();
+      return Stream.of("capped", "deleted-" + hubs, "deleted-" + (hubs + 1))
+          .mapToInt(key ->
+              chain.appended(key).size() - chain.receiver.firstValues(key).size())
+          .sum();
     }
 
     @Override

@@ -22,6 +22,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class TriggersClusterSimTest {
   @Test
@@ -359,13 +361,18 @@ final class TriggersClusterSimTest {
     }
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(longs = {0, 1, 600_000})
   @Tag("long")
-  void shopThatRestartsWithABacklog_andKeepsSelling_keepsItsOrder() {
+  void shopThatRestartsWithABacklog_andKeepsSelling_keepsItsOrder(long ttlMs) {
     try (Chain chain = new Chain(1, 1)) {
       chain.add(Chain.spec().setBatch(500));
       chain.cluster.network().isolate(chain.cluster.node(1));
       chain.append(1, "sales", 2_000);
+      if (ttlMs > 0) {
+        chain.expire(1, "sales", ttlMs);
+        chain.pass(10);
+      }
       chain.crash(1);
       chain.cluster.network().heal();
       chain

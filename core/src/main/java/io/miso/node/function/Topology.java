@@ -2,6 +2,7 @@ package io.miso.node.function;
 
 import io.miso.grpc.replication.v1.Routes;
 import io.miso.node.identity.NodeId;
+import io.miso.node.site.SiteNames;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -33,6 +34,7 @@ public final class Topology {
   private volatile @Nullable Connections connections;
 
   private volatile String uplinkFault = "";
+  private volatile long parentCurrentAtMs;
   private volatile boolean expectsPeers;
 
   Topology(NodeId self) {
@@ -133,6 +135,9 @@ public final class Topology {
    */
   synchronized void check(Set<NodeId> others, long nowMs) {
     connections().onlineSites().forEach(key -> lastOnlineMs.put(key, nowMs));
+    if (isParentCurrent()) {
+      parentCurrentAtMs = nowMs;
+    }
     Set<NodeId> stillUnmet = new TreeSet<>(others);
     stillUnmet.removeAll(peers.keySet());
     Set<NodeId> lasting = new TreeSet<>(stillUnmet);
@@ -148,6 +153,15 @@ public final class Topology {
   public OptionalLong lastOnlineMs(String key) {
     Long atMs = lastOnlineMs.get(key);
     return atMs == null ? OptionalLong.empty() : OptionalLong.of(atMs);
+  }
+
+  /** Returns the time of day of the last check at which the parent was online and not behind, or 0. Returns {@link Long#MAX_VALUE} if it is now. */
+  public long parentCurrentAtMs() {
+    return isParentCurrent() ? Long.MAX_VALUE : parentCurrentAtMs;
+  }
+
+  private boolean isParentCurrent() {
+    return connections().routesTo(SiteNames.PARENT).stream().anyMatch(route -> !route.getBehind());
   }
 
   /** Returns why this node has no uplink to its parent; empty if it has one. */

@@ -232,6 +232,7 @@ record InfoReport(
                 .count());
     if (status.getSite().hasParent()) {
       addUplink(text, SiteOverview.of(status.getSite()));
+      text.add("miso_discarded_entries", status.getSite().getDiscardedEntries());
     }
     // Like the node's status, the details of peers are only for operators.
     int listed = isOperator ? status.getPeersCount() : 0;

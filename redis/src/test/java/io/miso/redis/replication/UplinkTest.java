@@ -38,7 +38,9 @@ final class UplinkTest {
     assertThat(cloud.call("XLEN shop:sales")).isEqualTo("1");
     till.callUntil(
         "INFO miso",
-        info -> info.contains("miso_uplink:online") && info.contains("miso_unsent_keys:0"));
+        info -> info.contains("miso_uplink:online")
+            && info.contains("miso_unsent_keys:0")
+            && info.contains("miso_discarded_entries:0"));
     assertThat(till.call("WAITPARENT 0 0")).contains("must be a positive integer");
     assertThat(cloud.call("WAITPARENT 1 0")).contains("ERR this site has no parent");
     assertThat(cloud.call("INFO miso")).doesNotContain("miso_uplink");

@@ -114,7 +114,24 @@ public final class ObjectCore implements CrdtHandle.Owner {
       return replica.published().transientState().isEmpty();
     }
     ChangeListeners listeners = scope().table().listeners();
-    return !listeners.hasAny() || !listeners.need(replica.key(), replica.tombstoneNumber());
+    return !listeners.hasAny()
+        || !(listeners.need(replica.key(), replica.tombstoneNumber()) || mayReturn(replica));
+  }
+
+  /** An offline site may still send a purged log. The tombstone keeps the trigger's receipt, which shows the delivered entries. */
+  private boolean mayReturn(Replica replica) {
+    return isAwaitedLog(replica.key())
+        && replica.isOver(shard().clock.millis())
+        && !scope()
+            .tombstones()
+            .mayGo(
+                replica.key(),
+                replica.tombstoneNumber(),
+                scope().replication().holders(function.name));
+  }
+
+  private boolean isAwaitedLog(CrdtKey crdt) {
+    return crdt.type() == CrdtType.LOG && scope().table().listeners().need(crdt, Long.MAX_VALUE);
   }
 
   /** See {@link io.miso.node.engine.table.OrderedCopies#isFrozen}. */
@@ -466,18 +483,19 @@ public final class ObjectCore implements CrdtHandle.Owner {
     return replica == null || replica.state() == LifeCycle.ABSENT;
   }
 
-  /** Returns true if the state is a tombstone that this node has dropped already, or expired so long ago that no renewal is still on its way. */
+  /** Returns true if the state is a tombstone that this node has dropped already, or expired so long ago that no renewal is still on its way. A trigger counts a log of any age. */
   private boolean isObsolete(Incoming theirs) {
     Crdt<?> state = theirs.state();
     return scope().collected().isNoNews(theirs.key(), state)
         || (state.expires()
+            && !isAwaitedLog(theirs.key())
             && state.cleared(shard().clock.millis() - graceMs(theirs)).isEmpty());
   }
 
-  /** Returns for how long after its expiry a state is accepted. A trigger delivers a log's entries until they are purged. */
+  /** Returns for how long after its expiry a state is accepted. A trigger in the parent site delivers a log's entries until they are purged. */
   private long graceMs(Incoming theirs) {
     boolean isAwaited = theirs.key().type() == CrdtType.LOG
-        && scope().table().listeners().need(theirs.key(), Long.MAX_VALUE);
+        && scope().replication().parentSite(theirs.key()) != null;
     return Math.max(scope().tombstones().restMs(), isAwaited ? Deadlines.RETENTION_MS : 0);
   }
 

@@ -135,6 +135,9 @@ public final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
     Published before = published();
     if (before.isLive() && !next.isLive()) {
       HiddenValues.beforeEmptied(this, next);
+      if (type() == CrdtType.LOG) {
+        UnsentLogs.beforeEmptied(this, key, before);
+      }
     }
     ChangeListeners listeners = object().scope().table().listeners();
     if (listeners.hasAny()) {
@@ -212,6 +215,7 @@ public final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
 
   @Override
   public void purging(CrdtKey key, AppendLog before, AppendLog after) {
+    UnsentLogs.purging(object().scope(), key, before, after);
     object().scope().table().listeners().purging(this, key, before, after);
   }
 

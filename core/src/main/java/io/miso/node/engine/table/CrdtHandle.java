@@ -457,6 +457,8 @@ public class CrdtHandle extends CheckpointState implements Watchable, TombstoneR
         : latest.weight() <= type().empty().weight() && latest.replica() == null;
     return latest.isTombstone()
         && mayBeEmpty
+        // The purge of a log counts its entries, and so comes first.
+        && (type() != CrdtType.LOG || !latest.state().isLive())
         && latest.state().cleared(nowMs - Deadlines.RETENTION_MS).isEmpty();
   }
 

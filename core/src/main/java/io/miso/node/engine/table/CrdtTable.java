@@ -40,6 +40,7 @@ public final class CrdtTable {
   private final Watches watches;
   private final NameIndex names = new NameIndex(this);
   private final TableScans scans = new TableScans(this);
+  private final DiscardedEntries discardedEntries = new DiscardedEntries();
   private final ChangeListeners listeners = new ChangeListeners();
 
   /** No evicted replica has an expiry event before this time. */
@@ -59,6 +60,10 @@ public final class CrdtTable {
 
   public CrdtTable(HeapRoom heap) {
     this.watches = new Watches(this::watchedBy, heap::isFull, heap.clients());
+  }
+
+  public DiscardedEntries discardedEntries() {
+    return discardedEntries;
   }
 
   /** Returns the estimated heap of the written replicas in memory. */

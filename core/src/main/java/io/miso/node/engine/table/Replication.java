@@ -149,6 +149,11 @@ public interface Replication {
     return !holders(function).holding().isEmpty();
   }
 
+  /** Returns null if this site's changes of a CRDT go to no parent. */
+  default @Nullable ParentSite parentSite(CrdtKey key) {
+    return null;
+  }
+
   /** Returns the confirmations of tombstones from nodes that this one is not connected to. */
   default TombstoneRule.Relayed relayedTombstones() {
     return TombstoneRule.Relayed.NONE;

@@ -5,6 +5,7 @@ import io.miso.node.engine.rights.OtherSites;
 import io.miso.node.engine.rights.Participants;
 import io.miso.node.engine.rights.RightsQuestion;
 import io.miso.node.engine.table.LocalChange;
+import io.miso.node.engine.table.ParentSite;
 import io.miso.node.engine.table.Replication;
 import io.miso.node.engine.table.Replication.FetchEnd;
 import io.miso.node.engine.tombstone.Holders;
@@ -134,6 +135,11 @@ public final class CurrentReplication implements Replication {
   @Override
   public boolean holdersInSync(CrdtKey key) {
     return current.holdersInSync(key);
+  }
+
+  @Override
+  public @Nullable ParentSite parentSite(CrdtKey key) {
+    return current.parentSite(key);
   }
 
   @Override

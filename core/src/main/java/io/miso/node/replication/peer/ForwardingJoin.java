@@ -23,8 +23,16 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Joins a peer's states, and puts those that were new to this node into its log once they are on its disk. Thread-safe. */
-record ForwardingJoin(Engine engine, Durability durability, Fanout fanout) {
+/**
+ * Joins a peer's states, and puts those that were new to this node into its log once they are on its disk. Thread-safe.
+ *
+ * @param observer receives each state that has changed its replica, on an event loop
+ */
+record ForwardingJoin(
+    Engine engine,
+    Durability durability,
+    Fanout fanout,
+    @Nullable Consumer<LocalChange> observer) {
   /**
    * See {@link Engine#join(Collection, JoinReport, Runnable)}.
    *
@@ -53,26 +61,31 @@ record ForwardingJoin(Engine engine, Durability durability, Fanout fanout) {
     ReplicationLog.OpenJoin open = fanout.log().beginJoin(engine.table().numbers());
     boolean isForwarded = origin == null || fanout.hasOthers(functions, origin);
     Queue<LocalChange> changed = new ConcurrentLinkedQueue<>();
-    engine.join(states, new JoinReport(damaged, isForwarded ? changed::add : null), () -> {
-      if (!changed.isEmpty()) {
-        // If the sender is in a hurry, its acknowledgement asks for an earlier commit.
-        durability.whenSafeShortly(isSaved -> {
-          // If the disk fails, the states are left to a scan instead of waiting in memory.
-          if (isSaved) {
-            fanout.forward(origin, sources, open.after(), changed);
+    engine.join(
+        states, new JoinReport(damaged, isForwarded ? observed(changed::add) : observer), () -> {
+          if (!changed.isEmpty()) {
+            // If the sender is in a hurry, its acknowledgement asks for an earlier commit.
+            durability.whenSafeShortly(isSaved -> {
+              // If the disk fails, the states are left to a scan instead of waiting in memory.
+              if (isSaved) {
+                fanout.forward(origin, sources, open.after(), changed);
+              } else {
+                fanout.leaveToScans(functions, origin, open.after());
+              }
+              fanout.log().endJoin(open);
+            });
           } else {
-            fanout.leaveToScans(functions, origin, open.after());
+            if (!isForwarded && fanout.hasOthers(functions, requireNonNull(origin))) {
+              fanout.leaveToScans(functions, origin, open.after());
+            }
+            fanout.log().endJoin(open);
           }
-          fanout.log().endJoin(open);
+          joined.run();
         });
-      } else {
-        if (!isForwarded && fanout.hasOthers(functions, requireNonNull(origin))) {
-          fanout.leaveToScans(functions, origin, open.after());
-        }
-        fanout.log().endJoin(open);
-      }
-      joined.run();
-    });
+  }
+
+  private Consumer<LocalChange> observed(Consumer<LocalChange> action) {
+    return observer == null ? action : action.andThen(observer);
   }
 
   static Set<String> functionsOf(Collection<Incoming> states) {

@@ -298,11 +298,15 @@ public final class PeerCore implements Core<PeerCore.Command> {
     this.table = table;
     this.topology = scope.directory().topology();
     this.fanout = new Fanout(scope.directory(), table, scope.settings().replication());
-    this.joins = new ForwardingJoin(scope.objects(), scope.durability(), fanout);
     SiteLink link = identity.uplink();
     this.uplink = link == null
         ? null
         : new PeerUplink(scope, table::isInSync, table.childFunctions, identity.id(), link);
+    this.joins = new ForwardingJoin(
+        scope.objects(),
+        scope.durability(),
+        fanout,
+        uplink == null || uplink.isToParent() ? null : uplink::changedByChild);
     this.copies = copiesFor(identity, scope.objects().table());
     this.peer = new Peer(
         scope.settings(),

@@ -12,6 +12,7 @@ import io.miso.node.engine.table.ChangeNumbers;
 import io.miso.node.engine.table.Durability;
 import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.engine.table.LocalChange;
+import io.miso.node.engine.table.ParentSite;
 import io.miso.node.engine.table.Replication;
 import io.miso.node.engine.table.Replication.FetchEnd;
 import io.miso.node.engine.tombstone.Holders;
@@ -19,6 +20,7 @@ import io.miso.node.engine.tombstone.TombstoneRule;
 import io.miso.node.function.Connections;
 import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.FunctionView;
+import io.miso.node.function.NeighbourSite;
 import io.miso.node.function.UplinkRows;
 import io.miso.node.function.UplinkState;
 import io.miso.node.identity.NodeId;
@@ -136,7 +138,7 @@ public final class PeerReplication implements Replication {
   /** Like {@link #importState}, for several states. If they have content, {@link Positions#noteJoin} must come first. */
   public void importStates(
       Engine engine, Durability durability, List<Incoming> states, Runnable joined) {
-    new ForwardingJoin(engine, durability, fanout)
+    new ForwardingJoin(engine, durability, fanout, null)
         .join(null, List.of(), states, damaged -> {}, joined);
   }
 
@@ -349,6 +351,18 @@ public final class PeerReplication implements Replication {
         && directory.view().holdingSites(key).stream()
             .allMatch(site -> !site.isParent()
                 && connections.routesTo(site.key()).stream().anyMatch(SiteRoute::getInSync));
+  }
+
+  @Override
+  public @Nullable ParentSite parentSite(CrdtKey key) {
+    FunctionView view = directory.view();
+    if (!view.hasParent() || view.isOrdered(key.object().function())) {
+      return null;
+    }
+    NeighbourSite parent = view.sites().get(SiteNames.PARENT);
+    return parent == null || parent.grant().mayWrite(key)
+        ? new ParentSite(parent != null, directory.topology().parentCurrentAtMs())
+        : null;
   }
 
   @Override

@@ -1,8 +1,8 @@
 package io.miso.node.replication.uplink;
 
 import io.miso.crdt.AppendLog;
+import io.miso.crdt.Crdt;
 import io.miso.crdt.ReplicaId;
-import io.miso.node.engine.table.Intake.Incoming;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,27 +31,13 @@ public final class ChildFunctions {
         .toList();
   }
 
-  /** Notes the admitted states of a site. */
-  void received(String site, List<Incoming> states, Predicate<ReplicaId> isOfOtherSite) {
+  /** Notes a state of a site that has changed this node's replica. A log can also have the consumers of this site. */
+  void changed(String site, String function, Crdt<?> theirs, Predicate<ReplicaId> isOfOtherSite) {
     Set<String> functions = edited.computeIfAbsent(site, same -> ConcurrentHashMap.newKeySet());
-    for (Incoming each : states) {
-      String function = each.key().object().function();
-      if (!functions.contains(function) && isEdit(each, isOfOtherSite)) {
-        functions.add(function);
-        Map<String, Long> counted = bySite.getOrDefault(site, new HashMap<>());
-        synchronized (counted) {
-          functions.retainAll(counted.keySet());
-        }
-      }
+    if (!functions.contains(function)
+        && (!(theirs instanceof AppendLog log) || log.hasConsumerOn(isOfOtherSite))) {
+      functions.add(function);
     }
-  }
-
-  /** A scan can return this site's own data, so a full state counts only if another site has written to it. */
-  private static boolean isEdit(Incoming theirs, Predicate<ReplicaId> isOfOtherSite) {
-    if (theirs.state() instanceof AppendLog log) {
-      return log.hasConsumerOn(isOfOtherSite);
-    }
-    return !theirs.isFull() || theirs.state().replicas().stream().anyMatch(isOfOtherSite);
   }
 
   /** Counts functions for a site. Returns false, and counts none, if new ones among them would exceed the limit. */
@@ -59,7 +45,13 @@ public final class ChildFunctions {
       String site, Set<String> functions, int limit, Predicate<String> isStored, long nowMs) {
     Map<String, Long> counted = bySite.computeIfAbsent(site, same -> new HashMap<>());
     synchronized (counted) {
-      return admit(counted, functions, limit, isStored, nowMs);
+      boolean hasNew = !counted.keySet().containsAll(functions);
+      boolean isAdmitted = admit(counted, functions, limit, isStored, nowMs);
+      Set<String> ofSite = edited.get(site);
+      if (hasNew && ofSite != null) {
+        ofSite.retainAll(counted.keySet());
+      }
+      return isAdmitted;
     }
   }
 

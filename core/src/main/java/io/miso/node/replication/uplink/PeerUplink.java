@@ -11,6 +11,7 @@ import io.miso.grpc.replication.v1.SiteOutline;
 import io.miso.grpc.replication.v1.SiteRoute;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.engine.table.Intake.Incoming;
+import io.miso.node.engine.table.LocalChange;
 import io.miso.node.function.Connections;
 import io.miso.node.function.FunctionView;
 import io.miso.node.function.NodeClaims;
@@ -241,9 +242,15 @@ public final class PeerUplink {
       written.add(object.function());
     }
     count(written);
-    if (!link.isToParent()) {
-      childFunctions.received(link.site(), states, this::isOfOtherSite);
-    }
+  }
+
+  /** Notes a state of a child site that has changed its replica. Thread-safe. */
+  public void changedByChild(LocalChange change) {
+    childFunctions.changed(
+        link.site(),
+        change.replica().key().object().function(),
+        change.delta().state(),
+        this::isOfOtherSite);
   }
 
   private boolean isOfOtherSite(ReplicaId writer) {
