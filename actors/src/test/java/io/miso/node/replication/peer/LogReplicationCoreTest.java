@@ -288,22 +288,47 @@ final class LogReplicationCoreTest {
     assertThat(synced).containsExactly(SyncOutcome.SAVED);
   }
 
-  @Test
-  void syncOfADatabase_overtakesAScanThatKeepsFailing() throws Exception {
+  private static TestPeer withUnsendableKeyIn(ObjectKey object) {
     PeerIdentity narrow = new PeerIdentity(
         TestNodes.id(2), 1, "narrow", TestNodes.peer(2).address(), 16 * 1024, true);
     TestPeer sender = new TestPeer("", narrow, Durability.NONE);
     sender.replicas.put(
-        new CrdtKey(TestPeer.OBJECT, "large", CrdtType.OR_SET),
+        new CrdtKey(object, "large", CrdtType.OR_SET),
         ORSet.empty().add(new ReplicaId(9, 9, 1), Value.of("x".repeat(30_000))).state());
     sender.connect();
-    for (int scan = 0; scan < 2; scan++) {
+    return sender;
+  }
+
+  private void failToSend(TestPeer sender, int attempts) throws Exception {
+    for (int attempt = 0; attempt < attempts; attempt++) {
       assertThat(sender.received()).isEmpty();
       sender.take(Frames.summaryAnswer(SummaryExchange.answer(
-          sender.wire.frames(FrameCase.SUMMARY_REQUEST).get(scan).getSummaryRequest(),
+          sender.wire.frames(FrameCase.SUMMARY_REQUEST).get(attempt).getSummaryRequest(),
           Copies.in(node.replicas.table))));
       sender.passSeconds(1);
     }
+  }
+
+  @Test
+  void waitingSyncs_endWhenTheScansBeginToFail() throws Exception {
+    ObjectKey database = ObjectKey.database("f", 0);
+    TestPeer sender = withUnsendableKeyIn(database);
+    List<SyncOutcome> ofOtherDatabase = new ArrayList<>();
+    sender.peer.sync(Covered.all(database), synced::add, sender.nowMs);
+    sender.peer.sync(Covered.localWrites(database), synced::add, sender.nowMs);
+    sender.peer.sync(Covered.all(ObjectKey.database("f", 1)), ofOtherDatabase::add, sender.nowMs);
+    assertThat(ofOtherDatabase).isEmpty();
+
+    failToSend(sender, 3);
+
+    assertThat(synced).containsExactly(SyncOutcome.FAILED, SyncOutcome.FAILED);
+    assertThat(ofOtherDatabase).containsExactly(SyncOutcome.SAVED);
+  }
+
+  @Test
+  void syncOfADatabase_overtakesAScanThatKeepsFailing() throws Exception {
+    TestPeer sender = withUnsendableKeyIn(TestPeer.OBJECT);
+    failToSend(sender, 2);
     ObjectKey database = ObjectKey.database("f", 0);
     sender.replicas.put(new CrdtKey(database, "sales", CrdtType.PNCOUNTER), TestPeer.counted(1));
 

@@ -194,6 +194,11 @@ final class Feed {
     return failedScans > 0;
   }
 
+  /** Returns true during the pause that follows repeated failures of the scan. */
+  boolean postponesScan(long nowMs) {
+    return progress.state() == Progress.State.BEHIND && nowMs < nextScanMs;
+  }
+
   void refused(CrdtKey key) {
     if (ofTombstones != null && ofTombstones.awaited.test(key)) {
       ofTombstones.wasRefused = true;

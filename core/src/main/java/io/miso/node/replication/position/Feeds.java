@@ -73,9 +73,18 @@ public final class Feeds {
     TOMBSTONES
   }
 
-  /** A caller that waits until the peer has the changes up to a number. */
+  /**
+   * A caller that waits until the peer has the changes up to a number.
+   *
+   * @param synced the scope of a {@link Purpose#SYNC}
+   */
   private record Wait(
-      String function, long number, Purpose purpose, long sinceMs, Consumer<Boolean> over) {
+      String function,
+      long number,
+      Purpose purpose,
+      @Nullable Covered synced,
+      long sinceMs,
+      Consumer<Boolean> over) {
     private boolean onlyTombstones() {
       return purpose == Purpose.TOMBSTONES;
     }
@@ -328,6 +337,7 @@ public final class Feeds {
     if (!isPeerKnown) {
       return;
     }
+    List.copyOf(waits).forEach(this::leaveFailingScan);
     Set<String> awaited = new HashSet<>();
     for (Wait wait : List.copyOf(waits)) {
       awaited.add(wait.function());
@@ -343,6 +353,15 @@ public final class Feeds {
         feed.forwardUpTo(now - forwardAfterMs);
       }
       feed.advance(awaited.contains(feed.progress.function), now);
+    }
+  }
+
+  /** Treats a waiting sync like a new one, which does not wait for a scan that fails. */
+  private void leaveFailingScan(Wait wait) {
+    Covered synced = wait.synced();
+    Feed feed = feeds.get(wait.function());
+    if (synced != null && feed != null && feed.postponesScan(nowMs) && waits.remove(wait)) {
+      sync(synced, wait.over(), nowMs);
     }
   }
 
@@ -423,7 +442,7 @@ public final class Feeds {
    * @param over receives false if the stream breaks first, or if the peer stops wanting the function
    */
   private void whenCovered(String function, Purpose purpose, Consumer<Boolean> over, long now) {
-    await(new Wait(function, copies.lastNumbers(function).ofChanges(), purpose, now, over));
+    await(new Wait(function, copies.lastNumbers(function).ofChanges(), purpose, null, now, over));
   }
 
   /** See {@link #whenCovered}. It also fails if the peer's heap is full. */
@@ -456,7 +475,7 @@ public final class Feeds {
       // A new node of a parent site needs them before it has announced the function.
       feeds.computeIfAbsent(function, same -> new Feed(function, this));
     }
-    await(new Wait(function, number, Purpose.TOMBSTONES, now, over));
+    await(new Wait(function, number, Purpose.TOMBSTONES, null, now, over));
   }
 
   /** Sends the peer the covered data that it may lack, and waits for it. The grant must include it, and the local changes must have been flushed. */
@@ -472,11 +491,11 @@ public final class Feeds {
       outbox.whenAcknowledged(covered, over);
     } else if (feed == null || !(covered.onlyLocalWrites() || isLeftToScan(covered, feed))) {
       syncByNumber(covered, covered(function), over, now);
-    } else if (isFull) {
+    } else if (isFull || feed.postponesScan(now)) {
       over.accept(false);
     } else {
       // A scan is cheaper than a second pass over a database.
-      whenCovered(function, Purpose.SYNC, over, now);
+      await(new Wait(function, feed.last().ofChanges(), Purpose.SYNC, covered, now, over));
     }
   }
 
