@@ -24,6 +24,7 @@ final class VoterMachine {
   boolean isDiskFull;
   long maxWriteMs = 20;
   long frozenUntilMs;
+  String failoverTimeout = "3 s";
 
   private final VirtualTime time;
   private final Random random;
@@ -39,7 +40,7 @@ final class VoterMachine {
     this.settings = settings(name, voters);
   }
 
-  private static NodeSettings settings(String name, List<String> voters) {
+  private NodeSettings settings(String name, List<String> voters) {
     return NodeSettings.from(ConfigFactory.parseMap(Map.of(
             "miso.node-name",
             name,
@@ -47,6 +48,8 @@ final class VoterMachine {
             "async",
             "miso.storage.directory",
             "unused",
+            "miso.failover.timeout",
+            failoverTimeout,
             "miso.failover.voters",
             voters))
         .withFallback(ConfigFactory.defaultReference()));

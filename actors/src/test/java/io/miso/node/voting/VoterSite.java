@@ -28,6 +28,7 @@ final class VoterSite {
 
   final VirtualTime time = new VirtualTime();
   final Random random;
+  int sentFrames;
   final List<VoterMachine> machines = new ArrayList<>();
 
   /** The pairs of a sender and a receiver whose frames are lost. */
@@ -156,6 +157,7 @@ final class VoterSite {
 
     @Override
     public void send(PeerFrame frame) {
+      sentFrames++;
       if (!isClosed() && !partitions.contains(List.of(machine, other.machine))) {
         other.arrive(() -> other.link.onFrame(frame));
       }

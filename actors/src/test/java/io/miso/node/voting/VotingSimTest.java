@@ -52,6 +52,12 @@ final class VotingSimTest {
   @MethodSource("seeds")
   void aFrozenLeader_isReplaced_andServesNoStaleRead(long seed) {
     VoterSite site = VoterSite.ofThree(seed);
+    for (VoterMachine machine : site.machines) {
+      machine.failoverTimeout = "2 s";
+      machine.configure(VOTERS);
+      site.restart(machine);
+      site.awaitVoters(VOTERS);
+    }
     VoterMachine leader = site.leader();
     leader.frozenUntilMs = site.time.nowMs() + 3_000;
     assertThat(site.increment(site.others(leader).get(0), 1_700)).isEqualTo(1);
@@ -137,6 +143,35 @@ final class VotingSimTest {
       }
       site.awaitVoters(next);
     }
+  }
+
+  @ParameterizedTest(name = "replay with -Dmiso.seed={0}")
+  @MethodSource("seeds")
+  void aRestingLeader_survivesPauses_andIsReplacedWithinTheFailoverTimeout(long seed) {
+    VoterSite site = VoterSite.ofThree(seed);
+    VoterMachine leader = site.leader();
+    long term = leader.status().getTerm();
+    for (int pause = 0; pause < 20; pause++) {
+      leader.frozenUntilMs = site.time.nowMs() + 900;
+      site.advance(3_000 + site.random.nextInt(1_000));
+    }
+    assertThat(leader.status().getTerm()).isEqualTo(term);
+
+    leader.frozenUntilMs = site.time.nowMs() + EVENTUALLY_MS;
+    site.advance(2_250);
+
+    assertThat(site.increment(site.others(leader).get(0), 200)).isEqualTo(1);
+  }
+
+  @Test
+  void restingVoters_exchangeOneHeartbeatAndOneAnnouncementPerSecond() {
+    VoterSite site = VoterSite.ofThree(1);
+    site.advance(5_000);
+    site.sentFrames = 0;
+
+    site.advance(20_000);
+
+    assertThat(site.sentFrames).isLessThanOrEqualTo(20 * (4 + 6));
   }
 
   @Test

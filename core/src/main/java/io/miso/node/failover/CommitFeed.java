@@ -5,6 +5,7 @@ import io.miso.grpc.replication.v1.FeedMessage;
 import io.miso.grpc.replication.v1.FollowerReport;
 import io.miso.node.identity.NodeId;
 import io.miso.node.primary.PeerLink;
+import io.miso.node.voting.Heartbeats;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -49,6 +50,10 @@ final class CommitFeed {
 
   private long sentProbe;
   private long sentAtMs = Long.MIN_VALUE / 2;
+
+  /** The rest that the latest message has announced. */
+  private long restMs;
+
   private long heardAtMs;
   private long progressedAtMs;
 
@@ -184,23 +189,25 @@ final class CommitFeed {
   /**
    * Sends the commits up to a sequence number, a new probe, or a heartbeat.
    *
+   * @param mayRest true if the primary has nothing to do
    * @param header supplies the primary's part of a message
    */
-  void send(long upTo, long probe, Supplier<FeedMessage.Builder> header) {
+  void send(long upTo, long probe, boolean mayRest, Supplier<FeedMessage.Builder> header) {
     if (!isAwaitingDisk()) {
       progressedAtMs = role.time.nowMs();
     }
     if (fault().isEmpty()) {
       fill(upTo);
     }
-    boolean isDue = probe > sentProbe || role.time.since(sentAtMs) >= FailoverRole.HEARTBEAT_MS;
+    boolean rests = mayRest && isQuiet() && heardAtMs >= sentAtMs && probe <= sentProbe;
+    boolean isDue = probe > sentProbe || role.time.nowMs() >= heartbeatDueMs(mayRest);
     long offset = window.sentBytes();
     for (List<FeedItem> items = window.nextFrame();
         isDue || !items.isEmpty();
         items = window.nextFrame()) {
       isDue = false;
       sentProbe = Math.max(sentProbe, probe);
-      sentAtMs = role.time.nowMs();
+      noteSending(rests && items.isEmpty());
       link.send(role.roles()
           .message()
           .setFeed(header
@@ -208,10 +215,37 @@ final class CommitFeed {
               .setSession(session)
               .setProbe(sentProbe)
               .setOffset(offset)
+              .setRestMs((int) restMs)
               .setIsIdle(!isStarted())
               .addAllItems(items)));
       offset = window.sentBytes();
     }
+  }
+
+  /** The last part of a rest is optional, so that the heartbeats of all feeds come to share a tick. */
+  private long heartbeatDueMs(boolean mayRest) {
+    return sentAtMs + Heartbeats.INTERVAL_MS + (mayRest ? restMs / 2 : 0);
+  }
+
+  private void noteSending(boolean rests) {
+    long nowMs = role.time.nowMs();
+    // A follower only answers, so the rest is not part of its silence.
+    long restedMs = Math.min(restMs, Math.max(0, nowMs - sentAtMs - Heartbeats.INTERVAL_MS));
+    if (heardAtMs >= sentAtMs) {
+      heardAtMs = Math.min(nowMs, heardAtMs + restedMs);
+    }
+    sentAtMs = nowMs;
+    restMs = rests ? Heartbeats.restMs(role.scope.settings()) : 0;
+  }
+
+  /** Returns true if the follower has all that it is to get. */
+  private boolean isQuiet() {
+    return !isAwaitingDisk() && (!isStarted() || saved() == recent.head().getSequence());
+  }
+
+  /** See {@link FailoverState#restsUntilMs}. */
+  long restsUntilMs() {
+    return restMs > 0 && isQuiet() ? sentAtMs + Heartbeats.INTERVAL_MS + restMs : 0;
   }
 
   private void fill(long upTo) {

@@ -28,7 +28,9 @@ import org.slf4j.LoggerFactory;
 public final class FailoverCore {
   static final Logger LOG = LoggerFactory.getLogger(FailoverCore.class);
 
-  private static final Duration TICK = Duration.ofMillis(50);
+  /** The interval between the steps of a function that does not rest. */
+  static final long TICK_MS = 50;
+
   private static final long DAMAGE_CHECK_MS = 5_000;
   private static final int DAMAGE_PAGE = 10_000;
 
@@ -40,6 +42,10 @@ public final class FailoverCore {
   private final Map<String, Conversion> conversions = new HashMap<>();
   private final Set<String> wantedByOtherSites = new HashSet<>();
   private long damageCheckDueMs;
+  private final Map<String, PrimaryStatus> details = new HashMap<>();
+  private long tickedAtMs;
+  private long timerDueMs = Long.MAX_VALUE;
+  private boolean isTicking;
 
   /** @param timer runs a task in the actor after a delay, in place of the previous one */
   public FailoverCore(FailoverScope scope, BiConsumer<Duration, Runnable> timer) {
@@ -160,7 +166,9 @@ public final class FailoverCore {
 
   void ended(FailoverRole role) {
     roles.remove(role.function);
-
+    details.remove(role.function);
+    scope.primaries().setDetails(Map.copyOf(details));
+    scheduleTick();
     scope.losesData().accept(role.function);
     scope.engine().unrestore(role.function);
     scope.core().resumeManual(role.function, role.roles().epoch() + 1);
@@ -191,6 +199,9 @@ public final class FailoverCore {
   }
 
   private void tick() {
+    isTicking = true;
+    tickedAtMs = time.nowMs();
+    timerDueMs = Long.MAX_VALUE;
     for (String function : configured) {
       if (!roles.containsKey(function)) {
         conversions
@@ -198,21 +209,37 @@ public final class FailoverCore {
             .advance();
       }
     }
-    List.copyOf(roles.values()).forEach(FailoverRole::advance);
-    roles.values().forEach(role -> role.takeover.announce());
-    Map<String, PrimaryStatus> details = new HashMap<>();
-    roles.forEach((function, role) -> details.put(function, role.details()));
-    scope.primaries().setDetails(details);
+    List.copyOf(roles.values()).forEach(FailoverRole::tick);
+    isTicking = false;
+    scheduleTick();
+  }
+
+  /** Does the work that need not follow each commit: at a tick, and before a function rests. */
+  void review(FailoverRole role) {
+    role.takeover.announce();
+    PrimaryStatus latest = role.details();
+    if (!latest.equals(details.put(role.function, latest))) {
+      scope.primaries().setDetails(Map.copyOf(details));
+    }
     if (time.nowMs() >= damageCheckDueMs) {
       checkDamage();
       roles.keySet().forEach(this::checkSites);
     }
-    scheduleTick();
   }
 
-  private void scheduleTick() {
-    if (!roles.isEmpty() || !configured.isEmpty()) {
-      timer.accept(TICK, this::tick);
+  /** Sets the timer to the earliest time at which a function needs a step. */
+  void scheduleTick() {
+    if (isTicking) {
+      return;
+    }
+    long dueMs = roles.keySet().containsAll(configured) ? Long.MAX_VALUE : tickedAtMs + TICK_MS;
+    for (FailoverRole role : roles.values()) {
+      dueMs = Math.min(dueMs, role.dueMs());
+    }
+    if (dueMs != timerDueMs && dueMs != Long.MAX_VALUE) {
+      timerDueMs = dueMs;
+      timer.accept(Duration.ofMillis(Math.max(1, dueMs - time.nowMs())), this::tick);
+      time.sleepUntil(dueMs);
     }
   }
 

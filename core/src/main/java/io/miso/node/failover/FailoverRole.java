@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /** This node's part in one function with failover. It adopts the voters' decisions, enters the {@link FailoverState} that follows, and publishes the route. */
 final class FailoverRole implements Role {
-  static final long HEARTBEAT_MS = 250;
-
   /** A stream that is only being replaced is back within this time. */
   static final long RECONNECT_MS = 300;
 
@@ -43,6 +41,8 @@ final class FailoverRole implements Role {
   private @Nullable OperatorChange change;
   private long clientsEpoch;
   private long availableAtMs;
+  private boolean wasAvailable;
+  private long dueMs;
   private boolean isDamaged;
   private boolean isAdvanceDue;
   private boolean hasEnded;
@@ -54,6 +54,7 @@ final class FailoverRole implements Role {
     this.function = roles.function();
     this.roles = roles;
     this.availableAtMs = time.nowMs();
+    this.dueMs = availableAtMs + FailoverCore.TICK_MS;
     scope
         .primaries()
         .publish(
@@ -173,6 +174,7 @@ final class FailoverRole implements Role {
     FailoverCore.LOG.warn(
         "this node's copy of function '{}' {}, and has to be replaced", function, reason);
     copy.setComplete(false);
+    endRest();
     if (state instanceof Following following) {
       following.abandonFeed();
     } else if (state instanceof Leading) {
@@ -183,6 +185,9 @@ final class FailoverRole implements Role {
   /** A primary with damaged replicas serves the others until its standby has taken over. */
   void setDamaged(boolean hasDamagedReplicas) {
     isDamaged = hasDamagedReplicas;
+    if (isDamaged) {
+      endRest();
+    }
     if (isDamaged && !isPrimary() && copy.isComplete()) {
       invalidate("is damaged");
     }
@@ -210,23 +215,68 @@ final class FailoverRole implements Role {
       proposals.propose(change.proposal().apply(roles));
     }
     state.advance();
-    if (isPrimary() || state.obstacle().isPresent()) {
-      proposals.poll();
+    Optional<String> obstacle = obstacle();
+    long restEndMs = obstacle.isEmpty() && copy.isIdle() && !isDamaged ? state.restsUntilMs() : 0;
+    boolean rests = restEndMs > time.nowMs();
+    if (isPrimary() || obstacle.isPresent()) {
+      proposals.poll(rests);
     }
-    publish();
+    publish(obstacle);
+    if (!rests) {
+      endRest();
+    } else if (restEndMs != dueMs) {
+      dueMs = restEndMs;
+      core.review(this);
+      core.scheduleTick();
+    }
+  }
+
+  void tick() {
+    long nextTickMs = time.nowMs() + FailoverCore.TICK_MS;
+    dueMs = nextTickMs;
+    advance();
+    if (dueMs == nextTickMs && !hasEnded) {
+      core.review(this);
+    }
+  }
+
+  /** Returns when the next {@link #tick} is needed. */
+  long dueMs() {
+    return dueMs;
+  }
+
+  /** Resumes the ticks, which watch the deadlines of work under way. */
+  void endRest() {
+    long nextTickMs = time.nowMs() + FailoverCore.TICK_MS;
+    if (nextTickMs < dueMs) {
+      dueMs = nextTickMs;
+      core.scheduleTick();
+    }
   }
 
   void publish() {
+    publish(obstacle());
+  }
+
+  private void publish(Optional<String> obstacle) {
     if (!hasEnded) {
-      scope.primaries().publish(function, route());
+      scope.primaries().publish(function, route(obstacle));
     }
   }
 
-  private Route route() {
-    Optional<String> obstacle =
-        change == null ? state.obstacle() : Optional.of("its primary is changing");
-    if (obstacle.isEmpty()) {
+  private Optional<String> obstacle() {
+    return change == null ? state.obstacle() : Optional.of("its primary is changing");
+  }
+
+  private Route route(Optional<String> obstacle) {
+    if (wasAvailable || obstacle.isEmpty()) {
       availableAtMs = time.nowMs();
+    }
+    if (wasAvailable != obstacle.isEmpty()) {
+      wasAvailable = obstacle.isEmpty();
+      scope.core().advanceSoon();
+    }
+    if (obstacle.isEmpty()) {
       if (state instanceof Leading leading) {
         return new Route(Route.Kind.SERVING, assignment(), true, null, "", leading.gate);
       }

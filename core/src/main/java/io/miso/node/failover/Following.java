@@ -5,6 +5,7 @@ import io.miso.grpc.replication.v1.FailoverMessage;
 import io.miso.grpc.replication.v1.FeedMessage;
 import io.miso.grpc.replication.v1.FollowerReport;
 import io.miso.node.primary.PeerLink;
+import io.miso.node.voting.Heartbeats;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,8 @@ final class Following implements FailoverState {
   private long reports;
   private long heardAtMs;
   private long linkedAtMs;
+  private boolean wasLinked;
+  private boolean owesAnswer;
   private boolean hasErasedSurplus;
 
   Following(FailoverRole role) {
@@ -35,6 +38,7 @@ final class Following implements FailoverState {
     }
     latest = message.getFeed();
     heardAtMs = role.time.nowMs();
+    owesAnswer = true;
     role.primaryTimeMs = latest.getTimeMs();
     if (receiver == null || !receiver.link.equals(from) || receiver.session < latest.getSession()) {
       receiver = new FeedReceiver(role, from, latest.getSession());
@@ -69,9 +73,11 @@ final class Following implements FailoverState {
     if (!scope.host().hasDiscoveredPeers()) {
       heardAtMs = role.time.nowMs();
     }
-    if (link() != null) {
+    boolean isLinked = link() != null;
+    if (wasLinked || isLinked) {
       linkedAtMs = role.time.nowMs();
     }
+    wasLinked = isLinked;
     if (receiver != null && !receiver.link.isClosed()) {
       receiver.advance();
       report(receiver);
@@ -100,12 +106,23 @@ final class Following implements FailoverState {
             || report.getTakenBytes() - reported.getTakenBytes() > FeedWindow.MAX_PART_BYTES;
     // A node that no longer hears the primary falls silent, so that the primary notices too.
     boolean isDue =
-        role.time.since(reportedAtMs) >= FailoverRole.HEARTBEAT_MS && heardAtMs >= reportedAtMs;
+        owesAnswer && (restMs() > 0 || role.time.since(reportedAtMs) >= Heartbeats.INTERVAL_MS);
     if (isNews || isDue) {
+      owesAnswer = false;
       reported = report;
       reportedAtMs = role.time.nowMs();
       feed.link.send(role.roles().message().setReport(report.toBuilder().setNumber(++reports)));
     }
+  }
+
+  private long restMs() {
+    return Math.min(Heartbeats.MAX_REST_MS, Integer.toUnsignedLong(latest.getRestMs()));
+  }
+
+  /** The next heartbeat normally comes first, so that the timer never fires. */
+  @Override
+  public long restsUntilMs() {
+    return restMs() > 0 ? heardAtMs + restMs() + 2 * Heartbeats.INTERVAL_MS : 0;
   }
 
   /** Returns the stream to the primary, or null. */
@@ -119,7 +136,9 @@ final class Following implements FailoverState {
     boolean hasEnded = link == null
         ? receiver != null && role.time.since(linkedAtMs) > FailoverRole.RECONNECT_MS
         : link.identity().incarnation() != role.roles().value().getIncarnation();
-    return hasEnded || latest.getResigns() || role.time.since(heardAtMs) > scope.timeoutMs();
+    return hasEnded
+        || latest.getResigns()
+        || role.time.since(heardAtMs) > scope.timeoutMs() + restMs();
   }
 
   @Override

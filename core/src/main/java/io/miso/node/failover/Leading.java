@@ -37,6 +37,7 @@ final class Leading implements FailoverState {
   private final long sinceMs;
   private @Nullable NodeId awaited;
   private long awaitedLinkedAtMs;
+  private boolean wasAwaitedLinked;
 
   /** Every later primary has the commits up to here. Candidates get no others, so their copies are prefixes of either survivor's. */
   private long confirmed;
@@ -97,13 +98,16 @@ final class Leading implements FailoverState {
 
   private void releaseReplies() {
     CommitFeed standby = followers.of(awaited);
+    if (wasAwaitedLinked || standby != null) {
+      awaitedLinkedAtMs = role.time.nowMs();
+    }
+    wasAwaitedLinked = standby != null;
     if (awaited == null) {
       confirmed = recent.head().getSequence();
       if (mayServeAlone()) {
         gate.release(confirmed, Long.MAX_VALUE);
       }
     } else if (standby != null) {
-      awaitedLinkedAtMs = role.time.nowMs();
       confirmed = Math.max(confirmed, standby.saved());
       if (isListed() || mayServeAlone()) {
         gate.release(standby.saved(), standby.report().getProbe());
@@ -156,18 +160,39 @@ final class Leading implements FailoverState {
   private void feed() {
     long head = recent.head().getSequence();
     long unneeded = confirmed;
+    boolean mayRest = mayRest();
     for (CommitFeed feed : followers.all()) {
       if (feed.node().equals(awaited)) {
         boolean isUrgent = gate.hasReplyOlderThan(scope.timeoutMs());
-        feed.send(isUrgent ? head : followers.paceOf(feed), gate.probe(), this::header);
+        feed.send(isUrgent ? head : followers.paceOf(feed), gate.probe(), mayRest, this::header);
       } else if (feed.isDue(CANDIDATE_INTERVAL_MS)) {
-        feed.send(confirmed, 0, this::header);
+        feed.send(confirmed, 0, mayRest, this::header);
       }
       unneeded = Math.min(unneeded, feed.queuedUpTo());
     }
     recent.trim(role.retainedBytes(), unneeded);
     // Held replies limit what a working standby lacks.
     recent.trim(BACKLOG_FACTOR * role.retainedBytes(), hasStandby() ? confirmed : head);
+  }
+
+  private boolean mayRest() {
+    return gate.isEmpty()
+        && hasServed
+        && move == null
+        && isListed()
+        && wasAwaitedLinked
+        && confirmed == recent.head().getSequence()
+        && !role.isDamaged()
+        && !hasDiskFault();
+  }
+
+  @Override
+  public long restsUntilMs() {
+    long untilMs = mayRest() ? Long.MAX_VALUE : 0;
+    for (CommitFeed feed : followers.all()) {
+      untilMs = Math.min(untilMs, feed.restsUntilMs());
+    }
+    return untilMs;
   }
 
   private FeedMessage.Builder header() {

@@ -10,10 +10,14 @@ import org.jspecify.annotations.Nullable;
 final class Proposals {
   private static final long REPEAT_MS = 100;
   private static final long POLL_MS = 2_000;
+  private static final long RESTING_POLL_MS = 30_000;
 
   private final FailoverRole role;
   private @Nullable Roles askedFrom;
   private long askedAtMs;
+
+  /** The base of the latest proposal, which can take effect while these roles last. */
+  private @Nullable Roles proposedFrom;
 
   Proposals(FailoverRole role) {
     this.role = role;
@@ -26,6 +30,7 @@ final class Proposals {
       return;
     }
     askedFrom = base;
+    proposedFrom = base;
     // The register's own version starts again if an operator resets the voters.
     read(entry -> {
       if (base.equals(role.roles())) {
@@ -41,8 +46,9 @@ final class Proposals {
   }
 
   /** Occasionally looks for a decision whose answer was lost. */
-  void poll() {
-    if (role.time.since(askedAtMs) >= POLL_MS) {
+  void poll(boolean isResting) {
+    boolean isUnlikely = isResting && !role.roles().equals(proposedFrom);
+    if (role.time.since(askedAtMs) >= (isUnlikely ? RESTING_POLL_MS : POLL_MS)) {
       askedFrom = null;
       read(entry -> {});
     }

@@ -9,6 +9,7 @@ final class RunningTime {
   private final LongSupplier steadyMs;
   private long lastReadMs;
   private long nowMs;
+  private long wakeMs;
 
   RunningTime(LongSupplier steadyMs) {
     this.steadyMs = steadyMs;
@@ -17,9 +18,14 @@ final class RunningTime {
 
   long nowMs() {
     long readMs = steadyMs.getAsLong();
-    nowMs += Math.min(MAX_STEP_MS, readMs - lastReadMs);
+    nowMs += Math.min(Math.max(MAX_STEP_MS, wakeMs - nowMs), readMs - lastReadMs);
     lastReadMs = readMs;
     return nowMs;
+  }
+
+  /** Notes that the actor's timer is set to a time. The wait for it is no pause. */
+  void sleepUntil(long timeMs) {
+    wakeMs = timeMs;
   }
 
   long since(long earlierMs) {

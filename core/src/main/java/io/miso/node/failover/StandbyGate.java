@@ -90,6 +90,7 @@ final class StandbyGate implements ReplyGate {
   private void commitArrived() {
     Batch batch = new Batch(takeArrived(), role.time.nowMs());
     batches.add(batch);
+    role.endRest();
     role.scope.whenSaved(() -> {
       batch.commit = role.copy.recent.head().getSequence();
       batch.probe = ++probe;
@@ -109,6 +110,10 @@ final class StandbyGate implements ReplyGate {
   /** Returns true if the oldest reply has waited this long for the local disk. */
   boolean isDiskSlowerThan(long maxMs) {
     return hasReplyOlderThan(maxMs) && batches.element().commit == UNCOMMITTED;
+  }
+
+  boolean isEmpty() {
+    return batches.isEmpty();
   }
 
   boolean hasReplyOlderThan(long maxMs) {

@@ -28,6 +28,8 @@ public final class PrimaryCore {
 
   private static final Duration BUSY_INTERVAL = Duration.ofMillis(20);
   private static final Duration IDLE_INTERVAL = Duration.ofMillis(500);
+  private static final Duration MAX_RENEWAL_INTERVAL = Duration.ofSeconds(10);
+  private static final int RENEWALS_PER_LEASE = 4;
 
   final PrimaryHost host;
   final Primaries primaries;
@@ -116,8 +118,8 @@ public final class PrimaryCore {
     advance();
   }
 
-  /** A peer that connects sends a message for each function. */
-  private void advanceSoon() {
+  /** Advances once after the queued messages. A peer that connects sends one for each function. */
+  public void advanceSoon() {
     if (!isAdvanceDue) {
       isAdvanceDue = true;
       host.execute(this::advance);
@@ -128,11 +130,13 @@ public final class PrimaryCore {
     isAdvanceDue = false;
     takeDoubt();
     boolean isBusy = false;
+    boolean isPolled = false;
     for (Role role : roles.values()) {
       role.advance();
       Route route = primaries.route(role.assignment().function());
       outages.observe(role.assignment().function(), route, host.nowMs());
       isBusy |= role.isChanging() || role.isArriving() || route.kind() == Route.Kind.WAITING;
+      isPolled |= role instanceof FunctionPrimary || route.kind() == Route.Kind.UNAVAILABLE;
       // A node with a Redis port keeps the data, so that it can take over.
       if (role.assignment().hasPrimary()
           && (route.isHere() || host.settings().redis().port().isPresent())) {
@@ -147,8 +151,15 @@ public final class PrimaryCore {
       isBusy |= !departure.isOver();
     }
     if (!roles.isEmpty() || !changes.isEmpty()) {
-      host.schedule(isBusy ? BUSY_INTERVAL : IDLE_INTERVAL, this::advance);
+      Duration idle = isPolled ? IDLE_INTERVAL : renewalInterval();
+      host.schedule(isBusy ? BUSY_INTERVAL : idle, this::advance);
     }
+  }
+
+  /** An available function with failover has its own timer, and needs only its lease renewed. */
+  private Duration renewalInterval() {
+    Duration part = host.settings().functions().lease().dividedBy(RENEWALS_PER_LEASE);
+    return part.compareTo(MAX_RENEWAL_INTERVAL) < 0 ? part : MAX_RENEWAL_INTERVAL;
   }
 
   private void takeDoubt() {
@@ -201,6 +212,7 @@ public final class PrimaryCore {
       primaries.wakeWith(() -> host.execute(this::advanceSoon));
     }
     roles.put(role.assignment().function(), role);
+    advanceSoon();
   }
 
   /** Takes back a function whose failover has ended. It has no primary, unless a peer knows a later assignment. */

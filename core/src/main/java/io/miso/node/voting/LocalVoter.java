@@ -12,8 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Starts, stops and restarts this node's {@link RaftMember}, and stores its state. */
 final class LocalVoter {
-  static final long CHECK_INTERVAL_MS = 250;
-
   /** Shorter than the library's timeout, which ends for all followers at the same time. */
   private static final long MAX_SILENCE_MS = 1_200;
 
@@ -32,6 +30,7 @@ final class LocalVoter {
   private @Nullable RaftMember member;
   private StoredVoter startedFrom = StoredVoter.getDefaultInstance();
   private long electionTimeoutMs;
+  private boolean hasStopped;
 
   /** Lengthens the election timeout while elections fail, because a vote waits for two disks. */
   private int doublings;
@@ -68,8 +67,8 @@ final class LocalVoter {
     }
   }
 
-  /** Brings the member and the record into agreement. It must follow each event. */
-  void reconcile() {
+  /** Brings the member and the record into agreement. It must follow each event. Returns true if the member has started, stopped or changed. */
+  boolean reconcile() {
     if (member != null
         && (!startedFrom.getSelf().equals(identity.self())
             || startedFrom.getGroup().getId() != disk.current().getGroup().getId())) {
@@ -90,6 +89,16 @@ final class LocalVoter {
       member = new RaftMember(startedFrom, electionTimeoutMs, host);
       record();
     }
+    boolean hasChanged = (member != null && member.takeChange()) || hasStopped;
+    hasStopped = false;
+    return hasChanged;
+  }
+
+  /** Returns until when a resting node postpones a task. A follower waits until the leader's heartbeat is overdue. */
+  long endOfRest(long dueMs) {
+    return member == null || member.leads()
+        ? dueMs + host.restMs()
+        : Math.max(dueMs, member.leaderHeardMs() + host.restMs() + 2 * Heartbeats.INTERVAL_MS);
   }
 
   private void record() {
@@ -113,9 +122,10 @@ final class LocalVoter {
     }
     if (running.leader().isPresent()) {
       doublings = 0;
-      long leftMs = Math.max(0, MAX_SILENCE_MS - running.silentMs());
-      if (!running.leads() && leftMs <= CHECK_INTERVAL_MS) {
-        abandon(running.leader().get(), leftMs, MAX_SILENCE_MS);
+      long maxSilenceMs = MAX_SILENCE_MS + host.restMs();
+      long leftMs = Math.max(0, maxSilenceMs - running.silentMs());
+      if (!running.leads() && leftMs <= Heartbeats.INTERVAL_MS) {
+        abandon(running.leader().get(), leftMs, maxSilenceMs);
       }
     } else if (running.silentMs() > ELECTIONS_PER_RUN * electionTimeoutMs) {
       if (running.state().getTerm() > startedFrom.getRaft().getTerm()) {
@@ -148,6 +158,7 @@ final class LocalVoter {
     if (member != null) {
       member.stop();
       member = null;
+      hasStopped = true;
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.miso.node.voting;
 
+import io.miso.grpc.node.v1.VoterStatus;
 import io.miso.grpc.node.v1.VotersStatus;
 import io.miso.grpc.replication.v1.ArbiterEntry;
 import io.miso.grpc.replication.v1.ArbiterRequest;
@@ -22,8 +23,13 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
-/** The actor of a node in a site with voters, whether or not the node votes. After each event, it stores the changes and announces the node's state. */
+/**
+ * The actor of a node in a site with voters, whether or not the node votes. After each event, it stores the changes and announces the node's state.
+ *
+ * <p>While all voters vote and nothing changes, it {@linkplain Heartbeats rests}: the leader postpones its timers, and the others run theirs when its heartbeat arrives.
+ */
 final class VoterCore implements Core<Consumer<VoterCore>> {
+  private static final Duration TICK = Duration.ofMillis(Heartbeats.INTERVAL_MS);
 
   private final VoterScope scope;
   private final Consumer<VotersStatus> publish;
@@ -34,12 +40,24 @@ final class VoterCore implements Core<Consumer<VoterCore>> {
   private final LocalVoter voter;
   private final RequestRouter requests;
   private final VotersReport report;
+  private final VoterTimers timers;
+  private VoterAnnouncement announced = VoterAnnouncement.getDefaultInstance();
+  private int reachableLinks;
+  private boolean hasChangedSinceTick;
+  private boolean isResting;
 
   VoterCore(VoterScope scope, Consumer<VotersStatus> publish, Runner<Consumer<VoterCore>> runner) {
     RandomGenerator random = new SplittableRandom(scope.seed());
     this.scope = scope;
     this.publish = publish;
-    this.disk = new VoterDisk(scope.durability(), task -> runner.tell(core -> task.run()));
+    this.timers = new VoterTimers(
+        scope.clock(), delay -> runner.tellAfter("timers", delay, core -> core.timers.woke()));
+    this.disk = new VoterDisk(
+        scope.durability(),
+        task -> runner.tell(core -> {
+          changed();
+          task.run();
+        }));
     this.identity = new VoterIdentity(scope, disk, random);
     this.founding = new Founding(scope, disk, links, random);
     this.voter = new LocalVoter(
@@ -49,29 +67,57 @@ final class VoterCore implements Core<Consumer<VoterCore>> {
         new RaftMember.Host(
             scope.clock(),
             random,
-            (delay, task) -> runner.tellAfter(new Object(), delay, core -> task.run()),
+            Heartbeats.restMs(scope.settings()),
+            timers::add,
             this::sendWhenSaved));
     this.requests = new RequestRouter(disk, links, voter);
     this.report = new VotersReport(scope, disk, links, voter, founding);
-    runner.tellEvery("tick", Duration.ofMillis(LocalVoter.CHECK_INTERVAL_MS), VoterCore::tick);
+    timers.add(TICK, this::tick);
+    timers.wakeAt(timers.nextDueMs());
   }
 
   @Override
   public void handle(Consumer<VoterCore> event) {
     event.accept(this);
-    founding.advance();
-    voter.reconcile();
-    VoterAnnouncement own = announcement();
-    links.all().forEach(link -> link.announce(own, identity.seen()));
+    do {
+      founding.advance();
+      if (voter.reconcile()) {
+        changed();
+      }
+    } while (timers.runNext());
+    int reachable = links.countReachable();
+    if (reachable != reachableLinks || !disk.isSaved()) {
+      reachableLinks = reachable;
+      changed();
+    }
+    if (!isResting) {
+      announced = announcement();
+    }
+    links.announce(announced, identity.seen());
     disk.flush();
+    timers.wakeAt(isResting ? voter.endOfRest(timers.nextDueMs()) : timers.nextDueMs());
+  }
+
+  private void changed() {
+    hasChangedSinceTick = true;
+    isResting = false;
   }
 
   private void tick() {
+    timers.add(TICK, this::tick);
+    if (!isResting) {
+      review();
+    }
+    voter.checkLeader();
+  }
+
+  private void review() {
     Optional<VoterLeader> leader = leader(link -> true);
     VotersStatus status = report.status(leader);
     publish.accept(status);
     report.log(leader, status);
-    voter.checkLeader();
+    isResting = !hasChangedSinceTick && leader.isPresent() && isComplete(leader.get(), status);
+    hasChangedSinceTick = false;
     voter
         .asLeader()
         .ifPresent(member -> new Admission(
@@ -85,13 +131,21 @@ final class VoterCore implements Core<Consumer<VoterCore>> {
             .step());
   }
 
+  private boolean isComplete(VoterLeader leader, VotersStatus status) {
+    return leader.getMembers().getAllCount() == scope.configured().size()
+        && status.getVotersList().stream()
+            .allMatch(each -> each.getState() == VoterStatus.State.VOTING);
+  }
+
   /** Adds a stream, whose history check may have revealed a rollback. */
   void opened(NodeId node, VoterLink link) {
+    changed();
     identity.checkHistory();
     links.add(node, link);
   }
 
   void closed(VoterLink link) {
+    changed();
     links.remove(link);
     if (link.leads()) {
       voter.leaderLost(link.state().getSelf());
@@ -107,7 +161,10 @@ final class VoterCore implements Core<Consumer<VoterCore>> {
           voter.receive(message.getRaft());
         }
       }
-      case REQUEST -> requests.receive(message.getRequest(), from);
+      case REQUEST -> {
+        changed();
+        requests.receive(message.getRequest(), from);
+      }
       case RESPONSE -> requests.receive(message.getResponse());
       case CONTENT_NOT_SET -> {
         // A message of a later release.
@@ -116,6 +173,9 @@ final class VoterCore implements Core<Consumer<VoterCore>> {
   }
 
   private void announced(VoterAnnouncement state, VoterLink from) {
+    if (!state.equals(from.state())) {
+      changed();
+    }
     boolean wasLeader = from.leads();
     VoterId before = from.state().getSelf();
     from.announced(state);
@@ -130,6 +190,7 @@ final class VoterCore implements Core<Consumer<VoterCore>> {
   }
 
   void submit(ArbiterRequest request, Consumer<ArbiterEntry> current) {
+    changed();
     requests.submit(request, current);
   }
 
@@ -150,10 +211,8 @@ final class VoterCore implements Core<Consumer<VoterCore>> {
   }
 
   private void sendWhenSaved(RaftEnvelope message) {
-    disk.hold(() -> links
-        .to(message.getReceiver())
-        .forEach(link -> link.send(VotingMessage.newBuilder()
-            .setRaft(message.toBuilder().setRevision(identity.savedRevision())))));
+    disk.hold(() ->
+        links.send(message.toBuilder().setRevision(identity.savedRevision()).build()));
   }
 
   private VoterAnnouncement announcement() {

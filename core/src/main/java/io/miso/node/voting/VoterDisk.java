@@ -35,6 +35,10 @@ final class VoterDisk {
     return saved;
   }
 
+  boolean isSaved() {
+    return current.getRevision() == saved.getRevision();
+  }
+
   /** Returns true from a failed write until the record is on disk again. */
   boolean hasFailed() {
     return hasFailed || durability.refusal().isPresent();

@@ -11,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One stream to a node of this site, with that node's latest announcement. Only the voter's actor uses it. */
 final class VoterLink {
-  private static final long ANNOUNCEMENT_INTERVAL_MS = 1_000;
+  /** Below the interval of a resting leader, so that announcements accompany its heartbeats. */
+  private static final long ANNOUNCEMENT_INTERVAL_MS = 900;
+
   private static final long MAX_SILENCE_MS = 3_000;
 
   private final String name;

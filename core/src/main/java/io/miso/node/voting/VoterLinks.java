@@ -1,8 +1,12 @@
 package io.miso.node.voting;
 
+import io.miso.grpc.replication.v1.RaftEnvelope;
+import io.miso.grpc.replication.v1.VoterAnnouncement;
 import io.miso.grpc.replication.v1.VoterGroup;
-import io.miso.grpc.replication.v1.VoterId;
+import io.miso.grpc.replication.v1.VoterRevision;
+import io.miso.grpc.replication.v1.VotingMessage;
 import io.miso.node.identity.NodeId;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
@@ -30,8 +34,26 @@ final class VoterLinks {
         .filter(link -> link.isReachable() && link.state().getGroup().getId() == group.getId());
   }
 
-  Stream<VoterLink> to(VoterId voter) {
-    return all().filter(link -> link.state().getSelf().equals(voter));
+  int countReachable() {
+    int count = 0;
+    for (VoterLink link : links.values()) {
+      count += link.isReachable() ? 1 : 0;
+    }
+    return count;
+  }
+
+  void announce(VoterAnnouncement own, Collection<VoterRevision> seen) {
+    for (VoterLink link : links.values()) {
+      link.announce(own, seen);
+    }
+  }
+
+  void send(RaftEnvelope message) {
+    for (VoterLink link : links.values()) {
+      if (link.state().getSelf().equals(message.getReceiver())) {
+        link.send(VotingMessage.newBuilder().setRaft(message));
+      }
+    }
   }
 
   /** Returns the link to the latest leader, or else to a voter that reaches it. */

@@ -32,6 +32,7 @@ final class VotersReport {
   private final LocalVoter voter;
   private final Founding founding;
   private String logged = "";
+  private boolean hadLeader;
   private long leaderSeenMs;
   private String fault = "";
   private long faultSinceMs;
@@ -124,8 +125,11 @@ final class VotersReport {
       fault = status.getFault();
       faultSinceMs = scope.nowMs();
     }
-    if (leader.isPresent()) {
+    if (hadLeader) {
       leaderSeenMs = scope.nowMs();
+    }
+    hadLeader = leader.isPresent();
+    if (leader.isPresent()) {
       logOnce(
           Level.INFO,
           "the voters are " + String.join(", ", votingNames(leader.get())) + "; their leader is "

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One scripted scenario for each rule of failover. */
@@ -54,6 +55,46 @@ final class FailoverSimTest {
           "the promotion", () -> !nodes.status(standby).getLastFailoverFrom().isEmpty());
       nodes.pass(Duration.ofMillis(500));
 
+      assertThat(nodes.primary()).isEqualTo(standby);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void pauseBelowTheTimeout_changesNoRole_atAnyPointOfARest(boolean ofPrimary) {
+    try (FailoverCluster nodes = threeDataNodes()) {
+      int primary = nodes.awaitCopies(2);
+      int standby = nodes.standby();
+      for (int offsetMs = 0; offsetMs < 1_000; offsetMs += 100) {
+        nodes.pass(Duration.ofMillis(3_000 + offsetMs));
+        nodes.cluster.pause(ofPrimary ? primary : standby);
+        nodes.pass(Duration.ofMillis(2_700));
+        nodes.cluster.resume(ofPrimary ? primary : standby);
+
+        assertThat(nodes.awaitCopies(2)).isEqualTo(primary);
+        assertThat(nodes.standby()).isEqualTo(standby);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 0, 600", "true, 5600, 600", "false, 0, 3200", "false, 5300, 3950"})
+  void rest_delaysOnlyTheReplacementOfASilentPrimary(boolean isKilled, long idleMs, long withinMs) {
+    try (FailoverCluster nodes = threeDataNodes()) {
+      int old = nodes.awaitCopies(2);
+      int standby = nodes.standby();
+      nodes.pass(Duration.ofSeconds(5));
+      nodes.call(old, "INCR ids");
+      nodes.pass(Duration.ofMillis(idleMs));
+      if (isKilled) {
+        nodes.kill(old);
+      } else {
+        nodes.cluster.network().isolate(nodes.cluster.node(old));
+      }
+
+      nodes.pass(Duration.ofMillis(250));
+      assertThat(nodes.status(standby).getLastFailoverFrom()).isEmpty();
+      nodes.pass(Duration.ofMillis(withinMs - 250));
       assertThat(nodes.primary()).isEqualTo(standby);
     }
   }

@@ -24,12 +24,14 @@ import io.miso.node.identity.NodeClock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One run of a MicroRaft node. Only one actor calls it.
@@ -46,10 +48,18 @@ public final class RaftMember {
 
   private static final int MAX_WAITING_WRITES = 256;
 
-  /** The member's surroundings. */
+  /** Nobody listens to the periodic reports. The timer keeps a stopped member in memory until it fires. */
+  private static final int REPORT_INTERVAL_SECS = 60 * RaftTasks.SPEED;
+
+  /**
+   * The member's surroundings.
+   *
+   * @param restMs how long a leader's timers may be postponed, which extends {@link #LEADER_TIMEOUT_MS}
+   */
   public record Host(
       NodeClock clock,
       RandomGenerator random,
+      long restMs,
       BiConsumer<Duration, Runnable> timers,
       Consumer<RaftEnvelope> outbox) {}
 
@@ -65,6 +75,8 @@ public final class RaftMember {
   private int waitingWrites;
   private boolean isRemoved;
   private long leaderHeardMs;
+  private @Nullable RaftEndpoint notedLeader;
+  private long notedMembersIndex = -1;
 
   /** Starts a member. If it votes, it asks the others at once whether they need a leader. */
   public RaftMember(StoredVoter stored, long electionTimeoutMs, Host host) {
@@ -76,7 +88,7 @@ public final class RaftMember {
     this.node = RaftNode.newBuilder()
         .setGroupId(stored.getGroup().getId())
         .setRestoredState(store.restore(self))
-        .setConfig(config(electionTimeoutMs))
+        .setConfig(config(electionTimeoutMs, host.restMs()))
         .setStore(store)
         .setExecutor(tasks)
         .setStateMachine(registers)
@@ -88,11 +100,12 @@ public final class RaftMember {
     attempt(node.start());
   }
 
-  private static RaftConfig config(long electionTimeoutMs) {
+  private static RaftConfig config(long electionTimeoutMs, long restMs) {
     return RaftConfig.newBuilder()
         .setLeaderHeartbeatPeriodSecs(1)
-        .setLeaderHeartbeatTimeoutSecs(LEADER_TIMEOUT_MS * RaftTasks.SPEED / 1_000)
+        .setLeaderHeartbeatTimeoutSecs((LEADER_TIMEOUT_MS + restMs) * RaftTasks.SPEED / 1_000)
         .setLeaderElectionTimeoutMillis(electionTimeoutMs * RaftTasks.SPEED)
+        .setRaftNodeReportPublishPeriodSecs(REPORT_INTERVAL_SECS)
         .setCommitCountToTakeSnapshot(SNAPSHOT_INTERVAL)
         .setAppendEntriesRequestBatchSize(SNAPSHOT_INTERVAL)
         .setTransferSnapshotsFromFollowersEnabled(false)
@@ -127,7 +140,21 @@ public final class RaftMember {
   }
 
   public boolean leads() {
-    return leader().equals(Optional.of(self));
+    return node.getLocalEndpoint().equals(node.getTerm().getLeaderEndpoint());
+  }
+
+  /** Returns true at the first call, and if the leader or the committed members have changed since the previous one. */
+  public boolean takeChange() {
+    RaftEndpoint leader = node.getTerm().getLeaderEndpoint();
+    long membersIndex = node.getCommittedMembers().getLogIndex();
+    boolean hasChanged = membersIndex != notedMembersIndex || !Objects.equals(leader, notedLeader);
+    notedLeader = leader;
+    notedMembersIndex = membersIndex;
+    return hasChanged;
+  }
+
+  public long leaderHeardMs() {
+    return leaderHeardMs;
   }
 
   /** Returns the time since the last message of a leader, or since the start. */
@@ -190,6 +217,9 @@ public final class RaftMember {
 
   /** After a lost response, a leader repeats entries that this member may have compacted, and the library never responds. As in etcd, the member confirms its commit index instead. */
   private RaftEnvelope skipCommitted(RaftEnvelope request) {
+    if (request.getLogIndex() >= state().getSnapshot().getIndex() + state().getEntriesCount()) {
+      return request;
+    }
     long committed = log().getCommitIndex();
     return request.getLogIndex() >= committed
         ? request

@@ -26,7 +26,9 @@ final class RaftMemberTest {
         .build();
     List<RaftEnvelope> sent = new ArrayList<>();
     RaftMember member = new RaftMember(
-        stored, 400, new RaftMember.Host(() -> 0, new Random(1), (delay, task) -> {}, sent::add));
+        stored,
+        400,
+        new RaftMember.Host(() -> 0, new Random(1), 0, (delay, task) -> {}, sent::add));
     assertThat(member.hasEnded()).isFalse();
     sent.clear();
 
