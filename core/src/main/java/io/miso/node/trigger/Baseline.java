@@ -9,10 +9,12 @@ import io.miso.node.engine.table.ChangeNumbers;
 import io.miso.node.engine.table.CrdtHandle;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Writes receipts for the data that is older than a trigger, so that no node of the site delivers it. Whatever a failure leaves without a receipt is delivered. */
+/** Writes receipts for the data that is older than a trigger, so that no node of the site delivers it. It continues after a restart. Whatever it cannot prove to be older is delivered. */
 final class Baseline {
   private final Trigger trigger;
   private final TriggerScope scope;
@@ -26,22 +28,53 @@ final class Baseline {
 
   private final long addedMs;
 
-  private final Set<Key> page = new LinkedHashSet<>();
+  /** True if logs may have changed before this node's start. */
+  private final boolean isResumed;
+
+  /** The keys of the earlier logs that have no receipt yet. */
+  private final Queue<Key> unrecorded = new ConcurrentLinkedQueue<>();
+
   private boolean hasStarted;
 
-  Baseline(Trigger trigger) {
+  private Baseline(Trigger trigger, long number, long addedMs, boolean isResumed) {
     this.trigger = trigger;
     this.scope = trigger.scope;
     this.deliversExisting = trigger.definition().getSpec().getExisting();
-    this.number = scope.table.numbers().cut();
-    this.addedMs = scope.clock.millis();
+    this.number = number;
+    this.addedMs = addedMs;
+    this.isResumed = isResumed;
+  }
+
+  static Baseline fromNow(Trigger trigger) {
+    return new Baseline(
+        trigger, trigger.scope.table.numbers().cut(), trigger.scope.clock.millis(), false);
+  }
+
+  static Baseline resumed(Trigger trigger, long number) {
+    return new Baseline(trigger, number, trigger.definition().getCreatedMs(), true);
   }
 
   /** Thread-safe. */
   void changing(Key key, CrdtHandle replica) {
-    if (replica.type() == CrdtType.LOG && earlierLogs.size() < ChangedKeys.MAX_KEYS) {
-      earlierLogs.putIfAbsent(key, replica.published());
+    if (replica.type() == CrdtType.LOG
+        && earlierLogs.size() < ChangedKeys.MAX_KEYS
+        && (!isResumed || replica.number() <= number)
+        && earlierLogs.putIfAbsent(key, replica.published()) == null) {
+      unrecorded.add(key);
     }
+  }
+
+  /** Records the changed logs ahead of the scan, because a restart loses their earlier states. */
+  void tick() {
+    Set<Key> keys = new LinkedHashSet<>();
+    while (keys.size() < KeyScan.PAGE_KEYS && !unrecorded.isEmpty()) {
+      keys.add(unrecorded.remove());
+    }
+    record(keys, () -> {});
+  }
+
+  boolean hasStarted() {
+    return hasStarted;
   }
 
   /** Starts the scan, unless it has started. */
@@ -59,30 +92,44 @@ final class Baseline {
     }
   }
 
+  private boolean hasEnded() {
+    return trigger.isClosed() || trigger.definition().getIsStarted();
+  }
+
   private void next(ChangeCursor cursor, Runnable done) {
-    if (trigger.isClosed() || trigger.definition().getIsStarted()) {
+    if (hasEnded()) {
       return;
     }
-    if (!page.isEmpty()) {
-      Snapshot.read(scope, trigger.function, page, snapshots -> {
-        page.removeAll(snapshots.keySet());
-        trigger.ledger.write(receipts(snapshots), refused -> {
-          refused.ifPresent(why -> trigger.notices.failing(
-              "cannot record which data is older than the trigger: " + why.message()));
-          scope.whenNumbered(() -> next(cursor, done));
-        });
-      });
-    } else if (cursor.isDone()) {
+    if (cursor.isDone()) {
       done.run();
     } else if (scope.host.engine().isEvictionBehind()) {
       scope.later(this, Triggers.TICK_MS, () -> next(cursor, done));
     } else {
+      Set<Key> page = new LinkedHashSet<>();
       cursor.next(KeyScan.PAGE_KEYS, KeyScan.PAGE_WORK).stream()
           .map(Key::of)
           .filter(trigger.selection()::contains)
           .forEach(page::add);
-      scope.execute(() -> next(cursor, done));
+      record(page, () -> scope.execute(() -> next(cursor, done)));
     }
+  }
+
+  private void record(Set<Key> keys, Runnable then) {
+    if (keys.isEmpty()) {
+      then.run();
+      return;
+    }
+    Snapshot.read(scope, trigger.function, keys, snapshots -> {
+      if (hasEnded()) {
+        return;
+      }
+      keys.removeAll(snapshots.keySet());
+      trigger.ledger.write(receipts(snapshots), refused -> {
+        refused.ifPresent(why -> trigger.notices.failing(
+            "cannot record which data is older than the trigger: " + why.message()));
+        scope.whenNumbered(() -> record(keys, then));
+      });
+    });
   }
 
   private Ledger.Write receipts(Map<Key, Snapshot> snapshots) {
@@ -104,8 +151,8 @@ final class Baseline {
   }
 
   private LogProgress progress(Key key, Snapshot snapshot) {
-
-    boolean isUnchanged = earlierLogs.size() < ChangedKeys.MAX_KEYS || snapshot.number() <= number;
+    boolean isUnchanged =
+        (!isResumed && earlierLogs.size() < ChangedKeys.MAX_KEYS) || snapshot.number() <= number;
     Published earlier = earlierLogs.get(key);
     if (earlier == null && !isUnchanged) {
       return LogProgress.NONE;

@@ -72,15 +72,18 @@ final class Definitions {
     heldAtStart = Set.copyOf(held);
     retired.addAll(stored.getRetiredList());
     for (TriggerDefinition each : stored.getDefinitionsList()) {
-      // A baseline cannot continue, because the earlier states of the logs were only in memory.
-      TriggerDefinition definition =
-          each.getStarter().equals(self.toBytes()) ? started(each) : each;
+      boolean isStarter = each.getStarter().equals(self.toBytes());
+      Long baseline = stored.getBaselinesMap().get(each.getGeneration());
+      TriggerDefinition definition = isStarter && baseline == null ? started(each) : each;
       all.put(definition.getName(), definition);
       if (definition.hasSpec()) {
-        create(definition)
-            .open(Math.min(
-                scope.table.numbers().last(),
-                stored.getPositionsOrDefault(definition.getGeneration(), ChangeNumbers.NONE)));
+        long last = scope.table.numbers().last();
+        Trigger trigger = create(definition);
+        if (isStarter && baseline != null) {
+          trigger.resumeBaseline(Math.min(last, baseline));
+        }
+        trigger.open(
+            Math.min(last, stored.getPositionsOrDefault(each.getGeneration(), ChangeNumbers.NONE)));
       }
     }
     scope.settings.triggers().definitions().forEach((name, spec) -> {
@@ -291,9 +294,11 @@ final class Definitions {
         .addAllDefinitions(all.values())
         .putAllConfigured(applied)
         .addAllRetired(retired);
-    triggers
-        .values()
-        .forEach(each -> next.putPositions(each.definition().getGeneration(), each.position()));
+    for (Trigger each : triggers.values()) {
+      long generation = each.definition().getGeneration();
+      next.putPositions(generation, each.position());
+      each.baselineNumber().ifPresent(number -> next.putBaselines(generation, number));
+    }
     if (!next.build().equals(stored)) {
       stored = next.build();
       scope.durability.storeTriggers(stored);

@@ -17,6 +17,7 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.primary.PeerLink;
 import io.miso.node.primary.Route;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Trigger {
   private static final long HANDOVER_TIMEOUT_MS = 10_000;
+
+  /** Only the starter knows which data is older than the trigger, so its peers give it this time to restart. */
+  private static final long ABSENT_STARTER_MS = 120_000;
 
   final TriggerScope scope;
   final String function;
@@ -50,6 +54,7 @@ final class Trigger {
   private CloudEvents requests;
   private @Nullable Deliverer deliverer;
   private TriggerFigures figures = TriggerFigures.getDefaultInstance();
+  private long starterSeenMs;
   private boolean isHandingOver;
   private boolean isClosed;
 
@@ -62,7 +67,7 @@ final class Trigger {
     this.selection = new Selection(definition.getSpec());
     this.requests = new CloudEvents(definition.getSpec(), scope.settings);
     this.ledger = new Ledger(scope, definition.getGeneration());
-
+    this.starterSeenMs = scope.nowMs();
     this.dropped = new DroppedKeys(ledger);
     this.purged = new PurgedLogs(this);
     this.notices = new Notices(definition.getName(), scope.clock);
@@ -78,9 +83,27 @@ final class Trigger {
 
   /** Like {@link #open}, on the node that records which data is older than the trigger. */
   void openAsStarter() {
-    Baseline own = new Baseline(this);
+    Baseline own = Baseline.fromNow(this);
     baseline = own;
     open(definition.getSpec().getExisting() ? ChangeNumbers.NONE : own.number);
+  }
+
+  /** Continues the baseline of an earlier start. {@link #open} must follow. */
+  void resumeBaseline(long number) {
+    baseline = Baseline.resumed(this, number);
+  }
+
+  /** Returns the last commit before the trigger, if this node has yet to record the older data. */
+  OptionalLong baselineNumber() {
+    Baseline own = baseline;
+    return own == null ? OptionalLong.empty() : OptionalLong.of(own.number);
+  }
+
+  void startBaseline() {
+    Baseline own = baseline;
+    if (own != null) {
+      own.start(() -> handOver(started));
+    }
   }
 
   private void rewindTo(long number) {
@@ -103,6 +126,12 @@ final class Trigger {
 
   boolean isDelivering() {
     return deliverer != null;
+  }
+
+  /** Returns true if a stopping node has work to finish. */
+  boolean isBusy() {
+    Baseline own = baseline;
+    return deliverer != null || (own != null && own.hasStarted());
   }
 
   TriggerDefinition definition() {
@@ -149,6 +178,10 @@ final class Trigger {
       scope.host.engine().renew(function);
       scope.host.engine().renew(ObjectKey.TRIGGER_FUNCTION);
     }
+    Baseline unfinished = baseline;
+    if (unfinished != null) {
+      unfinished.tick();
+    }
     Deliverer own = deliverer;
     if (own != null) {
       if (hasNewLetters.getAndSet(false)) {
@@ -171,9 +204,11 @@ final class Trigger {
   void decide(List<PeerLink> peers, boolean isServing) {
     Route route = scope.route(function);
     election.refresh(peers, route.kind() == Route.Kind.SERVING);
-    Baseline own = baseline;
-    if (own != null && isServing) {
-      own.start(() -> handOver(started));
+    if (isServing) {
+      startBaseline();
+    }
+    if (!definition.getIsStarted() && reachesStarter()) {
+      starterSeenMs = scope.nowMs();
     }
     boolean isAble = isServing
         && scope.mayDeliver()
@@ -197,9 +232,19 @@ final class Trigger {
 
   private boolean awaitsBaseline() {
     return baseline != null
-        || (!definition.getIsStarted()
-            && election.reachable().stream()
-                .anyMatch(member -> member.id().toBytes().equals(definition.getStarter())));
+        || (!definition.getIsStarted() && (reachesStarter() || expectsStarter()));
+  }
+
+  private boolean reachesStarter() {
+    return election.reachable().stream()
+        .anyMatch(member -> member.id().toBytes().equals(definition.getStarter()));
+  }
+
+  /** In a site without storage, no node returns. */
+  private boolean expectsStarter() {
+    return !definition.getSpec().getExisting()
+        && scope.durability.keeps()
+        && scope.nowMs() - starterSeenMs < ABSENT_STARTER_MS;
   }
 
   boolean hasCaughtUp(String name) {

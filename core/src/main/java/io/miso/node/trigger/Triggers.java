@@ -34,7 +34,8 @@ public final class Triggers implements Core<Runnable>, Primaries.TriggerFrames {
     DISCOVERING,
     CONFIRMING,
     SERVING,
-    LEAVING
+    LEAVING,
+    LEFT
   }
 
   private final TriggerScope scope;
@@ -49,6 +50,7 @@ public final class Triggers implements Core<Runnable>, Primaries.TriggerFrames {
   private volatile boolean isStopped;
   private Phase phase = Phase.DISCOVERING;
   private boolean isTicking;
+  private boolean finishesBaseline;
 
   /** Starts to follow the engine's changes. Call this before the engine starts, which may find expired data. */
   public Triggers(TriggerScope scope, NodeId self, Set<String> heldFunctions) {
@@ -112,9 +114,17 @@ public final class Triggers implements Core<Runnable>, Primaries.TriggerFrames {
     return result;
   }
 
-  /** Stops delivering. The stage completes once a peer can continue without repeating an event. */
+  /** Stops delivering. The stage completes once a peer can continue without repeating an event or delivering older data. */
   public CompletionStage<Void> leave() {
     scope.execute(() -> {
+      for (Trigger trigger : definitions.triggers()) {
+        // Until this node serves, a peer's definition may replace a configured one.
+        if (trigger.baselineNumber().isPresent()
+            && (phase == Phase.SERVING || !trigger.definition().getIsConfigured())) {
+          finishesBaseline = true;
+          trigger.startBaseline();
+        }
+      }
       phase = Phase.LEAVING;
       decide();
     });
@@ -209,11 +219,15 @@ public final class Triggers implements Core<Runnable>, Primaries.TriggerFrames {
         .triggers()
         .forEach(trigger -> trigger.decide(peers.reachable(), phase == Phase.SERVING));
     publishStatus();
-    if (phase == Phase.LEAVING
-        && !left.isDone()
-        && definitions.triggers().stream().noneMatch(Trigger::isDelivering)) {
+    if (phase == Phase.LEAVING && definitions.triggers().stream().noneMatch(Trigger::isBusy)) {
+      phase = Phase.LEFT;
       definitions.store();
-      left.complete(null);
+      if (finishesBaseline) {
+        // A peer that misses the end of the baseline would wait for this node.
+        peers.confirm(() -> left.complete(null));
+      } else {
+        left.complete(null);
+      }
     }
   }
 
