@@ -17,7 +17,7 @@ services:
     # The nodes have no authentication, so their ports are published only on the loopback address.
     ports: ["127.0.0.1:5001:5001", "127.0.0.1:5004:5004", "127.0.0.1:6380:6379", "127.0.0.1:8558:8558"]
     volumes: ["one:/var/lib/miso"]
-    stop_grace_period: 30s
+    stop_grace_period: 60s
   two:
     image: ${MISO_IMAGE:-miso-node:0.5.0}
     environment:
@@ -29,7 +29,7 @@ services:
     # The published port number differs from the node's, so functions stay on gRPC and need no direct port.
     ports: ["127.0.0.1:5002:5001", "127.0.0.1:6381:6379"]
     volumes: ["two:/var/lib/miso"]
-    stop_grace_period: 30s
+    stop_grace_period: 60s
 volumes:
   one:
   two:

@@ -30,8 +30,8 @@ spec:
       automountServiceAccountToken: false
       # Otherwise Kubernetes adds variables such as MISO_NODE_PORT for the Service, which the node would report as unknown.
       enableServiceLinks: false
-      # A stopping node first replicates its pending writes, which takes up to about 20 seconds.
-      terminationGracePeriodSeconds: 30
+      # A stopping node waits up to 35 seconds for its triggers' requests, and needs up to 20 more.
+      terminationGracePeriodSeconds: 60
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001

@@ -64,8 +64,8 @@ spec:
       hostNetwork: true
       dnsPolicy: ClusterFirstWithHostNet
       {{- end }}
-      # A stopping node first replicates its pending writes, which takes up to about 20 seconds.
-      terminationGracePeriodSeconds: 30
+      # A stopping node waits up to 35 seconds for its triggers' requests, and needs up to 20 more.
+      terminationGracePeriodSeconds: 60
       {{- with .Values.imagePullSecrets }}
       imagePullSecrets:
         {{- toYaml . | nindent 8 }}

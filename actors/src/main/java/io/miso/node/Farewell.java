@@ -24,7 +24,9 @@ final class Farewell {
   private static final Duration RIGHTS_TIMEOUT = Duration.ofSeconds(1);
 
   private static final Duration PRIMARIES_TIMEOUT = Duration.ofSeconds(8);
-  private static final Duration TRIGGERS_TIMEOUT = Duration.ofSeconds(9);
+
+  /** The default timeout of a request, and the time to pass its receipt to the peers. The whole stop must fit into a minute. */
+  private static final Duration TRIGGERS_TIMEOUT = Duration.ofSeconds(35);
 
   /** A write that waits for a silent primary must not use up the time for all other changes. */
   private static final Duration CALLS_TIMEOUT = Duration.ofMillis(500);

@@ -456,7 +456,7 @@ public final class MisoNode implements AutoCloseable, DatabaseHost {
 
   /**
    * Shuts the node down cleanly: it moves its primaries, rejects further operations, sends pending changes to reachable
-   * peers, notifies them and stops. Blocks for at most about thirty seconds. If the thread is
+   * peers, notifies them and stops. Blocks for at most about thirty seconds, or a minute with triggers. If the thread is
    * interrupted, the shutdown continues in the background. This method is idempotent.
    */
   @Override
@@ -484,35 +484,43 @@ public final class MisoNode implements AutoCloseable, DatabaseHost {
 
   /**
    * Hands the data directory over to a waiting node. This node completes the operations in flight,
-   * commits everything to disk and stops serving. Blocks for a second or two, after it has moved its primaries to peers. Until
+   * commits everything to disk and stops serving. Blocks for a second or two, after it has moved its primaries and triggers to peers. Until
    * {@link #close}, this node forwards connections to the successor and stands by; see
    * {@link #isDirectoryFree}.
    */
   public void handOverTo(Address successor) {
     if (leaving.compareAndSet(false, true)) {
-      left.complete(Done.getInstance());
-      farewell.rolesMoved().toCompletableFuture().join();
-      CompletionStage<?> detached = attached.shutDown();
-      handOver
-          .begin(successor, listening::unbind)
-          .thenCompose(begun -> {
-            var unusedMoving = services.moveOut();
-            var unused = farewell.said();
-            return Farewell.within(
-                "closing connections",
-                MOVE_TIMEOUT.plus(MOVE_TIMEOUT),
-                listening.terminate(MOVE_TIMEOUT));
-          })
-          .thenCompose(done -> detached)
-          .thenCompose(done -> {
-            attached.addresses().forEach(address -> handOver.forward(address, successor));
-            operations.leave();
-            lives.stop();
-            return Farewell.within("stopping", STOP_TIMEOUT, lives.over());
-          })
-          .toCompletableFuture()
-          .join();
+      try {
+        leaveTo(successor);
+      } finally {
+        // A concurrent close waits for this.
+        left.complete(Done.getInstance());
+      }
     }
+  }
+
+  private void leaveTo(Address successor) {
+    farewell.rolesMoved().toCompletableFuture().join();
+    CompletionStage<?> detached = attached.shutDown();
+    handOver
+        .begin(successor, listening::unbind)
+        .thenCompose(begun -> {
+          var unusedMoving = services.moveOut();
+          var unused = farewell.said();
+          return Farewell.within(
+              "closing connections",
+              MOVE_TIMEOUT.plus(MOVE_TIMEOUT),
+              listening.terminate(MOVE_TIMEOUT));
+        })
+        .thenCompose(done -> detached)
+        .thenCompose(done -> {
+          attached.addresses().forEach(address -> handOver.forward(address, successor));
+          operations.leave();
+          lives.stop();
+          return Farewell.within("stopping", STOP_TIMEOUT, lives.over());
+        })
+        .toCompletableFuture()
+        .join();
   }
 
   /**
@@ -532,7 +540,7 @@ public final class MisoNode implements AutoCloseable, DatabaseHost {
    * Leaves the cluster. Sessions get their outstanding responses before anything is refused. Their
    * clients then wait for the next node at this address, and no call fails if it starts soon. This
    * takes at most four seconds, usually far less, plus
-   * eight if a successor for a primary is behind, or a trigger's receiver is slow. Each phase of a coordinated shutdown allows five.
+   * eight if a successor for a primary is behind, or 35 if a trigger's receiver is slow. Each phase of a coordinated shutdown allows five.
    */
   private CompletionStage<Done> leave() {
     if (leaving.compareAndSet(false, true)) {

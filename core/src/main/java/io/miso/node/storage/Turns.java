@@ -29,7 +29,9 @@ public final class Turns {
   private static final int REMEMBERED = 10;
 
   private static final long POLL_INTERVAL_MS = 20;
-  private static final long USUAL_MS = 10_000;
+
+  /** Longer than the owner waits for the requests of its triggers. */
+  private static final long USUAL_MS = 40_000;
 
   /**
    * A directory that this process has locked.
@@ -87,7 +89,7 @@ public final class Turns {
           throw DiskException.notHandedOver(directory, within);
         } else if (asking.make()) {
           LOG.info("another node holds the data directory {}; requesting a handover", directory);
-        } else if (!isLate && waitedMs > USUAL_MS) {
+        } else if (!isLate && waitedMs > Math.min(USUAL_MS, within.toMillis() / 2)) {
           isLate = true;
           LOG.warn(
               "the node that holds {} has not handed it over. Embedded nodes and older releases never do; stop such a node."
