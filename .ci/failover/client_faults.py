@@ -12,10 +12,12 @@ from voters import Voters
 WORK = Path(sys.argv[1])
 ALL = list(NAMES)
 FAULTS = ("kill", "freeze", "stop", "outage")
+# A primary requeues after 15 s. The check outlasts that, so that each repeat counts for its fault.
+REQUEUE_SECONDS = 20
 
 
 def inject(fault: str, voters: Voters, applications: Applications) -> list[str]:
-    """Injects a fault and repairs it. Returns the machines whose workers may lose a reply."""
+    """Injects a fault and repairs it. Returns the machines whose receipts may be lost."""
     primary, standby = voters.await_copies(ALL)
     others = [name for name in NAMES if name != primary]
     print(f"{fault} of {primary}, with the standby {standby}")
@@ -31,12 +33,12 @@ def inject(fault: str, voters: Voters, applications: Applications) -> list[str]:
         with voters.fault(fault, primary, standby):
             print(f"  all subscribers receive after {applications.await_messages(others):.1f} s")
             applications.await_jobs(others)
-    return {"stop": [], "outage": ALL}.get(fault, [primary])
+    return {"stop": [], "outage": [primary, standby]}.get(fault, [primary])
 
 
 def main(rounds: int) -> None:
     """Requires that every program works again after each fault, without a restart."""
-    voters = Voters(WORK)
+    voters = Voters(WORK, MISO_REQUEUE="jobs")
     voters.await_copies(ALL)
     with Applications(WORK, voters.hosts) as applications:
         applications.start()
@@ -46,6 +48,7 @@ def main(rounds: int) -> None:
             exposed = inject(fault, voters, applications)
             applications.await_messages(ALL)
             applications.await_jobs(ALL)
+            time.sleep(REQUEUE_SECONDS)
             applications.check_fetches(exposed)
         applications.check_jobs()
 

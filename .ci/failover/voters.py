@@ -19,12 +19,13 @@ DISK_SIZE = "2g"
 class Voters(Cluster):
     """All other settings have their defaults."""
 
-    def __init__(self, work: Path) -> None:
+    def __init__(self, work: Path, **settings: str) -> None:
         self._disks = {name: work / "machines" / name / ".local/state" for name in NAMES}
         for disk in self._disks.values():
             disk.mkdir(parents=True)
             run(f"mount -t tmpfs -o size={DISK_SIZE} none {disk}")
-        super().__init__(work, {"MISO_VOTERS": ",".join(NAMES), "MISO_FAILOVER": "jobs"})
+        failover = {"MISO_VOTERS": ",".join(NAMES), "MISO_FAILOVER": "jobs"}
+        super().__init__(work, failover | settings)
 
     def _status(self, name: str) -> Any:
         """Unlike `miso status`, this starts no JVM."""

@@ -47,7 +47,7 @@ class Applications:
         self._workers: list[subprocess.Popen[bytes]] = []
         # Unlike the workers, these do not end by themselves.
         self._listeners: list[subprocess.Popen[bytes]] = []
-        self._excused: dict[str, set[str]] = {queue: set() for queue in QUEUES}
+        self._excused_repeats: Counter[str] = Counter()
         for queue in QUEUES:
             (self._records / queue).mkdir(parents=True)
 
@@ -113,31 +113,32 @@ class Applications:
     def check_fetches(self, exposed: list[str]) -> None:
         """Requires that Sidekiq has run all live and shared jobs so far, after a fault.
 
-        Each exposed worker may lack one job, because no node could deliver the reply to its BRPOP.
+        One shared job may run again for each exposed machine, whose node could not report its pop.
         """
-        for machine in self._hosts:
-            lost = self._skipped_jobs(machine) - self._excused["sidekiq/live"]
-            assert len(lost) <= (machine in exposed), f"{machine} has lost the jobs {lost}"
-            self._excused["sidekiq/live"] |= lost
-        self._excused[SHARED] |= self._await_shared_jobs(max_lost=len(exposed))
+        self._await_completion("sidekiq/live")
+        self._await_completion(SHARED)
+        repeats = self._new_repeats()
+        print(f"  no job is lost; repeated shared jobs: {sorted(repeats.elements())}")
+        assert repeats.total() <= len(exposed), f"too many repeats for a fault of {exposed}"
+        self._excused_repeats += repeats
 
-    def _await_shared_jobs(self, max_lost: int) -> set[str]:
-        """Waits for the jobs so far, and returns those that are still missing."""
-        missing = set(self._jobs(SHARED, "added")) - self._excused[SHARED]
+    def _await_completion(self, queue: str) -> None:
+        """Waits for all jobs that have been acknowledged so far."""
+        missing = set(self._jobs(queue, "added"))
 
         def have_run() -> bool:
-            missing.difference_update(self._jobs(SHARED, "completed"))
-            return len(missing) <= max_lost
+            missing.difference_update(self._jobs(queue, "completed"))
+            return not missing
 
-        seconds_until(have_run, f"at most {max_lost} shared jobs are missing", pause=0.2)
-        return missing
+        try:
+            seconds_until(have_run, f"all jobs of {queue} have run", pause=0.2)
+        except AssertionError:
+            print(f"lost jobs: {sorted(missing)}")
+            raise
 
-    def _skipped_jobs(self, machine: str) -> set[str]:
-        """A worker runs its jobs in order, so it has skipped those before a completed one."""
-        added = lines(self._records / "sidekiq/live" / f"added-{machine}")
-        completed = self._records / "sidekiq/live" / f"completed-{machine}"
-        seconds_until(lambda: added[-1] in lines(completed), f"{machine} catches up", pause=0.2)
-        return set(added) - set(lines(completed))
+    def _new_repeats(self) -> Counter[str]:
+        runs = self._jobs(SHARED, "completed")
+        return Counter(runs) - Counter(set(runs)) - self._excused_repeats
 
     def check_jobs(self) -> None:
         """Drains the queues, and compares the completed jobs with the acknowledged ones."""
@@ -145,11 +146,10 @@ class Applications:
             (self._records / library / "stop").touch()
         for worker in self._workers:
             assert worker.wait(2 * PATIENCE_SECONDS) == 0, f"{worker.args!r} has failed"
-        self._await_shared_jobs(max_lost=0)
-        lost = {queue: self._lost(queue) - self._excused[queue] for queue in QUEUES}
+        self._await_completion(SHARED)
+        lost = {queue: self._lost(queue) for queue in QUEUES}
         assert not any(lost.values()), f"lost jobs: {lost}"
-        runs = Counter(self._jobs(SHARED, "completed"))
-        repeated = [job for job, count in runs.items() if count > 1]
+        repeated = sorted(self._new_repeats())
         assert not repeated, f"jobs that two pops have returned: {repeated}"
 
     def _jobs(self, queue: str, kind: str) -> list[str]:

@@ -75,6 +75,8 @@ primaries: {}
 voters: []
 # The functions whose standby takes over automatically, such as [jobs] (docs/failover.md).
 failover: []
+# Those of them that repeat a popped job instead of losing it in a failure, as Sidekiq needs (docs/failover.md#requeueing).
+requeue: []
 # A voter that holds no data of these functions. If only two other machines remain, also set env.MISO_FAILOVER_ALONE to "true".
 witness: ""
 

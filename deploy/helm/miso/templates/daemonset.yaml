@@ -170,7 +170,7 @@ spec:
             - name: MISO_PRIMARY
               value: {{ join "," $pairs | quote }}
             {{- end }}
-            {{- range $key := list "voters" "failover" "witness" }}
+            {{- range $key := list "voters" "failover" "requeue" "witness" }}
             {{- with get $.Values $key }}
             {{- $name := printf "MISO_%s" (upper $key) }}
             {{- if hasKey $.Values.env $name }}

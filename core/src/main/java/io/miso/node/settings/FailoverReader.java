@@ -11,6 +11,7 @@ import java.util.TreeSet;
 final class FailoverReader extends SectionReader {
   private static final String VOTERS = "failover.voters";
   private static final String FUNCTIONS = "failover.functions";
+  private static final String REQUEUE = "failover.requeue";
   private static final String WITNESS = "failover.witness";
   private static final int MIN_VOTERS = 3;
   private static final int MAX_VOTERS = 7;
@@ -33,12 +34,18 @@ final class FailoverReader extends SectionReader {
           named(FUNCTIONS) + " needs " + named(VOTERS)
               + ", because the voters decide which node is the primary. Name three nodes on different machines.");
     }
+    SortedSet<String> requeue = names(REQUEUE);
+    if (!functions.containsAll(requeue)) {
+      throw new InvalidSettingsException(named(REQUEUE) + " may only name functions in "
+          + named(FUNCTIONS) + ", because no others store their pops.");
+    }
     return new Failover(
         List.copyOf(voters),
         functions,
         isWitness(self, voters),
         flag("failover.serve-alone"),
-        positive("failover.timeout"));
+        positive("failover.timeout"),
+        requeue);
   }
 
   /** A name lets all nodes have the same settings, as those of a DaemonSet must. */

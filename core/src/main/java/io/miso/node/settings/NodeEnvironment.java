@@ -60,6 +60,7 @@ public record NodeEnvironment(Config overrides, List<String> unknown) {
       Map.entry("MISO_PRIMARY", new Key("miso.functions.primaries", Kind.LIST)),
       Map.entry("MISO_VOTERS", new Key("miso.failover.voters", Kind.LIST)),
       Map.entry("MISO_FAILOVER", new Key("miso.failover.functions", Kind.LIST)),
+      Map.entry("MISO_REQUEUE", new Key("miso.failover.requeue", Kind.LIST)),
       Map.entry("MISO_WITNESS", new Key("miso.failover.witness", Kind.TEXT)),
       Map.entry("MISO_FAILOVER_ALONE", new Key("miso.failover.serve-alone", Kind.TEXT)),
       Map.entry("MISO_FAILOVER_TIMEOUT", new Key("miso.failover.timeout", Kind.TEXT)),

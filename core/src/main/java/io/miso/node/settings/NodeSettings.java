@@ -1038,13 +1038,25 @@ public record NodeSettings(
    * @param isWitness true if this node holds no data of these functions
    * @param servesAlone true if a primary continues without a standby
    * @param timeout the silence after which a primary or a standby is suspected
+   * @param requeue the functions whose popped list elements return if no client is known to have received them
    */
   public record Failover(
       List<String> voters,
       Set<String> functions,
       boolean isWitness,
       boolean servesAlone,
-      Duration timeout) {
+      Duration timeout,
+      Set<String> requeue) {
+
+    /** Creates settings with which no function requeues. */
+    public Failover(
+        List<String> voters,
+        Set<String> functions,
+        boolean isWitness,
+        boolean servesAlone,
+        Duration timeout) {
+      this(voters, functions, isWitness, servesAlone, timeout, Set.of());
+    }
 
     /** Returns the defaults of {@code reference.conf}. */
     public static Failover defaults() {

@@ -17,10 +17,15 @@ final class FailoverSettingsTest {
   @Test
   void variables_areRead() {
     assertThat(settings(
-                "VOTERS=c,a,b FAILOVER=jobs PRIMARY=jobs=b WITNESS=true FAILOVER_ALONE=true FAILOVER_TIMEOUT=5s")
+                "VOTERS=c,a,b FAILOVER=jobs PRIMARY=jobs=b WITNESS=true FAILOVER_ALONE=true FAILOVER_TIMEOUT=5s REQUEUE=jobs")
             .failover())
         .isEqualTo(new NodeSettings.Failover(
-            List.of("a", "b", "c"), Set.of("jobs"), true, true, Duration.ofSeconds(5)));
+            List.of("a", "b", "c"),
+            Set.of("jobs"),
+            true,
+            true,
+            Duration.ofSeconds(5),
+            Set.of("jobs")));
   }
 
   @Test
@@ -35,6 +40,7 @@ final class FailoverSettingsTest {
       value = {
         "FAILOVER=jobs | needs failover.voters (MISO_VOTERS)",
         "WITNESS=true | needs failover.voters (MISO_VOTERS)",
+        "VOTERS=a,b,c FAILOVER=jobs REQUEUE=mail | may only name functions in failover.functions",
         "WITNESS=1 | must be true, false or a name",
         "VOTERS=a,b,b | different nodes, not 2",
         "VOTERS=a,b,c FAILOVER=jobs SITE=shop UPLINKS=127.0.0.1:1 SITE_FUNCTIONS=jobs | stays within this site",

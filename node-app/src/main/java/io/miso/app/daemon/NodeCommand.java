@@ -33,6 +33,7 @@ import picocli.CommandLine.Option;
       "  MISO_FAILOVER             functions that fail over automatically (none)",
       "  MISO_VOTERS               names of the nodes that decide failovers (none)",
       "  MISO_WITNESS              true if this node holds no data of these functions",
+      "  MISO_REQUEUE              functions that requeue undelivered list pops",
       "  MISO_FAILOVER_ALONE       true if a primary continues without a standby",
       "  MISO_FAILOVER_TIMEOUT     silence after which a primary is replaced (3s)",
       "  MISO_TRIGGERS             definitions of triggers, as JSON or HOCON (none)",

@@ -41,6 +41,11 @@ record RedisMetrics(Statistics statistics, LongSupplier lostMessages) implements
             (double) metrics.lostMessages().getAsLong())
         .description("Pub/sub messages that a connected peer may have missed")
         .register(registry);
+    counter(
+            "requeued.elements",
+            "Popped list elements that returned to their list, because no client was known to have them",
+            statistics.requeuedElements)
+        .register(registry);
     refusals("connections", statistics.rejectedConnections).register(registry);
     refusals("buffers", statistics.evictedClients).register(registry);
   }

@@ -209,6 +209,7 @@ record InfoReport(
   private void miso(InfoText text) {
     text.add("miso_node", context.node().settings().nodeName())
         .add("miso_function", client.function())
+        .add("miso_requeued_elements", context.statistics().requeuedElements.get())
         .add("miso_stream_import", true)
         .add("miso_max_value_bytes", context.node().settings().limits().valueBytes())
         .add(

@@ -51,6 +51,9 @@ public interface Call {
   /** Runs an action once the transaction has committed. It does not run if the transaction is discarded. */
   void afterCommit(Runnable action);
 
+  /** Notes the end of a list to which the elements of the reply can be requeued. */
+  default void poppedFromList(Key key, boolean isLast, int count) {}
+
   /**
    * Announces memory that the client will {@linkplain Client#retain retain} after the commit.
    *

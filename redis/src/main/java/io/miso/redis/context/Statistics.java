@@ -75,6 +75,10 @@ public final class Statistics {
 
   public final Count expiredKeys = new Count();
   public final Count expiredFields = new Count();
+
+  /** Popped elements that this node has returned to their lists. */
+  public final Count requeuedElements = new Count();
+
   public final Count inputBytes = new Count();
   public final Count outputBytes = new Count();
 
@@ -123,6 +127,7 @@ public final class Statistics {
             misses,
             expiredKeys,
             expiredFields,
+            requeuedElements,
             inputBytes,
             outputBytes)
         .forEach(Count::reset);

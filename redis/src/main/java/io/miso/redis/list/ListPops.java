@@ -90,6 +90,7 @@ final class ListPops {
     IndexRange range = IndexRange.atEnd(isLast, count, elements.size());
     ListWrites.removeRange(call.db(), key, range);
     call.notifyRemoval(EventClass.LIST, isLast ? "rpop" : "lpop", key);
+    call.poppedFromList(key, isLast, range.size());
     return range.of(elements, isLast);
   }
 }

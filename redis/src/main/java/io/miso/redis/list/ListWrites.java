@@ -13,7 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /** Executes the commands that add, replace and remove the elements of a list, other than pops. */
-final class ListWrites {
+public final class ListWrites {
 
   private static final ElementList EMPTY = ElementList.empty();
 
@@ -34,7 +34,7 @@ final class ListWrites {
   }
 
   /** Adds an element at one end, and returns the new length. */
-  static int add(Database db, Key key, boolean isLast, Value element) {
+  public static int add(Database db, Key key, boolean isLast, Value element) {
     long stamp = db.stamp();
     return db.edit(
             key,

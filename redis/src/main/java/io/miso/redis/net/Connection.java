@@ -66,6 +66,8 @@ public final class Connection {
   private long parsedRequests;
   private long receivedBytes;
   private long sentBytes;
+  private long deliveredBytes;
+  private long sentBeforeRequest = -1;
 
   /** The reply to a malformed request. It follows the replies to all earlier ones. */
   private @Nullable Reply protocolError;
@@ -81,6 +83,12 @@ public final class Connection {
   private boolean hasBacklog;
 
   private boolean isAheadOfGate;
+
+  /** True if the latest request did not wait for the reply to the one before. */
+  private boolean isPipelined;
+
+  private boolean requiresReader;
+  private boolean hasClientClosed;
   private boolean isInputOver;
   private boolean isClosing;
   private boolean isClosed;
@@ -112,6 +120,10 @@ public final class Connection {
     return isClosing;
   }
 
+  public boolean isClosed() {
+    return isClosed;
+  }
+
   public int inputBytes() {
     return input.size();
   }
@@ -131,6 +143,16 @@ public final class Connection {
 
   public long sentBytes() {
     return sentBytes;
+  }
+
+  /** Like {@link #sentBytes}, without output that the endpoint may still buffer. */
+  public long deliveredBytes() {
+    return deliveredBytes;
+  }
+
+  /** Until the next request, drops the output if the client has closed its end. A write would succeed, although the client may never read it. A pipeline keeps its replies. */
+  public void requireReader() {
+    requiresReader = !isPipelined;
   }
 
   /** Returns the size of all output so far, sent or not. */
@@ -331,7 +353,11 @@ public final class Connection {
     try {
       releaseHeldReplies();
       isAheadOfGate = held.unconfirmedInput(inputPosition()) > MAX_UNCONFIRMED_INPUT_BYTES;
-      handleInput(reads ? read() : owner.noInput());
+      boolean checksReader = requiresReader && hasSendableOutput() && wantsInput();
+      handleInput(reads || checksReader ? read() : owner.noInput());
+      if (requiresReader && hasClientClosed && !hasBacklog && hasSendableOutput()) {
+        abort();
+      }
       if (!isClosed) {
         flush();
         endTurn();
@@ -366,7 +392,8 @@ public final class Connection {
 
   private ByteBuffer read() throws IOException {
     ByteBuffer received = owner.readBuffer().clear();
-    isInputOver = !endpoint.read(received);
+    hasClientClosed = !endpoint.read(received);
+    isInputOver = hasClientClosed;
     receivedBytes += received.position();
     owner.statistics().inputBytes.add(received.position());
     return received.flip();
@@ -400,6 +427,7 @@ public final class Connection {
           hasBacklog = false;
           return;
         }
+        requiresReader = false;
         handler.handle(request);
         if (owner.steadyMillis() >= endMs) {
           break;
@@ -414,7 +442,11 @@ public final class Connection {
 
   private byte @Nullable [][] parse(ByteBuffer bytes) throws ProtocolException {
     byte[][] request = protocolError == null ? parser.next(bytes) : null;
-    parsedRequests += request == null ? 0 : 1;
+    if (request != null) {
+      parsedRequests++;
+      isPipelined = hasBacklog || sentBytes == sentBeforeRequest;
+      sentBeforeRequest = sentBytes;
+    }
     return request;
   }
 
@@ -454,6 +486,9 @@ public final class Connection {
       stalledSeconds = sent > 0 ? 0 : stalledSeconds;
       owner.statistics().outputBytes.add(sent);
       hasMore = !bytes.hasRemaining() && sendableBytes() > 0;
+    }
+    if (!endpoint.hasUnsentBytes()) {
+      deliveredBytes = sentBytes;
     }
   }
 

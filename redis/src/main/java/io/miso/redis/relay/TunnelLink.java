@@ -116,6 +116,10 @@ final class TunnelLink {
     } else if (segment.getSignal() == Signal.SHARE) {
       boolean isTaken = owner.host.shared(peer, FunctionState.parseFrom(complete));
       send(answerTo(segment).setSignal(isTaken ? Signal.OPENED : Signal.CLOSE));
+    } else if (segment.getSignal() == Signal.RECEIPTS) {
+      owner.host.receipts(
+          FunctionState.parseFrom(complete),
+          isTaken -> send(answerTo(segment).setSignal(isTaken ? Signal.OPENED : Signal.CLOSE)));
     } else {
       deliver(segment, complete);
     }

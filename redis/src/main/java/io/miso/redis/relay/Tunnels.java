@@ -28,6 +28,9 @@ public final class Tunnels {
 
     /** Merges a peer's parameters. Returns false if the peer has to repeat them. */
     boolean shared(PeerLink peer, FunctionState parameters);
+
+    /** Takes a peer's receipts for pops. The result is false if the peer has to repeat them. */
+    void receipts(FunctionState receipts, Consumer<Boolean> result);
   }
 
   final ServerContext context;
@@ -53,6 +56,11 @@ public final class Tunnels {
   /** Sends a peer a function's parameters. The result is false if it has not merged them. */
   public void share(PeerLink peer, FunctionState parameters, Consumer<Boolean> result) {
     send(peer, Signal.SHARE, parameters, result);
+  }
+
+  /** Sends a primary the receipts for pops. The result is false if it has not confirmed them. */
+  public void sendReceipts(PeerLink primary, FunctionState receipts, Consumer<Boolean> result) {
+    send(primary, Signal.RECEIPTS, receipts, result);
   }
 
   private void send(PeerLink peer, Signal signal, FunctionState state, Consumer<Boolean> result) {

@@ -165,7 +165,7 @@ final class Execution {
       throw new DiscardedException(Session.TOO_LARGE);
     }
     if (route.gate() != null && run.hasChanges() && PopReplies.isPop(command())) {
-      server.popReplies.store(run, reply);
+      server.popReplies.store(run, reply, route.gate());
     }
     session.selected = call.selected();
     session.postponePushes();

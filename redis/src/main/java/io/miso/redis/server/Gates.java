@@ -30,6 +30,11 @@ final class Gates {
     return gate;
   }
 
+  /** Notes the gate under which the server itself has changed data. */
+  void use(String function, ReplyGate gate) {
+    used.put(function, gate);
+  }
+
   /** Returns the further gate for a command that has changed data. With failover, no client reads a peer's copy. */
   @Nullable
   ReplyGate ofWrite(String function, Route route) {

@@ -194,6 +194,11 @@ final class Invocation implements Call {
   }
 
   @Override
+  public void poppedFromList(Key key, boolean isLast, int count) {
+    run.popped = new PopRecord.Source(selected, key, isLast, count);
+  }
+
+  @Override
   public void afterCommit(Runnable action) {
     run.afterCommit(action);
   }

@@ -1,20 +1,29 @@
 package io.miso.redis.server;
 
-import io.miso.crdt.ByteValue;
-import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
-import io.miso.crdt.LWWRegister;
 import io.miso.crdt.Value;
+import io.miso.grpc.replication.v1.FunctionState;
 import io.miso.node.engine.TransactionRefusedException;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.ReplyGate;
 import io.miso.node.operation.Update;
+import io.miso.node.primary.Route;
 import io.miso.node.security.RejectionLog;
+import io.miso.node.settings.NodeSettings;
 import io.miso.redis.command.Command;
+import io.miso.redis.keyspace.Database;
 import io.miso.redis.resp.ByteQueue;
 import io.miso.redis.resp.Reply;
 import io.miso.redis.resp.ReplyWriter;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,73 +33,105 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The primary stores the reply in the pop's own transaction, with its position in the connection's output. A node that loses replies reads that record from the
  * present primary. If the record continues the output that the client has, it becomes the connection's last reply. Nothing is executed again.
+ *
+ * <p>With the setting {@code failover.requeue}, the record of a list pop has no TTL. {@link PopRequeues} ends it.
  */
 final class PopReplies {
   private static final Logger LOG = LoggerFactory.getLogger(PopReplies.class);
-  private static final Set<String> POPS = Set.of(
-      "lpop",
-      "rpop",
-      "blpop",
-      "brpop",
-      "lmpop",
-      "blmpop",
-      "zpopmin",
-      "zpopmax",
-      "bzpopmin",
-      "bzpopmax",
-      "zmpop",
-      "bzmpop",
-      "spop",
-      "getdel");
+  private static final Set<String> LIST_POPS =
+      Set.of("lpop", "rpop", "blpop", "brpop", "lmpop", "blmpop");
+  private static final Set<String> OTHER_POPS =
+      Set.of("zpopmin", "zpopmax", "bzpopmin", "bzpopmax", "zmpop", "bzmpop", "spop", "getdel");
 
   /** Longer than a failover, and than the timeouts of clients. */
   private static final Update.Expire TTL = new Update.Expire(60_000, true);
 
+  private static final Update.Expire NO_TTL = new Update.Expire(Database.NEVER, false);
+
+  /** Starts the name of a record for which the client's node sends receipts. So nodes with different settings or releases agree on each record. */
+  private static final String WITH_RECEIPTS = "requeue-";
+
+  private static final long RETRY_MS = 20;
   private static final int MAX_REPLY_BYTES = 512 * 1024;
 
   private final Server server;
   private final RejectionLog unstored =
       new RejectionLog(LOG, "a failover could lose the reply to a pop");
   private final String prefix;
+  private final Set<String> functions;
+  private final Map<String, PopReceipts> receipts = new TreeMap<>();
+  private final Map<String, PopRequeues> requeues = new TreeMap<>();
   private long lastRecord;
 
-  PopReplies(Server server, String nodeId) {
+  PopReplies(Server server, String nodeId, NodeSettings.Failover settings) {
     this.server = server;
     this.prefix = nodeId + "-" + server.clock.millis() + "-";
+    this.functions = new TreeSet<>(settings.functions());
+    settings.requeue().forEach(each -> receipts.put(each, new PopReceipts(server, each)));
   }
 
   static boolean isPop(@Nullable Command command) {
-    return command != null && POPS.contains(command.name());
+    return command != null
+        && (LIST_POPS.contains(command.name()) || OTHER_POPS.contains(command.name()));
+  }
+
+  static boolean hasReceipts(String record) {
+    return record.startsWith(WITH_RECEIPTS);
   }
 
   /** Returns a name for the record of one connection or tunnel. */
-  String newRecord() {
+  String newRecord(String function) {
     lastRecord++;
-    return prefix + lastRecord;
+    return (receipts.containsKey(function) ? WITH_RECEIPTS : "") + prefix + lastRecord;
+  }
+
+  /** Notes a request that goes to the primary. */
+  void relayed(Session session, @Nullable Command command) {
+    session.hasRelayedPop = isPop(command);
+    if (session.hasRelayedPop && command != null && LIST_POPS.contains(command.name())) {
+      track(session, session.relayedPopRecord, session.relayedFrom);
+    }
+  }
+
+  private void track(Session session, String record, long start) {
+    PopReceipts own = receipts.get(session.function());
+    if (own != null && session.guest == null) {
+      own.track(session, record, start);
+      if (server.primaries().route(session.function()).hasFailover()) {
+        session.connection.requireReader();
+      }
+    }
   }
 
   /** Adds the reply to a pop's transaction. It must be the connection's next output. */
-  void store(Run run, Reply reply) {
+  void store(Run run, Reply reply, ReplyGate gate) {
     Session session = run.session;
     ByteQueue encoded = new ByteQueue();
-    encoded.add(ByteBuffer.allocate(Long.BYTES).putLong(0, session.connection.outputPosition()));
     if (session.replyMode != Session.ReplyMode.ON
-        || !new ReplyWriter(encoded, Long.BYTES + MAX_REPLY_BYTES)
-            .write(reply, session.protocol())) {
+        || !new ReplyWriter(encoded, MAX_REPLY_BYTES).write(reply, session.protocol())) {
       return;
     }
     if (session.popRecord.isEmpty()) {
-      session.popRecord = newRecord();
+      // A guest without a name comes from a release that sends no receipts.
+      session.popRecord = newRecord(session.guest == null ? session.function() : "");
     }
-    byte[] bytes = new byte[encoded.size()];
-    encoded.head(bytes.length).get(bytes);
+    PopRecord.Source source = hasReceipts(session.popRecord) ? run.popped : null;
+    Value record = new PopRecord(
+            session.connection.outputPosition(), encoded.head(encoded.size()), source)
+        .encode();
     run.transaction.expect(true, true);
     try {
       run.transaction.update(
           ObjectKey.popReplies(session.function()),
           session.popRecord,
           CrdtType.LWW_REGISTER,
-          new Update.Lasting(new Update.RegisterAssign(Value.of(bytes)), TTL));
+          new Update.Lasting(new Update.RegisterAssign(record), source == null ? TTL : NO_TTL));
+      if (source != null) {
+        run.afterCommit(() -> {
+          requeues(session.function(), gate).await(session.popRecord);
+          track(session, session.popRecord, 0);
+        });
+      }
     } catch (TransactionRefusedException e) {
       // Pops must continue on a full node, because they free its memory.
       unstored.warn("the node has refused its record (" + e.refused().reason() + ")");
@@ -112,21 +153,59 @@ final class PopReplies {
           if (failure != null) {
             LOG.debug("the outcome of a pop stays unknown: {}", failure.toString());
           }
-          return rest(failure == null ? found.orElse(null) : null, position);
+          PopRecord stored = failure == null ? PopRecord.decode(found.orElse(null)) : null;
+          return stored == null ? ByteBuffer.allocate(0) : stored.rest(position);
         }));
   }
 
-  /** Returns the part of a stored reply from a position on; nothing if the position is outside it. */
-  private static ByteBuffer rest(@Nullable Crdt<?> record, long position) {
-    if (record instanceof LWWRegister register
-        && register.value().orElse(null) instanceof ByteValue value
-        && value.length() > Long.BYTES) {
-      ByteBuffer reply = ByteBuffer.wrap(value.bytes());
-      long delivered = position - reply.getLong();
-      if (delivered >= 0 && delivered < reply.remaining()) {
-        return reply.position(Long.BYTES + (int) delivered);
+  /** Takes a node's receipts. The result is false if the node has to repeat them. */
+  void received(FunctionState state, Consumer<Boolean> result) {
+    PopRequeues serving = serving(state.getFunction());
+    Route route = server.primaries().route(state.getFunction());
+    if (serving != null) {
+      serving.settle(state.getPopReceiptsMap(), result);
+    } else if (route.isHere() && route.kind() == Route.Kind.WAITING) {
+      // A former primary that stops may be gone before this one serves, which is within seconds.
+      var unused = server.context.schedule(RETRY_MS, () -> received(state, result));
+    } else {
+      result.accept(false);
+    }
+  }
+
+  /** Runs once per second. */
+  void tick() {
+    for (String function : List.copyOf(functions)) {
+      PopRequeues serving = serving(function);
+      if (serving != null) {
+        serving.tick();
       }
     }
-    return ByteBuffer.allocate(0);
+  }
+
+  private @Nullable PopRequeues serving(String function) {
+    Route route = server.primaries().route(function);
+    return route.isLocal() && route.gate() != null ? requeues(function, route.gate()) : null;
+  }
+
+  /** Each term has its own gate. */
+  private PopRequeues requeues(String function, ReplyGate gate) {
+    PopRequeues known = requeues.get(function);
+    if (known == null || !known.gate.equals(gate)) {
+      known = new PopRequeues(server, function, gate);
+      requeues.put(function, known);
+      functions.add(function);
+    }
+    return known;
+  }
+
+  void stop() {
+    receipts.values().forEach(PopReceipts::stop);
+  }
+
+  /** Sends the last receipts of a node that stops. */
+  CompletionStage<Void> drain() {
+    return CompletableFuture.allOf(receipts.values().stream()
+        .map(each -> each.drain().toCompletableFuture())
+        .toArray(CompletableFuture<?>[]::new));
   }
 }

@@ -56,7 +56,7 @@ final class Routing {
         session.connection.unread(args);
         session.relay.recall();
       } else {
-        session.hasRelayedPop = PopReplies.isPop(command);
+        server.popReplies.relayed(session, command);
         session.relay.send(args);
       }
       return true;
@@ -110,19 +110,18 @@ final class Routing {
       session.movesAfterGate = true;
     } else {
       // The function may get failover while the tunnel is open.
-      String popRecord = server.popReplies.newRecord();
-      ClientState state =
-          SessionStates.take(server, session).setPopRecord(popRecord).build();
+      session.relayedPopRecord = server.popReplies.newRecord(session.function());
+      session.relayedFrom = session.connection.outputPosition();
+      ClientState state = SessionStates.take(server, session)
+          .setPopRecord(session.relayedPopRecord)
+          .build();
       session.servedBy = route.assignment().node();
       session.relay = server.tunnels.open(
-          requireNonNull(route.link()),
-          session.connection,
-          state,
-          owner(session, route, popRecord));
+          requireNonNull(route.link()), session.connection, state, owner(session, route));
     }
   }
 
-  private Relay.Owner owner(Session session, Route opened, String popRecord) {
+  private Relay.Owner owner(Session session, Route opened) {
     return new Relay.Owner() {
       @Override
       public void returned(ClientState state, boolean wasRecalled) {
@@ -134,7 +133,7 @@ final class Routing {
         if (session.hasRelayedPop
             && route(session).hasFailover()
             && !session.connection.isClosing()) {
-          server.popReplies.recover(session, popRecord, receivedBytes);
+          server.popReplies.recover(session, session.relayedPopRecord, receivedBytes);
         } else {
           session.connection.closeAfterReplies();
         }
@@ -211,8 +210,8 @@ final class Routing {
       ClientState state = guest.takeState();
       Session session = open(guest, connections);
       session.guest = guest;
-      session.popRecord = state.getPopRecord();
       session.logIn(Login.ofGuest(state));
+      session.popRecord = state.getPopRecord();
       restore(session, state);
       session.connection.resume();
     }

@@ -54,6 +54,9 @@ final class Run implements Database.Observer {
   @Nullable
   Supplier<CompletionStage<Reply>> deferred;
 
+  /** The source of the latest pop from a list. */
+  PopRecord.@Nullable Source popped;
+
   /** True after {@code CLIENT CACHING} inside the transaction. */
   boolean isCaching;
 

@@ -32,6 +32,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The Redis server of one node. It is single-threaded: all methods run on the databases' event loop. */
@@ -83,7 +84,7 @@ public final class Server {
     this.databases = node.databases();
     this.primaries = node.primaries();
     this.unsafeUses = new UnsafeUses(node.settings().nodeName());
-    this.popReplies = new PopReplies(this, node.nodeId());
+    this.popReplies = new PopReplies(this, node.nodeId(), node.settings().failover());
     this.tunnels = new Tunnels(context, new PeerEvents());
     context
         .config()
@@ -114,6 +115,12 @@ public final class Server {
     @Override
     public boolean shared(PeerLink peer, FunctionState state) {
       return parameters.received(peer, state);
+    }
+
+    @Override
+    public void receipts(FunctionState receipts, Consumer<Boolean> result) {
+      // Frames also arrive during a long script, whose transaction is open.
+      context.execute(() -> popReplies.received(receipts, result));
     }
   }
 
@@ -157,9 +164,9 @@ public final class Server {
     return context;
   }
 
-  /** Stops listening, and finishes the commands that have arrived. The stage completes when all connections are closed. */
+  /** Stops listening, and finishes the commands that have arrived. The stage completes when all connections are closed, and their receipts are sent. */
   public CompletionStage<Void> drain() {
-    return connections.drain();
+    return connections.drain().thenCompose(closed -> popReplies.drain());
   }
 
   /** Closes all connections at once. No command runs afterwards. */
@@ -167,6 +174,8 @@ public final class Server {
     if (!isStopped) {
       isStopped = true;
       connections.abort();
+      popReplies.stop();
+      tunnels.flush();
       databases.listen(null);
       context.stop();
     }
@@ -217,6 +226,7 @@ public final class Server {
     seconds++;
     followPrimaries();
     connections.tick();
+    popReplies.tick();
     statistics.peakHeapBytes.raiseTo(node.liveHeapBytes());
     renewLeases();
     parameters.sendSoon();

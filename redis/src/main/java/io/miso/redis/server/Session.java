@@ -70,6 +70,13 @@ final class Session implements Client, RequestHandler {
   /** The name under which this node {@linkplain PopReplies stores} the reply to the latest pop; empty if there is none yet. */
   String popRecord = "";
 
+  /** The name of the record for the latest tunnel, and the position in the output at which its replies start. */
+  String relayedPopRecord = "";
+
+  long relayedFrom;
+
+  PopReceipts.@Nullable Receipt popReceipt;
+
   /** True if the last request that was relayed is a pop. */
   boolean hasRelayedPop;
 
@@ -148,6 +155,7 @@ final class Session implements Client, RequestHandler {
   void logIn(Login next) {
     if (!next.function().equals(login.function())) {
       release();
+      popRecord = "";
     }
     login = next;
     server.renew(next.function());
@@ -296,6 +304,7 @@ final class Session implements Client, RequestHandler {
       details.resetAt = server.seconds();
     }
     login = server.logins.anonymous();
+    popRecord = "";
     protocol = 2;
     selected = 0;
     replyMode = ReplyMode.ON;

@@ -70,6 +70,17 @@ final class FailoverCluster implements AutoCloseable {
     cluster.crash(index);
   }
 
+  /** Drains a node's Redis port, as its shutdown does. */
+  void drain(int index) {
+    await("the drain", cluster.call(Objects.requireNonNull(ports.get(index))::drain)::isDone);
+  }
+
+  /** Stops a node's Redis port, as its shutdown does if the drain takes too long. */
+  void stopPort(int index) {
+    SimulatedPort port = Objects.requireNonNull(ports.get(index));
+    port.execute(port::stop);
+  }
+
   void start(int index) {
     open(index, cluster.restart(index));
   }

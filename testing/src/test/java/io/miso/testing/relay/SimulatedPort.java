@@ -6,6 +6,7 @@ import io.miso.redis.context.ServerLoop;
 import io.miso.redis.server.Server;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 
 /** The production Redis server of a simulated node, in virtual time. Call the methods on the actors' thread. */
@@ -27,6 +28,14 @@ final class SimulatedPort implements ServerLoop {
       throw new UncheckedIOException(e);
     }
     return socket;
+  }
+
+  CompletableFuture<Void> drain() {
+    return server.drain().toCompletableFuture();
+  }
+
+  void stop() {
+    server.stop();
   }
 
   /** Runs no further task, like a killed process. */

@@ -18,6 +18,8 @@ final class SimulatedSocket implements Endpoint {
   private final StringBuilder replies = new StringBuilder();
   private @Nullable Connection connection;
   private boolean isClosed;
+  private boolean hasHungUp;
+  private boolean isFull;
 
   SimulatedSocket(SimulatedPort port) {
     this.port = port;
@@ -33,6 +35,17 @@ final class SimulatedSocket implements Endpoint {
     String complete = replies.substring(0, replies.lastIndexOf("\n") + 1);
     replies.delete(0, complete.length());
     return complete.lines().filter(line -> !line.matches("[*$][0-9]+")).toList();
+  }
+
+  /** Closes the client's end. The node notices that only when it reads, as after a freeze. */
+  void hangUp() {
+    hasHungUp = true;
+  }
+
+  /** A full socket takes no replies. */
+  void setFull(boolean full) {
+    isFull = full;
+    port.execute(() -> Objects.requireNonNull(connection).ready(false));
   }
 
   boolean isClosed() {
@@ -66,12 +79,14 @@ final class SimulatedSocket implements Endpoint {
     int count = Math.min(target.remaining(), requests.length());
     target.put(US_ASCII.encode(requests.substring(0, count)));
     requests.delete(0, count);
-    return true;
+    return count > 0 || !hasHungUp;
   }
 
   @Override
   public void write(ByteBuffer source) {
-    replies.append(US_ASCII.decode(source));
+    if (!isFull) {
+      replies.append(US_ASCII.decode(source));
+    }
   }
 
   @Override
