@@ -191,6 +191,19 @@ final class RedisValuesCommandLineTest {
   }
 
   @Test
+  void export_omitsTheRecordsOfPops(@TempDir Path directory) throws IOException {
+    Path file = Files.writeString(directory.resolve("export"), """
+        {"function":"pops","object":"redis-pop-replies","name":"requeue-1","type":"PNCounter","value":1}
+        {"function":"pops","object":"other","name":"kept","type":"PNCounter","value":1}
+        """);
+    assertThat(miso("import", file.toString()).status()).isZero();
+
+    assertThat(miso("export", "pops", "-o", file.toString()).status()).isZero();
+
+    assertThat(file).content().contains("kept").doesNotContain("requeue-1");
+  }
+
+  @Test
   void export_namesTheValuesThatATypeConflictHides(@TempDir Path directory) throws IOException {
     try (RedisNode one = new RedisNode(Map.of());
         RedisNode two = new RedisNode(Map.of())) {

@@ -13,6 +13,7 @@ import io.miso.app.terminal.Plural;
 import io.miso.app.terminal.ProgressLine;
 import io.miso.app.value.ValueLines;
 import io.miso.grpc.node.v1.ObjectEntry;
+import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.TypeViews;
 import io.miso.sdk.CrdtEntry;
 import io.miso.sdk.Miso;
@@ -28,6 +29,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Exports the data of functions from a node. */
 final class Exporter {
@@ -102,10 +104,11 @@ final class Exporter {
       if (arrival == Arrival.IN_PROGRESS) {
         return true;
       }
-      long all = node.objects(function).mapToLong(ObjectEntry::getCrdts).sum();
+      long all = exportedObjects(function).mapToLong(ObjectEntry::getCrdts).sum();
       long before = written;
       long omittedBefore = untold;
-      for (Iterator<ObjectEntry> objects = node.objects(function).iterator(); objects.hasNext(); ) {
+      for (Iterator<ObjectEntry> objects = exportedObjects(function).iterator();
+          objects.hasNext(); ) {
         ObjectEntry object = objects.next();
         export(new ObjectNames(node, miso.statefulObject(object.getObjectId())), object.getCrdts());
         progress.count(
@@ -114,6 +117,12 @@ final class Exporter {
       progress.end();
       return written > before || untold > omittedBefore;
     }
+  }
+
+  /** An imported record of a pop would get no receipt, so the next primary would repeat its job. */
+  private Stream<ObjectEntry> exportedObjects(String function) {
+    String popReplies = ObjectKey.popReplies(function).objectId();
+    return node.objects(function).filter(object -> !object.getObjectId().equals(popReplies));
   }
 
   private void export(ObjectNames names, int crdts) throws IOException {
