@@ -12,8 +12,6 @@ from voters import Voters
 WORK = Path(sys.argv[1])
 ALL = list(NAMES)
 FAULTS = ("kill", "freeze", "stop", "outage")
-# A primary requeues after 15 s. The check outlasts that, so that each repeat counts for its fault.
-REQUEUE_SECONDS = 20
 
 
 def inject(fault: str, voters: Voters, applications: Applications) -> list[str]:
@@ -48,7 +46,6 @@ def main(rounds: int) -> None:
             exposed = inject(fault, voters, applications)
             applications.await_messages(ALL)
             applications.await_jobs(ALL)
-            time.sleep(REQUEUE_SECONDS)
             applications.check_fetches(exposed)
         applications.check_jobs()
 

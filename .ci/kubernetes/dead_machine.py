@@ -38,4 +38,5 @@ with Applications(Path(WORK), dict.fromkeys(others, SERVICE)) as applications:
     print(f"all subscribers receive {applications.await_messages(others):.1f} s after the kill")
     print(f"the primary was {primary}, and is {await_primary(others[0])}")
     applications.await_jobs(others)
+    applications.check_fetches(exposed=[])
     applications.check_jobs()

@@ -1,6 +1,7 @@
 """Runs the programs of this folder against the function "jobs", and checks what they record."""
 
 import subprocess
+import time
 import uuid
 from collections import Counter
 from pathlib import Path
@@ -21,6 +22,8 @@ redis.register_function('probe', function(keys)
   redis.call('SADD', keys[1], redis.call('INCR', 'probes'))
   return redis.call('PUBLISH', 'news', keys[1])
 end)"""
+# A primary requeues after 15 s. The check outlasts that, so that each repeat counts for its fault.
+REQUEUE_SECONDS = 20
 MIN_NEW_JOBS = 20
 
 
@@ -115,6 +118,7 @@ class Applications:
 
         One shared job may run again for each exposed machine, whose node could not report its pop.
         """
+        time.sleep(REQUEUE_SECONDS)
         self._await_completion("sidekiq/live")
         self._await_completion(SHARED)
         repeats = self._new_repeats()
