@@ -256,6 +256,10 @@ final class Routing {
 
   /** Returns false while a session's subscriptions may be on their way to the present primary. */
   boolean hasMoved(Session session) {
+    if (session.connection.isClosing()) {
+      // It may wait for the reply to its pop, which only a serving primary can supply.
+      return true;
+    }
     Route route = route(session);
     if (session.relay != null) {
       return route.link() != null && session.relay.isOpenedAt(route.link());
