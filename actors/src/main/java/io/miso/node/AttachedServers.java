@@ -15,6 +15,9 @@ final class AttachedServers {
   /** Both steps together fit into the second that the node's own clients get. */
   private static final Duration DRAIN_TIMEOUT = Duration.ofMillis(700);
 
+  /** The stop itself makes a function change its primary or standby. A command waits up to five seconds for that, and then needs its reply. */
+  private static final Duration RELAYED_DRAIN_TIMEOUT = Duration.ofSeconds(6);
+
   private static final Duration STOP_TIMEOUT = Duration.ofMillis(300);
 
   private final List<AttachedServer> servers = new CopyOnWriteArrayList<>();
@@ -38,9 +41,10 @@ final class AttachedServers {
     return described.build();
   }
 
-  /** Drains and then stops the servers. The stage completes within a second, and never fails. */
-  CompletionStage<?> shutDown() {
-    return Farewell.within("finishing Redis commands", DRAIN_TIMEOUT, all(AttachedServer::drain))
+  /** Drains and then stops the servers. The stage never fails, and completes within a second unless commands may be relayed to a primary. */
+  CompletionStage<?> shutDown(boolean mayRelay) {
+    Duration timeout = mayRelay ? RELAYED_DRAIN_TIMEOUT : DRAIN_TIMEOUT;
+    return Farewell.within("finishing Redis commands", timeout, all(AttachedServer::drain))
         .thenCompose(drained -> stop());
   }
 

@@ -84,9 +84,14 @@ final class Farewell {
             .thenCombine(primariesMoved(), (one, other) -> other);
   }
 
+  /** Returns true if any function has a primary, here or on a peer. */
+  boolean knowsPrimaries() {
+    return !lives.over().toCompletableFuture().isDone()
+        && !lives.node().primaries().status().isEmpty();
+  }
+
   private CompletionStage<Done> primariesMoved() {
-    if (lives.over().toCompletableFuture().isDone()
-        || lives.node().primaries().status().isEmpty()) {
+    if (!knowsPrimaries()) {
       return CompletableFuture.completedStage(Done.getInstance());
     }
     CompletableFuture<Void> moved = new CompletableFuture<>();

@@ -501,7 +501,12 @@ public final class MisoNode implements AutoCloseable, DatabaseHost {
 
   private void leaveTo(Address successor) {
     farewell.rolesMoved().toCompletableFuture().join();
-    CompletionStage<?> detached = attached.shutDown();
+    boolean mayRelay = farewell.knowsPrimaries();
+    CompletionStage<?> detached = attached.shutDown(mayRelay);
+    if (mayRelay) {
+      // The replies arrive on the peer streams, which the next step closes.
+      detached.toCompletableFuture().join();
+    }
     handOver
         .begin(successor, listening::unbind)
         .thenCompose(begun -> {
@@ -540,7 +545,7 @@ public final class MisoNode implements AutoCloseable, DatabaseHost {
    * Leaves the cluster. Sessions get their outstanding responses before anything is refused. Their
    * clients then wait for the next node at this address, and no call fails if it starts soon. This
    * takes at most four seconds, usually far less, plus
-   * eight if a successor for a primary is behind, or 35 if a trigger's receiver is slow. Each phase of a coordinated shutdown allows five.
+   * 13 if a successor for a primary is behind, or 40 if a trigger's receiver is slow. Each phase of a coordinated shutdown allows five.
    */
   private CompletionStage<Done> leave() {
     if (leaving.compareAndSet(false, true)) {
@@ -552,7 +557,7 @@ public final class MisoNode implements AutoCloseable, DatabaseHost {
   private void stopServing() {
     boolean isUsed = services.sessions() > 0;
     services.leave();
-    CompletionStage<?> detached = attached.shutDown();
+    CompletionStage<?> detached = attached.shutDown(farewell.knowsPrimaries());
     Farewell.within(
             "finishing client requests",
             MOVE_TIMEOUT,

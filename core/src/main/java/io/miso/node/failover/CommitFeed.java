@@ -196,7 +196,7 @@ final class CommitFeed {
     if (!isAwaitingDisk()) {
       progressedAtMs = role.time.nowMs();
     }
-    if (fault().isEmpty()) {
+    if (takesCommits()) {
       fill(upTo);
     }
     boolean rests = mayRest && isQuiet() && heardAtMs >= sentAtMs && probe <= sentProbe;
@@ -220,6 +220,12 @@ final class CommitFeed {
               .addAllItems(items)));
       offset = window.sentBytes();
     }
+  }
+
+  /** A standby that stops still confirms the commands under way, because it may have no replacement. */
+  private boolean takesCommits() {
+    Optional<String> fault = fault();
+    return fault.isEmpty() || (step == Step.TAILING && fault.get().equals(FailoverScope.LEAVING));
   }
 
   /** The last part of a rest is optional, so that the heartbeats of all feeds come to share a tick. */

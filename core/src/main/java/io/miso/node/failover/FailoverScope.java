@@ -34,6 +34,10 @@ public record FailoverScope(
 
     NodeClock clock,
     Consumer<String> losesData) {
+
+  /** The {@link #unfitness} of a node that stops. Peers compare this text. */
+  static final String LEAVING = "is shutting down";
+
   NodeSettings settings() {
     return host.settings();
   }
@@ -73,7 +77,7 @@ public record FailoverScope(
       return Optional.of("has no storage");
     }
     if (core.isLeaving()) {
-      return Optional.of("is shutting down");
+      return Optional.of(LEAVING);
     }
     return durability.refusal().map(refused -> "cannot write to its disk");
   }

@@ -353,7 +353,7 @@ public final class Connection {
     try {
       releaseHeldReplies();
       isAheadOfGate = held.unconfirmedInput(inputPosition()) > MAX_UNCONFIRMED_INPUT_BYTES;
-      boolean checksReader = requiresReader && hasSendableOutput() && wantsInput();
+      boolean checksReader = requiresReader && hasSendableOutput() && (wantsInput() || isDrained());
       handleInput(reads || checksReader ? read() : owner.noInput());
       if (requiresReader && hasClientClosed && !hasBacklog && hasSendableOutput()) {
         abort();
@@ -375,6 +375,11 @@ public final class Connection {
     enforceMemoryLimit();
   }
 
+  /** Returns true if only a {@link #drain} has ended the input, and all of it is handled. */
+  private boolean isDrained() {
+    return isInputOver && !hasClientClosed && !hasBacklog;
+  }
+
   private void endTurn() {
     if (!isClosing) {
       handler.turnEnded(isInputOver || protocolError != null, hasBacklog);
@@ -393,7 +398,7 @@ public final class Connection {
   private ByteBuffer read() throws IOException {
     ByteBuffer received = owner.readBuffer().clear();
     hasClientClosed = !endpoint.read(received);
-    isInputOver = hasClientClosed;
+    isInputOver |= hasClientClosed;
     receivedBytes += received.position();
     owner.statistics().inputBytes.add(received.position());
     return received.flip();

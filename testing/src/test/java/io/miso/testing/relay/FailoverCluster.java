@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -72,7 +73,11 @@ final class FailoverCluster implements AutoCloseable {
 
   /** Drains a node's Redis port, as its shutdown does. */
   void drain(int index) {
-    await("the drain", cluster.call(Objects.requireNonNull(ports.get(index))::drain)::isDone);
+    await("the drain", startDrain(index)::isDone);
+  }
+
+  Future<?> startDrain(int index) {
+    return cluster.call(Objects.requireNonNull(ports.get(index))::drain);
   }
 
   /** Stops a node's Redis port, as its shutdown does if the drain takes too long. */

@@ -6,6 +6,7 @@ import io.miso.crdt.Crdt;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,6 +64,60 @@ final class PopRepliesSimTest {
 
     assertThat(lastReplies(worker)).containsExactly("jobs", "second");
     assertThat(nodes.call(third, "LRANGE jobs 0 -1")).isEqualTo("third");
+  }
+
+  @Test
+  void workerThatWaitsForItsReply_doesNotDelayTheNextPrimary() {
+    SimulatedSocket worker = blockedWorker(third);
+
+    nodes.kill(primary);
+    nodes.await(
+        "the promotion",
+        () -> nodes.cluster.node(standby).route(FailoverCluster.FUNCTION).isHere());
+    nodes.pass(Duration.ofMillis(700));
+
+    assertThat(nodes.primary()).isEqualTo(standby);
+    assertThat(worker.isClosed()).isTrue();
+  }
+
+  @Test
+  void drainOfAFormerPrimary_answersThePopThatWaitsForItsSuccessor() {
+    List<SimulatedSocket> idle = List.of(
+        blockedWorker(primary),
+        nodes.connect(primary),
+        nodes.connect(standby),
+        nodes.connect(third));
+    idle.subList(1, idle.size()).forEach(each -> each.send("SUBSCRIBE news"));
+    nodes.call(primary, "RPUSH other job");
+    SimulatedSocket worker = nodes.connect(primary);
+    nodes.cluster.await(nodes.cluster.node(primary).movePrimaries(Duration.ofSeconds(8)));
+
+    worker.send("BRPOP other 0");
+    Future<?> drain = nodes.startDrain(primary);
+
+    assertThat(nodes.cluster.advanceUntil(Duration.ofMillis(500), drain::isDone))
+        .isTrue();
+    assertThat(worker.takeReplies()).containsExactly("other", "job");
+  }
+
+  @Test
+  void standbyThatStopsWithoutAReplacement_confirmsThePopUnderWay() {
+    nodes.kill(third);
+    nodes.awaitCopies(1);
+    nodes.call(primary, "RPUSH jobs job");
+    SimulatedSocket worker = nodes.connect(primary);
+    nodes.cluster.network().delay(nodes.cluster.node(standby), nodes.cluster.node(primary), MOMENT);
+    nodes.cluster.await(nodes.cluster.node(standby).movePrimaries(Duration.ofSeconds(8)));
+
+    // These fill the feed's window, so the pop is still unsent when the primary hears of the stop.
+    for (int i = 0; i < 10; i++) {
+      nodes.connect(primary).send("SETRANGE large" + i + " 500000 x");
+    }
+    nodes.pass(MOMENT.dividedBy(2));
+    worker.send("RPOP jobs");
+    nodes.pass(Duration.ofSeconds(3));
+
+    assertThat(worker.takeReplies()).containsExactly("job");
   }
 
   @Test

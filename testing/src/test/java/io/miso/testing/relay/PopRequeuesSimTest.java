@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -193,6 +194,21 @@ final class PopRequeuesSimTest {
     nodes.kill(third);
 
     assertThat(jobsAfterTheWait()).isEqualTo("a b");
+  }
+
+  @Test
+  void clientThatLeavesDuringADrain_getsNoReceipt() {
+    SimulatedSocket worker = worker(third);
+    nodes.cluster.pause(standby);
+    worker.send("RPOP jobs");
+    Future<?> drain = nodes.startDrain(third);
+    nodes.pass(MOMENT);
+
+    worker.hangUp();
+    nodes.cluster.resume(standby);
+
+    nodes.await("the drain", drain::isDone);
+    assertThat(jobsAfterTheWait()).isEqualTo("a b c");
   }
 
   @Test
