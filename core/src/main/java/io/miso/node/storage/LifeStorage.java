@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -43,6 +44,9 @@ final class LifeStorage implements Durability {
 
   /** A commit with this many replicas starts early, so that their previous versions are released before the garbage collector copies them. */
   private static final int FULL_COMMIT = 1_000;
+
+  /** A small part of a millisecond's timestamps. Its further writes then skip the clock's lock. */
+  private static final int RESERVED_STAMPS = 1_024;
 
   /** The replicas that change or leave in one commit. */
   private static final class Queued implements QueuedChange.Commit {
@@ -77,7 +81,7 @@ final class LifeStorage implements Durability {
   @GuardedBy("queueLock")
   private Queued queued = new Queued();
 
-  private volatile int queuedChanges;
+  private final AtomicInteger queuedChanges = new AtomicInteger();
   private volatile int takenChanges;
   private final AtomicLong queuedBytes = new AtomicLong();
   private volatile long takenBytes;
@@ -136,7 +140,7 @@ final class LifeStorage implements Durability {
     synchronized (queueLock) {
       change.assignTo(queued);
       queued.changed.add(change);
-      queuedChanges = queued.changed.size();
+      queuedChanges.lazySet(queued.changed.size());
       isFull = queued.changed.size() == FULL_COMMIT;
     }
     if (isFull) {
@@ -148,7 +152,7 @@ final class LifeStorage implements Durability {
 
   @Override
   public int unsaved() {
-    return journal.isOverdue() ? BACKPRESSURE : queuedChanges + takenChanges;
+    return journal.isOverdue() ? BACKPRESSURE : queuedChanges.get() + takenChanges;
   }
 
   @Override
@@ -283,14 +287,15 @@ final class LifeStorage implements Durability {
     return lastStamp;
   }
 
-  /** Needs no reservation, because the timestamp is committed with the state that has it. */
+  /** The bound needs no write of its own, because it is committed with the state that has the timestamp. */
   @Override
   public long reserve(long next) {
-    stamp.set(next);
-    return next;
+    long bound = next + RESERVED_STAMPS;
+    stamp.set(bound);
+    return bound;
   }
 
-  /** Returns the latest timestamp. */
+  /** Returns an upper bound of the issued timestamps. */
   long stamp() {
     return stamp.get();
   }
@@ -328,7 +333,7 @@ final class LifeStorage implements Durability {
       taken.isClosed = true;
       queued = new Queued();
       takenChanges = taken.changed.size();
-      queuedChanges = 0;
+      queuedChanges.set(0);
       takenBytes = queuedBytes.get();
       queuedBytes.addAndGet(-takenBytes);
     }

@@ -147,13 +147,16 @@ public final class RequestParser {
 
   private boolean fillBulk(ByteBuffer input) {
     int count = Math.min(input.remaining(), bulkLength - bulkFilled);
-    if (bulkFilled + count > bulk.length) {
+    // Storing each array in this long-lived object would cost a write barrier.
+    byte[] bytes = bulk;
+    if (bulkFilled + count > bytes.length) {
       int capacity = (int) Math.min(bulkLength, 2L * (bulkFilled + count));
-      bulk = bulkFilled == 0 ? new byte[capacity] : Arrays.copyOf(bulk, capacity);
+      bytes = bulkFilled == 0 ? new byte[capacity] : Arrays.copyOf(bytes, capacity);
     }
-    input.get(bulk, bulkFilled, count);
+    input.get(bytes, bulkFilled, count);
     bulkFilled += count;
     if (bulkFilled < bulkLength || input.remaining() < 2) {
+      bulk = bytes;
       return false;
     }
     // Like Redis, this skips the line end without checking it.
@@ -161,9 +164,11 @@ public final class RequestParser {
     if (parsed == args.length) {
       args = Arrays.copyOf(args, Math.min(expected, 2 * parsed));
     }
-    args[parsed++] = bulk;
+    args[parsed++] = bytes;
     completeBytes += bulkLength + ARGUMENT_OVERHEAD;
-    bulk = NO_BYTES;
+    if (bulk.length > 0) {
+      bulk = NO_BYTES;
+    }
     bulkLength = -1;
     return true;
   }

@@ -4,6 +4,9 @@ import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.SessionRecords;
 import io.miso.node.engine.watch.Marks;
 import io.miso.node.operation.CrdtKey;
+import java.lang.invoke.ConstantBootstraps;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +35,10 @@ final class ExpandedReplica {
   /** Shared by the replicas without extras, and never changed. */
   static final Extras NO_EXTRAS = new Extras();
 
+  private static final VarHandle PUBLISHED = field("published", Published.class);
+  private static final VarHandle DURABLE = field("durable", Published.class);
+  private static final VarHandle EXTRAS = field("extras", Extras.class);
+
   final CrdtKey key;
   volatile Published published;
 
@@ -42,16 +49,24 @@ final class ExpandedReplica {
   @Nullable
   QueuedChange queued;
 
-  volatile Extras extras = NO_EXTRAS;
+  volatile Extras extras;
 
   /** See {@link CrdtHandle#attachment}. */
   @Nullable
   Object attachment;
 
+  /** Plain stores suffice, because the handle publishes this object by a volatile one. */
+  @SuppressWarnings("NullAway.Init") // it does not see stores through a VarHandle
   ExpandedReplica(CrdtKey key, Published saved) {
     this.key = key;
-    this.published = saved;
-    this.durable = saved;
+    PUBLISHED.set(this, saved);
+    DURABLE.set(this, saved);
+    EXTRAS.set(this, NO_EXTRAS);
+  }
+
+  private static VarHandle field(String name, Class<?> type) {
+    return ConstantBootstraps.fieldVarHandle(
+        MethodHandles.lookup(), name, VarHandle.class, ExpandedReplica.class, type);
   }
 
   /** Replaces the latest version by one that needs no commit of its own. */
