@@ -76,6 +76,7 @@ class RandomFaultsSimTest {
         SimulatedCluster cluster = SimulatedCluster.of(nodes, seed, settings)) {
       ClusterFaults faults = new ClusterFaults(cluster, random, OBJECT.function(), storage);
       List<Counted> counted = new ArrayList<>();
+      DroppedHistory history = new DroppedHistory();
       for (int step = 0; step < (faults.missing().isEmpty() ? STEPS : MAX_STEPS); step++) {
         int index = random.nextInt(nodes);
         if (faults.isPaused(index)) {
@@ -89,6 +90,9 @@ class RandomFaultsSimTest {
         if (!faults.isFull(index)) {
           assertThat(cluster.await(outcome)).isInstanceOf(Done.class);
         }
+        if (outcome.getNow(null) instanceof Done done) {
+          history.add(key, done.state());
+        }
         if (key.equals(COUNTER)) {
           counted.add(new Counted(update, outcome));
         }
@@ -97,9 +101,9 @@ class RandomFaultsSimTest {
       }
       faults.putRight();
       for (CrdtKey key : KEYS) {
-        Crdt<?> first = state(cluster, 0, key);
+        Object first = history.without(key, state(cluster, 0, key));
         for (int node = 1; node < nodes; node++) {
-          assertThat(state(cluster, node, key))
+          assertThat(history.without(key, state(cluster, node, key)))
               .as("%s on node %s", key.name(), node)
               .isEqualTo(first);
         }
