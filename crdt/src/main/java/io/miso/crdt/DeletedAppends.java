@@ -3,7 +3,7 @@ package io.miso.crdt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is left of a writer's appends after it has deleted an {@link AppendLog}. The deletion removes its total, so only the dots show their number.
+ * The remains of a writer's appends after it has deleted an {@link AppendLog}. The deletion removes its total, so only the dots show their number.
  *
  * @param dots the writer's dots before its current run and its first content
  * @param hasReset true if one of them resets another writer's run, as a deletion does

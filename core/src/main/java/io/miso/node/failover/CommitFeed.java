@@ -222,7 +222,7 @@ final class CommitFeed {
     }
   }
 
-  /** A standby that stops still confirms the commands under way, because it may have no replacement. */
+  /** A standby that stops still confirms the commands in progress, because it may have no replacement. */
   private boolean takesCommits() {
     Optional<String> fault = fault();
     return fault.isEmpty() || (step == Step.TAILING && fault.get().equals(FailoverScope.LEAVING));

@@ -245,7 +245,7 @@ final class FailoverRole implements Role {
     return dueMs;
   }
 
-  /** Resumes the ticks, which watch the deadlines of work under way. */
+  /** Resumes the ticks, which watch the deadlines of unfinished work. */
   void endRest() {
     long nextTickMs = time.nowMs() + FailoverCore.TICK_MS;
     if (nextTickMs < dueMs) {

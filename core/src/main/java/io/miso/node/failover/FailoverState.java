@@ -16,7 +16,7 @@ sealed interface FailoverState permits Following, Activating, Leading, Ending {
   /** Returns why the function's commands cannot run now. */
   Optional<String> obstacle();
 
-  /** Returns the time before which only an event makes a step possible, provided that there is no obstacle. It is in the past while work is under way. */
+  /** Returns the time before which only an event makes a step possible, provided that there is no obstacle. It is in the past while work is in progress. */
   default long restsUntilMs() {
     return 0;
   }

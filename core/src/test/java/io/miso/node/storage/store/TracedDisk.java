@@ -28,7 +28,7 @@ final class TracedDisk {
       "--string-limit=9999999",
       "--trace=/^(openat|write|pwrite64|lseek|ftruncate|f(data)?sync|rmdir|(mkdir|unlink|rename)(at2?)?)$");
 
-  /** What the traced process prints before it exits. */
+  /** The last output of the traced process. */
   private static final String END = "end of the trace";
 
   private static final Pattern LINE = Pattern.compile("\\d+ +(\\w+)\\((.*)\\) += (\\d+)[^=]*");
