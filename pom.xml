@@ -4,7 +4,7 @@
 
   <groupId>io.miso</groupId>
   <artifactId>miso-parent</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0</version>
   <packaging>pom</packaging>
   <name>MISO</name>
   <description>Stateful objects for serverless functions on edge and cloud nodes</description>

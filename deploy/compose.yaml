@@ -6,7 +6,7 @@
 name: miso
 services:
   one:
-    image: ${MISO_IMAGE:-miso-node:0.5.0}
+    image: ${MISO_IMAGE:-miso-node:0.6.0}
     environment:
       MISO_NODE_NAME: one
       MISO_CONSOLE_NAMES: one
@@ -19,7 +19,7 @@ services:
     volumes: ["one:/var/lib/miso"]
     stop_grace_period: 60s
   two:
-    image: ${MISO_IMAGE:-miso-node:0.5.0}
+    image: ${MISO_IMAGE:-miso-node:0.6.0}
     environment:
       MISO_NODE_NAME: two
       MISO_CONSOLE_NAMES: two

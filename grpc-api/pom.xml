@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.miso</groupId>
     <artifactId>miso-parent</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
   </parent>
   <artifactId>miso-grpc-api</artifactId>
   <name>MISO wire contract</name>

@@ -42,7 +42,7 @@ spec:
       initContainers:
         # The directory that the kubelet creates for a hostPath belongs to root, and fsGroup does not apply to it.
         - name: own-data
-          image: miso-node:0.5.0
+          image: miso-node:0.6.0
           imagePullPolicy: IfNotPresent
           command: ["chown", "10001:10001", "/var/lib/miso"]
           resources:
@@ -65,7 +65,7 @@ spec:
               mountPath: /var/lib/miso
       containers:
         - name: node
-          image: miso-node:0.5.0
+          image: miso-node:0.6.0
           imagePullPolicy: IfNotPresent
           args: ["node"]
           env:

@@ -13,12 +13,12 @@
     <dependency>
       <groupId>io.miso</groupId>
       <artifactId>miso-sdk</artifactId>
-      <version>0.5.0</version>
+      <version>0.6.0</version>
     </dependency>
     <dependency>
       <groupId>io.miso</groupId>
       <artifactId>miso-testing</artifactId>
-      <version>0.5.0</version>
+      <version>0.6.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -12,12 +12,12 @@
     <dependency>
       <groupId>io.miso</groupId>
       <artifactId>miso-actors</artifactId>
-      <version>0.5.0</version>
+      <version>0.6.0</version>
     </dependency>
     <dependency>
       <groupId>io.miso</groupId>
       <artifactId>miso-sdk</artifactId>
-      <version>0.5.0</version>
+      <version>0.6.0</version>
     </dependency>
   </dependencies>
 </project>
