@@ -75,10 +75,6 @@
               <exclude>io.miso.node.storage.Committing$*</exclude>
               <exclude>io.miso.node.storage.DiskStore</exclude>
               <exclude>io.miso.node.storage.DiskStore$*</exclude>
-              <exclude>io.miso.node.storage.Journal</exclude>
-              <exclude>io.miso.node.storage.Journal$*</exclude>
-              <exclude>io.miso.node.storage.JournalEntry</exclude>
-              <exclude>io.miso.node.storage.JournalEntry$*</exclude>
               <exclude>io.miso.node.storage.StoredNode</exclude>
               <exclude>io.miso.node.storage.StoredNode$*</exclude>
               <exclude>io.miso.node.storage.Storage</exclude>

@@ -11,8 +11,6 @@ from typing import Any
 
 PATIENCE_SECONDS = 180  # an uplink may forward a change only after two minutes
 JVM_OPTIONS = ["-ea", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"]
-# Not MISO_WARM_UP, because the released commit warns of variables that it does not know.
-JVM_OPTIONS.append("-Dmiso.engine.warm-up=off")
 ENVIRONMENT = {name: value for name, value in os.environ.items() if not name.startswith("MISO_")}
 
 
@@ -77,6 +75,7 @@ class Node:
             "MISO_GRPC_PORT": str(self.port),
             "MISO_MANAGEMENT_PORT": "0",
             "MISO_REDIS_PORT": "0",
+            "MISO_WARM_UP": "off",
             **variables,
         }
         with self.log.open("w") as log:

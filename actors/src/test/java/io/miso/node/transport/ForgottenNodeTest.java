@@ -42,7 +42,7 @@ final class ForgottenNodeTest {
             .isInstanceOf(Done.class);
 
         try (RawPeer peer = new RawPeer(node)) {
-          peer.say(hello()).hear(PeerFrame.FrameCase.HELLO);
+          peer.join(hello());
           peer.say(gone(before)).hear(PeerFrame.FrameCase.GOODBYE);
         }
 

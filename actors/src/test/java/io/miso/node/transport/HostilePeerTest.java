@@ -115,7 +115,7 @@ final class HostilePeerTest {
   @Test
   void bytesThatAreNoFrame_afterTheHandshake() throws Exception {
     try (RawPeer peer = new RawPeer(node)) {
-      peer.say(hello(101)).hear();
+      peer.join(hello(101));
       peer.say(NONSENSE).end();
     }
 
@@ -127,9 +127,8 @@ final class HostilePeerTest {
     HistoryMessage.Builder withoutStarts =
         HistoryMessage.newBuilder().setNumber(1).setIntroduction(Introduction.getDefaultInstance());
     try (RawPeer peer = new RawPeer(node)) {
-      peer.say(changed(hello(131).getHello().toBuilder().setChecksHistory(true)))
-          .hear();
-      peer.say(PeerFrame.newBuilder().setHistory(withoutStarts).build());
+      peer.say(hello(131)).hear();
+      peer.say(withoutStarts);
       assertThat(peer.hear(FrameCase.GOODBYE).getGoodbye().getReason())
           .isEqualTo(Goodbye.Reason.MALFORMED);
     }
@@ -144,7 +143,7 @@ final class HostilePeerTest {
         .addEncoded(EncodedStates.newBuilder().setCount(1))
         .build();
     try (RawPeer peer = new RawPeer(node)) {
-      peer.say(hello(102)).hear();
+      peer.join(hello(102));
       peer.say(PeerFrame.newBuilder().setBatch(batch).build());
       assertThat(peer.hear(FrameCase.GOODBYE).getGoodbye().getReason())
           .isEqualTo(Goodbye.Reason.MALFORMED);
@@ -156,7 +155,7 @@ final class HostilePeerTest {
   @Test
   void frameThatIsTooLarge() throws Exception {
     try (RawPeer peer = new RawPeer(node)) {
-      peer.say(hello(103)).hear();
+      peer.join(hello(103));
       peer.say(new byte[MAX_FRAME + 1]).end();
     }
 
@@ -178,7 +177,7 @@ final class HostilePeerTest {
             .setName(REGISTER.name()))
         .build();
     try (RawPeer peer = new RawPeer(node, false)) {
-      peer.say(hello(104));
+      peer.join(hello(104));
       for (int i = 0; i < 20_000; i++) {
         peer.say(PeerFrame.newBuilder().setFetchRequest(request).build());
       }
@@ -191,7 +190,7 @@ final class HostilePeerTest {
   @Test
   void peerThatFloods() throws Exception {
     try (RawPeer peer = new RawPeer(node)) {
-      peer.say(hello(105)).hear();
+      peer.join(hello(105));
       KnownNodes.Builder junk = KnownNodes.newBuilder();
       for (int i = 0; i < 5_000; i++) {
         junk.addNodes(NodeAddress.newBuilder()

@@ -9,8 +9,13 @@ import io.grpc.MethodDescriptor.Marshaller;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.miso.grpc.replication.v1.Conclusion;
+import io.miso.grpc.replication.v1.HistoryMessage;
+import io.miso.grpc.replication.v1.Introduction;
 import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.grpc.replication.v1.Recollection;
 import io.miso.grpc.replication.v1.ReplicationServiceGrpc;
+import io.miso.grpc.replication.v1.StartMark;
 import io.miso.node.MisoNode;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -20,6 +25,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /** A stream to a node over a real socket that says whatever a test wants it to say. */
 final class RawPeer implements AutoCloseable {
@@ -86,9 +92,37 @@ final class RawPeer implements AutoCloseable {
     return say(frame.toByteArray());
   }
 
+  RawPeer say(HistoryMessage.Builder message) {
+    return say(PeerFrame.newBuilder().setHistory(message).build());
+  }
+
   RawPeer say(byte[] message) {
     call.sendMessage(message);
     return this;
+  }
+
+  /** Sends a Hello, and passes the history check as a node on its first start. It reads only the frames that this needs. */
+  RawPeer join(PeerFrame hello) throws Exception {
+    say(hello);
+    HistoryMessage introduction = hearHistory(HistoryMessage::hasIntroduction);
+    say(HistoryMessage.newBuilder()
+        .setNumber(1)
+        .setIntroduction(Introduction.newBuilder()
+            .addStarts(StartMark.newBuilder().setIncarnation(hello.getHello().getIncarnation()))));
+    say(introduction.toBuilder().setRecollection(Recollection.getDefaultInstance()));
+    HistoryMessage conclusion = hearHistory(HistoryMessage::hasConclusion);
+    say(HistoryMessage.newBuilder().setNumber(2).setConclusion(Conclusion.getDefaultInstance()));
+    return say(conclusion.toBuilder().setConcluded(true));
+  }
+
+  private HistoryMessage hearHistory(Predicate<HistoryMessage> isWanted) throws Exception {
+    while (true) {
+      call.request(1);
+      HistoryMessage message = hear().getHistory();
+      if (isWanted.test(message)) {
+        return message;
+      }
+    }
   }
 
   /** Whether what was said has left, as far as flow control lets it. */

@@ -69,8 +69,9 @@ final class Conversion {
 
   /** A rolling restart can move a manual primary to a witness, which cannot convert it. */
   private void leaveWitness(Role manual) {
-    List<PeerLink> peers =
-        scope.links().stream().filter(link -> link.identity().durable()).toList();
+    List<PeerLink> peers = scope.primaries().links().stream()
+        .filter(link -> link.identity().durable())
+        .toList();
     if (scope.settings().failover().isWitness()
         && manual.isServing()
         && !peers.isEmpty()
@@ -95,17 +96,13 @@ final class Conversion {
     return scope
         .arbiter()
         .fault()
-        .or(() -> scope
-            .core()
-            .nodesWithout(
-                link -> link.hasListedNodes() && link.identity().knowsFailover(), assignment)
-            .stream()
+        .or(() -> scope.core().nodesWithout(PeerLink::hasListedNodes, assignment).stream()
             .findFirst()
-            .map(node -> "node " + node + " is unreachable, or runs a release without failover"));
+            .map(node -> "node " + node + " is unreachable"));
   }
 
   private long rank() {
-    return scope.links().stream()
+    return scope.primaries().links().stream()
         .filter(link -> link.identity().name().compareTo(scope.settings().nodeName()) < 0)
         .count();
   }

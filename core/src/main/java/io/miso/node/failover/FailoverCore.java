@@ -10,7 +10,6 @@ import io.miso.node.engine.table.StoredReplicas;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.primary.Assignment;
 import io.miso.node.primary.PeerLink;
-import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.replication.stream.StreamLink;
 import java.time.Duration;
 import java.util.HashMap;
@@ -66,15 +65,13 @@ public final class FailoverCore {
   }
 
   /** Sends a new peer the roles. They must precede the assignments, and follow the history check, which may have found a rollback. */
-  public void attach(PeerIdentity peer, StreamLink stream) {
+  public void attach(StreamLink stream) {
     roles.values().forEach(this::checkRollback);
-    if (peer.knowsFailover()) {
-      copies()
-          .values()
-          .forEach(copy -> stream.send(PeerFrame.newBuilder()
-              .setFailover(new Roles(copy.state().getRoles()).message())
-              .build()));
-    }
+    copies()
+        .values()
+        .forEach(copy -> stream.send(PeerFrame.newBuilder()
+            .setFailover(new Roles(copy.state().getRoles()).message())
+            .build()));
   }
 
   public void received(FailoverMessage message, PeerLink from) {
@@ -187,7 +184,7 @@ public final class FailoverCore {
               : "no standby",
           next.epoch());
     }
-    scope.links().forEach(link -> link.send(next.message()));
+    scope.primaries().links().forEach(link -> link.send(next.message()));
   }
 
   private void checkRollback(FailoverRole role) {

@@ -135,10 +135,6 @@ final class FailoverRole implements Role {
     long epoch = roles.epoch();
     publish();
     scope.primaries().store(assignment(), false);
-    // A peer without failover relays its clients too.
-    scope.primaries().links().stream()
-        .filter(link -> !link.identity().knowsFailover())
-        .forEach(link -> link.send(message(PrimaryMessage.Kind.ANNOUNCE)));
     scope
         .primaries()
         .port()

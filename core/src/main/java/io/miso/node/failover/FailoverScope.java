@@ -6,14 +6,12 @@ import io.miso.node.engine.table.Durability;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.NodeLeftException;
-import io.miso.node.primary.PeerLink;
 import io.miso.node.primary.Primaries;
 import io.miso.node.primary.PrimaryCore;
 import io.miso.node.primary.PrimaryHost;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.voting.Arbiter;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -56,13 +54,6 @@ public record FailoverScope(
 
   FailoverNode node() {
     return Roles.node(self(), settings().nodeName());
-  }
-
-  /** Returns the streams to the peers that know failover. */
-  List<PeerLink> links() {
-    return primaries.links().stream()
-        .filter(link -> link.identity().knowsFailover())
-        .toList();
   }
 
   /** Returns why this node cannot be a primary or a standby, as the predicate of a sentence. */

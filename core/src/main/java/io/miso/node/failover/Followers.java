@@ -41,7 +41,7 @@ final class Followers {
   void refresh() {
     feeds.values().removeIf(CommitFeed::isOver);
     for (PeerLink link : role.scope.primaries().links()) {
-      if (link.identity().knowsFailover() && !feeds.containsKey(link.identity().id())) {
+      if (!feeds.containsKey(link.identity().id())) {
         feeds.put(link.identity().id(), new CommitFeed(role, link, ++lastSession));
       }
     }

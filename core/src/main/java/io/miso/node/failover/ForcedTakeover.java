@@ -32,7 +32,7 @@ final class ForcedTakeover {
     heard.keySet().removeIf(PeerLink::isClosed);
     sent.keySet().removeIf(PeerLink::isClosed);
     CopyQuality own = role.copy.quality();
-    for (PeerLink link : role.scope.links()) {
+    for (PeerLink link : role.scope.primaries().links()) {
       if (sent.put(link, own) != own) {
         link.send(role.roles().message().setQuality(own));
       }

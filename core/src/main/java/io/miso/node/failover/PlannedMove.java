@@ -64,8 +64,7 @@ final class PlannedMove {
   private Optional<String> fault() {
     CommitFeed feed = term.followers.of(successor.identity().id());
     if (feed == null || successor.isClosed()) {
-      return Optional.of(
-          successor.isClosed() ? "is unreachable" : "runs a release without failover");
+      return Optional.of("is unreachable");
     }
     return role.scope.host().nowMs() >= deadlineMs
         ? Optional.of("has not taken over in time" + role.votersFault())

@@ -21,7 +21,7 @@ public final class Handshake {
   /** The version on an uplink, which a release without sites would take for a stream between peers. */
   static final int UPLINK_PROTOCOL_VERSION = 2;
 
-  /** Release 0.4.0 announces all of these, and expects them of a peer. This node requires them too. */
+  /** Release 0.5.0 announces all of these, and reads them in the Hello of a peer. This node requires them. */
   public static final Hello CAPABILITIES = Hello.newBuilder()
       .setGivesRights(true)
       .setKnowsExpiry(true)
@@ -35,6 +35,9 @@ public final class Handshake {
       .setSpreadsRights(true)
       .setRelays(true)
       .setHasPositions(true)
+      .setChecksHistory(true)
+      .setKnowsFailover(true)
+      .setKnowsTriggers(true)
       .build();
 
   private static final int MAX_NAME_LENGTH = NodeSettings.LONGEST_NODE_NAME;
@@ -85,9 +88,6 @@ public final class Handshake {
   public PeerFrame hello(Seed own, long stream) {
     return PeerFrame.newBuilder()
         .setHello(CAPABILITIES.toBuilder()
-            .setChecksHistory(true)
-            .setKnowsFailover(true)
-            .setKnowsTriggers(true)
             .setUptimeMs(uptimeMs.getAsLong())
             .setHasRedisPort(settings.redis().port().isPresent())
             .setProtocolVersion(PROTOCOL_VERSION)
@@ -214,7 +214,7 @@ public final class Handshake {
       return new Verdict.Rejected(
           Goodbye.Reason.PROTOCOL_VERSION,
           who(hello),
-          "it runs a release older than 0.4.0; upgrade every node to 0.4.0 before any node to a later release");
+          "it runs a release older than 0.5.0; upgrade every node to 0.5.0 before any node to a later release");
     }
     return identify(hello);
   }
@@ -254,7 +254,6 @@ public final class Handshake {
             hello.getMaxFrameBytes(),
             hello.getDurable(),
             hello.getHasRedisPort(),
-            hello.getKnowsFailover(),
             null,
             0),
         hello.getStream(),

@@ -66,10 +66,6 @@ public final class PeerLink {
     return Math.max(MIN_FRAME_COST, frame.getSerializedSize());
   }
 
-  public boolean knowsTriggers() {
-    return stream.knowsTriggers();
-  }
-
   public void send(TriggerFrame.Builder frame) {
     stream.send(PeerFrame.newBuilder().setTrigger(frame).build());
   }

@@ -2,7 +2,6 @@ package io.miso.node.recovery;
 
 import io.miso.grpc.replication.v1.Goodbye;
 import io.miso.grpc.replication.v1.PeerFrame;
-import io.miso.grpc.storage.v1.OwnHistory;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.identity.NodeId;
@@ -141,11 +140,6 @@ public final class RecoveryCore implements Core<Consumer<RecoveryCore>> {
     if (RecoveryScope.isParent(neighbour)) {
       scope.history().useGrant(Objects.requireNonNull(neighbour.uplink()));
     }
-    if (!link.checksHistory()) {
-      warnIfUnreviewed(neighbour);
-      scope.peers().tell(peers -> peers.attach(neighbour, link, readOn));
-      return;
-    }
     if (isRestored) {
       isRestored = false;
       awaitOtherPeers();
@@ -161,16 +155,6 @@ public final class RecoveryCore implements Core<Consumer<RecoveryCore>> {
     link.handTo(new Receiver(check));
     check.begin();
     readOn.run();
-  }
-
-  private void warnIfUnreviewed(PeerIdentity neighbour) {
-    OwnHistory own = scope.history().lineage().stored();
-    if ((own.getRolledBackIn() > 0 || own.getFormerIdsCount() > 0 || own.getIsGrantUnreviewed())
-        && isNoticeDue()) {
-      LOG.warn(
-          "this node may have missed deletions, but {} runs release 0.4 and cannot review its data. The node keeps all values, so deleted ones can return.",
-          neighbour);
-    }
   }
 
   /** Announces nodes to all peers, including those whose check is running. */

@@ -28,7 +28,7 @@ sealed interface Destination {
       return route.isHere() && !route.isLocal() ? withoutPrimary(route) : Fixed.ORIGIN;
     }
     PeerLink link = route.kind() == Route.Kind.REMOTE ? route.link() : null;
-    boolean canRelay = link != null && link.identity().knowsFailover() && routed.call.wire != null;
+    boolean canRelay = link != null && routed.call.wire != null;
     if (route.isLocal() || (!route.hasFailover() && usesOwnCopy(routed.call, canRelay))) {
       return Fixed.HERE;
     }
@@ -38,12 +38,7 @@ sealed interface Destination {
     if (!canRelay) {
       Refused refused = route.refusal().orElseThrow();
       return new None(new Refused(
-          refused.reason(),
-          "",
-          refused.message()
-              + (routed.call.wire == null
-                  ? ", and a transaction cannot be relayed"
-                  : "; upgrade that node, so that this one can relay them")));
+          refused.reason(), "", refused.message() + ", and a transaction cannot be relayed"));
     }
     return link.isReachable() ? new Primary(link) : Fixed.LATER;
   }

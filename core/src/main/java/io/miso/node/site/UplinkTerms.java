@@ -53,7 +53,6 @@ public record UplinkTerms(
         .setTimeoutMs((int) timeout.toMillis())
         .setBytesPerSecond(bytesPerSecond)
         .setCompresses(compresses)
-        .setSeparatesDatabases(true)
         .build();
   }
 }

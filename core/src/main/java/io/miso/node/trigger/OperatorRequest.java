@@ -111,11 +111,7 @@ final class OperatorRequest {
     if (route.hasFailover() || hasData(spec.getFunction())) {
       PeerLink primary = route.hasFailover() ? route.link() : null;
       change(definitions.fresh(
-          name,
-          spec,
-          primary == null || !primary.knowsTriggers()
-              ? scope.self()
-              : primary.identity().id()));
+          name, spec, primary == null ? scope.self() : primary.identity().id()));
     }
   }
 

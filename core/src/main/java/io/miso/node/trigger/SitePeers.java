@@ -33,7 +33,7 @@ final class SitePeers {
     links.removeIf(
         link -> !link.equals(scope.host.primaries().link(link.identity().id())));
     for (PeerLink link : open) {
-      if (link.knowsTriggers() && links.add(link)) {
+      if (links.add(link)) {
         definitions.forEach(
             definition -> link.send(TriggerFrame.newBuilder().setDefinition(definition)));
       }

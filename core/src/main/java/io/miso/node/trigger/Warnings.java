@@ -1,6 +1,7 @@
 package io.miso.node.trigger;
 
 import io.miso.grpc.replication.v1.TriggerReport.Role;
+import io.miso.node.primary.PeerLink;
 import io.miso.node.primary.Route;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -46,7 +47,7 @@ final class Warnings {
 
   private static Optional<Member> primary(Trigger trigger) {
     return Optional.ofNullable(trigger.scope.route(trigger.function).link())
-        .filter(link -> link.knowsTriggers() && link.isReachable())
+        .filter(PeerLink::isReachable)
         .map(trigger.election::member);
   }
 

@@ -89,9 +89,6 @@ public final class Voting implements Arbiter {
   /** Adds a stream to a node of this site. Returns a receiver that takes the voters' frames, and passes the others on. */
   public StreamLink.Receiver attach(
       PeerIdentity peer, StreamLink stream, StreamLink.Receiver others) {
-    if (!peer.knowsFailover()) {
-      return others;
-    }
     VoterLink link = new VoterLink(peer.name(), stream, clock);
     tell(voter -> voter.opened(peer.id(), link));
     return new StreamLink.Receiver() {

@@ -62,10 +62,10 @@ final class HandshakeCoreTest {
         .isInstanceOf(Verdict.Accepted.class);
   }
 
-  /** The arguments are the numbers of the fields that release 0.4.0 sets and reads. */
+  /** The arguments are the numbers of the fields that release 0.5.0 sets and reads. */
   @ParameterizedTest
-  @ValueSource(ints = {12, 13, 14, 15, 16, 17, 20, 21, 22, 23, 26, 27})
-  void capabilityOfRelease04_isAnnouncedAndRequired(int number) {
+  @ValueSource(ints = {12, 13, 14, 15, 16, 17, 20, 21, 22, 23, 26, 27, 35, 46, 52})
+  void capabilityOfRelease05_isAnnouncedAndRequired(int number) {
     FieldDescriptor capability = Hello.getDescriptor().findFieldByNumber(number);
     PeerFrame.Builder hello = one.hello(new Seed("10.0.0.1", 5001), 1).toBuilder();
     assertThat(hello.getHello().getField(capability)).isEqualTo(true);
@@ -75,19 +75,18 @@ final class HandshakeCoreTest {
     assertThat(other.judge(hello.build()))
         .isInstanceOfSatisfying(Verdict.Rejected.class, rejected -> {
           assertThat(rejected.reason()).isEqualTo(Goodbye.Reason.PROTOCOL_VERSION);
-          assertThat(rejected.detail()).contains("older than 0.4.0", "upgrade");
+          assertThat(rejected.detail()).contains("older than 0.5.0", "upgrade");
         });
   }
 
   @Test
-  void prefixDb1_excludesDb10_andTheHelloSaysSoForRelease04() {
+  void prefixDb1_excludesDb10() {
     NodeSettings shop = TestNodes.settings("site { name = shop, prefixes = [db1] }");
     PeerFrame current = new UplinkHandshake(new Handshake(OTHER, 1, 2, shop, () -> 0), shop.site())
         .request(new Seed("10.0.0.1", 5001), true);
     Prefixes db1 = Prefixes.of("db1");
 
     assertThat(granted(current, Prefixes.ALL)).isEqualTo(db1);
-    assertThat(current.getHello().getUplink().getSeparatesDatabases()).isTrue();
   }
 
   private Prefixes granted(PeerFrame hello, Prefixes certified) {

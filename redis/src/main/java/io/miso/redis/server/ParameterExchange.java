@@ -59,9 +59,7 @@ final class ParameterExchange {
         Version version =
             new Version(server.context.parameters().of(function), assignment(function));
         server.primaries().links().stream()
-            .filter(link -> link.isReachable()
-                && link.identity().hasRedisPort()
-                && link.identity().knowsFailover())
+            .filter(link -> link.isReachable() && link.identity().hasRedisPort())
             .forEach(link -> send(new Recipient(link, function), version));
       }
     }

@@ -59,7 +59,7 @@ final class PopReceipts {
   private final RejectionLog dropped = new RejectionLog(LOG, "a popped element may be repeated");
   private final CompletableFuture<Void> drained = new CompletableFuture<>();
 
-  /** The route of the report that has no answer yet. A primary of an older release never answers. */
+  /** The route of the report that has no answer yet. */
   private @Nullable Route asked;
 
   private boolean isScheduled;

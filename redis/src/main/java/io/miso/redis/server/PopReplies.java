@@ -112,7 +112,7 @@ final class PopReplies {
       return;
     }
     if (session.popRecord.isEmpty()) {
-      // A guest without a name comes from a release that sends no receipts.
+      // The origin of a guest does not learn this name, so it cannot send receipts.
       session.popRecord = newRecord(session.guest == null ? session.function() : "");
     }
     PopRecord.Source source = hasReceipts(session.popRecord) ? run.popped : null;

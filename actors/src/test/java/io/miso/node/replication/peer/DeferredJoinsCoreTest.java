@@ -90,7 +90,7 @@ final class DeferredJoinsCoreTest {
   }
 
   @Test
-  void joinFromAnEarlierRelease_isForwarded_whateverThePeerReports() {
+  void joinWithoutASource_isForwarded_whateverThePeerReports() {
     node.join(key(0), counted(1), null);
     peerHas(SOURCE);
 

@@ -269,29 +269,6 @@ final class PeerPositionsCoreTest {
         .containsOnly(Batches.update(key(1), deleted(), true).state());
   }
 
-  /** The node never sees the dropped tombstones, but has to recognize a backup from before them. */
-  @Test
-  void firstPosition_inheritsThatTombstonesWereDropped_inThisNodesNumbers() {
-    catchUp();
-    assertThat(node.lastReport().getCollected()).isZero();
-
-    node.take(grant(70, node.lastReport().getToken()).setCollected(50));
-    node.attach();
-
-    assertThat(node.lastReport().getCollected()).isEqualTo(3);
-  }
-
-  @Test
-  void laterPosition_doesNotInheritThatTombstonesWereDropped() {
-    catchUp();
-    node.take(grant(40, node.lastReport().getToken()));
-
-    node.take(grant(70, node.lastReport().getToken()).setCollected(50));
-    node.attach();
-
-    assertThat(node.lastReport().getCollected()).isZero();
-  }
-
   @Test
   void grantedPosition_isStored_andReportedOnTheNextStream() {
     node.connect();

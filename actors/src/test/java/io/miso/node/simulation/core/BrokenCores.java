@@ -471,11 +471,6 @@ final class BrokenCores {
     }
 
     @Override
-    public void collected(String function, long number) {
-      sound.collected(function, number);
-    }
-
-    @Override
     public void losesData(String function) {
       sound.losesData(function);
     }

@@ -151,11 +151,6 @@ final class FirstRoundGate implements Replication {
   }
 
   @Override
-  public void collected(String function, long number) {
-    peers.collected(function, number);
-  }
-
-  @Override
   public void losesData(String function) {
     peers.losesData(function);
   }

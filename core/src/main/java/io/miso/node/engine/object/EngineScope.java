@@ -149,9 +149,6 @@ public record EngineScope(
     }
     if (replica.isShared() && !table.ordered().contains(key.object().function())) {
       collected.dropped(key, last);
-      if (!last.isLive()) {
-        replication.collected(key.object().function(), replica.number());
-      }
     }
     heap.left();
     table.listeners().dropped(key);

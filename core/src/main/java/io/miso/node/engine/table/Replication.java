@@ -83,9 +83,6 @@ public interface Replication {
     ended.accept(true);
   }
 
-  /** Reports that a tombstone which peers had was dropped. */
-  default void collected(String function, long number) {}
-
   /** Reports that this node is about to lose data of a function that peers have given it, so that its positions no longer hold. */
   default void losesData(String function) {}
 

@@ -78,11 +78,6 @@ public final class CurrentReplication implements Replication {
   }
 
   @Override
-  public void collected(String function, long number) {
-    current.collected(function, number);
-  }
-
-  @Override
   public void losesData(String function) {
     current.losesData(function);
   }

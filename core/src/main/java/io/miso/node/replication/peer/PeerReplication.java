@@ -154,11 +154,6 @@ public final class PeerReplication implements Replication {
   }
 
   @Override
-  public void collected(String function, long number) {
-    table.positions().noteCollected(function, number);
-  }
-
-  @Override
   public void losesData(String function) {
     table.positions().discard(function);
   }

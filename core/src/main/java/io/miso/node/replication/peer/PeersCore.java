@@ -135,7 +135,7 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
     StreamLink.Receiver receiver = PeerCore.receiver(peer);
     if (identity.uplink() == null) {
       receiver = arbiter.attach(identity, link, receiver);
-      failover.attach(identity, link);
+      failover.attach(link);
       receiver =
           new PrimaryReceiver(primary.attach(identity, link), table.primaries(), runner, receiver);
     }

@@ -83,8 +83,6 @@ public final class Positions {
     /** The revision at which the positions were last discarded. */
     private long discardedAt;
 
-    private long collected;
-
     /** See {@link Position#dropped}. */
     private long dropped;
   }
@@ -110,7 +108,6 @@ public final class Positions {
 
     for (StoredFunctionPositions each : stored.getFunctionsList()) {
       OfFunction function = obtain(each.getFunction());
-      function.collected = each.getCollected();
       function.dropped = each.getDropped();
       each.getPositionsList()
           .forEach(position -> put(function, originOf(position), Position.of(position), false));
@@ -267,19 +264,6 @@ public final class Positions {
     functions.values().forEach(function -> function.entries.remove(new Origin(node, 0)));
   }
 
-  /** Notes that a tombstone which peers had was dropped. */
-  public synchronized void noteCollected(String function, long number) {
-    OfFunction known = obtain(function);
-    isStored &= number <= known.collected;
-    known.collected = Math.max(known.collected, number);
-  }
-
-  /** Returns the highest number of such a tombstone, or 0 if there is none. */
-  synchronized long collected(String function) {
-    OfFunction known = functions.get(function);
-    return known == null ? 0 : known.collected;
-  }
-
   /**
    * Has changed positions stored, unless that was done recently.
    *
@@ -317,7 +301,6 @@ public final class Positions {
     epochs.writeTo(stored);
     functions.forEach((name, function) -> stored.addFunctions(StoredFunctionPositions.newBuilder()
         .setFunction(name)
-        .setCollected(function.collected)
         .setDropped(function.dropped)
         .addAllPositions(function.entries.values().stream().map(Entry::encode).toList())));
     return stored.build();

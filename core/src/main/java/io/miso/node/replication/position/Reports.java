@@ -314,8 +314,7 @@ public final class Reports {
     PositionReport.Builder report = exchange.news.toBuilder()
         .setVersion(exchange.version)
         .setSeen(exchange.theirVersion)
-        .setWantsReply(wantsReply)
-        .setCollected(positions.collected(function));
+        .setWantsReply(wantsReply);
     if (exchange.seenByPeer >= exchange.asksVersion) {
       report.clearAsks();
     }
@@ -460,12 +459,6 @@ public final class Reports {
     long token = token(function);
     if (!report.hasDelivered() || token == 0 || report.getForToken() != token) {
       return;
-    }
-    if (report.getCollected() > 0 && positions.get(function, origin()) == null) {
-      // This node may never see those tombstones, but a restored peer of release 0.4 has to learn
-      // of them.
-      positions.noteCollected(
-          function, Math.max(1, feeds.copies().lastNumbers(function).ofChanges()));
     }
     positions.advance(function, token, origin(), Position.of(report.getDelivered()), scope == 0);
     for (LogPosition each : report.getInheritedList()) {

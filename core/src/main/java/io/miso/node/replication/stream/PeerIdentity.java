@@ -15,9 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param address the address that it advertises
  * @param maxFrameBytes the largest frame it accepts
  * @param durable true if it keeps its id wherever it restarts
- * @param knowsFailover true if it understands the frames of voters and of automatic failover
  * @param uplink null if the peer is a node of this site
- * @param nonce that of its start, from the history check; 0 without one
+ * @param nonce that of its start, from the history check; 0 before that check
  */
 public record PeerIdentity(
     NodeId id,
@@ -27,43 +26,24 @@ public record PeerIdentity(
     long maxFrameBytes,
     boolean durable,
     boolean hasRedisPort,
-    boolean knowsFailover,
     @Nullable SiteLink uplink,
     long nonce) {
 
-  /** Creates the identity of a node of this site and of this release. */
+  /** Creates the identity of a node of this site. */
   public PeerIdentity(
       NodeId id, long incarnation, String name, Seed address, long maxFrameBytes, boolean durable) {
-    this(id, incarnation, name, address, maxFrameBytes, durable, false, true, null, 0);
+    this(id, incarnation, name, address, maxFrameBytes, durable, false, null, 0);
   }
 
   /** Returns this identity for a node of a neighbouring site. */
   public PeerIdentity across(SiteLink link) {
     return new PeerIdentity(
-        id,
-        incarnation,
-        name,
-        address,
-        maxFrameBytes,
-        durable,
-        hasRedisPort,
-        knowsFailover,
-        link,
-        nonce);
+        id, incarnation, name, address, maxFrameBytes, durable, hasRedisPort, link, nonce);
   }
 
   public PeerIdentity withNonce(long ofStart) {
     return new PeerIdentity(
-        id,
-        incarnation,
-        name,
-        address,
-        maxFrameBytes,
-        durable,
-        hasRedisPort,
-        knowsFailover,
-        uplink,
-        ofStart);
+        id, incarnation, name, address, maxFrameBytes, durable, hasRedisPort, uplink, ofStart);
   }
 
   public NodeInfo info() {

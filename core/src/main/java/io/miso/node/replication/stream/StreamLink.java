@@ -31,8 +31,6 @@ public final class StreamLink implements StreamHandler {
   private @Nullable Throwable closedBy;
   private @Nullable PeerStream stream;
   private volatile @Nullable Goodbye farewell;
-  private volatile boolean checksHistory;
-  private volatile boolean knowsTriggers;
   private volatile boolean followsRecovery;
   private final AtomicLong frames = new AtomicLong();
 
@@ -68,10 +66,6 @@ public final class StreamLink implements StreamHandler {
   @Override
   public CompletionStage<Void> onFrame(PeerFrame frame) {
     frames.incrementAndGet();
-    if (frame.hasHello()) {
-      checksHistory = frame.getHello().getChecksHistory();
-      knowsTriggers = frame.getHello().getKnowsTriggers();
-    }
     if (frame.hasGoodbye()) {
       farewell = frame.getGoodbye();
     }
@@ -114,16 +108,6 @@ public final class StreamLink implements StreamHandler {
 
   public void close() {
     stream().close();
-  }
-
-  /** Returns true if the peer's Hello has announced the history check. */
-  public boolean checksHistory() {
-    return checksHistory;
-  }
-
-  /** Returns true if the peer's Hello has announced triggers. */
-  public boolean knowsTriggers() {
-    return knowsTriggers;
   }
 
   /** Notes that this node has just recovered from old data. */

@@ -45,19 +45,16 @@ final class PositionsCoreTest {
   }
 
   @Test
-  void restart_keepsPositionsEpochsAndTheCollectedNumber() throws IOException {
+  void restart_keepsPositionsAndEpochs() throws IOException {
     long epoch = positions.epochs().current();
     advance("f", PEER, FIRST);
     advance("f", UPLINK, new Position(4, 4, 4));
-    positions.noteCollected("f", 8);
-    positions.noteCollected("f", 6);
     positions.storeIfDue(0, function -> true);
 
     commitAndRestart();
 
     assertThat(positions.get("f", PEER)).isEqualTo(FIRST);
     assertThat(positions.get("f", UPLINK)).isEqualTo(new Position(4, 4, 4));
-    assertThat(positions.collected("f")).isEqualTo(8);
     assertThat(positions.epochs().current()).isGreaterThan(epoch);
     assertThat(positions.epochs().covered(new Position(epoch, 0, 0))).isZero();
   }
