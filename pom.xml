@@ -63,8 +63,9 @@
     <grpc.version>1.85.1</grpc.version>
     <!-- As grpc-protobuf has it. -->
     <google.rpc.version>2.64.1</google.rpc.version>
-    <!-- The newest of which the executables were published; its output runs on any later runtime. -->
-    <grpc.codegen.version>1.83.1</grpc.codegen.version>
+    <!-- The lowest supported versions (docs/frameworks.md). They generate the code, which does not run on older libraries. -->
+    <protobuf.lowest.version>4.33.2</protobuf.lowest.version>
+    <grpc.lowest.version>1.79.0</grpc.lowest.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.5.38</logback.version>
     <micrometer.version>1.18.0</micrometer.version>

@@ -101,7 +101,7 @@
         <artifactId>protobuf-maven-plugin</artifactId>
         <version>3.10.3</version>
         <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
+          <protocVersion>${protobuf.lowest.version}</protocVersion>
           <sourceDirectories>
             <sourceDirectory>${project.basedir}/../src/main/protobuf</sourceDirectory>
           </sourceDirectories>
@@ -112,7 +112,7 @@
             <binaryMavenPlugin>
               <groupId>io.grpc</groupId>
               <artifactId>protoc-gen-grpc-java</artifactId>
-              <version>${grpc.codegen.version}</version>
+              <version>${grpc.lowest.version}</version>
               <options>@generated=omit</options>
             </binaryMavenPlugin>
             <binaryMavenPlugin>
