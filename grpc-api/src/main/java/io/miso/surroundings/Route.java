@@ -10,7 +10,9 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A name resolver that connects a gRPC channel directly to the addresses of a node's host. By
@@ -24,9 +26,10 @@ public final class Route extends NameResolver.Factory {
   public static final String TARGET = SCHEME + ":///node";
 
   private final Address address;
+  private final AtomicInteger skipped = new AtomicInteger();
 
-  private Route(Address address) {
-    this.address = address;
+  public Route(String host, int port) {
+    this.address = new Address(host, port);
   }
 
   /**
@@ -34,14 +37,25 @@ public final class Route extends NameResolver.Factory {
    *
    * @param builder a builder for {@link #TARGET}
    */
-  @SuppressWarnings("deprecation") // the alternative is a process-wide registry
   public static <T extends ManagedChannelBuilder<T>> T to(String host, int port, T builder) {
-    return builder.nameResolverFactory(new Route(new Address(host, port)));
+    new Route(host, port).configure(builder);
+    return builder;
+  }
+
+  /** Makes a builder for {@link #TARGET} use this route. */
+  @SuppressWarnings("deprecation") // the alternative is a process-wide registry
+  public void configure(ManagedChannelBuilder<?> builder) {
+    builder.nameResolverFactory(this);
+  }
+
+  /** Moves the host's first address to the end of later results, because it does not respond. */
+  public void preferNextAddress() {
+    skipped.incrementAndGet();
   }
 
   @Override
   public NameResolver newNameResolver(URI target, NameResolver.Args args) {
-    return new Resolver(address, args);
+    return new Resolver(args);
   }
 
   @Override
@@ -49,14 +63,12 @@ public final class Route extends NameResolver.Factory {
     return SCHEME;
   }
 
-  private static final class Resolver extends NameResolver {
-    private final Address address;
+  private final class Resolver extends NameResolver {
     private final Args args;
     private Listener2 listener;
     private boolean isAsking;
 
-    Resolver(Address address, Args args) {
-      this.address = address;
+    Resolver(Args args) {
       this.args = args;
     }
 
@@ -85,7 +97,9 @@ public final class Route extends NameResolver.Factory {
 
     private void resolve() {
       try {
-        List<EquivalentAddressGroup> found = Arrays.stream(InetAddress.getAllByName(address.host()))
+        List<InetAddress> hosts = Arrays.asList(InetAddress.getAllByName(address.host()));
+        Collections.rotate(hosts, -skipped.get());
+        List<EquivalentAddressGroup> found = hosts.stream()
             .map(each -> new EquivalentAddressGroup(new InetSocketAddress(each, address.port())))
             .toList();
         ResolutionResult result = ResolutionResult.newBuilder()

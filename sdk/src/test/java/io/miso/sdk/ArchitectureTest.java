@@ -35,6 +35,12 @@ final class ArchitectureTest {
       .dependOnClassesThat(
           resideInAnyPackage("io.grpc..", "io.miso.grpc..", "com.google.protobuf.."));
 
+  /** An application's BOM chooses the version of grpc-java, and these packages change with it. */
+  @ArchTest
+  static final ArchRule grpc_isUsedThroughItsPublicApi = noClasses()
+      .should()
+      .dependOnClassesThat(resideInAnyPackage("io.grpc.netty..", "io.grpc.internal.."));
+
   @ArchTest
   static final ArchRule jacksonAlone_knowsJackson = noClasses()
       .that()

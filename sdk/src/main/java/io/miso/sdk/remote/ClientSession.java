@@ -37,7 +37,7 @@ final class ClientSession implements OpResult.Stage.Guard {
   private static final Duration LONGEST_TICK = Duration.ofMillis(50);
   private static final String CLOSED = "this Miso is closed";
 
-  private final SessionThread thread = new SessionThread();
+  private final SessionThread thread;
 
   final Endings endings;
   private final ConnectionSettings settings;
@@ -69,10 +69,23 @@ final class ClientSession implements OpResult.Stage.Guard {
     this.settings = settings;
     this.endings = new Endings(settings.address());
     this.core = new SessionCore(settings, endings);
-    this.connection = new Connection(settings, thread);
     Duration tenth = Duration.ofNanos(Call.nanos(settings.callTimeout()) / 10);
     this.tick = tenth.compareTo(LONGEST_TICK) < 0 ? tenth.plusMillis(1) : LONGEST_TICK;
+    this.thread = SessionThread.start(this::taskFailed);
+    try {
+      this.connection = new Connection(settings, thread);
+    } catch (RuntimeException | Error e) {
+      thread.end();
+      thread.awaitEnd(CLOSING_TIME);
+      throw e;
+    }
     thread.executeUnlessEnded(this::connect);
+  }
+
+  private void taskFailed(Throwable failure) {
+    System.getLogger(ClientSession.class.getName())
+        .log(System.Logger.Level.ERROR, "a task of the MISO session failed", failure);
+    first.completeExceptionally(failure);
   }
 
   /**
@@ -92,8 +105,10 @@ final class ClientSession implements OpResult.Stage.Guard {
       throw new MisoException.Unavailable(
           Endings.notReached(settings.address(), lastFailure + "; tried for " + millis + " ms"), e);
     } catch (ExecutionException e) {
-      throw new MisoException.NotAllowed(
-          String.valueOf(Objects.requireNonNull(e.getCause()).getMessage()), e);
+      Throwable cause = Objects.requireNonNull(e.getCause());
+      throw cause instanceof MisoException
+          ? new MisoException.NotAllowed(String.valueOf(cause.getMessage()), e)
+          : RemoteConnector.startFailure(cause);
     }
   }
 
@@ -178,11 +193,8 @@ final class ClientSession implements OpResult.Stage.Guard {
     }
     thread.executeUnlessEnded(this::leave);
     if (!thread.isCurrent()) {
-      try {
-        thread.awaitEnd(CLOSING_TIME.multipliedBy(3));
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      }
+      thread.awaitEnd(CLOSING_TIME.multipliedBy(3));
+      connection.awaitClosed(CLOSING_TIME);
     }
   }
 
@@ -328,6 +340,7 @@ final class ClientSession implements OpResult.Stage.Guard {
     thread.schedule(
         () -> {
           if (stream == next && !core.isUp()) {
+            connection.timedOut();
             next.cancel("no response within " + settings.connectTimeout().toMillis() + " ms");
           }
         },

@@ -2,9 +2,7 @@ package io.miso.sdk.remote;
 
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
-import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
+import io.grpc.ManagedChannelBuilder;
 import io.miso.sdk.ConnectionSettings;
 import io.miso.surroundings.Route;
 import java.time.Duration;
@@ -32,24 +30,35 @@ final class Connection {
   /** A safety limit, above the largest value that a node accepts. */
   static final int LARGEST_FRAME_BYTES = 128 << 20;
 
+  /** Whether gRPC's copy of Netty reports its buffers to the flight recorder. */
+  private static final String RECORDER_EVENTS = "io.grpc.netty.shaded.io.netty.jfr.enabled";
+
+  static {
+    // Registering those events takes a large part of a short function's startup.
+    if (System.getProperty(RECORDER_EVENTS) == null) {
+      System.setProperty(RECORDER_EVENTS, "false");
+    }
+  }
+
   private final SessionThread thread;
+  private final Route route;
   final ManagedChannel channel;
   private final Backoff backoff = new Backoff(SHORTEST_PAUSE, new SplittableRandom());
+  private final Duration connectTimeout;
+  private long restartedNanos = System.nanoTime();
   private int turn;
 
   Connection(ConnectionSettings settings, SessionThread thread) {
     this.thread = thread;
-    int connectMillis =
-        (int) Math.max(1, Math.min(settings.connectTimeout().toMillis(), Integer.MAX_VALUE));
-    channel = Route.to(
-            settings.host(), settings.port(), NettyChannelBuilder.forTarget(Route.TARGET))
+    connectTimeout = settings.connectTimeout();
+    route = new Route(settings.host(), settings.port());
+    ManagedChannelBuilder<?> builder = ManagedChannelBuilder.forTarget(Route.TARGET);
+    route.configure(builder);
+    channel = builder
         .usePlaintext()
         .disableServiceConfigLookUp()
-        .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectMillis)
         .keepAliveTime(KEEPALIVE_INTERVAL.toSeconds(), TimeUnit.SECONDS)
         .maxInboundMessageSize(LARGEST_FRAME_BYTES)
-        .eventLoopGroup(thread.group())
-        .channelType(NioSocketChannel.class)
         .directExecutor()
         .build();
   }
@@ -79,17 +88,29 @@ final class Connection {
     thread.schedule(
         () -> {
           if (mine == turn) {
-            channel.resetConnectBackoff();
+            reconnect();
             once(mine, attempt);
           }
         },
         backoff.next(isExpected ? LONGEST_WHILE_EXPECTED : LONGEST_PAUSE));
   }
 
+  private void reconnect() {
+    long nowNanos = System.nanoTime();
+    if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE
+        && nowNanos - restartedNanos > connectTimeout.toNanos()) {
+      // This state can hide a pending attempt, which gRPC would pursue for 30 s.
+      restartedNanos = nowNanos;
+      channel.enterIdle();
+    } else {
+      channel.resetConnectBackoff();
+    }
+  }
+
   private void onceConnected(ConnectivityState last, int mine, Runnable attempt) {
     channel.notifyWhenStateChanged(
         last,
-        () -> thread.run(() -> {
+        () -> thread.executeUnlessEnded(() -> {
           ConnectivityState state = channel.getState(false);
           if (state == ConnectivityState.READY) {
             once(mine, attempt);
@@ -106,6 +127,14 @@ final class Connection {
     }
   }
 
+  /** Abandons a pending attempt to connect, for which gRPC has no configurable timeout. */
+  void timedOut() {
+    if (channel.getState(false) == ConnectivityState.CONNECTING) {
+      route.preferNextAddress();
+      channel.enterIdle();
+    }
+  }
+
   /** Closes the gRPC connection, which a session with a direct connection does not need. */
   void idle() {
     channel.enterIdle();
@@ -114,6 +143,15 @@ final class Connection {
   void close() {
     turn++;
     channel.shutdownNow();
+  }
+
+  /** Waits until gRPC has closed its sockets. */
+  void awaitClosed(Duration timeout) {
+    try {
+      channel.awaitTermination(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   /** Capped exponential backoff, with jitter so that clients do not reconnect all at once. */

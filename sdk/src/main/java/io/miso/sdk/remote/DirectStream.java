@@ -1,9 +1,6 @@
 package io.miso.sdk.remote;
 
 import io.grpc.Status;
-import io.grpc.netty.shaded.io.netty.channel.IoRegistration;
-import io.grpc.netty.shaded.io.netty.channel.nio.NioIoOps;
-import io.grpc.netty.shaded.io.netty.channel.nio.NioSelectableChannelIoHandle;
 import io.miso.direct.FrameReader;
 import io.miso.direct.FrameWriter;
 import io.miso.grpc.session.v1.ClientFrame;
@@ -43,7 +40,7 @@ final class DirectStream implements NodeStream {
   /** The selector on which {@link #reading} waits. */
   private final Selector callers;
 
-  private final IoRegistration registration;
+  private final SelectionKey registration;
 
   /** The caller that reads instead of the session's thread. */
   private volatile @Nullable Thread reading;
@@ -57,7 +54,6 @@ final class DirectStream implements NodeStream {
   private int silentIntervals;
 
   /** Must run on the session's thread. Closes the channel if it fails. */
-  @SuppressWarnings("try") // Netty's handle is AutoCloseable, but is not used as a resource
   DirectStream(SocketChannel channel, SessionThread thread, ClientSession session)
       throws IOException {
     this.channel = channel;
@@ -70,12 +66,7 @@ final class DirectStream implements NodeStream {
       throw e;
     }
     channel.register(callers, SelectionKey.OP_READ);
-    registration = thread.register(new NioSelectableChannelIoHandle<>(channel) {
-      @Override
-      protected void handle(SocketChannel same, SelectionKey key) {
-        thread.run(DirectStream.this::serve);
-      }
-    });
+    registration = thread.register(channel, this::serve);
     updateInterest();
     thread.schedule(this::keepAlive, Connection.KEEPALIVE_INTERVAL);
   }
@@ -268,10 +259,9 @@ final class DirectStream implements NodeStream {
       return;
     }
     int operations = (isLent ? 0 : SelectionKey.OP_READ) | (isBlocked ? SelectionKey.OP_WRITE : 0);
-    registration.submit(NioIoOps.valueOf(operations));
-    if (operations != 0 && !thread.isCurrent()) {
-      // A selector sees a new interest only in its next round.
-      thread.executeUnlessEnded(() -> {});
+    registration.interestOps(operations);
+    if (operations != 0) {
+      thread.keyChanged();
     }
   }
 
@@ -288,10 +278,11 @@ final class DirectStream implements NodeStream {
     String failure = "";
     try (channel;
         callers) {
-      thread.executeUnlessEnded(registration::cancel);
+      registration.cancel();
     } catch (IOException e) {
       failure = "; closing the connection failed: " + e.getMessage();
     }
+    thread.keyChanged();
     session.closed(this, reason + failure, isRefused);
   }
 }

@@ -97,7 +97,7 @@ final class GrpcStream extends ClientCall.Listener<ServerFrame> implements NodeS
 
   @Override
   public void onMessage(ServerFrame frame) {
-    thread.run(() -> {
+    thread.executeUnlessEnded(() -> {
       if (!isOver) {
         call.request(1);
         session.received(this, frame);
@@ -107,7 +107,7 @@ final class GrpcStream extends ClientCall.Listener<ServerFrame> implements NodeS
 
   @Override
   public void onReady() {
-    thread.run(() -> {
+    thread.executeUnlessEnded(() -> {
       if (!isOver) {
         session.writable();
       }
@@ -116,7 +116,7 @@ final class GrpcStream extends ClientCall.Listener<ServerFrame> implements NodeS
 
   @Override
   public void onClose(Status status, Metadata trailers) {
-    thread.run(() ->
+    thread.executeUnlessEnded(() ->
         over(status.isOk() ? "the node closed the stream" : reason(status), isRefusal(status)));
   }
 

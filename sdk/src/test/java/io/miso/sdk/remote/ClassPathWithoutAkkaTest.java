@@ -15,10 +15,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A function that talks to a daemon gets what the SDK needs at run time and nothing optional. The build writes the dependency tree;
@@ -31,6 +34,9 @@ final class ClassPathWithoutAkkaTest {
       Pattern.compile(File.pathSeparator, Pattern.LITERAL);
   private static final Pattern NODE =
       Pattern.compile("([|+\\\\ -]*)([^:]+):([^:]+):jar:([^:]+):(compile|runtime)(.*)");
+
+  /** If a loader is collected, its Netty unregisters the native methods of the other tests' Netty. */
+  private static final List<ClassLoader> RETAINED = new ArrayList<>();
 
   @Test
   void requiredDependencies_holdNoAkka() throws IOException {
@@ -49,6 +55,7 @@ final class ClassPathWithoutAkkaTest {
     }
     try (URLClassLoader loader =
         new URLClassLoader(requiredClassPath(), ClassLoader.getPlatformClassLoader())) {
+      RETAINED.add(loader);
       assertThatExceptionOfType(ClassNotFoundException.class)
           .isThrownBy(() -> loader.loadClass("akka.actor.typed.ActorSystem"));
       assertThatExceptionOfType(ClassNotFoundException.class)
@@ -60,6 +67,43 @@ final class ClassPathWithoutAkkaTest {
 
       assertThat(reader.getClass().getClassLoader()).isSameAs(loader);
       assertThat(reader.getAsLong()).isEqualTo(42);
+    } finally {
+      node.close();
+    }
+  }
+
+  /** These classes are first needed before the session's thread starts, after that, and on it. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "com.google.protobuf.RuntimeVersion",
+        "io.grpc.ManagedChannelBuilder",
+        "io.grpc.ClientCall$Listener"
+      })
+  void incompatibleLibrary_isNamed_andLeavesNoThread(String missing) throws Exception {
+    Set<Thread> before = Thread.getAllStackTraces().keySet();
+    StrictServer node = StrictServer.open();
+    try (URLClassLoader loader =
+        new URLClassLoader(requiredClassPath(), ClassLoader.getPlatformClassLoader()) {
+          @Override
+          protected Class<?> findClass(String name) throws ClassNotFoundException {
+            if (name.equals(missing)) {
+              throw new ClassNotFoundException(name);
+            }
+            return super.findClass(name);
+          }
+        }) {
+      RETAINED.add(loader);
+      LongSupplier reader = (LongSupplier) loader
+          .loadClass(IsolatedFunction.class.getName())
+          .getMethod("reader", int.class)
+          .invoke(null, node.port());
+
+      assertThatExceptionOfType(IllegalStateException.class)
+          .isThrownBy(reader::getAsLong)
+          .withMessageContainingAll(missing.replace('.', '/'), "check the versions");
+      assertThat(Thread.getAllStackTraces().keySet())
+          .noneMatch(thread -> !before.contains(thread) && thread.getName().startsWith("miso"));
     } finally {
       node.close();
     }
