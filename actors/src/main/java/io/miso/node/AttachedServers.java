@@ -1,6 +1,7 @@
 package io.miso.node;
 
 import io.miso.grpc.node.v1.StatusResponse;
+import io.miso.node.identity.NodeClock;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -44,12 +45,14 @@ final class AttachedServers {
   /** Drains and then stops the servers. The stage never fails, and completes within a second unless commands may be relayed to a primary. */
   CompletionStage<?> shutDown(boolean mayRelay) {
     Duration timeout = mayRelay ? RELAYED_DRAIN_TIMEOUT : DRAIN_TIMEOUT;
-    return Farewell.within("finishing Redis commands", timeout, all(AttachedServer::drain))
+    return Farewell.within(
+            NodeClock.system(), "finishing Redis commands", timeout, all(AttachedServer::drain))
         .thenCompose(drained -> stop());
   }
 
   CompletionStage<?> stop() {
-    return Farewell.within("closing the Redis port", STOP_TIMEOUT, all(AttachedServer::stop));
+    return Farewell.within(
+        NodeClock.system(), "closing the Redis port", STOP_TIMEOUT, all(AttachedServer::stop));
   }
 
   private CompletionStage<?> all(Function<AttachedServer, CompletionStage<?>> step) {

@@ -4,12 +4,16 @@ import akka.Done;
 import io.miso.crdt.CrdtType;
 import io.miso.node.actor.Life;
 import io.miso.node.actor.Lives;
+import io.miso.node.identity.NodeClock;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.replication.peer.Handoff;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,12 +35,73 @@ final class Farewell {
   /** A write that waits for a silent primary must not use up the time for all other changes. */
   private static final Duration CALLS_TIMEOUT = Duration.ofMillis(500);
 
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(1);
+
+  /** Shorter than the time that Docker allows, so that the log explains a kill during the handoff. */
+  private static final Duration SLOW_HANDOFF = Duration.ofSeconds(5);
+
   private final Lives lives;
   private final LocalOperations operations;
 
   Farewell(Lives lives, LocalOperations operations) {
     this.lives = lives;
     this.operations = operations;
+  }
+
+  /** Moves the node's roles and the bulk of its data to peers, while it still serves. The stage never fails. */
+  CompletionStage<Done> begin() {
+    CompletableFuture<Void> notice =
+        lives.clock().after(SLOW_HANDOFF.toMillis(), () -> onHandoff(this::reportSlow));
+    return handOff(unconfirmed -> notice.cancel(false))
+        .thenCombine(rolesMoved(), (one, other) -> other);
+  }
+
+  /** Refuses further operations, passes the last changes to the peers, and notifies them. The stage never fails. */
+  CompletionStage<Done> finish() {
+    operations.leave();
+    return within("replicating pending changes", DRAIN_TIMEOUT, drained())
+        .thenCompose(done ->
+            hasStorage() ? CompletableFuture.completedStage(done) : handOff(this::reportLoss))
+        .thenCompose(done -> within("notifying peers", LEAVE_TIMEOUT, said()));
+  }
+
+  private boolean hasStorage() {
+    return lives.node().storage().isPresent();
+  }
+
+  private CompletionStage<Done> handOff(Consumer<List<String>> ended) {
+    CompletableFuture<List<String>> round = new CompletableFuture<>();
+    onHandoff(handoff -> handoff.run(round::complete));
+    return within(
+        "handing data to peers",
+        Handoff.TIMEOUT.plus(SLOW_HANDOFF),
+        CompletableFuture.anyOf(round.thenAccept(ended), lives.over().toCompletableFuture()));
+  }
+
+  private void onHandoff(Consumer<Handoff> action) {
+    Life life = lives.current();
+    life.peers().tell(peers -> action.accept(peers.handoff(life.functions())));
+  }
+
+  private void reportSlow(Handoff handoff) {
+    if (!hasStorage() && !handoff.unconfirmed().isEmpty()) {
+      log.warn(
+          "still handing the data of {} to a peer; it is only in memory, so killing this process now can lose it",
+          handoff.unconfirmed());
+    }
+  }
+
+  private void reportLoss(List<String> unconfirmed) {
+    for (String function : unconfirmed) {
+      int objects = lives.table().countObjects(function);
+      if (objects > 0) {
+        log.warn(
+            "could not hand function '{}' ({} objects) to a running peer, so the data that no other node has is lost. Start another node first, or set MISO_DATA_DIR.",
+            function,
+            objects);
+      }
+    }
   }
 
   /**
@@ -116,22 +181,28 @@ final class Farewell {
   }
 
   /** Returns a stage that completes when the given one succeeds, fails or times out. */
-  static CompletionStage<Done> within(String what, Duration timeout, CompletionStage<?> stage) {
+  CompletionStage<Done> within(String what, Duration timeout, CompletionStage<?> stage) {
+    return within(lives.clock(), what, timeout, stage);
+  }
+
+  static CompletionStage<Done> within(
+      NodeClock clock, String what, Duration timeout, CompletionStage<?> stage) {
     // Asked on the node's thread, because a daemon mutes its scratch nodes by thread, and the
     // timer's thread is shared.
     Logger logger = log.isWarnEnabled() ? log : NOPLogger.NOP_LOGGER;
-    return stage
-        .thenApply(done -> Done.getInstance())
-        .toCompletableFuture()
-        .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-        .exceptionally(failure -> {
-          if (failure instanceof TimeoutException) {
-            logger.warn(
-                "shutdown step '{}' timed out after {} ms; continuing", what, timeout.toMillis());
-          } else {
-            logger.warn("shutdown step '{}' failed", what, failure);
-          }
-          return Done.getInstance();
-        });
+    CompletableFuture<Done> step =
+        stage.thenApply(done -> Done.getInstance()).toCompletableFuture();
+    CompletableFuture<Void> timer =
+        clock.after(timeout.toMillis(), () -> step.completeExceptionally(new TimeoutException()));
+    var unused = step.whenComplete((done, failure) -> timer.cancel(false));
+    return step.exceptionally(failure -> {
+      if (failure instanceof TimeoutException) {
+        logger.warn(
+            "shutdown step '{}' timed out after {} ms; continuing", what, timeout.toMillis());
+      } else {
+        logger.warn("shutdown step '{}' failed", what, failure);
+      }
+      return Done.getInstance();
+    });
   }
 }

@@ -233,7 +233,7 @@ public final class LocalOperations implements NodeOperations {
   public Optional<Outcome> readNow(CrdtKey key) {
     @Nullable CrdtHandle handle = lives.table().here(key);
     Optional<Crdt<?>> readable = handle == null ? Optional.empty() : handle.readable(lives.clock());
-    if (router.hasFailover(key.object().function())) {
+    if (switches.leaving || router.hasFailover(key.object().function())) {
       return Optional.empty();
     }
     if (handle != null && readable.isPresent()) {
@@ -328,6 +328,11 @@ public final class LocalOperations implements NodeOperations {
   @Override
   public @Nullable Object way(CrdtKey key) {
     return lives.objects().active(key);
+  }
+
+  /** Returns the number of operations so far. */
+  long count() {
+    return operations.sum();
   }
 
   BatchCalls batches() {

@@ -12,6 +12,7 @@ import io.miso.node.actor.NodeSystem;
 import io.miso.node.endpoint.CallObserver;
 import io.miso.node.endpoint.NodeServices;
 import io.miso.node.engine.Databases;
+import io.miso.node.function.OpenClients;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.inspection.Inspection;
 import io.miso.node.operation.NodeOperations;
@@ -49,10 +50,8 @@ import org.slf4j.LoggerFactory;
  * directory, the node stores its id and its CRDTs there. Otherwise it keeps them only in memory and
  * gets a new id at every start. This class is thread-safe.
  */
-public final class MisoNode implements AutoCloseable, DatabaseHost {
+public final class MisoNode implements AutoCloseable, DatabaseHost, LocalNode {
   private static final Logger log = LoggerFactory.getLogger(MisoNode.class);
-
-  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
 
   /** Time for the server to send queued responses, which it drops when it closes a connection. */
   private static final Duration LAST_ANSWERS = Duration.ofMillis(200);
@@ -62,7 +61,6 @@ public final class MisoNode implements AutoCloseable, DatabaseHost {
    */
   private static final Duration MOVE_TIMEOUT = Duration.ofSeconds(1);
 
-  private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration UNBIND_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
@@ -80,6 +78,8 @@ public final class MisoNode implements AutoCloseable, DatabaseHost {
   private final AttachedServers attached;
   private final Farewell farewell;
   private final HealthMonitor health;
+  private final OpenClients clients;
+  private final ShutdownHook hook;
   private final AtomicBoolean leaving = new AtomicBoolean();
   private final AtomicBoolean stopping = new AtomicBoolean();
   private final CompletableFuture<Done> left = new CompletableFuture<>();
@@ -110,14 +110,20 @@ public final class MisoNode implements AutoCloseable, DatabaseHost {
     this.attached = operations.attached();
     this.farewell = new Farewell(lives, operations);
     this.health = new HealthMonitor(system, lives);
+    this.clients = new OpenClients(embedded);
+    this.hook = new ShutdownHook(this::close, operations::count, stopped);
     firstRound.thenRun(this::publishHealth);
     health.repeat(this::checkHealth);
+    system.every(lives.settings().functions().checkInterval(), clients::renewLeases);
+    if (system.isOwn()) {
+      hook.install();
+    }
     system.leavesWithHost(this::leave, this::stop);
     lives.over().thenRun(this::actorsStopped);
   }
 
   /**
-   * Starts a node in its own actor system and blocks until the node is listening.
+   * Starts a node in its own actor system and blocks until the node is listening. The node {@linkplain #close closes} when the JVM shuts down.
    *
    * @throws NodeStartException if the node cannot start, for example because its port is in use
    */
@@ -156,7 +162,7 @@ public final class MisoNode implements AutoCloseable, DatabaseHost {
    */
   public static MisoNode start(
       NodeSettings settings, BiConsumer<ActorSystem<?>, ServerSettings> early, Runnable withheld) {
-    return NodeLauncher.start(settings, NodeSystem.own(), early, withheld);
+    return NodeLauncher.start(settings, NodeSystem::own, early, withheld);
   }
 
   /**
@@ -170,7 +176,8 @@ public final class MisoNode implements AutoCloseable, DatabaseHost {
    * @throws NodeStartException if the node cannot start, for example because its port is in use
    */
   public static MisoNode start(NodeSettings settings, ClassicActorSystemProvider host) {
-    return NodeLauncher.start(settings, NodeSystem.in(host), (system, server) -> {}, () -> {});
+    return NodeLauncher.start(
+        settings, () -> NodeSystem.in(host), (system, server) -> {}, () -> {});
   }
 
   /**
@@ -237,6 +244,27 @@ public final class MisoNode implements AutoCloseable, DatabaseHost {
   @Override
   public NodeOperations operations() {
     return embedded;
+  }
+
+  @Override
+  public NodeOperations forFunctions() {
+    return embedded;
+  }
+
+  @Override
+  public OpenClients clients() {
+    return clients;
+  }
+
+  @Override
+  public CompletionStage<Void> whenLoaded(String function) {
+    // Asynchronous, because the application's callbacks must not run on the timer's thread.
+    return InitialLoad.await(lives, function).whenCompleteAsync((loaded, failure) -> {});
+  }
+
+  /** Keeps the node running when the JVM shuts down, for an application that calls {@link #close} from a shutdown hook of its own. */
+  public void removeShutdownHook() {
+    hook.remove();
   }
 
   /**
@@ -356,6 +384,7 @@ public final class MisoNode implements AutoCloseable, DatabaseHost {
   }
 
   /** Returns the address advertised to peers if one is configured, otherwise the bound address. */
+  @Override
   public String host() {
     return host;
   }
@@ -455,8 +484,9 @@ public final class MisoNode implements AutoCloseable, DatabaseHost {
   }
 
   /**
-   * Shuts the node down cleanly: it moves its primaries, rejects further operations, sends pending changes to reachable
-   * peers, notifies them and stops. Blocks for at most about thirty seconds, or a minute with triggers. If the thread is
+   * Shuts the node down cleanly: it moves its primaries, hands its data to running peers, rejects further operations, notifies the
+   * peers and stops. Blocks for at most about thirty seconds, or a minute with triggers. A node without storage waits up to two minutes more while a peer
+   * receives the only copy of its data, and logs the functions that no peer has taken. If the thread is
    * interrupted, the shutdown continues in the background. This method is idempotent.
    */
   @Override
@@ -512,7 +542,7 @@ public final class MisoNode implements AutoCloseable, DatabaseHost {
         .thenCompose(begun -> {
           var unusedMoving = services.moveOut();
           var unused = farewell.said();
-          return Farewell.within(
+          return farewell.within(
               "closing connections",
               MOVE_TIMEOUT.plus(MOVE_TIMEOUT),
               listening.terminate(MOVE_TIMEOUT));
@@ -522,7 +552,7 @@ public final class MisoNode implements AutoCloseable, DatabaseHost {
           attached.addresses().forEach(address -> handOver.forward(address, successor));
           operations.leave();
           lives.stop();
-          return Farewell.within("stopping", STOP_TIMEOUT, lives.over());
+          return farewell.within("stopping", STOP_TIMEOUT, lives.over());
         })
         .toCompletableFuture()
         .join();
@@ -543,13 +573,11 @@ public final class MisoNode implements AutoCloseable, DatabaseHost {
 
   /**
    * Leaves the cluster. Sessions get their outstanding responses before anything is refused. Their
-   * clients then wait for the next node at this address, and no call fails if it starts soon. This
-   * takes at most four seconds, usually far less, plus
-   * 13 if a successor for a primary is behind, or 40 if a trigger's receiver is slow. Each phase of a coordinated shutdown allows five.
+   * clients then wait for the next node at this address, and no call fails if it starts soon.
    */
   private CompletionStage<Done> leave() {
     if (leaving.compareAndSet(false, true)) {
-      var unused = farewell.rolesMoved().thenRun(this::stopServing);
+      var unused = farewell.begin().thenRun(this::stopServing);
     }
     return left;
   }
@@ -558,7 +586,8 @@ public final class MisoNode implements AutoCloseable, DatabaseHost {
     boolean isUsed = services.sessions() > 0;
     services.leave();
     CompletionStage<?> detached = attached.shutDown(farewell.knowsPrimaries());
-    Farewell.within(
+    farewell
+        .within(
             "finishing client requests",
             MOVE_TIMEOUT,
             listening
@@ -568,11 +597,7 @@ public final class MisoNode implements AutoCloseable, DatabaseHost {
                     ? Farewell.after(LAST_ANSWERS)
                     : CompletableFuture.completedStage(Done.getInstance())))
         .thenCompose(moved -> detached)
-        .thenCompose(moved -> {
-          operations.leave();
-          return Farewell.within("replicating pending changes", DRAIN_TIMEOUT, farewell.drained());
-        })
-        .thenCompose(done -> Farewell.within("notifying peers", LEAVE_TIMEOUT, farewell.said()))
+        .thenCompose(moved -> farewell.finish())
         .thenRun(() -> left.complete(Done.getInstance()));
   }
 
@@ -580,14 +605,14 @@ public final class MisoNode implements AutoCloseable, DatabaseHost {
     if (stopping.compareAndSet(false, true)) {
       CompletionStage<?> closed = handOver.hasBegun()
           ? handOver.lastCallers()
-          : Farewell.within(
+          : farewell.within(
               "closing connections",
               UNBIND_TIMEOUT.plusSeconds(1),
               listening.terminate(UNBIND_TIMEOUT));
       closed
           .thenCompose(done -> {
             lives.stop();
-            return Farewell.within(
+            return farewell.within(
                 "stopping",
                 STOP_TIMEOUT,
                 lives
@@ -604,6 +629,10 @@ public final class MisoNode implements AutoCloseable, DatabaseHost {
   }
 
   private void end() {
+    if (!hook.isRunning()) {
+      lives.table().endWatches();
+    }
+    hook.remove();
     ended.complete(Done.getInstance());
     stopped.complete(Done.getInstance());
   }

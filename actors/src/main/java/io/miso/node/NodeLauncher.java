@@ -9,7 +9,9 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.settings.ServerSettings;
 import akka.japi.function.Function;
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
 import io.grpc.Status;
+import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.node.actor.EventLoops;
 import io.miso.node.actor.Lives;
 import io.miso.node.actor.NodeAssembly;
@@ -37,6 +39,7 @@ import io.miso.node.settings.NodeSettings.Connections;
 import io.miso.node.settings.NodeSettings.DiscoveryMethod;
 import io.miso.node.settings.NodeSettings.Security.OpenTo;
 import io.miso.node.settings.NodeSettings.Seed;
+import io.miso.node.settings.SettingsFiles;
 import io.miso.node.socket.DirectServer;
 import io.miso.node.socket.PeerPort;
 import io.miso.node.socket.SocketLoop;
@@ -64,6 +67,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -116,15 +120,29 @@ final class NodeLauncher {
    */
   static MisoNode start(
       NodeSettings settings,
-      NodeSystem system,
+      Supplier<NodeSystem> system,
       BiConsumer<ActorSystem<?>, ServerSettings> early,
       Runnable withheld) {
-    NodeLauncher launcher = new NodeLauncher(settings, system, withheld);
     try {
-      early.accept(system.system(), launcher.besideGrpc());
-      return launcher.start();
-    } catch (RuntimeException e) {
-      launcher.undo();
+      // On an actor's thread, Akka would answer an incompatible protobuf-java by ending the JVM.
+      var unused = PeerFrame.getDescriptor();
+      return new NodeLauncher(settings, system.get(), withheld).startOrUndo(early);
+    } catch (ConfigException.Missing e) {
+      throw new NodeStartException(e.getMessage() + ". " + SettingsFiles.MERGE_ADVICE, e);
+    } catch (LinkageError e) {
+      throw new NodeStartException(
+          "a library is missing or has an incompatible version (see docs/frameworks.md): "
+              + (e.getCause() == null ? e : e.getCause()),
+          e);
+    }
+  }
+
+  private MisoNode startOrUndo(BiConsumer<ActorSystem<?>, ServerSettings> early) {
+    try {
+      early.accept(system.system(), besideGrpc());
+      return start();
+    } catch (RuntimeException | LinkageError e) {
+      undo(e);
       throw e;
     }
   }
@@ -134,11 +152,15 @@ final class NodeLauncher {
         settings.connections(), system.system().settings().config(), descriptors, limits);
   }
 
-  @SuppressWarnings("FutureReturnValueIgnored") // stopping does not fail
-  private void undo() {
-    started.thenAccept(Lives::stop);
-    system.end();
+  /** Waits for the actor system, so that the caller can retry or exit at once. */
+  private void undo(Throwable failure) {
+    var unused = started.thenAccept(Lives::stop);
     descriptors.close();
+    try {
+      await(system.end(), "the actor system did not stop", forFunctions());
+    } catch (NodeStartException e) {
+      failure.addSuppressed(e);
+    }
   }
 
   private MisoNode start() {
@@ -169,9 +191,8 @@ final class NodeLauncher {
         listening = withPeerPort(listening, tls, transport);
       }
       security.keepUpToDate(system, transport);
-      security.warn();
       return start(transport, listening, security);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | LinkageError e) {
       var unused = listening.unbind();
       listening.close();
       throw e;
@@ -182,6 +203,8 @@ final class NodeLauncher {
     int port = listening.address().getPort();
     transport.bound(listening.peerPort());
     NodeAssembly node = assemble(transport, port, listening.peerPort());
+    logStart(port);
+    security.warn();
     node.setAside().load();
     begin(node);
     Lives lives = await(started, "the actors of the node did not start", forFunctions());
@@ -232,6 +255,18 @@ final class NodeLauncher {
         system, lives, operations, served, listening, host, guard, handOver, descriptors);
   }
 
+  private void logStart(int port) {
+    NodeSettings.Storage storage = settings.storage();
+    LOG.info(
+        "node {} listens on {}; {}",
+        settings.nodeName(),
+        new Address(host(), port),
+        storage.mode() == NodeSettings.Storage.Mode.NONE
+            ? "data is in memory only: a restart loses any data that no peer has"
+            : "data is kept in " + storage.directory() + ", storage mode "
+                + storage.mode().name().toLowerCase(Locale.ROOT));
+  }
+
   /** Spreads connections over the event loops. */
   private Supplier<SocketLoop> nextLoop() {
     EventLoops loops = EventLoops.of(system.system());
@@ -261,7 +296,7 @@ final class NodeLauncher {
           started,
           EventLoops.of(system.system()),
           new HttpWebhooks(settings.triggers(), node.clock())));
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | LinkageError e) {
       node.storage().ifPresent(Storage::close);
       throw e;
     }
@@ -285,7 +320,7 @@ final class NodeLauncher {
         node.firstRound().areUpToDate(node.kept().copies().functions());
       }
       return node;
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | LinkageError e) {
       storage.ifPresent(Storage::close);
       throw e;
     }

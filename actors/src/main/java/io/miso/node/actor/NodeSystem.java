@@ -71,6 +71,11 @@ public final class NodeSystem {
     return system;
   }
 
+  /** Returns true if the system belongs to the node, and not to the application. */
+  public boolean isOwn() {
+    return own;
+  }
+
   public Materializer streams() {
     return streams;
   }
@@ -114,7 +119,9 @@ public final class NodeSystem {
       scheduled.add(shutdown.addCancellableTask(
           CoordinatedShutdown.PhaseServiceStop(), name + "-leaves", leave));
       scheduled.add(shutdown.addCancellableTask(
-          CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), name + "-stops", stop));
+          CoordinatedShutdown.PhaseBeforeActorSystemTerminate(),
+          name + "-stops",
+          () -> leave.get().thenCompose(left -> stop.get())));
     }
   }
 

@@ -10,6 +10,7 @@ import io.miso.node.runtime.Core;
 import io.miso.node.runtime.Mailbox;
 import io.miso.node.runtime.Runner;
 import io.miso.node.settings.Limit;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -193,6 +194,12 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
       successor.thenAccept(next -> next.tell(message));
     }
     return successor != null;
+  }
+
+  /** Announces that this node is shutting down, and which peers should keep its functions. */
+  public void setLeaving(Map<String, NodeId> keepers) {
+    own.setLeaving(keepers);
+    publishIf(true);
   }
 
   /** Removes an instance. Its function still runs here until the lease ends. */

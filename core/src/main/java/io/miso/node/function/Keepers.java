@@ -48,7 +48,7 @@ final class Keepers {
    * @param away absent nodes, which neither count as replicas nor are chosen
    */
   Set<String> chosen(Map<NodeId, FunctionRow> rows, Set<NodeId> away) {
-    Set<String> chosen = new TreeSet<>();
+    Set<String> chosen = requested(rows, away);
     if (minCopies > 1) {
       Map<NodeId, FunctionRow> present = new TreeMap<>(rows);
       present.keySet().removeIf(node -> away.contains(node) && !node.equals(self));
@@ -59,6 +59,19 @@ final class Keepers {
       });
     }
     return chosen;
+  }
+
+  /** Returns the functions that leaving nodes ask this node to keep. */
+  private Set<String> requested(Map<NodeId, FunctionRow> rows, Set<NodeId> away) {
+    Set<String> requested = new TreeSet<>();
+    rows.forEach((node, row) -> {
+      if (row.getIsLeaving() && !away.contains(node)) {
+        row.getFunctionsList().stream()
+            .filter(entry -> entry.getRequestedKeeper().equals(self.toBytes()))
+            .forEach(entry -> requested.add(entry.getFunction()));
+      }
+    });
+    return requested;
   }
 
   private boolean isChosen(String function, Copies copies, Set<NodeId> present) {

@@ -37,6 +37,8 @@ public final class OwnRow {
    */
   private final SortedMap<String, FunctionEntry> entries = new TreeMap<>();
 
+  private Map<String, NodeId> requestedKeepers = Map.of();
+  private boolean isLeaving;
   private long version = 1;
   private boolean hasUplinks;
   private boolean hasStorage;
@@ -141,6 +143,16 @@ public final class OwnRow {
     return true;
   }
 
+  /** Marks the node as leaving, and replaces the peers that it asks to keep its functions. */
+  void setLeaving(Map<String, NodeId> keepers) {
+    Set<String> before = requestedKeepers.keySet();
+    isLeaving = true;
+    requestedKeepers = keepers;
+    before.forEach(this::write);
+    keepers.keySet().forEach(this::write);
+    version++;
+  }
+
   public enum Registration {
     NEW,
     KNOWN,
@@ -218,6 +230,7 @@ public final class OwnRow {
         .setVersion(version)
         .addAllFunctions(entries.values())
         .setHasUplinks(hasUplinks)
+        .setIsLeaving(isLeaving)
         .setName(name)
         .setHasStorage(hasStorage)
         .setHasSiteTombstones(hasSiteTombstones)
@@ -267,6 +280,10 @@ public final class OwnRow {
         .setNodeIp(instance.nodeIp())
         .setRegisteredAtMs(instance.registeredAtMs())
         .setLastUsedMs(instance.lastUsedMs())));
+    NodeId keeper = requestedKeepers.get(function);
+    if (keeper != null) {
+      entry.setRequestedKeeper(keeper.toBytes());
+    }
     if (ordered.contains(function)) {
       entry.clearRuns().clearHolds().clearKeeps().setIsOrdered(true);
     }

@@ -6,6 +6,7 @@ import io.miso.grpc.session.v1.Request;
 import io.miso.grpc.session.v1.Response;
 import io.miso.grpc.session.v1.Sync;
 import io.miso.node.codec.SyncCodec;
+import io.miso.node.function.OpenClients;
 import io.miso.node.operation.BatchOutcome;
 import io.miso.node.operation.BatchStep;
 import io.miso.node.operation.NodeOperations;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /** Executes the client requests that involve more than one CRDT. */
 final class ObjectRequests {
   private final Sessions sessions;
-  private final Session.Instance instance;
+  private final OpenClients.Instance instance;
   private final Session session;
   private final KeyCodec keys;
   private final FrameRoom room;
@@ -154,9 +155,13 @@ final class ObjectRequests {
             .thenApply(deleted -> Response.newBuilder().setDeletedCount(deleted));
       case SYNC -> sync(request.getSync());
       case REGISTER ->
-        sessions.register(instance).thenApply(isNew -> Response.newBuilder().setRegistered(isNew));
+        sessions
+            .clients()
+            .register(instance)
+            .thenApply(isNew -> Response.newBuilder().setRegistered(isNew));
       case UNREGISTER ->
         sessions
+            .clients()
             .unregister(instance)
             .thenApply(known -> Response.newBuilder().setUnregistered(known));
       default -> refused(new Refused(Reason.INVALID, "kind", "unknown kind of request"));

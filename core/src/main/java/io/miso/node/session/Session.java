@@ -2,6 +2,7 @@ package io.miso.node.session;
 
 import io.miso.grpc.session.v1.Request;
 import io.miso.grpc.session.v1.Response;
+import io.miso.node.function.OpenClients.Instance;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.SessionId;
 import io.miso.node.security.Caller;
@@ -109,13 +110,6 @@ final class Session {
   private int unconfirmed;
 
   private long lastRequest;
-
-  /**
-   * The function instance that owns the session.
-   *
-   * @param replica a label; generated if the client gave none
-   */
-  record Instance(String function, String replica, String nodeName) {}
 
   /**
    * Creates a session.

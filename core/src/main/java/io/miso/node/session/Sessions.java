@@ -6,13 +6,14 @@ import io.miso.grpc.session.v1.Hello;
 import io.miso.grpc.session.v1.Limits;
 import io.miso.grpc.session.v1.Welcome;
 import io.miso.node.engine.watch.SentEntries;
+import io.miso.node.function.OpenClients;
+import io.miso.node.function.OpenClients.Instance;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.SessionId;
 import io.miso.node.security.Caller;
 import io.miso.node.security.Guard;
-import io.miso.node.session.Session.Instance;
 import io.miso.node.session.frame.SessionFault;
 import io.miso.node.session.frame.StepCodec;
 import io.miso.node.settings.ClientMemory;
@@ -64,8 +65,7 @@ public final class Sessions {
   private final LimitCounts refusals;
   private final Map<SessionId, Session> sessions = new ConcurrentHashMap<>();
 
-  /** How many sessions each instance has. */
-  private final Map<Instance, Integer> instances = new ConcurrentHashMap<>();
+  private final OpenClients clients;
 
   /** The streams whose clients were asked to move and are still connected. */
   private final Set<Session.Stream> movingOut = ConcurrentHashMap.newKeySet();
@@ -78,9 +78,6 @@ public final class Sessions {
    * a later commit than this. Reset to 0 once such a commit has been sent.
    */
   private long over;
-
-  /** Instances with a session that unregistered. */
-  private final Set<Instance> silent = ConcurrentHashMap.newKeySet();
 
   /**
    * Creates an instance without sessions.
@@ -112,6 +109,7 @@ public final class Sessions {
     this.settings = settings.sessions();
     this.names = new Names(settings.limits().nameBytes(), refusals);
     this.operations = operations;
+    this.clients = new OpenClients(operations);
     this.guard = guard;
     this.sessionsOf = new Shares(settings.security().sessions());
     this.watchesOf = new Shares(settings.security().watches());
@@ -217,7 +215,7 @@ public final class Sessions {
           hello.getSequence(),
           stream);
     });
-    register(session.instance()).whenComplete(Sessions::told);
+    clients.connected(session.instance());
     return new Begun(
         session,
         Welcome.newBuilder()
@@ -247,16 +245,8 @@ public final class Sessions {
     }
   }
 
-  /** Registers an instance. Completes with true if it was new. */
-  CompletionStage<Boolean> register(Instance instance) {
-    silent.remove(instance);
-    return operations.register(instance.function(), instance.replica(), instance.nodeName(), "");
-  }
-
-  /** Unregisters an instance until it registers again. Completes with true if it was known. */
-  CompletionStage<Boolean> unregister(Instance instance) {
-    silent.add(instance);
-    return operations.unregister(instance.function(), instance.replica());
+  OpenClients clients() {
+    return clients;
   }
 
   /**
@@ -300,11 +290,7 @@ public final class Sessions {
     if (begunMs <= sinceMs && disk.endEarlier()) {
       operations.retainSessions(id -> sessions.containsKey(id) || sessions.containsKey(id.twin()));
     }
-    instances.keySet().stream()
-        .filter(instance -> !silent.contains(instance))
-        .map(Instance::function)
-        .distinct()
-        .forEach(operations::renew);
+    clients.renewLeases();
   }
 
   /**
@@ -370,13 +356,13 @@ public final class Sessions {
     Session session = new Session(
         id,
         node.get(),
-        new Instance(hello.getFunction(), replica, hello.getNodeName()),
+        new Instance(hello.getFunction(), replica, hello.getNodeName(), ""),
         owner,
         hasSequence,
         recordingEpoch.applyAsLong(hello.getFunction()));
     session.attach(stream);
     sessions.put(session.id(), session);
-    instances.merge(session.instance(), 1, Integer::sum);
+    clients.opened(session.instance());
     return session;
   }
 
@@ -388,18 +374,7 @@ public final class Sessions {
     if (session.hasSequence()) {
       operations.sessionOver(instance.function(), session.id().twin());
     }
-    boolean last =
-        instances.computeIfPresent(instance, (same, count) -> count == 1 ? null : count - 1)
-            == null;
-    if (last && !silent.remove(instance)) {
-      operations.instanceGone(instance.function(), instance.replica());
-    }
-  }
-
-  private static void told(Boolean known, Throwable failure) {
-    if (failure != null) {
-      log.debug("cannot register a function instance: {}", failure.toString());
-    }
+    clients.closed(instance);
   }
 
   private void require(String field, String name) {

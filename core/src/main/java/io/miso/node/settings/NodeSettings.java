@@ -1173,7 +1173,10 @@ public record NodeSettings(
     try {
       return new SettingsReader(root).read(usualDirectory);
     } catch (ConfigException e) {
-      throw new InvalidSettingsException("settings: " + e.getMessage(), e);
+      String advice = ConfigFactory.defaultReferenceUnresolved().hasPath("miso.grpc")
+          ? ""
+          : ". " + SettingsFiles.MERGE_ADVICE;
+      throw new InvalidSettingsException("settings: " + e.getMessage() + advice, e);
     }
   }
 }

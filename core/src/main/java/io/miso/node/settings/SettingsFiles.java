@@ -3,12 +3,17 @@ package io.miso.node.settings;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigOrigin;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Loads the configuration of this process, and reports a bad settings file in one line. */
 public final class SettingsFiles {
+  /** What to do if the defaults of MISO or Akka are missing. */
+  public static final String MERGE_ADVICE =
+      "If the application is packed into one jar, its build must concatenate the files named reference.conf; see docs/frameworks.md.";
+
   private SettingsFiles() {}
 
   /**
@@ -33,8 +38,17 @@ public final class SettingsFiles {
       String reason = String.valueOf(e.getMessage()).replaceAll("\\p{Cntrl}", "?");
       String advice = e instanceof ConfigException.IO
           ? "Check the path in -Dconfig.file and the file's permissions."
-          : "The file must be valid HOCON.";
+          : isInDefaults(e) ? MERGE_ADVICE : "The file must be valid HOCON.";
       throw new InvalidSettingsException("cannot load the settings: " + reason + ". " + advice, e);
     }
+  }
+
+  private static boolean isInDefaults(ConfigException failure) {
+    return failure.origin() != null && isDefault(failure.origin());
+  }
+
+  /** Returns true if a value comes from the defaults of a library, and not from the user. */
+  public static boolean isDefault(ConfigOrigin origin) {
+    return "reference.conf".equals(origin.resource());
   }
 }

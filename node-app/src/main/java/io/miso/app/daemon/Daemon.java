@@ -16,7 +16,6 @@ import io.miso.node.settings.InvalidSettingsException;
 import io.miso.node.settings.NodeEnvironment;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.NodeSettings.Security.OpenTo;
-import io.miso.node.settings.NodeSettings.Storage;
 import io.miso.node.settings.SettingsFiles;
 import io.miso.redis.RedisPort;
 import io.miso.surroundings.Address;
@@ -29,7 +28,6 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -77,7 +75,6 @@ public final class Daemon {
         },
         () -> withheld.complete(null));
     Optional<RedisPort> redis = startRedis(node);
-    tellWhereDataIs(settings.storage());
     CompletableFuture<Void> warm = rehearsal.beside(node);
     NodeHealth.of(node.system().classicSystem())
         .follow(
@@ -140,15 +137,6 @@ public final class Daemon {
     }
   }
 
-  private static void tellWhereDataIs(Storage storage) {
-    if (storage.mode() == Storage.Mode.NONE) {
-      LOG.info("data is in memory only: a restart loses any data that no peer has");
-    } else {
-      String mode = storage.mode().name().toLowerCase(Locale.ROOT);
-      LOG.info("data is kept in {}, storage mode {}", storage.directory(), mode);
-    }
-  }
-
   /**
    * Starts a node in this process, without a management endpoint. It stops with the process, and by
    * default keeps its data only in memory.
@@ -194,6 +182,7 @@ public final class Daemon {
     try {
       MisoNode node = MisoNode.start(settings, early, withheld);
       Exit.onExit(node::close);
+      node.removeShutdownHook();
       return node;
     } catch (NodeStartException | InvalidSettingsException e) {
       throw UserFailure.from(e);

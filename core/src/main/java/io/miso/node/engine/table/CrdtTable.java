@@ -10,6 +10,7 @@ import io.miso.node.engine.table.StoredReplicas.Digest;
 import io.miso.node.engine.watch.Watch;
 import io.miso.node.engine.watch.Watches;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.NodeLeftException;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.WatchedNames;
 import java.util.ArrayList;
@@ -502,6 +503,11 @@ public final class CrdtTable {
    */
   public Watch watch(ObjectKey object, WatchedNames watched, Runnable ready) {
     return watches.open(object, watched, ready);
+  }
+
+  /** Ends every watch, because the node has stopped. */
+  public void endWatches() {
+    watches.endAll(new NodeLeftException());
   }
 
   /** The engine loads a watch's replicas before it begins, and does not evict them while it lasts. */

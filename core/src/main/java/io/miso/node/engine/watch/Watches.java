@@ -74,6 +74,11 @@ public final class Watches {
     return watch;
   }
 
+  /** Ends every open watch. */
+  public void endAll(RuntimeException cause) {
+    open.forEach(watch -> watch.end(cause));
+  }
+
   void begin(Watch watch) {
     if (watch.names() instanceof WatchedNames.One one) {
       begin(ofOne, key(watch, one), watch);

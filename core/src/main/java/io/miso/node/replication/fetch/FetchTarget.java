@@ -48,7 +48,12 @@ public final class FetchTarget {
   }
 
   public boolean isNearAndConnected() {
-    return near && connected && !suspected;
+    return near && isReachable();
+  }
+
+  /** Returns true if the peer has a stream, and the failure detector does not suspect it. */
+  public boolean isReachable() {
+    return connected && !suspected;
   }
 
   /** Returns true from a write's missed deadline until the peer acknowledges that write, or has a new stream. */

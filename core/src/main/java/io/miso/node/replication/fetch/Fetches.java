@@ -173,7 +173,7 @@ public final class Fetches {
             scope.view().get().holdingPeers(function).stream(),
             upstreamNodes(function, null, "").stream())
         .map(scope.peers())
-        .filter(peer -> peer != null && peer.connected && !peer.suspected);
+        .filter(peer -> peer != null && peer.isReachable());
   }
 
   /** Returns the nodes that a fetch from the parent site goes through: the parent's own, or else the peers that have an uplink. */

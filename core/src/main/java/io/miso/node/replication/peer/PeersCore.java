@@ -9,6 +9,7 @@ import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.node.failover.FailoverCore;
 import io.miso.node.failover.FailoverScope;
 import io.miso.node.function.FunctionView;
+import io.miso.node.function.FunctionsCore;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.BusyException;
 import io.miso.node.operation.CrdtKey;
@@ -29,6 +30,7 @@ import io.miso.node.runtime.Core;
 import io.miso.node.runtime.Mailbox;
 import io.miso.node.runtime.Runner;
 import io.miso.node.settings.Limit;
+import io.miso.node.settings.NodeSettings;
 import io.miso.node.site.SiteLink;
 import io.miso.node.voting.VoterScope;
 import io.miso.node.voting.Voting;
@@ -68,6 +70,7 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
   private int syncs;
   private final Receipts receipts;
   private int relayedSyncs;
+  private @Nullable Handoff handoff;
   private CompletableFuture<VerifyResponse> verified =
       CompletableFuture.completedFuture(VerifyResponse.getDefaultInstance());
 
@@ -334,6 +337,16 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
         .flush(function)
         .thenRun(() -> runner.tell(
             peers -> peers.drain(key -> key.object().function().equals(function), handedOver)));
+  }
+
+  /** Returns the handoff of this node's data. The first call announces that the node is leaving. */
+  public Handoff handoff(Mailbox<Consumer<FunctionsCore>> discovery) {
+    if (handoff == null) {
+      handoff = new Handoff(
+          new PeersHandoffHost(scope, table, this, discovery),
+          scope.settings().storage().mode() != NodeSettings.Storage.Mode.NONE);
+    }
+    return handoff;
   }
 
   /** See {@link PrimaryHost#deliver}. */

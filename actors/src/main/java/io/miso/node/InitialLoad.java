@@ -1,0 +1,57 @@
+package io.miso.node;
+
+import io.miso.node.actor.Lives;
+import io.miso.node.operation.NodeLeftException;
+import io.miso.node.replication.peer.PeerReplication;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** One wait until a node has received a function's data from its peers. */
+final class InitialLoad {
+  private static final long POLL_MS = 20;
+
+  private final Lives lives;
+  private final String function;
+  private final CompletableFuture<Void> loaded = new CompletableFuture<>();
+
+  /** When the node last had a connected peer to load from, or else when the wait began. */
+  private long loadingAtMs;
+
+  private InitialLoad(Lives lives, String function) {
+    this.lives = lives;
+    this.function = function;
+    this.loadingAtMs = lives.clock().steadyMillis();
+  }
+
+  /** See {@link LocalNode#whenLoaded}. */
+  static CompletionStage<Void> await(Lives lives, String function) {
+    InitialLoad load = new InitialLoad(lives, function);
+    load.poll();
+    return load.loaded;
+  }
+
+  private void poll() {
+    if (lives.over().toCompletableFuture().isDone()) {
+      loaded.completeExceptionally(new NodeLeftException());
+    } else if (isLoaded()) {
+      loaded.complete(null);
+    } else {
+      var unused = lives.clock().after(POLL_MS, this::poll);
+    }
+  }
+
+  private boolean isLoaded() {
+    PeerReplication replication = lives.node().replication();
+    long nowMs = lives.clock().steadyMillis();
+    boolean hasSource = replication.canAskHolder(function);
+    if (replication.isCatchingUp(function) || (hasSource && replication.isPartial(function))) {
+      loadingAtMs = nowMs;
+      return false;
+    }
+    // A holder that another peer has reported may not be connected yet, and a broken stream may
+    // reopen. A holder may also be dead, so the wait is bounded.
+    return hasSource
+        || lives.node().directory().view().holdingPeers(function).isEmpty()
+        || nowMs - loadingAtMs >= lives.settings().restore().firstRoundTimeout().toMillis();
+  }
+}
