@@ -1,5 +1,7 @@
 package io.miso.sdk;
 
+import java.time.Duration;
+
 /**
  * The entry point of the SDK: a function's connection to its Stateful Objects.
  *
@@ -76,8 +78,19 @@ public interface Miso extends AutoCloseable {
   }
 
   /**
+   * Waits until the node has all data of this function that its reachable peers have. A new instance can call this before it reports ready. Operations work
+   * without it, but are slower while the node is catching up.
+   *
+   * @return false if the data has not arrived within the timeout
+   * @throws MisoException.Unavailable if the embedded node stops, or the thread is interrupted
+   */
+  default boolean awaitData(Duration timeout) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /**
    * Closes the session with the daemon, which also ends this instance's registration. If this
-   * instance started an embedded node, stops that node. Calls in flight have a short time to
+   * instance started an embedded node, hands its data to a running peer and stops that node. Calls in flight have a short time to
    * complete.
    */
   @Override

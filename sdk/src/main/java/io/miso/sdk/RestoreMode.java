@@ -17,6 +17,6 @@ public enum RestoreMode {
   /** Asks no peer. */
   NEVER,
 
-  /** Asks all reachable peers that hold the function. */
+  /** Asks all reachable peers that hold the function, even about a name that the node has. Like the other modes, it affects only the first operation on a name, so later reads can be stale. */
   ALWAYS
 }

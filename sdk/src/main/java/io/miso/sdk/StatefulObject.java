@@ -69,7 +69,7 @@ public interface StatefulObject extends ObjectCrdts {
    * Registers this function instance, identified by its replica id, with the node. The node then
    * receives the function's writes from other nodes.
    *
-   * <p>With a daemon, an instance is registered automatically from connecting until
+   * <p>An instance is registered automatically from connecting until
    * {@link Miso#close}, and again after the daemon restarts. This method is therefore needed only
    * after {@link #unregisterServerlessFunction}, and any other operation has the same effect.
    *

@@ -110,7 +110,7 @@ public final class SimulatedActors {
     return new SimulatedDatabaseHost(started.join(), localOperations(), Guard.open());
   }
 
-  private LocalOperations localOperations() {
+  public LocalOperations localOperations() {
     String address =
         node.transport().ownAddressTowards(new NodeSettings.Seed("peer", 1)).toString();
     return new LocalOperations(
@@ -139,9 +139,10 @@ public final class SimulatedActors {
     return started.join().over();
   }
 
-  /** Nothing is written to its disk any more. */
+  /** Stops the writes to the disk, and ends the watches. */
   public void crash() {
     node.storage().ifPresent(Storage::close);
+    node.crdts().endWatches();
   }
 
   /** The heap of the machine: whether it is full is what a test says. */
@@ -199,6 +200,17 @@ public final class SimulatedActors {
   /** Leaves the delivery of triggers to peers, as its shutdown does. */
   public CompletionStage<?> moveTriggers() {
     return started.join().triggers().leave();
+  }
+
+  /** See {@link LocalNode#whenLoaded}. */
+  public CompletionStage<Void> whenLoaded(String function) {
+    return InitialLoad.await(started.join(), function);
+  }
+
+  /** Runs the steps of an orderly shutdown that involve peers. The operations are refused afterwards. */
+  public CompletionStage<?> leave(LocalOperations operations) {
+    Farewell farewell = new Farewell(started.join(), operations);
+    return farewell.begin().thenCompose(begun -> farewell.finish());
   }
 
   /** Says goodbye to every peer. */

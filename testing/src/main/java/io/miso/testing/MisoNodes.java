@@ -68,7 +68,7 @@ public final class MisoNodes
 
   /**
    * Advances virtual time. Meanwhile connected nodes replicate their changes, failure detection
-   * runs and leases expire.
+   * runs and TTLs expire. When this returns, the watchers have handled all changes on their nodes.
    */
   public void advance(Duration duration) {
     cluster().advance(duration);
@@ -94,12 +94,23 @@ public final class MisoNodes
     cluster().network().heal();
   }
 
-  /** Kills a node. Changes that it has neither replicated nor saved to disk are lost. */
+  /** Kills a node. Changes that it has neither replicated nor saved to disk are lost, and its clients fail with {@code Unavailable}. */
   public void crash(int node) {
     cluster().crash(existing(node));
   }
 
-  /** Restarts a crashed node. Call {@link #miso} again to open functions on it. */
+  /** Shuts a node down as SIGTERM does: it first hands its data to a running peer. */
+  public void shutDown(int node) {
+    cluster().shutDown(existing(node));
+  }
+
+  /** Starts another node, waits until it has found its peers, and returns its number. */
+  public int add() {
+    cluster().await(cluster().startNode().firstRound());
+    return cluster().nodes().size() - 1;
+  }
+
+  /** Restarts a crashed or stopped node. Call {@link #miso} again to open functions on it. */
   public void restart(int node) {
     cluster().restart(existing(node));
   }

@@ -1,11 +1,14 @@
 package io.miso.sdk.binding;
 
 import io.miso.sdk.CrdtEntry;
+import io.miso.sdk.MisoException;
 import io.miso.sdk.SyncResult;
 import io.miso.sdk.SyncScope;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -98,6 +101,11 @@ public interface Binding {
    */
   Feed watch(Scope scope, Runnable ready);
 
+  /** Returns the executor for the callbacks of watches, given the SDK's own. */
+  default Executor watchExecutor(Executor threads) {
+    return threads;
+  }
+
   /** The CRDTs that a watch covers. */
   sealed interface Scope {
 
@@ -150,6 +158,18 @@ public interface Binding {
    * @param timeout from 1 ms to 10 minutes
    */
   CompletionStage<SyncResult> sync(String objectId, SyncScope scope, Duration timeout);
+
+  /** Completes with true once the node has the function's data, or with false if the caller has to ask again. */
+  default CompletionStage<Boolean> hasData() {
+    // A node answers a listing only after it has caught up.
+    return objects("", "").handle((page, failure) -> {
+      Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+      if (cause != null && !(cause instanceof MisoException.Unavailable)) {
+        throw new CompletionException(cause);
+      }
+      return cause == null;
+    });
+  }
 
   /** Registers this instance of the function. Returns true if it was not yet registered. */
   CompletionStage<Boolean> register();

@@ -1,23 +1,12 @@
 package io.miso.sdk.embedded;
 
 import akka.actor.ClassicActorSystemProvider;
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.miso.node.LocalNode;
 import io.miso.node.MisoNode;
-import io.miso.node.identity.NodeClock;
-import io.miso.node.operation.NodeOperations;
-import io.miso.node.settings.NodeEnvironment;
 import io.miso.node.settings.NodeSettings;
-import io.miso.node.settings.SettingsFiles;
 import io.miso.sdk.Miso;
 import io.miso.sdk.MisoException;
-import io.miso.sdk.Names;
 import io.miso.sdk.RestoreMode;
-import io.miso.sdk.binding.proxy.BoundMiso;
-import io.miso.surroundings.HostName;
-import io.miso.surroundings.Variables;
-import java.util.Map;
 
 /**
  * Opens a {@link Miso} on a node that is embedded in this process, for long-running JVM functions.
@@ -26,9 +15,12 @@ import java.util.Map;
  */
 public final class EmbeddedMiso {
 
-  private static final String FUNCTION = "MISO_FUNCTION_NAME";
-
   private EmbeddedMiso() {}
+
+  /** Returns a builder that starts a node from variables, a {@code Config} or both. The {@code start} methods are short forms of it. */
+  public static EmbeddedBuilder builder() {
+    return new EmbeddedBuilder();
+  }
 
   /**
    * Starts a node configured by the environment and opens the function named by
@@ -42,9 +34,7 @@ public final class EmbeddedMiso {
    *     is in use
    */
   public static Miso start() {
-    Map<String, String> environment = System.getenv();
-    return start(
-        settings(environment, SettingsFiles.load()), Variables.text(environment, FUNCTION));
+    return builder().config(EmbeddedBuilder.FREE_PORT).start();
   }
 
   /**
@@ -53,15 +43,11 @@ public final class EmbeddedMiso {
    * Shutting down the system also shuts down the node cleanly.
    */
   public static Miso start(ClassicActorSystemProvider host) {
-    Map<String, String> environment = System.getenv();
-    return start(
-        settings(environment, host.classicSystem().settings().config()),
-        host,
-        Variables.text(environment, FUNCTION));
+    return builder().config(EmbeddedBuilder.FREE_PORT).actorSystem(host).start();
   }
 
   /**
-   * Starts a node and opens a function on it. Blocks until the node is listening. Closing the
+   * Starts a node from complete settings, which no variable overrides, and opens a function on it. Blocks until the node is listening. Closing the
    * result stops the node.
    *
    * @param function the name of the function that owns the objects
@@ -70,9 +56,7 @@ public final class EmbeddedMiso {
    *     is in use
    */
   public static Miso start(NodeSettings settings, String function) {
-    requireFunction(function);
-    MisoNode node = MisoNode.start(settings);
-    return bound(node, function, defaultReplicaId(), node::close);
+    return builder().function(function).start(settings);
   }
 
   /**
@@ -81,9 +65,7 @@ public final class EmbeddedMiso {
    */
   public static Miso start(
       NodeSettings settings, ClassicActorSystemProvider host, String function) {
-    requireFunction(function);
-    MisoNode node = MisoNode.start(settings, host);
-    return bound(node, function, defaultReplicaId(), node::close);
+    return builder().function(function).actorSystem(host).start(settings);
   }
 
   /**
@@ -94,7 +76,7 @@ public final class EmbeddedMiso {
    * @throws MisoException.InvalidRequest if the name is empty or is not well-formed Unicode
    */
   public static Miso of(MisoNode node, String function) {
-    return of(node, function, defaultReplicaId());
+    return builder().function(function).open(node);
   }
 
   /**
@@ -105,8 +87,7 @@ public final class EmbeddedMiso {
    * @throws MisoException.InvalidRequest if a name is empty or is not well-formed Unicode
    */
   public static Miso of(MisoNode node, String function, String replicaId) {
-    requireFunction(function);
-    return bound(node, function, Names.require("MISO_REPLICA_ID", replicaId), () -> {});
+    return builder().function(function).replicaId(replicaId).open(node);
   }
 
   /**
@@ -118,95 +99,20 @@ public final class EmbeddedMiso {
    * @throws MisoException.InvalidRequest if the name is empty or is not well-formed Unicode
    */
   public static Miso of(LocalNode node, String function) {
-    requireFunction(function);
-    NodeSettings settings = node.settings();
-    return bound(
-        node.forFunctions(),
-        node::nowMs,
-        settings,
-        node.host(),
-        function,
-        settings.nodeName(),
-        () -> {});
+    return of(node, function, RestoreMode.NODE_DEFAULT);
   }
 
   /** Like {@link #of(MisoNode, String)}, with another mode than the node's {@code miso.restore.mode}. */
   public static Miso of(MisoNode node, String function, RestoreMode mode) {
-    requireFunction(function);
-    return bound(
-        in(mode, node.operations()),
-        NodeClock.system(),
-        node.settings(),
-        node.host(),
-        function,
-        defaultReplicaId(),
-        () -> {});
+    return builder().function(function).restoreMode(mode).open(node);
   }
 
   /** Like {@link #of(LocalNode, String)}, with another mode than the node's {@code miso.restore.mode}. */
   public static Miso of(LocalNode node, String function, RestoreMode mode) {
-    requireFunction(function);
-    NodeSettings settings = node.settings();
-    return bound(
-        in(mode, node.forFunctions()),
-        node::nowMs,
-        settings,
-        node.host(),
-        function,
-        settings.nodeName(),
-        () -> {});
-  }
-
-  private static NodeOperations in(RestoreMode mode, NodeOperations node) {
-    NodeOperations operations = node.forClient(new Object());
-    return mode == RestoreMode.NODE_DEFAULT
-        ? operations
-        : operations.withRestoreMode(io.miso.node.operation.RestoreMode.valueOf(mode.name()));
-  }
-
-  /** A node's settings, with a free port unless the environment names one. */
-  static NodeSettings settings(Map<String, String> environment, Config configuration) {
-    Config freePort = ConfigFactory.parseMap(Map.of("miso.grpc.port", 0));
-    return NodeSettings.from(NodeEnvironment.of(environment)
-        .overrides()
-        .withFallback(freePort)
-        .withFallback(configuration));
-  }
-
-  private static Miso bound(MisoNode node, String function, String replicaId, Runnable onClose) {
-    return bound(
-        node.operations(),
-        NodeClock.system(),
-        node.settings(),
-        node.host(),
-        function,
-        replicaId,
-        onClose);
-  }
-
-  private static Miso bound(
-      NodeOperations operations,
-      NodeClock clock,
-      NodeSettings settings,
-      String host,
-      String function,
-      String replicaId,
-      Runnable onClose) {
-    NodeBinding.Instance instance =
-        new NodeBinding.Instance(function, replicaId, settings.nodeName(), host);
-    return new BoundMiso(
-        new NodeBinding(operations, clock, instance, settings.limits().nameBytes(), onClose));
-  }
-
-  private static void requireFunction(String function) {
-    if (Variables.isDamaged(function)) {
-      throw new MisoException.InvalidRequest(FUNCTION, Variables.damage(FUNCTION));
-    }
-    Names.require(FUNCTION, function);
-  }
-
-  private static String defaultReplicaId() {
-    String id = Variables.text(System.getenv(), "MISO_REPLICA_ID");
-    return id.isEmpty() ? HostName.own() : id;
+    return builder()
+        .function(function)
+        .replicaId(node.settings().nodeName())
+        .restoreMode(mode)
+        .open(node);
   }
 }

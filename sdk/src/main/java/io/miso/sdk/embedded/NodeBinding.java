@@ -1,6 +1,8 @@
 package io.miso.sdk.embedded;
 
-import io.miso.node.identity.NodeClock;
+import io.miso.node.LocalNode;
+import io.miso.node.function.OpenClients;
+import io.miso.node.function.OpenClients.Instance;
 import io.miso.node.operation.BatchOutcome;
 import io.miso.node.operation.BatchStep;
 import io.miso.node.operation.CrdtKey;
@@ -15,6 +17,7 @@ import io.miso.node.operation.WatchedNames;
 import io.miso.sdk.CrdtEntry;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.NodeInfo;
+import io.miso.sdk.RestoreMode;
 import io.miso.sdk.SyncResult;
 import io.miso.sdk.SyncScope;
 import io.miso.sdk.binding.Binding;
@@ -28,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -42,35 +46,39 @@ final class NodeBinding implements Binding {
   private static final int MOST_BYTES_PER_UNIT = 3;
 
   private final NodeOperations node;
-  private final NodeClock clock;
+  private final LocalNode host;
+  private final OpenClients clients;
   private final Instance instance;
   private final int nameBytes;
   private final Runnable onClose;
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  /**
-   * The identity under which the function is registered.
-   *
-   * @param pod the name of this function instance
-   */
-  record Instance(String function, String pod, String nodeName, String nodeIp) {}
+  /** Shared by all callers, so that a readiness probe does not start a wait each time. */
+  private @Nullable CompletionStage<Void> loaded;
 
   /**
-   * Creates a binding.
+   * Opens a client, which holds its function on the node until it is closed.
    *
-   * @param nameBytes the node's maximum name length in bytes. The node checks it only at its
-   *     network endpoints, which this binding bypasses.
    * @throws MisoException.InvalidRequest if a name is too long
    */
   NodeBinding(
-      NodeOperations node, NodeClock clock, Instance instance, int nameBytes, Runnable onClose) {
-    this.node = node;
-    this.clock = clock;
-    this.instance = instance;
-    this.nameBytes = nameBytes;
+      LocalNode host, String function, String replicaId, RestoreMode mode, Runnable onClose) {
+    this.host = host;
+    this.node = mode == RestoreMode.NODE_DEFAULT
+        ? host.forFunctions().forClient(new Object())
+        : host.forFunctions()
+            .forClient(new Object())
+            .withRestoreMode(io.miso.node.operation.RestoreMode.valueOf(mode.name()));
+    this.clients = host.clients();
+    this.nameBytes = host.settings().limits().nameBytes();
     this.onClose = onClose;
-    fitting("function", instance.function());
-    fitting("podName", instance.pod());
+    this.instance = new Instance(
+        fitting("function", function),
+        fitting("podName", replicaId),
+        host.settings().nodeName(),
+        host.host());
+    clients.opened(instance);
+    clients.connected(instance);
   }
 
   @Override
@@ -85,7 +93,7 @@ final class NodeBinding implements Binding {
 
   @Override
   public long nowMs() {
-    return clock.millis();
+    return host.nowMs();
   }
 
   @Override
@@ -174,6 +182,11 @@ final class NodeBinding implements Binding {
     }
   }
 
+  @Override
+  public Executor watchExecutor(Executor threads) {
+    return host.watchExecutor(threads);
+  }
+
   private WatchedNames names(Scope scope) {
     if (scope instanceof Scope.One one) {
       CrdtKey key = key(one.crdt());
@@ -227,19 +240,30 @@ final class NodeBinding implements Binding {
   }
 
   @Override
+  public synchronized CompletionStage<Boolean> hasData() {
+    open();
+    if (loaded == null || loaded.toCompletableFuture().isCompletedExceptionally()) {
+      loaded = host.whenLoaded(instance.function());
+    }
+    return NodeCall.READ.told(loaded, done -> true);
+  }
+
+  @Override
   public CompletionStage<Boolean> register() {
-    return NodeCall.CHANGE.told(open()
-        .register(instance.function(), instance.pod(), instance.nodeName(), instance.nodeIp()));
+    open();
+    return NodeCall.CHANGE.told(clients.register(instance));
   }
 
   @Override
   public CompletionStage<Boolean> unregister() {
-    return NodeCall.CHANGE.told(open().unregister(instance.function(), instance.pod()));
+    open();
+    return NodeCall.CHANGE.told(clients.unregister(instance));
   }
 
   @Override
   public void close() {
     if (closed.compareAndSet(false, true)) {
+      clients.closed(instance);
       onClose.run();
     }
   }
@@ -260,7 +284,7 @@ final class NodeBinding implements Binding {
         object(ref.objectId()), fitting(CrdtRef.NAME, ref.name()), NodeUpdates.type(ref.kind()));
   }
 
-  /** Checks the length of a name and returns the name. */
+  /** Checks the length of a name, which the node does only at its network endpoints, and returns the name. */
   private String fitting(String field, String name) {
     if (name.length() > nameBytes / MOST_BYTES_PER_UNIT
         && name.getBytes(StandardCharsets.UTF_8).length > nameBytes) {

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -109,6 +110,16 @@ record TracedBinding(Binding binding, Tracer tracer) implements Binding {
   @Override
   public CompletionStage<SyncResult> sync(String objectId, SyncScope scope, Duration timeout) {
     return traced(span("sync", objectId), () -> binding.sync(objectId, scope, timeout));
+  }
+
+  @Override
+  public Executor watchExecutor(Executor threads) {
+    return binding.watchExecutor(threads);
+  }
+
+  @Override
+  public CompletionStage<Boolean> hasData() {
+    return binding.hasData();
   }
 
   @Override

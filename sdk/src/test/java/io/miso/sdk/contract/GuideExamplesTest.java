@@ -3,6 +3,8 @@ package io.miso.sdk.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.ActorSystem;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.miso.node.MisoNode;
 import io.miso.node.settings.NodeSettings;
 import io.miso.sdk.BoundedCounter;
@@ -26,6 +28,7 @@ import io.miso.sdk.PNCounter;
 import io.miso.sdk.RWSet;
 import io.miso.sdk.StatefulObject;
 import io.miso.sdk.SyncResult;
+import io.miso.sdk.embedded.EmbeddedClient;
 import io.miso.sdk.embedded.EmbeddedMiso;
 import io.miso.sdk.jackson.JacksonElements;
 import java.io.IOException;
@@ -127,8 +130,9 @@ final class GuideExamplesTest {
 
   @Test
   void embedded() {
-    NodeSettings settings = settings();
-    try (Miso miso = EmbeddedMiso.start(settings, "orders")) {
+    Config settings = ConfigFactory.parseString("miso.discovery.methods = [config]");
+    try (EmbeddedClient miso =
+        EmbeddedMiso.builder().function("orders").config(settings).start()) {
       miso.statefulObject().getPNCounter("sum").add(5);
     }
   }
@@ -191,7 +195,7 @@ final class GuideExamplesTest {
     assertThat(entries).containsExactly(new CrdtEntry("views", "GCOUNTER"));
     assertThat(existed).isTrue();
     assertThat(deleted).isZero();
-    assertThat(isNew).isTrue();
+    assertThat(isNew).isFalse();
     assertThat(result.complete()).isTrue();
   }
 

@@ -2,6 +2,7 @@ package io.miso.sdk.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.ActorSystem;
 import com.typesafe.config.ConfigFactory;
@@ -13,9 +14,13 @@ import io.miso.sdk.MisoException;
 import io.miso.sdk.PNCounter;
 import io.miso.sdk.remote.ReservedPort;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
@@ -32,6 +37,65 @@ final class EmbeddedMisoTest {
     assertThat(settings.grpcPort()).isZero();
     assertThat(settings.discovery().seeds()).hasSize(1);
     assertThat(settings(Map.of("MISO_GRPC_PORT", "6001")).grpcPort()).isEqualTo(6001);
+  }
+
+  @Test
+  void variables_overrideTheConfig_whichOverridesTheDefaults() {
+    NodeSettings settings = EmbeddedMiso.builder()
+        .environment(Map.of("MISO_NODE_NAME", "variable", "MISO_DATA_DIR", "data"))
+        .config(ConfigFactory.parseString("miso { node-name = config, grpc.port = 5001 }"))
+        .settings();
+
+    assertThat(settings.nodeName()).isEqualTo("variable");
+    assertThat(settings.storage().directory()).endsWithRaw(Path.of("data"));
+    assertThat(settings.grpcPort()).isEqualTo(5001);
+  }
+
+  @Test
+  void newInstance_loadsTheData_andKeepsTheLastWritesOfTheOldOne() {
+    EmbeddedClient old = builder(Map.of()).start();
+    PNCounter sum = old.statefulObject().getPNCounter("sum");
+    sum.add(5);
+    try (EmbeddedClient next =
+            builder(Map.of("MISO_SEEDS", "127.0.0.1:" + old.node().port())).start();
+        Miso remote = Miso.builder()
+            .port(next.node().port())
+            .function("sums")
+            .connectTimeout(PATIENCE)
+            .connect()) {
+      assertThat(remote.awaitData(PATIENCE)).isTrue();
+      assertThat(next.node().inventory().objects("sums")).hasSize(1);
+      assertThat(next.whenLoaded()).succeedsWithin(PATIENCE);
+      sum.add(1);
+      old.close();
+
+      assertThat(next.statefulObject().getPNCounter("sum").getValue()).isEqualTo(6);
+    }
+  }
+
+  @Test
+  void failedStart_namesItsCause_andLeavesNoThread() throws Exception {
+    Set<Thread> before = Thread.getAllStackTraces().keySet();
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      assertThatThrownBy(builder(Map.of("MISO_GRPC_PORT", "" + taken.getLocalPort()))::start)
+          .hasMessageContaining("the port is in use");
+    }
+    assertThatThrownBy(builder(Map.of()).function("f".repeat(100_000))::start)
+        .hasMessageContaining("name-bytes");
+
+    for (Thread thread : Thread.getAllStackTraces().keySet()) {
+      if (!before.contains(thread) && (!thread.isDaemon() || thread.getName().startsWith("miso"))) {
+        thread.join(PATIENCE.toMillis());
+        assertThat(thread.isAlive()).as(thread.getName()).isFalse();
+      }
+    }
+  }
+
+  private static EmbeddedBuilder builder(Map<String, String> environment) {
+    return EmbeddedMiso.builder()
+        .function("sums")
+        .environment(environment)
+        .config(ConfigFactory.parseString("miso.discovery.methods = [config]"));
   }
 
   @Test
@@ -75,6 +139,7 @@ final class EmbeddedMisoTest {
     node.close();
 
     assertThatExceptionOfType(MisoException.Unavailable.class).isThrownBy(() -> sum.add(1));
+    assertThatExceptionOfType(MisoException.Unavailable.class).isThrownBy(sum::getValue);
   }
 
   @Test
@@ -123,7 +188,7 @@ final class EmbeddedMisoTest {
   }
 
   private static NodeSettings settings(Map<String, String> environment) {
-    return EmbeddedMiso.settings(environment, ConfigFactory.load());
+    return EmbeddedMiso.builder().environment(environment).settings();
   }
 
   private static void awaitPeer(MisoNode node, boolean reachable) {

@@ -48,6 +48,7 @@ public final class SimulatedCluster implements AutoCloseable {
   private final SimulatedNetwork network;
   private final SimulationExecutor executor = SimulationExecutor.of(id);
   private final WaitingCallers callers = new WaitingCallers(this);
+  private final RunningWatchers watchers = new RunningWatchers(callers::isWaiting);
   private final List<SimulatedNode> nodes = new ArrayList<>();
   private final Map<Integer, SimulatedClock> clocks = new HashMap<>();
   private final Map<Integer, MemoryDisk> disks = new HashMap<>();
@@ -69,10 +70,10 @@ public final class SimulatedCluster implements AutoCloseable {
    * Like {@link #of(int)}, with a random seed and with settings that override
    * {@code reference.conf}.
    *
-   * @param settings values by full key, for example {@code miso.replication.interval}
+   * @param settings values by key, for example {@code miso.replication.interval}; the prefix {@code miso.} is optional
    */
   public static SimulatedCluster of(int size, long seed, Map<String, ?> settings) {
-    SimulatedCluster cluster = new SimulatedCluster(seed, ConfigFactory.parseMap(settings));
+    SimulatedCluster cluster = new SimulatedCluster(seed, parse(settings));
     for (int index = 0; index < size; index++) {
       cluster.startNode();
     }
@@ -80,12 +81,27 @@ public final class SimulatedCluster implements AutoCloseable {
     return cluster;
   }
 
+  private static Config parse(Map<String, ?> settings) {
+    Config config = ConfigFactory.parseMap(settings);
+    for (String section : config.root().keySet()) {
+      if (section.equals("miso") || section.equals("akka")) {
+        continue;
+      }
+      if (!ConfigFactory.defaultReference().getObject("miso").containsKey(section)) {
+        throw new IllegalArgumentException(
+            "unknown setting '" + section + "'; use a key such as miso.replication.interval");
+      }
+      config = config.withFallback(config.root().withOnlyKey(section).atKey("miso"));
+    }
+    return config;
+  }
+
   /** Creates a cluster without nodes. */
   public static SimulatedCluster empty() {
     return of(0);
   }
 
-  /** Starts another node, with the first node as its seed node. */
+  /** Starts another node, with the first running node as its seed node. */
   public SimulatedNode startNode() {
     return startNode(seedAddress());
   }
@@ -102,7 +118,7 @@ public final class SimulatedCluster implements AutoCloseable {
    * @param settings values by full key, for example {@code miso.site.name}
    */
   public synchronized SimulatedNode startNode(Map<String, ?> settings) {
-    ownSettings.put(nodes.size(), ConfigFactory.parseMap(settings));
+    ownSettings.put(nodes.size(), parse(settings));
     nodes.add(SimulatedNode.start(this, nodes.size(), List.of()));
     settle();
     return nodes.get(nodes.size() - 1);
@@ -171,6 +187,14 @@ public final class SimulatedCluster implements AutoCloseable {
     crash(index);
   }
 
+  /** Shuts a node down as SIGTERM does: it first hands its roles and its data to running peers. */
+  public synchronized void shutDown(int index) {
+    await(call(nodes.get(index)::leave));
+    // The peers need a moment to receive the node's last frame.
+    advance(Duration.ofMillis(100));
+    stop(index);
+  }
+
   /**
    * Restarts a crashed node at the same address. It loads the data on its disk; without any, it
    * starts empty with a new id.
@@ -187,7 +211,7 @@ public final class SimulatedCluster implements AutoCloseable {
 
   /** Restarts a crashed node with other {@linkplain #startNode(Map) settings of its own}. */
   public synchronized SimulatedNode restart(int index, Map<String, ?> settings) {
-    ownSettings.put(index, ConfigFactory.parseMap(settings));
+    ownSettings.put(index, parse(settings));
     return restart(index);
   }
 
@@ -212,12 +236,17 @@ public final class SimulatedCluster implements AutoCloseable {
     return Deadline.after(patience.toMillis(), clock(index));
   }
 
-  /** Advances virtual time. */
+  /**
+   * Advances virtual time. When this returns, the watchers have handled all changes on their nodes. If a watcher is waiting for a node's response by then, the time
+   * advances until it has that response.
+   */
   public synchronized void advance(Duration duration) {
     long endMs = time.millis() + duration.toMillis();
+    watchers.retryBlocked();
     settle();
     while (step(endMs)) {}
     time.moveTo(endMs);
+    while (watchers.anyWaitsForNode() && step(endMs + WaitingCallers.PATIENCE.toMillis())) {}
   }
 
   /**
@@ -319,6 +348,10 @@ public final class SimulatedCluster implements AutoCloseable {
     return callers;
   }
 
+  RunningWatchers watchers() {
+    return watchers;
+  }
+
   String id() {
     return id;
   }
@@ -336,7 +369,11 @@ public final class SimulatedCluster implements AutoCloseable {
   }
 
   private Seed seedAddress() {
-    return nodes.isEmpty() ? addressOf(0) : nodes.get(0).address();
+    return nodes.stream()
+        .filter(SimulatedNode::isRunning)
+        .findFirst()
+        .map(SimulatedNode::address)
+        .orElse(addressOf(0));
   }
 
   /** Goes to what is due next, but not beyond the end; answers whether there was anything. */
@@ -352,8 +389,11 @@ public final class SimulatedCluster implements AutoCloseable {
   }
 
   private void settle() {
+    long events;
     do {
+      events = watchers.events();
       executor.settle();
-    } while (executor.call(network::pump));
+      watchers.awaitIdle();
+    } while (watchers.events() != events || executor.call(network::pump));
   }
 }

@@ -5,10 +5,12 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.miso.node.DatabaseHost;
 import io.miso.node.LocalNode;
+import io.miso.node.LocalOperations;
 import io.miso.node.SimulatedActors;
 import io.miso.node.engine.Databases;
 import io.miso.node.engine.heap.HeapUse;
 import io.miso.node.function.FunctionView;
+import io.miso.node.function.OpenClients;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
 import io.miso.node.membership.PeerFinder;
@@ -24,6 +26,8 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /** One node of a {@link SimulatedCluster}. */
 public final class SimulatedNode implements LocalNode {
@@ -31,25 +35,29 @@ public final class SimulatedNode implements LocalNode {
   private final Seed address;
   private final ActorTestKit kit;
   private final SimulatedActors actors;
-  private final NodeOperations operations;
+  private final SimulatedCluster cluster;
+  private final LocalOperations operations;
   private final NodeOperations forFunctions;
   private final NodeSettings settings;
   private final NodeClock clock;
+  private @Nullable OpenClients clients;
+  private volatile boolean isRunning = true;
 
   private SimulatedNode(
       String name,
       Seed address,
       ActorTestKit kit,
       SimulatedActors actors,
-      WaitingCallers callers,
+      SimulatedCluster cluster,
       NodeSettings settings,
       NodeClock clock) {
     this.name = name;
     this.address = address;
     this.kit = kit;
     this.actors = actors;
-    this.operations = actors.operations();
-    this.forFunctions = callers.of(name, operations);
+    this.operations = actors.localOperations();
+    this.forFunctions = cluster.callers().of(name, operations);
+    this.cluster = cluster;
     this.settings = settings;
     this.clock = clock;
   }
@@ -70,8 +78,7 @@ public final class SimulatedNode implements LocalNode {
         cluster.network().transportOf(address),
         List.of(new StaticFinder(seeds.isEmpty() ? settings.discovery().seeds() : seeds)),
         cluster::post);
-    return new SimulatedNode(
-        name, address, kit, actors, cluster.callers(), settings, cluster.clock(index));
+    return new SimulatedNode(name, address, kit, actors, cluster, settings, cluster.clock(index));
   }
 
   /** Returns the node's operations. Waiting for a result does not advance virtual time. */
@@ -95,6 +102,44 @@ public final class SimulatedNode implements LocalNode {
   @Override
   public String host() {
     return address.host();
+  }
+
+  @Override
+  public synchronized OpenClients clients() {
+    if (clients == null) {
+      clients = new OpenClients(forFunctions);
+      keepRenewing(clients);
+    }
+    return clients;
+  }
+
+  private void keepRenewing(OpenClients open) {
+    if (isRunning) {
+      open.renewLeases();
+      var unused =
+          clock.after(settings.functions().checkInterval().toMillis(), () -> keepRenewing(open));
+    }
+  }
+
+  @Override
+  public CompletionStage<Void> whenLoaded(String function) {
+    return cluster
+        .callers()
+        .track("loading on " + name, actors.whenLoaded(function), Duration.ofMinutes(2));
+  }
+
+  @Override
+  public Executor watchExecutor(Executor threads) {
+    return cluster.watchers().track(threads);
+  }
+
+  /** Hands the node's roles and data to its peers, and notifies them, as its shutdown does. Its actors keep running. */
+  public CompletionStage<?> leave() {
+    return actors.leave(operations);
+  }
+
+  boolean isRunning() {
+    return isRunning;
   }
 
   public String name() {
@@ -195,7 +240,6 @@ public final class SimulatedNode implements LocalNode {
     return clock;
   }
 
-  /** As kill -9 does. */
   CompletionStage<Void> stopActors() {
     return actors.stop();
   }
@@ -206,6 +250,8 @@ public final class SimulatedNode implements LocalNode {
   }
 
   void stop() {
+    isRunning = false;
+    operations.leave();
     kit.shutdownTestKit();
   }
 

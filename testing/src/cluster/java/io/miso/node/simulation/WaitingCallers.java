@@ -7,6 +7,7 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -20,7 +21,10 @@ import java.util.concurrent.TimeoutException;
 final class WaitingCallers {
 
   /** As long as the SDK waits for an embedded node. */
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  static final Duration PATIENCE = Duration.ofSeconds(10);
+
+  /** No caller waits for these, and a client may be closed after its cluster. */
+  private static final Set<String> UNTRACKED = Set.of("renew", "instanceGone");
 
   private final SimulatedCluster cluster;
   private final List<Call> open = new CopyOnWriteArrayList<>();
@@ -48,12 +52,28 @@ final class WaitingCallers {
         NodeOperations.class.getClassLoader(),
         new Class<?>[] {NodeOperations.class},
         (proxy, method, arguments) -> {
+          if (UNTRACKED.contains(method.getName())) {
+            return method.invoke(operations, arguments);
+          }
           Object answer = call(operations, method, arguments);
+          cluster.watchers().called();
           if (answer instanceof CompletionStage<?> stage) {
             waitFor(method.getName() + " on " + node, stage.toCompletableFuture(), arguments);
           }
           return answer instanceof NodeOperations view ? of(node, view) : answer;
         });
+  }
+
+  /** Lets time pass while the calling thread waits for a stage, for at most the timeout. */
+  <T> CompletionStage<T> track(String what, CompletionStage<T> stage, Duration timeout) {
+    begin();
+    waitFor(what, stage.toCompletableFuture(), new Object[] {timeout});
+    return stage;
+  }
+
+  /** Returns true if a thread waits for the response of a node. */
+  boolean isWaiting(Thread thread) {
+    return open.stream().anyMatch(call -> call.caller().equals(thread) && call.isWaitedFor());
   }
 
   private Object call(NodeOperations operations, Method method, Object[] arguments)

@@ -11,11 +11,12 @@ import io.miso.sdk.binding.watch.Watches;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.function.UnaryOperator;
 
 /** A {@link Miso} over any binding. */
-public final class BoundMiso implements Miso {
+public class BoundMiso implements Miso {
 
   private final Binding binding;
   private final Watches watches = new Watches();
@@ -52,6 +53,11 @@ public final class BoundMiso implements Miso {
   public Paged<String> scanObjects(String prefix) {
     Names.requireWellFormed("prefix", prefix);
     return PageIterator.listing(way, cursor -> binding.objects(prefix, cursor));
+  }
+
+  @Override
+  public boolean awaitData(Duration timeout) {
+    return DataWait.await(binding, timeout);
   }
 
   @Override

@@ -6,6 +6,8 @@ import io.miso.sdk.binding.Feed;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -27,11 +29,10 @@ public final class Watches {
       IDLE_SECONDS,
       TimeUnit.SECONDS,
       new SynchronousQueue<>(),
-      Watches::thread,
-      new ThreadPoolExecutor.DiscardPolicy()); // no callbacks after close
+      Watches::thread);
 
   public Watch begin(Binding binding, Binding.Scope scope, Told<?> told) {
-    BoundWatch watch = new BoundWatch(told);
+    BoundWatch watch = new BoundWatch(told, binding.watchExecutor(threads));
     watch.begin(binding, scope);
     open.add(watch);
     if (watch.isOver || threads.isShutdown()) { // ended already, or started after close
@@ -55,6 +56,7 @@ public final class Watches {
   private final class BoundWatch implements Watch {
 
     private final Told<?> told;
+    private final Executor executor;
 
     /**
      * The number of notifications since the feed was last drained. The thread that raises it to 1
@@ -65,8 +67,9 @@ public final class Watches {
     private @Nullable Feed feed;
     private volatile boolean isOver;
 
-    BoundWatch(Told<?> told) {
+    BoundWatch(Told<?> told, Executor executor) {
       this.told = told;
+      this.executor = executor;
     }
 
     /** Synchronized because the feed may call back from another thread before it is assigned. */
@@ -87,7 +90,15 @@ public final class Watches {
 
     private void ready() {
       if (calls.getAndIncrement() == 0) {
-        threads.execute(this::tellAll);
+        schedule();
+      }
+    }
+
+    private void schedule() {
+      try {
+        executor.execute(this::tellAll);
+      } catch (RejectedExecutionException clientClosed) {
+        isOver = true;
       }
     }
 
@@ -103,7 +114,7 @@ public final class Watches {
         isDone = true;
       } finally {
         if (!isDone) { // the watcher threw; this thread reports the exception
-          threads.execute(this::tellAll);
+          schedule();
         }
       }
     }
