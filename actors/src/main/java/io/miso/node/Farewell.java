@@ -97,7 +97,7 @@ final class Farewell {
       int objects = lives.table().countObjects(function);
       if (objects > 0) {
         log.warn(
-            "could not hand function '{}' ({} objects) to a running peer, so the data that no other node has is lost. Start another node first, or set MISO_DATA_DIR.",
+            "could not hand function '{}' (objects: {}) to a running peer, so the data that no other node has is lost. Start another node first, or set MISO_DATA_DIR.",
             function,
             objects);
       }

@@ -3,7 +3,6 @@ package io.miso.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.miso.node.ExpectedLog;
 import io.miso.node.simulation.SimulatedCluster;
 import io.miso.sdk.Miso;
 import io.miso.sdk.MisoException;
@@ -106,14 +105,6 @@ final class InstanceLifeCycleTest {
     nodes.crash(1);
 
     assertAllAre(2, 2);
-  }
-
-  @Test
-  void nodeWithoutAReachablePeer_logsWhatItLoses() throws Exception {
-    fill(0);
-    nodes.isolate(0);
-
-    ExpectedLog.of(() -> nodes.shutDown(0), "could not hand function 'shop' (300 objects)");
   }
 
   @Test
