@@ -66,9 +66,11 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -317,7 +319,10 @@ final class NodeLauncher {
           id -> finders(id, peerPort),
           limits);
       if (opened.isPresent() && opened.get().wasHandedOver()) {
-        node.firstRound().areUpToDate(node.kept().copies().functions());
+        Set<String> upToDate = new HashSet<>(node.kept().copies().functions());
+        // During the handover, the peers' writes have not waited for this node.
+        upToDate.removeAll(settings.functions().waitForNear());
+        node.firstRound().areUpToDate(upToDate);
       }
       return node;
     } catch (RuntimeException | LinkageError e) {

@@ -108,4 +108,32 @@ final class WaitForNearSimTest {
 
     assertThat(addMs(VISITS)).isLessThan(100);
   }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void restartedNode_servesNoDeletedValue_evenIfItsPeersAnswerLate(int seconds) {
+    restartAfterDeletion();
+    for (int peer = 0; peer < 2; peer++) {
+      cluster.network().delay(cluster.node(peer), cluster.node(2), Duration.ofSeconds(seconds));
+    }
+
+    assertThat(visitsOn(2)).isZero();
+  }
+
+  @Test
+  void restartedNode_servesItsReplica_onceItSuspectsItsPeers() {
+    restartAfterDeletion();
+    cluster.network().isolate(cluster.node(2));
+    long startMs = cluster.millis();
+
+    assertThat(visitsOn(2)).isEqualTo(1);
+    assertThat(cluster.millis() - startMs).isLessThan(9_000);
+  }
+
+  private void restartAfterDeletion() {
+    addMs(VISITS);
+    cluster.stop(2);
+    cluster.await(cluster.node(0).operations().delete(VISITS.object(), VISITS.name()));
+    cluster.await(cluster.restart(2).firstRound());
+  }
 }

@@ -6,9 +6,11 @@ import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents.Restored;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /** One initial fetch. It ends with the first complete answer, the last answer or its deadline. Thread-safe. */
 final class Fetch {
+  private static final long EXTENSION_MS = 100;
 
   /** The question to one peer. */
   private final class Part implements Question {
@@ -33,7 +35,7 @@ final class Fetch {
     @Override
     public void answered(boolean complete) {
       synchronized (Fetch.this) {
-        anyAnswer = true;
+        answers++;
         if (complete) {
           end(Restored.FOUND);
         }
@@ -65,9 +67,10 @@ final class Fetch {
   private final PeerEvents events;
   private final List<Part> parts;
   private final long timeoutAtMs;
+  private final BooleanSupplier needsAnswer;
   private long deadlineMs;
   private int open;
-  private boolean anyAnswer;
+  private int answers;
   private boolean anyLate;
   private volatile boolean over;
 
@@ -76,6 +79,7 @@ final class Fetch {
    *
    * @param deadlineMs when every peer must have responded
    * @param timeoutAtMs when the fetch also stops waiting for deferred answers
+   * @param needsAnswer while it returns true, neither time ends the fetch
    */
   Fetch(
       ObjectKey object,
@@ -83,12 +87,14 @@ final class Fetch {
       List<FetchTarget> peers,
       long deadlineMs,
       long timeoutAtMs,
+      BooleanSupplier needsAnswer,
       FetchEnd end,
       PeerEvents events) {
     this.object = object;
     this.name = name;
     this.deadlineMs = deadlineMs;
     this.timeoutAtMs = timeoutAtMs;
+    this.needsAnswer = needsAnswer;
     this.end = end;
     this.events = events;
     this.open = peers.size();
@@ -114,6 +120,14 @@ final class Fetch {
     if (over) {
       return;
     }
+    if (needsAnswer.getAsBoolean()) {
+      deadlineMs += EXTENSION_MS;
+      return;
+    }
+    if (open == 0) {
+      end(Restored.TIMEOUT);
+      return;
+    }
     boolean isTimeout = deadlineMs >= timeoutAtMs;
     deadlineMs = timeoutAtMs;
     // All peers first, because the caller's next name follows as soon as the last part closes.
@@ -131,7 +145,7 @@ final class Fetch {
   private synchronized void close(Part part) {
     if (!part.closed) {
       part.closed = true;
-      if (--open == 0) {
+      if (--open == 0 && (answers == parts.size() || !needsAnswer.getAsBoolean())) {
         end(anyLate ? Restored.TIMEOUT : Restored.NOTHING);
       }
     }
@@ -143,7 +157,7 @@ final class Fetch {
     }
     over = true;
     events.restored(result);
-    if (anyAnswer && result != Restored.TIMEOUT) {
+    if (answers > 0 && result != Restored.TIMEOUT) {
       end.run();
     } else {
       end.unanswered();

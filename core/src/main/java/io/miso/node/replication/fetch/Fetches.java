@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -41,11 +42,13 @@ public final class Fetches {
   /**
    * What fetches need from their node.
    *
+   * @param waitForNear the functions whose writes wait for the near peers
    * @param firstRound completes when a function need not wait for peer discovery any more
    * @param peers returns null for a node that is not a known peer
    */
   public record Scope(
       NodeSettings.Restore settings,
+      Set<String> waitForNear,
       NodeClock clock,
       Supplier<FunctionView> view,
       Topology topology,
@@ -60,6 +63,8 @@ public final class Fetches {
 
   /** A whole object may be large, and a removed node that fetches it has no deadline. */
   private static final long RELAYED_OBJECT_MS = 30_000;
+
+  private static final long MAX_CATCH_UP_WAIT_MS = 60_000;
 
   private final Scope scope;
   private final long timeoutMs;
@@ -218,11 +223,22 @@ public final class Fetches {
         selection.peers(),
         nowMs + selection.deadlineMs(),
         nowMs + Math.max(timeoutMs, selection.deadlineMs()),
+        () -> needsAnswer(object.function(), nowMs),
         end,
         scope.events());
     deadlines.add(fetch);
     fetch.start();
     selection.peers().forEach(FetchTarget::flush);
+  }
+
+  /**
+   * Returns true if a fetch must outlast its deadline. The peers did not wait for this node while it was offline, so its replica may be a deleted login. The scan that
+   * is under way delays the answer, and can make a near peer seem far.
+   */
+  private boolean needsAnswer(String function, long startMs) {
+    return scope.waitForNear().contains(function)
+        && scope.clock().steadyMillis() - startMs < MAX_CATCH_UP_WAIT_MS
+        && awaitsAny(sources(function).filter(peer -> !peer.isAcrossUplink), function);
   }
 
   /** @param object null to select for any object of the function */

@@ -106,6 +106,7 @@ public final class PeerReplication implements Replication {
     table.fetches.complete(new Fetches(
         new Fetches.Scope(
             ofPeers.settings().restore(),
+            ofPeers.settings().functions().waitForNear(),
             ofPeers.clock(),
             directory::view,
             directory.topology(),

@@ -34,6 +34,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntUnaryOperator;
@@ -59,6 +60,7 @@ final class FetchesCoreTest {
   private final Fetches fetches = new Fetches(
       new Fetches.Scope(
           SETTINGS,
+          Set.of(),
           () -> nowMs,
           () -> view,
           new FunctionDirectory(TestNodes.id(1)).topology(),
