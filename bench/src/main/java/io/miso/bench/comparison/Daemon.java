@@ -37,6 +37,8 @@ public final class Daemon {
     environment.put("JAVA_HOME", System.getProperty("java.home"));
     environment.put("MISO_GRPC_PORT", "0");
     environment.putIfAbsent("MISO_MANAGEMENT_PORT", "0");
+    // Releases differ in their default, and a comparison needs the same for each.
+    environment.putIfAbsent("MISO_WARM_UP", "30s");
     environment.put("MISO_OVERLAY_DISCOVERY_NODE_TYPE", "config");
     environment.put("MISO_DATA_DIR", data.toString());
     environment.putAll(variables);

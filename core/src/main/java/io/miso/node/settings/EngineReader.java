@@ -10,6 +10,7 @@ final class EngineReader extends SectionReader {
   private static final String ACTIVATE_AFTER = "engine.activate-after";
 
   private static final String WARM_UP = "engine.warm-up";
+  private static final Duration AUTO_WARM_UP = Duration.ofSeconds(30);
   private static final int MAX_EVENT_LOOPS = 64;
   private static final int MAX_AUTOMATIC_EVENT_LOOPS = 8;
   private static final int MAX_ACTIVATE_AFTER = 1_000_000;
@@ -22,8 +23,12 @@ final class EngineReader extends SectionReader {
     int eventLoops = miso.getString(EVENT_LOOPS).strip().equals("auto")
         ? eventLoopsFor(Runtime.getRuntime().availableProcessors())
         : upTo(MAX_EVENT_LOOPS, EVENT_LOOPS, "auto or a whole number");
+    boolean isAuto = miso.getString(WARM_UP).strip().equals("auto");
     return new Engine(
-        eventLoops, upTo(MAX_ACTIVATE_AFTER, ACTIVATE_AFTER, "a whole number"), warmUp());
+        eventLoops,
+        upTo(MAX_ACTIVATE_AFTER, ACTIVATE_AFTER, "a whole number"),
+        isAuto ? AUTO_WARM_UP : warmUp(),
+        !isAuto);
   }
 
   private Duration warmUp() {
@@ -31,7 +36,7 @@ final class EngineReader extends SectionReader {
     Duration limit = text.equals("off") ? Duration.ZERO : positive(WARM_UP);
     if (limit.compareTo(Duration.ofMinutes(1)) > 0) {
       throw new InvalidSettingsException(
-          named(WARM_UP) + " must be off or at most 1 minute, not '" + text + "'");
+          named(WARM_UP) + " must be auto, off or at most 1 minute, not '" + text + "'");
     }
     return limit;
   }

@@ -549,12 +549,19 @@ public record NodeSettings(
    * @param activateAfter number of operations within about a second after which an object or a CRDT
    *     gets its own actor
    * @param warmUp longest warm-up of a daemon; zero for none
+   * @param warmsUpAtEveryStart false if a daemon warms up only before a handover
    */
-  public record Engine(int eventLoops, int activateAfter, Duration warmUp) {
+  public record Engine(
+      int eventLoops, int activateAfter, Duration warmUp, boolean warmsUpAtEveryStart) {
+
+    /** With a warm-up at every start. */
+    public Engine(int eventLoops, int activateAfter, Duration warmUp) {
+      this(eventLoops, activateAfter, warmUp, true);
+    }
 
     /** With the default warm-up. */
     public Engine(int eventLoops, int activateAfter) {
-      this(eventLoops, activateAfter, defaults().warmUp());
+      this(eventLoops, activateAfter, defaults().warmUp(), false);
     }
 
     /** Returns the defaults of {@code reference.conf}. */

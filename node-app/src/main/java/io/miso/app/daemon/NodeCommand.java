@@ -89,7 +89,7 @@ import picocli.CommandLine.Option;
       "  MISO_EVENT_LOOPS          threads that apply operations, 1 to 64 (auto: half",
       "                            of the cores, at most 8)",
       "  MISO_WARM_UP              longest warm-up before the node reports ready, or",
-      "                            off (30 s)",
+      "                            off (auto: 30 s, and only before a handover)",
       "  MISO_DATA_DIR             data directory, for one node only",
       "                            ($XDG_STATE_HOME/miso/NAME or",
       "                            ~/.local/state/miso/NAME, with the node's name)",

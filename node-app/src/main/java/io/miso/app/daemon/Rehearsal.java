@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -83,27 +84,35 @@ final class Rehearsal {
     start(new Plan(true, true, true, true, () -> false)).join();
   }
 
-  /** If another node owns the data directory, blocks for a warm-up. Loads the classes even if the warm-up is off, because clients wait during a handover. */
+  /** If another node owns the data directory, blocks for a warm-up, or until that node stops. Loads the classes even if the warm-up is off, because clients wait during a handover. */
   void beforeTakingOver() {
     if (settings.storage().takeOver().isZero() || isDirectoryFree()) {
       return;
     }
     Stopwatch watch = Stopwatch.start();
-    within(
-            limit.plus(ScratchCluster.TIMEOUT),
-            start(new Plan(hasRedis(), true, true, true, () -> true)))
-        .join();
+    AtomicBoolean isOwnerGone = new AtomicBoolean();
+    Duration time = limit.plus(ScratchCluster.TIMEOUT);
+    CompletableFuture<Void> warm =
+        within(time, start(new Plan(hasRedis(), true, true, true, () -> !isOwnerGone.get())));
+    if (Stopwatch.await(time, () -> warm.isDone() || isDirectoryFree()) && !warm.isDone()) {
+      isOwnerGone.set(true);
+    }
     if (Exit.isLeaving()) {
       throw new UserFailure("the daemon was stopped before the handover");
     }
     LOG.info(
-        "another node is using the data directory; ready to take over after a warm-up of {} ms",
+        isOwnerGone.get()
+            ? "the other node has stopped, so the warm-up ends after {} ms"
+            : "another node is using the data directory; ready to take over after a warm-up of {} ms",
         watch.elapsed().toMillis());
   }
 
   /** Warms up beside a node that is already serving. The result completes within a bounded time, and never fails. */
   CompletableFuture<Void> beside(MisoNode node) {
-    if (thread != null || limit.isZero() || !isIdle(node)) {
+    if (thread != null
+        || !settings.engine().warmsUpAtEveryStart()
+        || limit.isZero()
+        || !isIdle(node)) {
       return CompletableFuture.completedFuture(null);
     }
     LOG.info(
