@@ -136,6 +136,13 @@ public record NodeEnvironment(Config overrides, List<String> unknown) {
     return new TreeSet<>(KEYS.keySet());
   }
 
+  /** Like {@link #variables}, with those of functions and of the launcher. */
+  static Set<String> knownVariables() {
+    Set<String> known = variables();
+    known.addAll(OF_OTHERS);
+    return known;
+  }
+
   /** Returns the variables that set a key, sorted. */
   static List<String> variablesOf(String path) {
     return KEYS.entrySet().stream()

@@ -23,6 +23,15 @@ final class RenamedSettings {
     return FORMER_KEYS.getOrDefault(key, key);
   }
 
+  /** Returns the present name of a setting. Both keys include the prefix {@code miso}. */
+  static String currentKey(String fullKey) {
+    return FORMER_KEYS.entrySet().stream()
+        .filter(names -> fullKey.equals("miso." + names.getValue()))
+        .map(names -> "miso." + names.getKey())
+        .findAny()
+        .orElse(fullKey);
+  }
+
   /**
    * Returns the key to read: the former one if it is set, otherwise the given one.
    *

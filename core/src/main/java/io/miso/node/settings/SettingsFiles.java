@@ -30,16 +30,22 @@ public final class SettingsFiles {
     return load(() -> ConfigFactory.load(ConfigFile.parse(file.toAbsolutePath())));
   }
 
+  @SuppressWarnings("UnusedException") // the parser quotes the text, which may have a secret
   private static Config load(Supplier<Config> loader) {
     try {
       return loader.get();
     } catch (ConfigException e) {
-      // A binary file puts control characters into the parser's message.
-      String reason = String.valueOf(e.getMessage()).replaceAll("\\p{Cntrl}", "?");
+      boolean quotesNoValue =
+          e instanceof ConfigException.IO || e instanceof ConfigException.UnresolvedSubstitution;
+      String place = e.origin() == null ? "" : e.origin().description() + ": ";
+      String reason = quotesNoValue
+          ? String.valueOf(e.getMessage()).replaceAll("\\p{Cntrl}", "?")
+          : place
+              + "syntax error in or before this line. Check for a missing = or brace, and put URLs and secrets in double quotes";
       String advice = e instanceof ConfigException.IO
           ? "Check the path in -Dconfig.file and the file's permissions."
           : isInDefaults(e) ? MERGE_ADVICE : "The file must be valid HOCON.";
-      throw new InvalidSettingsException("cannot load the settings: " + reason + ". " + advice, e);
+      throw new InvalidSettingsException("cannot load the settings: " + reason + ". " + advice);
     }
   }
 

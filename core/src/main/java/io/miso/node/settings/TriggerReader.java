@@ -44,7 +44,9 @@ final class TriggerReader extends SectionReader {
         definitions.put(name, TriggerSpecs.checked(spec(DEFINITIONS + "." + name)));
       } catch (IllegalArgumentException e) {
         throw new InvalidSettingsException(
-            named(DEFINITIONS) + ", trigger '" + name + "': " + e.getMessage(), e);
+            named(DEFINITIONS) + ", trigger '" + SettingsReview.quotable(name) + "': "
+                + e.getMessage(),
+            e);
       }
     }
     if (definitions.size() > TriggerSpecs.MAX_TRIGGERS) {
@@ -64,10 +66,18 @@ final class TriggerReader extends SectionReader {
     for (String key : miso.getObject(path).keySet()) {
       if (!KEYS.contains(key)) {
         throw new IllegalArgumentException(
-            "the key '" + key + "' is not one of " + String.join(", ", KEYS));
+            "the key '" + SettingsReview.quotable(key) + "' is not one of "
+                + String.join(", ", KEYS) + "; did you mean " + NearestName.of(key, KEYS) + "?");
       }
     }
     long timeoutMs = optional(path + ".timeout", this::positive, Duration.ZERO).toMillis();
+    if (timeoutMs > 0
+        && timeoutMs < 1_000
+        && SettingsReview.lacksUnit(miso.getValue(path + ".timeout"))) {
+      // The command line reads such a number as seconds. As milliseconds, it would fail every
+      // request.
+      throw new IllegalArgumentException("the timeout needs a unit, as in " + timeoutMs + "s");
+    }
     return TriggerSpec.newBuilder()
         .setFunction(optional(path + ".function", miso::getString, ""))
         .setKeys(optional(path + ".keys", miso::getString, ""))

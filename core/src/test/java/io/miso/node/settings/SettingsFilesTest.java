@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,19 @@ final class SettingsFilesTest {
     assertThatThrownBy(() -> load(file))
         .isInstanceOf(InvalidSettingsException.class)
         .hasMessageContainingAll("node.conf: 2", "valid HOCON");
+  }
+
+  @Test
+  void syntaxError_quotesNoValue(@TempDir Path folder) throws IOException {
+    for (String text :
+        List.of("secret \"hidden\"\na = b", "secret = hidden {}", "url = hidden?a=b")) {
+      Path file = write(folder, text, UTF_8);
+
+      assertThatThrownBy(() -> load(file))
+          .hasMessageContaining("node.conf")
+          .hasMessageNotContaining("hidden")
+          .hasNoCause();
+    }
   }
 
   @Test

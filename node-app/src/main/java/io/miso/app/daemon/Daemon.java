@@ -17,6 +17,7 @@ import io.miso.node.settings.NodeEnvironment;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.NodeSettings.Security.OpenTo;
 import io.miso.node.settings.SettingsFiles;
+import io.miso.node.settings.SettingsReview;
 import io.miso.redis.RedisPort;
 import io.miso.surroundings.Address;
 import io.opentelemetry.api.GlobalOpenTelemetry;
@@ -157,12 +158,7 @@ public final class Daemon {
       if (!lost.isEmpty()) {
         LOG.warn(lost);
       }
-      for (String name : environment.unknown()) {
-        LOG.warn(
-            "ignoring unknown variable {}; '{} help node' lists the valid ones",
-            name,
-            Launcher.command());
-      }
+      SettingsReview.warnings(environment, configuration).forEach(LOG::warn);
       return settings;
     } catch (InvalidSettingsException e) {
       throw UserFailure.from(e);

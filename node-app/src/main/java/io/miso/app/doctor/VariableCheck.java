@@ -1,11 +1,13 @@
 package io.miso.app.doctor;
 
+import com.typesafe.config.Config;
 import io.miso.app.connection.UsualDirectory;
 import io.miso.app.terminal.Launcher;
 import io.miso.node.settings.InvalidSettingsException;
 import io.miso.node.settings.NodeEnvironment;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.SettingsFiles;
+import io.miso.node.settings.SettingsReview;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,14 +26,15 @@ record VariableCheck(List<Finding> findings, Optional<NodeSettings> settings) {
     Optional<NodeSettings> settings = Optional.empty();
     try {
       NodeEnvironment environment = NodeEnvironment.of(variables);
-      for (String name : environment.unknown()) {
+      Config configuration = environment.overrides().withFallback(SettingsFiles.load());
+      for (String warning : SettingsReview.warnings(environment, configuration)) {
         findings.add(CHECK.warning(
-            name + " is not a MISO variable and is ignored",
-            "'" + Launcher.command() + " help node' lists the valid ones"));
+            warning,
+            "'" + Launcher.command()
+                + " help node' lists the variables, and docs/configuration.md the settings"));
       }
-      settings = Optional.of(NodeSettings.from(
-          environment.overrides().withFallback(SettingsFiles.load()),
-          name -> UsualDirectory.of(name, variables)));
+      settings =
+          Optional.of(NodeSettings.from(configuration, name -> UsualDirectory.of(name, variables)));
     } catch (InvalidSettingsException e) {
       findings.add(CHECK.fault(
           "a node would not start with these settings", String.valueOf(e.getMessage())));

@@ -45,7 +45,7 @@ final class MachineChecksTest {
   void variables_thatMeanNothingOrCannotBe_areNamed() {
     assertThat(line(VariableCheck.of(Map.of("MISO_SEDS", "a:1")).findings()))
         .startsWith("WARNING")
-        .contains("MISO_SEDS is not a MISO variable");
+        .contains("unknown variable MISO_SEDS; did you mean MISO_SEEDS?");
     VariableCheck refused = VariableCheck.of(Map.of("MISO_GRPC_PORT", "many"));
     assertThat(line(refused.findings())).startsWith("FAULT").contains("MISO_GRPC_PORT", "many");
     assertThat(refused.settings()).isEmpty();

@@ -10,6 +10,7 @@ import io.miso.node.settings.InvalidSettingsException;
 import io.miso.node.settings.NodeEnvironment;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.SettingsFiles;
+import io.miso.node.settings.SettingsReview;
 import io.miso.sdk.Miso;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.Names;
@@ -97,10 +98,9 @@ public final class EmbeddedBuilder {
    * @throws io.miso.node.NodeStartException if the node cannot start, for example because its port is in use
    */
   public EmbeddedClient start() {
-    EmbeddedClient client = launch(settings());
-    NodeEnvironment.of(environment)
-        .unknown()
-        .forEach(name -> LOG.warn("ignoring unknown variable {}", name));
+    Config configuration = configuration();
+    EmbeddedClient client = launch(NodeSettings.from(configuration));
+    SettingsReview.warnings(NodeEnvironment.of(environment), configuration).forEach(LOG::warn);
     return client;
   }
 
@@ -124,7 +124,7 @@ public final class EmbeddedBuilder {
         new NodeBinding(node, functionName(), instanceName(), restoreMode, () -> {}));
   }
 
-  NodeSettings settings() {
+  Config configuration() {
     Config files = system == null
         ? SettingsFiles.load()
         : system.classicSystem().settings().config();
@@ -140,7 +140,7 @@ public final class EmbeddedBuilder {
     }
     boolean hasOwnPort =
         merged.hasPath(PORT) && !SettingsFiles.isDefault(merged.getValue(PORT).origin());
-    return NodeSettings.from(hasOwnPort ? merged : FREE_PORT.withFallback(merged));
+    return hasOwnPort ? merged : FREE_PORT.withFallback(merged);
   }
 
   private EmbeddedClient launch(NodeSettings settings) {

@@ -41,10 +41,10 @@ final class EmbeddedMisoTest {
 
   @Test
   void variables_overrideTheConfig_whichOverridesTheDefaults() {
-    NodeSettings settings = EmbeddedMiso.builder()
+    NodeSettings settings = NodeSettings.from(EmbeddedMiso.builder()
         .environment(Map.of("MISO_NODE_NAME", "variable", "MISO_DATA_DIR", "data"))
         .config(ConfigFactory.parseString("miso { node-name = config, grpc.port = 5001 }"))
-        .settings();
+        .configuration());
 
     assertThat(settings.nodeName()).isEqualTo("variable");
     assertThat(settings.storage().directory()).endsWithRaw(Path.of("data"));
@@ -188,7 +188,7 @@ final class EmbeddedMisoTest {
   }
 
   private static NodeSettings settings(Map<String, String> environment) {
-    return EmbeddedMiso.builder().environment(environment).settings();
+    return NodeSettings.from(EmbeddedMiso.builder().environment(environment).configuration());
   }
 
   private static void awaitPeer(MisoNode node, boolean reachable) {

@@ -4,7 +4,9 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.miso.node.SimulatedActors;
 import io.miso.node.operation.Deadline;
+import io.miso.node.settings.NodeEnvironment;
 import io.miso.node.settings.NodeSettings.Seed;
+import io.miso.node.settings.SettingsReview;
 import io.miso.node.storage.MemoryDisk;
 import io.miso.node.trigger.Verdict;
 import io.miso.node.trigger.Webhooks;
@@ -21,6 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.slf4j.LoggerFactory;
 
 /**
  * A deterministic simulation of a cluster of complete nodes in one process. Virtual time passes
@@ -92,6 +95,10 @@ public final class SimulatedCluster implements AutoCloseable {
             "unknown setting '" + section + "'; use a key such as miso.replication.interval");
       }
       config = config.withFallback(config.root().withOnlyKey(section).atKey("miso"));
+    }
+    if (config.hasPath("miso")) {
+      SettingsReview.warnings(NodeEnvironment.of(Map.of()), config)
+          .forEach(LoggerFactory.getLogger(SimulatedCluster.class)::warn);
     }
     return config;
   }
