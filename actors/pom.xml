@@ -203,6 +203,39 @@
   <build>
     <plugins>
       <plugin>
+        <!-- For packagers that cannot merge the files named reference.conf, such as Quarkus (docs/frameworks.md). -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.1.0</version>
+        <executions>
+          <execution>
+            <id>merged-reference</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <concat destfile="${project.build.outputDirectory}/miso-merged-reference.conf" encoding="UTF-8" fixlastline="true" eol="lf">
+                  <restrict>
+                    <name name="reference.conf"/>
+                    <archives>
+                      <zips>
+                        <restrict>
+                          <name regex="(akka|ssl-config|miso-core)[^/]*\.jar$" handledirsep="true"/>
+                          <path refid="maven.runtime.classpath"/>
+                        </restrict>
+                      </zips>
+                    </archives>
+                  </restrict>
+                  <fileset file="${project.build.outputDirectory}/reference.conf"/>
+                </concat>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
         <executions>

@@ -45,6 +45,15 @@ final class ArchitectureTest {
       .dependOnClassesThat()
       .resideInAnyPackage("akka.http..", "akka.grpc..", "io.grpc..");
 
+  /** An application's BOM chooses the version of grpc-java. ADR 0055 explains the exception. */
+  @ArchTest
+  static final ArchRule onlyThePeerTransportConfiguresNetty = noClasses()
+      .that()
+      .doNotHaveSimpleName("GrpcPeerTransport")
+      .should()
+      .dependOnClassesThat()
+      .resideInAnyPackage("io.grpc.netty..", "io.grpc.internal..");
+
   /** Embedded nodes need neither. */
   @ArchTest
   static final ArchRule metricsAndTracesAreForWhoHasThem = noClasses()

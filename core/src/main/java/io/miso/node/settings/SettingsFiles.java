@@ -55,6 +55,7 @@ public final class SettingsFiles {
 
   /** Returns true if a value comes from the defaults of a library, and not from the user. */
   public static boolean isDefault(ConfigOrigin origin) {
-    return "reference.conf".equals(origin.resource());
+    return "reference.conf".equals(origin.resource())
+        || "miso-merged-reference.conf".equals(origin.resource());
   }
 }
