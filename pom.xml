@@ -35,6 +35,7 @@
     <module>sdk</module>
     <module>testing</module>
     <module>function-test</module>
+    <module>spring-boot-starter</module>
     <module>bom</module>
     <module>node-app</module>
     <module>tools</module>

@@ -54,6 +54,11 @@
         <artifactId>miso-testing</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.miso</groupId>
+        <artifactId>miso-spring-boot-starter</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 

@@ -101,7 +101,7 @@ jobs:
           CENTRAL_PASSWORD: ${{ secrets.CENTRAL_PASSWORD }}
           MAVEN_GPG_PASSPHRASE: ${{ secrets.GPG_PASSPHRASE }}
         run: >-
-          mvn -B -ntp -Prelease -DskipTests -pl function-test,bom -am deploy
+          mvn -B -ntp -Prelease -DskipTests -pl function-test,spring-boot-starter,bom -am deploy
           "-Dmiso.repository=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
       - name: Keep what was staged
         run: |

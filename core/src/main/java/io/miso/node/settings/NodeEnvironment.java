@@ -103,6 +103,9 @@ public record NodeEnvironment(Config overrides, List<String> unknown) {
       "MISO_FUNCTION_NAME",
       "MISO_REPLICA_ID",
       "MISO_TOKEN_FILE",
+      "MISO_MODE",
+      "MISO_CONNECT_TIMEOUT",
+      "MISO_CALL_TIMEOUT",
       "MISO_JAVA_OPTS");
 
   /**
