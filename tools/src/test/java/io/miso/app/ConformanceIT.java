@@ -37,7 +37,7 @@ final class ConformanceIT {
     }
   }
 
-  /** EmbeddedBindingTest covers the embedded binding in the quick run. */
+  /** ConformanceSimTest covers the embedded binding in the quick run. */
   @Test
   @Tag("long")
   void embedded_theJavaSdkPassesEveryScenario_butThoseAboutItsConnection() throws Exception {

@@ -65,7 +65,7 @@ public final class ConformanceCommand implements Tool, Callable<Integer> {
     }
     RunDirectory directory = RunDirectory.create("miso-conformance-");
     Consumer<String> told = transcript ? System.out::println : line -> {};
-    TestBed bed = new TestBed(directory, command(), embedded, onlyGrpc, told);
+    ProcessBed bed = new ProcessBed(directory, command(), embedded, onlyGrpc, told);
     Runtime.getRuntime().addShutdownHook(new Thread(() -> clear(bed, directory), "clear"));
     return run(chosen, bed);
   }
@@ -74,7 +74,7 @@ public final class ConformanceCommand implements Tool, Callable<Integer> {
    * Cleans up however the run ends. A signal keeps its exit code, so that it does not look like
    * success.
    */
-  private static void clear(TestBed bed, RunDirectory directory) {
+  private static void clear(ProcessBed bed, RunDirectory directory) {
     bed.close();
     directory.remove();
   }
@@ -87,7 +87,7 @@ public final class ConformanceCommand implements Tool, Callable<Integer> {
         embedded ? List.of("conformance-driver", "--embedded") : List.of("conformance-driver"));
   }
 
-  private static int run(List<Scenario> scenarios, TestBed bed) {
+  private static int run(List<Scenario> scenarios, ProcessBed bed) {
     Stopwatch watch = Stopwatch.start();
     bed.prepare(Instance.PAIR);
     System.out.println(

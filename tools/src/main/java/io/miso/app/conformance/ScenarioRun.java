@@ -6,7 +6,6 @@ import io.miso.app.conformance.Report.Outcome;
 import io.miso.app.conformance.Scenario.Ask;
 import io.miso.app.conformance.Scenario.Incident;
 import io.miso.app.conformance.Scenario.Step;
-import io.miso.app.process.Stopwatch;
 import io.miso.app.terminal.UserFailure;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,7 +69,7 @@ final class ScenarioRun {
    * to wait for.
    */
   private void acquaint() {
-    boolean acquainted = Stopwatch.await(
+    boolean acquainted = bed.await(
         PATIENCE, () -> Instance.PAIR.stream().filter(this::reachesTheOther).count() == 2);
     if (!acquainted) {
       throw new UserFailure("the nodes did not learn that both run '" + Instance.LEFT.function()
@@ -83,7 +82,7 @@ final class ScenarioRun {
    * everything.
    */
   private void sync(Ask ask, Instance instance) {
-    if (!Stopwatch.await(PATIENCE, () -> reachesTheOther(instance))) {
+    if (!bed.await(PATIENCE, () -> reachesTheOther(instance))) {
       throw new Difference(ask, instance, other(instance) + " did not acknowledge the sync");
     }
   }
@@ -111,7 +110,7 @@ final class ScenarioRun {
       case SILENCE -> bed.relay(of).silence();
       case KILL -> bed.kill(of.host());
       case STOP -> bed.stop(of.host());
-      case START -> bed.restart(of.host());
+      case START -> bed.prepare(List.of(of.host()));
       default -> throw new IllegalArgumentException("unknown incident: " + incident.kind());
     }
   }
@@ -153,7 +152,7 @@ final class ScenarioRun {
   }
 
   private void await(Ask ask, Instance instance, Map<String, Object> command) {
-    boolean met = Stopwatch.await(PATIENCE, () -> {
+    boolean met = bed.await(PATIENCE, () -> {
       Answer answer = plain(answer(bed.driver(instance), command));
       lastDifference = ask.expectation().difference(answer).orElse("");
       return lastDifference.isEmpty();

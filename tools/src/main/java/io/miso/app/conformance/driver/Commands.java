@@ -1,5 +1,6 @@
 package io.miso.app.conformance.driver;
 
+import io.miso.app.conformance.Protocol;
 import io.miso.app.value.ValueLines;
 import io.miso.sdk.Batch;
 import io.miso.sdk.CrdtEntry;
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Executes the runner's commands as SDK calls, and turns their results into responses. */
-final class Commands {
+public final class Commands {
   private final Miso miso;
   private final Consumer<Map<String, @Nullable Object>> lines;
   private final ConcurrentHashMap<Object, Watch> watches = new ConcurrentHashMap<>();
@@ -36,13 +37,32 @@ final class Commands {
    *
    * @param lines receives the watches' notifications
    */
-  Commands(Miso miso, Consumer<Map<String, @Nullable Object>> lines) {
+  public Commands(Miso miso, Consumer<Map<String, @Nullable Object>> lines) {
     this.miso = miso;
     this.lines = lines;
   }
 
+  /** Returns the features of the Java SDK, for a driver's greeting. */
+  public static List<String> features(boolean isEmbedded) {
+    List<String> features = new ArrayList<>(Protocol.TYPES);
+    features.addAll(List.of(
+        "elements",
+        "large",
+        "errors",
+        "watches",
+        "deliveries",
+        "batches",
+        "scans",
+        "expiry",
+        "revision1"));
+    if (!isEmbedded) {
+      features.addAll(List.of("daemon", "session"));
+    }
+    return features;
+  }
+
   /** Returns {@code answer} or {@code error}. */
-  Map<String, @Nullable Object> perform(Map<String, @Nullable Object> command) {
+  public Map<String, @Nullable Object> perform(Map<String, @Nullable Object> command) {
     Supplier<CompletionStage<?>> call = () -> call(command);
     Map<String, @Nullable Object> line = new TreeMap<>();
     try {

@@ -18,7 +18,6 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -53,19 +52,7 @@ public final class DriverCommand implements Tool, Callable<Integer> {
         .callTimeout(PATIENCE)
         .whileAway(WhileAway.buffer(100_000, PATIENCE))
         .connect()) {
-      List<String> supports = new ArrayList<>(Protocol.TYPES);
-      supports.addAll(List.of(
-          "elements",
-          "large",
-          "errors",
-          "watches",
-          "deliveries",
-          "batches",
-          "scans",
-          "expiry",
-          "revision1",
-          "daemon",
-          "session"));
+      List<String> supports = Commands.features(false);
       answers.println(Protocol.write(Map.of("driver", "Java SDK", "supports", supports)));
       return serve(miso, answers);
     }
@@ -85,17 +72,7 @@ public final class DriverCommand implements Tool, Callable<Integer> {
         Miso miso = EmbeddedMiso.of(node, Variables.text(environment, "MISO_FUNCTION_NAME"))) {
       node.firstRound().toCompletableFuture().join();
       miso.statefulObject().registerServerlessFunction();
-      List<String> supports = new ArrayList<>(Protocol.TYPES);
-      supports.addAll(List.of(
-          "elements",
-          "large",
-          "errors",
-          "watches",
-          "deliveries",
-          "batches",
-          "scans",
-          "expiry",
-          "revision1"));
+      List<String> supports = Commands.features(true);
       answers.println(Protocol.write(Map.of(
           "driver",
           "Java SDK, embedded",

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class DriverTest {
+final class DriverProcessTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -20,8 +20,8 @@ final class DriverTest {
   void responseOfAnUnknownForm_isNoSuccess(
       String response, String reason, @TempDir Path directory) {
     List<String> script = List.of("sh", "-c", "read -r command; echo \"$0\"", response);
-    try (Driver driver =
-        Driver.start("left", script, Map.of(), directory.resolve("log"), line -> {})) {
+    try (DriverProcess driver =
+        DriverProcess.start("left", script, Map.of(), directory.resolve("log"), line -> {})) {
       assertThatThrownBy(() -> driver.ask(Map.of("do", "read"))).hasMessageContaining(reason);
     }
   }
