@@ -124,7 +124,9 @@ final class WaitingCallers {
   private void work() {
     try {
       while (awaitCaller()) {
-        cluster.passWhile(this::anyWaits);
+        // A call that starts after the nodes have settled may need no time at all.
+        List<Call> earlier = List.copyOf(open);
+        cluster.passWhile(() -> earlier.stream().anyMatch(Call::isWaitedFor));
         open.forEach(this::giveUp);
       }
     } catch (InterruptedException | RuntimeException | AssertionError e) {
