@@ -8,6 +8,9 @@ import java.util.Set;
  * An immutable snapshot of an {@link ORMap}. Its getters mirror the map's, but return values
  * instead of CRDT handles. A missing key has the value of a CRDT that was never written.
  *
+ * <p>JSON libraries such as Jackson write a snapshot as an object with the value under each key. A
+ * key with CRDTs of several types gets an object with one member per type.
+ *
  * <p>All methods throw {@link MisoException.WrongType} if an element or key has a different type
  * than requested.
  *

@@ -1,5 +1,6 @@
 package io.miso.sdk;
 
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,12 +64,25 @@ public abstract sealed class MisoException extends RuntimeException {
 
     private static final long serialVersionUID = 1;
 
-    public WrongType(String message, @Nullable Throwable cause) {
+    private final transient @Nullable Element removed;
+
+    /** Creates the exception; see {@link #removed}. */
+    public WrongType(String message, @Nullable Throwable cause, @Nullable Element removed) {
       super(message, cause);
+      this.removed = removed;
+    }
+
+    public WrongType(String message, @Nullable Throwable cause) {
+      this(message, cause, null);
     }
 
     public WrongType(String message) {
       this(message, null);
+    }
+
+    /** Returns the element that a pop removed, if it could neither be decoded nor put back. */
+    public Optional<Element> removed() {
+      return Optional.ofNullable(removed);
     }
   }
 

@@ -5,7 +5,7 @@ import java.util.concurrent.CompletionStage;
 /**
  * A counter that can be incremented and decremented.
  *
- * <p>Amounts must be positive; otherwise the call throws {@link MisoException.InvalidRequest}.
+ * <p>An amount may be negative. An amount of 0 only reads the value, and so sets no TTL.
  * Arithmetic is exact and never wraps around.
  */
 public interface PNCounter extends Watchable<Long>, Expiring, Renewable<Long> {
@@ -13,7 +13,7 @@ public interface PNCounter extends Watchable<Long>, Expiring, Renewable<Long> {
   /**
    * Adds an amount.
    *
-   * @param amount a positive amount
+   * @param amount any amount except {@code Long.MIN_VALUE}
    * @return the new value on this node
    * @throws MisoException.OutOfRange if the value does not fit in 64 bits
    */
@@ -25,7 +25,7 @@ public interface PNCounter extends Watchable<Long>, Expiring, Renewable<Long> {
   /**
    * Subtracts an amount.
    *
-   * @param amount a positive amount
+   * @param amount any amount except {@code Long.MIN_VALUE}
    * @return the new value on this node, which can be negative
    * @throws MisoException.OutOfRange if the value does not fit in 64 bits
    */

@@ -20,13 +20,14 @@ import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
 import com.fasterxml.jackson.databind.ser.ContextualSerializer;
+import com.fasterxml.jackson.databind.ser.std.DateSerializer;
 import java.io.IOException;
 import java.time.ZonedDateTime;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes Jackson 2 write a time as a string if a number would lose information, and read the zone
- * from such a string. An explicit format on a property takes precedence.
+ * Makes Jackson 2 write a time in the form of {@link Times}, and read the zone from that
+ * form. An explicit format on a property takes precedence.
  */
 final class ExactTimes extends BeanSerializerModifier {
   private static final long serialVersionUID = 1;
@@ -48,7 +49,8 @@ final class ExactTimes extends BeanSerializerModifier {
   public JsonSerializer<?> modifySerializer(
       SerializationConfig config, BeanDescription bean, JsonSerializer<?> serializer) {
     return Times.isNumbered(bean.getBeanClass())
-            && serializer.getClass().getName().startsWith(OURS)
+            && (serializer instanceof DateSerializer
+                || serializer.getClass().getName().startsWith(OURS))
         ? new Exact((JsonSerializer<Object>) serializer)
         : serializer;
   }
@@ -75,7 +77,7 @@ final class ExactTimes extends BeanSerializerModifier {
     @Override
     public void serialize(Object time, JsonGenerator json, SerializerProvider provider)
         throws IOException {
-      String text = Times.textOf(time);
+      String text = Times.textOf(time, provider.getAttribute(Times.Format.class));
       if (text == null) {
         number.serialize(time, json, provider);
       } else {

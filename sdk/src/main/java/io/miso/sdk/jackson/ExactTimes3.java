@@ -20,6 +20,7 @@ import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.jsontype.TypeSerializer;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.ValueSerializerModifier;
+import tools.jackson.databind.ser.jdk.JavaUtilDateSerializer;
 
 /** {@link ExactTimes} for Jackson 3. */
 final class ExactTimes3 extends ValueSerializerModifier {
@@ -39,7 +40,8 @@ final class ExactTimes3 extends ValueSerializerModifier {
   public ValueSerializer<?> modifySerializer(
       SerializationConfig config, BeanDescription.Supplier bean, ValueSerializer<?> serializer) {
     return Times.isNumbered(bean.getBeanClass())
-            && serializer.getClass().getName().startsWith(OURS)
+            && (serializer instanceof JavaUtilDateSerializer
+                || serializer.getClass().getName().startsWith(OURS))
         ? new Exact((ValueSerializer<Object>) serializer)
         : serializer;
   }
@@ -65,7 +67,7 @@ final class ExactTimes3 extends ValueSerializerModifier {
 
     @Override
     public void serialize(Object time, JsonGenerator json, SerializationContext context) {
-      String text = Times.textOf(time);
+      String text = Times.textOf(time, context.getAttribute(Times.Format.class));
       if (text == null) {
         number.serialize(time, json, context);
       } else {

@@ -31,14 +31,15 @@ import tools.jackson.databind.util.TokenBuffer;
  */
 public final class Jackson3Elements {
 
-  private static final ObjectMapper STRICT = JsonMapper.builderWithJackson2Defaults()
+  private static final ObjectMapper DEFAULT = JsonMapper.builderWithJackson2Defaults()
       .findAndAddModules()
       .addModule(ExactTimes3.module())
       .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
       .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
       .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
       .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-      .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
+      .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+      .addModule(AbsentPrimitives3.module())
       .build();
 
   /** The mapper for untyped values. */
@@ -49,19 +50,32 @@ public final class Jackson3Elements {
 
   /** Returns a codec for a class, using the default mapper. */
   public static <E> ElementType<E> of(Class<E> type) {
-    return of(STRICT, type);
+    return new MappedType<>(
+        type,
+        codec(DEFAULT, type, Times.Format.CURRENT),
+        codec(DEFAULT, type, Times.Format.LEGACY));
   }
 
   /**
    * Returns a codec that uses your own mapper. The mapper must be fully configured and must
-   * serialize equal values to equal JSON.
+   * serialize equal values to equal JSON. Its settings decide the form of times, and whether fields
+   * may be missing or unknown.
    *
    * @param type a class, or a generic type such as {@code new TypeReference<List<Order>>()
    *     {}.getType()}
    */
   public static <E> ElementType<E> of(ObjectMapper mapper, Type type) {
+    return new MappedType<>(
+        mapper.constructType(type).getRawClass(), codec(mapper, type, Times.Format.CURRENT), null);
+  }
+
+  private static <E> ElementType<E> codec(ObjectMapper mapper, Type type, Times.Format times) {
     JavaType known = mapper.constructType(type);
-    return new Codec<>(mapper, known, mapper.writerFor(known), mapper.readerFor(known));
+    return new Codec<>(
+        mapper,
+        known,
+        mapper.writerFor(known).withAttribute(Times.Format.class, times),
+        mapper.readerFor(known));
   }
 
   private record Codec<E>(

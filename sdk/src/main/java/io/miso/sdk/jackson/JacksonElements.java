@@ -40,8 +40,9 @@ import java.lang.reflect.Type;
  * the component. Serialize such a number as a string. Reading a stored value that does not match
  * the class throws {@link MisoException.WrongType}.
  *
- * <p>The default mapper is strict. A missing or unknown member, null for a primitive, a string for
- * a number and a fraction for an integer all throw {@code WrongType}. It registers the Jackson
+ * <p>The default mapper lets a record gain and lose fields: it ignores an unknown member, and reads a
+ * missing one as null, 0 or false. An object without any known member, null for a primitive, a string
+ * for a number and a fraction for an integer all throw {@code WrongType}. It registers the Jackson
  * modules on the class path, such as the one for {@code java.time}.
  *
  * <p>This class requires Jackson 2 ({@code com.fasterxml.jackson}). {@link Jackson3Elements}
@@ -49,14 +50,15 @@ import java.lang.reflect.Type;
  */
 public final class JacksonElements {
 
-  private static final ObjectMapper STRICT = JsonMapper.builder()
+  private static final ObjectMapper DEFAULT = JsonMapper.builder()
       .findAndAddModules()
       .addModule(ExactTimes.module())
       .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
       .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
       .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
       .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-      .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
+      .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+      .addModule(AbsentPrimitives.module())
       .build();
 
   /** The mapper for untyped values. */
@@ -67,19 +69,32 @@ public final class JacksonElements {
 
   /** Returns a codec for a class, using the default mapper. */
   public static <E> ElementType<E> of(Class<E> type) {
-    return of(STRICT, type);
+    return new MappedType<>(
+        type,
+        codec(DEFAULT, type, Times.Format.CURRENT),
+        codec(DEFAULT, type, Times.Format.LEGACY));
   }
 
   /**
    * Returns a codec that uses your own mapper. The mapper must be fully configured and must
-   * serialize equal values to equal JSON.
+   * serialize equal values to equal JSON. Its settings decide the form of times, and whether fields
+   * may be missing or unknown.
    *
    * @param type a class, or a generic type such as {@code new TypeReference<List<Order>>()
    *     {}.getType()}
    */
   public static <E> ElementType<E> of(ObjectMapper mapper, Type type) {
+    return new MappedType<>(
+        mapper.constructType(type).getRawClass(), codec(mapper, type, Times.Format.CURRENT), null);
+  }
+
+  private static <E> ElementType<E> codec(ObjectMapper mapper, Type type, Times.Format times) {
     JavaType known = mapper.constructType(type);
-    return new Codec<>(mapper, known, mapper.writerFor(known), mapper.readerFor(known));
+    return new Codec<>(
+        mapper,
+        known,
+        mapper.writerFor(known).withAttribute(Times.Format.class, times),
+        mapper.readerFor(known));
   }
 
   private record Codec<E>(

@@ -7,42 +7,88 @@ import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.TemporalAccessor;
 import java.time.temporal.TemporalQueries;
+import java.util.Date;
+import java.util.Locale;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles the time types that Jackson writes as a number of seconds. A double represents only about
- * half of all times with microseconds and few with nanoseconds, and a number cannot hold an offset
- * or a zone.
+ * The stored forms of the time types that Jackson would write as numbers. A point in time is a string in UTC with nine fractional digits, so that the order of strings is the order of time.
  */
 final class Times {
+
+  /** An attribute of a writer. */
+  enum Format {
+    CURRENT,
+    /** As in release 0.5: a number if that loses nothing, and otherwise {@code toString()}. */
+    LEGACY
+  }
+
+  private static final DateTimeFormatter UTC =
+      new DateTimeFormatterBuilder().appendInstant(9).toFormatter(Locale.ROOT);
+  private static final Pattern WHOLE_MILLISECONDS =
+      Pattern.compile("^(\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{3})0{6}Z$");
+
+  // Jackson parses a Date correctly only with a Gregorian year of four digits.
+  private static final Instant MIN_DATE = Instant.parse("1583-01-01T00:00:00Z");
+  private static final Instant MAX_DATE = Instant.parse("9999-12-31T23:59:59.999Z");
+
   private Times() {}
 
   static boolean isNumbered(Class<?> type) {
-    return type == Instant.class
-        || type == Duration.class
-        || type == OffsetDateTime.class
-        || type == ZonedDateTime.class;
+    return type == Duration.class || isPointInTime(type);
   }
 
-  /**
-   * Returns the time as a string if a number would lose information, and otherwise null. A given
-   * time must always have the same form, or a set lookup would miss it.
-   */
-  static @Nullable String textOf(Object time) {
-    boolean told;
+  static boolean isPointInTime(Class<?> type) {
+    return type == Instant.class
+        || type == OffsetDateTime.class
+        || type == ZonedDateTime.class
+        || type == Date.class;
+  }
+
+  /** Returns the string to store for a time, or null to store Jackson's number. */
+  static @Nullable String textOf(Object time, @Nullable Object format) {
     if (time instanceof Duration duration) {
-      told = fits(duration.getSeconds(), duration.getNano());
-    } else {
-      TemporalAccessor moment = (TemporalAccessor) time;
-      @Nullable ZoneId zone = moment.query(TemporalQueries.zone());
-      Instant instant = Instant.from(moment);
-      told = (zone == null || zone.equals(ZoneOffset.UTC))
-          && fits(instant.getEpochSecond(), instant.getNano());
+      return fits(duration.getSeconds(), duration.getNano()) ? null : time.toString();
     }
-    return told ? null : time.toString();
+    if (time instanceof Date date) {
+      Instant instant = date.toInstant();
+      return format == Format.LEGACY || instant.isBefore(MIN_DATE) || instant.isAfter(MAX_DATE)
+          ? null
+          : UTC.format(instant);
+    }
+    Instant instant = Instant.from((TemporalAccessor) time);
+    @Nullable ZoneId zone = ((TemporalAccessor) time).query(TemporalQueries.zone());
+    boolean isUtc = zone == null || zone.equals(ZoneOffset.UTC);
+    if (format == Format.LEGACY) {
+      return isUtc && fits(instant.getEpochSecond(), instant.getNano()) ? null : time.toString();
+    }
+    if (isUtc) {
+      return UTC.format(instant);
+    }
+    // Release 0.5 reads the zone suffix of RFC 9557 only for a ZonedDateTime.
+    return time instanceof ZonedDateTime ? UTC.format(instant) + "[" + zone + "]" : time.toString();
+  }
+
+  /** Returns a time as the TypeScript SDK of release 0.5 stored it, and any other text unchanged. */
+  static String inMilliseconds(String text) {
+    return text.endsWith("Z") ? WHOLE_MILLISECONDS.matcher(text).replaceFirst("$1Z") : text;
+  }
+
+  /** Returns the least number that Jackson reads as this point in time or a later one. */
+  static Number ceiling(Object time) {
+    if (time instanceof Date date) {
+      return date.toInstant().toEpochMilli();
+    }
+    Instant instant = Instant.from((TemporalAccessor) time);
+    BigDecimal exact = decimal(instant.getEpochSecond(), instant.getNano());
+    double nearest = exact.doubleValue();
+    return BigDecimal.valueOf(nearest).compareTo(exact) < 0 ? Math.nextUp(nearest) : nearest;
   }
 
   /** Parses the output of {@link #textOf}. Returns null for a string in another format. */
@@ -55,7 +101,10 @@ final class Times {
   }
 
   private static boolean fits(long seconds, int nanos) {
-    return nanos == 0
-        || Plain.fitting(BigDecimal.valueOf(seconds).add(BigDecimal.valueOf(nanos, 9))) != null;
+    return nanos == 0 || Plain.fitting(decimal(seconds, nanos)) != null;
+  }
+
+  private static BigDecimal decimal(long seconds, int nanos) {
+    return BigDecimal.valueOf(seconds).add(BigDecimal.valueOf(nanos, 9));
   }
 }

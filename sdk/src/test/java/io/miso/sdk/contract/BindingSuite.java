@@ -25,6 +25,7 @@ abstract class BindingSuite
     implements CounterContract,
         SetContract,
         ElementContract,
+        RecordContract,
         RegisterAndFlagContract,
         ObjectContract,
         DeliveryContract,

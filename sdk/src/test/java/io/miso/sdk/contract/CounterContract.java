@@ -74,9 +74,19 @@ interface CounterContract {
   }
 
   @Test
-  default void amountsOfZeroAndBelow_areInvalid() {
+  default void pnCounter_takesAmountsOfAnySign() {
+    PNCounter sum = pair().objectHere().getPNCounter("sum");
+
+    assertThat(List.of(sum.add(0), sum.add(-5), sum.subtract(-7), sum.subtract(0)))
+        .containsExactly(0L, -5L, 2L, 2L);
+    assertThatExceptionOfType(MisoException.InvalidRequest.class)
+        .isThrownBy(() -> sum.subtract(Long.MIN_VALUE));
+  }
+
+  @Test
+  default void amountsOfZeroAndBelow_areInvalidForOtherCounters() {
     GCounter growing = pair().objectHere().getGCounter("g");
-    PNCounter counter = pair().objectHere().getPNCounter("pn");
+    var counter = pair().objectHere().getBoundedCounter("bounded");
     counter.add(1);
 
     for (long amount : new long[] {0, -1, Long.MIN_VALUE}) {

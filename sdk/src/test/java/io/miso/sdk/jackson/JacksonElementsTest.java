@@ -11,6 +11,7 @@ import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
 import io.miso.sdk.MisoException;
 import java.math.BigDecimal;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -119,8 +120,8 @@ final class JacksonElementsTest {
     ElementType<Line> lines = JacksonElements.of(Line.class);
     List<Element> others = List.of(
         Element.of("text"),
-        Element.ofObject(Map.of("sku", "a", "count", 1)),
-        Element.ofObject(Map.of("sku", "a", "count", 1, "weight", 1, "more", 1)),
+        Element.ofObject(Map.of("unrelated", 1)),
+        Element.ofObject(Collections.singletonMap("count", null)),
         Element.ofObject(Map.of("sku", "a", "count", 1.5, "weight", 1)),
         Element.ofObject(Map.of("sku", "a", "count", "1", "weight", 1)),
         Element.ofObject(Map.of("sku", 1, "count", Long.MAX_VALUE, "weight", 1)));

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonFormat;
 import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
 import io.miso.sdk.MisoException;
+import io.miso.sdk.binding.EvolvingType;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.DayOfWeek;
@@ -161,13 +162,13 @@ final class RecordsOfEitherJacksonTest {
   /** What is stored in this form must be found and removed by its value. */
   @ParameterizedTest
   @EnumSource
-  void timeThatItsNumberTells_isThatNumber(Jackson jackson) {
+  void timeThatWasStoredAsANumber_isAFormOfItsValue(Jackson jackson) {
     ElementType<Order> orders = jackson.of(Order.class);
     Order order = new Order("1", Instant.ofEpochSecond(1_797_607_945L, 250_000_000));
     Element stored = Element.ofObject(Map.of("id", "1", "at", 1_797_607_945.25));
 
+    assertThat(EvolvingType.formsOf(orders, order)).contains(stored);
     assertThat(orders.decode(stored)).isEqualTo(order);
-    assertThat(orders.encode(order)).isEqualTo(stored);
   }
 
   @ParameterizedTest

@@ -140,7 +140,8 @@ final class DirectConnectionTest {
 
       assertThat(Thread.interrupted()).isTrue();
       assertThat(counter.add(1)).isEqualTo(3);
-      assertThatThrownBy(() -> counter.add(0)).isInstanceOf(MisoException.InvalidRequest.class);
+      assertThatThrownBy(() -> counter.add(Long.MIN_VALUE))
+          .isInstanceOf(MisoException.InvalidRequest.class);
       assertThat(counter.addAsync(1).toCompletableFuture().join()).isEqualTo(4);
     }
   }

@@ -6,6 +6,7 @@ import io.miso.sdk.Names;
 import io.miso.sdk.PNCounter;
 import io.miso.sdk.Watch;
 import io.miso.sdk.Watcher;
+import io.miso.sdk.binding.CrdtKind;
 import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.OpResult;
 import java.util.concurrent.CompletionStage;
@@ -26,7 +27,7 @@ record BoundCounter(Place place) implements Placed<Long>, GCounter, PNCounter, B
 
   @Override
   public CompletionStage<Long> addAsync(long amount) {
-    return place.count(positive(AMOUNT, amount));
+    return count(checked(amount));
   }
 
   @Override
@@ -36,7 +37,7 @@ record BoundCounter(Place place) implements Placed<Long>, GCounter, PNCounter, B
 
   @Override
   public CompletionStage<Long> subtractAsync(long amount) {
-    return place.count(-positive(AMOUNT, amount));
+    return count(-checked(amount));
   }
 
   @Override
@@ -108,6 +109,21 @@ record BoundCounter(Place place) implements Placed<Long>, GCounter, PNCounter, B
   @Override
   public Long valueOf(OpResult whole) {
     return whole.count();
+  }
+
+  /** Nodes refuse an amount of 0, which changes nothing. */
+  private CompletionStage<Long> count(long amount) {
+    return amount == 0 ? getValueAsync() : place.count(amount);
+  }
+
+  private long checked(long amount) {
+    if (place.kind() != CrdtKind.PNCOUNTER) {
+      return positive(AMOUNT, amount);
+    }
+    if (amount == Long.MIN_VALUE) {
+      throw Arguments.invalid(AMOUNT, "the amount must be above -2^63");
+    }
+    return amount;
   }
 
   private static long positive(String field, long amount) {

@@ -48,7 +48,7 @@ final class BoundList<E> extends BoundCollection<E> implements CrdtList<E> {
 
   @Override
   public CompletionStage<Optional<E>> popFrontAsync() {
-    return place.change(new Op.Pop(false), result -> place.first(result, type));
+    return Popping.pop(place, false, result -> place.first(result, type));
   }
 
   @Override
@@ -58,7 +58,7 @@ final class BoundList<E> extends BoundCollection<E> implements CrdtList<E> {
 
   @Override
   public CompletionStage<Optional<E>> popBackAsync() {
-    return place.change(new Op.Pop(true), result -> place.first(result, type));
+    return Popping.pop(place, true, result -> place.first(result, type));
   }
 
   @Override

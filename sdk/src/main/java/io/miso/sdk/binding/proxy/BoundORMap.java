@@ -9,6 +9,7 @@ import io.miso.sdk.Scan;
 import io.miso.sdk.Watch;
 import io.miso.sdk.Watcher;
 import io.miso.sdk.binding.CrdtKind;
+import io.miso.sdk.binding.EvolvingType;
 import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.OpResult;
 import java.time.Duration;
@@ -33,7 +34,7 @@ final class BoundORMap<K> extends BoundCrdts<K> implements Placed<MapValue<K>>, 
 
   @Override
   Place place(K key, CrdtKind kind) {
-    return place.field(keys.encode(key), kind);
+    return place.field(EvolvingType.formsOf(keys, key), kind);
   }
 
   @Override
@@ -43,7 +44,7 @@ final class BoundORMap<K> extends BoundCrdts<K> implements Placed<MapValue<K>>, 
 
   @Override
   public CompletionStage<@Nullable Void> removeAsync(K key) {
-    return place.apply(new Op.RemoveKey(keys.encode(key)));
+    return place.remove(EvolvingType.formsOf(keys, key), Op.RemoveKey::new, result -> null);
   }
 
   @Override
@@ -53,7 +54,7 @@ final class BoundORMap<K> extends BoundCrdts<K> implements Placed<MapValue<K>>, 
 
   @Override
   public CompletionStage<Boolean> containsAsync(K key) {
-    return place.contains(keys.encode(key));
+    return place.contains(EvolvingType.formsOf(keys, key));
   }
 
   @Override
@@ -83,7 +84,7 @@ final class BoundORMap<K> extends BoundCrdts<K> implements Placed<MapValue<K>>, 
 
   @Override
   public Scan<K> scanKeys() {
-    return new BoundScan<>(place, keys);
+    return BoundScan.of(place, keys);
   }
 
   @Override
@@ -98,12 +99,12 @@ final class BoundORMap<K> extends BoundCrdts<K> implements Placed<MapValue<K>>, 
 
   @Override
   public Watch watch(Watcher<? super MapValue<K>> watcher) {
-    return place.watch(new ToldMap.Whole<>(place, keys, watcher));
+    return place.watchWith(watcher, at -> new ToldMap.Whole<>(at, keys, watcher));
   }
 
   @Override
   public Watch watchChanges(Watcher<? super MapChange<K>> watcher) {
-    return place.watch(new ToldMap.Changes<>(place, keys, watcher));
+    return place.watchWith(watcher, at -> new ToldMap.Changes<>(at, keys, watcher));
   }
 
   @Override

@@ -64,7 +64,8 @@ final class BoundObject extends BoundCrdts.OfObject implements StatefulObject {
 
   @Override
   public CompletionStage<Boolean> deleteCrdtAsync(String name) {
-    return way.binding.delete(objectId, Names.require(CrdtRef.NAME, name));
+    Names.require(CrdtRef.NAME, name);
+    return way.order.next(() -> way.binding.delete(objectId, name));
   }
 
   @Override
@@ -74,7 +75,7 @@ final class BoundObject extends BoundCrdts.OfObject implements StatefulObject {
 
   @Override
   public CompletionStage<Integer> deleteAsync() {
-    return way.binding.deleteObject(objectId);
+    return way.order.next(() -> way.binding.deleteObject(objectId));
   }
 
   @Override
@@ -84,7 +85,7 @@ final class BoundObject extends BoundCrdts.OfObject implements StatefulObject {
 
   @Override
   public CompletionStage<List<CrdtEntry>> listAsync() {
-    return way.binding.list(objectId);
+    return way.order.next(() -> way.binding.list(objectId));
   }
 
   @Override
@@ -100,7 +101,7 @@ final class BoundObject extends BoundCrdts.OfObject implements StatefulObject {
 
   @Override
   public CompletionStage<Boolean> registerServerlessFunctionAsync() {
-    return way.binding.register();
+    return way.order.next(way.binding::register);
   }
 
   @Override
@@ -110,7 +111,7 @@ final class BoundObject extends BoundCrdts.OfObject implements StatefulObject {
 
   @Override
   public CompletionStage<Boolean> unregisterServerlessFunctionAsync() {
-    return way.binding.unregister();
+    return way.order.next(way.binding::unregister);
   }
 
   @Override
@@ -130,8 +131,9 @@ final class BoundObject extends BoundCrdts.OfObject implements StatefulObject {
 
   @Override
   public CompletionStage<SyncResult> syncAsync(SyncScope scope, Duration timeout) {
-    return way.binding.sync(
-        objectId, Objects.requireNonNull(scope, "scope"), Arguments.timeout(timeout));
+    Objects.requireNonNull(scope, "scope");
+    Arguments.timeout(timeout);
+    return way.order.next(() -> way.binding.sync(objectId, scope, timeout));
   }
 
   @Override

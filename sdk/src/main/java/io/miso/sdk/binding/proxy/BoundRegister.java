@@ -7,6 +7,8 @@ import io.miso.sdk.MaxRegister;
 import io.miso.sdk.MinRegister;
 import io.miso.sdk.Watch;
 import io.miso.sdk.Watcher;
+import io.miso.sdk.binding.CrdtKind;
+import io.miso.sdk.binding.EvolvingType;
 import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.OpResult;
 import java.util.Optional;
@@ -25,7 +27,9 @@ record BoundRegister<E>(Place place, ElementType<E> type)
 
   @Override
   public CompletionStage<@Nullable Void> assignAsync(E value) {
-    return place.apply(new Op.Assign(type.encode(value)));
+    return type instanceof EvolvingType<E> evolving && place.kind() != CrdtKind.LWW_REGISTER
+        ? Extremum.assign(place, evolving, value)
+        : place.apply(new Op.Assign(type.encode(value)));
   }
 
   @Override

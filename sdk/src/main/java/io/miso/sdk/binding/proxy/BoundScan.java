@@ -3,6 +3,7 @@ package io.miso.sdk.binding.proxy;
 import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
 import io.miso.sdk.Scan;
+import io.miso.sdk.binding.EvolvingType;
 import io.miso.sdk.binding.Op.What.Range;
 import io.miso.sdk.binding.OpResult;
 import io.miso.sdk.binding.proxy.PageIterator.Fetched;
@@ -12,8 +13,10 @@ import java.util.concurrent.CompletionStage;
 /** Reads a set's elements or a map's keys page by page. */
 record BoundScan<E>(Place place, ElementType<E> type, Range range) implements Scan<E> {
 
-  BoundScan(Place place, ElementType<E> type) {
-    this(place, type, new Range(null, null, ""));
+  static <E> Scan<E> of(Place place, ElementType<E> type) {
+    return type instanceof EvolvingType<E> evolving && evolving.isTime()
+        ? TimeScan.of(place, evolving)
+        : new BoundScan<>(place, type, new Range(null, null, ""));
   }
 
   @Override

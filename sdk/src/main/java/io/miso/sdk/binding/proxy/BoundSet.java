@@ -8,6 +8,7 @@ import io.miso.sdk.Scan;
 import io.miso.sdk.SetChange;
 import io.miso.sdk.Watch;
 import io.miso.sdk.Watcher;
+import io.miso.sdk.binding.EvolvingType;
 import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.OpResult;
 import java.util.Optional;
@@ -26,7 +27,7 @@ record BoundSet<E>(Place place, ElementType<E> type)
 
   @Override
   public CompletionStage<@Nullable Void> addAsync(E element) {
-    return place.apply(new Op.AddElement(type.encode(element)));
+    return place.change(EvolvingType.formsOf(type, element), Op.AddElement::new, result -> null);
   }
 
   @Override
@@ -36,7 +37,7 @@ record BoundSet<E>(Place place, ElementType<E> type)
 
   @Override
   public CompletionStage<Boolean> addIfAbsentAsync(E element) {
-    return place.change(new Op.AddNewElement(type.encode(element)), OpResult::flag);
+    return place.change(EvolvingType.formsOf(type, element), Op.AddNewElement::new, OpResult::flag);
   }
 
   @Override
@@ -46,7 +47,7 @@ record BoundSet<E>(Place place, ElementType<E> type)
 
   @Override
   public CompletionStage<Optional<E>> popAsync() {
-    return place.change(new Op.Pop(false), result -> place.first(result, type));
+    return Popping.pop(place, false, result -> place.first(result, type));
   }
 
   @Override
@@ -56,7 +57,7 @@ record BoundSet<E>(Place place, ElementType<E> type)
 
   @Override
   public CompletionStage<@Nullable Void> removeAsync(E element) {
-    return place.apply(new Op.RemoveElement(type.encode(element)));
+    return place.remove(EvolvingType.formsOf(type, element), Op.RemoveElement::new, result -> null);
   }
 
   @Override
@@ -66,7 +67,7 @@ record BoundSet<E>(Place place, ElementType<E> type)
 
   @Override
   public CompletionStage<Boolean> containsAsync(E element) {
-    return place.contains(type.encode(element));
+    return place.contains(EvolvingType.formsOf(type, element));
   }
 
   @Override
@@ -81,7 +82,7 @@ record BoundSet<E>(Place place, ElementType<E> type)
 
   @Override
   public Scan<E> scan() {
-    return new BoundScan<>(place, type);
+    return BoundScan.of(place, type);
   }
 
   @Override
@@ -96,12 +97,12 @@ record BoundSet<E>(Place place, ElementType<E> type)
 
   @Override
   public Watch watch(Watcher<? super Set<E>> watcher) {
-    return place.watch(new ToldSet.Whole<>(place, type, watcher));
+    return place.watchWith(watcher, at -> new ToldSet.Whole<>(at, type, watcher));
   }
 
   @Override
   public Watch watchChanges(Watcher<? super SetChange<E>> watcher) {
-    return place.watch(new ToldSet.Changes<>(place, type, watcher));
+    return place.watchWith(watcher, at -> new ToldSet.Changes<>(at, type, watcher));
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.miso.sdk.CrdtSortedSet;
 import io.miso.sdk.ElementType;
 import io.miso.sdk.ScoredMember;
 import io.miso.sdk.SortedSetScan;
+import io.miso.sdk.binding.EvolvingType;
 import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.OpResult;
 import java.util.Iterator;
@@ -29,8 +30,9 @@ final class BoundSortedSet<E> extends BoundCollection<ScoredMember<E>> implement
 
   @Override
   public CompletionStage<Boolean> putAsync(E member, double score) {
+    Arguments.score("score", score);
     return place.change(
-        new Op.SetScore(type.encode(member), Arguments.score("score", score)), OpResult::flag);
+        EvolvingType.formsOf(type, member), form -> new Op.SetScore(form, score), OpResult::flag);
   }
 
   @Override
@@ -40,8 +42,10 @@ final class BoundSortedSet<E> extends BoundCollection<ScoredMember<E>> implement
 
   @Override
   public CompletionStage<Double> addAsync(E member, double amount) {
+    Arguments.score("score", amount);
     return place.change(
-        new Op.AddScore(type.encode(member), Arguments.score("score", amount)),
+        EvolvingType.formsOf(type, member),
+        form -> new Op.AddScore(form, amount),
         result -> result.values().get(0).asNumber().doubleValue());
   }
 
@@ -52,7 +56,7 @@ final class BoundSortedSet<E> extends BoundCollection<ScoredMember<E>> implement
 
   @Override
   public CompletionStage<Boolean> removeAsync(E member) {
-    return place.change(new Op.RemoveElement(type.encode(member)), OpResult::flag);
+    return place.remove(EvolvingType.formsOf(type, member), Op.RemoveElement::new, OpResult::flag);
   }
 
   @Override
@@ -63,7 +67,8 @@ final class BoundSortedSet<E> extends BoundCollection<ScoredMember<E>> implement
   @Override
   public CompletionStage<OptionalDouble> scoreAsync(E member) {
     return place.ask(
-        new Op.What.Member(type.encode(member), false),
+        EvolvingType.formsOf(type, member),
+        form -> new Op.What.Member(form, false),
         result ->
             result.page().items().stream().mapToDouble(OpResult.Item::score).findFirst());
   }
@@ -135,13 +140,14 @@ final class BoundSortedSet<E> extends BoundCollection<ScoredMember<E>> implement
 
   private CompletionStage<OptionalInt> position(E member, boolean reverse) {
     return place.ask(
-        new Op.What.Member(type.encode(member), reverse),
+        EvolvingType.formsOf(type, member),
+        form -> new Op.What.Member(form, reverse),
         result -> result.page().items().stream().mapToInt(OpResult.Item::rank).findFirst());
   }
 
   private CompletionStage<Optional<ScoredMember<E>>> pop(boolean last) {
-    return place.change(
-        new Op.Pop(last), result -> result.page().items().stream().findFirst().map(this::decode));
+    return Popping.pop(
+        place, last, result -> result.page().items().stream().findFirst().map(this::decode));
   }
 
   @Override

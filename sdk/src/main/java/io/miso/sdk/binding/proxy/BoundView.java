@@ -112,6 +112,6 @@ final class BoundView extends BoundCrdts.OfObject implements BatchDelivery {
 
   @Override
   public CompletionStage<DeliveryReport> reportAsync() {
-    return Objects.requireNonNull(delivery).report();
+    return direct.order.next(Objects.requireNonNull(delivery)::report);
   }
 }

@@ -12,6 +12,7 @@ import io.miso.sdk.binding.proxy.Place.Way;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -31,12 +32,27 @@ final class Delivering extends Way {
   }
 
   @Override
-  <T extends @Nullable Object> CompletionStage<T> perform(
+  <T extends @Nullable Object> CompletionStage<T> send(
       CrdtRef crdt, Op op, Function<OpResult, T> answer) {
     if (!op.changes()) {
-      return super.perform(crdt, op, answer);
+      return super.send(crdt, op, answer);
     }
     return tracked(binding.deliver(crdt, op, target)).thenApply(answer);
+  }
+
+  @Override
+  <T extends @Nullable Object> CompletionStage<T> performPlan(
+      CrdtRef crdt, CompletionStage<List<Op>> plan, Function<OpResult, T> answer) {
+    return super.performPlan(crdt, required(plan), answer);
+  }
+
+  /** Makes the report fail if a lookup does, because the write that needs it is then never sent. */
+  <T> CompletionStage<T> required(CompletionStage<T> lookup) {
+    return lookup.whenComplete((result, failure) -> {
+      if (failure != null) {
+        add(CompletableFuture.failedFuture(failure));
+      }
+    });
   }
 
   CompletionStage<List<OpResult>> batch(String objectId, List<Binding.Part> parts) {

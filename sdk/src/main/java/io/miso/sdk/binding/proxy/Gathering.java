@@ -20,7 +20,13 @@ import org.jspecify.annotations.Nullable;
 final class Gathering extends Way implements OpResult.Stage.Guard {
 
   private final String objectId;
-  private final List<Binding.Part> parts = new ArrayList<>();
+
+  /** The operations of each call. The result of a call is that of its first operation. */
+  private final List<CompletionStage<List<Binding.Part>>> calls = new ArrayList<>();
+
+  /** A plan that came from the binding; null if no call needs a lookup. */
+  private @Nullable CompletionStage<?> lookup;
+
   private final List<OpResult.Stage<OpResult>> results = new ArrayList<>();
   private volatile boolean isApplied;
   private volatile @Nullable Delivering delivering;
@@ -33,9 +39,22 @@ final class Gathering extends Way implements OpResult.Stage.Guard {
   @Override
   synchronized <T extends @Nullable Object> CompletionStage<T> perform(
       CrdtRef crdt, Op op, Function<OpResult, T> answer) {
+    return add(CompletableFuture.completedFuture(List.of(new Binding.Part(crdt, op))), answer);
+  }
+
+  @Override
+  synchronized <T extends @Nullable Object> CompletionStage<T> performPlan(
+      CrdtRef crdt, CompletionStage<List<Op>> plan, Function<OpResult, T> answer) {
+    lookup = plan;
+    return add(
+        plan.thenApply(ops -> ops.stream().map(op -> new Binding.Part(crdt, op)).toList()), answer);
+  }
+
+  private <T extends @Nullable Object> CompletionStage<T> add(
+      CompletionStage<List<Binding.Part>> call, Function<OpResult, T> answer) {
     requireOpen();
     OpResult.Stage<OpResult> result = new OpResult.Stage<>(this);
-    parts.add(new Binding.Part(crdt, op));
+    calls.add(call);
     results.add(result);
     return result.thenApply(answer);
   }
@@ -79,25 +98,43 @@ final class Gathering extends Way implements OpResult.Stage.Guard {
 
   /** Sends the batch. The returned stage completes after the stages of its operations. */
   CompletionStage<@Nullable Void> apply() {
-    return send().whenComplete(this::tell).thenApply(all -> null);
+    return submit().whenComplete(this::tell).thenApply(all -> null);
   }
 
-  private synchronized CompletionStage<List<OpResult>> send() {
+  private synchronized CompletionStage<List<OpResult>> submit() {
     requireOpen();
     isApplied = true;
     try {
-      if (parts.isEmpty()) {
+      if (calls.isEmpty()) {
         return CompletableFuture.completedFuture(List.of());
       }
+      CompletionStage<List<List<Binding.Part>>> all = Lookup.all(calls);
+      if (lookup == null) {
+        return order.next(() -> sendAll(all.toCompletableFuture().join()));
+      }
       Delivering delivery = delivering;
-      return delivery != null && parts.stream().anyMatch(part -> part.op().changes())
-          ? delivery.batch(objectId, List.copyOf(parts))
-          : binding.batch(objectId, List.copyOf(parts));
+      CompletionStage<List<List<Binding.Part>>> planned = lookup.thenCompose(plan -> all);
+      return order.after(delivery == null ? planned : delivery.required(planned), this::sendAll);
     } catch (RuntimeException refused) {
       // Callers that wait for an operation get the same error as the caller of apply().
       tell(null, refused);
       throw refused;
     }
+  }
+
+  private CompletionStage<List<OpResult>> sendAll(List<List<Binding.Part>> planned) {
+    List<Binding.Part> parts = new ArrayList<>();
+    List<Integer> firsts = new ArrayList<>();
+    for (List<Binding.Part> call : planned) {
+      firsts.add(parts.size());
+      parts.addAll(call);
+    }
+    Delivering delivery = delivering;
+    CompletionStage<List<OpResult>> sent =
+        delivery != null && parts.stream().anyMatch(part -> part.op().changes())
+            ? delivery.batch(objectId, parts)
+            : binding.batch(objectId, parts);
+    return sent.thenApply(all -> firsts.stream().map(all::get).toList());
   }
 
   /** Completes the operations' stages. Needs no lock, because the batch is closed by now. */

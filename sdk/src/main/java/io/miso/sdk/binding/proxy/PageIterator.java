@@ -43,7 +43,10 @@ final class PageIterator<R, I, E> implements Iterator<E> {
     Function<Binding.Listing<T>, Fetched<String, T>> fetched =
         page -> new Fetched<>(page.items(), page.next().isEmpty() ? null : page.next());
     return () -> new PageIterator<String, T, T>(
-        way, "", cursor -> fetch.apply(cursor).thenApply(fetched), Function.identity());
+        way,
+        "",
+        cursor -> way.order.next(() -> fetch.apply(cursor)).thenApply(fetched),
+        Function.identity());
   }
 
   @Override

@@ -21,11 +21,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -34,9 +36,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param path the map fields to descend into, outermost first; empty for the CRDT itself
  * @param renewal the expiry time that each write to a field also sets, or null for none
+ * @param unresolved null unless a key of the path may be stored in another form
  */
 record Place(
-    Way way, CrdtRef root, List<Op.Field> path, @Nullable Renewal renewal) {
+    Way way,
+    CrdtRef root,
+    List<Op.Field> path,
+    @Nullable Renewal renewal,
+    @Nullable Key unresolved) {
+
+  /** The forms that the last key of a path may have in its map. */
+  record Key(Place map, List<Element> forms) {}
 
   /**
    * The expiry time that a map field gets whenever its content is written.
@@ -47,7 +57,7 @@ record Place(
 
   /** Creates a place whose writes set no expiry time. */
   Place(Way way, CrdtRef root, List<Op.Field> path) {
-    this(way, root, path, null);
+    this(way, root, path, null, null);
   }
 
   static final Op.What WHOLE = new Op.What.Whole();
@@ -59,17 +69,84 @@ record Place(
 
   /** Returns a view of this map in which each write sets the written field's expiry time. */
   Place lasting(Op.Expire end) {
-    return new Place(way, root, path, new Renewal(path.size(), end));
+    return with(new Renewal(path.size(), end));
+  }
+
+  Place with(@Nullable Renewal other) {
+    return new Place(way, root, path, other, unresolved);
+  }
+
+  /** Returns this place outside any batch or delivery. */
+  Place direct() {
+    Key key = unresolved == null ? null : new Key(unresolved.map().direct(), unresolved.forms());
+    return new Place(new Way(way), root, path, renewal, key);
   }
 
   /** Returns the place of a field of this map. */
   Place field(Element key, CrdtKind kind) {
+    return field(List.of(key), kind);
+  }
+
+  /** Returns the place of a field whose key has one of these forms. */
+  Place field(List<Element> forms, CrdtKind kind) {
     List<Op.Field> longer = new ArrayList<>(path);
-    longer.add(new Op.Field(key, kind));
-    return new Place(way, root, List.copyOf(longer), renewal);
+    longer.add(new Op.Field(forms.get(0), kind));
+    return new Place(
+        way, root, List.copyOf(longer), renewal, isCertain(forms) ? null : new Key(this, forms));
+  }
+
+  private boolean isCertain(List<Element> forms) {
+    return unresolved == null && forms.size() == 1;
   }
 
   <T extends @Nullable Object> CompletionStage<T> change(Op op, Function<OpResult, T> answer) {
+    return unresolved == null
+        ? way.perform(root, inMaps(op), answer)
+        : perform(at -> at.inMaps(op), answer);
+  }
+
+  /** Writes an element in the form in which it is stored, or in its first form if it is absent. */
+  <T extends @Nullable Object> CompletionStage<T> change(
+      List<Element> forms, Function<Element, Op> op, Function<OpResult, T> answer) {
+    return withStored(forms, 1, (at, form) -> at.inMaps(op.apply(form)), answer);
+  }
+
+  /** Removes all stored forms of an element or key. */
+  <T extends @Nullable Object> CompletionStage<T> remove(
+      List<Element> forms, Function<Element, Op> op, Function<OpResult, T> answer) {
+    return withStored(forms, forms.size(), (at, form) -> at.inMaps(op.apply(form)), answer);
+  }
+
+  private <T extends @Nullable Object> CompletionStage<T> withStored(
+      List<Element> forms,
+      int maxForms,
+      BiFunction<Place, Element, Op> op,
+      Function<OpResult, T> answer) {
+    if (isCertain(forms)) {
+      return way.perform(root, op.apply(this, forms.get(0)), answer);
+    }
+    return planned(
+        at -> Lookup.stored(at, forms)
+            .thenApply(found ->
+                found.stream().limit(maxForms).map(form -> op.apply(at, form)).toList()),
+        answer);
+  }
+
+  private <T extends @Nullable Object> CompletionStage<T> perform(
+      Function<Place, Op> op, Function<OpResult, T> answer) {
+    return unresolved == null
+        ? way.perform(root, op.apply(this), answer)
+        : planned(at -> CompletableFuture.completedFuture(List.of(op.apply(at))), answer);
+  }
+
+  /** Performs the operations that a function plans for the resolved place. */
+  <T extends @Nullable Object> CompletionStage<T> planned(
+      Function<Place, CompletionStage<List<Op>>> plan, Function<OpResult, T> answer) {
+    return way.performPlan(root, Lookup.at(this, plan), answer);
+  }
+
+  /** Wraps a write in one update for each level of the path. */
+  Op inMaps(Op op) {
     Op outer = op;
     for (int level = path.size() - 1; level >= 0; level--) {
       if (renewal != null && renewal.level() == level) {
@@ -77,7 +154,7 @@ record Place(
       }
       outer = new Op.UpdateField(path.get(level), outer);
     }
-    return way.perform(root, outer, answer);
+    return outer;
   }
 
   /** Adds the expiry time to the operation, if it writes content. */
@@ -96,12 +173,18 @@ record Place(
   }
 
   <T> CompletionStage<T> ask(Op.What what, Function<OpResult, T> answer) {
-    return way.perform(root, new Op.Read(path, what), answer);
+    return perform(at -> new Op.Read(at.path, what), answer);
+  }
+
+  /** Asks about an element in the form in which it is stored. */
+  <T> CompletionStage<T> ask(
+      List<Element> forms, Function<Element, Op.What> what, Function<OpResult, T> answer) {
+    return withStored(forms, 1, (at, form) -> new Op.Read(at.path, what.apply(form)), answer);
   }
 
   /** Reads the whole value and sets its expiry time. */
   <T> CompletionStage<T> readAndRenew(Op.Expire end, Function<OpResult, T> answer) {
-    return way.perform(root, new Op.ReadAndRenew(new Op.Read(path, WHOLE), end), answer);
+    return perform(at -> new Op.ReadAndRenew(new Op.Read(at.path, WHOLE), end), answer);
   }
 
   /**
@@ -110,16 +193,31 @@ record Place(
    * @param read converts a read result to the watcher's value
    */
   <V> Watch watch(Watcher<? super V> watcher, Function<OpResult, V> read) {
-    return way.watch(new Binding.Scope.One(root), new Told.Value<V>(path, kind(), watcher, read));
+    return watchWith(watcher, at -> new Told.Value<V>(at.path, kind(), watcher, read));
   }
 
-  /** Watches the set or map at this place. */
-  Watch watch(Told<?> told) {
-    return way.watch(new Binding.Scope.One(root), told);
+  /** Watches this place, once its keys are resolved. */
+  Watch watchWith(Watcher<?> watcher, Function<Place, Told<?>> told) {
+    Function<Place, Watch> start = at -> way.watch(new Binding.Scope.One(root), told.apply(at));
+    if (unresolved == null || way.isBatch()) {
+      return start.apply(this);
+    }
+    CompletableFuture<Place> resolved = Lookup.resolve(this).toCompletableFuture();
+    CompletionStage<Watch> started = resolved.thenApply(start);
+    started.whenComplete((watch, failure) -> {
+      // Any other failure means that the watch or its client was closed.
+      if (failure != null && failure.getCause() instanceof MisoException reason) {
+        watcher.ended(reason);
+      }
+    });
+    return () -> {
+      resolved.cancel(false);
+      started.thenAccept(Watch::close);
+    };
   }
 
-  CompletionStage<Boolean> contains(Element element) {
-    return ask(new Op.What.Contains(element), OpResult::flag);
+  CompletionStage<Boolean> contains(List<Element> forms) {
+    return ask(forms, Op.What.Contains::new, OpResult::flag);
   }
 
   CompletionStage<Integer> size() {
@@ -189,11 +287,13 @@ record Place(
     final Binding binding;
     private final Watches watches;
     final Duration callTimeout;
+    final CallOrder order;
 
     Way(Binding binding, Watches watches) {
       this.binding = binding;
       this.watches = watches;
       this.callTimeout = binding.callTimeout();
+      this.order = new CallOrder();
     }
 
     /** Creates another way to the same node. */
@@ -201,10 +301,28 @@ record Place(
       this.binding = direct.binding;
       this.watches = direct.watches;
       this.callTimeout = direct.callTimeout;
+      this.order = direct.order;
     }
 
     /** See {@link Binding#perform}. */
     <T extends @Nullable Object> CompletionStage<T> perform(
+        CrdtRef crdt, Op op, Function<OpResult, T> answer) {
+      return order.isIdle() ? send(crdt, op, answer) : order.next(() -> send(crdt, op, answer));
+    }
+
+    /** Performs operations that depend on a {@link Lookup}. The result is that of the first one. */
+    <T extends @Nullable Object> CompletionStage<T> performPlan(
+        CrdtRef crdt, CompletionStage<List<Op>> plan, Function<OpResult, T> answer) {
+      return order
+          .after(
+              plan,
+              ops -> Lookup.all(
+                  ops.stream().map(op -> send(crdt, op, Function.identity())).toList()))
+          .thenApply(results -> answer.apply(results.get(0)));
+    }
+
+    /** Passes an operation to the binding, after all earlier calls. */
+    <T extends @Nullable Object> CompletionStage<T> send(
         CrdtRef crdt, Op op, Function<OpResult, T> answer) {
       return binding.perform(crdt, op, answer);
     }

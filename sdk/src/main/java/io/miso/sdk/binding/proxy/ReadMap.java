@@ -4,9 +4,11 @@ import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.binding.CrdtKind;
+import io.miso.sdk.binding.EvolvingType;
 import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.OpResult;
 import io.miso.sdk.binding.watch.PatchedMap;
+import java.util.AbstractMap;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -16,8 +18,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** A snapshot of a map's content. */
-final class ReadMap<K> implements CrdtKind.Fields<K> {
+/** A snapshot of a map's content. It is also a {@link Map} of plain values, so that JSON libraries can write it. */
+final class ReadMap<K> extends AbstractMap<K, Object> implements CrdtKind.Fields<K> {
 
   private final Place place;
   private final ElementType<K> keyType;
@@ -25,6 +27,8 @@ final class ReadMap<K> implements CrdtKind.Fields<K> {
 
   /** Computed lazily, because few watchers of a large map need its keys on every change. */
   private volatile @Nullable Set<K> keys;
+
+  private volatile @Nullable Map<K, Object> plain;
 
   /** Wraps content whose keys are already known to have the key type. */
   ReadMap(Place place, ElementType<K> keyType, PatchedMap content) {
@@ -72,13 +76,27 @@ final class ReadMap<K> implements CrdtKind.Fields<K> {
   }
 
   @Override
+  public Set<Map.Entry<K, Object>> entrySet() {
+    Map<K, Object> known = plain;
+    if (known == null) {
+      known = PlainContent.of(content.entries(), key -> place.one(key, keyType));
+      plain = known;
+    }
+    return known.entrySet();
+  }
+
+  @Override
   public String toString() {
     return content.toString();
   }
 
   @Override
   public Object decode(K key, CrdtKind kind, ElementType<?> elements) {
-    Element name = keyType.encode(key);
+    List<Element> forms = EvolvingType.formsOf(keyType, key);
+    Element name = forms.stream()
+        .filter(form -> content.get(new Op.Field(form, kind)) != null)
+        .findFirst()
+        .orElse(forms.get(0));
     return new BoundChange(place.field(name, kind), content.get(new Op.Field(name, kind)))
         .decode(kind, elements);
   }

@@ -7,6 +7,7 @@ import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.OpResult;
 import io.miso.sdk.binding.proxy.Place.Way;
 import io.miso.sdk.binding.watch.Told;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,15 @@ final class Renewing extends Way {
   <T extends @Nullable Object> CompletionStage<T> perform(
       CrdtRef crdt, Op op, Function<OpResult, T> answer) {
     return next.perform(crdt, Place.renewed(op, end), answer);
+  }
+
+  @Override
+  <T extends @Nullable Object> CompletionStage<T> performPlan(
+      CrdtRef crdt, CompletionStage<List<Op>> plan, Function<OpResult, T> answer) {
+    return next.performPlan(
+        crdt,
+        plan.thenApply(ops -> ops.stream().map(op -> Place.renewed(op, end)).toList()),
+        answer);
   }
 
   @Override

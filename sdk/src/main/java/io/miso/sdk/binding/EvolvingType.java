@@ -1,0 +1,27 @@
+package io.miso.sdk.binding;
+
+import io.miso.sdk.Element;
+import io.miso.sdk.ElementType;
+import java.util.List;
+
+/**
+ * An element type whose values may be stored in several forms, because another version of the class, another SDK or an earlier release wrote them. See ADR 0054.
+ */
+public interface EvolvingType<E> extends ElementType<E> {
+
+  /** Returns the distinct forms in which a value may be stored. The first is the result of {@link #encode}. */
+  List<Element> forms(E value);
+
+  /** Returns true if the values are points in time, which release 0.5 stored partly as numbers. */
+  boolean isTime();
+
+  /** Returns the least number that stands for this time or a later one. Requires {@link #isTime}. */
+  Element asNumber(E time);
+
+  /** Returns the forms of a value of any element type. */
+  static <E> List<Element> formsOf(ElementType<E> type, E value) {
+    return type instanceof EvolvingType<E> evolving
+        ? evolving.forms(value)
+        : List.of(type.encode(value));
+  }
+}

@@ -1,0 +1,79 @@
+package io.miso.sdk.binding.proxy;
+
+import io.miso.sdk.Element;
+import io.miso.sdk.binding.CrdtKind;
+import io.miso.sdk.binding.Op;
+import io.miso.sdk.binding.OpResult;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Asks the node which forms of an element or key it has. The reads bypass batches and the {@link CallOrder}, because the calls there wait for them.
+ */
+final class Lookup {
+
+  private Lookup() {}
+
+  /** Returns the place with each map key in its stored form. */
+  static CompletionStage<Place> resolve(Place place) {
+    Place.Key key = place.unresolved();
+    if (key == null) {
+      return CompletableFuture.completedFuture(place);
+    }
+    return at(
+        key.map(),
+        map -> stored(map, key.forms())
+            .thenApply(found -> map.field(found.get(0), place.kind()).with(place.renewal())));
+  }
+
+  /** Continues with the resolved place. The result derives from a stage of the binding, if there is one. */
+  static <T> CompletionStage<T> at(Place place, Function<Place, CompletionStage<T>> next) {
+    return place.unresolved() == null ? next.apply(place) : resolve(place).thenCompose(next);
+  }
+
+  /**
+   * Returns the forms that a resolved set, sorted set or map has, followed by the current form if it lacks that. A call that is still queued may add the current form.
+   */
+  static CompletionStage<List<Element>> stored(Place place, List<Element> forms) {
+    if (forms.size() == 1) {
+      return CompletableFuture.completedFuture(forms);
+    }
+    return all(forms.stream().map(form -> has(place, form)).toList())
+        .thenApply(isStored -> Stream.concat(
+                IntStream.range(0, forms.size()).filter(isStored::get).mapToObj(forms::get),
+                Stream.of(forms.get(0)))
+            .distinct()
+            .toList());
+  }
+
+  private static CompletionStage<Boolean> has(Place place, Element form) {
+    if (place.kind().family() != CrdtKind.Family.SORTED_SET) {
+      return read(place, new Op.What.Contains(form)).thenApply(OpResult::flag);
+    }
+    return form instanceof Element.Text || form instanceof Element.Bytes
+        ? read(place, new Op.What.Member(form, false))
+            .thenApply(result -> !result.page().items().isEmpty())
+        : CompletableFuture.completedFuture(false);
+  }
+
+  static CompletionStage<OpResult> read(Place place, Op.What what) {
+    return place.way().binding.perform(place.root(), new Op.Read(place.path(), what));
+  }
+
+  /** Combines at least one stage. The result derives from the first. */
+  static <T> CompletionStage<List<T>> all(List<CompletionStage<T>> stages) {
+    CompletionStage<List<T>> all = stages.get(0).thenApply(first -> new ArrayList<>());
+    for (CompletionStage<T> stage : stages) {
+      all = all.thenCombine(stage, (results, result) -> {
+        results.add(result);
+        return results;
+      });
+    }
+    return all;
+  }
+}

@@ -1,0 +1,203 @@
+package io.miso.sdk.contract;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.miso.sdk.Batch;
+import io.miso.sdk.Delivery;
+import io.miso.sdk.Element;
+import io.miso.sdk.ElementType;
+import io.miso.sdk.GSet;
+import io.miso.sdk.MapValue;
+import io.miso.sdk.MaxRegister;
+import io.miso.sdk.MinRegister;
+import io.miso.sdk.MisoException;
+import io.miso.sdk.ORMap;
+import io.miso.sdk.ORSet;
+import io.miso.sdk.PNCounter;
+import io.miso.sdk.StatefulObject;
+import io.miso.sdk.Watch;
+import io.miso.sdk.jackson.Jackson3Elements;
+import io.miso.sdk.jackson.JacksonElements;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Elements that another version of a record, or release 0.5, has stored. */
+interface RecordContract {
+
+  record OldLine(String sku) {}
+
+  record NewLine(String sku, int count) {}
+
+  record OldOrder(String id, List<OldLine> lines) {}
+
+  record NewOrder(String id, List<NewLine> lines, @Nullable String note) {}
+
+  record Response(MapValue<String> cart) {}
+
+  ElementType<Instant> TIME = JacksonElements.of(Instant.class);
+
+  Pair pair();
+
+  private static Instant at(long seconds) {
+    return Instant.ofEpochSecond(seconds);
+  }
+
+  @Test
+  default void versionsOfARecord_findAndRemoveWhatTheyRead() {
+    StatefulObject object = pair().objectHere();
+    ORSet<OldOrder> older = object.getORSet("orders", JacksonElements.of(OldOrder.class));
+    ORSet<NewOrder> newer = object.getORSet("orders", Jackson3Elements.of(NewOrder.class));
+    older.add(new OldOrder("a", List.of(new OldLine("x"))));
+    findAndRemove(newer);
+    newer.add(new NewOrder("b", List.of(new NewLine("x", 2)), "one"));
+    newer.add(new NewOrder("b", List.of(new NewLine("x", 2)), "two"));
+    findAndRemove(older);
+
+    older.add(new OldOrder("never read", List.of()));
+    assertThat(newer.addIfAbsent(new NewOrder("never read", List.of(), null))).isFalse();
+  }
+
+  private static <E> void findAndRemove(ORSet<E> set) {
+    E read = set.getValue().iterator().next();
+    assertThat(set.contains(read)).isTrue();
+    assertThat(set.addIfAbsent(read)).isFalse();
+    set.remove(read);
+    assertThat(set.size()).isZero();
+  }
+
+  @Test
+  default void timesStoredAsNumbers_getNoDuplicatesAndScanInOrder() {
+    List.of(10, 30, 50).forEach(pair().objectHere().getGSet("times", ElementType.NUMBER)::add);
+    GSet<Instant> times = pair().objectHere().getGSet("times", TIME);
+    List.of(at(20), at(30), at(40)).forEach(times::add);
+
+    assertThat(times.scan().until(Instant.MAX))
+        .containsExactly(at(10), at(20), at(30), at(40), at(50));
+    assertThat(times.scan().from(at(10).plusNanos(1)).until(at(50)))
+        .containsExactly(at(20), at(30), at(40));
+    assertThat(times.scan().reverse().limit(2)).containsExactly(at(50), at(40));
+  }
+
+  @Test
+  default void registersWithATimeStoredAsANumber_compareByTime() {
+    StatefulObject object = pair().objectHere();
+    object.getMaxRegister("max", ElementType.NUMBER).assign(20);
+    object.getMinRegister("min", ElementType.NUMBER).assign(20);
+    MaxRegister<Instant> max = object.getMaxRegister("max", TIME);
+    MinRegister<Instant> min = object.getMinRegister("min", TIME);
+    max.assign(at(10));
+    min.assign(at(30));
+    assertThat(List.of(max.getValue(), min.getValue())).containsOnly(Optional.of(at(20)));
+
+    max.assign(at(30));
+    min.assign(at(10));
+    assertThat(max.getValue()).contains(at(30));
+    assertThat(min.getValue()).contains(at(10));
+  }
+
+  @Test
+  default void keysAndMembersInAnOlderForm_keepTheirValues() {
+    StatefulObject object = pair().objectHere();
+    object
+        .getORMap("hits", ElementType.NUMBER)
+        .getORMap(60, ElementType.NUMBER)
+        .getPNCounter(61)
+        .add(5);
+    object.getSortedSet("board").put("1970-01-01T00:01:00.000Z", 5);
+    ORMap<Instant> hits = object.getORMap("hits", TIME);
+    PNCounter counter = hits.getORMap(at(60), TIME).getPNCounter(at(61));
+
+    assertThat(counter.add(1)).isEqualTo(6);
+    assertThat(hits.getValue().getORMap(at(60), TIME).getPNCounter(at(61))).isEqualTo(6);
+    CompletableFuture<Long> watched = new CompletableFuture<>();
+    Watch watch = counter.watch(watched::complete);
+    assertThat(watched).succeedsWithin(Wait.PATIENCE).isEqualTo(6L);
+    watch.close();
+    hits.remove(at(60));
+    assertThat(hits.size()).isZero();
+    assertThat(object.getSortedSet("board", TIME).add(at(60), 1)).isEqualTo(6);
+    assertThat(object.getSortedSet("board", TIME).remove(at(60))).isTrue();
+  }
+
+  @Test
+  default void callsThatNeedALookup_keepTheirOrder() {
+    StatefulObject object = pair().objectHere();
+    object.getORSet("times", ElementType.NUMBER).add(1);
+    ORSet<Instant> times = object.getORSet("times", TIME);
+    for (int i = 2; i < 50; i++) {
+      times.addAsync(at(i));
+      times.removeAsync(at(i));
+    }
+    times.addAsync(at(50));
+    assertThat(times.size()).isEqualTo(2);
+
+    Batch batch = object.batch();
+    batch.getORSet("times", TIME).removeAsync(at(1));
+    CompletionStage<Integer> size = batch.getORSet("times", TIME).sizeAsync();
+    batch.apply();
+    assertThat(size).isCompletedWithValue(1);
+
+    Delivery delivery = object.delivery(Wait.PATIENCE);
+    delivery.getORSet("times", TIME).addAsync(at(51));
+    assertThat(delivery.report().enough()).isTrue();
+    assertThat(times.size()).isEqualTo(2);
+  }
+
+  @Test
+  default void popThatCannotDecode_putsTheElementBack() {
+    StatefulObject object = pair().objectHere();
+    List.of("a", "b").forEach(object.getList("list")::pushBack);
+    object.getList("single").pushBack("a");
+    object.withTtl(Duration.ofHours(1)).getORSet("set").add("a");
+    object.getSortedSet("board").put("a", 7);
+    ElementType<Integer> type =
+        ElementType.of(Element::of, element -> Integer.valueOf(element.asString()));
+    List<Runnable> pops = List.of(
+        object.getList("list", type)::popFront,
+        object.getList("list", type)::popBack,
+        object.getList("single", type)::popBack,
+        object.getORSet("set", type)::pop,
+        object.getSortedSet("board", type)::popMin,
+        object.getSortedSet("board", type)::popMax);
+    for (Runnable pop : pops) {
+      assertThatThrownBy(pop::run)
+          .isInstanceOf(MisoException.WrongType.class)
+          .hasMessageContaining("was put back");
+    }
+    Batch batch = object.batch();
+    CompletionStage<?> popped = batch.getList("list", type).popFrontAsync();
+    batch.apply();
+
+    assertThatThrownBy(popped.toCompletableFuture()::join).hasMessageContaining("was put back");
+    assertThat(object.getList("list").first(3)).containsExactly("a", "b");
+    assertThat(object.getORSet("set").getValue()).containsExactly("a");
+    assertThat(object.getSortedSet("board").score("a")).hasValue(7);
+    assertThat(object.getORSet("set").ttl()).isPresent();
+    assertThat(object.getList("single").first(2)).containsExactly("a");
+  }
+
+  @Test
+  default void jackson_writesTheContentOfAMap() throws IOException {
+    ORMap<String> cart = pair().objectHere().getORMap("cart");
+    cart.getPNCounter("a").add(2);
+    cart.getORMap("b").getORSet("c", ElementType.BYTES).add(Element.of(new byte[] {1}));
+    cart.getLWWRegister("d").assign("x");
+    cart.getEWFlag("d").assign(true);
+    Response response = new Response(cart.getValue());
+
+    assertThat(new ObjectMapper().writeValueAsString(response))
+        .isEqualTo(new JsonMapper().writeValueAsString(response))
+        .isEqualTo("{'cart':{'a':2,'b':{'c':['AQ==']},'d':{'EW_FLAG':true,'LWW_REGISTER':'x'}}}"
+            .replace('\'', '"'));
+  }
+}
