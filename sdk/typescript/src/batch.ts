@@ -21,8 +21,9 @@ export class Gathering implements Way {
   private isApplied = false;
   /** The errors of invalid operations. One of them fails the whole batch. */
   private readonly invalid: unknown[] = [];
+  private readonly lookups: Promise<unknown>[] = [];
 
-  constructor(private readonly direct: Direct) {}
+  constructor(readonly direct: Direct) {}
 
   get endings(): Way["endings"] {
     return this.direct.endings;
@@ -46,6 +47,37 @@ export class Gathering implements Way {
     });
     promise.catch(() => {}); // the batch itself tells
     return promise;
+  }
+
+  performPlan<T>(crdt: CrdtRef, plan: Promise<Doing[]>, read: Reader<T>): Promise<T> {
+    const promise = this.perform(crdt, 0, read);
+    if (this.isApplied) {
+      plan.catch(() => {}); // the promise has already failed
+      return promise;
+    }
+    const placeholder = this.gathered.at(-1)!;
+    // The operations share one promise, which the first result settles.
+    const planned = (doing: Doing): Gathered => ({
+      ...placeholder,
+      operation: { ...placeholder.operation, operation: operationOf(doing) },
+      changes: changes(doing),
+    });
+    this.lookups.push(
+      plan.then(
+        (doings) => this.gathered.splice(this.gathered.indexOf(placeholder), 1, ...doings.map(planned)),
+        (error: unknown) => this.invalid.push(error),
+      ),
+    );
+    return promise;
+  }
+
+  /** Closes the batch, and calls `apply` once its lookups are complete and all earlier calls are sent. */
+  whenReady<T>(apply: () => Promise<T>): Promise<T> {
+    this.isApplied = true;
+    const { order } = this.direct;
+    const applied = this.lookups.length > 0 ? order.after(Promise.all(this.lookups), apply) : order.next(apply);
+    applied.catch((error: unknown) => this.gathered.forEach((each) => each.failed(error)));
+    return applied;
   }
 
   requireUnsent(): void {

@@ -1,7 +1,9 @@
-import { type ElementType, elements, fromWire, toWire } from "./element";
+import { type ElementType, fromWire, toWire } from "./element";
+import { elements } from "./elements";
 import { Placed } from "./expiry";
+import { formsOf } from "./forms";
 import type { Place } from "./place";
-import { countOf, elementsOf, flagOf } from "./reading";
+import { countOf, elementsOf, flagOf, requireDone } from "./reading";
 import type { Result, Value } from "./generated/miso/session/v1/session";
 import { type ScanRange, scan } from "./scan";
 import { type SetChange, ToldSet } from "./sets";
@@ -32,17 +34,17 @@ abstract class Holder<E, V> extends Placed<V> {
 export class GSet<E> extends Holder<E, E[]> {
   /** Adds an element. Does nothing if the set already contains it. */
   add(element: E): Promise<void> {
-    return this.place.apply(() => ({ $case: "addElement", value: toWire(this.type.encode(element)) }));
+    return this.place.changeElement(() => formsOf(this.type, element), (value) => ({ $case: "addElement", value }), requireDone);
   }
 
   /** Adds an element, and returns true if this node did not have it. Concurrent calls on different nodes can both return true. */
   addIfAbsent(element: E): Promise<boolean> {
-    return this.place.change(() => ({ $case: "addNewElement", value: toWire(this.type.encode(element)) }), flagOf);
+    return this.place.changeElement(() => formsOf(this.type, element), (value) => ({ $case: "addNewElement", value }), flagOf);
   }
 
   /** Returns whether the set contains the element on this node. */
   has(element: E): Promise<boolean> {
-    return this.place.ask(() => ({ $case: "contains", value: toWire(this.type.encode(element)) }), flagOf);
+    return this.place.askElement(() => formsOf(this.type, element), (value) => ({ $case: "contains", value }), flagOf);
   }
 
   /** Returns the number of elements on this node, without transferring them. */
@@ -90,7 +92,7 @@ export class GSet<E> extends Holder<E, E[]> {
 export class ORSet<E> extends GSet<E> {
   /** Removes an element. Does nothing if the set does not contain it. */
   remove(element: E): Promise<void> {
-    return this.place.apply(() => ({ $case: "removeElement", value: toWire(this.type.encode(element)) }));
+    return this.place.remove(() => formsOf(this.type, element), "removeElement", requireDone);
   }
 
   /** Removes and returns the first element in scan order, if any. Nodes that pop concurrently can return the same element. */

@@ -1,6 +1,6 @@
 import { InsufficientRights, InvalidRequest } from "./errors";
 import { Placed, after } from "./expiry";
-import { type Result, Spread_Mode as Mode } from "./generated/miso/session/v1/session";
+import { CrdtType, type Result, Spread_Mode as Mode } from "./generated/miso/session/v1/session";
 import { describe, requireName } from "./names";
 import { countOf, numberOf } from "./reading";
 import type { Watch } from "./watch";
@@ -18,9 +18,9 @@ const GREATEST_AMOUNT = 2n ** 63n - 1n;
 
 /** A grow-only 64-bit counter. */
 export class GCounter extends Placed<number> {
-  /** Adds a positive integer, and returns the new value on this node. */
+  /** Adds an integer, and returns the new value on this node. Only a `PNCounter` takes a negative one, or 0, which just reads. */
   add<N extends number | bigint>(amount: N): Promise<Count<N>> {
-    return this.count(amount, () => positive("value", amount));
+    return this.count(amount, false);
   }
 
   /** Returns the value on this node. A counter that was never written, or was deleted, is 0. */
@@ -49,17 +49,23 @@ export class GCounter extends Placed<number> {
   }
 
   /** @internal */
-  protected count<N extends number | bigint>(like: N, amount: () => number | bigint): Promise<Count<N>> {
-    const read = typeof like === "bigint" ? countOf : toNumberAfterChange;
-    return this.place.change(amount, read as (result: Result) => Count<N>);
+  protected count<N extends number | bigint>(amount: N, subtracts: boolean): Promise<Count<N>> {
+    const isSigned = this.place.type === CrdtType.PNCOUNTER;
+    if (isSigned && (amount === 0 || amount === 0n)) {
+      // Nodes refuse an amount of 0, which changes nothing.
+      return (amount === 0 ? this.getValue() : this.getValue({ bigint: true })) as Promise<Count<N>>;
+    }
+    const read = typeof amount === "bigint" ? countOf : toNumberAfterChange;
+    const signed = (): Doing => (subtracts ? -checked("value", amount, isSigned) : checked("value", amount, isSigned));
+    return this.place.change(signed, read as (result: Result) => Count<N>);
   }
 }
 
 /** A 64-bit counter that can be incremented and decremented. It may become negative. */
 export class PNCounter extends GCounter {
-  /** Subtracts a positive integer, and returns the new value on this node. */
+  /** Subtracts an integer, and returns the new value on this node. See {@link add}. */
   subtract<N extends number | bigint>(amount: N): Promise<Count<N>> {
-    return this.count(amount, () => -positive("value", amount));
+    return this.count(amount, true);
   }
 }
 
@@ -78,7 +84,7 @@ export class BoundedCounter extends PNCounter {
    * rejects the whole batch.
    */
   trySubtract(amount: number | bigint): Promise<boolean> {
-    const isSubtracted = this.place.change(() => -positive("value", amount), countOf).then(
+    const isSubtracted = this.place.change(() => -checked("value", amount), countOf).then(
       () => true,
       (error: unknown) => (error instanceof InsufficientRights ? false : Promise.reject(error)),
     );
@@ -96,7 +102,7 @@ export class BoundedCounter extends PNCounter {
   transfer(node: string, amount: number | bigint): Promise<void> {
     const transfer = (): Doing => {
       const toNodeId = requireName("to_node_id", node);
-      return { $case: "transfer", value: { toNodeId, amount: BigInt(positive("amount", amount)) } };
+      return { $case: "transfer", value: { toNodeId, amount: BigInt(checked("amount", amount)) } };
     };
     return this.place.change(transfer, (result) => void countOf(result)); // the node returns the counter's value
   }
@@ -143,12 +149,12 @@ function toNumberAfterChange(result: Result): number {
   return numberOf(result, true);
 }
 
-function positive<N extends number | bigint>(field: string, amount: N): N {
-  const isWhole = typeof amount === "bigint" ? amount <= GREATEST_AMOUNT : Number.isSafeInteger(amount);
-  if (!isWhole || amount <= 0) {
+function checked<N extends number | bigint>(field: string, amount: N, isSigned = false): N {
+  const isWhole = typeof amount === "bigint" ? amount <= GREATEST_AMOUNT && amount >= -GREATEST_AMOUNT : Number.isSafeInteger(amount);
+  if (!isWhole || (amount <= 0 && !isSigned)) {
     const given = typeof amount === "number" || typeof amount === "bigint" ? String(amount) : describe(amount);
-    const advice = Number.isInteger(amount) && amount > 0 ? ". Use a bigint for amounts of 2^53 or more" : "";
-    throw new InvalidRequest(field, `${field}: the amount must be a positive 64-bit integer, not ${given}${advice}`);
+    const advice = Number.isInteger(amount) && (amount > 0 || isSigned) ? ". Use a bigint for amounts of 2^53 or more" : "";
+    throw new InvalidRequest(field, `${field}: the amount must be a ${isSigned ? "" : "positive "}64-bit integer, not ${given}${advice}`);
   }
   return amount;
 }

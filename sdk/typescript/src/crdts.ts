@@ -1,7 +1,8 @@
 import { EWFlag, DWFlag, GSet, LWWRegister, MVRegister, MaxRegister, MinRegister, ORSet, RWSet } from "./collections";
 import { BoundedCounter, GCounter, PNCounter } from "./counters";
-import { type ElementType, fromWire, toWire, untyped } from "./element";
+import { type ElementType, fromWire, untyped } from "./element";
 import { type Renewable, after, at, endOf, expire, never, ttlOf } from "./expiry";
+import { formsOf } from "./forms";
 import { type CrdtType, type Result, CrdtType as Type } from "./generated/miso/session/v1/session";
 import { HyperLogLog } from "./hyper-log-log";
 import { Renewing } from "./lasting";
@@ -10,8 +11,9 @@ import { Log } from "./log";
 import { type MapChange, ToldMap } from "./maps";
 import { requireName } from "./names";
 import { Place } from "./place";
-import { type MapEntry, countOf, flagOf, mapEntries, mapKeys } from "./reading";
+import { type MapEntry, countOf, flagOf, mapEntries, mapKeys, requireDone } from "./reading";
 import { type ScanRange, scan } from "./scan";
+import { type ElementSpec, schemaType } from "./schema";
 import { SortedSet } from "./sorted-set";
 import type { TypeName } from "./types";
 import type { Watch } from "./watch";
@@ -22,8 +24,8 @@ import type { Way } from "./way";
  * send nothing to the node. The first write creates the CRDT.
  *
  * Sets and registers can hold any {@link Value}. A type argument, as in `getORSet<Order>("orders")`, is checked only by the
- * compiler. It defaults to `string`, or to `number` for max and min registers. Pass an {@link ElementType} to check or convert
- * values at run time.
+ * compiler. It defaults to `string`, or to `number` for max and min registers. Pass an {@link ElementType} or a Standard Schema
+ * validator to check or convert values at run time.
  */
 export abstract class Crdts<K> {
   protected abstract place(key: K, type: CrdtType): Place;
@@ -39,37 +41,37 @@ export abstract class Crdts<K> {
   }
 
   /** Returns a grow-only set. */
-  getGSet<E = string>(key: K, type?: ElementType<E>): GSet<E> {
+  getGSet<E = string>(key: K, type?: ElementSpec<E>): GSet<E> {
     return new GSet(this.place(key, Type.GSET), typed(type));
   }
 
   /** Returns a set in which an addition wins over a concurrent removal. */
-  getORSet<E = string>(key: K, type?: ElementType<E>): ORSet<E> {
+  getORSet<E = string>(key: K, type?: ElementSpec<E>): ORSet<E> {
     return new ORSet(this.place(key, Type.OR_SET), typed(type));
   }
 
   /** Returns a set in which a removal wins over a concurrent addition. */
-  getRWSet<E = string>(key: K, type?: ElementType<E>): RWSet<E> {
+  getRWSet<E = string>(key: K, type?: ElementSpec<E>): RWSet<E> {
     return new RWSet(this.place(key, Type.RW_SET), typed(type));
   }
 
   /** Returns a register that keeps all concurrently assigned values. */
-  getMVRegister<E = string>(key: K, type?: ElementType<E>): MVRegister<E> {
+  getMVRegister<E = string>(key: K, type?: ElementSpec<E>): MVRegister<E> {
     return new MVRegister(this.place(key, Type.MV_REGISTER), typed(type));
   }
 
   /** Returns a register in which the last writer wins. */
-  getLWWRegister<E = string>(key: K, type?: ElementType<E>): LWWRegister<E> {
+  getLWWRegister<E = string>(key: K, type?: ElementSpec<E>): LWWRegister<E> {
     return new LWWRegister(this.place(key, Type.LWW_REGISTER), typed(type));
   }
 
   /** Returns a register that keeps the greatest value. */
-  getMaxRegister<E = number>(key: K, type?: ElementType<E>): MaxRegister<E> {
+  getMaxRegister<E = number>(key: K, type?: ElementSpec<E>): MaxRegister<E> {
     return new MaxRegister(this.place(key, Type.MAX_REGISTER), typed(type));
   }
 
   /** Returns a register that keeps the smallest value. */
-  getMinRegister<E = number>(key: K, type?: ElementType<E>): MinRegister<E> {
+  getMinRegister<E = number>(key: K, type?: ElementSpec<E>): MinRegister<E> {
     return new MinRegister(this.place(key, Type.MIN_REGISTER), typed(type));
   }
 
@@ -84,14 +86,14 @@ export abstract class Crdts<K> {
   }
 
   /** Returns a map of CRDTs. */
-  getORMap<J = string>(key: K, keys?: ElementType<J>): ORMap<J> {
+  getORMap<J = string>(key: K, keys?: ElementSpec<J>): ORMap<J> {
     return new ORMap(this.place(key, Type.OR_MAP), typed(keys));
   }
 }
 
 /** Without a type, values are what the caller says they are. */
-function typed<E>(type: ElementType<E> | undefined): ElementType<E> {
-  return type ?? (untyped as ElementType<E>);
+function typed<E>(type: ElementSpec<E> | undefined): ElementType<E> {
+  return type && "~standard" in type ? schemaType(type) : (type ?? (untyped as ElementType<E>));
 }
 
 /** The CRDTs of an object: all types that a map can hold, bounded counters, sorted sets, lists, logs and HyperLogLogs. */
@@ -111,12 +113,12 @@ export class ObjectCrdts extends Crdts<string> implements Record<`get${TypeName}
   }
 
   /** Returns a set of strings or bytes that are ordered by a score. */
-  getSortedSet<M = string>(name: string, type?: ElementType<M>): SortedSet<M> {
+  getSortedSet<M = string>(name: string, type?: ElementSpec<M>): SortedSet<M> {
     return new SortedSet(this.place(name, Type.SORTED_SET), typed(type));
   }
 
   /** Returns a double-ended queue. */
-  getList<E = string>(name: string, type?: ElementType<E>): List<E> {
+  getList<E = string>(name: string, type?: ElementSpec<E>): List<E> {
     return new List(this.place(name, Type.LIST), typed(type));
   }
 
@@ -125,12 +127,12 @@ export class ObjectCrdts extends Crdts<string> implements Record<`get${TypeName}
    *
    * @param maxLength each append through this handle removes the oldest entries beyond this number; 0 for no cap
    */
-  getLog<E = string>(name: string, maxLength: number = 0, type?: ElementType<E>): Log<E> {
+  getLog<E = string>(name: string, maxLength: number = 0, type?: ElementSpec<E>): Log<E> {
     return new Log(this.place(name, Type.APPEND_LOG), typed(type), maxLength);
   }
 
   /** Returns an estimator of the number of distinct elements. */
-  getHyperLogLog<E = string>(name: string, type?: ElementType<E>): HyperLogLog<E> {
+  getHyperLogLog<E = string>(name: string, type?: ElementSpec<E>): HyperLogLog<E> {
     return new HyperLogLog(this.place(name, Type.HYPER_LOG_LOG), typed(type));
   }
 
@@ -170,7 +172,7 @@ export class ORMap<K> extends Crdts<K> implements Renewable<MapEntry<K>[]> {
   }
 
   protected place(key: K, type: CrdtType): Place {
-    return this.map.field(toWire(this.keyType.encode(key)), type);
+    return this.map.field(formsOf(this.keyType, key), type);
   }
 
   /**
@@ -192,12 +194,12 @@ export class ORMap<K> extends Crdts<K> implements Renewable<MapEntry<K>[]> {
 
   /** Removes the CRDTs of all types under a key, as far as this node has seen them. Does nothing if the key is absent. */
   remove(key: K): Promise<void> {
-    return this.map.apply(() => ({ $case: "removeKey", value: toWire(this.keyType.encode(key)) }));
+    return this.map.remove(() => formsOf(this.keyType, key), "removeKey", requireDone);
   }
 
   /** Returns whether the key exists on this node. */
   has(key: K): Promise<boolean> {
-    return this.map.ask(() => ({ $case: "contains", value: toWire(this.keyType.encode(key)) }), flagOf);
+    return this.map.askElement(() => formsOf(this.keyType, key), (value) => ({ $case: "contains", value }), flagOf);
   }
 
   /** Returns the number of keys on this node, without transferring them. */

@@ -3,7 +3,7 @@ import type { Delivered, Delivery, Watch as WatchRequest } from "./generated/mis
 import { type Holders, type NodeInfo, holdersOf } from "./nodes";
 import type { CrdtRef } from "./types";
 import type { Lens, Watch } from "./watch";
-import { type Direct, type Doing, type Reader, type Way, changes } from "./way";
+import { type Direct, type Doing, type Reader, type Way, changes, performInOrder } from "./way";
 
 /** Lists the nodes that have received the writes made through a `Delivery`. */
 export interface DeliveryReport extends Holders {
@@ -18,7 +18,7 @@ export class Delivering implements Way {
   private readonly reports: Promise<DeliveryReport>[] = [];
 
   constructor(
-    private readonly direct: Direct,
+    readonly direct: Direct,
     private readonly delivery: Delivery,
   ) {}
 
@@ -30,9 +30,16 @@ export class Delivering implements Way {
     if (!changes(doing)) {
       return this.direct.perform(crdt, doing, read);
     }
-    const { answer, report } = this.direct.deliver(crdt, doing, read, this.delivery);
-    this.expect(report);
-    return answer;
+    return this.direct.order.next(() => {
+      const { answer, report } = this.direct.deliver(crdt, doing, read, this.delivery);
+      this.expect(report);
+      return answer;
+    });
+  }
+
+  performPlan<T>(crdt: CrdtRef, plan: Promise<Doing[]>, read: Reader<T>): Promise<T> {
+    plan.catch((error: unknown) => this.expect(Promise.reject(error))); // the write is never sent
+    return performInOrder(this, crdt, plan, read);
   }
 
   /** Applies a batch. If it has writes, the node responds when the peers have acknowledged them, or the timeout has passed. */
@@ -61,6 +68,9 @@ export class Delivering implements Way {
   }
 
   async report(): Promise<DeliveryReport> {
+    if (this.direct.order.isBlocked) {
+      await this.direct.order.sent();
+    }
     if (this.reports.length === 0) {
       throw new Error("there is nothing to report: no write was made through this delivery");
     }

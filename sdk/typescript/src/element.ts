@@ -2,6 +2,7 @@ import { types } from "node:util";
 import { InvalidRequest, WrongType } from "./errors";
 import type { Value as WireValue } from "./generated/miso/session/v1/session";
 import { describe, requireText } from "./names";
+import { CURRENT, type TimeFormat } from "./times";
 
 /**
  * An element of a set, a value of a register, or a key of a map. Values are compared by content, and the order of object
@@ -26,46 +27,7 @@ const FIRST_BEYOND = 2 ** 63;
 /** Any value, as it is: what it is called in TypeScript is taken on trust. */
 export const untyped: ElementType<unknown> = { encode: (value) => value as Value, decode: (value) => value };
 
-/** Element types that are checked at run time, on every write and read. */
-export const elements = {
-  string: checked("a string", (value) => typeof value === "string"),
-  /** Any number that a `number` represents exactly. */
-  number: checked("a number", (value) => typeof value === "number"),
-  /** Signed 64-bit integers, always returned as `bigint`. */
-  bigint: {
-    encode: (value: bigint) => demand(value, "a bigint", typeof value === "bigint", invalid),
-    decode: (value: Value) =>
-      typeof value === "number" && Number.isInteger(value)
-        ? BigInt(value)
-        : demand(value as bigint, "a bigint", typeof value === "bigint", wrongType),
-  } satisfies ElementType<bigint>,
-  boolean: checked("a boolean", (value) => typeof value === "boolean"),
-  bytes: checked("a Uint8Array", (value) => types.isUint8Array(value)),
-  array: checked("an array", (value) => Array.isArray(value)),
-  object: checked("an object", isObject),
-} as const;
-
-function checked<E extends Value>(what: string, is: (value: Value) => value is E): ElementType<E> {
-  return {
-    encode: (value) => demand(value, what, is(value), invalid),
-    decode: (value) => demand(value as E, what, is(value), wrongType),
-  };
-}
-
-function demand<E>(value: E, what: string, is: boolean, failure: (message: string) => Error): E {
-  if (!is) {
-    throw failure(`expected ${what}, but got ${describe(value)}`);
-  }
-  return value;
-}
-
-/** A `Date` does not count: it would be stored as a string, which `elements.object` could not read back. */
-function isObject(value: Value): value is { [name: string]: Value | null } {
-  const json: unknown = hasToJson(value) && !types.isUint8Array(value) ? value.toJSON() : value;
-  return typeof json === "object" && json !== null && !Array.isArray(json) && !types.isUint8Array(json);
-}
-
-function hasToJson(value: unknown): value is { toJSON(): unknown } {
+export function hasToJson(value: unknown): value is { toJSON(): unknown } {
   return typeof (value as { toJSON?: unknown } | null | undefined)?.toJSON === "function";
 }
 
@@ -74,14 +36,19 @@ type Path = (string | number)[];
 
 /** Converts an element for the node. Throws {@link InvalidRequest} if the conversion would lose its content. */
 export function toWire(value: unknown): WireValue {
-  const wire = wireOf(value, 0, []);
+  return toWireWith(value, CURRENT);
+}
+
+/** Like {@link toWire}, with another form of times. */
+export function toWireWith(value: unknown, times: TimeFormat): WireValue {
+  const wire = wireOf(value, 0, [], times);
   if (wire.kind?.$case === "null") {
     throw invalid("null is allowed only inside an array or an object");
   }
   return wire;
 }
 
-function wireOf(value: unknown, depth: number, path: Path): WireValue {
+function wireOf(value: unknown, depth: number, path: Path, times: TimeFormat): WireValue {
   switch (typeof value) {
     case "string":
       return { kind: { $case: "text", value: requireText("value", value) } };
@@ -98,7 +65,7 @@ function wireOf(value: unknown, depth: number, path: Path): WireValue {
       }
       return { kind: { $case: "whole", value } };
     case "object":
-      return value === null ? { kind: { $case: "null", value: {} } } : wireOfObject(value, depth + 1, path);
+      return value === null ? { kind: { $case: "null", value: {} } } : wireOfObject(value, depth + 1, path, times);
     case "undefined":
     case "function":
     case "symbol":
@@ -107,7 +74,7 @@ function wireOf(value: unknown, depth: number, path: Path): WireValue {
 }
 
 // Types are tested with node:util, because instanceof fails for objects of another realm, for example under Jest.
-function wireOfObject(value: object, depth: number, path: Path): WireValue {
+function wireOfObject(value: object, depth: number, path: Path, times: TimeFormat): WireValue {
   if (types.isUint8Array(value)) {
     return { kind: { $case: "bytes", value: new Uint8Array(value) } };
   }
@@ -118,7 +85,8 @@ function wireOfObject(value: object, depth: number, path: Path): WireValue {
     if (types.isDate(value) && Number.isNaN(value.getTime())) {
       throw unstorable(value, path, "The date is invalid");
     }
-    return wireOf(value.toJSON(), depth, path); // as in JSON, a Date becomes a string
+    const json = value.toJSON();
+    return wireOf(types.isDate(value) && json === value.toISOString() ? times(value) : json, depth, path, times);
   }
   const advice = adviceIfLossy(value);
   if (advice) {
@@ -126,7 +94,7 @@ function wireOfObject(value: object, depth: number, path: Path): WireValue {
   }
   const part = (content: unknown, key: string | number): WireValue => {
     path.push(key);
-    const wire = wireOf(content, depth, path);
+    const wire = wireOf(content, depth, path, times);
     path.pop();
     return wire;
   };
@@ -214,10 +182,6 @@ export function shortest(whole: bigint): number | bigint {
   return BigInt(number) === whole ? number : whole;
 }
 
-function invalid(message: string): InvalidRequest {
+export function invalid(message: string): InvalidRequest {
   return new InvalidRequest("value", `value: ${message}`);
-}
-
-function wrongType(message: string): WrongType {
-  return new WrongType(`the stored value has another type: ${message}`);
 }

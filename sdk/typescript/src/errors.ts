@@ -39,6 +39,8 @@ export class InvalidRequest extends MisoError {
  */
 export class WrongType extends MisoError {
   override readonly name = "WrongType";
+  /** The stored value that a pop removed, if it could neither be decoded nor put back. */
+  declare readonly removed?: unknown;
 }
 
 /**

@@ -3,7 +3,8 @@ export { DWFlag, EWFlag, GSet, LWWRegister, MVRegister, MaxRegister, MinRegister
 export { BoundedCounter, type Count, type Exact, GCounter, PNCounter } from "./counters";
 export { Crdts, ORMap, ObjectCrdts } from "./crdts";
 export type { DeliveryReport } from "./delivery";
-export { type ElementType, type Value, elements } from "./element";
+export type { ElementType, Value } from "./element";
+export { elements } from "./elements";
 export {
   type ErrorName,
   InsufficientRights,
@@ -27,6 +28,7 @@ export type { Holders, NodeInfo } from "./nodes";
 export { StatefulObject } from "./object";
 export type { CrdtChange, LogEntry, MapEntry, Page, Reading, ScoredMember } from "./reading";
 export type { ScanOrder, ScanRange } from "./scan";
+export type { ElementSpec, StandardSchema } from "./schema";
 export type { SyncScope } from "./scope";
 export type { SetChange } from "./sets";
 export type { MisoOptions } from "./settings";

@@ -6,28 +6,36 @@ import { type Doing, type Reader, type Way, changes, operationOf } from "./way";
 /** Sets with each change of content when the CRDT is over. */
 export class Renewing implements Way {
   constructor(
-    private readonly direct: Way,
+    private readonly next: Way,
     private readonly end: Expire,
   ) {}
 
   get endings(): Way["endings"] {
-    return this.direct.endings;
+    return this.next.endings;
+  }
+
+  get direct(): Way["direct"] {
+    return this.next.direct;
   }
 
   get isBatch(): Way["isBatch"] {
-    return this.direct.isBatch;
+    return this.next.isBatch;
   }
 
   perform<T>(crdt: CrdtRef, doing: Doing, read: Reader<T>): Promise<T> {
-    return this.direct.perform(crdt, lasting(doing, this.end), read);
+    return this.next.perform(crdt, lasting(doing, this.end), read);
+  }
+
+  performPlan<T>(crdt: CrdtRef, plan: Promise<Doing[]>, read: Reader<T>): Promise<T> {
+    return this.next.performPlan(crdt, plan.then((doings) => doings.map((doing) => lasting(doing, this.end))), read);
   }
 
   reject(error: unknown): Promise<never> {
-    return this.direct.reject(error);
+    return this.next.reject(error);
   }
 
   watch<T>(request: Omit<WatchRequest, "watch">, lens: Lens<T>): Watch<T> {
-    return this.direct.watch(request, lens);
+    return this.next.watch(request, lens);
   }
 }
 

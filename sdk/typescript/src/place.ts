@@ -1,8 +1,10 @@
 import { inspect } from "node:util";
 import { type ElementType, type Value, fromWire } from "./element";
 import { WrongType } from "./errors";
-import type { CrdtType, Expire, Field, Read, Value as WireValue } from "./generated/miso/session/v1/session";
+import type { Forms } from "./forms";
+import { CrdtType, type Expire, type Field, type Read, type Value as WireValue } from "./generated/miso/session/v1/session";
 import { lasting } from "./lasting";
+import { type Step, resolvePath, storedForms } from "./lookup";
 import { absent, elementsOf, requireDone } from "./reading";
 import { type CrdtRef, typeName } from "./types";
 import type { Told } from "./told";
@@ -15,7 +17,7 @@ export class Place {
     private readonly way: Way,
     private readonly root: CrdtRef,
     /** Into the fields of maps, outermost first. */
-    private readonly path: readonly Field[],
+    private readonly path: readonly Step[],
     /** What each change of a field of a map, which is in so many others, sets with it. */
     private readonly renewal?: { readonly level: number; readonly end: Expire },
   ) {}
@@ -25,8 +27,8 @@ export class Place {
   }
 
   /** A value under a key of the map that is here. */
-  field(key: WireValue, type: CrdtType): Place {
-    return new Place(this.way, this.root, [...this.path, { key, type }], this.renewal);
+  field(keys: Forms, type: CrdtType): Place {
+    return new Place(this.way, this.root, [...this.path, { keys, type }], this.renewal);
   }
 
   /** The map that is here, of which each field that is changed is over at an end. */
@@ -60,17 +62,29 @@ export class Place {
    * @param make may throw, which the promise tells
    */
   change<T>(make: () => Doing, read: Reader<T>): Promise<T> {
-    return this.perform(
-      () =>
-        this.path.reduceRight<Doing>(
-          (doing, field, level) => {
-            const inner = this.renewal?.level === level ? lasting(doing, this.renewal.end) : doing;
-            return { $case: "updateField", value: { field, operation: operationOf(inner) } };
-          },
-          make(),
-        ),
-      read,
-    );
+    return this.perform(make, (path, doing) => this.inMaps(path, doing), read);
+  }
+
+  /** Writes an element in the form in which it is stored, or in its first form if it is absent. */
+  changeElement<T>(forms: () => Forms, make: (form: WireValue) => Doing, read: Reader<T>): Promise<T> {
+    return this.withStored(forms, (path, [form]) => [this.inMaps(path, make(form))], read);
+  }
+
+  /** Removes all stored forms of an element or key. */
+  remove<T>(forms: () => Forms, $case: "removeElement" | "removeKey", read: Reader<T>): Promise<T> {
+    return this.withStored(forms, (path, stored) => stored.map((value) => this.inMaps(path, { $case, value })), read);
+  }
+
+  /** Asks about an element in the form in which it is stored. */
+  askElement<T>(forms: () => Forms, what: (form: WireValue) => Read["what"], read: Reader<T>): Promise<T> {
+    return this.withStored(forms, (path, [form]) => [{ $case: "read", value: { path, what: what(form) } }], read);
+  }
+
+  private inMaps(path: Field[], write: Doing): Doing {
+    return path.reduceRight<Doing>((doing, field, level) => {
+      const inner = this.renewal?.level === level ? lasting(doing, this.renewal.end) : doing;
+      return { $case: "updateField", value: { field, operation: operationOf(inner) } };
+    }, write);
   }
 
   /** A change that is answered by nothing but that it is done. */
@@ -79,17 +93,17 @@ export class Place {
   }
 
   ask<T>(what: () => Read["what"], read: Reader<T>): Promise<T> {
-    return this.perform(() => ({ $case: "read", value: { path: [...this.path], what: what() } }), read);
+    return this.perform(what, (path, asked) => ({ $case: "read", value: { path, what: asked } }), read);
   }
 
   /** Reads when it is over. */
   end<T>(read: Reader<T>): Promise<T> {
-    return this.perform(() => ({ $case: "readEnd", value: { path: [...this.path] } }), read);
+    return this.perform(() => undefined, (path) => ({ $case: "readEnd", value: { path } }), read);
   }
 
   /** Reads the whole value, and sets its expiry time. */
   renew<T>(end: () => Expire, read: Reader<T>): Promise<T> {
-    return this.perform(() => ({ $case: "renewing", value: { read: { path: [...this.path], what: undefined }, end: end() } }), read);
+    return this.perform(end, (path, expiry) => ({ $case: "renewing", value: { read: { path, what: undefined }, end: expiry } }), read);
   }
 
   /** Reads all of it. */
@@ -121,40 +135,74 @@ export class Place {
     }
   }
 
-  /** Decodes an element that a write has removed. An error names the element, which is no longer stored. */
-  decodeRemoved<E>(type: ElementType<E>, element: WireValue): E {
-    const value = fromWire(element);
+  /** Decodes a popped element. If that fails, applies `undo` to put the element back. */
+  async decodePopped<E>(type: ElementType<E>, element: WireValue, undo: Doing): Promise<E> {
     try {
-      return type.decode(value);
+      return type.decode(fromWire(element));
     } catch (cause) {
-      const reason = cause instanceof Error ? cause.message : String(cause);
-      const error = new WrongType(`${String(this)}: the element ${inspect(value)} was removed, but: ${reason}`, { cause });
-      throw Object.assign(error, { applied: true });
+      const reason = `${String(this)}: ${cause instanceof Error ? cause.message : String(cause)}`;
+      try {
+        await new Place(this.way.direct, this.root, this.path, this.renewal).change(() => undo, () => {});
+      } catch (failure) {
+        const removed = fromWire(element);
+        const message = `${reason}. The element ${inspect(removed)} was removed, and putting it back failed: ${String(failure)}`;
+        throw Object.assign(new WrongType(message, { cause }), { applied: true, removed });
+      }
+      throw new WrongType(`${reason}. The element was put back; pop it without an element type to remove it`, { cause });
     }
   }
 
   /** Removes the first or last element of a set or list. */
   pop<E>(type: ElementType<E>, last: boolean): Promise<E | undefined> {
-    return this.change(
-      () => ({ $case: "pop", value: { last } }),
-      (result) => elementsOf(result).map((element) => this.decodeRemoved(type, element))[0],
-    );
+    const undo = (element: WireValue): Doing =>
+      this.type === CrdtType.LIST ? { $case: "push", value: { element, front: !last } } : { $case: "addElement", value: element };
+    return this.popWith(last, (result) => elementsOf(result).map((element) => this.decodePopped(type, element, undo(element)))[0]);
   }
 
-  private perform<T>(make: () => Doing, read: Reader<T>): Promise<T> {
-    let doing: Doing;
+  /** Pops with an asynchronous reader, whose promise the returned one adopts. */
+  popWith<T>(last: boolean, read: Reader<Promise<T> | undefined>): Promise<T | undefined> {
+    return this.change(() => ({ $case: "pop", value: { last } }), read) as Promise<T | undefined>;
+  }
+
+  /** @param prepare validates and encodes the arguments now, even if the operation has to wait for a lookup */
+  private perform<A, T>(prepare: () => A, make: (path: Field[], argument: A) => Doing, read: Reader<T>): Promise<T> {
+    let argument: A;
     try {
-      doing = make();
+      argument = prepare();
     } catch (invalid) {
       return this.way.reject(invalid);
     }
-    return this.way.perform(this.root, doing, read);
+    const { way, root } = this;
+    const certain = this.certainPath();
+    return certain
+      ? way.perform(root, make(certain, argument), read)
+      : way.performPlan(root, resolvePath(way.direct, root, this.path).then((path) => [make(path, argument)]), read);
+  }
+
+  private withStored<T>(prepare: () => Forms, make: (path: Field[], stored: Forms) => Doing[], read: Reader<T>): Promise<T> {
+    const { way, root } = this;
+    try {
+      const forms = prepare();
+      const certain = this.certainPath();
+      if (certain && forms.length === 1) {
+        return way.perform(root, make(certain, forms)[0]!, read);
+      }
+      const plan = resolvePath(way.direct, root, this.path).then(async (path) => make(path, await storedForms(way.direct, root, path, forms)));
+      return way.performPlan(root, plan, read);
+    } catch (invalid) {
+      return way.reject(invalid);
+    }
+  }
+
+  /** Returns the path, unless one of its keys has several forms. */
+  private certainPath(): Field[] | undefined {
+    return this.path.every(({ keys }) => keys.length === 1) ? this.path.map(({ keys, type }) => ({ key: keys[0], type })) : undefined;
   }
 
   /** For messages: `ORSet 'name'`, with the keys that lead into it. */
   toString(): string {
     const type = typeName(this.type);
-    return [`${type} '${this.root.name}'`, ...this.path.map(({ key }) => inspect(fromWire(key!)))].join(" / ");
+    return [`${type} '${this.root.name}'`, ...this.path.map(({ keys }) => inspect(fromWire(keys[0])))].join(" / ");
   }
 }
 

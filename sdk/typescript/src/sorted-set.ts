@@ -1,7 +1,7 @@
-import { types } from "node:util";
-import { fromWire, toWire } from "./element";
+import { fromWire } from "./element";
 import { InvalidRequest } from "./errors";
-import type { Item, Result, Scored, Value as WireValue } from "./generated/miso/session/v1/session";
+import { type Forms, formsOf } from "./forms";
+import type { Item, Result, Value as WireValue } from "./generated/miso/session/v1/session";
 import { Sliced, sliceOf } from "./items";
 import { describe } from "./names";
 import { type ScoredMember, elementsOf, flagOf, itemsOf, unexpected } from "./reading";
@@ -22,17 +22,17 @@ export interface ScoreRange extends ScanOrder {
 export class SortedSet<M> extends Sliced<M, ScoredMember<M>> {
   /** Adds a member or replaces its score. Returns true if the member is new on this node. */
   put(member: M, score: number): Promise<boolean> {
-    return this.place.change(() => ({ $case: "setScore", value: this.scored(member, score) }), flagOf);
+    return this.write("setScore", member, score, flagOf);
   }
 
   /** Adds an amount, which may be negative, to the score of a member, and returns the new score. An absent member starts at 0. */
   add(member: M, amount: number): Promise<number> {
-    return this.place.change(() => ({ $case: "addScore", value: this.scored(member, amount) }), newScoreOf);
+    return this.write("addScore", member, amount, newScoreOf);
   }
 
   /** Removes a member. Returns true if this node had it. */
   remove(member: M): Promise<boolean> {
-    return this.place.change(() => ({ $case: "removeElement", value: this.encode(member) }), flagOf);
+    return this.place.remove(() => this.forms(member), "removeElement", flagOf);
   }
 
   /** Returns the score of a member, or `undefined` if it is absent. */
@@ -85,30 +85,36 @@ export class SortedSet<M> extends Sliced<M, ScoredMember<M>> {
   }
 
   private pop(last: boolean): Promise<ScoredMember<M> | undefined> {
-    return this.place.change(
-      () => ({ $case: "pop", value: { last } }),
-      (result) => itemsOf(result).items.map(({ element, score }) => ({ member: this.place.decodeRemoved(this.type, element!), score }))[0],
-    );
+    const decode = async ({ element, score }: Item): Promise<ScoredMember<M>> => ({
+      member: await this.place.decodePopped(this.type, element!, { $case: "setScore", value: { member: element, score } }),
+      score,
+    });
+    return this.place.popWith(last, (result) => itemsOf(result).items.map(decode)[0]);
   }
 
   private find(member: M, reverse: boolean, property: "score" | "rank"): Promise<number | undefined> {
-    return this.place.ask(
-      () => ({ $case: "member", value: { member: this.encode(member), reverse } }),
+    return this.place.askElement(
+      () => this.forms(member),
+      (form) => ({ $case: "member", value: { member: form, reverse } }),
       (result) => itemsOf(result).items[0]?.[property],
     );
   }
 
-  private scored(member: M, score: number): Scored {
-    return { member: this.encode(member), score: requireScore("score", score) };
+  private write<T>($case: "setScore" | "addScore", member: M, score: number, read: (result: Result) => T): Promise<T> {
+    return this.place.changeElement(() => this.forms(member), (form) => ({ $case, value: { member: form, score: requireScore("score", score) } }), read);
   }
 
-  private encode(member: M): WireValue {
-    const value = this.type.encode(member);
-    if (typeof value !== "string" && !types.isUint8Array(value)) {
-      throw new InvalidRequest("member", `member: must be a string or a Uint8Array, not ${describe(value)}`);
+  private forms(member: M): Forms {
+    const [current, ...others] = formsOf(this.type, member);
+    if (!canBeMember(current)) {
+      throw new InvalidRequest("member", `member: must be a string or a Uint8Array, not ${describe(fromWire(current))}`);
     }
-    return toWire(value);
+    return [current, ...others.filter(canBeMember)];
   }
+}
+
+function canBeMember({ kind }: WireValue): boolean {
+  return kind?.$case === "text" || kind?.$case === "bytes";
 }
 
 function requireScore(field: string, score: number): number {

@@ -68,7 +68,9 @@ export class ObjectView extends ObjectCrdts {
     const asked = gather(new Batch(draft, this.objectId, this.end));
     const answers = Array.isArray(asked) ? Promise.all(asked) : undefined;
     answers?.catch(() => {}); // where the batch is refused, that is told below
-    await (draft.delivering?.applyBatch(gathering, this.objectId, this.callTimeoutMs) ?? gathering.apply(this.objectId, this.callTimeoutMs));
+    await gathering.whenReady(
+      () => draft.delivering?.applyBatch(gathering, this.objectId, this.callTimeoutMs) ?? gathering.apply(this.objectId, this.callTimeoutMs),
+    );
     return answers;
   }
 

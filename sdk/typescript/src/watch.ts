@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { type Change, CrdtType, type Field, type Result } from "./generated/miso/session/v1/session";
+import { type Change, CrdtType, type Entry, type Result } from "./generated/miso/session/v1/session";
+import type { Step } from "./lookup";
 import { ToldMap } from "./maps";
 import { entriesOf } from "./reading";
 import type { Differences } from "./session/differences";
@@ -165,17 +166,22 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined, undefined> 
 }
 
 /** What is in fields of maps, outermost first; `undefined` where there is nothing. */
-function inside(value: Result | undefined, path: readonly Field[]): Result | undefined {
+function inside(value: Result | undefined, path: readonly Step[]): Result | undefined {
   let here = value?.kind?.$case === "done" ? undefined : value;
-  for (const field of path) {
-    here = here && entriesOf(here).find((entry) => isDeepStrictEqual(entry.field, field))?.value;
+  for (const step of path) {
+    here = here && entryAt(entriesOf(here), step)?.value;
   }
   return here;
 }
 
+/** Returns the entry under the first form of the key that has one. */
+function entryAt(entries: Entry[], { keys, type }: Step): Entry | undefined {
+  return keys.flatMap((key) => entries.find(({ field }) => isDeepStrictEqual(field, { key, type })) ?? [])[0];
+}
+
 /** Tells of the one field of a large map that somebody watches, where it is among what changed. */
-function ofField<T>(lens: Lens<T>, map: Change, { isBeginning, fields }: Differences, field: Field): T | typeof NOTHING {
-  const entry = [...fields.values()].find((each) => isDeepStrictEqual(each.field, field));
+function ofField<T>(lens: Lens<T>, map: Change, { isBeginning, fields }: Differences, step: Step): T | typeof NOTHING {
+  const entry = entryAt([...fields.values()], step);
   const entries = entry?.value ? [entry] : [];
   return entry || isBeginning ? lens.changed({ ...map, value: { kind: { $case: "map", value: { entries } } } }) : NOTHING;
 }
@@ -185,7 +191,7 @@ export class ValueLens<T> implements Lens<T> {
   private last: Result | undefined;
 
   constructor(
-    private readonly path: readonly Field[],
+    private readonly path: readonly Step[],
     private readonly absent: Result,
     private readonly read: (result: Result) => T,
   ) {}
@@ -219,7 +225,7 @@ export class ContentLens<I, C extends Told<I>, T> implements Lens<T> {
   private isTold = false;
 
   constructor(
-    private readonly path: readonly Field[],
+    private readonly path: readonly Step[],
     private readonly told: C & Told<I>,
     private readonly read: ContentReader<I, C, T>,
   ) {}

@@ -1,3 +1,4 @@
+import { CallOrder } from "./call-order";
 import type { MisoError } from "./errors";
 import type { Delivered, Delivery, Operation, Response, Result, Watch as WatchRequest } from "./generated/miso/session/v1/session";
 import { type Asked, Call, type Reply } from "./session/call";
@@ -18,13 +19,23 @@ export type Reader<T> = (result: Result) => T;
 /** How what is asked of CRDTs gets to the node. */
 export interface Way {
   readonly endings: Endings;
+  /** The way to the same node outside any batch or delivery. */
+  readonly direct: Direct;
   /** True if the operations are sent together later, so that none can depend on the result of another. */
   readonly isBatch?: boolean | undefined;
   /** Does one operation. Those on one CRDT are applied in the order in which they are asked for. */
   perform<T>(crdt: CrdtRef, doing: Doing, read: Reader<T>): Promise<T>;
+  /** Performs operations that depend on a lookup. The result is that of the first one. */
+  performPlan<T>(crdt: CrdtRef, plan: Promise<Doing[]>, read: Reader<T>): Promise<T>;
   /** Fails an operation that is invalid and will not be sent. */
   reject(error: unknown): Promise<never>;
   watch<T>(request: Omit<WatchRequest, "watch">, lens: Lens<T>): Watch<T>;
+}
+
+/** Implements {@link Way.performPlan} for a way that sends each operation separately. */
+export async function performInOrder<T>(way: Way, crdt: CrdtRef, plan: Promise<Doing[]>, read: Reader<T>): Promise<T> {
+  const [first] = await way.direct.order.after(plan, (doings) => Promise.all(doings.map((doing) => way.perform(crdt, doing, read))));
+  return first as T;
 }
 
 export function operationOf(doing: Doing): Operation {
@@ -69,6 +80,8 @@ class Answer<T> implements Reply {
 /** Each operation by itself, at once. */
 export class Direct implements Way {
   readonly endings: Endings;
+  readonly direct: Direct = this;
+  readonly order: CallOrder = new CallOrder();
   private readonly watches = new Set<{ close(): void }>();
   private lastWatch = 0n;
 
@@ -77,6 +90,15 @@ export class Direct implements Way {
   }
 
   perform<T>(crdt: CrdtRef, doing: Doing, read: Reader<T>): Promise<T> {
+    return this.order.isBlocked ? this.order.next(() => this.send(crdt, doing, read)) : this.send(crdt, doing, read);
+  }
+
+  performPlan<T>(crdt: CrdtRef, plan: Promise<Doing[]>, read: Reader<T>): Promise<T> {
+    return performInOrder(this, crdt, plan, read);
+  }
+
+  /** Sends an operation ahead of the calls that wait for a lookup. */
+  send<T>(crdt: CrdtRef, doing: Doing, read: Reader<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       this.session.requireOpen();
       const asked: Asked =
@@ -123,6 +145,9 @@ export class Direct implements Way {
 
   /** Sends a request that is not limited to one CRDT. */
   request<T>(kind: RequestKind, isWrite: boolean, timeoutMs: number, read: (response: Response) => T): Promise<T> {
+    if (this.order.isBlocked) {
+      return this.order.next(() => this.request(kind, isWrite, timeoutMs, read));
+    }
     return new Promise((resolve, reject) => {
       this.session.requireOpen();
       const response = (told: Response): void => {
@@ -154,6 +179,6 @@ export class Direct implements Way {
 
   close(): Promise<void> {
     this.watches.forEach((watch) => watch.close());
-    return this.session.close();
+    return this.order.isBlocked ? this.order.sent().then(() => this.session.close()) : this.session.close();
   }
 }

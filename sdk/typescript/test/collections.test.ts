@@ -1,7 +1,7 @@
 // The operations of revision 1 beside a real daemon. The conformance scenarios cover their results and conflicts.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { type Batch, type BatchDelivery, InvalidRequest, LimitExceeded, type Miso, type ObjectCrdts, elements } from "@miso/sdk";
+import { type Batch, type BatchDelivery, InvalidRequest, LimitExceeded, type Miso, type ObjectCrdts } from "@miso/sdk";
 import { all } from "./all";
 import { sharedNode } from "./daemon";
 
@@ -60,12 +60,6 @@ test("an invalid argument is rejected with its name, and changes nothing", async
     await assert.rejects(async () => call(), (error) => error instanceof InvalidRequest && error.field === field, String(call));
   }
   assert.deepEqual(await object.list(), []);
-});
-
-test("a popped element of another type is named in the error", async () => {
-  const object = miso.statefulObject("popped");
-  await object.getList("jobs").pushBack("text");
-  await assert.rejects(object.getList("jobs", elements.number).popFront(), { name: "WrongType", applied: true, message: /'text' was removed/ });
 });
 
 test("a TTL, a batch and a delivery combine in any order, and share one report", async () => {

@@ -8,12 +8,14 @@ import type { Expire, Result } from "../src/generated/miso/session/v1/session";
 import { Renewing } from "../src/lasting";
 import { Endings } from "../src/session/endings";
 import { type Doing, type Way, operationOf } from "../src/way";
+import { NO_LOOKUPS } from "./no-lookups";
 
 /** The CRDTs of an object whose operations have one answer, and what was asked of them. */
 function objectWith(answer: Result["kind"], wayTo: (direct: Way) => Way = (direct) => direct): { object: ObjectCrdts; asked: Doing[] } {
   const asked: Doing[] = [];
   const direct: Way = {
     endings: new Endings("node:1"),
+    ...NO_LOOKUPS,
     perform: (_crdt, doing, read) => {
       asked.push(doing);
       return Promise.resolve({ kind: answer }).then(read);

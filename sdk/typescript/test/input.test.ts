@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { runInNewContext } from "node:vm";
-import { elements, fromWire, toWire } from "../src/element";
+import { fromWire, toWire } from "../src/element";
+import { elements } from "../src/elements";
 import { InvalidRequest, WrongType } from "../src/errors";
 import { Value as WireValue } from "../src/generated/miso/session/v1/session";
 import { type MisoOptions, settingsFrom } from "../src/settings";
@@ -106,7 +107,7 @@ test("elements come back as they were, and as a bigint only where a number would
   const kept = ["", 0, -1.5, NaN, 1e300, 2 ** 60, 2n ** 60n + 1n, true, new Uint8Array([1]), [1, [null]], { a: { b: "" } }];
   kept.forEach((value) => assert.deepEqual(fromWire(toWire(value)), value));
   assert.equal(fromWire(toWire(5n)), 5);
-  assert.equal(fromWire(toWire(new Date(0))), "1970-01-01T00:00:00.000Z");
+  assert.equal(fromWire(toWire(new Date(0))), "1970-01-01T00:00:00.000000000Z");
   assert.deepEqual(fromWire(toWire({ a: 1, b: undefined })), { a: 1 });
 });
 

@@ -101,7 +101,7 @@ test("a batch is applied as a whole, or not at all", async () => {
   });
   assert.deepEqual(await object.getORSet("bookings").getValue(), ["ann"]);
   await object.batch(() => {});
-  await assert.rejects(object.batch((batch) => [batch.getPNCounter("n").add(0)]), InvalidRequest);
+  await assert.rejects(object.batch((batch) => [batch.getPNCounter("n").add(0.5)]), InvalidRequest);
 });
 
 test("an invalid operation fails its whole batch, even if the caller ignores the results", async () => {
@@ -112,7 +112,7 @@ test("an invalid operation fails its whole batch, even if the caller ignores the
   );
   await assert.rejects(
     object.batch((batch) => {
-      void batch.getPNCounter("sum").add(0);
+      void batch.getPNCounter("sum").add(0.5);
       void batch.getORSet("tags").add("new");
     }),
     InvalidRequest,

@@ -12,6 +12,7 @@ import { Endings } from "../src/session/endings";
 import { TYPES } from "../src/types";
 import type { Way } from "../src/way";
 import { all } from "./all";
+import { NO_LOOKUPS } from "./no-lookups";
 
 const ANY = untyped as ElementType<Value>;
 
@@ -24,6 +25,7 @@ const VALUES: Value[] = [
 function placeOf(type: keyof typeof TYPES, answer: Result): Place {
   const way: Way = {
     endings: new Endings("node:1"),
+    ...NO_LOOKUPS,
     perform: (_crdt, _doing, read) => Promise.resolve(read(answer)),
     reject: (error) => Promise.reject(error),
     watch: () => assert.fail("watched"),

@@ -12,6 +12,7 @@ import { TYPES, type TypeName } from "../src/types";
 import { ContentLens, type Lens, Watch } from "../src/watch";
 import { LIMITS } from "./model";
 import { randomFrom } from "./random";
+import { NO_LOOKUPS } from "./no-lookups";
 
 interface Told extends SetChange<Value> {
   readonly all: Value[];
@@ -99,6 +100,7 @@ class WatchedMap {
   private readonly watches = new Watches(new Endings("node:1"));
   private readonly direct = {
     endings: new Endings("node:1"),
+    ...NO_LOOKUPS,
     perform: () => assert.fail("an operation"),
     reject: () => assert.fail("an invalid operation"),
     watch: <T>(request: object, lens: Lens<T>): Watch<T> => {

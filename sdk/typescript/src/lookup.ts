@@ -1,0 +1,41 @@
+import type { Forms } from "./forms";
+import { CrdtType, type Field, type Value as WireValue } from "./generated/miso/session/v1/session";
+import { flagOf, itemsOf } from "./reading";
+import type { CrdtRef } from "./types";
+import type { Direct } from "./way";
+
+/** A field of a map, whose key is stored in one of these forms. */
+export interface Step {
+  readonly keys: Forms;
+  readonly type: CrdtType;
+}
+
+/** Asks the node for the stored form of each key of a path. */
+export async function resolvePath(direct: Direct, root: CrdtRef, steps: readonly Step[]): Promise<Field[]> {
+  const path: Field[] = [];
+  for (const { keys, type } of steps) {
+    const [key] = await storedForms(direct, root, path, keys);
+    path.push({ key, type });
+  }
+  return path;
+}
+
+/**
+ * Returns the forms that a set, sorted set or map has, followed by the current form if it lacks that. A call that is still queued
+ * may add the current form.
+ */
+export async function storedForms(direct: Direct, root: CrdtRef, path: Field[], forms: Forms): Promise<Forms> {
+  if (forms.length === 1) {
+    return forms;
+  }
+  const has = (form: WireValue): Promise<boolean> =>
+    root.type === CrdtType.SORTED_SET
+      ? direct.send(
+          root,
+          { $case: "read", value: { path, what: { $case: "member", value: { member: form, reverse: false } } } },
+          (result) => itemsOf(result).items.length > 0,
+        )
+      : direct.send(root, { $case: "read", value: { path, what: { $case: "contains", value: form } } }, flagOf);
+  const isStored = await Promise.all(forms.map(has));
+  return [...new Set([...forms.filter((_form, i) => isStored[i]), forms[0]])] as Forms;
+}
