@@ -115,7 +115,7 @@ def test_pages_can_be_serialized_copied_and_converted(node: miso.Miso) -> None:
 
 def test_a_popped_element_of_another_type_is_named_in_the_error(node: miso.Miso) -> None:
     node.stateful_object().list_("jobs").push_back("text")
-    with pytest.raises(miso.WrongType, match="'text' was removed"):
+    with pytest.raises(miso.WrongType, match="'text' was put back"):
         node.stateful_object().list_("jobs", Job).pop_front()
 
 

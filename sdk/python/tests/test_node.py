@@ -294,7 +294,7 @@ def test_what_is_over_begins_anew(node: miso.Miso) -> None:
         target.with_ttl(60).bounded_counter("seats").add()
 
 
-@pytest.mark.parametrize("wrong", [0, -1, 2**63, 1.5, True, "1"])
+@pytest.mark.parametrize("wrong", [-(2**63), 2**63, 1.5, True, "1"])
 def test_amounts(node: miso.Miso, wrong: object) -> None:
     with pytest.raises(miso.InvalidRequest) as refused:
         node.stateful_object().pn_counter("n").add(wrong)  # type: ignore[arg-type]

@@ -168,7 +168,7 @@ def test_nothing_is_sent_before_execute_or_after_an_exception(node: miso.Miso) -
     pipeline.execute()
     discarded = counter.add(10)
     with pytest.raises(miso.InvalidRequest), pipeline:
-        counter.add(0)
+        counter.add(0.5)
     with pipeline:
         last = counter.add()
         pipeline.execute()

@@ -8,15 +8,18 @@ import weakref
 from abc import ABC, abstractmethod
 from collections.abc import AsyncIterator, Callable, Sequence
 from contextlib import AbstractAsyncContextManager
+from functools import partial
 from types import TracebackType
 from typing import Any, TypeVar
 
 from . import _lasting as lasting
 from . import _listings as listings
 from . import _requests as requests
+from ._aio import plans
 from ._core.watches import Watching
 from ._feeds import INHERITED, Feed, Mark, ObjectFeed, value_feed, watching_object, watching_value
 from ._looped import Connection, LoopedSession, Wakeup
+from ._pipelines import Execution
 from ._places import Ask, Place
 from ._wire import session_pb2 as wire
 from .elements import ElementType
@@ -73,7 +76,14 @@ class Watch(AsyncIterator[T], AbstractAsyncContextManager["Watch[T]"]):
 class _Way(ABC):
     """How operations get to the node."""
 
+    @property
+    @abstractmethod
+    def direct(self) -> _Direct:
+        """The way to the same node without a TTL or a delivery."""
+
     async def ask(self, ask: Ask[T]) -> T:
+        if ask.is_planned:
+            return await plans.perform(self, ask)
         return ask.answer(await self.send(ask))
 
     @abstractmethod
@@ -94,11 +104,26 @@ class _Direct(_Way):
     def __init__(self, session: LoopedSession) -> None:
         self.session = session
 
+    @property
+    def direct(self) -> _Direct:
+        return self
+
     def send(self, ask: Ask[Any]) -> asyncio.Future[Any]:
         return self.session.connection().send(ask)
 
     async def ask_all(self, asks: Sequence[Ask[T]]) -> Sequence[T]:
         return await asyncio.gather(*map(self.ask, asks))
+
+    async def execute(self, asks: list[Ask[Any]]) -> MisoError | None:
+        """Sends operations as a pipeline, and returns the first error."""
+        execution = Execution(asks, self.session.settings)
+        try:
+            for window in execution.windows():
+                await self.session.connection().send_all(partial(execution.start, window))
+        except BaseException as error:
+            execution.abort(f"it was interrupted by {error!r}")
+            raise
+        return execution.error
 
     async def inquire(self, inquiry: requests.Inquiry[T]) -> T:
         return inquiry.answer(await self.session.connection().ask(inquiry))
@@ -130,6 +155,10 @@ class _Renewing(_Way):
     def __init__(self, way: _Way, renewal: lasting.Renewal) -> None:
         self._way = way
         self._renewal = renewal
+
+    @property
+    def direct(self) -> _Direct:
+        return self._way.direct
 
     def send(self, ask: Ask[Any]) -> asyncio.Future[Any]:
         self._renewal.ask(ask)
@@ -165,9 +194,13 @@ class _Delivering(_Way):
     """Requests a delivery report for each write."""
 
     def __init__(self, direct: _Direct, reporting: requests.Reporting) -> None:
-        self.direct = direct
+        self._direct = direct
         self.reporting = reporting
         self._reports: list[_Report] = []
+
+    @property
+    def direct(self) -> _Direct:
+        return self._direct
 
     def send(self, ask: Ask[Any]) -> asyncio.Future[Any]:
         if ask.changes:

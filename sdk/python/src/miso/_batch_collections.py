@@ -5,6 +5,7 @@ A read of several items raises :class:`LimitExceeded` from ``result()`` if they 
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Any, TypeVar
 
 from . import _collections as operations
@@ -33,25 +34,41 @@ class BatchSortedSet(_Sliced):
     __slots__ = ()
 
     def put(self, member: Any, score: float) -> Outcome[bool]:
-        return self._gathering.add(operations.put(self._place, self._of._for_write(member), score))
+        return self._gathering.add(
+            self._place.with_element(
+                partial(operations.put, score=score), self._of, self._of._for_write(member)
+            )
+        )
 
     def add(self, member: Any, amount: float = 1) -> Outcome[float]:
         plain = self._of._for_write(member)
-        return self._gathering.add(operations.add_score(self._place, plain, amount))
+        return self._gathering.add(
+            self._place.with_element(partial(operations.add_score, amount=amount), self._of, plain)
+        )
 
     def remove(self, member: Any) -> Outcome[bool]:
-        return self._gathering.add(operations.remove_member(self._place, self._of.encode(member)))
+        return self._gathering.add(
+            self._place.with_element(
+                operations.remove_member, self._of, self._of.encode(member), every_form=True
+            )
+        )
 
     def score(self, member: Any) -> Outcome[float | None]:
-        return self._gathering.add(operations.score(self._place, self._of.encode(member)))
+        return self._gathering.add(
+            self._place.with_element(operations.score, self._of, self._of.encode(member))
+        )
 
     def rank(self, member: Any) -> Outcome[int | None]:
         plain = self._of.encode(member)
-        return self._gathering.add(operations.rank(self._place, plain, reverse=False))
+        return self._gathering.add(
+            self._place.with_element(partial(operations.rank, reverse=False), self._of, plain)
+        )
 
     def reverse_rank(self, member: Any) -> Outcome[int | None]:
         plain = self._of.encode(member)
-        return self._gathering.add(operations.rank(self._place, plain, reverse=True))
+        return self._gathering.add(
+            self._place.with_element(partial(operations.rank, reverse=True), self._of, plain)
+        )
 
     def top(self, count: int) -> Outcome[list[ScoredMember[Any]]]:
         return self._take(scored_member, count, reverse=True)
@@ -71,11 +88,11 @@ class BatchList(_Sliced):
 
     def push_back(self, element: Any) -> Outcome[int]:
         plain = self._of._for_write(element)
-        return self._gathering.add(operations.push(self._place, plain, front=False))
+        return self._gathering.add(self._place.push(plain, front=False))
 
     def push_front(self, element: Any) -> Outcome[int]:
         plain = self._of._for_write(element)
-        return self._gathering.add(operations.push(self._place, plain, front=True))
+        return self._gathering.add(self._place.push(plain, front=True))
 
     def pop_front(self) -> Outcome[Any]:
         return self._gathering.add(self._place.pop(self._of))

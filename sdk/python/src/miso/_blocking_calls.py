@@ -13,12 +13,15 @@ from typing import Any, Protocol, TypeVar
 from . import _lasting as lasting
 from . import _listings as listings
 from . import _requests as requests
+from ._blocking import plans
 from ._core.watches import Watching
 from ._durations import Duration, seconds_of
 from ._feeds import INHERITED, Feed, Mark, ObjectFeed, value_feed, watching_object, watching_value
+from ._pipelines import Execution
 from ._places import Ask, Place
 from ._worker import Answer, ThreadedSession, Wakeup, Worker
 from .elements import ElementType
+from .errors import MisoError
 from .results import (
     Change,
     DeliveryReport,
@@ -90,6 +93,10 @@ class Watch(Iterator[T], AbstractContextManager["Watch[T]"]):
 class _Way(Protocol):
     """How operations get to the node."""
 
+    @property
+    def direct(self) -> _Direct:
+        """The way to the same node without a TTL or a delivery."""
+
     def ask(self, ask: Ask[T]) -> T: ...
 
     def watch(
@@ -105,7 +112,13 @@ class _Direct:
     def __init__(self, session: ThreadedSession) -> None:
         self.session = session
 
+    @property
+    def direct(self) -> _Direct:
+        return self
+
     def ask(self, ask: Ask[T]) -> T:
+        if ask.is_planned:
+            return plans.perform(self, ask)
         return ask.answer(self.session.worker().call(ask))
 
     def ask_all(self, asks: Sequence[Ask[T]]) -> Sequence[T]:
@@ -117,6 +130,20 @@ class _Direct:
             self.session.worker().hand(ask)
             answers.append(answer)
         return [ask.answer(answer.wait()) for ask, answer in zip(asks, answers, strict=True)]
+
+    def execute(self, asks: list[Ask[Any]]) -> MisoError | None:
+        """Sends operations as a pipeline, and returns the first error."""
+        execution = Execution(asks, self.session.settings)
+        try:
+            for window in execution.windows():
+                worker = self.session.worker()
+                done: Answer[None] = Answer()
+                worker.hand_all(execution.start(window, done))
+                done.wait()
+        except BaseException as error:
+            execution.abort(f"it was interrupted by {error!r}")
+            raise
+        return execution.error
 
     def inquire(self, inquiry: requests.Inquiry[T]) -> T:
         answer: Answer[Any] = Answer()
@@ -151,6 +178,10 @@ class _Renewing:
         self._way = way
         self._renewal = renewal
 
+    @property
+    def direct(self) -> _Direct:
+        return self._way.direct
+
     def ask(self, ask: Ask[T]) -> T:
         self._renewal.ask(ask)
         return self._way.ask(ask)
@@ -170,6 +201,8 @@ class _Delivering:
         self._reports: list[tuple[Worker, Answer[Any]]] = []
 
     def ask(self, ask: Ask[T]) -> T:
+        if ask.is_planned:
+            return plans.perform(self, ask)
         if not ask.changes:
             return self.direct.ask(ask)
         self.reporting.ask(ask)

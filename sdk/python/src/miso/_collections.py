@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from functools import partial
 from typing import Any, Generic, TypeVar
 
 from ._core.encoding import VARINTS, delimited
 from ._core.rules import unexpected
 from ._items import ItemReader, ScoredMember
-from ._places import Ask, Place, popped, read_count, read_flag
+from ._numpy import native
+from ._places import Ask, Place, popped, read_flag
 from ._scans import checked_count, checked_reverse
 from ._settings import named
 from ._wire import session_pb2 as wire
@@ -21,7 +23,7 @@ T = TypeVar("T")
 _COUNT, _FLAG, _ITEMS, _VALUES = ("count",), ("flag",), ("items",), ("values",)
 
 # The tags of Operation's fields.
-_REMOVE_ELEMENT, _PUSH, _APPEND = b"\x22", b"\xb2\x01", b"\xba\x01"
+_REMOVE_ELEMENT, _APPEND = b"\x22", b"\xba\x01"
 
 
 def put(place: Place, member: Plain, score: float) -> Ask[bool]:
@@ -55,15 +57,13 @@ def rank(place: Place, member: Plain, *, reverse: bool) -> Ask[int | None]:
 def pop_member(place: Place, of: ElementType[E], *, last: bool) -> Ask[ScoredMember[E] | None]:
     def read(told: wire.Result) -> ScoredMember[E] | None:
         for item in told.items.items:
-            return ScoredMember(popped(item.element, of), item.score)
+            return ScoredMember(
+                popped(item.element, of, partial(put, place, score=item.score)), item.score
+            )
         return None
 
-    return place.write(wire.Operation(pop=wire.Pop(last=last)).SerializeToString(), read, _ITEMS)
-
-
-def push(place: Place, element: Plain, *, front: bool) -> Ask[int]:
-    body = delimited(b"\x0a", serialize(element)) + (b"\x10\x01" if front else b"")
-    return place.write(delimited(_PUSH, body), read_count, _COUNT)
+    operation = wire.Operation(pop=wire.Pop(last=last)).SerializeToString()
+    return place.planned(lambda resolved: resolved.write(operation, read, _ITEMS))
 
 
 def append(place: Place, element: Plain, max_length: int) -> Ask[str]:
@@ -178,6 +178,7 @@ def _member(member: Plain) -> Plain:
 
 
 def _score(field: str, number: float) -> float:
+    number = native(number)
     if not isinstance(number, (int, float)) or isinstance(number, bool) or number != number:
         raise InvalidRequest(field, f"{field}: expected an int or a float, not {number!r:.40}")
     try:

@@ -246,7 +246,8 @@ class _PlaceFeed(Feed[T]):
 
     def _difference(self, _change: wire.Change, differences: Differences) -> T | Mark:
         """Of a large map that this is in: nobody is told of its other fields."""
-        key = field_key(self._place.path[0])
+        keys = [field_key(form) for form in self._place.fields()[0]]
+        key = next((each for each in keys if each in differences.fields), keys[0])
         if not differences.is_beginning and key not in differences.fields:
             return Mark.NOTHING
         entry = differences.fields.get(key)

@@ -8,7 +8,7 @@ from typing import Any
 
 from ._durations import Duration
 from ._ends import after, lasting
-from ._places import TYPES, Ask, Place
+from ._places import TYPES, Ask, Place, Planned
 from .results import CrdtEntry
 
 _EXPIRING = {kind.name: kind for kind in TYPES.values() if kind.can_expire}
@@ -22,7 +22,9 @@ class Renewal:
 
     def ask(self, ask: Ask[Any]) -> None:
         """Has an operation do so as well, if it is such a change."""
-        if ask.changes:
+        if isinstance(ask, Planned):
+            ask.adjustments.append(self.ask)
+        elif ask.changes:
             ask.operation = lasting(ask.encoded(), self._end)
 
 

@@ -2,17 +2,21 @@
 
 from __future__ import annotations
 
+import copy
 import re
-from collections.abc import Callable, Container, Hashable, Iterable
+from collections.abc import Callable, Container, Generator, Hashable, Iterable
 from datetime import datetime, timedelta
+from functools import partial
 from typing import Any, Generic, NamedTuple, TypeVar
 
+from ._converters import itself
 from ._core.calls import Call, Crdt, Told
 from ._core.differences import field_key
 from ._core.encoding import addition, delimited
 from ._core.rules import checked, unexpected
 from ._ends import lasting, moment, remaining
 from ._items import list_element, log_entry, page_reader, scored_member
+from ._numpy import native
 from ._settings import named
 from ._wire import session_pb2 as wire
 from .elements import (
@@ -46,6 +50,7 @@ _COUNT, _FLAG, _DONE, _VALUES = ("count",), ("flag",), ("done",), ("values",)
 _ADD_ELEMENT, _REMOVE_ELEMENT, _ASSIGN = b"\x1a", b"\x22", b"\x2a"
 _UPDATE_FIELD, _REMOVE_KEY, _EXPIRE = b"\x3a", b"\x42", b"\x62"
 _ADD_NEW_ELEMENT, _ASSIGN_IF_ABSENT, _RENEWING = b"\x82\x01", b"\x8a\x01", b"\x92\x01"
+_PUSH = b"\xb2\x01"
 
 _READ_WHOLE = wire.Operation(read=wire.Read()).SerializeToString()
 _READ_RIGHTS = wire.Operation(read_rights=wire.ReadRights()).SerializeToString()
@@ -68,6 +73,8 @@ class Ask(Call, Outcome[T]):
     """
 
     __slots__ = ("expected", "read")
+
+    is_planned = False
 
     def __init__(
         self,
@@ -129,6 +136,89 @@ class _Revision1Ask(Ask[T]):
         return 1
 
 
+#: Yields lookups, continues once they have results, and returns what it has found.
+Plan = Generator[list[Ask[bool]], None, T]
+
+
+class Planned(Ask[T]):
+    """A call that takes several operations: lookups, the steps that depend on them, and an undo.
+
+    It is never sent itself. Its result is that of its first step.
+    """
+
+    __slots__ = ("_failure", "_plan", "_value", "adjustments", "steps")
+
+    is_planned = True
+
+    def __init__(self, crdt: Crdt, plan: Plan[list[Ask[T]]]) -> None:
+        super().__init__(crdt, itself, ())
+        self._plan: Plan[list[Ask[T]]] | None = plan
+        self._value: list[T] = []
+        self._failure: Exception | None = None
+        self.steps: list[Ask[Any]] = []
+        #: Applied to each step, for example to add a TTL.
+        self.adjustments: list[Callable[[Ask[Any]], None]] = []
+
+    def next_lookups(self) -> list[Ask[bool]]:
+        """Returns no lookups once the steps are known, or a lookup has failed."""
+        if self._plan is None:
+            return []
+        try:
+            return next(self._plan)
+        except MisoError as error:
+            self.told = error
+        except StopIteration as end:
+            self.steps = end.value
+            self.read = self.steps[0].read
+            for step in self.steps:
+                step.read = itself
+                for adjust in self.adjustments:
+                    adjust(step)
+        self._plan = None
+        return []
+
+    def decode(self) -> Ask[Any] | None:
+        """Decodes the result; returns the operation that puts an undecodable element back."""
+        if self.steps:
+            try:
+                results = [step.result() for step in self.steps]
+                self._value = [self.read(results[0])]
+            except (_Undecodable, MisoError, *DECODE_ERRORS) as failure:
+                self._failure = failure
+        return self._failure.undo if isinstance(self._failure, _Undecodable) else None
+
+    def result(self) -> T:
+        if not self._value and self._failure is None:
+            self.decode()
+        if isinstance(self._failure, _Undecodable):
+            raise self._failure.error() from self._failure.__cause__
+        if self._failure is not None:
+            raise self._failure
+        return self._value[0] if self._value else super().result()
+
+
+def expanded(asks: Iterable[Ask[Any]]) -> list[Ask[Any]]:
+    """Replaces each planned call by its steps."""
+    return [step for ask in asks for step in (ask.steps if isinstance(ask, Planned) else (ask,))]
+
+
+class _Undecodable(Exception):
+    """A popped element does not have the requested type."""
+
+    def __init__(self, element: Plain, undo: Ask[Any]) -> None:
+        self.element = element
+        self.undo = undo
+
+    def error(self) -> WrongType:
+        told, subject = self.undo.told, f"{self.__cause__}; the element {self.element!r:.200}"
+        failure = "interrupted" if told is None else self.undo.error(told)
+        if failure is None:
+            return WrongType(f"{subject} was put back; pop it without a type to remove it")
+        error = WrongType(f"{subject} was removed, and putting it back failed: {failure}")
+        error.removed = self.element
+        return error
+
+
 def read_count(told: int | wire.Result) -> int:
     return told if isinstance(told, int) else told.count
 
@@ -150,13 +240,13 @@ def _single(told: wire.Result, of: ElementType[E]) -> E | None:
     return of.decode(decode(elements[0])) if elements else None
 
 
-def popped(element: wire.Value, of: ElementType[E]) -> E:
-    """Decodes a removed element. An error names the element, which is no longer stored."""
-    plain = decode(element)
+def popped(element: wire.Value, of: ElementType[E], undo: Callable[[Plain], Ask[Any]]) -> E:
+    """Decodes a removed element for a :class:`Planned` call, which applies ``undo`` on failure."""
     try:
-        return of.decode(plain)
-    except DECODE_ERRORS as error:
-        raise WrongType(f"the element {plain!r:.200} was removed, but: {error}") from error
+        return of.decode(decode(element))
+    except Exception as error:
+        plain = decode(element)  # again, because the decoder may have changed its argument
+        raise _Undecodable(plain, undo(plain)) from error
 
 
 def _map(told: wire.Result, of: ElementType[K]) -> MapValue[K]:
@@ -267,24 +357,84 @@ class Place:
     def of(cls, object_id: str, name: str, kind: Kind) -> Place:
         return cls((object_id, named("name", name), kind.type), kind)
 
-    def field(self, key: Plain, kind: Kind) -> Place:
-        """Of what is under a key of this map."""
+    def field(self, key: Plain, kind: Kind, of: ElementType[Any] = ANY) -> Place:
+        """Returns the place of a CRDT under an encoded key of this map."""
+        forms = of._forms(key)
         path = (*self.path, wire.Field(key=encode(key), type=kind.type))
-        return Place(self.crdt, kind, path, self.renewal)
+        if len(forms) == 1 and self.__class__ is Place:
+            return Place(self.crdt, kind, path, self.renewal)
+        return _UnresolvedPlace(self, _snapshots(forms), kind, path)
+
+    def fields(self) -> list[list[wire.Field]]:
+        """Returns the forms that each level of the path may have."""
+        return [[field] for field in self.path]
+
+    def resolve(self) -> Plan[Place]:
+        """Finds this place with each key in its stored form."""
+        yield from ()
+        return self
+
+    def stored(self, forms: list[Plain]) -> Plan[list[Plain]]:
+        """Finds the forms that this collection has, followed by the current one if it lacks that.
+
+        An earlier operation of a batch or pipeline may add the current form.
+        """
+        if len(forms) == 1:
+            return forms
+        lookups = [self.contains(form) for form in forms]
+        yield lookups
+        found = [form for form, lookup in zip(forms, lookups, strict=True) if lookup.result()]
+        return found if lookups[0].result() else [*found, forms[0]]
+
+    def planned(self, make: Callable[[Place], Ask[T]]) -> Ask[T]:
+        """Returns a call whose operation is made for the resolved place."""
+
+        def plan() -> Plan[list[Ask[T]]]:
+            return [make((yield from self.resolve()))]
+
+        return Planned(self.crdt, plan())
+
+    def with_element(
+        self,
+        make: Callable[[Place, Plain], Ask[T]],
+        of: ElementType[Any],
+        element: Plain,
+        *,
+        every_form: bool = False,
+    ) -> Ask[T]:
+        """Returns an operation on an encoded element or key, in the form in which it is stored."""
+        ask = make(self, element)  # also validates the arguments
+        forms = of._forms(element)
+        if self.kind is SORTED_SET:
+            forms = [form for form in forms if isinstance(form, str)]
+        if len(forms) <= 1:
+            return ask
+        forms = _snapshots(forms)
+
+        def plan() -> Plan[list[Ask[T]]]:
+            place = yield from self.resolve()
+            found = yield from place.stored(forms)
+            return [make(place, form) for form in (found if every_form else found[:1])]
+
+        return Planned(self.crdt, plan())
 
     def lasting(self, end: bytes) -> Place:
         """This map, of which each field that is changed is over at an end."""
-        return Place(self.crdt, self.kind, self.path, (len(self.path), end))
+        place = copy.copy(self)
+        place.renewal = (len(self.path), end)
+        return place
 
     def add(self, amount: int) -> Ask[int]:
         if amount.__class__ is int and 0 < amount <= _MOST and not self.path:
             return Ask(self.crdt, read_count, _COUNT, amount)
-        return self._count(_amount("value", amount))
+        return self._count(_amount("value", amount, is_signed=self.kind is PN_COUNTER))
 
     def subtract(self, amount: int) -> Ask[int]:
-        return self._count(-_amount("value", amount))
+        return self._count(-_amount("value", amount, is_signed=self.kind is PN_COUNTER))
 
     def _count(self, amount: int) -> Ask[int]:
+        if not amount:  # nodes refuse an amount of 0, which changes nothing
+            return self.value(read_count)
         if not self.path:
             return Ask(self.crdt, read_count, _COUNT, amount)
         return self._change(addition(amount), read_count, _COUNT)
@@ -318,11 +468,18 @@ class Place:
     def pop(self, of: ElementType[E], *, last: bool = False) -> Ask[E | None]:
         """Removes an element of a set or a list."""
 
-        def read(told: wire.Result) -> E | None:
-            return popped(told.values.elements[0], of) if told.values.elements else None
+        def read(place: Place, told: wire.Result) -> E | None:
+            undo = partial(place.push, front=not last) if self.kind is LIST else place.add_element
+            return popped(told.values.elements[0], of, undo) if told.values.elements else None
 
         operation = wire.Operation(pop=wire.Pop(last=last)).SerializeToString()
-        return self.write(operation, read, _VALUES)
+        if of is ANY:  # needs no undo
+            return self.write(operation, partial(read, self), _VALUES)
+        return self.planned(lambda place: place.write(operation, partial(read, place), _VALUES))
+
+    def push(self, element: Plain, *, front: bool) -> Ask[int]:
+        body = delimited(b"\x0a", serialize(element)) + (b"\x10\x01" if front else b"")
+        return self.write(delimited(_PUSH, body), read_count, _COUNT)
 
     def remove_element(self, element: Plain) -> Ask[None]:
         return self._change(delimited(_REMOVE_ELEMENT, serialize(element)), _read_nothing, _DONE)
@@ -334,6 +491,7 @@ class Place:
         return self.write(delimited(_ASSIGN_IF_ABSENT, serialize(value)), read_flag, _FLAG)
 
     def enable(self, enabled: bool) -> Ask[None]:
+        enabled = native(enabled)
         if not isinstance(enabled, bool):
             raise InvalidRequest("value", f"value: expected a bool, not {enabled!r}")
         operation = wire.Operation(enable=enabled).SerializeToString()
@@ -343,6 +501,9 @@ class Place:
         return self._change(delimited(_REMOVE_KEY, serialize(key)), _read_nothing, _DONE)
 
     def contains(self, element: Plain) -> Ask[bool]:
+        if self.kind is SORTED_SET:
+            member = wire.Read(member=wire.Member(member=encode(element)))
+            return self.query(member, lambda told: bool(told.items.items), ("items",))
         return self._read(wire.Read(contains=encode(element)), read_flag, _FLAG)
 
     def size(self) -> Ask[int]:
@@ -405,11 +566,14 @@ class Place:
     def told(self, change: wire.Change) -> wire.Result:
         """The value here, from a change that tells all of the CRDT."""
         value = change.value
-        for field in self.path:
+        for forms in self.fields():
             if not value.HasField("map"):
                 return value
-            key = field_key(field)  # equal keys can have different encodings, such as 5 and 5.0
-            inside = (entry.value for entry in value.map.entries if field_key(entry.field) == key)
+            keys = map(field_key, forms)  # equal keys can have different encodings: 5 and 5.0
+            entries = value.map.entries
+            inside = (
+                each.value for key in keys for each in entries if field_key(each.field) == key
+            )
             value = next(inside, wire.Result(done=wire.Done()))
         return value
 
@@ -443,11 +607,52 @@ class Place:
         return f"{self.kind.name} {self.crdt[1]!r}{keys}"
 
 
-def _amount(field: str, amount: int) -> int:
+def _once_resolved(method: Callable[..., Ask[Any]]) -> Any:
+    return lambda self, *arguments: self.planned(lambda place: method(place, *arguments))
+
+
+class _UnresolvedPlace(Place):
+    """A field of a map, with a key in its path that may be stored in another form."""
+
+    __slots__ = ("_forms", "_map")
+
+    def __init__(
+        self, map_: Place, forms: list[Plain], kind: Kind, path: tuple[wire.Field, ...]
+    ) -> None:
+        super().__init__(map_.crdt, kind, path, map_.renewal)
+        self._map = map_
+        self._forms = forms
+
+    def fields(self) -> list[list[wire.Field]]:
+        forms = [wire.Field(key=encode(form), type=self.kind.type) for form in self._forms]
+        return [*self._map.fields(), forms]
+
+    def resolve(self) -> Plan[Place]:
+        map_ = yield from self._map.resolve()
+        found = yield from map_.stored(self._forms)
+        return Place(self.crdt, self.kind, map_.field(found[0], self.kind).path, self.renewal)
+
+    # All methods that put the path into an operation.
+    _change = _once_resolved(Place._change)
+    _end = _once_resolved(Place._end)
+    _read = _once_resolved(Place._read)
+    query = _once_resolved(Place.query)
+    renew = _once_resolved(Place.renew)
+    write = _once_resolved(Place.write)
+
+
+def _snapshots(forms: list[Plain]) -> list[Plain]:
+    """Copies the forms, because the caller may change its value before they are sent."""
+    return [decode(encode(form)) for form in forms]
+
+
+def _amount(field: str, amount: int, *, is_signed: bool = False) -> int:
+    amount = native(amount)
     if not isinstance(amount, int) or isinstance(amount, bool):
         raise InvalidRequest(field, f"{field}: the amount must be an int, not {amount!r}")
-    if not 0 < amount <= _MOST:
+    if not (-_MOST if is_signed else 1) <= amount <= _MOST:
+        least = "1 - 2**63" if is_signed else "1"
         raise InvalidRequest(
-            field, f"{field}: the amount must be from 1 to 2**63 - 1, not {amount}"
+            field, f"{field}: the amount must be from {least} to 2**63 - 1, not {amount}"
         )
     return amount

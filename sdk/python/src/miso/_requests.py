@@ -9,7 +9,7 @@ from typing import Any, Generic, Protocol, TypeVar
 from ._core.calls import Question
 from ._core.rules import refused, unexpected
 from ._durations import Duration, seconds_of
-from ._places import TYPES, Ask, Outcome, kind_of
+from ._places import TYPES, Ask, Outcome, Planned, expanded, kind_of
 from ._wire import node_pb2
 from ._wire import session_pb2 as wire
 from .errors import InvalidRequest, MisoError, Unavailable, Unconfirmed
@@ -214,10 +214,16 @@ class Gathering:
             )
         return self._reporting.read(self._delivered)
 
+    def planned(self) -> list[Planned[Any]]:
+        """Returns the calls whose steps must be known before :meth:`inquiry`."""
+        self._require_open()
+        return [ask for ask in self._asks if isinstance(ask, Planned)]
+
     def inquiry(self, timeout: float) -> Inquiry[None] | None:
         """What applies them; None where there are none."""
         self._require_open()
         self._is_applied = True
+        self._asks = expanded(self._asks)
         if not self._asks:
             return None
         request = wire.Request()
@@ -247,7 +253,8 @@ class Gathering:
                 f"applying the batch was interrupted by {type(error).__name__};"
                 " the batch may or may not have been applied"
             )
-        for ask in self._asks:
+        self._is_applied = True
+        for ask in (*self._asks, *expanded(self._asks)):
             ask.told = error
         self._report(error)
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Generic, Protocol, TypeVar
 
+from ._numpy import native
 from ._places import Ask, Place
 from ._settings import well_formed
 from ._wire import session_pb2 as wire
@@ -18,6 +19,7 @@ _MAX_COUNT = 2**31 - 1
 
 def checked_count(field: str, count: int) -> int:
     """Returns a positive int. One beyond the protocol's range is reduced: nothing is that long."""
+    count = native(count)
     if not isinstance(count, int) or isinstance(count, bool) or count < 1:
         raise InvalidRequest(field, f"{field}: expected a positive int, not {count!r:.40}")
     return min(count, _MAX_COUNT)

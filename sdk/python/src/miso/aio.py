@@ -14,11 +14,11 @@ from __future__ import annotations
 
 from collections.abc import AsyncIterator, Generator
 from contextlib import AbstractAsyncContextManager
-from functools import partial
 from types import TracebackType
 from typing import TYPE_CHECKING, Any
 
 from . import _listings as listings
+from ._aio import plans
 from ._aio.collections import HyperLogLog as HyperLogLog
 from ._aio.collections import List as List
 from ._aio.collections import Log as Log
@@ -45,7 +45,6 @@ from ._aio.objects import WithTtl as WithTtl
 from ._aio_calls import Watch as Watch
 from ._aio_calls import _Direct
 from ._looped import LoopedSession
-from ._pipelines import Execution
 from ._settings import Options, named, settings
 from .batches import BatchCrdts as BatchCrdts
 from .batches import PipelineObjects
@@ -77,15 +76,9 @@ class Pipeline(PipelineObjects, AbstractAsyncContextManager["Pipeline"]):
         self._raise_on_error = raise_on_error
 
     async def execute(self) -> None:
-        execution = Execution(self._queue.take(), self._session.settings)
-        try:
-            for window in execution.windows():
-                await self._session.connection().send_all(partial(execution.start, window))
-        except BaseException as error:
-            execution.abort(f"it was interrupted by {error!r}")
-            raise
-        if self._raise_on_error and execution.error is not None:
-            raise execution.error
+        error = await plans.pipeline(_Direct(self._session), self._queue.take())
+        if self._raise_on_error and error is not None:
+            raise error
 
     async def __aexit__(
         self,

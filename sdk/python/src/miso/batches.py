@@ -31,7 +31,7 @@ class BatchCounter(_Gathered):
         return self._gathering.add(self._place.add(amount))
 
     def subtract(self, amount: int = 1) -> Outcome[int]:
-        """Subtracts a positive amount. A GCounter rejects this operation."""
+        """Subtracts an amount. A GCounter rejects this operation."""
         return self._gathering.add(self._place.subtract(amount))
 
 
@@ -58,10 +58,14 @@ class BatchSet(_Gathered):
     __slots__ = ()
 
     def add(self, element: Any) -> Outcome[None]:
-        return self._gathering.add(self._place.add_element(self._of._for_write(element)))
+        return self._gathering.add(
+            self._place.with_element(Place.add_element, self._of, self._of._for_write(element))
+        )
 
     def add_if_absent(self, element: Any) -> Outcome[bool]:
-        return self._gathering.add(self._place.add_if_absent(self._of._for_write(element)))
+        return self._gathering.add(
+            self._place.with_element(Place.add_if_absent, self._of, self._of._for_write(element))
+        )
 
     def pop(self) -> Outcome[Any]:
         """Removes an element. A GSet rejects this operation."""
@@ -69,10 +73,16 @@ class BatchSet(_Gathered):
 
     def remove(self, element: Any) -> Outcome[None]:
         """Removes an element. A GSet rejects this operation."""
-        return self._gathering.add(self._place.remove_element(self._of.encode(element)))
+        return self._gathering.add(
+            self._place.with_element(
+                Place.remove_element, self._of, self._of.encode(element), every_form=True
+            )
+        )
 
     def contains(self, element: Any) -> Outcome[bool]:
-        return self._gathering.add(self._place.contains(self._of.encode(element)))
+        return self._gathering.add(
+            self._place.with_element(Place.contains, self._of, self._of.encode(element))
+        )
 
     def size(self) -> Outcome[int]:
         return self._gathering.add(self._place.size())
@@ -144,17 +154,23 @@ class _Crdts(Generic[K]):
 
 class BatchMap(_Gathered, _Crdts[Any]):
     def _at(self, key: Any, kind: Kind) -> Place:
-        return self._place.field(self._of._for_write(key), kind)
+        return self._place.field(self._of._for_write(key), kind, self._of)
 
     def with_ttl(self, ttl: Duration) -> _Crdts[Any]:
         """Returns a view in which every write also sets the TTL of the field that it changes."""
         return BatchMap(self._gathering, self._place.lasting(ends.after(ttl)), self._of)
 
     def remove(self, key: Any) -> Outcome[None]:
-        return self._gathering.add(self._place.remove_key(self._of.encode(key)))
+        return self._gathering.add(
+            self._place.with_element(
+                Place.remove_key, self._of, self._of.encode(key), every_form=True
+            )
+        )
 
     def contains(self, key: Any) -> Outcome[bool]:
-        return self._gathering.add(self._place.contains(self._of.encode(key)))
+        return self._gathering.add(
+            self._place.with_element(Place.contains, self._of, self._of.encode(key))
+        )
 
     def size(self) -> Outcome[int]:
         return self._gathering.add(self._place.size())

@@ -8,6 +8,7 @@ from types import TracebackType
 from typing import TYPE_CHECKING
 
 from . import _listings as listings
+from ._blocking import plans
 from ._blocking.collections import HyperLogLog as HyperLogLog
 from ._blocking.collections import List as List
 from ._blocking.collections import Log as Log
@@ -33,9 +34,8 @@ from ._blocking.objects import StatefulObject as StatefulObject
 from ._blocking.objects import WithTtl as WithTtl
 from ._blocking_calls import Watch as Watch
 from ._blocking_calls import _Direct
-from ._pipelines import Execution
 from ._settings import Options, named, settings
-from ._worker import Answer, ThreadedSession
+from ._worker import ThreadedSession
 from .batches import BatchCrdts as BatchCrdts
 from .batches import PipelineObjects
 from .elements import ANY as ANY
@@ -73,18 +73,9 @@ class Pipeline(PipelineObjects, AbstractContextManager["Pipeline"]):
 
         :raises MisoError: the error of the first failed operation, if ``raise_on_error`` is set
         """
-        execution = Execution(self._queue.take(), self._session.settings)
-        try:
-            for window in execution.windows():
-                worker = self._session.worker()
-                done: Answer[None] = Answer()
-                worker.hand_all(execution.start(window, done))
-                done.wait()
-        except BaseException as error:
-            execution.abort(f"it was interrupted by {error!r}")
-            raise
-        if self._raise_on_error and execution.error is not None:
-            raise execution.error
+        error = plans.pipeline(_Direct(self._session), self._queue.take())
+        if self._raise_on_error and error is not None:
+            raise error
 
     def __exit__(
         self,

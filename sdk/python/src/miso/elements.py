@@ -2,17 +2,21 @@
 
 from __future__ import annotations
 
+import copy
 import dataclasses
-import math
-import types
-import typing
-from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping, Set
-from enum import Enum, Flag
+from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Set
+from datetime import datetime, timezone
 from functools import cache
-from typing import Any, Generic, TypeVar, Union
+from typing import Any, Generic, TypeVar
 
+from ._comparison import identity as identity
+from ._comparison import order as order
+from ._converters import KINDS, Mismatch, converters_of, is_model, itself
 from ._core.encoding import VARINTS
+from ._numpy import native
 from ._readonly import ReadOnlyList
+from ._scalars import as_older_java, as_older_typescript
+from ._seen_forms import SeenForms
 from ._wire import session_pb2 as wire
 from .errors import InvalidRequest, WrongType
 
@@ -27,15 +31,6 @@ Plain = Any
 DECODE_ERRORS = (WrongType, ValueError, TypeError, LookupError, AttributeError, ArithmeticError)
 
 _MAX_DEPTH = 32
-_KINDS: dict[type, str] = {
-    str: "a str",
-    int: "an int",
-    float: "a float",
-    bool: "a bool",
-    bytes: "bytes",
-    list: "a list",
-    dict: "a dict",
-}
 
 
 class ElementType(Generic[E]):
@@ -61,18 +56,22 @@ class ElementType(Generic[E]):
         """Encodes a value that is about to be stored."""
         return self.encode(value)
 
+    def _forms(self, plain: Plain) -> list[Plain]:
+        """Returns an encoded value, followed by the other forms in which it may be stored."""
+        return [plain]
 
-def _itself(value: Any) -> Any:
-    return value
+    def _decode_held(self, plain: Plain, _held: list[object]) -> E:
+        """Decodes an element, and remembers its stored form for as long as the list exists."""
+        return self.decode(plain)
 
 
 #: Elements of any stored type, without conversion.
-ANY: ElementType[Any] = ElementType(_itself, _itself)
+ANY: ElementType[Any] = ElementType(itself, itself)
 ANY._is_builtin = True
 
 
 def element_type(of: type[E] | ElementType[E] | None) -> ElementType[E]:
-    """Returns the element type for str, int, float, bool, bytes, list, dict, enum or dataclass."""
+    """Returns the element type for a class or a type annotation."""
     if of is None:
         return ANY
     return of if isinstance(of, ElementType) else _type_of(of)  # type: ignore[arg-type]
@@ -89,8 +88,9 @@ class _DerivedType(ElementType[Any]):
     def __init__(self, of: Any) -> None:
         super().__init__(self._encoded, self._decoded)
         self._of = of
-        self._to_plain, self._from_plain = _converters(of)
-        self._is_builtin = of in _KINDS
+        self._to_plain, self._from_plain = converters_of(of)
+        self._is_builtin = of in KINDS
+        self._seen = SeenForms()
 
     def __reduce__(self) -> tuple[Any, ...]:
         return element_type, (self._of,)
@@ -98,13 +98,51 @@ class _DerivedType(ElementType[Any]):
     def _encoded(self, value: Any) -> Plain:
         try:
             return self._to_plain(value)
-        except _Mismatch as mismatch:
+        except Mismatch as mismatch:
             raise InvalidRequest("value", str(mismatch)) from None
 
     def _decoded(self, plain: Plain) -> Any:
+        return self._decode_held(plain, [])
+
+    def _decode_held(self, plain: Plain, held: list[object]) -> Any:
+        value = self._converted(plain)
+        if self._is_builtin:
+            return value
+        try:
+            key, form_key = identity(self._to_plain(value)), identity(plain)
+        except Mismatch:
+            return value  # a write or lookup of this value reports the error
+        if key != form_key:  # copied, because the value may share a list or dict with the form
+            held.append(self._seen.add(value, key, form_key, copy.deepcopy(plain)))
+        return value
+
+    def _forms(self, plain: Plain) -> list[Plain]:
+        if self._is_builtin:
+            return [plain]
+        key = identity(plain)
+        guesses = {}
+        for keeps_none in (True, False):
+            for text in (itself, as_older_java, as_older_typescript):
+                form = _rewritten(plain, text, keeps_none)
+                guesses[identity(form)] = form
+        others = {
+            each: form
+            for each, form in guesses.items()
+            if each != key and self._is_form_of(key, form)
+        }
+        return [plain, *(others | self._seen.of(key)).values()]
+
+    def _is_form_of(self, key: Hashable, form: Plain) -> bool:
+        """Rejects a form that means another value, as if a str only looks like a time."""
+        try:
+            return identity(self._to_plain(self._from_plain(form))) == key
+        except (Mismatch, *DECODE_ERRORS):
+            return False
+
+    def _converted(self, plain: Plain) -> Any:
         try:
             return self._from_plain(plain)
-        except _Mismatch as mismatch:
+        except Mismatch as mismatch:
             raise WrongType(
                 f"a stored value does not have the requested type: {mismatch}"
             ) from None
@@ -121,13 +159,25 @@ class _DerivedType(ElementType[Any]):
         stored = _as_stored(plain)
         try:
             back = self._from_plain(stored)
-        except (_Mismatch, *DECODE_ERRORS) as error:
+        except (Mismatch, *DECODE_ERRORS) as error:
             raise _invalid(
                 "value", f"{value!r:.80} could not be read back ({error}); {advice}"
             ) from error
         if not _is_same(value, back):
             raise _invalid("value", f"{value!r:.80} would be read back as {back!r:.80}; {advice}")
         return plain
+
+
+def _rewritten(plain: Plain, text: Callable[[str], Plain], keeps_none: bool) -> Plain:
+    if isinstance(plain, list):
+        return [_rewritten(item, text, keeps_none) for item in plain]
+    if isinstance(plain, dict):
+        return {
+            name: _rewritten(member, text, keeps_none)
+            for name, member in plain.items()
+            if keeps_none or member is not None
+        }
+    return text(plain) if isinstance(plain, str) else plain
 
 
 def _as_stored(plain: Plain) -> Plain:
@@ -147,6 +197,12 @@ def _as_stored(plain: Plain) -> Plain:
 
 def _is_same(written: Any, read: Any) -> bool:
     """Compares by content: a dataclass need not define equality, and NaN equals NaN."""
+    written = native(written)
+    if is_model(type(read)):
+        return isinstance(written, type(read)) and _is_same(dict(written), dict(read))
+    if isinstance(read, datetime) and isinstance(written, datetime) and read.tzinfo:
+        # In the hour that a zone repeats, a time is unequal to every time of another zone.
+        return written.astimezone(timezone.utc) == read
     if dataclasses.is_dataclass(read):
         fields = dataclasses.fields(written) if isinstance(written, type(read)) else None
         return fields is not None and all(
@@ -163,189 +219,6 @@ def _is_same(written: Any, read: Any) -> bool:
     if isinstance(read, dict) and isinstance(written, dict):
         return written.keys() == read.keys() and all(_is_same(written[k], read[k]) for k in read)
     return bool(written == read or (written != written and read != read))
-
-
-class _Mismatch(Exception):
-    """A value is of another type than its place."""
-
-    def __init__(self, reason: str, path: str = "") -> None:
-        super().__init__(reason, path)
-        self.reason = reason
-        self.path = path
-
-    def inside(self, place: str) -> _Mismatch:
-        return _Mismatch(self.reason, place + self.path)
-
-    def __str__(self) -> str:
-        return f"value{self.path}: {self.reason}"
-
-
-_Converter = Callable[[Any], Any]
-
-
-def _converters(of: Any) -> tuple[_Converter, _Converter]:
-    """To the plain form of a type, and back; both raise :class:`_Mismatch`."""
-    origin, arguments = typing.get_origin(of), typing.get_args(of)
-    if of is Any or of is object:
-        return _itself, _itself
-    if of in (None, type(None)):
-        return _only(type(None), "None"), _only(type(None), "None")
-    if of is float:
-        return _float, _float
-    if of in _KINDS:
-        same = _only(of, _KINDS[of])
-        return same, same
-    if origin in (Union, types.UnionType):
-        choices = sorted(arguments, key=lambda each: each is not type(None))  # None first
-        return _either([_converters(each) for each in choices])
-    if origin in (list, tuple) and (origin is list or arguments[1:] == (...,)):
-        return _sequence(origin, *_converters(arguments[0]))
-    if origin is dict and arguments[0] is str:
-        return _mapping(*_converters(arguments[1]))
-    if isinstance(of, type) and issubclass(of, Flag):
-        return _flag(of)
-    if isinstance(of, type) and issubclass(of, Enum):
-        return _enum(of)
-    if isinstance(of, type) and dataclasses.is_dataclass(of):
-        return _dataclass(of)
-    raise TypeError(f"{of!r} is not a supported element type; pass an ElementType that converts it")
-
-
-def _only(kind: type, words: str) -> _Converter:
-    def same(value: Any) -> Any:
-        if isinstance(value, kind) and (kind is bool or not isinstance(value, bool)):
-            return value
-        raise _Mismatch(f"{type(value).__name__} {value!r:.40} is not {words}")
-
-    return same
-
-
-def _float(value: Any) -> float:
-    if isinstance(value, float):
-        return value
-    is_int = isinstance(value, int) and not isinstance(value, bool)
-    if is_int and value.bit_length() < 1024 and float(value) == value:
-        return float(value)
-    raise _Mismatch(f"{type(value).__name__} {value!r:.40} is not a float")
-
-
-def _either(choices: list[tuple[_Converter, _Converter]]) -> tuple[_Converter, _Converter]:
-    def first(converters: list[_Converter]) -> _Converter:
-        def convert(value: Any) -> Any:
-            for converter in converters:
-                try:
-                    return converter(value)
-                except _Mismatch as mismatch:
-                    last = mismatch
-            raise last
-
-        return convert
-
-    return first([encode for encode, _ in choices]), first([decode for _, decode in choices])
-
-
-def _sequence(kind: Any, encode: _Converter, decode: _Converter) -> tuple[_Converter, _Converter]:
-    def each(converter: _Converter, values: Collection[Any]) -> Iterator[Any]:
-        for index, value in enumerate(values):
-            try:
-                yield converter(value)
-            except _Mismatch as mismatch:
-                raise mismatch.inside(f"[{index}]") from None
-
-    given, stored = _only(kind, f"a {kind.__name__}"), _only(list, "a list")
-    return (
-        lambda value: list(each(encode, given(value))),
-        lambda plain: kind(each(decode, stored(plain))),
-    )
-
-
-def _mapping(encode: _Converter, decode: _Converter) -> tuple[_Converter, _Converter]:
-    def every(converter: _Converter, members: Mapping[str, Any]) -> dict[str, Any]:
-        return {name: _member(converter, f"[{name!r}]", value) for name, value in members.items()}
-
-    given = _only(dict, "a dict")
-    return (
-        lambda value: every(encode, given(value)),
-        lambda plain: every(decode, given(plain)),
-    )
-
-
-def _member(converter: _Converter, place: str, value: Any) -> Any:
-    try:
-        return converter(value)
-    except _Mismatch as mismatch:
-        raise mismatch.inside(place) from None
-
-
-def _enum(of: type[Enum]) -> tuple[_Converter, _Converter]:
-    """An enum is stored by its names, as the Java SDK does."""
-
-    def decode(plain: Any) -> Enum:
-        if isinstance(plain, str) and plain in of.__members__:
-            return of[plain]
-        raise _Mismatch(f"{plain!r:.40} is not a member of {of.__name__}")
-
-    given = _only(of, f"a {of.__name__}")
-    return (lambda value: given(value).name), decode
-
-
-def _flag(of: type[Flag]) -> tuple[_Converter, _Converter]:
-    """Stores a combination of flags as their names joined by ``|``, as Python 3.11 names it."""
-    given = _only(of, f"a {of.__name__}")
-    single = [
-        each for each in dict.fromkeys(of.__members__.values()) if each.value.bit_count() == 1
-    ]
-
-    def encode(value: Any) -> str:
-        if given(value).name is not None:
-            return str(value.name)
-        names = [str(each.name) for each in single if each.value & value.value]
-        unnamed = value.value & ~sum(each.value for each in single)
-        return "|".join([*names, str(unnamed)] if unnamed else names)
-
-    def decode(plain: Any) -> Flag:
-        if plain is None or plain == "":  # release 0.2 stored None in a dataclass
-            return of(0)
-        try:
-            number = 0
-            for name in str.split(plain, "|"):
-                number |= of[name].value if name in of.__members__ else int(name, 0)
-            return of(number)
-        except (TypeError, ValueError):
-            raise _Mismatch(f"{plain!r:.40} is not a member of {of.__name__}") from None
-
-    return encode, decode
-
-
-def _dataclass(of: Any) -> tuple[_Converter, _Converter]:
-    """An object with a member for each field that ``__init__`` takes."""
-    hints = typing.get_type_hints(of)
-    fields = {field.name: field for field in dataclasses.fields(of) if field.init}
-    converters = {name: _converters(hints[name]) for name in fields}
-    given, stored = _only(of, f"a {of.__name__}"), _only(dict, f"the dict of a {of.__name__}")
-
-    def encode(value: Any) -> dict[str, Any]:
-        given(value)
-        return {
-            name: _member(converter, f".{name}", getattr(value, name))
-            for name, (converter, _) in converters.items()
-        }
-
-    def decode(plain: Any) -> Any:
-        members = stored(plain)
-        unknown = [name for name in members if name not in fields]
-        if unknown:
-            raise _Mismatch(f"{of.__name__} has no field {unknown[0]!r}")
-        values = {
-            name: _member(converters[name][1], f".{name}", member)
-            for name, member in members.items()
-        }
-        try:
-            return of(**values)
-        except TypeError as missing:
-            raise _Mismatch(str(missing)) from None
-
-    return encode, decode
 
 
 def encode(value: Plain) -> wire.Value:
@@ -398,6 +271,8 @@ def _encode(value: Plain, path: str, depth: int) -> wire.Value:
             raise _invalid(
                 path, "a key contains a lone surrogate, which is not valid Unicode"
             ) from None
+    if (number := native(value)) is not value:
+        return _encode(number, path, depth)
     if value is None:
         raise _invalid(path, "None can be stored only inside a list or a dict")
     raise _invalid(
@@ -429,41 +304,6 @@ def decode(value: wire.Value) -> Plain:
     return getattr(value, kind)
 
 
-def identity(plain: Plain) -> Hashable:
-    """Returns a key that is equal for equal stored elements: 5 and 5.0, but not 1 and True."""
-    if isinstance(plain, str):
-        return plain
-    if isinstance(plain, float):
-        return ("nan",) if math.isnan(plain) else (plain,)
-    if isinstance(plain, (list, tuple)):
-        return "list", tuple(identity(item) for item in plain)
-    if isinstance(plain, dict):
-        return "dict", frozenset((name, identity(member)) for name, member in plain.items())
-    if isinstance(plain, (bytes, bytearray, memoryview)):
-        return "bytes", bytes(plain)
-    if isinstance(plain, (bool, type(None))):
-        return type(plain).__name__, plain
-    return (plain,) if type(plain).__hash__ is not None else ("object", id(plain))
-
-
-def order(plain: Plain) -> tuple[Any, ...]:
-    """Returns the node's sort key: None, bools, numbers, text by UTF-16, bytes, lists, dicts."""
-    if plain is None:
-        return (0,)
-    if isinstance(plain, bool):
-        return 1, plain
-    if isinstance(plain, (int, float)):
-        return (2, 1) if plain != plain else (2, 0, plain)  # NaN is the greatest number
-    if isinstance(plain, str):
-        return 3, plain.encode("utf-16-be")
-    if isinstance(plain, bytes):
-        return 4, plain
-    if isinstance(plain, dict):  # names and members in turns: equal names stand in equal places
-        members = sorted((order(name), order(member)) for name, member in plain.items())
-        return 6, [each for member in members for each in member]
-    return 5, [order(item) for item in plain]
-
-
 class Elements(ReadOnlyList[E], Set[E]):
     """The elements of a set, as a read-only ``list`` that also supports set operations.
 
@@ -474,7 +314,7 @@ class Elements(ReadOnlyList[E], Set[E]):
     If a stored element does not have the requested type, iterating raises :class:`WrongType`.
     """
 
-    __slots__ = ("_is_decoded", "_items", "_type")
+    __slots__ = ("_held", "_is_decoded", "_items", "_type")
 
     def __init__(self, plain: Iterable[Plain], of: ElementType[E] = ANY) -> None:
         self._fill({identity(each): each for each in plain}, of)
@@ -483,10 +323,11 @@ class Elements(ReadOnlyList[E], Set[E]):
         self._type = of
         self._items = items
         self._is_decoded = True
+        self._held: list[object] = []
         values: Iterable[Any] = items.values()
         if of is not ANY:
             try:
-                values = [of.decode(each) for each in values]
+                values = [of._decode_held(each, self._held) for each in values]
             except DECODE_ERRORS:  # raised again on iteration; len() and "in" still work
                 self._is_decoded = False
         list.__init__(self, values)
@@ -508,7 +349,10 @@ class Elements(ReadOnlyList[E], Set[E]):
 
     def __contains__(self, element: object) -> bool:
         try:
-            return identity(self._type.encode(element)) in self._items  # type: ignore[arg-type]
+            plain = self._type.encode(element)  # type: ignore[arg-type]
+            return identity(plain) in self._items or any(
+                identity(form) in self._items for form in self._type._forms(plain)
+            )
         except (InvalidRequest, TypeError):
             return False
 

@@ -35,6 +35,9 @@ class WrongType(MisoError):
     Use the stored type, choose another name, or delete the CRDT first.
     """
 
+    #: The stored element that a pop removed, if it could neither be decoded nor put back.
+    removed: object = None
+
 
 class NotAllowed(MisoError):
     """The client has no token, or its token does not permit the operation.

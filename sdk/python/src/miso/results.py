@@ -120,9 +120,10 @@ class MapValue(Mapping[K, Any], ReadOnlyDict[K, Any]):  # type: ignore[misc, met
         }
         # Serializers that are written in C read the underlying dict, not the methods below.
         stored: dict[Any, Any] = {}
+        self._held: list[object] = []
         for unique, (plain, values) in self._entries.items():
             try:
-                key = of.decode(plain)
+                key = of._decode_held(plain, self._held)
                 fits = key not in stored  # 1 and True are different keys of a map
             except DECODE_ERRORS:  # unhashable, or not of the requested type
                 fits = False
@@ -131,8 +132,10 @@ class MapValue(Mapping[K, Any], ReadOnlyDict[K, Any]):  # type: ignore[misc, met
 
     def under(self, key: K) -> Mapping[str, Any]:
         """Returns the values under a key by type name, such as ``{"PNCounter": 3}``."""
-        _, values = self._entries.get(identity(self._of.encode(key)), (key, {}))
-        return values
+        for form in self._of._forms(self._of.encode(key)):
+            if entry := self._entries.get(identity(form)):
+                return entry[1]
+        return {}
 
     def elements(self) -> Elements[K]:
         """Returns the keys."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import AsyncIterator
+from functools import partial
 from typing import TypeVar
 
 from .. import _collections as operations
@@ -57,32 +58,48 @@ class SortedSet(_Sliced[E, ScoredMember[E]]):
 
     async def put(self, member: E, score: float) -> bool:
         """Adds a member or replaces its score; returns whether it is new on this node."""
-        return await self._way.ask(operations.put(self._place, self._of._for_write(member), score))
+        return await self._way.ask(
+            self._place.with_element(
+                partial(operations.put, score=score), self._of, self._of._for_write(member)
+            )
+        )
 
     async def add(self, member: E, amount: float = 1) -> float:
         """Adds to the score of a member, which is 0 if it is absent; returns the new score."""
         return await self._way.ask(
-            operations.add_score(self._place, self._of._for_write(member), amount)
+            self._place.with_element(
+                partial(operations.add_score, amount=amount), self._of, self._of._for_write(member)
+            )
         )
 
     async def remove(self, member: E) -> bool:
         """Removes a member; returns whether this node had it."""
-        return await self._way.ask(operations.remove_member(self._place, self._of.encode(member)))
+        return await self._way.ask(
+            self._place.with_element(
+                operations.remove_member, self._of, self._of.encode(member), every_form=True
+            )
+        )
 
     async def score(self, member: E) -> float | None:
         """Returns the score of a member, or None if it is absent."""
-        return await self._way.ask(operations.score(self._place, self._of.encode(member)))
+        return await self._way.ask(
+            self._place.with_element(operations.score, self._of, self._of.encode(member))
+        )
 
     async def rank(self, member: E) -> int | None:
         """Returns the position of a member, where 0 has the lowest score; None if it is absent."""
         return await self._way.ask(
-            operations.rank(self._place, self._of.encode(member), reverse=False)
+            self._place.with_element(
+                partial(operations.rank, reverse=False), self._of, self._of.encode(member)
+            )
         )
 
     async def reverse_rank(self, member: E) -> int | None:
         """Returns the position of a member, where 0 has the highest score; None if it is absent."""
         return await self._way.ask(
-            operations.rank(self._place, self._of.encode(member), reverse=True)
+            self._place.with_element(
+                partial(operations.rank, reverse=True), self._of, self._of.encode(member)
+            )
         )
 
     async def top(self, count: int) -> list[ScoredMember[E]]:
@@ -133,12 +150,12 @@ class List(_Sliced[E, E]):
     async def push_back(self, element: E) -> int:
         """Adds an element at the end, and returns the new length on this node."""
         plain = self._of._for_write(element)
-        return await self._way.ask(operations.push(self._place, plain, front=False))
+        return await self._way.ask(self._place.push(plain, front=False))
 
     async def push_front(self, element: E) -> int:
         """Adds an element at the start, and returns the new length on this node."""
         plain = self._of._for_write(element)
-        return await self._way.ask(operations.push(self._place, plain, front=True))
+        return await self._way.ask(self._place.push(plain, front=True))
 
     async def pop_front(self) -> E | None:
         """Removes and returns the first element, if any.

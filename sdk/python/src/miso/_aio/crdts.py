@@ -30,8 +30,13 @@ class _Counter(_Expiring[int]):
     __slots__ = ()
 
     async def add(self, amount: int = 1) -> int:
-        """Adds a positive amount, and returns the new value on this node."""
+        """Adds an amount, and returns the new value on this node.
+
+        Only a PNCounter takes a negative amount, or 0, which just reads the value.
+        """
         way, ask = self._way, self._place.add(amount)
+        if ask.is_planned:
+            return await way.ask(ask)
         # With many calls in flight, each object that outlives the wait costs cache misses and
         # collections. So this releases the counter, and does not create the coroutine of way.ask.
         del self
@@ -61,7 +66,7 @@ class PNCounter(_Counter):
     __slots__ = ()
 
     async def subtract(self, amount: int = 1) -> int:
-        """Subtracts a positive amount, and returns the new value on this node."""
+        """Subtracts an amount, and returns the new value on this node; see :meth:`add`."""
         return await self._way.ask(self._place.subtract(amount))
 
 
@@ -120,18 +125,24 @@ class GSet(_Typed[E, Elements[E]]):
 
     async def add(self, element: E) -> None:
         """Adds an element."""
-        await self._way.ask(self._place.add_element(self._of._for_write(element)))
+        await self._way.ask(
+            self._place.with_element(Place.add_element, self._of, self._of._for_write(element))
+        )
 
     async def add_if_absent(self, element: E) -> bool:
         """Adds an element; returns whether it was new on this node.
 
         Concurrent calls on different nodes can both return True.
         """
-        return await self._way.ask(self._place.add_if_absent(self._of._for_write(element)))
+        return await self._way.ask(
+            self._place.with_element(Place.add_if_absent, self._of, self._of._for_write(element))
+        )
 
     async def contains(self, element: E) -> bool:
         """Returns whether the set contains the element, without reading the whole set."""
-        return await self._way.ask(self._place.contains(self._of.encode(element)))
+        return await self._way.ask(
+            self._place.with_element(Place.contains, self._of, self._of.encode(element))
+        )
 
     async def size(self) -> int:
         """Returns the number of elements, without reading them."""
@@ -189,7 +200,11 @@ class ORSet(GSet[E]):
 
     async def remove(self, element: E) -> None:
         """Removes an element. Does nothing if the set does not contain it."""
-        await self._way.ask(self._place.remove_element(self._of.encode(element)))
+        await self._way.ask(
+            self._place.with_element(
+                Place.remove_element, self._of, self._of.encode(element), every_form=True
+            )
+        )
 
     async def pop(self) -> E | None:
         """Removes and returns the first element in scan order, if any.
@@ -293,8 +308,9 @@ class Crdts(ABC, Generic[K]):
 
     Getting a CRDT sends nothing to the node; the first write creates it. The parameter ``of`` is
     the type of the elements (or of a map's keys): str, int, float, bool, bytes, list, dict, an
-    enum, a dataclass, or an :class:`ElementType`. Without it, elements of any stored type are
-    accepted and returned unconverted.
+    enum, a dataclass, a TypedDict, a pydantic model, datetime, Decimal, UUID, or an
+    :class:`ElementType`. Without it, elements of any stored type are accepted
+    and returned unconverted.
     """
 
     _way: _Way
@@ -380,7 +396,7 @@ class ORMap(_Typed[K, MapValue[K]], Crdts[K]):
     """
 
     def _at(self, key: K, kind: Kind) -> Place:
-        return self._place.field(self._of._for_write(key), kind)
+        return self._place.field(self._of._for_write(key), kind, self._of)
 
     def with_ttl(self, ttl: Duration) -> Crdts[K]:
         """Returns a view in which every write also sets the TTL of the field that it changes.
@@ -397,11 +413,17 @@ class ORMap(_Typed[K, MapValue[K]], Crdts[K]):
 
     async def remove(self, key: K) -> None:
         """Removes a key with all CRDTs under it."""
-        await self._way.ask(self._place.remove_key(self._of.encode(key)))
+        await self._way.ask(
+            self._place.with_element(
+                Place.remove_key, self._of, self._of.encode(key), every_form=True
+            )
+        )
 
     async def contains(self, key: K) -> bool:
         """Returns whether the map contains the key, without reading the whole map."""
-        return await self._way.ask(self._place.contains(self._of.encode(key)))
+        return await self._way.ask(
+            self._place.with_element(Place.contains, self._of, self._of.encode(key))
+        )
 
     async def size(self) -> int:
         """Returns the number of keys, without reading them."""

@@ -27,6 +27,7 @@ from ..results import (
     SyncResult,
     SyncScope,
 )
+from . import plans
 from .collections import HyperLogLog, List, Log, SortedSet
 from .crdts import BoundedCounter, Crdts
 
@@ -151,14 +152,17 @@ class Batch(BatchCrdts, AbstractAsyncContextManager["Batch"]):
 
     async def apply(self) -> None:
         """Applies all operations. If the node rejects one, applies none and raises its error."""
-        inquiry = self._batch.inquiry(self._direct.session.settings.call_timeout)
-        if inquiry is None:
-            return
+        calls = self._batch.planned()
         try:
-            await self._direct.inquire(inquiry)
+            if calls and (lookup_error := await plans.look_up(self._direct, calls)):
+                raise lookup_error
+            inquiry = self._batch.inquiry(self._direct.session.settings.call_timeout)
+            if inquiry is not None:
+                await self._direct.inquire(inquiry)
         except BaseException as error:
             self._batch.fail(error)
             raise
+        await plans.finish(self._direct, calls)
 
     async def report(self) -> DeliveryReport:
         """Returns which nodes have the writes, after a batch with a delivery was applied."""

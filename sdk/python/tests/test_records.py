@@ -1,0 +1,232 @@
+"""Elements that another version of a class, another SDK or release 0.5 has stored."""
+
+from __future__ import annotations
+
+import asyncio
+import json
+import random
+from dataclasses import dataclass, field
+from datetime import date, datetime, time, timedelta, timezone
+from decimal import Decimal
+from enum import Enum
+from pathlib import Path
+from typing import Literal, TypedDict
+from uuid import UUID, uuid4
+
+import numpy
+import pydantic
+import pytest
+
+import miso
+import miso.aio
+from miso._seen_forms import MAX_RECENT
+from miso.elements import element_type
+
+AT = datetime(2027, 1, 2, 8, tzinfo=timezone.utc)
+STORED_AT, SECONDS = "2027-01-02T08:00:00.000000000Z", 1798876800
+VECTORS = json.loads((Path(__file__).parents[3] / "conformance/stored-forms.json").read_text())
+PARSERS = {
+    "time": lambda text: datetime.fromisoformat(text.replace("Z", "+00:00")),
+    "decimal": Decimal,
+    "uuid": UUID,
+    "bytes": bytes.fromhex,
+    "date": date.fromisoformat,
+    "local time": time.fromisoformat,
+    "local date and time": datetime.fromisoformat,
+    "duration": lambda text: timedelta(seconds=float(text)),
+}
+
+
+class Colour(Enum):
+    RED = "red"
+
+
+@dataclass
+class Line:
+    at: datetime
+
+
+@dataclass
+class Priced:
+    at: datetime
+    price: Decimal
+
+
+@dataclass
+class Order:
+    state: Literal["new", "paid"]
+    lines: list[Line]
+    tags: set[str]
+    note: str | None
+    key: UUID = field(default_factory=uuid4)
+
+
+class OrderDict(TypedDict):
+    lines: list[Line]
+    note: str | None
+
+
+class OrderModel(pydantic.BaseModel):
+    lines: list[Line]
+    note: str | None
+    parent: OrderModel | None = None
+
+
+class Page(pydantic.BaseModel, use_enum_values=True):
+    seen_at: pydantic.AwareDatetime = pydantic.Field(alias="seenAt")
+    url: pydantic.HttpUrl
+    colour: Colour
+    views: pydantic.PositiveInt
+
+
+@pytest.mark.parametrize("vector", VECTORS, ids=lambda vector: vector["value"])
+def test_values_have_the_forms_that_all_sdks_share(node, vector):
+    value, stored = PARSERS[vector["type"]](vector["value"]), vector["stored"]
+    stored = bytes.fromhex(stored["hex"]) if isinstance(stored, dict) else stored
+    raw, typed = node.stateful_object().or_set("s"), node.stateful_object().or_set("s", type(value))
+    typed.add(value)
+    assert raw.pop() == stored
+    for form in (stored, *vector["older"]):
+        raw.add(form)
+        assert not typed.add_if_absent(value)
+        assert typed.value() == [value]
+        typed.remove(value)
+        assert raw.size() == 0
+
+
+def test_times_come_back_equal_and_sort_by_time():
+    rng, of = random.Random(1), element_type(datetime)
+    times = sorted(
+        AT + timedelta(microseconds=rng.randrange(-99, 99) * 10 ** rng.randrange(15))
+        for _ in range(500)
+    )
+    stored = [
+        of.encode(each.astimezone(timezone(timedelta(hours=rng.randrange(12))))) for each in times
+    ]
+    assert list(map(of.decode, sorted(stored))) == times
+
+
+@pytest.mark.parametrize("of", [datetime, date, time, timedelta, Decimal, UUID, Order, OrderModel])
+def test_another_type_is_refused(of):
+    for plain in (True, "text", b"abc", [], [1] * 9, {"unrelated": 1}):
+        with pytest.raises(miso.WrongType):
+            element_type(of).decode(plain)
+
+
+def test_a_decimal_is_never_rounded():
+    with pytest.raises(miso.InvalidRequest, match="store it as a str"):
+        element_type(Decimal).encode(Decimal("0.12345678901234567890"))
+
+
+def test_a_union_takes_the_record_that_loses_least():
+    stored = {"at": SECONDS, "price": 1.5, "unknown": 1}
+    assert element_type(Line | Priced).decode(stored) == Priced(AT, Decimal("1.5"))
+
+
+@pytest.mark.parametrize("of", [Order, OrderDict, OrderModel])
+def test_a_record_finds_and_removes_what_it_has_read(node, of):
+    shop = node.stateful_object()
+    line = {"at": "2027-01-02T08:00:00.123456789Z[Europe/Berlin]", "unknown": 1}
+    shop.or_set("orders").add({"state": "new", "lines": [line], "tags": ["b", "a"]})
+    orders = shop.or_set("orders", of)
+    [order] = snapshot = orders.value()
+    assert order in snapshot
+    assert (orders.contains(order), orders.add_if_absent(order)) == (True, False)
+    orders.remove(order)
+    assert orders.size() == 0
+
+
+def test_a_reachable_value_keeps_the_form_that_it_was_read_from(node):
+    shop = node.stateful_object()
+    shop.or_set("lines").add({"at": -5, "unknown": 1})
+    [line] = shop.or_set("lines", Line).scan()
+    for second in range(MAX_RECENT + 1):
+        element_type(Line).decode({"at": second})
+    assert shop.or_set("lines", Line).contains(line)
+
+
+def test_a_model_has_the_shared_forms_and_is_validated():
+    page = Page(seenAt=AT, url="https://example.org/", colour=Colour.RED, views=1)
+    stored = {"seenAt": STORED_AT, "url": "https://example.org/", "colour": "RED", "views": 1}
+    assert element_type(Page).encode(page) == stored
+    assert element_type(Page).decode(stored) == page
+    with pytest.raises(miso.WrongType, match="views"):
+        element_type(Page).decode(stored | {"views": 0})
+
+
+def test_numpy_numbers_are_numbers(node):
+    shop = node.stateful_object()
+    assert [shop.pn_counter("sum").add(each) for each in numpy.array([0, -5, 7])] == [0, -5, 2]
+    assert shop.sorted_set("board").add("a", numpy.float32(0.5)) == 0.5
+    shop.or_set("ints", int).add(numpy.uint8(3))
+    assert shop.or_set("ints", numpy.int32).pop().dtype == numpy.int32
+    shop.lww_register("any").assign({"ok": numpy.bool_(True), "xs": numpy.arange(2)})
+    assert shop.lww_register("any").value() == {"ok": True, "xs": [0, 1]}
+    with pytest.raises(miso.InvalidRequest):
+        shop.or_set("ints").add(numpy.timedelta64(1, "ns"))
+
+
+def test_keys_and_members_in_an_older_form_keep_their_values(node):
+    shop = node.stateful_object()
+    shop.sorted_set("board").put("2027-01-02T08:00:00.000Z", 5)
+    assert shop.sorted_set("board", datetime).add(AT) == 6
+    shop.or_map("hits").pn_counter(SECONDS).add(5)
+
+    def counter(crdts):
+        return crdts.or_map("hits", datetime).pn_counter(AT)
+
+    async def add_asynchronously():
+        async with miso.aio.Miso() as other:
+            return await counter(other.stateful_object().with_ttl(60)).add()
+
+    assert counter(shop.delivery()).add() == 6
+    with shop.batch() as batch:
+        in_batch = counter(batch.with_ttl(60)).add()
+    assert shop.or_map("hits").ttl() is not None
+    with node.pipeline() as pipeline:
+        in_pipeline = counter(pipeline.stateful_object()).add()
+    assert (in_batch.result(), in_pipeline.result(), asyncio.run(add_asynchronously())) == (7, 8, 9)
+    with counter(shop).watch() as values:
+        assert next(values) == shop.or_map("hits", datetime).value()[AT] == 9
+    shop.or_map("hits", datetime).remove(AT)
+    assert shop.or_map("hits").size() == 0
+
+
+def test_a_failed_lookup_fails_its_batch_but_not_its_pipeline(node):
+    shop = node.stateful_object()
+    shop.pn_counter("n").add()
+    batch, pipeline = shop.batch(), node.pipeline()
+    for crdts, run in ((batch, batch.apply), (pipeline.stateful_object(), pipeline.execute)):
+        failed = crdts.or_set("n", datetime).add(AT)
+        crdts.pn_counter("n").add()
+        for call in (run, failed.result):
+            with pytest.raises(miso.WrongType):
+                call()
+    assert shop.pn_counter("n").value() == 2
+
+
+def test_a_pop_that_cannot_decode_its_element_puts_it_back(node):
+    shop = node.stateful_object()
+    for each in "abc":
+        shop.list_("list").push_back(each)
+    shop.or_set("set").add("a")
+    shop.sorted_set("board").put("a", 7)
+    with shop.batch() as batch:
+        outcomes = [batch.list_("list", int).pop_front() for _ in range(2)]
+    with node.pipeline() as pipeline:
+        outcomes.append(pipeline.stateful_object().or_set("set", int).pop())
+    pops = [shop.list_("list", int).pop_back, shop.sorted_set("board", UUID).pop_min]
+    for pop in (*pops, *(outcome.result for outcome in outcomes)):
+        with pytest.raises(miso.WrongType, match="was put back"):
+            pop()
+    assert shop.list_("list").first(4) == ["a", "b", "c"]
+    assert (shop.or_set("set").value(), shop.sorted_set("board").score("a")) == (["a"], 7)
+
+
+@pytest.mark.parametrize("amount", [0, -1])
+def test_only_a_pn_counter_takes_amounts_below_one(node, amount):
+    shop = node.stateful_object()
+    assert shop.pn_counter("sum").subtract(amount) == -amount
+    for counter in (shop.g_counter("views"), shop.bounded_counter("stock")):
+        with pytest.raises(miso.InvalidRequest):
+            counter.add(amount)
