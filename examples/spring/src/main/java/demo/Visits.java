@@ -5,6 +5,7 @@ import io.miso.sdk.PNCounter;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -37,7 +38,10 @@ public class Visits {
 
   @PostMapping("/visits")
   List<Long> visitAll(@RequestBody List<String> pages) {
-    return pages.stream().map(this::visit).toList();
+    // The first write to a page waits for the peers, so all writes start before any is awaited.
+    List<CompletableFuture<Long>> counts =
+        pages.stream().map(page -> counter(page).addAsync(1).toCompletableFuture()).toList();
+    return counts.stream().map(CompletableFuture::join).toList();
   }
 
   @GetMapping("/visits/{page}")
