@@ -75,6 +75,15 @@ final class VoterSite {
     }
   }
 
+  /** Cuts the links between these machines and all others. */
+  void split(List<VoterMachine> side) {
+    for (VoterMachine other : machines) {
+      if (!side.contains(other)) {
+        side.forEach(own -> partitions.addAll(List.of(List.of(own, other), List.of(other, own))));
+      }
+    }
+  }
+
   List<VoterMachine> running() {
     return machines.stream().filter(VoterMachine::isUp).toList();
   }

@@ -3,17 +3,21 @@ package io.miso.node.voting;
 import static io.miso.node.voting.VoterSite.VOTERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.miso.grpc.replication.v1.StoredVoter;
 import io.miso.grpc.replication.v1.VoterId;
 import io.miso.node.Effort;
 import io.miso.node.RecordedLog;
 import io.miso.node.SeededCases;
+import io.miso.node.voting.raft.RaftMember;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The voters' reaction to each kind of failure. All times are simulated. */
 final class VotingSimTest {
@@ -161,6 +165,34 @@ final class VotingSimTest {
     site.advance(2_250);
 
     assertThat(site.increment(site.others(leader).get(0), 200)).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void halfOfFourVoters_neitherWritesNorReads(boolean hasGrownFromThree) {
+    List<String> four = List.of("a", "b", "c", "d");
+    VoterSite site = new VoterSite(1);
+    List<String> founders = hasGrownFromThree ? VOTERS : four;
+    four.forEach(name -> site.add(name, founders));
+    site.awaitVoters(founders);
+    site.machines.forEach(machine -> machine.configure(four));
+    site.machines.forEach(site::restart);
+    site.awaitVoters(four);
+    VoterMachine leader = site.leader();
+    site.crash(site.others(leader).get(0));
+    assertThat(site.increment(leader, PROMPTLY_MS)).isEqualTo(1);
+    site.advance(PROMPTLY_MS);
+    List<Arbiter.Entry> results = new ArrayList<>();
+
+    site.split(List.of(leader, site.others(leader).get(0)));
+    leader.voting().read("jobs", results::add);
+    leader.voting().compareAndSet("jobs", 1, ByteString.EMPTY, results::add);
+    site.advance(EVENTUALLY_MS);
+
+    assertThat(results).isEmpty();
+    assertThat(RaftMember.membersOf(leader.disk).getAllList())
+        .extracting(VoterId::getName)
+        .containsExactlyInAnyOrderElementsOf(four);
   }
 
   @Test

@@ -114,7 +114,7 @@ final class LocalVoter {
     }
   }
 
-  /** Restarts a member that has no leader. After a failed pre-vote, MicroRaft 0.9 starts no other in that term; and as an isolated candidate, it never stops writing new terms. */
+  /** Restarts a member that has no leader. As an isolated candidate, MicroRaft 0.9 never stops writing new terms, and it never lengthens its election timeout. */
   void checkLeader() {
     RaftMember running = member;
     if (running == null || !votes()) {

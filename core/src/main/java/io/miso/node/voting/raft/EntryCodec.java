@@ -4,7 +4,6 @@ import io.microraft.MembershipChangeMode;
 import io.microraft.RaftEndpoint;
 import io.microraft.model.RaftModelFactory;
 import io.microraft.model.groupop.UpdateRaftGroupMembersOp;
-import io.microraft.model.impl.DefaultRaftModelFactory;
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.log.RaftGroupMembersView;
 import io.microraft.model.log.SnapshotChunk;
@@ -15,10 +14,11 @@ import io.miso.grpc.replication.v1.RaftMemberChange;
 import io.miso.grpc.replication.v1.RaftMembers;
 import io.miso.grpc.replication.v1.RaftSnapshot;
 import java.util.Collection;
+import java.util.List;
 
 /** Converts MicroRaft's log entries, snapshots and member lists. A snapshot always has one chunk. */
 final class EntryCodec {
-  static final RaftModelFactory MODELS = new DefaultRaftModelFactory();
+  static final RaftModelFactory MODELS = Abstainer.paddingModels();
 
   private EntryCodec() {}
 
@@ -52,8 +52,8 @@ final class EntryCodec {
       long index, Collection<RaftEndpoint> all, Collection<RaftEndpoint> voting) {
     return RaftMembers.newBuilder()
         .setLogIndex(index)
-        .addAllAll(Endpoint.encode(all))
-        .addAllVoting(Endpoint.encode(voting))
+        .addAllAll(Endpoint.encode(Abstainer.strip(all)))
+        .addAllVoting(Endpoint.encode(Abstainer.strip(voting)))
         .build();
   }
 
@@ -84,11 +84,12 @@ final class EntryCodec {
   }
 
   static RaftGroupMembersView decode(RaftMembers members) {
+    List<RaftEndpoint> voting = Endpoint.of(members.getVotingList());
     return MODELS
         .createRaftGroupMembersViewBuilder()
         .setLogIndex(members.getLogIndex())
-        .setMembers(Endpoint.of(members.getAllList()))
-        .setVotingMembers(Endpoint.of(members.getVotingList()))
+        .setMembers(Abstainer.pad(Endpoint.of(members.getAllList()), voting))
+        .setVotingMembers(Abstainer.pad(voting, voting))
         .build();
   }
 

@@ -127,7 +127,7 @@ public final class RaftMember {
 
   /** Returns true if the library's memory no longer agrees with {@link #state}. */
   public boolean needsRestart() {
-    return store.hasDiscardedLog() || state().getTerm() != node.getTerm().getTerm();
+    return state().getTerm() != node.getTerm().getTerm();
   }
 
   /** Returns true if this member knows of its own removal, or could not start from its state. */
@@ -184,12 +184,6 @@ public final class RaftMember {
   public void receive(RaftEnvelope message) {
     int term = state().getTerm();
     switch (message.getKind()) {
-      case APPEND_SUCCESS, APPEND_FAILURE, SNAPSHOT_RESPONSE -> {
-        // The library would count a response from an earlier term toward a majority.
-        if (message.getTerm() >= term) {
-          handle(message);
-        }
-      }
       case PRE_VOTE_RESPONSE -> {
         // Otherwise a voter with the later term and one with the longer log reject each other
         // forever.
@@ -208,27 +202,11 @@ public final class RaftMember {
           if (message.getTerm() >= term) {
             leaderHeardMs = host.clock().steadyMillis();
           }
-          handle(skipCommitted(message));
+          handle(message);
         }
       }
       default -> handle(message);
     }
-  }
-
-  /** After a lost response, a leader repeats entries that this member may have compacted, and the library never responds. As in etcd, the member confirms its commit index instead. */
-  private RaftEnvelope skipCommitted(RaftEnvelope request) {
-    if (request.getLogIndex() >= state().getSnapshot().getIndex() + state().getEntriesCount()) {
-      return request;
-    }
-    long committed = log().getCommitIndex();
-    return request.getLogIndex() >= committed
-        ? request
-        : request.toBuilder()
-            .setKind(Kind.APPEND_REQUEST)
-            .clearEntries()
-            .setLogIndex(committed)
-            .setLogTerm(store.termAt(committed))
-            .build();
   }
 
   private boolean commitsOwnRemoval(RaftEnvelope request) {
@@ -244,6 +222,8 @@ public final class RaftMember {
     if (message != null) {
       node.handle(message);
       tasks.runDue();
+      assert node.getEffectiveMembers().getVotingMembers().size() % 2 == 1
+          : "the library would commit on half of the voters";
     }
   }
 
@@ -300,7 +280,9 @@ public final class RaftMember {
   private record Sender(Consumer<RaftEnvelope> outbox) implements Transport {
     @Override
     public void send(RaftEndpoint target, RaftMessage message) {
-      outbox.accept(MessageCodec.encode(target, message));
+      if (!target.equals(Abstainer.ENDPOINT)) {
+        outbox.accept(MessageCodec.encode(target, message));
+      }
     }
 
     /** Only snapshot transfers between followers depend on this, and they are off. */

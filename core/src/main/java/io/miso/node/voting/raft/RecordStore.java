@@ -23,7 +23,6 @@ import java.util.function.Predicate;
 final class RecordStore implements RaftStore {
   private final RaftMembers founders;
   private StoredRaft state;
-  private boolean hasDiscardedLog;
 
   RecordStore(VoterGroup group, StoredRaft state) {
     this.founders = RaftMembers.newBuilder()
@@ -35,11 +34,6 @@ final class RecordStore implements RaftStore {
 
   StoredRaft state() {
     return state;
-  }
-
-  /** Returns true if a snapshot has contradicted the log. MicroRaft wrongly keeps the later entries in memory. */
-  boolean hasDiscardedLog() {
-    return hasDiscardedLog;
   }
 
   /** Returns the latest member list, which may be uncommitted. */
@@ -55,17 +49,6 @@ final class RecordStore implements RaftStore {
 
   private RaftMembers membersBeforeLog() {
     return state.hasSnapshot() ? state.getSnapshot().getMembers() : founders;
-  }
-
-  /** Returns the term of an entry or of the snapshot, or 0 if neither has that index. */
-  int termAt(long index) {
-    long offset = index - state.getSnapshot().getIndex();
-    if (offset == 0) {
-      return state.getSnapshot().getTerm();
-    }
-    return offset > 0 && offset <= state.getEntriesCount()
-        ? state.getEntries((int) offset - 1).getTerm()
-        : 0;
   }
 
   void raiseTerm(int term) {
@@ -116,9 +99,7 @@ final class RecordStore implements RaftStore {
 
   @Override
   public void persistSnapshotChunk(SnapshotChunk chunk) {
-    boolean matchesLog = termAt(chunk.getIndex()) == chunk.getTerm();
-    hasDiscardedLog |= !matchesLog;
-    retain(entry -> matchesLog && entry.getIndex() > chunk.getIndex());
+    retain(entry -> entry.getIndex() > chunk.getIndex());
     state = state.toBuilder().setSnapshot(EntryCodec.encode(chunk)).build();
   }
 
