@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ProtocolException;
+import java.net.SocketTimeoutException;
 import java.net.StandardSocketOptions;
 import java.nio.channels.SocketChannel;
 import java.util.Map;
@@ -42,12 +43,18 @@ public final class DirectPeers {
 
   private static final int CONNECT_MS = 2_000;
 
+  /** A stream keeps its transport, so one lost packet or one pause of the peer must not leave it on gRPC. */
+  private static final int DIAL_ATTEMPTS = 3;
+
+  /** @param isRepeated false for a single failure, which a restart or a network partition also causes */
+  private record Failure(long atMs, boolean isRepeated) {}
+
   private final DirectServer server;
   private final Supplier<SocketLoop> loop;
   private final NodeSettings.Replication settings;
   private final NodeClock clock;
   private final LimitCounts limits;
-  private final Map<Seed, Long> failedAtMs = new ConcurrentHashMap<>();
+  private final Map<Seed, Failure> failures = new ConcurrentHashMap<>();
   private final Set<DirectPeerStream> encrypted = ConcurrentHashMap.newKeySet();
 
   /** Counts the calls of {@link #closeEncrypted}. */
@@ -68,8 +75,9 @@ public final class DirectPeers {
   }
 
   boolean isWorthTrying(Seed address) {
-    failedAtMs.values().removeIf(atMs -> clock.steadyMillis() - atMs > RETRY_AFTER_MS);
-    return !failedAtMs.containsKey(address);
+    failures.values().removeIf(each -> clock.steadyMillis() - each.atMs() > RETRY_AFTER_MS);
+    Failure last = failures.get(address);
+    return last == null || !last.isRepeated();
   }
 
   /**
@@ -86,7 +94,7 @@ public final class DirectPeers {
     try {
       served = server.serve(
           tls == null
-              ? DirectDialer.connect(InetAddress.getByName(address.host()), redirect)
+              ? connect(InetAddress.getByName(address.host()), redirect)
               : connectAgain(address, redirect),
           service(tls == null ? null : tls::forDialling, address.toString(), handlers));
     } catch (IOException e) {
@@ -94,11 +102,29 @@ public final class DirectPeers {
     }
     return served.handle((done, failure) -> {
       if (failure != null) {
-        LOG.debug("no direct connection to {}; using gRPC: {}", address, failure.toString());
-        failedAtMs.put(address, clock.steadyMillis());
+        LOG.info(
+            "no direct connection to {}; using gRPC until the next reconnection: {}",
+            address,
+            failure.toString());
+        failures.compute(address, (same, last) -> new Failure(clock.steadyMillis(), last != null));
+      } else {
+        failures.remove(address);
       }
       return failure == null;
     });
+  }
+
+  /** An attempt that times out has not used the ticket. */
+  private static SocketChannel connect(InetAddress host, Redirect redirect) throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return DirectDialer.connect(host, redirect);
+      } catch (SocketTimeoutException e) {
+        if (attempt == DIAL_ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
   }
 
   /** Presents a ticket at the peer port. That needs no greeting, because the ticket came from the same address, and TLS follows. */

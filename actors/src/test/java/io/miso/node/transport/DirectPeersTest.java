@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.stream.Materializer;
+import io.miso.direct.DirectDialer;
 import io.miso.grpc.replication.v1.Goodbye;
 import io.miso.grpc.replication.v1.Hello;
 import io.miso.grpc.replication.v1.PeerFrame;
@@ -21,6 +22,9 @@ import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.NodeSettings.Seed;
 import io.miso.node.socket.DirectServer;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -66,18 +70,42 @@ final class DirectPeersTest {
   }
 
   @Test
-  void afterAFailedRedirect_theNextStreamStaysOnGrpc() throws Exception {
-    assertThat(direct
-            .follow(ADDRESS, Redirect.getDefaultInstance(), null, opened -> events)
-            .toCompletableFuture()
-            .get(20, SECONDS))
-        .isFalse();
+  void dialThatTimesOut_isRepeated() throws Exception {
+    try (ServerSocket port = new ServerSocket(0, 5, InetAddress.getByName(ADDRESS.host()))) {
+      port.setSoTimeout(20_000);
+      Redirect redirect = Redirect.newBuilder()
+          .setPort(port.getLocalPort())
+          .setGreeting(DirectDialer.GREETING_PREFIX)
+          .build();
+      CompletableFuture<Boolean> isDirect = CompletableFuture.completedFuture(redirect)
+          .thenComposeAsync(offer -> direct.follow(ADDRESS, offer, null, opened -> events));
+
+      try (Socket silent = port.accept();
+          Socket second = port.accept()) {
+        redirect.getGreeting().writeTo(second.getOutputStream());
+
+        assertThat(isDirect.get(20, SECONDS)).isTrue();
+        assertThat(silent.getInputStream().read()).isEqualTo(-1);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void onlyAfterRepeatedFailures_theNextStreamStaysOnGrpc(int failures) throws Exception {
+    for (int i = 0; i < failures; i++) {
+      assertThat(direct
+              .follow(ADDRESS, Redirect.getDefaultInstance(), null, opened -> events)
+              .toCompletableFuture()
+              .get(20, SECONDS))
+          .isFalse();
+    }
 
     DialledStream stream = dial();
 
     assertThat(events.first.get(20, SECONDS).getGoodbye().getReason())
         .isEqualTo(Goodbye.Reason.OTHER_CLUSTER);
-    assertThat(stream.isDirect()).isFalse();
+    assertThat(stream.isDirect()).isEqualTo(failures == 1);
   }
 
   @ParameterizedTest
