@@ -408,6 +408,15 @@ final class FailoverRole implements Role {
     if (scope.settings().failover().functions().contains(function)) {
       outcome.accept(
           "first take '" + function + "' out of MISO_FAILOVER on all nodes, and restart them");
+    } else if (isChanging()) {
+      outcome.accept("another change of this function's primary is in progress");
+    } else if (isServing() && !isForced) {
+      scope.then(
+          scope.engine().scan(() -> PendingRequeues.refusal(scope.engine().table(), function)),
+          refusal -> refusal.ifPresentOrElse(outcome, () -> {
+            remove(true, outcome);
+            advance();
+          }));
     } else if (isServing()) {
       change = new OperatorChange(Roles::removed, time.nowMs(), outcome);
     } else {

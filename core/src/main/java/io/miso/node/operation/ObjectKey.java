@@ -21,6 +21,9 @@ public record ObjectKey(String function, String objectId) {
   /** The reserved function in which triggers record what they have delivered. It stays within its site. */
   public static final String TRIGGER_FUNCTION = "miso:triggers";
 
+  /** Starts the name of a record in {@link #popReplies} that waits for a receipt or a requeue. So nodes with different settings agree on each record. */
+  public static final String REQUEUE_PREFIX = "requeue-";
+
   private static final String DATABASE_PREFIX = "db";
   private static final String LIBRARIES_ID = "redis-libraries";
   private static final String POP_REPLIES_ID = "redis-pop-replies";

@@ -187,6 +187,14 @@ public final class Primaries {
     return routes.containsKey(function);
   }
 
+  /** Returns the functions that have failover now, whether or not this node's settings name them. */
+  public List<String> functionsWithFailover() {
+    return routes.keySet().stream()
+        .filter(function -> route(function).hasFailover())
+        .sorted()
+        .toList();
+  }
+
   public boolean hasAvailablePrimary(String function) {
     return hasPrimary(function) && route(function).kind() != Route.Kind.UNAVAILABLE;
   }

@@ -16,11 +16,9 @@ import io.miso.redis.resp.ByteQueue;
 import io.miso.redis.resp.Reply;
 import io.miso.redis.resp.ReplyWriter;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -48,9 +46,6 @@ final class PopReplies {
 
   private static final Update.Expire NO_TTL = new Update.Expire(Database.NEVER, false);
 
-  /** Starts the name of a record for which the client's node sends receipts. So nodes with different settings or releases agree on each record. */
-  private static final String WITH_RECEIPTS = "requeue-";
-
   private static final long RETRY_MS = 20;
   private static final int MAX_REPLY_BYTES = 512 * 1024;
 
@@ -58,7 +53,6 @@ final class PopReplies {
   private final RejectionLog unstored =
       new RejectionLog(LOG, "a failover could lose the reply to a pop");
   private final String prefix;
-  private final Set<String> functions;
   private final Map<String, PopReceipts> receipts = new TreeMap<>();
   private final Map<String, PopRequeues> requeues = new TreeMap<>();
   private long lastRecord;
@@ -66,7 +60,6 @@ final class PopReplies {
   PopReplies(Server server, String nodeId, NodeSettings.Failover settings) {
     this.server = server;
     this.prefix = nodeId + "-" + server.clock.millis() + "-";
-    this.functions = new TreeSet<>(settings.functions());
     settings.requeue().forEach(each -> receipts.put(each, new PopReceipts(server, each)));
   }
 
@@ -76,13 +69,13 @@ final class PopReplies {
   }
 
   static boolean hasReceipts(String record) {
-    return record.startsWith(WITH_RECEIPTS);
+    return record.startsWith(ObjectKey.REQUEUE_PREFIX);
   }
 
   /** Returns a name for the record of one connection or tunnel. */
   String newRecord(String function) {
     lastRecord++;
-    return (receipts.containsKey(function) ? WITH_RECEIPTS : "") + prefix + lastRecord;
+    return (receipts.containsKey(function) ? ObjectKey.REQUEUE_PREFIX : "") + prefix + lastRecord;
   }
 
   /** Notes a request that goes to the primary. */
@@ -174,7 +167,7 @@ final class PopReplies {
 
   /** Runs once per second. */
   void tick() {
-    for (String function : List.copyOf(functions)) {
+    for (String function : server.primaries().functionsWithFailover()) {
       PopRequeues serving = serving(function);
       if (serving != null) {
         serving.tick();
@@ -193,7 +186,6 @@ final class PopReplies {
     if (known == null || !known.gate.equals(gate)) {
       known = new PopRequeues(server, function, gate);
       requeues.put(function, known);
-      functions.add(function);
     }
     return known;
   }

@@ -1,6 +1,7 @@
 package io.miso.testing.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miso.crdt.Crdt;
 import io.miso.node.primary.Primaries;
@@ -264,6 +265,25 @@ final class PopRequeuesSimTest {
     nodes.pass(PATIENCE);
 
     assertThat(nodes.stored(third).values()).noneMatch(Crdt::isLive);
+  }
+
+  @Test
+  void failover_endsOnlyAfterItsPendingRequeues() {
+    popWithoutReply(worker(primary), "RPOP jobs");
+    for (int node : List.of(primary, standby, third)) {
+      nodes.restart(
+          node, Map.of("miso.failover.requeue", List.of(), "miso.failover.functions", List.of()));
+    }
+    nodes.cluster.network().restore();
+    int last = nodes.awaitCopies(2);
+
+    assertThatThrownBy(() -> nodes.cluster.await(nodes.setPrimary(last, "", false)))
+        .hasMessageContaining("1 list pop(s)");
+    nodes.pass(PATIENCE);
+    nodes.cluster.await(nodes.setPrimary(last, "", false));
+    nodes.pass(Duration.ofSeconds(5));
+
+    assertThat(nodes.call(third, "LRANGE jobs 0 -1")).isEqualTo("a b c");
   }
 
   @Test
