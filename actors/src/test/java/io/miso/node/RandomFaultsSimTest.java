@@ -112,8 +112,23 @@ class RandomFaultsSimTest {
           .isBetween(
               counted.stream().mapToLong(Counted::least).sum(),
               counted.stream().mapToLong(Counted::most).sum());
+      assertEqualAfterAnAudit(cluster);
       assertThat(log.about("ERROR")).allMatch(line -> line.contains("cannot write to its disk"));
       assertThat(faults.missing()).as("faults that never occurred").isEmpty();
+    }
+  }
+
+  /** An audit restores the dots that {@link DroppedHistory} excuses. The first round collects them on one node, and the second spreads them. */
+  private static void assertEqualAfterAnAudit(SimulatedCluster cluster) {
+    for (int round = 0; round < 2; round++) {
+      cluster.await(cluster.node(0).operations().verify(OBJECT.function(), Duration.ofSeconds(30)));
+    }
+    for (CrdtKey key : KEYS) {
+      for (int node = 1; node < cluster.nodes().size(); node++) {
+        assertThat(state(cluster, node, key))
+            .as("%s on node %s after an audit", key.name(), node)
+            .isEqualTo(state(cluster, 0, key));
+      }
     }
   }
 

@@ -37,7 +37,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -48,6 +47,9 @@ import org.junit.jupiter.api.TestInfo;
 final class SessionBoundsTest {
   private static final int MOST_SESSIONS = 500;
   private static final int UNANSWERED = 1_000;
+
+  /** Measures a stall by the node's other work instead of by time, so that a pause of the JVM is not taken for backpressure. */
+  private static final int READS_WITHOUT_PROGRESS = 500;
 
   private static MisoNode node;
 
@@ -78,6 +80,8 @@ final class SessionBoundsTest {
     int additions = 100;
     ManagedChannel channel = channel(node);
     RawStream deaf = new RawStream(channel, test.getDisplayName());
+    deaf.call.request(1);
+    assertThat(deaf.welcomedOrEnded()).isNull();
     deaf.bindCounter();
     for (int i = 0; i < frames; i++) {
       long first = 1 + (long) additions * i;
@@ -89,19 +93,19 @@ final class SessionBoundsTest {
           .build());
     }
 
-    long before = -1;
     try (SessionClient other = new SessionClient(node)) {
       other.greet(test.getDisplayName(), ByteString.EMPTY);
-      long number = 1;
-      long giveUp = System.nanoTime() + SECONDS.toNanos(60);
-      for (long now = 0; now > before || (now == 0 && System.nanoTime() < giveUp); number++) {
-        before = now;
-        LockSupport.parkNanos(SECONDS.toNanos(1) / 5);
+      long applied = 0;
+      int unchangedReads = 0;
+      for (long number = 1; unchangedReads < READS_WITHOUT_PROGRESS; number++) {
         other.perform(group(0, number).setConfirmed(number - 1).addOperations(read()));
-        now = count(other.results());
+        long now = count(other.results());
+        assertThat(now).as("applied").isLessThan(200_000);
+        unchangedReads = now == applied ? unchangedReads + 1 : 0;
+        applied = now;
       }
+      assertThat(applied).as("applied").isPositive();
     }
-    assertThat(before).as("applied").isGreaterThan(0).isLessThan(200_000);
 
     deaf.call.request(Integer.MAX_VALUE);
     long answered = 0;

@@ -82,6 +82,7 @@ final class CoreRun {
     }
     if (failover != null) {
       failover.checkAvailable(workload::keepCalling);
+      failover.checkTakeover(workload::keepCalling);
     }
     if (world.variant().startsFromBackup()) {
       operateAndStartFromBackup();

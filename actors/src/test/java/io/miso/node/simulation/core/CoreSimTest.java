@@ -49,9 +49,6 @@ final class CoreSimTest {
   private static final int CASES_WITH_DATABASES = Effort.of("miso.databases", 9, 45);
   private static final int CASES_WITH_A_PRIMARY = Effort.of("miso.primaries", 2, 50);
 
-  /** Not every run has a failover. */
-  private static final int CASES_WITH_FAILOVER = Effort.of("miso.primaries", 5, 50);
-
   /** For each of wrong clocks, scarce stocks, spread stocks, old backups and large reads. */
   private static final int CASES_OF_A_VARIANT = Effort.of("miso.variant-cases", 3, 8);
 
@@ -142,9 +139,10 @@ final class CoreSimTest {
       }
     };
     runs(
-        CASES_WITH_FAILOVER,
+        CASES_WITH_A_PRIMARY,
         seed -> run(seed, settings, keepingDisks),
-        report -> assertThat(report.idsAfterMoves).as("failovers").isPositive());
+        report ->
+            assertThat(report.idsAfterMoves).as("failovers").isGreaterThanOrEqualTo(report.runs));
   }
 
   @Test

@@ -53,6 +53,18 @@ final class FailoverWorkload {
         lives().stream().map(life -> life.primaries().route(FUNCTION).fault()).toList());
   }
 
+  /** Freezes the primary until another node issues an id, so that every run has a failover. */
+  void checkTakeover(Runnable meanwhile) {
+    Place primary = Objects.requireNonNull(lastIssuer).place();
+    world.trace().note(() -> "FAULT a pause of the primary " + primary);
+    world.disturbed();
+    primary.pause();
+    checkAvailable(meanwhile);
+    world.disturbed();
+    primary.resume();
+    Violation.unless(world.report().idsAfterMoves > 0, "no node has replaced {}", primary);
+  }
+
   private List<NodeLife> lives() {
     return world.places().stream().map(Place::life).filter(Objects::nonNull).toList();
   }
