@@ -47,24 +47,11 @@
   </dependencies>
 
   <build>
-    <testResources>
-      <testResource>
-        <!-- What nodes log in tests is settled there. -->
-        <directory>${shared.tests}/resources</directory>
-        <includes>
-          <include>logback-test.xml</include>
-        </includes>
-      </testResource>
-    </testResources>
     <plugins>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
         <executions>
-          <execution>
-            <id>shared-tests</id>
-            <phase>none</phase>
-          </execution>
           <execution>
             <id>simulated-cluster</id>
             <goals>

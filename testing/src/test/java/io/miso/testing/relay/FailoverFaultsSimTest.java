@@ -2,6 +2,8 @@ package io.miso.testing.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miso.node.Effort;
+import io.miso.node.SeededCases;
 import io.miso.node.simulation.SimulatedCluster;
 import io.miso.node.storage.MemoryDisk;
 import java.time.Duration;
@@ -19,8 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Redis clients write through all nodes, while the primary or its standby fails at a random step, also during a move. No operator repairs anything. */
 final class FailoverFaultsSimTest {
-  private static final int CASES =
-      Integer.getInteger("miso.cases", Boolean.getBoolean("miso.thorough") ? 20 : 1);
+  private static final int CASES = Effort.of("miso.cases", 1, 20);
   private static final Duration DELAY = Duration.ofMillis(5);
   private static final int STEPS = 12;
 
@@ -51,8 +52,7 @@ final class FailoverFaultsSimTest {
   }
 
   static LongStream seeds() {
-    Long only = Long.getLong("miso.seed");
-    return only == null ? LongStream.rangeClosed(1, CASES) : LongStream.of(only);
+    return SeededCases.seeds(CASES);
   }
 
   @ParameterizedTest(name = "replay with -Dmiso.seed={0}")

@@ -3,6 +3,8 @@ package io.miso.testing.relay;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.grpc.node.v1.SetPrimaryRequest;
+import io.miso.node.Effort;
+import io.miso.node.SeededCases;
 import io.miso.node.primary.Route;
 import io.miso.node.simulation.SimulatedCluster;
 import io.miso.node.simulation.SimulatedNode;
@@ -21,8 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class RelaySimTest {
   private static final int NODES = 3;
   private static final String FUNCTION = "redis";
-  private static final int CASES =
-      Integer.getInteger("miso.cases", Boolean.getBoolean("miso.thorough") ? 30 : 2);
+  private static final int CASES = Effort.of("miso.cases", 2, 30);
 
   /** A move takes about ten one-way delays. */
   private static final Duration DELAY = Duration.ofMillis(5);
@@ -43,8 +44,7 @@ final class RelaySimTest {
   }
 
   static LongStream seeds() {
-    Long only = Long.getLong("miso.seed");
-    return only == null ? LongStream.rangeClosed(1, CASES) : LongStream.of(only);
+    return SeededCases.seeds(CASES);
   }
 
   @ParameterizedTest(name = "replay with -Dmiso.seed={0}")
