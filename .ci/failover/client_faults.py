@@ -15,7 +15,7 @@ FAULTS = ("kill", "freeze", "stop", "outage")
 
 
 def inject(fault: str, voters: Voters, applications: Applications) -> list[str]:
-    """Injects a fault and repairs it. Returns the machines whose receipts may be lost."""
+    """Injects a fault and repairs it. Returns the machines whose nodes have failed."""
     primary, standby = voters.await_copies(ALL)
     others = [name for name in NAMES if name != primary]
     print(f"{fault} of {primary}, with the standby {standby}")
@@ -34,11 +34,11 @@ def inject(fault: str, voters: Voters, applications: Applications) -> list[str]:
     return {"stop": [], "outage": [primary, standby]}.get(fault, [primary])
 
 
-def main(rounds: int) -> None:
+def main(rounds: int, requeues: bool) -> None:
     """Requires that every program works again after each fault, without a restart."""
-    voters = Voters(WORK, MISO_REQUEUE="jobs")
+    voters = Voters(WORK, MISO_REQUEUE="jobs") if requeues else Voters(WORK)
     voters.await_copies(ALL)
-    with Applications(WORK, voters.hosts) as applications:
+    with Applications(WORK, voters.hosts, requeues) as applications:
         applications.start()
         applications.await_messages(ALL)
         applications.await_jobs(ALL)
@@ -46,12 +46,15 @@ def main(rounds: int) -> None:
             exposed = inject(fault, voters, applications)
             applications.await_messages(ALL)
             applications.await_jobs(ALL)
+            if fault == "outage" and not requeues:
+                # The last node reaches no primary that could give it the reply to a pop.
+                exposed = ALL
             applications.check_fetches(exposed)
         applications.check_jobs()
 
 
 try:
-    main(int(sys.argv[2]))
+    main(int(sys.argv[2]), sys.argv[3] == "requeue")
 except AssertionError:
     print_logs(WORK)
     raise

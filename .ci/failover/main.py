@@ -1,9 +1,10 @@
-"""Has primaries and standbys fail while clients use them, and has the history checked."""
+"""Has primaries and standbys fail while voters are replaced, and has the history checked."""
 
 import random
 import sys
 import time
 from collections import Counter
+from itertools import combinations
 from pathlib import Path
 
 from clients import Clients
@@ -17,10 +18,12 @@ WORK = Path(sys.argv[1])
 # In the other cases, the standby fails.
 SHARE_OF_PRIMARIES = 0.9
 
+WITNESS = "d"
+GROUPS = [group for size in (3, 4) for group in combinations((*NAMES, WITNESS), size)]
+
 
 def survive(voters: Voters, clients: Clients, fault: str, hits_primary: bool) -> bool:
     """Requires replies during a fault, with no operator. Returns true after a failover."""
-    voters.await_voters()
     primary, standby = voters.await_copies(list(NAMES))
     victim, partner = (primary, standby) if hits_primary else (standby, primary)
     (third,) = set(NAMES) - {primary, standby}
@@ -33,17 +36,29 @@ def survive(voters: Voters, clients: Clients, fault: str, hits_primary: bool) ->
         print(f"after {time.monotonic() - start:.1f} s")
         enough = len(clients.history) + 100
         seconds_until(lambda: len(clients.history) > enough, "clients get replies")
+    voters.await_voters()
     return successor != primary
+
+
+def replace_voter(voters: Voters, clients: Clients, chance: random.Random) -> bool:
+    """Has the voters change their group and decide a failover at the same time."""
+    primary, _ = voters.await_copies(list(NAMES))
+    group = chance.choice([each for each in GROUPS if primary in each and each != voters.voting])
+    print(f"the voters {','.join(voters.voting)} become {','.join(group)}")
+    voters.roll_out(group)
+    return survive(voters, clients, "kill", hits_primary=True)
 
 
 def main(seed: int, count: int, verdict: str) -> None:
     """Goes through all kinds of fault until there have been enough failovers."""
     chance = random.Random(seed)
-    voters = Voters(WORK)
-    clients = Clients(list(voters.hosts.values()), "jobs")
+    voters = Voters(WORK, [WITNESS])
+    voters.await_voters()
+    clients = Clients([voters.hosts[name] for name in NAMES], "jobs")
     start = time.monotonic()
     failovers: Counter[str] = Counter()
     while failovers.total() < count:
+        failovers["kill during a change of voters"] += replace_voter(voters, clients, chance)
         for fault in chance.sample(FAULTS, len(FAULTS)):
             hits_primary = chance.random() < SHARE_OF_PRIMARIES
             failovers[fault] += survive(voters, clients, fault, hits_primary)

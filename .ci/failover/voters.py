@@ -1,9 +1,9 @@
-"""Three voters with a disk each, whose function "jobs" has automatic failover."""
+"""Three data nodes with a disk each, whose function "jobs" has automatic failover."""
 
 import http.client
 import json
 import shutil
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import closing, contextmanager
 from pathlib import Path
 from typing import Any
@@ -19,13 +19,17 @@ DISK_SIZE = "2g"
 class Voters(Cluster):
     """All other settings have their defaults."""
 
-    def __init__(self, work: Path, **settings: str) -> None:
+    def __init__(self, work: Path, witnesses: Sequence[str] = (), **settings: str) -> None:
         self._disks = {name: work / "machines" / name / ".local/state" for name in NAMES}
         for disk in self._disks.values():
             disk.mkdir(parents=True)
             run(f"mount -t tmpfs -o size={DISK_SIZE} none {disk}")
+        self.voting: Sequence[str] = NAMES
         failover = {"MISO_VOTERS": ",".join(NAMES), "MISO_FAILOVER": "jobs"}
-        super().__init__(work, failover | settings)
+        super().__init__(work, failover | settings, [*NAMES, *witnesses])
+
+    def _variables(self, name: str) -> dict[str, str]:
+        return super()._variables(name) | ({} if name in NAMES else {"MISO_WITNESS": "true"})
 
     def _status(self, name: str) -> Any:
         """Unlike `miso status`, this starts no JVM."""
@@ -35,13 +39,27 @@ class Voters(Cluster):
             return json.load(console.getresponse())
 
     def await_voters(self) -> None:
-        """Waits until all nodes vote. One that has lost its disk must first be admitted."""
+        """Waits until all nodes see exactly the configured voters voting."""
 
         def all_vote(name: str) -> bool:
             voters = self._status(name)["voters"]
-            return not voters["fault"] and all(n["state"] == "voting" for n in voters["nodes"])
+            states = {node["name"]: node["state"] for node in voters["nodes"]}
+            return not voters["fault"] and states == dict.fromkeys(self.voting, "voting")
 
-        seconds_until(lambda: all(map(all_vote, NAMES)), "all nodes vote", pause=0.25)
+        seconds_until(lambda: all(map(all_vote, self.nodes)), f"{self.voting} vote", pause=0.25)
+
+    def roll_out(self, voting: Sequence[str]) -> None:
+        """Changes MISO_VOTERS, and restarts all nodes but the primary.
+
+        A primary among the new voters blocks the change, which therefore begins when it is killed.
+        """
+        self.voting = voting
+        for node in self.nodes.values():
+            node.configure(MISO_VOTERS=",".join(voting))
+        outdated = set(self.nodes)
+        while due := outdated - {self.await_copies(list(NAMES))[0]}:
+            self.restart(min(due), is_killed=False)
+            outdated.remove(min(due))
 
     def roles(self, name: str) -> dict[str, Any]:
         """Returns a node's view of the function."""
@@ -89,7 +107,7 @@ class Voters(Cluster):
             yield
             run(f"mount -o remount,size={DISK_SIZE} {self._disks[victim]}")
         else:
-            others = [name for name in NAMES if name != victim]
+            others = [name for name in self.nodes if name != victim]
             senders_by_receiver = {
                 "mute": {other: [victim] for other in others},
                 "deaf": {victim: others},

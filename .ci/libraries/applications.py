@@ -25,6 +25,9 @@ end)"""
 # A primary requeues after 15 s. The check outlasts that, so that each repeat counts for its fault.
 REQUEUE_SECONDS = 20
 MIN_NEW_JOBS = 20
+# For each machine and failure. Sidekiq resends one unanswered push, which has four live jobs or
+# one of the backlog, and one live job may be requeued. BullMQ repeats the job whose lock it lost.
+MAX_REPEATS = {"bullmq": 1, "sidekiq/backlog": 1, "sidekiq/live": 5}
 
 
 def lines(file: Path) -> list[str]:
@@ -42,7 +45,7 @@ def redis(machine: str, host: str, *command: str) -> str:
 class Applications:
     """All programs on each of some machines, which are network namespaces."""
 
-    def __init__(self, work: Path, hosts: dict[str, str]) -> None:
+    def __init__(self, work: Path, hosts: dict[str, str], requeues: bool = True) -> None:
         """`hosts` has the address under which each machine reaches its node."""
         self._programs = work / "libraries"
         self._records = work / "records"
@@ -50,6 +53,9 @@ class Applications:
         self._workers: list[subprocess.Popen[bytes]] = []
         # Unlike the workers, these do not end by themselves.
         self._listeners: list[subprocess.Popen[bytes]] = []
+        self._requeues = requeues
+        self._failures = 0
+        self._excused_losses: dict[str, set[str]] = {queue: set() for queue in QUEUES}
         self._excused_repeats: Counter[str] = Counter()
         for queue in QUEUES:
             (self._records / queue).mkdir(parents=True)
@@ -116,8 +122,25 @@ class Applications:
     def check_fetches(self, exposed: list[str]) -> None:
         """Requires that Sidekiq has run all live and shared jobs so far, after a fault.
 
-        One shared job may run again for each exposed machine, whose node could not report its pop.
+        Each worker on an exposed machine may lose one job, or with MISO_REQUEUE repeat one.
         """
+        self._failures += max(1, len(exposed))
+        if self._requeues:
+            self._check_requeues(exposed)
+        else:
+            self._check_losses(exposed)
+
+    def _check_losses(self, exposed: list[str]) -> None:
+        live = self._await_completion("sidekiq/live", max_lost=len(exposed))
+        shared = self._await_completion(SHARED, max_lost=len(exposed))
+        print(f"  lost live jobs: {sorted(live)}; lost shared jobs: {sorted(shared)}")
+        losers = Counter(job.rsplit("-", 2)[0] for job in live)
+        assert losers <= Counter(exposed), f"too many losses for a fault of {exposed}"
+        assert not self._new_repeats(), f"jobs that two pops have returned: {self._new_repeats()}"
+        self._excused_losses["sidekiq/live"] |= live
+        self._excused_losses[SHARED] |= shared
+
+    def _check_requeues(self, exposed: list[str]) -> None:
         time.sleep(REQUEUE_SECONDS)
         self._await_completion("sidekiq/live")
         self._await_completion(SHARED)
@@ -126,19 +149,23 @@ class Applications:
         assert repeats.total() <= len(exposed), f"too many repeats for a fault of {exposed}"
         self._excused_repeats += repeats
 
-    def _await_completion(self, queue: str) -> None:
-        """Waits for all jobs that have been acknowledged so far."""
-        missing = set(self._jobs(queue, "added"))
+    def _await_completion(self, queue: str, max_lost: int = 0) -> set[str]:
+        """Waits for the jobs that have been acknowledged so far, and returns the lost ones."""
+        missing = set(self._jobs(queue, "added")) - self._excused_losses[queue]
 
         def have_run() -> bool:
             missing.difference_update(self._jobs(queue, "completed"))
-            return not missing
+            return len(missing) <= max_lost
 
         try:
             seconds_until(have_run, f"all jobs of {queue} have run", pause=0.2)
         except AssertionError:
             print(f"lost jobs: {sorted(missing)}")
             raise
+        if missing:
+            # A job that is only late runs before later ones.
+            self.await_jobs(list(self._hosts))
+        return missing - set(self._jobs(queue, "completed"))
 
     def _new_repeats(self) -> Counter[str]:
         runs = self._jobs(SHARED, "completed")
@@ -151,10 +178,14 @@ class Applications:
         for worker in self._workers:
             assert worker.wait(2 * PATIENCE_SECONDS) == 0, f"{worker.args!r} has failed"
         self._await_completion(SHARED)
-        lost = {queue: self._lost(queue) for queue in QUEUES}
+        lost = {queue: self._lost(queue) - self._excused_losses[queue] for queue in QUEUES}
         assert not any(lost.values()), f"lost jobs: {lost}"
         repeated = sorted(self._new_repeats())
         assert not repeated, f"jobs that two pops have returned: {repeated}"
+        for queue, each in MAX_REPEATS.items():
+            runs = self._jobs(queue, "completed")
+            limit = each * len(self._hosts) * self._failures
+            assert len(runs) - len(set(runs)) <= limit, f"{queue} has more than {limit} repeats"
 
     def _jobs(self, queue: str, kind: str) -> list[str]:
         return [job for file in (self._records / queue).glob(f"{kind}-*") for job in lines(file)]

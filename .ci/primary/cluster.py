@@ -1,6 +1,7 @@
 """Three nodes on one network, and the faults that the checks of primaries share."""
 
 import json
+from collections.abc import Sequence
 from pathlib import Path
 
 from network import Network, run
@@ -12,10 +13,10 @@ NAMES = ("a", "b", "c")
 class Cluster:
     """The variables apply to all nodes, and must give the function "jobs" a primary."""
 
-    def __init__(self, work: Path, variables: dict[str, str]) -> None:
+    def __init__(self, work: Path, variables: dict[str, str], names: Sequence[str] = NAMES) -> None:
         network = Network()
-        self.hosts = {name: network.add_cloud_machine(name) for name in NAMES}
-        self.nodes = {name: Node(name, work, self._variables(name) | variables) for name in NAMES}
+        self.hosts = {name: network.add_cloud_machine(name) for name in names}
+        self.nodes = {name: Node(name, work, self._variables(name) | variables) for name in names}
         for node in self.nodes.values():
             node.await_ready()
 

@@ -45,6 +45,10 @@ class Node:
         }
         self.start()
 
+    def configure(self, **variables: str) -> None:
+        """Sets variables for the next start."""
+        self._environment |= variables
+
     def start(self) -> None:
         self._api: http.client.HTTPConnection | None = None
         with self.log.open("w") as log:
