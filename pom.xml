@@ -82,6 +82,7 @@
     <jackson.version>2.22.3</jackson.version>
     <dnsjava.version>3.6.3</dnsjava.version>
     <h2.mvstore.version>2.4.240</h2.mvstore.version>
+    <httpclient.version>5.6.5</httpclient.version>
     <microraft.version>0.9</microraft.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <jedis.version>7.5.3</jedis.version>

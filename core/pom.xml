@@ -60,6 +60,12 @@
       <version>${microraft.version}</version>
     </dependency>
     <dependency>
+      <!-- Posts the requests of triggers. Use only the API of 5.5, which Spring Boot 3.5 imposes. -->
+      <groupId>org.apache.httpcomponents.client5</groupId>
+      <artifactId>httpclient5</artifactId>
+      <version>${httpclient.version}</version>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>

@@ -85,7 +85,7 @@ waitForNear: []
 
 # Post changes to functions (docs/triggers.md).
 triggers:
-  # By name, for example: sales: {function: pos, keys: "shop-*:sales", url: "http://gateway.openfaas:8080/function/accounts", batch: 100}
+  # By name, for example: sales: {function: pos, keys: "shop-*:sales", url: "http://gateway.openfaas:8080/function/accounts", format: binary}
   definitions: {}
   # A Secret whose key `secret` signs the requests: "whsec_" and 24 to 64 bytes in base64. The definitions need it.
   existingSecret: ""

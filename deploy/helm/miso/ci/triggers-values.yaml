@@ -4,4 +4,4 @@ triggers:
   existingSecret: trigger-secret
   caConfigMap: receiver-ca
   definitions:
-    sales: {function: pos, keys: "shop-*:sales", url: "https://accounts.example.com/", batch: 100, consume: true}
+    sales: {function: pos, keys: "shop-*:sales", url: "https://accounts.example.com/", format: binary, consume: true}

@@ -123,10 +123,12 @@ final class Commands implements Runnable {
     return commandLine;
   }
 
-  /** The parser quotes the arguments that it rejects, and a URL among them can have a password. */
+  /** The parser quotes the arguments that it rejects, which can be a trigger's secret, or a URL with a password or a token in its query. */
   private static ParameterException withoutPasswords(ParameterException misuse) {
     String message = String.valueOf(misuse.getMessage());
-    String hidden = message.replaceAll("(?s)(?<=://)(?!\\[).*@", "...@");
+    String hidden = message
+        .replaceAll("(?s)(?<=://)(?!\\[).*@", "...@")
+        .replaceAll("(whsec_|://[^\\s?]*\\?)[^\\s']+", "$1...");
     return hidden.equals(message)
         ? misuse
         : new ParameterException(misuse.getCommandLine(), hidden);

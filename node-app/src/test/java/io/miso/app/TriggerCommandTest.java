@@ -39,7 +39,8 @@ final class TriggerCommandTest {
           "add sales --function pos --keys shop-*:sales --attempts 1 --url http://127.0.0.1:"
               + receiver.getAddress().getPort() + "/?code=hidden";
       assertThat(run(node, add + " --batch 99999").status()).isEqualTo(2);
-      assertThat(run(node, add).output()).contains("trigger 'sales' added", "secret: whsec_");
+      assertThat(run(node, add).output())
+          .contains("trigger 'sales' added", "secret: whsec_", "--format binary");
       assertThat(run(node, add).output()).contains("exists already").doesNotContain("whsec_");
       for (String key : List.of("shop-1:sales", "shop-1:other")) {
         node.operations()
@@ -49,6 +50,8 @@ final class TriggerCommandTest {
             .toCompletableFuture()
             .join();
       }
+      MisoProcess.await("a failure", () -> run(node, "list").output().contains("status 400"));
+      assertThat(run(node, "skip sales").status()).isZero();
       MisoProcess.await(
           "a dead letter", () -> run(node, "list sales --dead").output().contains("shop-1:sales"));
 
@@ -63,7 +66,7 @@ final class TriggerCommandTest {
       assertThat(node.operations().status().toCompletableFuture().join().toString())
           .doesNotContain("whsec_", "hidden", ObjectKey.TRIGGER_FUNCTION);
 
-      String second = "add second --function pos --consume --url http://127.0.0.1:"
+      String second = "add second --function pos --format binary --consume --url http://127.0.0.1:"
           + receiver.getAddress().getPort();
       assertThat(run(node, second + " --keys shop-*:returns").output())
           .contains("added")
@@ -74,6 +77,16 @@ final class TriggerCommandTest {
       for (String keys : List.of("shop-1*", "shop-1:sales")) {
         assertThat(run(node, second + " --replace --keys " + keys).output())
             .contains("warning: trigger 'sales' may select the same keys");
+      }
+      assertThat(run(node, "list second --json").output()).contains("\"format\":\"binary\"");
+      for (String slip : List.of(
+          " --secret whsec_hidden",
+          " --secret-file whsec_hidden",
+          " http://127.0.0.1/?code=hidden",
+          " --batch http://me:hidden@127.0.0.1/")) {
+        CommandResult refused = run(node, second + slip);
+        assertThat(refused.status()).isNotZero();
+        assertThat(refused.output()).doesNotContain("hidden");
       }
       assertThat(run(node, "remove second").status()).isZero();
 

@@ -13,13 +13,17 @@ import io.miso.node.security.TestAuthority;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -84,6 +88,43 @@ final class HttpWebhooksTest {
     assertThat(post("", "https://localhost:" + port, PATIENCE).error()).contains("TLS");
   }
 
+  @Test
+  void noContentWithABody_isAccepted() throws IOException {
+    try (ServerSocket server = new ServerSocket(0, 1, ANY_PORT.getAddress())) {
+      CompletableFuture<Verdict> verdict = CompletableFuture.supplyAsync(
+          () -> post("", "http://127.0.0.1:" + server.getLocalPort(), PATIENCE),
+          task -> new Thread(task).start());
+      try (Socket socket = server.accept()) {
+        socket
+            .getOutputStream()
+            .write("HTTP/1.1 204 No Content\r\nContent-Length: 2\r\n\r\n{}"
+                .getBytes(StandardCharsets.UTF_8));
+        assertThat(verdict.join().kind()).isEqualTo(Verdict.Kind.DELIVERED);
+      }
+    }
+  }
+
+  @Test
+  void proxyOfTheEnvironment_getsItsPassword_andAHostWithAnUnderscore() throws IOException {
+    List<String> seen = new CopyOnWriteArrayList<>();
+    int port = serve(HttpServer.create(ANY_PORT, 0), exchange -> {
+      String login = exchange.getRequestHeaders().getFirst("Proxy-Authorization");
+      seen.add(exchange.getRequestURI() + " " + login);
+      exchange.getResponseHeaders().add("Proxy-Authenticate", "Basic realm=\"shop\"");
+      exchange.sendResponseHeaders(login == null ? 407 : 204, -1);
+    });
+    String url = "http://billing_api.test:8080/a%2Fb?code=1+2";
+
+    assertThat(post("", Map.of("HTTP_PROXY", "me:p%40ss@127.0.0.1:" + port), url, PATIENCE)
+            .kind())
+        .isEqualTo(Verdict.Kind.DELIVERED);
+    assertThat(seen).endsWith(url + " Basic bWU6cEBzcw==");
+    assertThat(post("", Map.of("http_proxy", "me:hid den@127.0.0.1:" + port), url, PATIENCE)
+            .error())
+        .contains("http_proxy")
+        .doesNotContain("hid");
+  }
+
   private int serve(HttpServer server, HttpHandler handler) {
     servers.add(server);
     server.createContext("/", exchange -> {
@@ -95,12 +136,18 @@ final class HttpWebhooksTest {
   }
 
   private static Verdict post(String settings, String url, Duration timeout) {
+    return post(settings, Map.of(), url, timeout);
+  }
+
+  private static Verdict post(
+      String settings, Map<String, String> environment, String url, Duration timeout) {
     Webhooks webhooks =
-        new HttpWebhooks(TestNodes.settings(settings).triggers(), NodeClock.system());
+        new HttpWebhooks(TestNodes.settings(settings).triggers(), NodeClock.system(), environment);
     try {
       CompletableFuture<Verdict> verdict = new CompletableFuture<>();
       webhooks.post(
-          new Webhooks.Request(URI.create(url), Map.of(), ByteString.copyFromUtf8("{}"), timeout),
+          new Webhooks.Request(
+              URI.create(url), Map.of(), ByteString.copyFromUtf8("{}")::writeTo, 2, timeout),
           verdict::complete);
       return verdict.join();
     } finally {

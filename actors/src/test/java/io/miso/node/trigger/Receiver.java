@@ -6,6 +6,9 @@ import io.miso.crdt.Value;
 import io.miso.node.codec.JsonText;
 import io.miso.node.engine.types.ByteStrings;
 import io.miso.node.identity.NodeClock;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
@@ -25,6 +28,7 @@ final class Receiver implements Webhooks {
   final AtomicInteger maxInFlight = new AtomicInteger();
   volatile ToIntFunction<Seen> status = event -> 200;
   volatile String retryAfter = "";
+  volatile int maxBatch = Integer.MAX_VALUE;
   volatile long delayMs = 20;
   private final AtomicInteger inFlight = new AtomicInteger();
   private final NodeClock clock;
@@ -35,8 +39,7 @@ final class Receiver implements Webhooks {
 
   @Override
   public void post(Request request, Consumer<Verdict> answered) {
-    Value body =
-        member(JsonText.object("{\"body\":" + request.body().toStringUtf8() + "}"), "body");
+    Value body = member(JsonText.object("{\"body\":" + json(request) + "}"), "body");
     List<Seen> events = (body instanceof ArrayValue batch ? batch.elements() : List.of(body))
         .stream()
             .map(event -> new Seen(
@@ -45,7 +48,8 @@ final class Receiver implements Webhooks {
                 text(event, "subject"),
                 text(member(event, "data"), "value")))
             .toList();
-    int worst = events.stream().mapToInt(status).max().orElseThrow();
+    boolean fits = !(body instanceof ArrayValue) || events.size() <= maxBatch;
+    int worst = !fits ? 400 : events.stream().mapToInt(status).max().orElseThrow();
     if (worst == 200) {
       accepted.addAll(events);
     }
@@ -55,6 +59,16 @@ final class Receiver implements Webhooks {
       inFlight.decrementAndGet();
       answered.accept(Verdict.of(worst, retryAfter, clock.millis()));
     });
+  }
+
+  private static String json(Request request) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try {
+      request.body().writeTo(bytes);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return bytes.toString(StandardCharsets.UTF_8);
   }
 
   private static Value member(Value object, String name) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.PNCounter;
+import io.miso.node.SeededCases;
 import io.miso.node.operation.Update;
 import io.miso.node.simulation.SimulatedNetwork;
 import java.util.List;
@@ -23,14 +24,11 @@ final class TriggerFaultsSimTest {
   private static final int CAP = 5;
 
   static LongStream seeds() {
-    Long only = Long.getLong("miso.seed");
-    return only == null
-        ? LongStream.rangeClosed(1, Long.getLong("miso.cases", 1))
-        : LongStream.of(only);
+    return SeededCases.seeds(Integer.getInteger("miso.cases", 1));
   }
 
   static LongStream moreSeeds() {
-    return LongStream.range(2, 31);
+    return SeededCases.seeds(30);
   }
 
   @ParameterizedTest
@@ -79,7 +77,7 @@ final class TriggerFaultsSimTest {
     Run(long seed) {
       random = new SplittableRandom(seed);
       hubs = 2 + random.nextInt(2);
-      consumes = seed % 2 == 1;
+      consumes = seed % 2 == 0;
       chain = new Chain(
           seed, hubs, SHOPS, Map.of("miso.storage.mode", random.nextBoolean() ? "sync" : "async"));
       chain.receiver.delayMs = random.nextLong(1, 300);

@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -106,7 +105,6 @@ final class TriggersClusterSimTest {
   }
 
   @Test
-  @Tag("long")
   void expiryOfAField_isDeliveredAfterATakeover() {
     try (Chain chain = new Chain(2, 0)) {
       chain.add(Chain.spec());
@@ -209,7 +207,6 @@ final class TriggersClusterSimTest {
   }
 
   @Test
-  @Tag("long")
   void shopThatIsRestoredWhileItSells_losesAndRepeatsNothing() {
     try (Chain chain = new Chain(1, 1)) {
       chain.add(Chain.spec().setBatch(10).setConsume(true));
@@ -231,7 +228,6 @@ final class TriggersClusterSimTest {
   }
 
   @Test
-  @Tag("long")
   void whileThePrimaryIsDown_anotherNodeDelivers_andThePrimaryConsumesLater() {
     try (Chain chain =
         new Chain(1, 2, 1, Map.of("miso.functions.primaries", List.of("pos=node-1")))) {
@@ -249,7 +245,6 @@ final class TriggersClusterSimTest {
   }
 
   @Test
-  @Tag("long")
   void withFailover_theNextPrimaryContinues() {
     try (Chain chain = new Chain(
         1,
@@ -279,7 +274,6 @@ final class TriggersClusterSimTest {
   }
 
   @Test
-  @Tag("long")
   void configuration_addsChangesAndRemovesATrigger_andAnOldOneUndoesNothing() {
     try (Chain chain = new Chain(1, 2, 0, configured("http://127.0.0.1/old?token=1"))) {
       chain.append(0, "sales", 3);
@@ -302,12 +296,46 @@ final class TriggersClusterSimTest {
       chain.assertNoRepeats();
 
       restart(chain, 0, Map.of());
+      restart(chain, 1, configured("http://127.0.0.1/old?token=1"));
+      assertThat(chain.triggers(1).get(0).getState()).isEqualTo("paused");
+      chain.ask(Action.REMOVE);
       assertThat(chain.triggers(1)).isEmpty();
     }
   }
 
   @Test
-  @Tag("long")
+  void triggerThatLeavesTheConfiguration_keepsItsProgressForSevenDays() {
+    try (Chain chain = new Chain(1, 1, 0, configured("http://127.0.0.1/"))) {
+      chain.append(0, "sales", 1);
+      chain.awaitEntries("sales");
+      restart(chain, 0, Map.of());
+      chain.append(0, "sales", 2);
+      chain.cluster.jumpClock(0, Duration.ofDays(6));
+      chain.pass(2_000);
+      assertThat(chain.receiver.accepted).hasSize(1);
+      restart(chain, 0, configured("http://127.0.0.1/"));
+      chain.awaitEntries("sales");
+      chain.assertNoRepeats();
+
+      restart(chain, 0, Map.of());
+      chain.cluster.jumpClock(0, Duration.ofDays(7));
+      chain.await("the trigger is removed", () -> chain.triggers(0).isEmpty());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ADD", "REPLACE", "RESUME"})
+  void operator_takesOverATriggerThatHasLeftTheConfiguration(Action action) {
+    try (Chain chain = new Chain(1, 1, 0, configured("http://127.0.0.1/"))) {
+      restart(chain, 0, Map.of());
+      chain.append(0, "sales", 2);
+      chain.ask(action);
+      chain.awaitEntries("sales");
+      assertThat(chain.triggers(0).get(0).getRemovalMs()).isZero();
+    }
+  }
+
+  @Test
   void replacedPattern_deliversTheNewlySelectedKeys_fromANodeThatMayDeliver() {
     try (Chain chain = new Chain(2, 0)) {
       restart(chain, 0, Map.of("miso.triggers.deliver", false));
@@ -324,7 +352,6 @@ final class TriggersClusterSimTest {
   }
 
   @Test
-  @Tag("long")
   void moreKeysThanFitIntoMemory_areFoundByAScan() {
     try (Chain chain = new Chain(1, 0)) {
       int keys = 4 * ChangedKeys.MAX_KEYS;
@@ -345,7 +372,6 @@ final class TriggersClusterSimTest {
   }
 
   @Test
-  @Tag("long")
   void restartedNode_thatMeetsItsPeerLate_repeatsNothing() {
     try (Chain chain = new Chain(2, 0)) {
       chain.add(Chain.spec());
@@ -363,7 +389,6 @@ final class TriggersClusterSimTest {
 
   @ParameterizedTest
   @ValueSource(longs = {0, 1, 600_000})
-  @Tag("long")
   void shopThatRestartsWithABacklog_andKeepsSelling_keepsItsOrder(long ttlMs) {
     try (Chain chain = new Chain(1, 1)) {
       chain.add(Chain.spec().setBatch(500));
@@ -434,7 +459,6 @@ final class TriggersClusterSimTest {
   }
 
   @Test
-  @Tag("long")
   void logThatNeverDrains_showsTheAgeOfItsBacklog() {
     try (Chain chain = new Chain(1, 0)) {
       chain.receiver.delayMs = 200;
@@ -450,7 +474,6 @@ final class TriggersClusterSimTest {
   }
 
   @Test
-  @Tag("long")
   void receipt_outlastsItsTombstone_andThenExpires_andAPurgedLogIsCounted() {
     try (Chain chain = new Chain(1, 1)) {
       chain.add(Chain.spec());
@@ -482,7 +505,6 @@ final class TriggersClusterSimTest {
   }
 
   @Test
-  @Tag("long")
   void configurationOnANodeWithoutTheData_deliversNoOlderData() {
     try (Chain chain = new Chain(2, 0)) {
       chain.append(1, "sales", 3);
@@ -494,7 +516,6 @@ final class TriggersClusterSimTest {
   }
 
   @Test
-  @Tag("long")
   void retryOnTheOtherSideOfAPartition_undoesNeitherAChangeNorARemoval() {
     try (Chain chain = new Chain(2, 0)) {
       chain.add(Chain.spec());
@@ -541,7 +562,6 @@ final class TriggersClusterSimTest {
   }
 
   @Test
-  @Tag("long")
   void logThatExpiresWhileTheHubIsDown_isCounted() {
     try (Chain chain = new Chain(1, 0)) {
       chain.add(Chain.spec());
@@ -557,7 +577,6 @@ final class TriggersClusterSimTest {
   }
 
   @Test
-  @Tag("long")
   void logThatArrivesAfterItsExpiry_isDelivered() {
     try (Chain chain = new Chain(2, 1)) {
       chain.add(Chain.spec());
@@ -590,7 +609,6 @@ final class TriggersClusterSimTest {
   }
 
   @Test
-  @Tag("long")
   void shopThatCrashesEachDay_hasNothingRepeatedOrCountedAsTrimmed() {
     try (Chain chain = new Chain(2, 1)) {
       chain.add(Chain.spec().setConsume(true));

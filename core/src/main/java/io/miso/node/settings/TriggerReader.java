@@ -22,6 +22,7 @@ final class TriggerReader extends SectionReader {
       "url",
       "secret",
       "secret-file",
+      "format",
       "batch",
       "consume",
       "existing",
@@ -84,6 +85,7 @@ final class TriggerReader extends SectionReader {
         .setObjects(optional(path + ".objects", miso::getString, ""))
         .setUrl(optional(path + ".url", miso::getString, ""))
         .setSecret(secret(path))
+        .setBinary(TriggerSpecs.isBinary(optional(path + ".format", miso::getString, "structured")))
         .setBatch(optional(path + ".batch", this::count, 0))
         .setConsume(optional(path + ".consume", this::flag, false))
         .setExisting(optional(path + ".existing", this::flag, false))

@@ -6,6 +6,7 @@ import io.miso.surroundings.TextFile;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Base64;
@@ -52,6 +53,9 @@ public final class TriggerSpecs {
         spec.getUrlBytes().size() <= MAX_TEXT_BYTES && isHttpUrl(spec.getUrl()),
         "the URL must be http://HOST or https://HOST with an optional port, path and query, and have at most "
             + MAX_TEXT_BYTES + " bytes");
+    require(
+        !spec.getBinary() || spec.getBatch() <= 1,
+        "the format 'binary' has one event in each request; omit batch, or use the format 'structured'");
     var unused = key(spec.getSecret());
     return spec.toBuilder()
         .setBatch(number("batch", spec.getBatch(), 1, 10_000))
@@ -61,9 +65,18 @@ public final class TriggerSpecs {
         .build();
   }
 
+  /** Returns true for the format {@code binary} and false for {@code structured}, or throws an {@link IllegalArgumentException}. */
+  public static boolean isBinary(String format) {
+    require(
+        format.equals("binary") || format.equals("structured"),
+        "the format must be 'binary' or 'structured'");
+    return format.equals("binary");
+  }
+
   private static boolean isHttpUrl(String text) {
     try {
-      URI url = new URI(text);
+      // java.net.URI finds no host in a name with an underscore, which RFC 3986 allows.
+      URI url = new URI(text.replace('_', 'x'));
       return ("http".equals(url.getScheme()) || "https".equals(url.getScheme()))
           && url.getHost() != null
           && url.getPort() <= 65_535
@@ -101,8 +114,11 @@ public final class TriggerSpecs {
     return SECRET_PREFIX + Base64.getEncoder().encodeToString(key);
   }
 
-  /** Returns the secret in a text file. */
+  /** Returns the secret in a text file. Throws an {@link IllegalArgumentException} if the path is itself a secret. */
   public static String readSecret(Path file) throws IOException {
+    require(
+        Files.exists(file) || !file.toString().contains(SECRET_PREFIX),
+        "secret-file must name an existing file; MISO_TRIGGER_SECRET takes the secret itself");
     return TextFile.read(file, MAX_TEXT_BYTES).strip();
   }
 

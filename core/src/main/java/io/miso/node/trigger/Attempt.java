@@ -17,8 +17,8 @@ final class Attempt {
   /** The limit for a request's values, and likewise for their envelopes. */
   private static final int MAX_BYTES = 512 * 1024;
 
-  private static final long MIN_BACKOFF_MS = 250;
-  private static final int MAX_DOUBLINGS = 20;
+  /** Lets a probe look past a few entries of the largest size. */
+  private static final long MAX_PROBE_BYTES = 64 << 20;
 
   /** Waiting for the next commit spares the disk a forced one. */
   private static final long COMMIT_WAIT_MS = 10;
@@ -30,16 +30,21 @@ final class Attempt {
   private final Trigger trigger;
   private final TriggerScope scope;
   private final TaskQueue queue;
+  private final RetryPolicy policy;
   private final List<Task> tasks;
   private final Since began;
   private final Map<Task, Plan> plans = new LinkedHashMap<>();
   private final List<Event> events = new ArrayList<>();
+
+  /** True if the only event is that of the only task's probe, and has no plan. */
+  private boolean isProbe;
 
   Attempt(Deliverer deliverer, List<Task> tasks) {
     this.deliverer = deliverer;
     this.trigger = deliverer.trigger;
     this.scope = trigger.scope;
     this.queue = deliverer.queue;
+    this.policy = deliverer.policy;
     this.tasks = tasks;
     this.isRetry = tasks.get(0).isFailing();
     this.began = scope.now();
@@ -65,7 +70,7 @@ final class Attempt {
       if (isReadable) {
         action.run();
       } else {
-        tasks.forEach(task -> queue.delay(task, MIN_BACKOFF_MS));
+        tasks.forEach(task -> queue.delay(task, RetryPolicy.MIN_BACKOFF_MS));
         deliverer.ended(this);
       }
     };
@@ -80,8 +85,8 @@ final class Attempt {
 
   private void plan(Map<Key, Snapshot> snapshots, Map<Key, Receipt> receipts) {
     int maxEvents = tasks.stream()
-        .mapToInt(task -> task.maxEvents)
-        .reduce(trigger.definition().getSpec().getBatch(), Math::min);
+        .mapToInt(task -> task.isSkipped() ? 1 : task.maxEvents)
+        .reduce(deliverer.batchSize().limit(), Math::min);
     List<Task> unused = new ArrayList<>();
     long bytes = 0;
     for (Task task : tasks) {
@@ -96,24 +101,21 @@ final class Attempt {
         trigger.purged.count();
         queue.delay(task, COMMIT_WAIT_MS);
       } else if (snapshot.isDamaged()) {
-        fail(task, "the key is damaged on this node's disk; see 'miso status'");
+        policy.backOff(task, "the key is damaged on this node's disk; see 'miso status'");
       } else {
-        bytes += add(
-            task,
-            plan(
-                task,
-                snapshot,
-                Objects.requireNonNull(receipts.get(task.key)),
-                maxEvents - events.size()));
+        Receipt receipt = Objects.requireNonNull(receipts.get(task.key));
+        if (!addProbe(task, snapshot, receipt)) {
+          long maxBytes = Math.min(MAX_BYTES, scope.settings.triggers().maxEventBytes());
+          bytes += add(task, plan(task, snapshot, receipt, maxEvents - events.size(), maxBytes));
+        }
       }
     }
     queue.putBack(unused);
     deliverer.fitted(tasks.size() - unused.size(), unused.isEmpty());
   }
 
-  private Plan plan(Task task, Snapshot snapshot, Receipt receipt, int maxEvents) {
+  private Plan plan(Task task, Snapshot snapshot, Receipt receipt, int maxEvents, long maxBytes) {
     NodeSettings.Triggers settings = scope.settings.triggers();
-
     Plan plan = new Plan(
         trigger.definition(),
         task.key,
@@ -122,10 +124,12 @@ final class Attempt {
         trigger.ledger.letters().getOrDefault(task.key, List.of()),
         new Plan.Limits(
             Math.min(maxEvents, 1 + MAX_BYTES / CloudEvents.envelopeBytes(task.key)),
-            Math.min(MAX_BYTES, settings.maxEventBytes()),
+            maxBytes,
             task.gapsOpenSince(scope.nowMs() - settings.gapTimeout().toMillis()),
             trigger.selection().contains(task.key),
-            scope.clock.millis()));
+            scope.clock.millis(),
+            trigger.contentSalt(),
+            task.hasUnrecordedRequest));
     task.setGaps(plan.gaps, scope.nowMs());
     task.isLog = snapshot.log() != null;
     task.pending = plan.events.size() + plan.remaining;
@@ -138,12 +142,44 @@ final class Attempt {
         - scope.nowMs();
   }
 
-  /** Adds a plan to the request, and returns the size of its events. */
+  /** Returns true if the task has a probe that takes this request. */
+  private boolean addProbe(Task task, Snapshot snapshot, Receipt receipt) {
+    Probe probe = task.probe;
+    if (probe == null || !probe.isSearching()) {
+      return false;
+    }
+    assert tasks.size() == 1 : "an event that has failed alone stays alone";
+    if (mayPost() && !task.isSkipped()) {
+      probe
+          .next(plan(task, snapshot, receipt, probe.depth(), MAX_PROBE_BYTES).events)
+          .ifPresent(events::add);
+    }
+    isProbe = !events.isEmpty();
+    if (!isProbe) {
+      task.probe = null;
+    }
+    return isProbe;
+  }
+
+  /** Adds a plan, and returns the size of the events that it adds to the request. */
   private long add(Task task, Plan plan) {
+    if (plan.events.isEmpty()
+        || (task.probe != null && task.probe.hasDelivered(plan.events.get(0)))) {
+      assert plan.events.size() <= 1 : "a task with a probe has single events";
+      plans.put(task, plan);
+      return 0;
+    }
+    Event first = plan.events.get(0);
+    if (task.takeSkip(first)) {
+      if (policy.reject(task, plan, "an operator has skipped the event")) {
+        plans.put(task, plan);
+      }
+      return 0;
+    }
     long weight = plan.events.stream().mapToLong(CloudEvents::weight).sum();
-    if (weight > scope.settings.triggers().maxEventBytes()
-        && plan.events.get(0) instanceof Event.Added
-        && !reject(task, plan, "the entry is larger than miso.triggers.max-event-bytes")) {
+    if (first instanceof Event.Added
+        && weight > scope.settings.triggers().maxEventBytes()
+        && !deliverer.admitsLargeEntry(this, task)) {
       return 0;
     }
     plans.put(task, plan);
@@ -151,27 +187,66 @@ final class Attempt {
     return weight + (long) plan.events.size() * CloudEvents.envelopeBytes(task.key);
   }
 
+  private boolean mayPost() {
+    return !trigger.definition().getIsPaused() && !deliverer.isStopping();
+  }
+
   private void post() {
     if (events.isEmpty()) {
       record();
-    } else if (trigger.definition().getIsPaused() || deliverer.isStopping()) {
+    } else if (mayPost()) {
+      plans.forEach((task, plan) -> task.hasUnrecordedRequest |= !plan.events.isEmpty());
+      send(deliverer.batchSize().usesArrays());
+    } else {
       withdraw((task, plan) -> {
         task.error = "";
         queue.delay(task, PAUSED_WAIT_MS);
       });
       record();
-    } else {
-      deliverer.posting(this);
-      scope.webhooks.post(
-          trigger.requests().request(events, scope.clock.millis()),
-          verdict -> scope.execute(() -> answered(verdict)));
     }
   }
 
-  private void answered(Verdict verdict) {
-    deliverer.answered(verdict, events.get(0).key());
-    if (verdict.kind() != Verdict.Kind.DELIVERED) {
-      withdraw((task, plan) -> failed(task, plan, verdict));
+  private void send(boolean isArray) {
+    BatchSize batchSize = deliverer.batchSize();
+    long acceptedBefore = deliverer.health.lastAccepted();
+    long number = deliverer.posting(this);
+    scope.webhooks.post(
+        trigger.requests().request(events, isArray, scope.clock.millis()),
+        verdict -> scope.execute(() -> {
+          deliverer.health.answered(number, verdict, events.get(0).key(), scope.nowMs());
+          if (verdict.kind() == Verdict.Kind.DELIVERED) {
+            batchSize.accepted(events.size(), isArray);
+          } else {
+            batchSize.failed();
+            trigger.notices.requestFailed();
+          }
+          if (isArray && batchSize.mayRefuseArrays() && mayRepeatAlone(verdict)) {
+            send(false);
+          } else {
+            answered(verdict, acceptedBefore);
+          }
+        }));
+  }
+
+  private boolean mayRepeatAlone(Verdict verdict) {
+    return events.size() == 1
+        && verdict.kind() == Verdict.Kind.REJECTED
+        && verdict.pauseMs() == 0
+        && mayPost();
+  }
+
+  private void answered(Verdict verdict, long acceptedBefore) {
+    if (isProbe) {
+      policy.probed(tasks.get(0), events.get(0), verdict);
+    } else if (verdict.kind() != Verdict.Kind.DELIVERED) {
+      BatchSize.Split split = new BatchSize.Split(events.size());
+      withdraw((task, plan) -> {
+        if (events.size() > 1) {
+          policy.batchFailed(task, plan, verdict, events.size(), split);
+        } else if (policy.eventFailed(task, plan, verdict, acceptedBefore)) {
+          plans.put(task, plan);
+        }
+      });
     }
     record();
   }
@@ -186,54 +261,6 @@ final class Attempt {
     });
   }
 
-  private void failed(Task task, Plan plan, Verdict verdict) {
-    boolean isRejected = verdict.kind() == Verdict.Kind.REJECTED
-        || (verdict.kind() == Verdict.Kind.BROKEN
-            && (plan.isRetry || deliverer.successes() > task.successesAtFailure));
-    task.successesAtFailure = deliverer.successes();
-    task.maxEvents = Math.max(1, events.size() / 2);
-    if (isRejected && events.size() > 1) {
-      task.failures = 0;
-    } else if (isRejected
-        && (plan.isRetry || ++task.rejections >= trigger.definition().getSpec().getAttempts())) {
-      if (reject(task, plan, verdict.error())) {
-        plans.put(task, plan);
-      }
-      return;
-    }
-    String entry = plan.events.get(0) instanceof Event.Added added
-        ? ", at entry " + added.item().entry().id()
-        : "";
-    fail(task, verdict.error() + entry, verdict.pauseMs());
-  }
-
-  /** Makes a plan's only event a dead letter. If there is no room for one, fails the task and returns false. */
-  private boolean reject(Task task, Plan plan, String error) {
-    if (!plan.replacesLetter() && !trigger.ledger.hasRoomForLetter()) {
-      fail(
-          task,
-          error + ", and the trigger has " + Letter.MAX_LETTERS
-              + " dead letters already; retry or discard them");
-      return false;
-    }
-    plan.reject(error);
-    return true;
-  }
-
-  private void fail(Task task, String error) {
-    fail(task, error, 0);
-  }
-
-  private void fail(Task task, String error, long minPauseMs) {
-    long backoffMs = Math.min(
-        scope.settings.triggers().maxBackoff().toMillis(), MIN_BACKOFF_MS << task.failures);
-    task.failures = Math.min(MAX_DOUBLINGS, task.failures + 1);
-    task.error = task.key.label() + ": " + error;
-    trigger.notices.failing(task.error);
-    queue.delayOrPostpone(
-        task, Math.max(minPauseMs, backoffMs - scope.random.nextLong(backoffMs / 4 + 1)));
-  }
-
   private void record() {
     if (trigger.isClosed()) {
       return;
@@ -244,8 +271,8 @@ final class Attempt {
       if (refused.isPresent()) {
         plans
             .keySet()
-            .forEach(task ->
-                fail(task, "cannot record the progress: " + refused.get().message()));
+            .forEach(task -> policy.backOff(
+                task, "cannot record the progress: " + refused.get().message()));
       } else {
         deliverer.recorded(write);
         plans.forEach(this::proceed);
@@ -257,20 +284,18 @@ final class Attempt {
   private void proceed(Task task, Plan plan) {
     plan.consumable()
         .ifPresent(progress -> deliverer.checkpoints.consume(task.key, task.since, progress));
-    task.error = "";
-    task.failures = 0;
-    task.rejections = 0;
+    if (task.split != null) {
+      deliverer.batchSize().delivered(task.split, plan.events.size());
+    }
+    task.recorded(plan.events.size());
     task.pending = plan.remaining;
-    task.successesAtFailure = Long.MAX_VALUE;
     task.passed(plan.unread, began, plan.dots);
-    task.maxEvents = (int) Math.min(Integer.MAX_VALUE, 2L * task.maxEvents);
     if (!plan.isLatest) {
       task.later = task.later.min(began);
     }
     if (plan.hasMore) {
       queue.requeue(task);
     } else if (!plan.gaps.isEmpty()) {
-
       queue.delayOrPostpone(task, gapWaitMs(task));
     } else {
       queue.complete(task, plan.isLatest ? 0 : COMMIT_WAIT_MS);

@@ -2,9 +2,10 @@ package io.miso.node.trigger;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import io.miso.crdt.AppendLog;
 import io.miso.crdt.ArrayValue;
 import io.miso.crdt.Crdt;
@@ -17,27 +18,28 @@ import io.miso.node.engine.types.LogPayloads;
 import io.miso.node.inspection.ReadableValue;
 import io.miso.node.operation.KeyNames;
 import io.miso.node.settings.NodeSettings;
-import io.miso.node.settings.TriggerSpecs;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/** Builds a trigger's requests: CloudEvents 1.0 in structured mode, signed according to Standard Webhooks. Names and values appear only in the body. */
+/** Builds a trigger's requests: CloudEvents 1.0 in binary, structured or batched mode. */
 final class CloudEvents {
 
-  private static final String HMAC = "HmacSHA256";
+  private static final JsonFactory JSON = JsonFactory.builder()
+      .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
+      .disable(StreamWriteFeature.FLUSH_PASSED_TO_STREAM)
+      .build();
   private static final int ENVELOPE_BYTES = 350;
 
   /** RFC 3339 has no later times, but clients can choose any id for an entry. */
@@ -46,6 +48,12 @@ final class CloudEvents {
   /** CloudEvents forbids control characters and noncharacters in attributes. */
   private static final Pattern FORBIDDEN =
       Pattern.compile("[\\p{Cc}\\p{IsNoncharacter_Code_Point}]");
+
+  /** The characters that the HTTP binding of CloudEvents percent-encodes in a header. */
+  private static final Pattern ENCODED_IN_HEADER = Pattern.compile("[^!-~]|[\"%]");
+
+  /** Common servers limit all headers of a request to 8 KiB. */
+  private static final int MAX_SUBJECT_HEADER_BYTES = 2_048;
 
   /** @param bytes null if the text is exact */
   private record Subject(
@@ -62,12 +70,7 @@ final class CloudEvents {
     this.url = URI.create(spec.getUrl());
     this.source = "/miso/" + segment(settings.clusterName()) + "/" + segment(spec.getFunction());
     this.maxEventBytes = settings.triggers().maxEventBytes();
-    try {
-      this.signer = Mac.getInstance(HMAC);
-      signer.init(new SecretKeySpec(TriggerSpecs.key(spec.getSecret()), HMAC));
-    } catch (GeneralSecurityException e) {
-      throw new AssertionError("every Java platform has " + HMAC, e);
-    }
+    this.signer = SignedBody.signer(spec.getSecret());
   }
 
   private static String segment(String text) {
@@ -88,46 +91,60 @@ final class CloudEvents {
     return ENVELOPE_BYTES + key.objectId().length() + 2 * key.name().length();
   }
 
-  Webhooks.Request request(List<Event> events, long timeMs) {
-    ByteString body = body(events);
+  /** @param isArray false for a single event without an array around it */
+  Webhooks.Request request(List<Event> events, boolean isArray, long timeMs) {
+    assert isArray ? !spec.getBinary() : events.size() == 1;
     String id = EventIds.ofRequest(events);
     String timestamp = Long.toString(timeMs / 1_000);
+    SignedBody signed =
+        SignedBody.of(signer, id, timestamp, out -> writeBody(events, isArray, out));
+    Map<String, String> headers = new LinkedHashMap<>();
+    headers.put("webhook-id", id);
+    headers.put("webhook-timestamp", timestamp);
+    headers.put("webhook-signature", signed.signature());
+    if (spec.getBinary()) {
+      headers.put("content-type", "application/json");
+      addAttributes(events.get(0), headers);
+      // A broker forwards an event's attributes, but drops other headers.
+      headers.put("ce-webhooktimestamp", timestamp);
+      headers.put("ce-webhooksignature", signed.signature());
+    } else {
+      headers.put(
+          "content-type",
+          isArray ? "application/cloudevents-batch+json" : "application/cloudevents+json");
+    }
     return new Webhooks.Request(
-        url,
-        Map.of(
-            "content-type",
-            spec.getBatch() > 1
-                ? "application/cloudevents-batch+json"
-                : "application/cloudevents+json",
-            "webhook-id",
-            id,
-            "webhook-timestamp",
-            timestamp,
-            "webhook-signature",
-            signature(id, timestamp, body)),
-        body,
-        Duration.ofMillis(spec.getTimeoutMs()));
+        url, headers, signed.body(), signed.length(), Duration.ofMillis(spec.getTimeoutMs()));
   }
 
-  String signature(String id, String timestamp, ByteString body) {
-    signer.update((id + "." + timestamp + ".").getBytes(UTF_8));
-    body.asReadOnlyByteBufferList().forEach(signer::update);
-    return "v1," + Base64.getEncoder().encodeToString(signer.doFinal());
+  private void addAttributes(Event event, Map<String, String> headers) {
+    attributes(event, subject(event.key())).forEach((name, value) -> {
+      String encoded = ENCODED_IN_HEADER.matcher(value).replaceAll(found -> segment(found.group()));
+      if (!name.equals("subject") || encoded.length() <= MAX_SUBJECT_HEADER_BYTES) {
+        headers.put("ce-" + name, encoded);
+      }
+    });
   }
 
-  private ByteString body(List<Event> events) {
+  /** Thread-safe. */
+  private void writeBody(List<Event> events, boolean isArray, OutputStream out) throws IOException {
     Map<Key, Subject> subjects = new HashMap<>();
-    return UnsafeByteOperations.unsafeWrap(ByteStrings.json(json -> {
-      if (spec.getBatch() > 1) {
+    try (JsonGenerator json = JSON.createGenerator(out)) {
+      if (isArray) {
         json.writeStartArray();
       }
       for (Event event : events) {
-        write(event, subjects.computeIfAbsent(event.key(), this::subject), json);
+        Subject subject = subjects.computeIfAbsent(event.key(), this::subject);
+        if (spec.getBinary()) {
+          writeData(event, subject, new SafeIntegers(json));
+        } else {
+          writeStructured(event, subject, json);
+        }
       }
-      if (spec.getBatch() > 1) {
+      if (isArray) {
         json.writeEndArray();
       }
-    }));
+    }
   }
 
   private Subject subject(Key key) {
@@ -143,22 +160,37 @@ final class CloudEvents {
         isRedisKey);
   }
 
-  private void write(Event event, Subject subject, JsonGenerator json) throws IOException {
-    json.writeStartObject();
-    json.writeStringField("specversion", "1.0");
-    json.writeStringField("id", event.id());
-    json.writeStringField("source", source);
-    json.writeStringField("type", type(event));
+  private Map<String, String> attributes(Event event, Subject subject) {
+    Map<String, String> attributes = new LinkedHashMap<>();
+    attributes.put("specversion", "1.0");
+    attributes.put("id", event.id());
+    attributes.put("source", source);
+    attributes.put("type", type(event));
     if (!subject.attribute().isEmpty()) {
-      json.writeStringField("subject", subject.attribute());
+      attributes.put("subject", subject.attribute());
     }
     if (event instanceof Event.Added added
         && Long.compareUnsigned(added.item().entry().id().ms(), MAX_TIME_MS) < 0) {
-      json.writeStringField(
+      attributes.put(
           "time", Instant.ofEpochMilli(added.item().entry().id().ms()).toString());
     }
+    return attributes;
+  }
+
+  private void writeStructured(Event event, Subject subject, JsonGenerator json)
+      throws IOException {
+    json.writeStartObject();
+    for (Map.Entry<String, String> attribute : attributes(event, subject).entrySet()) {
+      json.writeStringField(attribute.getKey(), attribute.getValue());
+    }
     json.writeStringField("datacontenttype", "application/json");
-    json.writeObjectFieldStart("data");
+    json.writeFieldName("data");
+    writeData(event, subject, json);
+    json.writeEndObject();
+  }
+
+  private void writeData(Event event, Subject subject, JsonGenerator json) throws IOException {
+    json.writeStartObject();
     json.writeStringField("object", event.key().objectId());
     json.writeStringField("key", subject.text());
     if (subject.bytes() != null) {
@@ -169,7 +201,6 @@ final class CloudEvents {
     } else if (event instanceof Event.Changed changed && changed.state().value() != null) {
       writeState(changed.state(), json);
     }
-    json.writeEndObject();
     json.writeEndObject();
   }
 
@@ -203,7 +234,11 @@ final class CloudEvents {
       json.writeBooleanField("omitted", true);
     } else {
       json.writeFieldName("value");
-      ByteStrings.writeJson(state.json(), json);
+      if (spec.getBinary() || state.hashedJson() == null) {
+        ReadableValue.write(value, json);
+      } else {
+        ByteStrings.writeJson(state.hashedJson(), json);
+      }
     }
     ReadableValue.writeExpiry(value.endMs(), json);
   }

@@ -101,8 +101,16 @@ final class Definitions {
       configured.forEach(this::apply);
     }
     for (String name : applied.keySet()) {
-      if (!configured.containsKey(name) && get(name).getIsConfigured()) {
-        change(get(name).toBuilder().clearSpec());
+      TriggerDefinition known = get(name);
+      if (!configured.containsKey(name)
+          && known.getIsConfigured()
+          && known.hasSpec()
+          && !Retention.applies(known)) {
+        LOG.warn(
+            "trigger '{}' is no longer in the configuration. It is paused, and keeps its progress for {} days. Restore its definition, or run 'miso trigger remove'.",
+            name,
+            Retention.PERIOD.toDays());
+        change(Retention.begin(known, scope.clock.millis()));
       }
     }
     applied = scope.mayDeliver() ? configured : Map.of();
@@ -112,7 +120,7 @@ final class Definitions {
   private void apply(String name, TriggerSpec spec) {
     TriggerDefinition known = get(name);
     NodeId starter = starterFor(spec.getFunction());
-    if (spec.equals(known.getSpec()) && known.getIsConfigured()) {
+    if (spec.equals(known.getSpec()) && known.getIsConfigured() && !Retention.applies(known)) {
       if (onlyHere.remove(name) && !known.getIsStarted() && !starter.equals(scope.self())) {
         change(fresh(name, spec, starter).setIsConfigured(true));
       }
@@ -123,9 +131,26 @@ final class Definitions {
           name);
     } else {
       change((spec.getFunction().equals(known.getSpec().getFunction())
-              ? known.toBuilder().setSpec(spec)
+              ? Retention.cancel(known).setSpec(spec)
               : fresh(name, spec, starter))
           .setIsConfigured(true));
+    }
+  }
+
+  /** Removes the triggers whose {@link Retention} has ended, and the oldest ones if too many are retained. */
+  void removeExpired() {
+    List<TriggerDefinition> retained = all.values().stream()
+        .filter(Retention::applies)
+        .sorted(Comparator.comparingLong(TriggerDefinition::getRemovalMs).reversed())
+        .toList();
+    for (int i = 0; i < retained.size(); i++) {
+      TriggerDefinition each = retained.get(i);
+      if (i >= TriggerSpecs.MAX_TRIGGERS || each.getRemovalMs() <= scope.clock.millis()) {
+        LOG.warn(
+            "removing trigger '{}' with its progress, because it has not returned to the configuration",
+            each.getName());
+        change(each.toBuilder().clearSpec());
+      }
     }
   }
 
@@ -181,7 +206,7 @@ final class Definitions {
   void change(TriggerDefinition.Builder next) {
     TriggerDefinition known = get(next.getName());
     next.setVersion(Math.max(next.getVersion(), nextVersion(next.getName()))).clearSuperseded();
-    if (!next.getSpec().equals(known.getSpec())) {
+    if (!next.getSpec().equals(known.getSpec()) || next.getRemovalMs() != known.getRemovalMs()) {
       next.setSpecVersion(next.getVersion());
       if (known.getIsConfigured() && known.hasSpec()) {
         next.addSuperseded(hash(known.getSpec()));
@@ -214,6 +239,11 @@ final class Definitions {
           .setIsConfigured(earlier.getIsConfigured())
           .clearSuperseded()
           .addAllSuperseded(earlier.getSupersededList());
+      if (earlier.getRemovalMs() != later.getRemovalMs()) {
+        both.setRemovalMs(earlier.getRemovalMs())
+            .setWasPaused(earlier.getWasPaused())
+            .setIsPaused(earlier.getIsPaused());
+      }
     }
     return (later.hasSpec() && earlier.hasSpec() ? both : both.clearSpec()).build();
   }

@@ -2,37 +2,35 @@ package io.miso.node.trigger;
 
 import io.miso.grpc.node.v1.TriggerFigures;
 import io.miso.grpc.node.v1.TriggerSpec;
+import io.miso.grpc.replication.v1.TriggerDefinition;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** One period in which this node delivers a trigger's events. It decides when the next {@link Attempt} starts. */
 final class Deliverer {
-  /** After this many failed requests in a row, the receiver counts as down. */
-  private static final int OUTAGE_FAILURES = 8;
-
-  /** The pause between requests during an outage. It is short, because the cause may be a few bad keys. */
-  private static final long OUTAGE_PAUSE_MS = 1_000;
-
   final Trigger trigger;
   final TaskQueue queue;
   final Checkpoints checkpoints;
+  final ReceiverHealth health = new ReceiverHealth();
+  final RetryPolicy policy;
   private final TriggerScope scope;
   private final Set<Attempt> running = new HashSet<>();
 
   /** The running attempts that have not posted. */
   private final Set<Attempt> reading = new HashSet<>();
 
+  private final List<Task> behindLargeEntry = new ArrayList<>();
   private final AtomicBoolean isWoken = new AtomicBoolean();
   private boolean hasLetters;
   private boolean isStopping;
   private boolean wasRetry;
-  private int failuresInARow;
-  private long successes;
-  private @Nullable Key lastFailed;
+  private BatchSize batchSize;
+  private @Nullable Attempt withLargeEntry;
   private int keysPerRead = KeyScan.PAGE_KEYS;
-  private long nextRequestMs = Long.MIN_VALUE;
   private long timerMs = Long.MAX_VALUE;
 
   Deliverer(Trigger trigger) {
@@ -40,6 +38,8 @@ final class Deliverer {
     this.scope = trigger.scope;
     this.queue = new TaskQueue(trigger, this::wake);
     this.checkpoints = new Checkpoints(trigger, queue);
+    this.policy = new RetryPolicy(trigger, queue, health);
+    this.batchSize = new BatchSize(trigger.definition().getSpec().getBatch());
   }
 
   void start() {
@@ -61,9 +61,15 @@ final class Deliverer {
   }
 
   /** Ends all waits, because the operator may have removed their cause. */
-  void definitionChanged() {
-    failuresInARow = 0;
-    nextRequestMs = Long.MIN_VALUE;
+  void definitionChanged(TriggerDefinition previous) {
+    TriggerDefinition definition = trigger.definition();
+    if (!definition.getSpec().equals(previous.getSpec())) {
+      batchSize = new BatchSize(definition.getSpec().getBatch());
+    }
+    if (definition.getSkipVersion() > previous.getSkipVersion()) {
+      queue.skipFailing();
+    }
+    health.endPause();
     queue.endWaits();
     readLetters();
   }
@@ -99,18 +105,23 @@ final class Deliverer {
     queue.refill();
     TriggerSpec spec = trigger.definition().getSpec();
     while (running.size() < spec.getConcurrency()
-        && scope.nowMs() >= nextRequestMs
-        && (!isOutage() || reading.isEmpty())
+        && health.allowsRequest(scope.nowMs())
+        && (!health.isDown() || reading.isEmpty())
         && checkpoints.hasRoom()) {
       boolean retries = queue.has(true)
-          && !(queue.has(false) && (isOutage() || wasRetry))
+          && !(queue.has(false) && (health.isFailing() || wasRetry))
           && 2 * running.stream().filter(each -> each.isRetry).count() < spec.getConcurrency();
       if (!queue.has(retries)) {
         break;
       }
       wasRetry = retries;
+      if (!retries && health.isFailing()) {
+        // Keys that changed together tend to fail together, and a later change must not wait for
+        // them.
+        queue.preferNewest();
+      }
       Attempt attempt =
-          new Attempt(this, queue.take(retries, Math.min(keysPerRead, spec.getBatch())));
+          new Attempt(this, queue.take(retries, Math.min(keysPerRead, batchSize.limit())));
       running.add(attempt);
       reading.add(attempt);
       attempt.start();
@@ -124,8 +135,18 @@ final class Deliverer {
     }
   }
 
-  private boolean isOutage() {
-    return failuresInARow >= OUTAGE_FAILURES;
+  BatchSize batchSize() {
+    return batchSize;
+  }
+
+  /** Admits one attempt with a large entry at a time, because a request keeps its entry in the heap. A refused task waits for the end of that attempt. */
+  boolean admitsLargeEntry(Attempt attempt, Task task) {
+    if (withLargeEntry != null) {
+      behindLargeEntry.add(task);
+      return false;
+    }
+    withLargeEntry = attempt;
+    return true;
   }
 
   /** Adapts the reads to the size of the values, so that few keys are loaded in vain. */
@@ -134,35 +155,10 @@ final class Deliverer {
         wereAll ? Math.min(KeyScan.PAGE_KEYS, Math.max(keysPerRead, 2 * keys)) : Math.max(1, keys);
   }
 
-  void posting(Attempt attempt) {
+  /** Returns the number of the attempt's request. */
+  long posting(Attempt attempt) {
     reading.remove(attempt);
-    if (isOutage()) {
-      pause(OUTAGE_PAUSE_MS);
-    }
-  }
-
-  long successes() {
-    return successes;
-  }
-
-  /** A request for a pause applies to all keys only if the previous request has failed too, for another key. */
-  void answered(Verdict verdict, Key first) {
-    if (verdict.kind() == Verdict.Kind.DELIVERED) {
-      successes++;
-      lastFailed = null;
-      failuresInARow = 0;
-    } else {
-      failuresInARow = Math.min(OUTAGE_FAILURES, failuresInARow + 1);
-      trigger.notices.requestFailed();
-      if (lastFailed != null && !lastFailed.equals(first)) {
-        pause(verdict.pauseMs());
-      }
-      lastFailed = first;
-    }
-  }
-
-  private void pause(long pauseMs) {
-    nextRequestMs = Math.max(nextRequestMs, scope.nowMs() + pauseMs);
+    return health.posting(scope.nowMs());
   }
 
   void recorded(Ledger.Write write) {
@@ -173,6 +169,11 @@ final class Deliverer {
   }
 
   void ended(Attempt attempt) {
+    if (attempt.equals(withLargeEntry)) {
+      withLargeEntry = null;
+      queue.putBack(behindLargeEntry);
+      behindLargeEntry.clear();
+    }
     running.remove(attempt);
     reading.remove(attempt);
     advance();

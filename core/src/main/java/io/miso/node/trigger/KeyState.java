@@ -11,7 +11,6 @@ import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.types.ByteStrings;
 import io.miso.node.inspection.ReadableValue;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,11 +85,19 @@ record KeyState(
     return new KeyState(visible, false, fingerprint, UnsafeByteOperations.unsafeWrap(json));
   }
 
-  /** Returns the value as JSON. The key must have one. */
-  ByteString json() {
-    return hashedJson == null
-        ? UnsafeByteOperations.unsafeWrap(render(Objects.requireNonNull(value)))
-        : hashedJson;
+  /** Returns a hash of what an event shows of this state, or 0 if it has no value or a large one. */
+  long content(long salt) {
+    if (value == null || (hashedJson == null && value.weight() > MAX_HASHED_WEIGHT)) {
+      return 0;
+    }
+    return Hashing.xxh3_64()
+            .hashStream()
+            .putLong(salt)
+            .putInt(value.type().number())
+            .putByteArray(hashedJson == null ? render(value) : hashedJson.toByteArray())
+            .putLong(value.endMs())
+            .getAsLong()
+        | 1;
   }
 
   /** A bounded counter has no write times. Its live generations identify it, or the last one if all are deleted. */

@@ -178,8 +178,8 @@ final class Ledger {
         : entry.after().merge(present);
     Refused refused = register.editWithoutLimits(
         MVRegister.class, (state, writer) -> state.assign(writer, Value.of(next.encode())));
-    return refused == null && (next.expires() || register.visible().endMs() != Deadlines.NEVER)
-        ? register.make(next.expires() ? DELETED_TTL : NO_TTL)
+    return refused == null && (next.keyIsGone() || register.visible().endMs() != Deadlines.NEVER)
+        ? register.make(next.keyIsGone() ? DELETED_TTL : NO_TTL)
         : refused;
   }
 
@@ -221,7 +221,7 @@ final class Ledger {
         (loaded, name) -> {
           Crdt<?> register = state(loaded, name, CrdtType.MV_REGISTER);
           long endMs = scope.clock.millis() + DROPPED_TTL_MS;
-          if (receiptIn(register).expires() && register.endMs() > endMs) {
+          if (receiptIn(register).keyIsGone() && register.endMs() > endMs) {
             var unused = loaded.change(
                 name,
                 CrdtType.MV_REGISTER,

@@ -54,12 +54,13 @@ final class OperatorRequest {
       TriggerSpecs.checkName(name);
       long version = definitions.nextVersion(name);
       switch (request.getAction()) {
-        case ADD -> add(TriggerSpecs.checked(request.getSpec()));
-        case REPLACE -> replace(unconfigured());
+        case ADD, ADD_BINARY -> add(TriggerSpecs.checked(request.getSpec()));
+        case REPLACE, REPLACE_BINARY -> replace(unconfigured());
         case PAUSE -> change(known().setIsPaused(true));
-        case RESUME -> change(known().setIsPaused(false));
+        case RESUME -> change(Retention.cancel(trigger().definition()).setIsPaused(false));
         case RETRY -> change(known().setVersion(version).setRetryVersion(version));
         case DISCARD -> change(known().setVersion(version).setDiscardVersion(version));
+        case SKIP -> change(known().setVersion(version).setSkipVersion(version));
         case REMOVE -> change(unconfigured().clearSpec());
         case LIST_DEAD_LETTERS -> listLetters(trigger().ledger);
         case UNRECOGNIZED ->
@@ -85,21 +86,26 @@ final class OperatorRequest {
   }
 
   private TriggerDefinition.Builder unconfigured() {
-    if (known().getSpec().equals(scope.settings.triggers().definitions().get(name))
-        && known().getIsConfigured()) {
+    TriggerDefinition.Builder known = Retention.cancel(trigger().definition());
+    if (known.getSpec().equals(scope.settings.triggers().definitions().get(name))
+        && known.getIsConfigured()) {
       throw new IllegalStateException("trigger '" + name
           + "' comes from the configuration; change it there, and restart the nodes");
     }
-    return known();
+    return known;
   }
 
   /** The starter needs the function's data to tell what is older than the trigger. With failover, only the primary is sure to have it. */
   private void add(TriggerSpec spec) {
-    if (definitions.trigger(name).isPresent()) {
+    boolean exists = definitions.trigger(name).isPresent();
+    if (exists && !Retention.applies(trigger().definition())) {
       throw new IllegalStateException(
           "trigger '" + name + "' exists already; use --replace to change it");
     }
-    if (definitions.triggers().size() >= TriggerSpecs.MAX_TRIGGERS) {
+    if (definitions.triggers().stream()
+            .filter(each -> !Retention.applies(each.definition()))
+            .count()
+        >= TriggerSpecs.MAX_TRIGGERS) {
       throw new LimitException(
           "trigger limit reached: a site can have " + TriggerSpecs.MAX_TRIGGERS + " triggers");
     }
@@ -108,7 +114,9 @@ final class OperatorRequest {
           "the function's name is longer than miso.limits.name-bytes");
     }
     Route route = scope.route(spec.getFunction());
-    if (route.hasFailover() || hasData(spec.getFunction())) {
+    if (exists && trigger().function.equals(spec.getFunction()) && !spec.getExisting()) {
+      replace(unconfigured().setIsPaused(false));
+    } else if (route.hasFailover() || hasData(spec.getFunction())) {
       PeerLink primary = route.hasFailover() ? route.link() : null;
       change(definitions.fresh(
           name, spec, primary == null ? scope.self() : primary.identity().id()));
@@ -160,7 +168,7 @@ final class OperatorRequest {
     Trigger defined = request.hasSpec() ? definitions.trigger(name).orElse(null) : null;
     if (defined == null) {
       reply.complete(TriggerResponse.getDefaultInstance());
-    } else if (Warnings.awaitPrimary(defined) && scope.nowMs() < latestMs) {
+    } else if (Warnings.awaitReports(defined) && scope.nowMs() < latestMs) {
       scope.later(this, Triggers.TICK_MS, () -> respond(latestMs));
     } else {
       reply.complete(TriggerResponse.newBuilder()

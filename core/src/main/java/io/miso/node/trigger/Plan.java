@@ -21,8 +21,17 @@ final class Plan {
    * @param events the share of the request that is left for this key
    * @param isSelected false if only the key's dead letters are still of interest
    * @param timeMs the Unix time
+   * @param contentSalt see {@link Trigger#contentSalt}
+   * @param hasUnrecordedRequest see {@link Task#hasUnrecordedRequest}
    */
-  record Limits(int events, long weight, Set<Dot> skippedGaps, boolean isSelected, long timeMs) {}
+  record Limits(
+      int events,
+      long weight,
+      Set<Dot> skippedGaps,
+      boolean isSelected,
+      long timeMs,
+      long contentSalt,
+      boolean hasUnrecordedRequest) {}
 
   final List<Event> events = new ArrayList<>();
 
@@ -99,8 +108,12 @@ final class Plan {
   /** A later state takes the place of a key's dead letters. */
   private void planState(@Nullable KeyState state, List<Letter> letters) {
     if (state != null && isNews(state)) {
-      events.add(new Event.Changed(key, ids.ofState(state, before), state));
-      after = after.with(state);
+      after = after.with(state, limits.contentSalt());
+      if (after.content() == 0
+          || after.content() != before.content()
+          || limits.hasUnrecordedRequest()) {
+        events.add(new Event.Changed(key, ids.ofState(state, before), state));
+      }
       resolved.addAll(letters);
     } else if (letters.stream().anyMatch(letter -> letter.isDue(definition))) {
       resolved.addAll(letters);
@@ -188,6 +201,7 @@ final class Plan {
       details.setEntry(added.item().entry().id().toString());
       after = after.with(after.log().keep(dot));
     }
+    after = after.withoutContent();
     rejected.add(new Letter(details.build(), dot, definition.getVersion()));
   }
 

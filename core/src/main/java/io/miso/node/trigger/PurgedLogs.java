@@ -111,7 +111,7 @@ final class PurgedLogs {
       LogProgress.Step step = latest.log().countPurged(purge.appends());
       if (step.trimmed() > 0) {
         write.trimmed += step.trimmed();
-        boolean expires = stored.equals(Receipt.NONE) ? purge.isGone() : stored.expires();
+        boolean expires = stored.equals(Receipt.NONE) ? purge.isGone() : stored.keyIsGone();
         changed.put(
             purge.key(),
             new Ledger.Entry(purge.key(), stored, latest.with(step.next()).expiring(expires)));

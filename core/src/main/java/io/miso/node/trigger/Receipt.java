@@ -17,38 +17,47 @@ import java.util.TreeMap;
  * A trigger's progress on one key. It refers to no node's commit numbers, so every node of the site can continue from it.
  *
  * @param fingerprint of the last delivered {@link KeyState}; 0 if there is none, or if it is unknown which was the last
+ * @param content that state's {@link KeyState#content}; 0 if the receiver may have another value
  * @param hasValue true if the receiver may think that the key has a value
- * @param expires true if the key no longer exists
+ * @param keyIsGone true if the key no longer exists
  */
-record Receipt(long fingerprint, boolean hasValue, LogProgress log, boolean expires) {
-  static final Receipt NONE = new Receipt(0, false, LogProgress.NONE, false);
+record Receipt(
+    long fingerprint, long content, boolean hasValue, LogProgress log, boolean keyIsGone) {
+  static final Receipt NONE = new Receipt(0, 0, false, LogProgress.NONE, false);
 
-  Receipt with(KeyState state) {
-    return new Receipt(state.fingerprint(), state.value() != null, log, expires);
+  Receipt with(KeyState state, long salt) {
+    return new Receipt(
+        state.fingerprint(), state.content(salt), state.value() != null, log, keyIsGone);
   }
 
   Receipt with(LogProgress next) {
-    return new Receipt(fingerprint, hasValue, next, expires);
+    return new Receipt(fingerprint, content, hasValue, next, keyIsGone);
+  }
+
+  Receipt withoutContent() {
+    return new Receipt(fingerprint, 0, hasValue, log, keyIsGone);
   }
 
   Receipt expiring(boolean isGone) {
-    return new Receipt(fingerprint, hasValue, log, isGone);
+    return new Receipt(fingerprint, content, hasValue, log, isGone);
   }
 
   /** Merges the receipts of two nodes that delivered at the same time. If their states differ, the latest one is due again. */
   Receipt merge(Receipt other) {
     return new Receipt(
         fingerprint == other.fingerprint ? fingerprint : 0,
+        content == other.content ? content : 0,
         hasValue || other.hasValue,
         log.merge(other.log),
-        expires && other.expires);
+        keyIsGone && other.keyIsGone);
   }
 
   byte[] encode() {
     TriggerReceipt.Builder encoded = TriggerReceipt.newBuilder()
         .setFingerprint(fingerprint)
+        .setContent(content)
         .setHasValue(hasValue)
-        .setExpires(expires);
+        .setExpires(keyIsGone);
     log.passed()
         .forEachRange((writer, first, last) -> encoded.addPassed(numbers(writer, first, last)));
     log.kept().forEachRange((writer, first, last) -> encoded.addKept(numbers(writer, first, last)));
@@ -68,6 +77,7 @@ record Receipt(long fingerprint, boolean hasValue, LogProgress log, boolean expi
             counts.put(writer(each), new LogProgress.Count(each.getFirst(), each.getSecond())));
     return new Receipt(
         encoded.getFingerprint(),
+        encoded.getContent(),
         encoded.getHasValue(),
         new LogProgress(
             dots(encoded.getPassedList()),

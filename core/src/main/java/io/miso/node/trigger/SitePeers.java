@@ -34,8 +34,7 @@ final class SitePeers {
         link -> !link.equals(scope.host.primaries().link(link.identity().id())));
     for (PeerLink link : open) {
       if (links.add(link)) {
-        definitions.forEach(
-            definition -> link.send(TriggerFrame.newBuilder().setDefinition(definition)));
+        definitions.forEach(definition -> link.send(frame(definition)));
       }
     }
   }
@@ -54,7 +53,13 @@ final class SitePeers {
   }
 
   void announce(TriggerDefinition definition) {
-    links.forEach(link -> link.send(TriggerFrame.newBuilder().setDefinition(definition)));
+    links.forEach(link -> link.send(frame(definition)));
+  }
+
+  private static TriggerFrame.Builder frame(TriggerDefinition definition) {
+    return definition.getSpec().getBinary()
+        ? TriggerFrame.newBuilder().setBinaryDefinition(definition)
+        : TriggerFrame.newBuilder().setDefinition(definition);
   }
 
   /** Runs an action once this node and its reachable peers have each other's definitions, or after a timeout. */

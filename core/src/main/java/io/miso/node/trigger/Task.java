@@ -27,20 +27,25 @@ final class Task {
   /** The maximum size of a request with this key. Failures halve it, which isolates a bad event. */
   int maxEvents = Integer.MAX_VALUE;
 
-  /** The failures that determine the backoff. */
-  int failures;
+  /** How often the backoff has doubled. */
+  int doublings;
 
-  /** How often the receiver has rejected the next event alone. */
-  int rejections;
+  /** True if the receiver may have processed a request that has no receipt. */
+  boolean hasUnrecordedRequest;
+
+  @Nullable
+  Failures failures;
+
+  @Nullable
+  Probe probe;
+
+  BatchSize.@Nullable Split split;
 
   /** Empty unless the last attempt has failed. */
   String error = "";
 
   long pending = 1;
   long dueMs;
-
-  /** The deliverer's number of successful requests at the last failure. */
-  long successesAtFailure = Long.MAX_VALUE;
 
   /** Since when each gap in the log has been open. */
   private Map<Dot, Long> gaps = Map.of();
@@ -56,6 +61,49 @@ final class Task {
 
   boolean isFailing() {
     return !error.isEmpty();
+  }
+
+  Failures failedAt(Event event, long nowMs) {
+    if (failures == null) {
+      failures = new Failures(nowMs);
+    }
+    failures.eventId = event.id();
+    return failures;
+  }
+
+  /** Lets the failing event become a dead letter, if there is one. */
+  void skip() {
+    if (failures != null) {
+      failures.isSkipped = true;
+    }
+  }
+
+  boolean isSkipped() {
+    return failures != null && failures.isSkipped;
+  }
+
+  /** Uses up the operator's request to skip, and returns true if it was for this event. */
+  boolean takeSkip(Event event) {
+    if (failures == null || !failures.isSkipped) {
+      return false;
+    }
+    failures.isSkipped = false;
+    return event instanceof Event.Changed || failures.eventId.equals(event.id());
+  }
+
+  /** Forgets the failures, because the key has a new receipt. */
+  void recorded(int delivered) {
+    error = "";
+    doublings = 0;
+    failures = null;
+    hasUnrecordedRequest = false;
+    if (delivered > 0) {
+      probe = null;
+    }
+    if (probe == null && (split == null || split.hasEnded())) {
+      split = null;
+      maxEvents = Integer.MAX_VALUE;
+    }
   }
 
   /** Returns since when the oldest gap has been open. */

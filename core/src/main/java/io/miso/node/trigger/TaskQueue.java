@@ -110,6 +110,15 @@ final class TaskQueue {
     return !(failing ? retries : ready).isEmpty();
   }
 
+  /** Moves the key that has become ready last to the front. */
+  void preferNewest() {
+    ready.addFirst(ready.removeLast());
+  }
+
+  void skipFailing() {
+    tasks.values().forEach(Task::skip);
+  }
+
   /** Removes the next tasks for one request. A log gets requests of its own, so that several logs are delivered in parallel. */
   List<Task> take(boolean failing, int max) {
     Deque<Task> lane = failing ? retries : ready;
@@ -164,6 +173,7 @@ final class TaskQueue {
       delay(task, delayMs);
     } else {
       tasks.remove(task.key);
+      trigger.distrustContents();
       postpone(task.since.min(task.later));
     }
   }

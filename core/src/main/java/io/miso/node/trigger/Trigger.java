@@ -55,6 +55,7 @@ final class Trigger {
   private @Nullable Deliverer deliverer;
   private TriggerFigures figures = TriggerFigures.getDefaultInstance();
   private long starterSeenMs;
+  private long contentSalt;
   private boolean isHandingOver;
   private boolean isClosed;
 
@@ -68,6 +69,7 @@ final class Trigger {
     this.requests = new CloudEvents(definition.getSpec(), scope.settings);
     this.ledger = new Ledger(scope, definition.getGeneration());
     this.starterSeenMs = scope.nowMs();
+    this.contentSalt = scope.random.nextLong();
     this.dropped = new DroppedKeys(ledger);
     this.purged = new PurgedLogs(this);
     this.notices = new Notices(definition.getName(), scope.clock);
@@ -146,13 +148,24 @@ final class Trigger {
     return requests;
   }
 
+  /** Returns the salt of the receipts whose value the receiver is known to have. */
+  long contentSalt() {
+    return contentSalt;
+  }
+
+  /** Makes each key's next write an event, because the receiver may have got a value that no receipt shows. */
+  void distrustContents() {
+    contentSalt++;
+  }
+
   long position() {
     return position;
   }
 
   /** Takes a later definition of the same generation. */
   void update(TriggerDefinition next) {
-    TriggerSpec before = definition.getSpec();
+    TriggerDefinition previous = definition;
+    TriggerSpec before = previous.getSpec();
     TriggerSpec spec = next.getSpec();
     definition = next;
     requests = new CloudEvents(spec, scope.settings);
@@ -162,11 +175,14 @@ final class Trigger {
       selection = new Selection(spec);
       rewindTo(ChangeNumbers.NONE);
     }
+    if (!spec.getUrl().equals(before.getUrl())) {
+      distrustContents();
+    }
     if (next.getIsStarted()) {
       baseline = null;
     }
     if (deliverer != null) {
-      deliverer.definitionChanged();
+      deliverer.definitionChanged(previous);
     }
   }
 
@@ -203,7 +219,12 @@ final class Trigger {
    */
   void decide(List<PeerLink> peers, boolean isServing) {
     Route route = scope.route(function);
+    List<Member> before = election.reachable();
     election.refresh(peers, route.kind() == Route.Kind.SERVING);
+    if (definition.getIsStarted()
+        && (election.deliveringPeer().isPresent() || !election.reachable().equals(before))) {
+      distrustContents();
+    }
     if (isServing) {
       startBaseline();
     }
@@ -268,6 +289,7 @@ final class Trigger {
       isHandingOver = true;
       handOver(() -> {
         changes.stopListing();
+        distrustContents();
         changes.addUnlisted(own.checkpoints.oldest());
         deliverer = null;
         isHandingOver = false;
@@ -344,6 +366,8 @@ final class Trigger {
         .setObjects(spec.getObjects())
         .setUrl(spec.getUrl().split("\\?", 2)[0])
         .setBatch(spec.getBatch())
+        .setBinary(spec.getBinary())
+        .setRemovalMs(Retention.applies(definition) ? definition.getRemovalMs() : 0)
         .setConsume(spec.getConsume())
         .setConfigured(definition.getIsConfigured())
         .setState(state(node))

@@ -151,6 +151,7 @@ public final class Triggers implements Core<Runnable>, Primaries.TriggerFrames {
     peers.refresh(definitions.all());
     switch (frame.getKindCase()) {
       case DEFINITION -> merge(link, frame.getDefinition());
+      case BINARY_DEFINITION -> merge(link, frame.getBinaryDefinition());
       case REPORT -> reported(link, frame.getReport());
       case CONFIRM ->
         scope.durability.whenSafe(isSaved -> scope.execute(
@@ -202,6 +203,9 @@ public final class Triggers implements Core<Runnable>, Primaries.TriggerFrames {
   private void tick() {
     isTicking = false;
     definitions.triggers().forEach(Trigger::tick);
+    if (phase == Phase.SERVING) {
+      definitions.removeExpired();
+    }
     definitions.tick();
     decide();
   }

@@ -12,23 +12,19 @@ import java.util.Set;
  * @param pauseMs for how long the receiver wants no request
  */
 public record Verdict(Kind kind, String error, long pauseMs) {
-  /** These statuses say nothing about the events: the receiver is overloaded, absent or misconfigured. */
-  private static final Set<Integer> ABOUT_RECEIVER =
-      Set.of(401, 403, 404, 405, 407, 408, 410, 415, 429, 503);
-
-  /** A gateway reports these if the function has crashed or hung. */
-  private static final Set<Integer> OF_GATEWAY = Set.of(502, 504);
+  /** With these statuses, the receiver asks the node to try again later. */
+  private static final Set<Integer> TRY_LATER = Set.of(429, 503);
 
   private static final long MAX_PAUSE_MS = 3_600_000;
 
   /** The classes of outcomes, which decide how a request is retried. */
   public enum Kind {
     DELIVERED,
-    /** The events are sent again, however long that takes. */
+    /** The request has not reached the receiver, or the receiver wants it later. */
     UNAVAILABLE,
-    /** The receiver has crashed or hung. That counts as a rejection if it accepts other requests meanwhile. */
+    /** The request was sent, but has no response. */
     BROKEN,
-    /** One of the events may be the cause, and can become a dead letter. */
+    /** Any other status. An event may be the cause, or an outage. */
     REJECTED
   }
 
@@ -46,9 +42,8 @@ public record Verdict(Kind kind, String error, long pauseMs) {
     if (status / 100 == 3) {
       return unavailable(error + ", but triggers follow no redirect");
     }
-    Kind fault = OF_GATEWAY.contains(status) ? Kind.BROKEN : Kind.REJECTED;
     return new Verdict(
-        ABOUT_RECEIVER.contains(status) ? Kind.UNAVAILABLE : fault,
+        TRY_LATER.contains(status) ? Kind.UNAVAILABLE : Kind.REJECTED,
         error,
         Math.max(0, Math.min(MAX_PAUSE_MS, pauseMs(retryAfter.strip(), timeMs))));
   }

@@ -28,8 +28,13 @@ final class Warnings {
       warnings.add(
           "this site has a parent: the trigger cannot consume read-only entries, and may remove others before the parent has them; consume in the parent site if it needs them");
     }
+    if (mayHaveOlderPeer(trigger)) {
+      warnings.add(
+          "a node has not confirmed the trigger; the format 'binary' waits until no node of the site runs release 0.5");
+    }
     for (Trigger other : all) {
       if (!other.equals(trigger)
+          && !Retention.applies(other.definition())
           && (consumes(trigger) || consumes(other))
           && trigger.selection().mayOverlap(other.selection())) {
         warnings.add(
@@ -40,9 +45,17 @@ final class Warnings {
     return warnings;
   }
 
-  /** Returns true if the function's primary has yet to report whether it delivers. */
-  static boolean awaitPrimary(Trigger trigger) {
-    return primary(trigger).filter(member -> !member.hasReported()).isPresent();
+  /** Returns true if a warning depends on a peer that has yet to report. */
+  static boolean awaitReports(Trigger trigger) {
+    return mayHaveOlderPeer(trigger)
+        || primary(trigger).filter(member -> !member.hasReported()).isPresent();
+  }
+
+  private static boolean mayHaveOlderPeer(Trigger trigger) {
+    return trigger.definition().getSpec().getBinary()
+        && trigger.scope.host.primaries().links().stream()
+            .anyMatch(
+                link -> link.isReachable() && !trigger.election.member(link).hasReported());
   }
 
   private static Optional<Member> primary(Trigger trigger) {

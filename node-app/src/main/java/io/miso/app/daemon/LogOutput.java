@@ -124,6 +124,8 @@ public final class LogOutput {
     context.getLogger("io.grpc.internal.ManagedChannelImpl").setLevel(Level.OFF);
     // MicroRaft warns of every step of an election. The voters log the results.
     context.getLogger("io.microraft").setLevel(Level.ERROR);
+    // Its debug log has whole requests of triggers, with the credentials of URLs and proxies.
+    context.getLogger("org.apache.hc").setLevel(Level.ERROR);
     // Logs clients rejected at the peer port, which the node logs itself.
     context.getLogger("akka.stream.impl.io.TLSActor").setLevel(Level.OFF);
     // Warns on a machine that has no network yet. Nothing here needs a hardware address.

@@ -49,6 +49,13 @@ final class AddTrigger extends TriggerChange {
   private String url = "";
 
   @Option(
+      names = "--format",
+      paramLabel = "FORMAT",
+      description =
+          "The mode of CloudEvents: 'binary' has a plain JSON body, which every framework reads, and 'structured' allows --batch. Default: structured.")
+  private @Nullable String format;
+
+  @Option(
       names = "--batch",
       paramLabel = "N",
       description = "Post arrays of up to this many events. Default: single events.")
@@ -77,7 +84,8 @@ final class AddTrigger extends TriggerChange {
   @Option(
       names = "--attempts",
       paramLabel = "N",
-      description = "An event that is rejected this often becomes a dead letter. Default: 10.")
+      description =
+          "An event that fails this often while the receiver works becomes a dead letter. Default: 10.")
   private @Nullable Integer attempts;
 
   @Option(
@@ -95,18 +103,23 @@ final class AddTrigger extends TriggerChange {
 
   @Override
   public void run() {
+    boolean isBinary = isBinary();
     String given = givenSecret();
     boolean generates = given.isEmpty() && !replaces;
     String secret = generates ? TriggerSpecs.newSecret() : given;
     TriggerResponse response = ask(
         node,
         TriggerRequest.newBuilder()
-            .setAction(replaces ? Action.REPLACE : Action.ADD)
+            .setAction(action(isBinary))
             .setName(name)
-            .setSpec(spec().setSecret(secret)));
+            .setSpec(spec(isBinary).setSecret(secret)));
     response
         .getWarningsList()
         .forEach(warning -> System.err.println(Printable.of("miso: warning: " + warning)));
+    if (format == null) {
+      System.err.println(
+          "miso: note: the format is 'structured', whose body Express and OpenFaaS's Node.js template do not parse. For such a receiver, use --format binary.");
+    }
     String result = "trigger '" + name + "' " + (replaces ? "replaced" : "added");
     output.print(
         () -> generates ? List.of(result, "secret: " + secret) : List.of(result),
@@ -116,18 +129,34 @@ final class AddTrigger extends TriggerChange {
                 : Map.of("name", name)));
   }
 
-  private TriggerSpec.Builder spec() {
+  private TriggerSpec.Builder spec(boolean isBinary) {
     return TriggerSpec.newBuilder()
         .setFunction(function)
         .setKeys(keys)
         .setObjects(objects)
         .setUrl(url)
+        .setBinary(isBinary)
         .setConsume(consumes)
         .setExisting(existing)
         .setBatch(number("--batch", batch))
         .setConcurrency(number("--concurrency", concurrency))
         .setAttempts(number("--attempts", attempts))
         .setTimeoutMs((int) Math.min(Integer.MAX_VALUE, 1_000L * number("--timeout", timeout)));
+  }
+
+  private Action action(boolean isBinary) {
+    if (isBinary) {
+      return replaces ? Action.REPLACE_BINARY : Action.ADD_BINARY;
+    }
+    return replaces ? Action.REPLACE : Action.ADD;
+  }
+
+  private boolean isBinary() {
+    try {
+      return format != null && TriggerSpecs.isBinary(format);
+    } catch (IllegalArgumentException e) {
+      throw new UserFailure.Misuse(String.valueOf(e.getMessage()));
+    }
   }
 
   /** Returns 0 for the node's default. */
@@ -148,6 +177,8 @@ final class AddTrigger extends TriggerChange {
         throw new UserFailure(secretFile + " is empty");
       }
       return secret;
+    } catch (IllegalArgumentException e) {
+      throw new UserFailure(String.valueOf(e.getMessage()), e);
     } catch (IOException e) {
       throw new UserFailure("cannot read " + secretFile + ": " + FileError.reason(e), e);
     }

@@ -88,6 +88,10 @@ final class ListTriggers implements Runnable {
           figures.getDeadLetters(),
           figures.getTrimmed(),
           each.getUrl());
+      if (each.getRemovalMs() != 0) {
+        errors.add(each.getName() + ": no longer in the configuration; its progress stays until "
+            + Instant.ofEpochMilli(each.getRemovalMs()));
+      }
       if (!figures.getLastError().isEmpty()) {
         errors.add(Printable.of(each.getName() + ": " + figures.getLastError()));
       }

@@ -14,6 +14,7 @@ import picocli.CommandLine.Option;
       TriggerCommand.Pause.class,
       TriggerCommand.Resume.class,
       TriggerCommand.Retry.class,
+      TriggerCommand.Skip.class,
       TriggerCommand.Remove.class
     })
 public final class TriggerCommand {
@@ -46,6 +47,17 @@ public final class TriggerCommand {
       change(
           discards ? Action.DISCARD : Action.RETRY,
           (discards ? "discards" : "retries") + " its dead letters");
+    }
+  }
+
+  @Command(
+      name = "skip",
+      description =
+          "Make dead letters of the failing events, so that the entries behind them continue.")
+  static final class Skip extends TriggerChange {
+    @Override
+    public void run() {
+      change(Action.SKIP, "makes dead letters of its failing events");
     }
   }
 

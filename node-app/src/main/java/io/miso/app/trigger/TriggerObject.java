@@ -1,6 +1,7 @@
 package io.miso.app.trigger;
 
 import io.miso.grpc.node.v1.TriggerStatus;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -26,6 +27,10 @@ public final class TriggerObject {
     members.put("deadLetters", trigger.getFigures().getDeadLetters());
     members.put("trimmed", trigger.getFigures().getTrimmed());
     members.put("lastError", trigger.getFigures().getLastError());
+    members.put("format", trigger.getBinary() ? "binary" : "structured");
+    if (trigger.getRemovalMs() != 0) {
+      members.put("removalAt", Instant.ofEpochMilli(trigger.getRemovalMs()).toString());
+    }
     return members;
   }
 }
