@@ -1,4 +1,4 @@
-"""Runs each receiver of examples/triggers behind real triggers, with single events and batches."""
+"""Runs each receiver of examples/triggers behind real triggers, in each format."""
 
 import base64
 import json
@@ -25,11 +25,12 @@ def new_secret() -> str:
 
 
 def check(language: str, network: Network) -> None:
-    """Two triggers deliver each sale, and a third signs with another secret."""
+    """Three triggers deliver each sale, and a fourth signs with another secret."""
     secret = new_secret()
     common = {"function": "redis", "keys": "*", "url": "http://127.0.0.1:8080/", "attempts": 1}
     triggers = {
         "batches": common | {"existing": True, "secret": secret, "batch": 8},
+        "binary": common | {"existing": True, "secret": secret, "format": "binary"},
         "single": common | {"existing": True, "secret": secret},
         "wrong": common | {"existing": True, "secret": new_secret()},
     }
@@ -48,7 +49,7 @@ def check(language: str, network: Network) -> None:
         assert receiver.poll() is None, f"the receiver in {language} has exited"
         found = node.triggers()
         figures = [(each["delivered"], each["deadLetters"]) for each in found]
-        return figures == [(SALES, 1), (SALES, 1), (0, 0)] and "401" in found[2]["lastError"]
+        return figures == [(SALES, 1)] * 3 + [(0, 0)] and "401" in found[3]["lastError"]
 
     seconds_until(is_done, f"{language} has accepted the valid sales, and no others", 3)
     booked = node.do("ledger", f"SortedSet/{DAY}/get")["value"]

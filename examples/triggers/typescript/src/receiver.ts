@@ -1,5 +1,5 @@
 // Verifies the requests of a trigger, and books their sales.
-import { type IncomingMessage, createServer } from "node:http";
+import { type IncomingHttpHeaders, type IncomingMessage, createServer } from "node:http";
 import { text } from "node:stream/consumers";
 import { Miso, MisoError } from "@miso/sdk";
 import { HTTP } from "cloudevents";
@@ -12,6 +12,15 @@ const webhook = new Webhook(process.env.WEBHOOK_SECRET!);
 const miso = await Miso.connect({ connectTimeoutMs: 60_000 });
 const days = miso.statefulObject("ledger");
 
+/** Prefers the attributes of binary mode, which also pass through a broker. */
+function signatureOf(headers: IncomingHttpHeaders): Record<string, string> {
+  return {
+    "webhook-id": String(headers["ce-id"] ?? headers["webhook-id"]),
+    "webhook-timestamp": String(headers["ce-webhooktimestamp"] ?? headers["webhook-timestamp"]),
+    "webhook-signature": String(headers["ce-webhooksignature"] ?? headers["webhook-signature"]),
+  };
+}
+
 async function receive(request: IncomingMessage): Promise<number> {
   const { method, headers } = request;
   if (method === "GET") {
@@ -22,7 +31,7 @@ async function receive(request: IncomingMessage): Promise<number> {
   }
   try {
     const body = await text(request);
-    webhook.verify(body, headers as Record<string, string>);
+    webhook.verify(body, signatureOf(headers));
     const events = [HTTP.toEvent({ headers, body })].flat();
     const sales = events.filter((event) => event.type === "io.miso.entry.added") as Sale[];
     await Promise.all(sales.map((sale) => book(days, sale)));
@@ -32,7 +41,7 @@ async function receive(request: IncomingMessage): Promise<number> {
       return 401;
     }
     console.error(`cannot book a sale: ${String(error)}`);
-    // The trigger retries after 503 without a limit. After 422, the sale becomes a dead letter.
+    // 503 asks the trigger to try again later. After 422, the sale becomes a dead letter.
     return error instanceof MisoError ? 503 : 422;
   }
 }

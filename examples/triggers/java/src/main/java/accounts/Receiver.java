@@ -6,16 +6,19 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.standardwebhooks.Webhook;
 import com.standardwebhooks.exceptions.WebhookVerificationException;
+import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.cloudevents.CloudEvent;
+import io.cloudevents.http.HttpMessageFactory;
 import io.cloudevents.jackson.JsonFormat;
 import io.miso.sdk.Miso;
 import io.miso.sdk.MisoException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.http.HttpHeaders;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executors;
 
 /** Verifies the requests of a trigger, and books their sales. */
@@ -41,15 +44,33 @@ public record Receiver(Webhook webhook, Ledger ledger) {
     server.start();
   }
 
+  /** Prefers the attributes of binary mode, which also pass through a broker. */
+  private static Map<String, List<String>> signature(Headers headers) {
+    return Map.of(
+        "webhook-id", either(headers, "ce-id", "webhook-id"),
+        "webhook-timestamp", either(headers, "ce-webhooktimestamp", "webhook-timestamp"),
+        "webhook-signature", either(headers, "ce-webhooksignature", "webhook-signature"));
+  }
+
+  private static List<String> either(Headers headers, String name, String otherwise) {
+    return headers.getOrDefault(name, headers.getOrDefault(otherwise, List.of("")));
+  }
+
+  private static List<CloudEvent> events(Headers headers, byte[] body) throws IOException {
+    return headers.containsKey("ce-id")
+        ? List.of(HttpMessageFactory.createReaderFromMultimap(headers, body).toEvent())
+        : List.of(EVENTS.readValue(body, CloudEvent[].class));
+  }
+
   private int receive(HttpExchange request) throws IOException {
     byte[] body = request.getRequestBody().readNBytes(MAX_BODY_BYTES + 1);
     if (body.length > MAX_BODY_BYTES) {
       return 413;
     }
     try {
-      HttpHeaders headers = HttpHeaders.of(request.getRequestHeaders(), (name, value) -> true);
-      webhook.verify(new String(body, UTF_8), headers.map());
-      for (CloudEvent event : EVENTS.readValue(body, CloudEvent[].class)) {
+      Headers headers = request.getRequestHeaders();
+      webhook.verify(new String(body, UTF_8), signature(headers));
+      for (CloudEvent event : events(headers, body)) {
         if (event.getType().equals("io.miso.entry.added")) {
           ledger.book(event);
         }
@@ -59,7 +80,7 @@ public record Receiver(Webhook webhook, Ledger ledger) {
       return 401;
     } catch (IOException | RuntimeException e) {
       System.err.println("cannot book a sale: " + e);
-      // The trigger retries after 503 without a limit. After 422, the sale becomes a dead letter.
+      // 503 asks the trigger to try again later. After 422, the sale becomes a dead letter.
       return e instanceof MisoException ? 503 : 422;
     }
   }
