@@ -63,6 +63,7 @@ public class BoundMiso implements Miso {
   @Override
   public void close() {
     watches.close();
+    way.order.flush();
     binding.close();
   }
 
