@@ -1,5 +1,7 @@
 package io.miso.node;
 
+import io.miso.node.function.FunctionView;
+import java.time.Duration;
 import io.miso.node.actor.Lives;
 import io.miso.node.operation.NodeLeftException;
 import io.miso.node.replication.peer.PeerReplication;
@@ -9,6 +11,9 @@ import java.util.concurrent.CompletionStage;
 /** One wait until a node has received a function's data from its peers. */
 final class InitialLoad {
   private static final long POLL_MS = 20;
+
+  /** A starting JVM with a fraction of a core can need most of this time for its first connection. */
+  private static final Duration PATIENCE_WITHOUT_STORAGE = Duration.ofMinutes(1);
 
   private final Lives lives;
   private final String function;
@@ -48,10 +53,13 @@ final class InitialLoad {
       loadingAtMs = nowMs;
       return false;
     }
-    // A holder that another peer has reported may not be connected yet, and a broken stream may
-    // reopen. A holder may also be dead, so the wait is bounded.
-    return hasSource
-        || lives.node().directory().view().holdingPeers(function).isEmpty()
-        || nowMs - loadingAtMs >= lives.settings().restore().firstRoundTimeout().toMillis();
+    Duration patience = lives.node().storage().isPresent() ? lives.settings().restore().firstRoundTimeout() : PATIENCE_WITHOUT_STORAGE;
+    return hasSource || !mayHaveUnconnectedHolder() || nowMs - loadingAtMs >= patience.toMillis();
+  }
+
+  /** Any peer reports the holders. Without a peer, only a conclusive discovery shows that there is none. */
+  private boolean mayHaveUnconnectedHolder() {
+    FunctionView view = lives.node().directory().view();
+    return view.rows().size() > 1 ? !view.holdingPeers(function).isEmpty() : lives.node().firstRound().isInconclusive();
   }
 }

@@ -18,6 +18,7 @@ public final class FirstRound {
   private final CompletableFuture<Void> over = new CompletableFuture<>();
   private final Set<Seed> unsettled = new HashSet<>();
   private int looks;
+  private volatile boolean isInconclusive;
   private Set<String> upToDate = Set.of();
 
   /** Returns a stage that completes when the round ends. It never fails. */
@@ -75,7 +76,19 @@ public final class FirstRound {
     }
   }
 
+  /** Returns true if a lookup has failed or an address has not responded in time, so that the round may have missed a running node. Thread-safe. */
+  public boolean isInconclusive() {
+    return isInconclusive;
+  }
+
+  void noteUnanswered() {
+    if (!isOver()) {
+      isInconclusive = true;
+    }
+  }
+
   public void timeOut() {
+    noteUnanswered();
     over.complete(null);
   }
 

@@ -170,6 +170,9 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
 
   private void looked(PeerFinder finder, List<Candidate> candidates, @Nullable Throwable failure) {
     notices.looked(finder, failure);
+    if (failure != null) {
+ scope.firstRound().noteUnanswered();
+}
     for (Candidate candidate : candidates) {
       dialling.found(candidate, finder.configured());
     }
@@ -195,6 +198,7 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
 
   private void startHandshakeTimer(StreamLink link) {
     later(link, scope.settings().peers().handshakeTimeout(), () -> {
+      scope.firstRound().noteUnanswered();
       if (membership.timedOut(link)) {
         startHandshakeTimer(link);
       }
