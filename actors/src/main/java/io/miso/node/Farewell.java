@@ -53,8 +53,9 @@ final class Farewell {
   CompletionStage<Done> begin() {
     CompletableFuture<Void> notice =
         lives.clock().after(SLOW_HANDOFF.toMillis(), () -> onHandoff(this::reportSlow));
-    return handOff(unconfirmed -> notice.cancel(false))
-        .thenCombine(rolesMoved(), (one, other) -> other);
+    CompletionStage<Done> copied = handOff(unconfirmed -> notice.cancel(false));
+    // A primary moves only to a peer that has its data, and a node without storage never returns to try again.
+    return hasStorage() ? copied.thenCombine(rolesMoved(), (one, other) -> other) : copied.thenCompose(done -> rolesMoved());
   }
 
   /** Refuses further operations, passes the last changes to the peers, and notifies them. The stage never fails. */
@@ -62,8 +63,13 @@ final class Farewell {
     operations.leave();
     return within("replicating pending changes", DRAIN_TIMEOUT, drained())
         .thenCompose(done ->
-            hasStorage() ? CompletableFuture.completedStage(done) : handOff(this::reportLoss))
+            hasStorage() ? CompletableFuture.completedStage(done) : handOffRest())
         .thenCompose(done -> within("notifying peers", LEAVE_TIMEOUT, said()));
+  }
+
+  /** The receiver may have changed since the rights of bounded counters were first offered. */
+  private CompletionStage<Done> handOffRest() {
+    return handOff(this::reportLoss).thenCompose(done -> within("handing over rights", DRAIN_TIMEOUT, drained(lives.current())));
   }
 
   private boolean hasStorage() {

@@ -330,11 +330,6 @@ public final class LocalOperations implements NodeOperations {
     return lives.objects().active(key);
   }
 
-  /** Returns the number of operations so far. */
-  long count() {
-    return operations.sum();
-  }
-
   BatchCalls batches() {
     return batches;
   }

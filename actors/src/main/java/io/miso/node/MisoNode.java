@@ -111,12 +111,13 @@ public final class MisoNode implements AutoCloseable, DatabaseHost, LocalNode {
     this.farewell = new Farewell(lives, operations);
     this.health = new HealthMonitor(system, lives);
     this.clients = new OpenClients(embedded);
-    this.hook = new ShutdownHook(this::close, operations::count, stopped);
+    this.hook = new ShutdownHook(this::close, stopped);
     firstRound.thenRun(this::publishHealth);
     health.repeat(this::checkHealth);
     system.every(lives.settings().functions().checkInterval(), clients::renewLeases);
     if (system.isOwn()) {
       hook.install();
+      system.every(ShutdownHook.INTERVAL, hook::noteThreads);
     }
     system.leavesWithHost(this::leave, this::stop);
     lives.over().thenRun(this::actorsStopped);

@@ -1,5 +1,9 @@
 package io.miso.node;
 
+import java.util.Arrays;
+import java.time.Duration;
+import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
@@ -15,30 +19,58 @@ import org.slf4j.LoggerFactory;
 final class ShutdownHook {
   private static final Logger LOG = LoggerFactory.getLogger(MisoNode.class);
 
-  /** The hooks of Spring Boot and Quarkus, which drain their web servers. The JVM offers no list of hooks. */
-  private static final Set<String> FRAMEWORK_HOOKS =
-      Set.of("SpringApplicationShutdownHook", "Shutdown thread");
+  /** The interval of {@link #noteThreads}. */
+  static final Duration INTERVAL = Duration.ofSeconds(1);
 
-  /** Leaves more than half of Docker's ten seconds for the handoff. */
-  private static final int MAX_BUSY_SECONDS = 4;
+  private static final String NAME = "miso-shutdown";
 
-  private final Thread thread = new Thread(this::run, "miso-shutdown");
+  /** In case a thread is mistaken for a hook, or a hook waits for the node. */
+  private static final int MAX_WAIT_SECONDS = 60;
+
+  /**
+   * The threads at a time before the shutdown. The JVM offers no list of hooks, but a hook is a thread that was created early and starts only at the shutdown.
+   *
+   * @param nextId greater than the ids of all threads that had been created
+   */
+  private record Snapshot(long nextId, Set<Long> running) {
+    private boolean isHook(Thread other) {
+      return id(other) < nextId && !running.contains(id(other)) && !other.getName().equals(NAME);
+    }
+  }
+
+  private final Thread thread = new Thread(this::run, NAME);
   private final Runnable close;
-  private final LongSupplier operations;
   private final CountDownLatch stopped = new CountDownLatch(1);
+  private volatile Snapshot earlier = new Snapshot(0, Set.of());
+  private volatile boolean isInstalled;
 
-  /** @param operations returns the number of operations that the node has served */
-  ShutdownHook(Runnable close, LongSupplier operations, CompletionStage<?> whenStopped) {
+  ShutdownHook(Runnable close, CompletionStage<?> whenStopped) {
     this.close = close;
-    this.operations = operations;
     whenStopped.thenRun(stopped::countDown);
   }
 
   void install() {
     unlessShuttingDown(() -> Runtime.getRuntime().addShutdownHook(thread));
+    isInstalled = true;
+    noteThreads();
+  }
+
+  /** Takes a snapshot, unless the hooks have started. */
+  void noteThreads() {
+    if (!isInstalled) {
+      return;
+    }
+    Thread marker = new Thread(() -> {}, NAME);
+    Snapshot now = new Snapshot(id(marker), runningThreads().map(ShutdownHook::id).collect(Collectors.toSet()));
+    unlessShuttingDown(() -> {
+      // This call is the only test for a shutdown.
+      Runtime.getRuntime().removeShutdownHook(marker);
+      earlier = now;
+    });
   }
 
   void remove() {
+    isInstalled = false;
     unlessShuttingDown(() -> Runtime.getRuntime().removeShutdownHook(thread));
   }
 
@@ -57,24 +89,33 @@ final class ShutdownHook {
 
   private void run() {
     try {
-      awaitIdleSecond();
-      for (Thread other : Thread.getAllStackTraces().keySet()) {
-        if (FRAMEWORK_HOOKS.contains(other.getName())) {
-          other.join();
-        }
-      }
+      awaitOtherHooks();
     } catch (InterruptedException e) {
       LOG.debug("interrupted while waiting for the application; closing the node now", e);
     }
     close.run();
   }
 
-  private void awaitIdleSecond() throws InterruptedException {
-    for (int second = 0; second < MAX_BUSY_SECONDS; second++) {
-      long before = operations.getAsLong();
-      if (stopped.await(1, TimeUnit.SECONDS) || operations.getAsLong() == before) {
+  /** The first second is also for a hook that is newer than the snapshot. */
+  private void awaitOtherHooks() throws InterruptedException {
+    for (int second = 0; second < MAX_WAIT_SECONDS; second++) {
+      if (stopped.await(1, TimeUnit.SECONDS) || runningThreads().noneMatch(earlier::isHook)) {
         return;
       }
     }
+  }
+
+  private static Stream<Thread> runningThreads() {
+    ThreadGroup root = Thread.currentThread().getThreadGroup();
+    while (root.getParent() != null) {
+      root = root.getParent();
+    }
+    Thread[] threads = new Thread[2 * root.activeCount()];
+    return Arrays.stream(threads, 0, root.enumerate(threads));
+  }
+
+  @SuppressWarnings("deprecation") // JDK 17 has no threadId
+  private static long id(Thread thread) {
+    return thread.getId();
   }
 }

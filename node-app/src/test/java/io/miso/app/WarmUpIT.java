@@ -155,4 +155,12 @@ final class WarmUpIT {
       assertThat(daemon.output()).doesNotContain("warming up");
     }
   }
+
+  @Test
+  void byDefault_aDaemonIsReadyWithoutAWarmUp() {
+    try (MisoProcess daemon = node("", Map.of())) {
+      daemon.awaitOutput("is ready");
+      assertThat(daemon.output()).doesNotContain("warming up");
+    }
+  }
 }

@@ -1,5 +1,8 @@
 package io.miso.testing;
 
+import java.util.concurrent.CompletionStage;
+import io.miso.node.simulation.SimulatedNode;
+import io.miso.sdk.BoundedCounter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -52,6 +55,23 @@ final class InstanceLifeCycleTest {
   }
 
   @Test
+  void instanceWhoseSeedIsSlow_isNotLoadedBeforeItResponds() {
+    fill(0);
+    nodes.cluster().pause(0);
+    SimulatedNode added = nodes.cluster().node(nodes.add());
+    nodes.miso(3, "shop");
+    CompletionStage<Integer> loaded;
+    // The lock keeps the open wait from advancing the time by itself.
+    synchronized (nodes.cluster()) {
+    loaded = added.whenLoaded("shop").thenApply(done -> added.copies("shop"));
+    nodes.advance(Duration.ofSeconds(20));
+    nodes.cluster().resume(0);
+    }
+
+    assertThat(nodes.cluster().await(loaded)).isEqualTo(OBJECTS);
+  }
+
+  @Test
   void replacingEveryInstance_withoutWaiting_keepsEveryWrite() {
     for (int old = 0; old < 3; old++) {
       nodes.miso(nodes.add(), "shop");
@@ -75,12 +95,15 @@ final class InstanceLifeCycleTest {
   void instancesThatStopTogether_doNotRelyOnEachOther() {
     fill(0);
     fill(1);
+    stock(0).add(3);
+    stock(1).add(4);
     SimulatedCluster cluster = nodes.cluster();
     cluster.await(cluster.call(
         () -> cluster.node(0).leave().runAfterBoth(cluster.node(1).leave(), () -> {})));
     nodes.crash(0);
     nodes.crash(1);
 
+    assertThat(stock(2).getRights()).isEqualTo(7);
     assertAllAre(2, 2);
   }
 
@@ -149,6 +172,10 @@ final class InstanceLifeCycleTest {
   void unknownSetting_isRefused() {
     assertThatThrownBy(() -> SimulatedCluster.of(1, 1, Map.of("mios.memory", "1 MB")))
         .hasMessageContaining("unknown setting 'mios'");
+  }
+
+  private BoundedCounter stock(int node) {
+    return nodes.miso(node, "store").statefulObject().getBoundedCounter("stock");
   }
 
   private void fill(int node) {

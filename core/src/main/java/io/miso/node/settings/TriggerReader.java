@@ -73,7 +73,7 @@ final class TriggerReader extends SectionReader {
     }
     long timeoutMs = optional(path + ".timeout", this::positive, Duration.ZERO).toMillis();
     if (timeoutMs > 0
-        && timeoutMs < 1_000
+        && timeoutMs < 100
         && SettingsReview.lacksUnit(miso.getValue(path + ".timeout"))) {
       // The command line reads such a number as seconds. As milliseconds, it would fail every
       // request.

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  */
 public final class Handoff {
   /** How long a node without storage waits for a peer to reconnect, or to agree to keep a function. */
-  static final long PEER_WAIT_MS = 3_000;
+  static final long PEER_WAIT_MS = 5_000;
 
   /** How long a round waits for a copy that is not the only one: the data is on this node's disk, or on another peer. */
   static final long SPARE_COPY_MS = 5_000;
@@ -42,6 +42,9 @@ public final class Handoff {
     /** Returns the node of the parent site that receives a function from this node, if there is one. */
     Optional<NodeId> parent(String function);
 
+    /** Returns false for a node of the parent site that may receive only some objects or keys. */
+    boolean takesEverything(NodeId peer);
+
     /** Publishes that this node is leaving, and which peers should keep its functions. */
     void announce(Map<String, NodeId> keepers);
 
@@ -58,8 +61,11 @@ public final class Handoff {
   private final class Transfer {
     private final String function;
 
-    /** The peers that are full, or have ignored the request to keep the function. */
+    /** The peers that have had no room in this round. */
     private final Set<NodeId> unable = new HashSet<>();
+
+    /** The peers that have not agreed in time to keep the function. They still receive it if they agree later. */
+    private final Set<NodeId> silent = new HashSet<>();
 
     private final Set<NodeId> sending = new HashSet<>();
     private final Set<NodeId> confirmed = new HashSet<>();
@@ -72,7 +78,15 @@ public final class Handoff {
     }
 
     private boolean isOnPeer() {
-      return confirmed.stream().anyMatch(Handoff.this::stays);
+      return confirmed.stream().anyMatch(peer -> stays(peer) && host.takesEverything(peer));
+    }
+
+    private void beginRound() {
+      if (!confirmed.isEmpty()) {
+        waitingSinceMs = host.nowMs();
+      }
+      confirmed.clear();
+      unable.clear();
     }
 
     /** Starts the deliveries that are due. Returns true if the round has to wait for this function. */
@@ -82,13 +96,14 @@ public final class Handoff {
           .filter(this::isCandidate)
           .toList();
       receivers.forEach(this::send);
-      if (!receivers.isEmpty()) {
+      boolean hasReceiver = receivers.stream().anyMatch(host::takesEverything);
+      if (hasReceiver) {
         waitingSinceMs = host.nowMs();
       }
       if (hasStorage || isOnPeer()) {
         return !confirmed.containsAll(receivers) && host.nowMs() - roundStartMs < SPARE_COPY_MS;
       }
-      return host.nowMs() < deadlineMs && (!receivers.isEmpty() || seekKeeper());
+      return host.nowMs() < deadlineMs && (hasReceiver || seekKeeper() || !confirmed.containsAll(receivers));
     }
 
     private boolean isCandidate(NodeId peer) {
@@ -114,15 +129,15 @@ public final class Handoff {
     private boolean seekKeeper() {
       boolean isOverdue = host.nowMs() - waitingSinceMs >= PEER_WAIT_MS;
       NodeId asked = keepers.get(function);
-      if (asked != null && isCandidate(asked)) {
+      if (asked != null && isCandidate(asked) && !silent.contains(asked)) {
         if (!isOverdue) {
           return true;
         }
-        unable.add(asked);
+        silent.add(asked);
       }
       List<NodeId> others = Stream.concat(
               host.view().holdingPeers(function).stream(), host.view().rows().keySet().stream())
-          .filter(peer -> stays(peer) && !unable.contains(peer))
+          .filter(peer -> stays(peer) && !unable.contains(peer) && !silent.contains(peer))
           .toList();
       Optional<NodeId> next = others.stream().filter(host::isReachable).findFirst();
       if (next.isEmpty()) {
@@ -159,7 +174,7 @@ public final class Handoff {
     round++;
     roundStartMs = host.nowMs();
     host.functions().forEach(function -> transfers.computeIfAbsent(function, Transfer::new));
-    transfers.values().forEach(transfer -> transfer.confirmed.clear());
+    transfers.values().forEach(Transfer::beginRound);
     poll(ended);
   }
 

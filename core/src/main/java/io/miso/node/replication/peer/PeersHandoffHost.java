@@ -1,5 +1,8 @@
 package io.miso.node.replication.peer;
 
+import io.miso.node.replication.stream.PeerIdentity;
+import io.miso.node.site.SiteLink;
+import io.miso.node.site.Prefixes;
 import io.miso.node.function.FunctionView;
 import io.miso.node.function.FunctionsCore;
 import io.miso.node.function.UplinkState;
@@ -47,6 +50,13 @@ record PeersHandoffHost(
             scope.directory().topology().connections().uplinkTo(SiteNames.PARENT))
         .filter(uplink -> uplink.functions().contains(function))
         .map(UplinkState::node);
+  }
+
+  @Override
+  public boolean takesEverything(NodeId peer) {
+    PeerIdentity identity = table.identity(peer);
+    SiteLink uplink = identity == null ? null : identity.uplink();
+    return uplink == null || uplink.grant().writable().equals(Prefixes.ALL);
   }
 
   @Override

@@ -201,7 +201,7 @@ public final class PeerRights {
           ids(answer.getUnreachableList()), peer.identity().id());
       remoteNodes.setReachable(ids(answer.getReachableList()), peer.identity().id());
       peer.rights().answered(answer);
-    } else {
+    } else if (!scope.directory().view().ownRow().getIsLeaving()) {
       scope
           .objects()
           .offered(
