@@ -3,8 +3,6 @@ package io.miso.testing.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import io.miso.node.Effort;
-import io.miso.node.SeededCases;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
@@ -23,10 +21,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class OperatorSimTest {
   private static final String ACTIONS = System.getProperty("miso.actions", "");
   private static final int MIN_REQUIRED_WRITES = 20;
-  private static final int CASES = Effort.of("miso.cases", 8, 60);
+  private static final int CASES =
+      Integer.getInteger("miso.cases", Boolean.getBoolean("miso.thorough") ? 60 : 8);
 
   static LongStream seeds() {
-    return SeededCases.seeds(CASES);
+    Long only = Long.getLong("miso.seed");
+    return only == null ? LongStream.rangeClosed(1, CASES) : LongStream.of(only);
   }
 
   @ParameterizedTest(name = "seed {0}")
