@@ -1,6 +1,7 @@
 package io.miso.node;
 
 import io.miso.crdt.Crdt;
+import io.miso.grpc.node.v1.ActorStatus;
 import io.miso.grpc.node.v1.PrimaryStatus;
 import io.miso.grpc.node.v1.SetAsideRequest;
 import io.miso.grpc.node.v1.SetAsideResponse;
@@ -283,6 +284,11 @@ final class EmbeddedOperations implements NodeOperations {
   @Override
   public CompletionStage<TriggerResponse> trigger(TriggerRequest request) {
     return node.trigger(request);
+  }
+
+  @Override
+  public CompletionStage<ActorStatus> actors() {
+    return callbacks.relay(node.actors());
   }
 
   @Override

@@ -54,22 +54,26 @@ final class Farewell {
     CompletableFuture<Void> notice =
         lives.clock().after(SLOW_HANDOFF.toMillis(), () -> onHandoff(this::reportSlow));
     CompletionStage<Done> copied = handOff(unconfirmed -> notice.cancel(false));
-    // A primary moves only to a peer that has its data, and a node without storage never returns to try again.
-    return hasStorage() ? copied.thenCombine(rolesMoved(), (one, other) -> other) : copied.thenCompose(done -> rolesMoved());
+    // A primary moves only to a peer that has its data, and a node without storage never returns to
+    // try again.
+    return hasStorage()
+        ? copied.thenCombine(rolesMoved(), (one, other) -> other)
+        : copied.thenCompose(done -> rolesMoved());
   }
 
   /** Refuses further operations, passes the last changes to the peers, and notifies them. The stage never fails. */
   CompletionStage<Done> finish() {
     operations.leave();
     return within("replicating pending changes", DRAIN_TIMEOUT, drained())
-        .thenCompose(done ->
-            hasStorage() ? CompletableFuture.completedStage(done) : handOffRest())
+        .thenCompose(done -> hasStorage() ? CompletableFuture.completedStage(done) : handOffRest())
         .thenCompose(done -> within("notifying peers", LEAVE_TIMEOUT, said()));
   }
 
   /** The receiver may have changed since the rights of bounded counters were first offered. */
   private CompletionStage<Done> handOffRest() {
-    return handOff(this::reportLoss).thenCompose(done -> within("handing over rights", DRAIN_TIMEOUT, drained(lives.current())));
+    return handOff(this::reportLoss)
+        .thenCompose(
+            done -> within("handing over rights", DRAIN_TIMEOUT, drained(lives.current())));
   }
 
   private boolean hasStorage() {

@@ -1,10 +1,10 @@
 package io.miso.node;
 
-import io.miso.node.function.FunctionView;
-import java.time.Duration;
 import io.miso.node.actor.Lives;
+import io.miso.node.function.FunctionView;
 import io.miso.node.operation.NodeLeftException;
 import io.miso.node.replication.peer.PeerReplication;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -53,13 +53,17 @@ final class InitialLoad {
       loadingAtMs = nowMs;
       return false;
     }
-    Duration patience = lives.node().storage().isPresent() ? lives.settings().restore().firstRoundTimeout() : PATIENCE_WITHOUT_STORAGE;
+    Duration patience = lives.node().storage().isPresent()
+        ? lives.settings().restore().firstRoundTimeout()
+        : PATIENCE_WITHOUT_STORAGE;
     return hasSource || !mayHaveUnconnectedHolder() || nowMs - loadingAtMs >= patience.toMillis();
   }
 
   /** Any peer reports the holders. Without a peer, only a conclusive discovery shows that there is none. */
   private boolean mayHaveUnconnectedHolder() {
     FunctionView view = lives.node().directory().view();
-    return view.rows().size() > 1 ? !view.holdingPeers(function).isEmpty() : lives.node().firstRound().isInconclusive();
+    return view.rows().size() > 1
+        ? !view.holdingPeers(function).isEmpty()
+        : lives.node().firstRound().isInconclusive();
   }
 }

@@ -1,6 +1,7 @@
 package io.miso.node;
 
 import io.miso.crdt.Crdt;
+import io.miso.grpc.node.v1.ActorStatus;
 import io.miso.grpc.node.v1.PrimaryStatus;
 import io.miso.grpc.node.v1.SetAsideRequest;
 import io.miso.grpc.node.v1.SetAsideResponse;
@@ -16,6 +17,7 @@ import io.miso.node.engine.replica.Operation;
 import io.miso.node.engine.replica.Reply;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.watch.Watch;
+import io.miso.node.function.DiscoveryCommand;
 import io.miso.node.function.FunctionUse;
 import io.miso.node.operation.BatchOutcome;
 import io.miso.node.operation.BatchStep;
@@ -758,7 +760,7 @@ public final class LocalOperations implements NodeOperations {
       return left();
     }
     CompletableFuture<Boolean> reply = new CompletableFuture<>();
-    lives.functions().tell(functions -> functions.register(function, pod, nodeName, nodeIp, reply));
+    lives.functions().tell(new DiscoveryCommand.Register(function, pod, nodeName, nodeIp, reply));
     return reply;
   }
 
@@ -768,14 +770,14 @@ public final class LocalOperations implements NodeOperations {
       return left();
     }
     CompletableFuture<Boolean> reply = new CompletableFuture<>();
-    lives.functions().tell(functions -> functions.unregister(function, pod, reply));
+    lives.functions().tell(new DiscoveryCommand.Unregister(function, pod, reply));
     return reply;
   }
 
   @Override
   public void instanceGone(String function, String pod) {
     if (!switches.leaving) {
-      lives.functions().tell(functions -> functions.instanceGone(function, pod));
+      lives.functions().tell(new DiscoveryCommand.InstanceGone(function, pod));
     }
   }
 
@@ -808,6 +810,11 @@ public final class LocalOperations implements NodeOperations {
   @Override
   public CompletionStage<TriggerResponse> trigger(TriggerRequest request) {
     return switches.leaving ? left() : lives.triggers().serve(request);
+  }
+
+  @Override
+  public CompletionStage<ActorStatus> actors() {
+    return switches.leaving ? left() : lives.actors();
   }
 
   @Override

@@ -1,14 +1,13 @@
 package io.miso.node;
 
-import java.util.Arrays;
 import java.time.Duration;
-import java.util.stream.Stream;
-import java.util.stream.Collectors;
+import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,7 +33,9 @@ final class ShutdownHook {
    */
   private record Snapshot(long nextId, Set<Long> running) {
     private boolean isHook(Thread other) {
-      return id(other) < nextId && !running.contains(id(other)) && !other.getName().equals(NAME);
+      return id(other) < nextId
+          && !running.contains(id(other))
+          && !other.getName().equals(NAME);
     }
   }
 
@@ -61,7 +62,8 @@ final class ShutdownHook {
       return;
     }
     Thread marker = new Thread(() -> {}, NAME);
-    Snapshot now = new Snapshot(id(marker), runningThreads().map(ShutdownHook::id).collect(Collectors.toSet()));
+    Snapshot now = new Snapshot(
+        id(marker), runningThreads().map(ShutdownHook::id).collect(Collectors.toSet()));
     unlessShuttingDown(() -> {
       // This call is the only test for a shutdown.
       Runtime.getRuntime().removeShutdownHook(marker);

@@ -1,12 +1,11 @@
 package io.miso.testing;
 
-import java.util.concurrent.CompletionStage;
-import io.miso.node.simulation.SimulatedNode;
-import io.miso.sdk.BoundedCounter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miso.node.simulation.SimulatedCluster;
+import io.miso.node.simulation.SimulatedNode;
+import io.miso.sdk.BoundedCounter;
 import io.miso.sdk.Miso;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.PNCounter;
@@ -14,6 +13,7 @@ import io.miso.sdk.Watcher;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
@@ -63,9 +63,9 @@ final class InstanceLifeCycleTest {
     CompletionStage<Integer> loaded;
     // The lock keeps the open wait from advancing the time by itself.
     synchronized (nodes.cluster()) {
-    loaded = added.whenLoaded("shop").thenApply(done -> added.copies("shop"));
-    nodes.advance(Duration.ofSeconds(20));
-    nodes.cluster().resume(0);
+      loaded = added.whenLoaded("shop").thenApply(done -> added.copies("shop"));
+      nodes.advance(Duration.ofSeconds(20));
+      nodes.cluster().resume(0);
     }
 
     assertThat(nodes.cluster().await(loaded)).isEqualTo(OBJECTS);

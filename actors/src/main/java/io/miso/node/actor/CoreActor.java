@@ -34,11 +34,13 @@ import org.jspecify.annotations.Nullable;
  * timers, which create a logger by a stack walk when an actor's first timer fires. For the actor of
  * a CRDT, which often lives only for seconds, that would cost more than all its other work.
  */
-public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<M> {
+public sealed class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<M>
+    permits StatefulObjectActor, CrdtActor, FunctionDiscoveryActor {
 
   /**
-   * Messages to a stopped actor are dropped silently: a dead letter would only name a lambda.
+   * The address of an actor.
    *
+   * @param stopped set if further messages are dropped silently, because a dead letter would only name a lambda
    * @param inbox null unless the actor shares its work with an event loop
    */
   private record ActorMailbox<M>(
@@ -70,7 +72,7 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
    * A timer, which is also the message sent when it fires. It is ignored if it has been replaced or
    * cancelled by then.
    */
-  private static final class Timer<M> {
+  private static final class Timer<M> implements DeadLetterSuppression {
     private final Object name;
     private final M message;
     private final @Nullable Duration interval;
@@ -81,6 +83,11 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
       this.name = name;
       this.message = message;
       this.interval = interval;
+    }
+
+    @Override
+    public String toString() {
+      return "timer of " + message;
     }
   }
 
@@ -100,6 +107,11 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
   private long started;
 
   private boolean stopping;
+
+  /** Creates an actor with a protocol of named messages. */
+  CoreActor(ActorContext<M> context, Function<Runner<M>, Core<M>> start) {
+    this(context, start, new ActorMailbox<>(context.getSelf(), new AtomicBoolean(), null), null);
+  }
 
   private CoreActor(
       ActorContext<M> context,
@@ -150,6 +162,15 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
     return new ActorMailbox<>(actor, stopped, null);
   }
 
+  /** Starts the behaviour of a protocol. Its failure also fails the parent. */
+  static <M> Mailbox<M> startVital(
+      ActorContext<?> parent, String name, Class<M> protocol, Function<Runner<M>, Core<M>> start) {
+    ActorRef<M> actor = parent.spawn(
+        ProtocolBehaviors.of(protocol, start), name, DispatcherSelector.sameAsParent());
+    parent.watch(actor);
+    return mailbox(actor);
+  }
+
   /** Stops a child actor without failing the parent. */
   public static void stop(ActorContext<?> parent, Mailbox<?> started) {
     ActorRef<?> actor = ((ActorMailbox<?>) started).actor();
@@ -164,6 +185,10 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
 
   @Override
   public Behavior<M> receive(TypedActorContext<M> same, M message) {
+    if (message instanceof ActorTree.Describe describe) {
+      describe.answer(context, this, core.subject());
+      return this;
+    }
     LoopInbox inbox = self.inbox();
     if (inbox == null) {
       return dispatch(message) ? this : Behaviors.stopped();
@@ -232,7 +257,7 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
       return this;
     }
     if (signal instanceof PostStop) {
-      self.stopped().set(true);
+      self.stopped().set(getClass() == CoreActor.class);
       if (self.inbox() != null) {
         self.inbox().close();
       }
@@ -331,6 +356,12 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
   @Override
   public <N> Mailbox<N> startVital(String name, Function<Runner<N>, Core<N>> other) {
     return startVital(context, numbered(name), other);
+  }
+
+  @Override
+  public <N> Mailbox<N> startVital(
+      String name, Class<N> protocol, Function<Runner<N>, Core<N>> other) {
+    return startVital(context, numbered(name), protocol, other);
   }
 
   @Override

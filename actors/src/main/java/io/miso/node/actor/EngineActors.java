@@ -2,6 +2,7 @@ package io.miso.node.actor;
 
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
+import io.miso.node.function.DiscoveryCommand;
 import io.miso.node.runtime.Core;
 import io.miso.node.runtime.EventLoop;
 import io.miso.node.runtime.Mailbox;
@@ -66,5 +67,11 @@ public final class EngineActors implements Life.Host {
     Executor loop = threads == null ? null : task -> threads.ofPeers().tryExecute(task);
     return CoreActor.startVital(
         context, name + suffix, core, DispatcherSelector.sameAsParent(), loop);
+  }
+
+  @Override
+  public Mailbox<DiscoveryCommand> startDiscovery(
+      Function<Runner<DiscoveryCommand>, Core<DiscoveryCommand>> core) {
+    return CoreActor.startVital(context, "functions" + suffix, DiscoveryCommand.class, core);
   }
 }

@@ -5,6 +5,7 @@ import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.node.discovery.AkkaDetector;
 import io.miso.node.engine.Engine;
 import io.miso.node.engine.object.EngineScope;
+import io.miso.node.function.DiscoveryCommand;
 import io.miso.node.function.FunctionScope;
 import io.miso.node.function.FunctionsCore;
 import io.miso.node.membership.NodesCore;
@@ -14,7 +15,9 @@ import io.miso.node.recovery.RecoveryScope;
 import io.miso.node.relay.Router;
 import io.miso.node.replication.PeerScope;
 import io.miso.node.replication.peer.PeersCore;
+import io.miso.node.runtime.Core;
 import io.miso.node.runtime.Mailbox;
+import io.miso.node.runtime.Runner;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -28,11 +31,16 @@ public record Life(
     Router router,
     Mailbox<Consumer<RecoveryCore>> recovery,
     Mailbox<Consumer<PeersCore>> peers,
-    Mailbox<Consumer<FunctionsCore>> functions,
+    Mailbox<DiscoveryCommand> functions,
     Mailbox<Consumer<NodesCore>> nodes) {
 
   /** Runs the cores: as actors, or on the virtual clock of a simulation. */
-  interface Host extends Engine.Host, Router.Host {}
+  interface Host extends Engine.Host, Router.Host {
+    default Mailbox<DiscoveryCommand> startDiscovery(
+        Function<Runner<DiscoveryCommand>, Core<DiscoveryCommand>> core) {
+      return startVital("functions", core);
+    }
+  }
 
   /**
    * Starts the actors.
@@ -43,7 +51,7 @@ public record Life(
       NodeAssembly node,
       EngineScope scope,
       Host host,
-      Function<FunctionRow, CompletionStage<Mailbox<Consumer<FunctionsCore>>>> forgotten) {
+      Function<FunctionRow, CompletionStage<Mailbox<DiscoveryCommand>>> forgotten) {
     Engine objects = new Engine(scope, node.uses(), host);
     objects.load(node.kept().copies().take());
     return around(
@@ -60,14 +68,13 @@ public record Life(
       Router router,
       NodeAssembly node,
       Host host,
-      Function<FunctionRow, CompletionStage<Mailbox<Consumer<FunctionsCore>>>> forgotten) {
+      Function<FunctionRow, CompletionStage<Mailbox<DiscoveryCommand>>> forgotten) {
     CompletableFuture<Mailbox<Consumer<NodesCore>>> discovery = new CompletableFuture<>();
     PeerScope ofPeers = peerScope(node, objects);
     Mailbox<Consumer<PeersCore>> peers = host.startVital(
         "peers", PeersCore.of(ofPeers, node.replication().table(), listeners(discovery)));
     router.attach(node.id(), node.primaries(), peers);
-    Mailbox<Consumer<FunctionsCore>> functions = host.startVital(
-        "functions",
+    Mailbox<DiscoveryCommand> functions = host.startDiscovery(
         FunctionsCore.of(functionScope(node, objects), listeners(node, objects, peers, forgotten)));
     Mailbox<Consumer<RecoveryCore>> recovery = host.startVital(
         "recovery",
@@ -80,8 +87,8 @@ public record Life(
         .started(
             peers,
             ofPeers,
-            function -> functions.tell(all -> all.held(function)),
-            function -> functions.tell(all -> all.released(function)));
+            function -> functions.tell(new DiscoveryCommand.Held(function)),
+            function -> functions.tell(new DiscoveryCommand.Released(function)));
     return new Life(node, objects, router, recovery, peers, functions, nodes);
   }
 
@@ -130,7 +137,7 @@ public record Life(
       NodeAssembly node,
       Engine objects,
       Mailbox<Consumer<PeersCore>> peers,
-      Function<FunctionRow, CompletionStage<Mailbox<Consumer<FunctionsCore>>>> forgotten) {
+      Function<FunctionRow, CompletionStage<Mailbox<DiscoveryCommand>>> forgotten) {
     return new FunctionsCore.Listeners(
         (function, handedOver) -> peers.tell(all -> all.handOver(function, handedOver)),
         objects::unrestore,
@@ -144,7 +151,7 @@ public record Life(
       Engine objects,
       Mailbox<Consumer<PeersCore>> peers,
       PeersCore.Listeners overlay,
-      Mailbox<Consumer<FunctionsCore>> functions) {
+      Mailbox<DiscoveryCommand> functions) {
     return new RecoveryScope(
         node.settings(),
         node.clock(),
@@ -156,14 +163,14 @@ public record Life(
         node.setAside(),
         peers,
         overlay,
-        () -> functions.tell(FunctionsCore::changeId));
+        () -> functions.tell(new DiscoveryCommand.ChangeId()));
   }
 
   private static OverlayScope overlayScope(
       NodeAssembly node,
       Mailbox<Consumer<RecoveryCore>> recovery,
       Mailbox<Consumer<PeersCore>> peers,
-      Mailbox<Consumer<FunctionsCore>> functions) {
+      Mailbox<DiscoveryCommand> functions) {
     return new OverlayScope(
         node.id(),
         node.incarnation(),

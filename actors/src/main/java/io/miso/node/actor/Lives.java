@@ -1,9 +1,10 @@
 package io.miso.node.actor;
 
+import io.miso.grpc.node.v1.ActorStatus;
 import io.miso.node.engine.Engine;
 import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.table.CrdtTable;
-import io.miso.node.function.FunctionsCore;
+import io.miso.node.function.DiscoveryCommand;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
@@ -68,7 +69,7 @@ public final class Lives {
     return current.objects();
   }
 
-  public Mailbox<Consumer<FunctionsCore>> functions() {
+  public Mailbox<DiscoveryCommand> functions() {
     return current.functions();
   }
 
@@ -78,6 +79,11 @@ public final class Lives {
 
   public Triggers triggers() {
     return triggers;
+  }
+
+  /** Returns the tree of the node's running actors. */
+  public CompletionStage<ActorStatus> actors() {
+    return new ActorTree(clock()).describe("node", guardian::tell);
   }
 
   void next(Life life) {

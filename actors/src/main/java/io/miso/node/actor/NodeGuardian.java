@@ -12,7 +12,7 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import com.typesafe.config.Config;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.node.engine.object.EngineScope;
-import io.miso.node.function.FunctionsCore;
+import io.miso.node.function.DiscoveryCommand;
 import io.miso.node.membership.NodesCore;
 import io.miso.node.recovery.EarlierLives;
 import io.miso.node.recovery.RecoveryCore;
@@ -24,7 +24,6 @@ import io.miso.node.trigger.Webhooks;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   /** The guardian's messages. */
-  sealed interface Command {}
+  sealed interface Command permits Leave, Stop, Forgotten, Quiet, Settled, ActorTree.Describe {}
 
   /** The node is shutting down, and must not connect under another id. */
   record Leave() implements Command {}
@@ -44,8 +43,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   /** Stops all actors of the node. */
   record Stop() implements Command {}
 
-  private record Forgotten(
-      FunctionRow ran, CompletableFuture<Mailbox<Consumer<FunctionsCore>>> successor)
+  private record Forgotten(FunctionRow ran, CompletableFuture<Mailbox<DiscoveryCommand>> successor)
       implements Command {}
 
   /** Sent once a previous identity is no longer in use. */
@@ -126,6 +124,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
         .onMessage(Forgotten.class, this::onForgotten)
         .onMessage(Quiet.class, this::onQuiet)
         .onMessage(Settled.class, this::onSettled)
+        .onMessage(ActorTree.Describe.class, this::onDescribe)
         .onSignal(PostStop.class, signal -> onPostStop())
         .build();
   }
@@ -178,6 +177,11 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     return this;
   }
 
+  private Behavior<Command> onDescribe(ActorTree.Describe message) {
+    message.answer(getContext(), this, "");
+    return this;
+  }
+
   private Behavior<Command> onPostStop() {
     lives.end();
     return this;
@@ -192,9 +196,9 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   }
 
   /** Called from the thread of function discovery. */
-  private static CompletionStage<Mailbox<Consumer<FunctionsCore>>> forgotten(
+  private static CompletionStage<Mailbox<DiscoveryCommand>> forgotten(
       ActorRef<Command> self, FunctionRow ran) {
-    CompletableFuture<Mailbox<Consumer<FunctionsCore>>> successor = new CompletableFuture<>();
+    CompletableFuture<Mailbox<DiscoveryCommand>> successor = new CompletableFuture<>();
     self.tell(new Forgotten(ran, successor));
     return successor;
   }

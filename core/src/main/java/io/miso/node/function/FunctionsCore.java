@@ -3,6 +3,7 @@ package io.miso.node.function;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.replication.v1.SiteRecord;
+import io.miso.node.function.DiscoveryCommand.HandedOver;
 import io.miso.node.function.OwnRow.Registration;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.LimitException;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * The state machine of function discovery. It writes this node's membership record, merges the
  * records of other nodes from any source, and publishes them as a {@link FunctionView}.
  */
-public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
+public final class FunctionsCore implements Core<DiscoveryCommand> {
   /**
    * Callbacks that run while a change is handled.
    *
@@ -41,14 +42,11 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
       Consumer<String> ended,
       Predicate<String> holds,
       Consumer<NodeId> gone,
-      Function<FunctionRow, CompletionStage<Mailbox<Consumer<FunctionsCore>>>> forgotten) {}
-
-  /** The timeout for sending a function's pending changes. */
-  private record HandoverTimeout(String function, long ending) {}
+      Function<FunctionRow, CompletionStage<Mailbox<DiscoveryCommand>>> forgotten) {}
 
   private final FunctionScope scope;
   private final Listeners listeners;
-  private final Runner<Consumer<FunctionsCore>> runner;
+  private final Runner<DiscoveryCommand> runner;
   private final OwnRow own;
   private final FunctionRows rows;
   private final Endings endings = new Endings();
@@ -58,10 +56,9 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
    * The state machine that continues under a new id. This one
    * then only completes the endings in progress, so that every caller gets a response.
    */
-  private @Nullable CompletionStage<Mailbox<Consumer<FunctionsCore>>> successor;
+  private @Nullable CompletionStage<Mailbox<DiscoveryCommand>> successor;
 
-  private FunctionsCore(
-      FunctionScope scope, Listeners listeners, Runner<Consumer<FunctionsCore>> runner) {
+  private FunctionsCore(FunctionScope scope, Listeners listeners, Runner<DiscoveryCommand> runner) {
     this.scope = scope;
     this.listeners = listeners;
     this.runner = runner;
@@ -73,7 +70,7 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
     if (scope.directory().hadSiteTombstones()) {
       own.setHasSiteTombstones();
     }
-    scope.failover().onChange(() -> runner.tell(FunctionsCore::orderedChanged));
+    scope.failover().onChange(() -> runner.tell(new DiscoveryCommand.FailoverChanged()));
     own.setOrdered(scope.failover().names());
     this.rows = new FunctionRows(
         scope.directory().view(),
@@ -90,19 +87,20 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
             listeners.gone(),
             () -> forgotten = true),
         scope.uses().now());
-    runner.tellEvery("check", scope.settings().functions().checkInterval(), FunctionsCore::check);
-    scope.uses().onActivated(function -> runner.tell(functions -> functions.used(function)));
+    runner.tellEvery(
+        "check", scope.settings().functions().checkInterval(), new DiscoveryCommand.Check());
+    scope.uses().onActivated(function -> runner.tell(new DiscoveryCommand.Used(function)));
     scope.strategy().deliverTo(new Receiver());
   }
 
-  public static Function<Runner<Consumer<FunctionsCore>>, Core<Consumer<FunctionsCore>>> of(
+  public static Function<Runner<DiscoveryCommand>, Core<DiscoveryCommand>> of(
       FunctionScope scope, Listeners listeners) {
     return runner -> new FunctionsCore(scope, listeners, runner);
   }
 
   @Override
-  public void handle(Consumer<FunctionsCore> message) {
-    message.accept(this);
+  public void handle(DiscoveryCommand message) {
+    message.applyTo(this);
   }
 
   private void publish(FunctionView view) {
@@ -110,12 +108,12 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
     scope.directory().publish(view);
   }
 
-  private void orderedChanged() {
+  void orderedChanged() {
     publishIf(own.setOrdered(scope.failover().names()));
   }
 
   /** Handles the first call of a function since its lease ended. */
-  private void used(String function) {
+  void used(String function) {
     if (successor == null) {
       endings.over(function);
       publishIf(own.used(function));
@@ -123,7 +121,7 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
   }
 
   /** Records that this node now has state of a function. */
-  public void held(String function) {
+  void held(String function) {
     publishIf(own.held(function));
   }
 
@@ -131,20 +129,20 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
    * Records that the last replica of a function was dropped. The message for a concurrently created
    * replica may arrive before or after this one, so the current state is checked again.
    */
-  public void released(String function) {
+  void released(String function) {
     publishIf(!listeners.holds().test(function) && own.released(function));
   }
 
   /**
    * Registers an instance. The reply is true if it is new, or a {@link LimitException} at a limit.
    */
-  public void register(
+  void register(
       String function,
       String pod,
       String nodeName,
       String nodeIp,
       CompletableFuture<Boolean> reply) {
-    if (isHandedOn(next -> next.register(function, pod, nodeName, nodeIp, reply))) {
+    if (isHandedOn(new DiscoveryCommand.Register(function, pod, nodeName, nodeIp, reply))) {
       return;
     }
     Optional<FunctionUse> use = scope.uses().local(function);
@@ -173,8 +171,8 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
    * Unregisters an instance. The reply is true if it was registered. For the last instance, the
    * reply waits until the function's pending changes are sent.
    */
-  public void unregister(String function, String pod, CompletableFuture<Boolean> reply) {
-    if (isHandedOn(next -> next.unregister(function, pod, reply))) {
+  void unregister(String function, String pod, CompletableFuture<Boolean> reply) {
+    if (isHandedOn(new DiscoveryCommand.Unregister(function, pod, reply))) {
       return;
     }
     if (!own.unregister(function, pod)) {
@@ -189,7 +187,7 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // sending a message does not fail
-  private boolean isHandedOn(Consumer<FunctionsCore> message) {
+  private boolean isHandedOn(DiscoveryCommand message) {
     if (successor != null) {
       successor.thenAccept(next -> next.tell(message));
     }
@@ -197,13 +195,13 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
   }
 
   /** Announces that this node is shutting down, and which peers should keep its functions. */
-  public void setLeaving(Map<String, NodeId> keepers) {
+  void setLeaving(Map<String, NodeId> keepers) {
     own.setLeaving(keepers);
     publishIf(true);
   }
 
   /** Removes an instance. Its function still runs here until the lease ends. */
-  public void instanceGone(String function, String pod) {
+  void instanceGone(String function, String pod) {
     publishIf(own.unregister(function, pod));
   }
 
@@ -213,13 +211,13 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
    *
    * @param forGood whether the node never returns under this id, which is then announced to all
    */
-  public void forget(NodeId node, boolean forGood) {
+  void forget(NodeId node, boolean forGood) {
     if (forGood && successor == null) {
       rows.gone(node, scope.uses().now());
     }
   }
 
-  private void heard(FunctionTable table, Runnable counted) {
+  void heard(FunctionTable table, Runnable counted) {
     if (successor == null) {
       rows.heard(table, scope.uses().now());
       if (forgotten) {
@@ -229,14 +227,30 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
     counted.run();
   }
 
+  void neighbour(SiteRecord site, Runnable merged) {
+    if (successor == null) {
+      rows.setSite(site, scope.uses().now());
+      rows.becomeFirstParent(scope.directory().hasYetToMeetSite(), scope.uses().now());
+    }
+    merged.run();
+  }
+
+  void siteTombstonesReceived() {
+    publishIf(own.setHasSiteTombstones());
+  }
+
+  void alive(NodeId node) {
+    rows.alive(node);
+  }
+
   /** Has the node continue under a new id, because the peers have removed this one, or another node uses it. */
-  public void changeId() {
+  void changeId() {
     if (successor == null) {
       successor = listeners.forgotten().apply(own.toRow());
     }
   }
 
-  private void check() {
+  void check() {
     if (successor != null) {
       return;
     }
@@ -267,14 +281,13 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
   private void end(String function) {
     if (!endings.isUnderWay(function) && !scope.uses().joined(function).isPinned()) {
       scope.uses().joined(function).deactivate();
-      HandoverTimeout ending = new HandoverTimeout(function, endings.begin(function));
-      Consumer<FunctionsCore> over = functions -> functions.handedOver(ending);
-      runner.tellAfter(ending, scope.settings().functions().handoverTimeout(), over);
-      listeners.handOver().accept(function, () -> runner.tell(over));
+      HandedOver done = new HandedOver(function, endings.begin(function));
+      runner.tellAfter(done, scope.settings().functions().handoverTimeout(), done);
+      listeners.handOver().accept(function, () -> runner.tell(done));
     }
   }
 
-  private void handedOver(HandoverTimeout ending) {
+  void handedOver(HandedOver ending) {
     runner.cancel(ending);
     String function = ending.function();
     if (endings.isUnderWay(function, ending.ending())) {
@@ -294,29 +307,22 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
   private final class Receiver implements FunctionDiscoveryStrategy.Receiver {
     @Override
     public void heard(FunctionTable table, Runnable counted) {
-      runner.tell(functions -> functions.heard(table, counted));
+      runner.tell(new DiscoveryCommand.MergeTable(table, counted));
     }
 
     @Override
     public void neighbour(SiteRecord site, Runnable counted) {
-      runner.tell(functions -> {
-        if (functions.successor == null) {
-          functions.rows.setSite(site, scope.uses().now());
-          functions.rows.becomeFirstParent(
-              scope.directory().hasYetToMeetSite(), scope.uses().now());
-        }
-        counted.run();
-      });
+      runner.tell(new DiscoveryCommand.MergeSite(site, counted));
     }
 
     @Override
     public void siteTombstonesReceived() {
-      runner.tell(functions -> functions.publishIf(functions.own.setHasSiteTombstones()));
+      runner.tell(new DiscoveryCommand.SiteTombstonesReceived());
     }
 
     @Override
     public void alive(NodeId node) {
-      runner.tell(functions -> functions.rows.alive(node));
+      runner.tell(new DiscoveryCommand.PeerAlive(node));
     }
   }
 }

@@ -2,7 +2,7 @@ package io.miso.node.membership;
 
 import io.miso.grpc.replication.v1.KnownNodes;
 import io.miso.grpc.replication.v1.PeerFrame;
-import io.miso.node.function.FunctionsCore;
+import io.miso.node.function.DiscoveryCommand;
 import io.miso.node.identity.NodeId;
 import io.miso.node.membership.PeerFinder.Candidate;
 import io.miso.node.replication.stream.PeerIdentity;
@@ -171,8 +171,8 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
   private void looked(PeerFinder finder, List<Candidate> candidates, @Nullable Throwable failure) {
     notices.looked(finder, failure);
     if (failure != null) {
- scope.firstRound().noteUnanswered();
-}
+      scope.firstRound().noteUnanswered();
+    }
     for (Candidate candidate : candidates) {
       dialling.found(candidate, finder.configured());
     }
@@ -328,12 +328,12 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
     @Override
     public void remove(NodeId id, boolean forGood) {
       scope.peers().tell(peers -> peers.remove(id));
-      scope.functions().tell(functions -> functions.forget(id, forGood));
+      scope.functions().tell(new DiscoveryCommand.PeerRemoved(id, forGood));
     }
 
     @Override
     public void nodeIdIsCopied() {
-      scope.functions().tell(FunctionsCore::changeId);
+      scope.functions().tell(new DiscoveryCommand.ChangeId());
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.miso.node.membership;
 
 import io.miso.grpc.replication.v1.KnownNodes;
+import io.miso.node.function.DiscoveryCommand;
 import io.miso.node.function.FunctionDirectory;
-import io.miso.node.function.FunctionsCore;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
 import io.miso.node.membership.PeerFinder.Candidate;
@@ -37,7 +37,7 @@ public record OverlayScope(
     FunctionDirectory directory,
     Mailbox<Consumer<RecoveryCore>> recovery,
     Mailbox<Consumer<PeersCore>> peers,
-    Mailbox<Consumer<FunctionsCore>> functions,
+    Mailbox<DiscoveryCommand> functions,
     LimitCounts limits,
     NodeClock clock) {
 

@@ -1,6 +1,7 @@
 package io.miso.node.operation;
 
 import io.miso.crdt.Crdt;
+import io.miso.grpc.node.v1.ActorStatus;
 import io.miso.grpc.node.v1.PrimaryStatus;
 import io.miso.grpc.node.v1.SetAsideRequest;
 import io.miso.grpc.node.v1.SetAsideResponse;
@@ -365,6 +366,12 @@ public interface NodeOperations {
   default CompletionStage<PrimaryStatus> setPrimary(SetPrimaryRequest request) {
     return CompletableFuture.failedStage(
         new UnsupportedOperationException("this implementation has no primaries"));
+  }
+
+  /** Returns the tree of the node's running actors. */
+  default CompletionStage<ActorStatus> actors() {
+    return CompletableFuture.failedStage(
+        new UnsupportedOperationException("this implementation has no actors"));
   }
 
   /** Starts a new group of voters after a majority is lost for good (docs/voters.md). Fails with an {@link UnavailableException} if the voters have a majority, or if one is missing. */

@@ -13,6 +13,11 @@ public interface Core<M> {
     return false;
   }
 
+  /** Returns the data that this core stands for, to be shown to operators; empty if its actor's name says enough. */
+  default String subject() {
+    return "";
+  }
+
   /** Called after the last message. */
   default void stopped() {}
 }

@@ -38,6 +38,12 @@ public interface Runner<M> extends Mailbox<M> {
   /** Starts another core whose failure also fails this one. */
   <N> Mailbox<N> startVital(String name, Function<Runner<N>, Core<N>> other);
 
+  /** Like {@link #startVital(String, Function)}, for a core whose protocol has a behaviour of its own in Akka. */
+  default <N> Mailbox<N> startVital(
+      String name, Class<N> protocol, Function<Runner<N>, Core<N>> other) {
+    return startVital(name, other);
+  }
+
   /** Lets a core from {@link #startVital} stop without failing this one. */
   default void unwatch(Mailbox<?> vital) {}
 

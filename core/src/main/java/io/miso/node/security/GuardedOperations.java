@@ -1,6 +1,7 @@
 package io.miso.node.security;
 
 import io.miso.crdt.Crdt;
+import io.miso.grpc.node.v1.ActorStatus;
 import io.miso.grpc.node.v1.PrimaryStatus;
 import io.miso.grpc.node.v1.SetAsideRequest;
 import io.miso.grpc.node.v1.SetAsideResponse;
@@ -351,6 +352,11 @@ final class GuardedOperations implements NodeOperations {
   @Override
   public CompletionStage<TriggerResponse> trigger(TriggerRequest request) {
     return allowed(Right.OPERATE, "", () -> node.trigger(request));
+  }
+
+  @Override
+  public CompletionStage<ActorStatus> actors() {
+    return allowed(Right.OPERATE, "", node::actors);
   }
 
   @Override

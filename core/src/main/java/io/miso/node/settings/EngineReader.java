@@ -13,6 +13,7 @@ final class EngineReader extends SectionReader {
   private static final Duration AUTO_WARM_UP = Duration.ofSeconds(30);
   private static final int MAX_EVENT_LOOPS = 64;
   private static final int MAX_AUTOMATIC_EVENT_LOOPS = 8;
+  private static final int AUTO_ACTIVATE_AFTER = 64;
   private static final int MAX_ACTIVATE_AFTER = 1_000_000;
 
   EngineReader(Config miso) {
@@ -24,11 +25,15 @@ final class EngineReader extends SectionReader {
         ? eventLoopsFor(Runtime.getRuntime().availableProcessors())
         : upTo(MAX_EVENT_LOOPS, EVENT_LOOPS, "auto or a whole number");
     boolean isAuto = miso.getString(WARM_UP).strip().equals("auto");
+    boolean activatesOnWrite = miso.getString(ACTIVATE_AFTER).strip().equals("auto");
     return new Engine(
         eventLoops,
-        upTo(MAX_ACTIVATE_AFTER, ACTIVATE_AFTER, "a whole number"),
+        activatesOnWrite
+            ? AUTO_ACTIVATE_AFTER
+            : upTo(MAX_ACTIVATE_AFTER, ACTIVATE_AFTER, "auto or a whole number"),
         isAuto ? AUTO_WARM_UP : warmUp(),
-        !isAuto);
+        !isAuto,
+        activatesOnWrite);
   }
 
   private Duration warmUp() {

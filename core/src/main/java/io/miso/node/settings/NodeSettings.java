@@ -550,18 +550,23 @@ public record NodeSettings(
    *     gets its own actor
    * @param warmUp longest warm-up of a daemon; zero for none
    * @param warmsUpAtEveryStart false if a daemon warms up only before a handover
+   * @param activatesOnWrite true if a function's first write starts these actors too
    */
   public record Engine(
-      int eventLoops, int activateAfter, Duration warmUp, boolean warmsUpAtEveryStart) {
+      int eventLoops,
+      int activateAfter,
+      Duration warmUp,
+      boolean warmsUpAtEveryStart,
+      boolean activatesOnWrite) {
 
     /** With a warm-up at every start. */
     public Engine(int eventLoops, int activateAfter, Duration warmUp) {
-      this(eventLoops, activateAfter, warmUp, true);
+      this(eventLoops, activateAfter, warmUp, true, false);
     }
 
     /** With the default warm-up. */
     public Engine(int eventLoops, int activateAfter) {
-      this(eventLoops, activateAfter, defaults().warmUp(), false);
+      this(eventLoops, activateAfter, defaults().warmUp(), false, false);
     }
 
     /** Returns the defaults of {@code reference.conf}. */

@@ -32,8 +32,10 @@ import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
 import java.net.UnknownHostException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -55,13 +57,22 @@ public record NodeConnection(Address address, ManagedChannel channel) implements
     this(address, channel(address));
   }
 
+  /** Connects with the token in a file, instead of this user's. */
+  public NodeConnection(Address address, Path tokenFile) {
+    this(address, channel(address, Map.of(TokenFile.VARIABLE, tokenFile.toString())));
+  }
+
   /**
    * Returns a channel for administrative requests, which connects at the first call. The caller
    * must shut it down.
    */
   public static ManagedChannel channel(Address address) {
+    return channel(address, System.getenv());
+  }
+
+  private static ManagedChannel channel(Address address, Map<String, String> variables) {
     Metadata proof = new Metadata();
-    String token = Proof.token(address, System.getenv());
+    String token = Proof.token(address, variables);
     if (!token.isEmpty()) {
       proof.put(
           Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token);

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** {@code miso status}: shows a node's identity, peers, data and traffic. */
 @Command(name = "status", description = "Show a node, its functions, its peers and other sites.")
@@ -18,8 +19,18 @@ public final class StatusCommand implements Callable<Integer> {
   @Mixin
   private Output output = new Output();
 
+  @Option(names = "--actors", description = "Show the tree of the node's running actors instead.")
+  private boolean actors;
+
   @Override
   public Integer call() {
+    if (actors) {
+      try (NodeConnection connection = new NodeConnection(node.address())) {
+        ActorLines tree = ActorLines.of(connection);
+        output.print(() -> tree.lines(""), () -> List.of(tree.json()));
+      }
+      return 0;
+    }
     StatusResponse status = NodeConnection.status(node.address());
     output.print(
         () -> new StatusPage(status).lines(), () -> List.of(new StatusObject(status).all()));

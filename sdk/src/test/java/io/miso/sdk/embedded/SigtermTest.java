@@ -1,17 +1,18 @@
 package io.miso.sdk.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.concurrent.TimeUnit;
+
 import com.typesafe.config.ConfigFactory;
-import java.io.BufferedReader;
-import org.junit.jupiter.api.Test;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
-import java.util.concurrent.CompletableFuture;
-import java.util.Map;
 import io.miso.sdk.Miso;
 import io.miso.sdk.PNCounter;
+import java.io.BufferedReader;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Test;
 
 /** An application that never closes its client keeps its acknowledged writes through SIGTERM. */
 final class SigtermTest {
@@ -38,7 +39,11 @@ final class SigtermTest {
   }
 
   private static EmbeddedClient start(Map<String, String> environment) {
-    return EmbeddedMiso.builder().function("sums").environment(environment).config(ConfigFactory.parseString("miso.discovery.methods = [config]")).start();
+    return EmbeddedMiso.builder()
+        .function("sums")
+        .environment(environment)
+        .config(ConfigFactory.parseString("miso.discovery.methods = [config]"))
+        .start();
   }
 
   private static PNCounter counter(Miso miso, String name) {
@@ -50,7 +55,12 @@ final class SigtermTest {
     try (EmbeddedClient peer = start(Map.of())) {
       Process application = new ProcessBuilder(
               Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-              "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", System.getProperty("java.class.path"), Application.class.getName(), "127.0.0.1:" + peer.node().port())
+              "-XX:TieredStopAtLevel=1",
+              "-XX:+UseSerialGC",
+              "-cp",
+              System.getProperty("java.class.path"),
+              Application.class.getName(),
+              "127.0.0.1:" + peer.node().port())
           .redirectErrorStream(true)
           .start();
       long acknowledged = 0;
@@ -65,7 +75,9 @@ final class SigtermTest {
         application.destroyForcibly().waitFor();
       }
 
-      assertThat(counter(peer, "sum").getValue()).isEqualTo(acknowledged).isGreaterThanOrEqualTo(1_000);
+      assertThat(counter(peer, "sum").getValue())
+          .isEqualTo(acknowledged)
+          .isGreaterThanOrEqualTo(1_000);
       assertThat(counter(peer, "hook").getValue()).isEqualTo(HOOK_WRITES);
     }
   }

@@ -1,12 +1,15 @@
 package io.miso.app.demo;
 
 import io.miso.app.child.ChildProcess;
+import io.miso.app.connection.NodeConnection;
 import io.miso.app.demo.Cluster.Member;
 import io.miso.app.process.RunDirectory;
 import io.miso.app.process.Stopwatch;
+import io.miso.app.status.ActorLines;
 import io.miso.app.terminal.Launcher;
 import io.miso.app.terminal.Table;
 import io.miso.app.terminal.UserFailure;
+import io.miso.surroundings.Address;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -96,6 +99,7 @@ final class Demo {
     new ChunkSender(functions)
         .send(workload.chunks(), done -> progress.count("chunks written:", done, chunks));
     Duration writing = watch.elapsed();
+    showActors(cluster, members.get(0));
 
     watch = Stopwatch.start();
     requireAll(each(functions, FunctionClient::sync));
@@ -111,6 +115,18 @@ final class Demo {
             Progress.seconds(total.elapsed())));
     requireCorrect(members, results, workload.sum());
     return members;
+  }
+
+  private void showActors(Cluster cluster, Member member) {
+    Address address = Address.parse(member.grpc());
+    try (NodeConnection node = cluster
+        .operatorToken()
+        .map(token -> new NodeConnection(address, token))
+        .orElseGet(() -> new NodeConnection(address))) {
+      List<String> lines = ActorLines.of(node).model().lines("    ");
+      progress.line("  objects and function discovery of " + member.node() + " (status --actors):");
+      lines.forEach(progress::line);
+    }
   }
 
   /**

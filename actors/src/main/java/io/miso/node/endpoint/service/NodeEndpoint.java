@@ -194,7 +194,13 @@ record NodeEndpoint(
 
   @Override
   public CompletionStage<StatusResponse> status(StatusRequest request) {
-    return operations.status();
+    return request.getActors()
+        ? operations
+            .status()
+            .thenCombine(
+                operations.actors(),
+                (status, actors) -> status.toBuilder().setActors(actors).build())
+        : operations.status();
   }
 
   @Override

@@ -3,12 +3,16 @@ package io.miso.node.engine.object;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.ActorNotFound;
+import akka.actor.DeadLetter;
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.Adapter;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.PNCounter;
 import io.miso.node.ActorTestKitExtension;
 import io.miso.node.TestNodes;
 import io.miso.node.engine.replica.Operation;
+import io.miso.node.engine.rights.Rights;
 import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.engine.table.RecordedReplication;
 import io.miso.node.identity.Births;
@@ -17,11 +21,13 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Update;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -113,8 +119,8 @@ final class EngineThreadsTest {
   }
 
   @Test
-  void byDefault_aSingleChangeStartsNoActor_andContinuousUseDoes() throws Exception {
-    TestObjects objects = start("engine.event-loops = 1");
+  void withActivateAfter_aSingleChangeStartsNoActor_andContinuousUseDoes() throws Exception {
+    TestObjects objects = start("engine { event-loops = 1, activate-after = 64 }");
 
     add(objects, KEY).get(20, TimeUnit.SECONDS);
 
@@ -126,6 +132,60 @@ final class EngineThreadsTest {
       add(objects, KEY).get(20, TimeUnit.SECONDS);
     }
     assertThat(exists(objects, "objects/object-*/crdt-*")).isTrue();
+  }
+
+  @Test
+  void crdtActor_sendsItsChangesOnItsTimer_andALateMessageIsANamedDeadLetter() throws Exception {
+    TestObjects objects = start("engine.event-loops = 1");
+    add(objects, KEY).get(20, TimeUnit.SECONDS);
+    add(objects, KEY).get(20, TimeUnit.SECONDS);
+    ActorRef<ObjectCommand> object = find(objects, "objects/object-*");
+    ActorRef<CrdtCommand> crdt = find(objects, "objects/object-*/crdt-*");
+
+    objects.passes(Duration.ofMillis(199));
+    assertThat(replication.published).isEmpty();
+    objects.passes(Duration.ofMillis(1));
+    assertThat(replication.published).hasSize(1);
+
+    TestProbe<DeadLetter> probe = KIT.probe();
+    Adapter.toClassic(KIT.system())
+        .eventStream()
+        .subscribe(Adapter.toClassic(probe.ref()), DeadLetter.class);
+    now.addAndGet(4_000);
+    object.tell(new ObjectCommand.CheckIdle());
+    probe.expectTerminated(crdt);
+    probe.expectTerminated(object);
+    crdt.tell(new CrdtCommand.RightsFetched(new Rights.Answered(7)));
+    assertThat(probe.receiveMessage().message())
+        .hasToString("RightsFetched[result=Answered[number=7]]");
+  }
+
+  @Test
+  void objectActor_runsTheRequestsOfAMessageInOrder() throws Exception {
+    TestObjects objects = start("engine.event-loops = 1");
+    add(objects, KEY).get(20, TimeUnit.SECONDS);
+    TestProbe<StepResult> results = KIT.probe();
+    Queue<Request> requests = new ArrayDeque<>();
+    for (int amount : List.of(10, 100)) {
+      CompletableFuture<StepResult> reply = new CompletableFuture<>();
+      var unused = reply.thenAccept(results.ref()::tell);
+      requests.add(
+          new Request.OnCrdt(KEY, new Operation.Change(new Update.CounterAdd(amount), reply), 1));
+    }
+
+    find(objects, "objects/object-*").tell(new ObjectCommand.RunRequests(requests));
+
+    results.expectMessage(new StepResult.Count(11));
+    results.expectMessage(new StepResult.Count(111));
+  }
+
+  private static <M> ActorRef<M> find(TestObjects objects, String path) throws Exception {
+    objects.settle();
+    return Adapter.toTyped(Adapter.toClassic(KIT.system())
+        .actorSelection(objects.guardian().path() + "/" + path)
+        .resolveOne(Duration.ofSeconds(20))
+        .toCompletableFuture()
+        .get(20, TimeUnit.SECONDS));
   }
 
   private TestObjects start(String changedSettings) {
@@ -146,13 +206,8 @@ final class EngineThreadsTest {
 
   /** Returns true if an actor matches the path below the guardian. */
   private static boolean exists(TestObjects objects, String path) throws Exception {
-    objects.settle();
     try {
-      Adapter.toClassic(KIT.system())
-          .actorSelection(objects.guardian().path() + "/" + path)
-          .resolveOne(Duration.ofSeconds(20))
-          .toCompletableFuture()
-          .get(20, TimeUnit.SECONDS);
+      var unused = find(objects, path);
       return true;
     } catch (ExecutionException e) {
       assertThat(e).hasCauseInstanceOf(ActorNotFound.class);

@@ -11,6 +11,7 @@ import io.miso.node.engine.SimulatedObjects;
 import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.engine.table.Durability;
 import io.miso.node.engine.table.Replication;
+import io.miso.node.function.DiscoveryCommand;
 import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.FunctionDiscoveryStrategy;
 import io.miso.node.function.FunctionScope;
@@ -77,7 +78,7 @@ final class NodeLife {
   private final SimulatedObjects objects;
   private final FunctionDirectory directory;
   private final FunctionUses uses;
-  private final Mailbox<Consumer<FunctionsCore>> functions;
+  private final Mailbox<DiscoveryCommand> functions;
   private final SimulatedPeers peers;
   private final List<Dialler> diallers = new ArrayList<>();
 
@@ -161,8 +162,8 @@ final class NodeLife {
     replication.started(
         peers.way(),
         ofPeers,
-        function -> functions.tell(all -> all.held(function)),
-        function -> functions.tell(all -> all.released(function)));
+        function -> functions.tell(new DiscoveryCommand.Held(function)),
+        function -> functions.tell(new DiscoveryCommand.Released(function)));
   }
 
   /** What a node says of itself is checked on its way. */
@@ -325,12 +326,12 @@ final class NodeLife {
   void register(String function) {
     leases.renewed(function);
     functions.tell(
-        all -> all.register(function, POD, "node", "address", new CompletableFuture<>()));
+        new DiscoveryCommand.Register(function, POD, "node", "address", new CompletableFuture<>()));
   }
 
   void unregister(String function) {
     unregistering = true;
-    functions.tell(all -> all.unregister(function, POD, new CompletableFuture<>()));
+    functions.tell(new DiscoveryCommand.Unregister(function, POD, new CompletableFuture<>()));
     unregistering = false;
   }
 
@@ -415,7 +416,7 @@ final class NodeLife {
     NodeId id = other.identity.id();
     acquaintances.met(other.place, id).ifPresent(before -> {
       peers.forget(before);
-      functions.tell(all -> all.forget(before, true));
+      functions.tell(new DiscoveryCommand.PeerRemoved(before, true));
     });
     peers.attach(
         new PeerIdentity(

@@ -12,25 +12,24 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The actor of a shard, an object or a CRDT. Its messages are tasks, which may use all state of the
- * shard because they run on the shard's event loop. Any code on that loop may call these methods,
- * also before the actor has started. If a task throws, the failure escalates and the node stops.
+ * The mailbox and the timers of a shard, an object or a CRDT. Its handler may use all state of the shard, because it runs on the shard's event loop. Any code on that
+ * loop may send messages and set timers, also before the actor has started. If the handler throws, the failure escalates and the node stops.
+ *
+ * @param <M> the type of its messages
  */
-public final class Actor implements Core<Runnable> {
+public final class Actor<M> implements Core<M> {
   private final LoopClock clock;
-  private final @Nullable Actor parent;
-  private final Runnable onStop;
-  private List<Consumer<Runner<Runnable>>> beforeStart = new ArrayList<>(0);
-  private @Nullable Runner<Runnable> runner;
-  private @Nullable Mailbox<Runnable> address;
+  private final Core<M> handler;
+  private List<Consumer<Runner<M>>> beforeStart = new ArrayList<>(0);
+  private @Nullable Runner<M> runner;
+  private @Nullable Mailbox<M> address;
 
-  public Actor(LoopClock clock, @Nullable Actor parent, Runnable onStop) {
+  public Actor(LoopClock clock, Core<M> handler) {
     this.clock = clock;
-    this.parent = parent;
-    this.onStop = onStop;
+    this.handler = handler;
   }
 
-  public Core<Runnable> started(Runner<Runnable> own) {
+  public Core<M> started(Runner<M> own) {
     runner = own;
     beforeStart.forEach(action -> action.accept(own));
     beforeStart = List.of();
@@ -38,58 +37,67 @@ public final class Actor implements Core<Runnable> {
   }
 
   @Override
-  public void handle(Runnable task) {
+  public void handle(M message) {
     clock.tick();
-    task.run();
+    handler.handle(message);
+  }
+
+  @Override
+  public String subject() {
+    return handler.subject();
   }
 
   @Override
   public void stopped() {
-    onStop.run();
+    handler.stopped();
   }
 
-  public void tell(Runnable task) {
+  public void tell(M message) {
     if (runner == null) {
-      beforeStart.add(own -> own.tell(task));
+      beforeStart.add(own -> own.tell(message));
     } else {
-      runner.tell(task);
+      runner.tell(message);
     }
   }
 
-  /** Runs a task after a delay, or after the queued messages if the delay is zero. Replaces an earlier timer of that name. */
-  public void tellAfter(Object timer, Duration delay, Runnable task) {
+  /** Sends a message after a delay, or after the queued messages if the delay is zero. Replaces an earlier timer of that name. */
+  public void tellAfter(Object timer, Duration delay, M message) {
     if (delay.isZero()) {
-      tell(task);
+      tell(message);
       return;
     }
-    withRunner(own -> own.tellAfter(timer, delay, task));
+    withRunner(own -> own.tellAfter(timer, delay, message));
   }
 
-  public void tellEvery(Object timer, Duration interval, Runnable task) {
-    withRunner(own -> own.tellEvery(timer, interval, task));
+  public void tellEvery(Object timer, Duration interval, M message) {
+    withRunner(own -> own.tellEvery(timer, interval, message));
   }
 
   public void cancel(Object timer) {
     withRunner(own -> own.cancel(timer));
   }
 
-  /** Starts a child. Akka lets an actor start and unwatch children only while it handles a message. */
-  public Actor startChild(String name) {
-    Actor child = new Actor(clock, this, () -> {});
-    tell(() -> child.address = requireNonNull(runner).startVital(name, child::started));
-    return child;
+  /** Starts a child. Only this actor's handler may call it. */
+  public <N> void spawn(String name, Class<N> protocol, Actor<N> child) {
+    child.address = requireNonNull(runner).startVital(name, protocol, child::started);
   }
 
-  /** Stops a child after the messages that it has. */
+  public boolean isSpawned() {
+    return address != null;
+  }
+
+  /** Sends a child the message at which it stops. Only this actor's handler may call it. */
+  public <N> void dismiss(Actor<N> child, N last) {
+    requireNonNull(runner).unwatch(requireNonNull(child.address));
+    child.tell(last);
+  }
+
+  /** Stops this actor after the current message. */
   public void stop() {
-    Actor supervisor = requireNonNull(parent);
-    supervisor.tell(() -> {
-      requireNonNull(supervisor.runner).unwatch(requireNonNull(address));
-      tell(() -> requireNonNull(runner).stop());
-    });
+    requireNonNull(runner).stop();
   }
 
-  private void withRunner(Consumer<Runner<Runnable>> action) {
+  private void withRunner(Consumer<Runner<M>> action) {
     if (runner == null) {
       beforeStart.add(action);
     } else {

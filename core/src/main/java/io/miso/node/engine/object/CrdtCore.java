@@ -23,6 +23,7 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.Update;
+import io.miso.node.runtime.Core;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -34,13 +35,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The child actor of an active CRDT. It owns the CRDT's debounce timer and, for a bounded counter,
+ * The core of an active CRDT's actor. It owns the CRDT's debounce timer and, for a bounded counter,
  * the requests for rights and the operations that wait for them.
  *
  * <p>A passivated bounded counter uses an instance without an actor to check its rights. The actor
  * starts only if that leads to a request to a peer.
  */
-public final class CrdtCore implements RightsFetch.Effects, SpreadEffects {
+public final class CrdtCore implements Core<CrdtCommand>, RightsFetch.Effects, SpreadEffects {
   private final Replica replica;
   private final Shard shard;
   private final Deque<Request.OnCrdt> waiting = new ArrayDeque<>(0);
@@ -48,7 +49,7 @@ public final class CrdtCore implements RightsFetch.Effects, SpreadEffects {
   /** Null unless the CRDT is a bounded counter. */
   private final @Nullable Rights rights;
 
-  private @Nullable Actor actor;
+  private @Nullable Actor<CrdtCommand> actor;
   private @Nullable Debouncer debouncer;
 
   CrdtCore(Replica replica) {
@@ -96,9 +97,10 @@ public final class CrdtCore implements RightsFetch.Effects, SpreadEffects {
   }
 
   /** Returns the actor, and activates the replica if necessary. */
-  Actor activate() {
+  Actor<CrdtCommand> activate() {
     if (actor == null) {
-      actor = replica.object().activate().startChild(this);
+      actor = new Actor<>(shard.clock, this);
+      replica.object().activate().adopt(this);
       replica.on(Event.ACTIVATE);
       replica.setActor(this);
       replica.unpack();
@@ -107,14 +109,22 @@ public final class CrdtCore implements RightsFetch.Effects, SpreadEffects {
     return actor;
   }
 
-  /** Stops the actor if it is idle. Returns true if it did. */
+  Actor<CrdtCommand> actor() {
+    return requireNonNull(actor, "the CRDT was never activated");
+  }
+
+  @Override
+  public String subject() {
+    return replica.type().label() + " " + replica.key().name();
+  }
+
+  /** Passivates the replica if it is idle. Returns true if it did. */
   boolean passivateIfIdle(boolean urgent) {
     if (debouncer != null
         || (rights != null && rights.isBusy())
         || !(urgent || Usage.isIdle(replica.usage, shard.clock.steadyMillis()))) {
       return false;
     }
-    requireNonNull(actor).stop();
     replica.setActor(null);
     replica.on(Event.PASSIVATE);
     replica.packIfSmall();
@@ -128,7 +138,8 @@ public final class CrdtCore implements RightsFetch.Effects, SpreadEffects {
 
   Debouncer debouncer(Duration interval) {
     if (debouncer == null) {
-      debouncer = new Debouncer(shard, activate(), interval, () -> debouncer = null);
+      debouncer = new Debouncer(
+          shard, activate(), CrdtCommand.SendChanges::new, interval, () -> debouncer = null);
     }
     return debouncer;
   }
@@ -168,6 +179,14 @@ public final class CrdtCore implements RightsFetch.Effects, SpreadEffects {
     return requireNonNull(rights).refill(participants);
   }
 
+  /** Ignores the answers and timers that arrive after the passivation. */
+  @Override
+  public void handle(CrdtCommand message) {
+    if (replica.actor() == this || message instanceof CrdtCommand.Stop) {
+      message.applyTo(this);
+    }
+  }
+
   public void handle(Rights.Message message) {
     Rights own = requireNonNull(rights);
     if (own.goOnAfter(message)) {
@@ -201,14 +220,18 @@ public final class CrdtCore implements RightsFetch.Effects, SpreadEffects {
 
   @Override
   public void ask(RightsQuestion question, long number) {
-    request(question, () -> handle(new Rights.Answered(number)));
+    send(question, new CrdtCommand.RightsFetched(new Rights.Answered(number)));
+  }
+
+  @Override
+  public void request(RightsQuestion question, Runnable then) {
+    send(question, new CrdtCommand.ExchangeAnswered(question, then));
   }
 
   /** The asker's replica id is on disk before a peer learns it, because a crash would otherwise lose the rights given to it. */
-  @Override
-  public void request(RightsQuestion question, Runnable then) {
-    Actor own = activate();
-    Runnable answered = () -> tellIfActive(own, then);
+  private void send(RightsQuestion question, CrdtCommand whenAnswered) {
+    activate();
+    Runnable answered = () -> tellIfActive(whenAnswered);
     Runnable ask = () -> shard.scope.replication().askForRights(question, answered);
     if (question.asker().equals(replica.durable().replica())) {
       ask.run();
@@ -219,7 +242,7 @@ public final class CrdtCore implements RightsFetch.Effects, SpreadEffects {
 
   @Override
   public void invite(NodeId peer, Consumer<@Nullable ReplicaId> answered) {
-    Actor own = activate();
+    activate();
     replica.share();
     shard
         .scope
@@ -228,28 +251,33 @@ public final class CrdtCore implements RightsFetch.Effects, SpreadEffects {
             .scope
             .replication()
             .inviteToRights(
-                peer, replica.key(), id -> tellIfActive(own, () -> answered.accept(id))));
+                peer,
+                replica.key(),
+                id -> tellIfActive(new CrdtCommand.InvitationAnswered(peer, id, answered))));
   }
 
   @Override
   public void startDeadline(long ms, long wait) {
-    schedule(Rights.Overdue.class, ms, () -> handle(new Rights.Overdue(wait)));
+    activate()
+        .tellAfter(
+            Rights.Overdue.class,
+            Duration.ofMillis(ms),
+            new CrdtCommand.RightsFetched(new Rights.Overdue(wait)));
   }
 
   @Override
   public void schedule(Object owner, long delayMs, Runnable action) {
-    activate().tellAfter(owner, Duration.ofMillis(delayMs), () -> runIfActive(action));
+    activate()
+        .tellAfter(owner, Duration.ofMillis(delayMs), new CrdtCommand.ExchangeTimedOut(action));
   }
 
   /** Thread-safe. */
-  private void tellIfActive(Actor own, Runnable action) {
-    shard.tell(() -> runIfActive(() -> own.tell(() -> runIfActive(action))));
-  }
-
-  private void runIfActive(Runnable action) {
-    if (replica.actor() == this) {
-      action.run();
-    }
+  private void tellIfActive(CrdtCommand message) {
+    shard.tell(() -> {
+      if (replica.actor() == this) {
+        actor().tell(message);
+      }
+    });
   }
 
   @Override

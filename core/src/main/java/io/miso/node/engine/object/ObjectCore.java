@@ -82,7 +82,7 @@ public final class ObjectCore implements CrdtHandle.Owner {
   /** True if the latest fetch of the whole object ended without an answer. */
   public boolean wasObjectFetchLate;
 
-  private @Nullable ObjectActor actor;
+  private @Nullable ActiveObject actor;
   private @Nullable Backlog backlog;
 
   ObjectCore(Shard.Function function, ObjectKey key) {
@@ -141,7 +141,7 @@ public final class ObjectCore implements CrdtHandle.Owner {
 
   /** Returns null if the object is passivated. */
   @Nullable
-  ObjectActor actor() {
+  ActiveObject actor() {
     return actor;
   }
 
@@ -244,8 +244,9 @@ public final class ObjectCore implements CrdtHandle.Owner {
       }
       replica = obtain(crdt, !backlog().defersFetch(crdt.name(), request));
     }
+    long version = replica.published().version();
     applyNow(replica, request);
-    countUse(replica, request.steps());
+    countUse(replica, request.steps(), replica.published().version() != version);
     settle(replica);
   }
 
@@ -313,7 +314,7 @@ public final class ObjectCore implements CrdtHandle.Owner {
         respond.accept(true);
       }
     }
-    countUse(viewed, 1);
+    countUse(viewed, 1, false);
     settle(viewed);
   }
 
@@ -695,21 +696,36 @@ public final class ObjectCore implements CrdtHandle.Owner {
     release();
   }
 
-  /** Counts operations, and activates the object and the CRDT if they are in continuous use. */
-  public void countUse(Replica replica, int operations) {
+  /** Counts operations, and activates the object and the CRDT if the {@link ActorBudget} allows it. */
+  public void countUse(Replica replica, int operations, boolean wasWritten) {
     Shard shard = shard();
     usage = Usage.plus(usage, operations, shard.clock.steadyMillis());
     replica.usage = Usage.plus(replica.usage, operations, shard.clock.steadyMillis());
-    if (replica.state() == LifeCycle.PASSIVATED && shard.activates(replica.usage)) {
+    if (shard.scope.heap().isTight()) {
+      return;
+    }
+    if (replica.state() == LifeCycle.PASSIVATED
+        && (shard.budget.admitsBusy(replica.usage) || (wasWritten && activatesOnWrite(replica)))) {
       new CrdtCore(replica).activate();
-    } else if (actor == null && crdts > 0 && shard.activates(usage)) {
+      if (unsent != null) {
+        unsent.activated(replica);
+      }
+    } else if (actor == null && crdts > 0 && shard.budget.admitsBusy(usage)) {
       activate();
     }
   }
 
-  ObjectActor activate() {
+  /** Redis keys need continuous use, because a database has many that are written once. */
+  private boolean activatesOnWrite(Replica replica) {
+    return !key().isOnDatabaseLoop()
+        && shard()
+            .budget
+            .admitsWritten(replica.usage, actor == null ? 2 : 1, shard().clock.steadyMillis());
+  }
+
+  ActiveObject activate() {
     if (actor == null) {
-      actor = new ObjectActor(this);
+      actor = new ActiveObject(this);
       usage = Usage.plus(usage, 0, shard().clock.steadyMillis());
     }
     return actor;

@@ -4,7 +4,6 @@ import io.miso.node.engine.loop.Actor;
 import io.miso.node.engine.loop.Countdowns;
 import io.miso.node.engine.loop.LoopClock;
 import io.miso.node.engine.loop.LoopPlace;
-import io.miso.node.engine.loop.Usage;
 import io.miso.node.engine.loop.Workers;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.RecordCodec;
@@ -20,6 +19,7 @@ import io.miso.node.operation.NodeLeftException;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
+import io.miso.node.runtime.Core;
 import io.miso.node.runtime.EventLoop;
 import io.miso.node.runtime.Mailbox;
 import io.miso.node.settings.Limit;
@@ -48,9 +48,6 @@ public final class Shard {
 
   /** Names whose initial fetch is in flight. */
   static final int MAX_FETCHES = 100_000;
-
-  /** Beyond this, busy objects and CRDTs stay passivated, unless they have to wait for rights. */
-  private static final int MAX_ACTORS = 10_000;
 
   private static final int EXPIRY_SLICE = 100;
   private static final int ELEMENTS_PER_TASK = 250;
@@ -92,7 +89,7 @@ public final class Shard {
   public final Workers workers;
   public final LoopClock clock;
   final ReplicaUpdater.Scope updates;
-  public final Actor actor;
+  public final Actor<Runnable> actor;
   final Mailbox<Runnable> mailbox;
   final ExpiryQueue expiries;
   final SendSchedule schedule;
@@ -107,10 +104,11 @@ public final class Shard {
   final RecordCodec records = new RecordCodec();
   public final TypeConflicts conflicts = new TypeConflicts();
   public final SessionIndex sessions;
-  final Set<ObjectActor> active = new LinkedHashSet<>();
+  final Set<ActiveObject> active = new LinkedHashSet<>();
   final Set<Backlog> waiting = new LinkedHashSet<>();
   final List<LargeJoin> largeJoins = new ArrayList<>();
-  int actors;
+  final Map<Duration, Set<Debouncer>> runningDebouncers = new HashMap<>();
+  final ActorBudget budget;
   int fetches;
 
   /** Every change that the loop makes from now on gets a higher number. */
@@ -118,7 +116,6 @@ public final class Shard {
 
   private final int index;
   private final int shards;
-  private final int activateAfter;
   private final FunctionUses uses;
   private final EventLoop loop;
   private final Map<String, Function> functions = new HashMap<>();
@@ -141,13 +138,13 @@ public final class Shard {
       java.util.function.Function<Shard, Eviction> evictionOf) {
     this.index = place.index();
     this.shards = place.count();
-    this.activateAfter = scope.settings().engine().activateAfter();
+    this.budget = new ActorBudget(scope.settings().engine());
     this.scope = scope;
     this.uses = uses;
     this.workers = workers;
     this.clock = new LoopClock(scope.clock());
     this.updates = scope.forLoop(clock);
-    this.actor = new Actor(clock, null, this::onStop);
+    this.actor = new Actor<>(clock, new Tasks());
     this.expiries = new ExpiryQueue(clock);
     this.schedule = new SendSchedule(scope, clock);
     this.throttle = new Throttle(this);
@@ -248,7 +245,7 @@ public final class Shard {
       return;
     }
     ObjectCore object = openForLocalUse(key);
-    ObjectActor own = object.actor();
+    ActiveObject own = object.actor();
     if (own == null || !own.hasQueuedWork()) {
       request.run(object);
     } else {
@@ -282,7 +279,7 @@ public final class Shard {
 
   /** Runs work on an object after the work that the object has queued. */
   public static void route(ObjectCore object, Consumer<ObjectCore> work) {
-    ObjectActor own = object.actor();
+    ActiveObject own = object.actor();
     if (own == null) {
       work.accept(object);
     } else {
@@ -293,7 +290,7 @@ public final class Shard {
   /** Visits a function's replicas in memory, after the work that its objects have queued; see {@link ReplicaWalk}. */
   public void walk(
       String name, Predicate<ObjectCore> isWanted, Consumer<List<Replica>> visitor, Runnable done) {
-    List<ObjectActor> busy =
+    List<ActiveObject> busy =
         active.stream().filter(each -> each.hasQueuedWork(name)).toList();
     Runnable next = Countdowns.of(busy.size() + 1, () -> {
       Function function = functions.get(name);
@@ -361,17 +358,11 @@ public final class Shard {
     return List.copyOf(functions.values());
   }
 
-  /** Returns true if an object or CRDT with this {@link Usage} gets an actor. */
-  boolean activates(int usage) {
-    return Usage.count(usage) >= activateAfter
-        && actors < MAX_ACTORS
-        && !scope.heap().isTight();
-  }
-
   Debouncer debouncer(Duration interval) {
     Debouncer debouncer = debouncers.get(interval);
     if (debouncer == null) {
-      debouncer = new Debouncer(this, actor, interval, () -> debouncers.remove(interval));
+      debouncer = new Debouncer(
+          this, actor, due -> due::expire, interval, () -> debouncers.remove(interval));
       debouncers.put(interval, debouncer);
     }
     return debouncer;
@@ -404,6 +395,19 @@ public final class Shard {
       due.object().settle(due);
     }
     actor.tell(() -> expire(then));
+  }
+
+  /** The handler of the shard's actor. */
+  private final class Tasks implements Core<Runnable> {
+    @Override
+    public void handle(Runnable task) {
+      task.run();
+    }
+
+    @Override
+    public void stopped() {
+      onStop();
+    }
   }
 
   private void onStop() {

@@ -76,6 +76,17 @@ public final class UnsentChanges implements Debouncer.Waiter {
     }
   }
 
+  /** Moves the changes to the timer of a CRDT that has just become active, unless that would delay them. */
+  void activated(Replica replica) {
+    if (timer != null
+        && replica.pending() != null
+        && !heldBack.containsKey(replica)
+        && !timer.interval().isZero()
+        && object.shard().clock.steadyMillis() + timer.interval().toMillis() <= timer.dueMs()) {
+      waitFor(object.debouncerFor(replica, timer.interval()));
+    }
+  }
+
   private void waitFor(Debouncer next) {
     Debouncer previous = timer;
     if (!next.equals(previous)) {

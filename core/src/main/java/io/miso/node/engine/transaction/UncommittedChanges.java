@@ -72,6 +72,7 @@ public final class UncommittedChanges {
 
   public final ObjectCore object;
   private final List<Part> parts = new ArrayList<>(1);
+  private boolean isPublished;
   private @Nullable IdentityHashMap<CrdtHandle, Part> index;
   private boolean newNamesAreFetched = true;
   private int created;
@@ -232,6 +233,7 @@ public final class UncommittedChanges {
 
   /** Publishes the changes, and makes them reach peers in one frame. */
   public void publish() {
+    isPublished = true;
     if (parts.size() == 1) {
       parts.get(0).updater.commit(parts.get(0).changes);
       return;
@@ -262,7 +264,7 @@ public final class UncommittedChanges {
       Replica replica = parts.get(i).replica;
       // Discarded changes of the same transaction may have released the replica already.
       if (object.holds(replica)) {
-        object.countUse(replica, 1);
+        object.countUse(replica, 1, isPublished && parts.get(i).changes.delta() != null);
         object.settle(replica);
       }
     }

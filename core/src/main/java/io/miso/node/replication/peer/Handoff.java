@@ -103,7 +103,8 @@ public final class Handoff {
       if (hasStorage || isOnPeer()) {
         return !confirmed.containsAll(receivers) && host.nowMs() - roundStartMs < SPARE_COPY_MS;
       }
-      return host.nowMs() < deadlineMs && (hasReceiver || seekKeeper() || !confirmed.containsAll(receivers));
+      return host.nowMs() < deadlineMs
+          && (hasReceiver || seekKeeper() || !confirmed.containsAll(receivers));
     }
 
     private boolean isCandidate(NodeId peer) {

@@ -8,8 +8,8 @@ import io.miso.grpc.replication.v1.KnownNodes;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.node.failover.FailoverCore;
 import io.miso.node.failover.FailoverScope;
+import io.miso.node.function.DiscoveryCommand;
 import io.miso.node.function.FunctionView;
-import io.miso.node.function.FunctionsCore;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.BusyException;
 import io.miso.node.operation.CrdtKey;
@@ -340,7 +340,7 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
   }
 
   /** Returns the handoff of this node's data. The first call announces that the node is leaving. */
-  public Handoff handoff(Mailbox<Consumer<FunctionsCore>> discovery) {
+  public Handoff handoff(Mailbox<DiscoveryCommand> discovery) {
     if (handoff == null) {
       handoff = new Handoff(
           new PeersHandoffHost(scope, table, this, discovery),

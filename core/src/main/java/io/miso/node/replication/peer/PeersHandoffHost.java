@@ -1,17 +1,17 @@
 package io.miso.node.replication.peer;
 
-import io.miso.node.replication.stream.PeerIdentity;
-import io.miso.node.site.SiteLink;
-import io.miso.node.site.Prefixes;
+import io.miso.node.function.DiscoveryCommand;
 import io.miso.node.function.FunctionView;
-import io.miso.node.function.FunctionsCore;
 import io.miso.node.function.UplinkState;
 import io.miso.node.identity.NodeId;
 import io.miso.node.primary.PrimaryHost.Delivery;
 import io.miso.node.replication.PeerScope;
 import io.miso.node.replication.fetch.FetchTarget;
 import io.miso.node.replication.peer.PeerReplication.PeerTable;
+import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.runtime.Mailbox;
+import io.miso.node.site.Prefixes;
+import io.miso.node.site.SiteLink;
 import io.miso.node.site.SiteNames;
 import java.time.Duration;
 import java.util.HashSet;
@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 
 /** Runs a {@link Handoff} in the actor of {@link PeersCore}. */
 record PeersHandoffHost(
-    PeerScope scope, PeerTable table, PeersCore peers, Mailbox<Consumer<FunctionsCore>> discovery)
+    PeerScope scope, PeerTable table, PeersCore peers, Mailbox<DiscoveryCommand> discovery)
     implements Handoff.Host {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
@@ -61,7 +61,7 @@ record PeersHandoffHost(
 
   @Override
   public void announce(Map<String, NodeId> keepers) {
-    discovery.tell(functions -> functions.setLeaving(keepers));
+    discovery.tell(new DiscoveryCommand.Leave(keepers));
   }
 
   @Override

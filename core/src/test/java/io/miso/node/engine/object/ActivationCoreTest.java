@@ -13,6 +13,7 @@ import io.miso.crdt.PNCounter;
 import io.miso.node.TestNodes;
 import io.miso.node.engine.tombstone.Holders;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Update;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -22,14 +23,64 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Objects and CRDTs have actors only while they are in continuous use. */
+/** Objects and CRDTs have actors only while they are in use. */
 final class ActivationCoreTest {
   private static final CrdtKey KEY = counter("a");
   private static final long IDLE_MS = 5_000;
 
   @Test
-  void singleChanges_startNoActor_andAreReplicated() {
+  void firstWrites_startActorsWithinTheBudget_andABusyCrdtGetsOneBeyondIt() {
     TestEngine node = new TestEngine("");
+    IntStream.range(0, 2_000).forEach(user -> node.increment(ofUser(user)));
+    assertThat(node.actors()).isEqualTo(ActorBudget.BURST);
+
+    node.time.passes(1_000);
+    assertThat(node.replication.published).hasSize(2_000);
+    IntStream.range(2_000, 3_000).forEach(user -> node.increment(ofUser(user)));
+    assertThat(node.actors()).isEqualTo(ActorBudget.BURST);
+    IntStream.range(2_000, 3_000).forEach(user -> node.increment(ofUser(user)));
+    assertThat(node.actors()).isEqualTo(ActorBudget.BURST + ActorBudget.STARTS_PER_SECOND);
+    IntStream.range(0, 64).forEach(write -> node.increment(KEY));
+    assertThat(node.engine.lifeCycle(KEY)).isEqualTo(ACTIVE);
+
+    node.time.passes(IDLE_MS);
+    assertThat(node.actors()).isZero();
+  }
+
+  @Test
+  void readsAndRedisKeys_startNoActor() {
+    TestEngine node = new TestEngine("");
+    node.increment(KEY);
+    node.time.passes(IDLE_MS);
+
+    assertThat(node.value(KEY)).isOne();
+    node.increment(new CrdtKey(ObjectKey.database(OBJECT.function(), 0), "a", KEY.type()));
+    assertThat(node.actors()).isZero();
+  }
+
+  @Test
+  void timersOfManyActors_shareOneShipment() {
+    TestEngine node = new TestEngine("");
+    for (int user = 0; user < 10; user++) {
+      assertThat(node.replication.published).isEmpty();
+      node.increment(ofUser(user));
+      node.time.passes(20);
+    }
+    assertThat(node.replication.published).hasSize(10);
+  }
+
+  private static CrdtKey ofUser(int user) {
+    ObjectKey onSameLoop = IntStream.iterate(0, suffix -> suffix + 1)
+        .mapToObj(suffix -> ObjectKey.of(OBJECT.function(), "user-" + user + "-" + suffix))
+        .filter(object -> Shard.indexOf(object, 2) == Shard.indexOf(OBJECT, 2))
+        .findFirst()
+        .orElseThrow();
+    return new CrdtKey(onSameLoop, "a", KEY.type());
+  }
+
+  @Test
+  void singleChangesBelowActivateAfter_startNoActor_andAreReplicated() {
+    TestEngine node = new TestEngine(TestEngine.RARELY_ACTIVE);
     for (int changes = 1; changes <= 100; changes++) {
       node.increment(KEY);
       assertThat(node.actors()).isZero();
@@ -79,7 +130,7 @@ final class ActivationCoreTest {
 
   @Test
   void objectWithManyNames_isActivatedWithoutItsCrdts() {
-    TestEngine node = new TestEngine("");
+    TestEngine node = new TestEngine(TestEngine.RARELY_ACTIVE);
     IntStream.range(0, 100).forEach(i -> node.increment(counter("c" + i)));
     assertThat(node.actors()).isOne();
     assertThat(node.engine.lifeCycle(counter("c99"))).isEqualTo(PASSIVATED);

@@ -30,7 +30,7 @@ final class BatchesCoreTest {
 
   private final RecordedReplication replication = new RecordedReplication(false);
   private final SimulatedObjects objects = new SimulatedObjects(
-      TestNodes.settings("replication.interval = 0"),
+      TestNodes.settings("replication.interval = 0, " + TestEngine.RARELY_ACTIVE),
       new Births(TestNodes.id(1)),
       () -> 0,
       new FunctionUses(() -> 0, 9),

@@ -22,7 +22,8 @@ final class HandOverCoreTest {
   private static final long HOURS_MS = 2 * 3_600_000;
 
   /** This retention makes the node sweep every 10 s. */
-  private final TestEngine node = new TestEngine("replication.tombstone-retention = 2 minutes");
+  private final TestEngine node =
+      new TestEngine("replication.tombstone-retention = 2 minutes, " + TestEngine.RARELY_ACTIVE);
 
   HandOverCoreTest() {
     node.increment(KEY);

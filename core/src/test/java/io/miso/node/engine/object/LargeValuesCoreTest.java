@@ -22,7 +22,7 @@ final class LargeValuesCoreTest {
 
   @Test
   void table_countsTheBytesOfItsReplicas_throughChangesEvictionAndLoading() throws IOException {
-    TestEngine node = TestEngine.withDisk("");
+    TestEngine node = TestEngine.withDisk(TestEngine.RARELY_ACTIVE);
     CrdtTable table = node.objects.table();
     CrdtKey small = counter("small");
 

@@ -30,7 +30,7 @@ final class RecordCoreTest {
 
   @Test
   void counterWithTwoWritersAndATtl_staysARecord_throughReadsAndItsExpiry() {
-    TestEngine node = new TestEngine("");
+    TestEngine node = new TestEngine(TestEngine.RARELY_ACTIVE);
     node.increment(COUNTER);
     node.join(COUNTER, 5);
     node.apply(COUNTER, new Update.Expire(5_000, true));
@@ -67,7 +67,7 @@ final class RecordCoreTest {
 
   @Test
   void setThatOutgrowsARecord_staysDecoded_andIsOneAgainAfterRemovals() {
-    TestEngine node = new TestEngine("");
+    TestEngine node = new TestEngine(TestEngine.RARELY_ACTIVE);
     Value large = Value.of("x".repeat((int) Published.MAX_RECORD_WEIGHT));
     node.join(SET, ORSet.empty().add(PEER, Value.of("small")).state());
     node.apply(SET, new Update.SetAdd(large));
@@ -84,7 +84,7 @@ final class RecordCoreTest {
 
   @Test
   void watchedState_staysPacked_andIsReportedOncePerChange() {
-    TestEngine node = new TestEngine("");
+    TestEngine node = new TestEngine(TestEngine.RARELY_ACTIVE);
     node.increment(COUNTER);
     try (Watch watch = node.engine.watch(OBJECT, new WatchedNames.Everything(), () -> {})) {
       assertThat(requireNonNull(watch.take()).key()).isEqualTo(COUNTER);
@@ -106,7 +106,7 @@ final class RecordCoreTest {
 
   @Test
   void record_isEvictedOnlyOnceItIsIdle_andLoadedAsARecord() throws IOException {
-    TestEngine node = TestEngine.withDisk("");
+    TestEngine node = TestEngine.withDisk(TestEngine.RARELY_ACTIVE);
     node.increment(COUNTER);
     for (int seconds = 0; seconds < 120; seconds++) {
       node.time.passes(1_000);
@@ -125,7 +125,7 @@ final class RecordCoreTest {
   @Test
   void changedReplica_becomesARecordOnlyAfterItsCommit_andKeepsItsPlaceInTheJournal()
       throws IOException {
-    TestEngine node = TestEngine.withDisk("");
+    TestEngine node = TestEngine.withDisk(TestEngine.RARELY_ACTIVE);
     node.increment(COUNTER);
     CrdtHandle replica = node.replica(COUNTER);
     node.time.passes(1_000);
@@ -146,7 +146,7 @@ final class RecordCoreTest {
 
   @Test
   void alternatingReadsOfRecords_seeEachOnesLatestState() {
-    TestEngine node = new TestEngine("");
+    TestEngine node = new TestEngine(TestEngine.RARELY_ACTIVE);
     CrdtKey other = counter("other");
     for (int round = 1; round <= 3; round++) {
       node.increment(COUNTER);
@@ -161,7 +161,7 @@ final class RecordCoreTest {
 
   @Test
   void commitAndCheckpoint_keepTheRecordOfTheWrite() throws IOException {
-    TestEngine node = TestEngine.withDisk("");
+    TestEngine node = TestEngine.withDisk(TestEngine.RARELY_ACTIVE);
     node.increment(COUNTER);
     CrdtHandle replica = node.replica(COUNTER);
     byte[] written = ((ReplicaRecord) replica.published()).bytes();
@@ -181,7 +181,7 @@ final class RecordCoreTest {
 
   @Test
   void smallMap_andBoundedCounter_areRecords() {
-    TestEngine node = new TestEngine("");
+    TestEngine node = new TestEngine(TestEngine.RARELY_ACTIVE);
     CrdtKey map = new CrdtKey(OBJECT, "map", CrdtType.OR_MAP);
     CrdtKey stock = new CrdtKey(OBJECT, "stock", CrdtType.BOUNDED_COUNTER);
     node.join(

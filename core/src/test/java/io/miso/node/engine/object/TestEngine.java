@@ -39,6 +39,9 @@ final class TestEngine {
   static final ObjectKey OBJECT = ObjectKey.defaultOf("f");
   static final ReplicaId PEER = new ReplicaId(9, 9, 1);
 
+  /** The setting for tests of passivated replicas: a few writes start no actor. */
+  static final String RARELY_ACTIVE = "engine.activate-after = 64";
+
   final RecordedReplication replication = new RecordedReplication(false);
   final TimedObjects time = new TimedObjects(replication);
   final SimulatedObjects objects;

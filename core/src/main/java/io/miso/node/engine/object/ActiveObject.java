@@ -3,31 +3,44 @@ package io.miso.node.engine.object;
 import io.miso.node.engine.loop.Actor;
 import io.miso.node.engine.loop.Usage;
 import io.miso.node.operation.Outcome.Refused;
+import io.miso.node.runtime.Core;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** The actor of an active object: its mailbox, the debounce timer of its passivated CRDTs, and its active CRDTs as children. */
-final class ObjectActor {
+/** The core of an object's actor: its queue of requests, the debounce timer of its passivated CRDTs, and its active CRDTs as children. */
+public final class ActiveObject implements Core<ObjectCommand> {
   private static final Duration IDLE_CHECK = Duration.ofSeconds(1);
 
   private final ObjectCore object;
   private final Shard shard;
-  private final Actor actor;
+  final Actor<ObjectCommand> actor;
   private final List<CrdtCore> children = new ArrayList<>(0);
   private @Nullable Debouncer debouncer;
   private final Deque<Request> queued = new ArrayDeque<>();
 
-  ObjectActor(ObjectCore object) {
+  ActiveObject(ObjectCore object) {
     this.object = object;
     this.shard = object.shard();
-    this.actor = shard.actor.startChild("object");
+    this.actor = new Actor<>(shard.clock, this);
+    shard.actor.tell(() -> shard.actor.spawn("object", ObjectCommand.class, actor));
     shard.active.add(this);
-    shard.actors++;
-    actor.tellEvery(this, IDLE_CHECK, this::passivateIdle);
+    shard.budget.started();
+    actor.tellEvery(this, IDLE_CHECK, new ObjectCommand.CheckIdle());
+  }
+
+  @Override
+  public void handle(ObjectCommand message) {
+    message.applyTo(this);
+  }
+
+  @Override
+  public String subject() {
+    return object.function.name + " " + object.key().objectId();
   }
 
   boolean hasQueuedWork() {
@@ -42,27 +55,33 @@ final class ObjectActor {
   void tell(Request request) {
     queued.add(request);
     if (queued.size() == 1) {
-      actor.tell(this::runQueued);
+      actor.tell(new ObjectCommand.RunRequests(queued));
     }
   }
 
-  private void runQueued() {
-    while (!queued.isEmpty()) {
-      queued.remove().run(object);
+  void run(Queue<Request> requests) {
+    while (!requests.isEmpty()) {
+      requests.remove().run(object);
     }
   }
 
-  Actor startChild(CrdtCore child) {
+  /** Adds a child. Akka lets an actor start a child only while it handles a message. */
+  void adopt(CrdtCore child) {
     children.add(child);
-    shard.actors++;
-    return actor.startChild("crdt");
+    shard.budget.started();
+    actor.tell(new ObjectCommand.StartCrdt(child));
+  }
+
+  void spawn(CrdtCore child) {
+    actor.spawn("crdt", CrdtCommand.class, child.actor());
   }
 
   /** Returns null if the timer is running with another interval. */
   @Nullable
   Debouncer debouncer(Duration interval) {
     if (debouncer == null) {
-      debouncer = new Debouncer(shard, actor, interval, () -> debouncer = null);
+      debouncer = new Debouncer(
+          shard, actor, ObjectCommand.SendChanges::new, interval, () -> debouncer = null);
     }
     return debouncer.interval().equals(interval) ? debouncer : null;
   }
@@ -73,23 +92,30 @@ final class ObjectActor {
     children.forEach(child -> child.refuseWaiting(refused));
   }
 
-  private void passivateIdle() {
+  void passivateIdle() {
     if (!shard.active.contains(this)) {
       return;
     }
     boolean urgent = shard.scope.heap().isTight();
-    int before = children.size();
-    children.removeIf(child -> child.passivateIfIdle(urgent));
-    shard.actors -= before - children.size();
+    children.removeIf(child -> passivateIfIdle(child, urgent));
     if (children.isEmpty()
         && debouncer == null
         && queued.isEmpty()
         && (urgent || Usage.isIdle(object.usage, shard.clock.steadyMillis()))) {
       actor.cancel(this);
-      actor.stop();
+      shard.actor.tell(() -> shard.actor.dismiss(actor, new ObjectCommand.Stop()));
       shard.active.remove(this);
-      shard.actors--;
+      shard.budget.stopped();
       object.passivated();
     }
+  }
+
+  private boolean passivateIfIdle(CrdtCore child, boolean urgent) {
+    if (!child.actor().isSpawned() || !child.passivateIfIdle(urgent)) {
+      return false;
+    }
+    actor.dismiss(child.actor(), new CrdtCommand.Stop());
+    shard.budget.stopped();
+    return true;
   }
 }

@@ -10,8 +10,9 @@ import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.node.ActorTestKitExtension;
 import io.miso.node.ExpectedLog;
 import io.miso.node.TestNodes;
-import io.miso.node.actor.CoreActor;
+import io.miso.node.actor.FunctionDiscoveryActor;
 import io.miso.node.engine.table.OrderedCopies;
+import io.miso.node.function.DiscoveryCommand;
 import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.FunctionScope;
 import io.miso.node.function.FunctionUse;
@@ -32,11 +33,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-final class FunctionDiscoveryTest {
+final class FunctionDiscoveryActorTest {
   @RegisterExtension
   static final ActorTestKitExtension KIT = new ActorTestKitExtension();
 
@@ -69,13 +69,12 @@ final class FunctionDiscoveryTest {
   private final List<String> ended = new CopyOnWriteArrayList<>();
   private final List<NodeId> gone = new CopyOnWriteArrayList<>();
   private final List<FunctionRow> forgotten = new CopyOnWriteArrayList<>();
-  private final CompletableFuture<Mailbox<Consumer<FunctionsCore>>> successor =
-      new CompletableFuture<>();
+  private final CompletableFuture<Mailbox<DiscoveryCommand>> successor = new CompletableFuture<>();
   private FunctionRow before = FunctionRow.getDefaultInstance();
 
   @Test
   void functionRuns_fromItsFirstUse_untilTheLeaseEnds() throws Exception {
-    ActorRef<Consumer<FunctionsCore>> discovery = start();
+    ActorRef<DiscoveryCommand> discovery = start();
     uses.joined("f").touch();
     settle(discovery);
     assertThat(directory.view().runsHere("f")).isTrue();
@@ -92,7 +91,7 @@ final class FunctionDiscoveryTest {
 
   @Test
   void correctionOfTheClock_neitherEndsNorProlongsALease() throws Exception {
-    ActorRef<Consumer<FunctionsCore>> discovery = start();
+    ActorRef<DiscoveryCommand> discovery = start();
     uses.joined("f").touch();
     settle(discovery);
 
@@ -106,7 +105,7 @@ final class FunctionDiscoveryTest {
 
   @Test
   void use_renewsTheLease_andStartsItAnewOnceItEnded() throws Exception {
-    ActorRef<Consumer<FunctionsCore>> discovery = start();
+    ActorRef<DiscoveryCommand> discovery = start();
     FunctionUse use = uses.joined("f");
     for (int i = 0; i < 5; i++) {
       use.touch();
@@ -125,7 +124,7 @@ final class FunctionDiscoveryTest {
   @Test
   void functionWhoseLeaseEnds_runsOn_untilWhatIsPendingHasGoneOut() throws Exception {
     peersAnswer = false;
-    ActorRef<Consumer<FunctionsCore>> discovery = start();
+    ActorRef<DiscoveryCommand> discovery = start();
     uses.joined("f").touch();
     passes(discovery, LEASE.plusSeconds(5));
     assertThat(handovers).hasSize(1);
@@ -142,10 +141,10 @@ final class FunctionDiscoveryTest {
   @Test
   void functionWhoseLeaseEnds_waitsForSlowPeers_noLongerThanTheTimeout() throws Exception {
     peersAnswer = false;
-    ActorRef<Consumer<FunctionsCore>> discovery = start();
+    ActorRef<DiscoveryCommand> discovery = start();
     register(discovery, "f", "a");
     CompletableFuture<Boolean> unregistered = new CompletableFuture<>();
-    discovery.tell(functions -> functions.unregister("f", "a", unregistered));
+    discovery.tell(new DiscoveryCommand.Unregister("f", "a", unregistered));
     settle(discovery);
     assertThat(unregistered).isNotDone();
     assertThat(directory.view().runsHere("f")).isTrue();
@@ -160,10 +159,10 @@ final class FunctionDiscoveryTest {
   @Test
   void functionThatIsUsedWhileItEnds_runsOn_alsoAfterAnEarlierHandover() throws Exception {
     peersAnswer = false;
-    ActorRef<Consumer<FunctionsCore>> discovery = start();
+    ActorRef<DiscoveryCommand> discovery = start();
     register(discovery, "f", "a");
     CompletableFuture<Boolean> unregistered = new CompletableFuture<>();
-    discovery.tell(functions -> functions.unregister("f", "a", unregistered));
+    discovery.tell(new DiscoveryCommand.Unregister("f", "a", unregistered));
     settle(discovery);
 
     uses.joined("f").touch();
@@ -186,9 +185,9 @@ final class FunctionDiscoveryTest {
   @Test
   void instanceThatRegistersWhileTheFunctionEnds_isNotLost() throws Exception {
     peersAnswer = false;
-    ActorRef<Consumer<FunctionsCore>> discovery = start();
+    ActorRef<DiscoveryCommand> discovery = start();
     register(discovery, "f", "a");
-    discovery.tell(functions -> functions.unregister("f", "a", new CompletableFuture<>()));
+    discovery.tell(new DiscoveryCommand.Unregister("f", "a", new CompletableFuture<>()));
     register(discovery, "f", "b");
     handovers.get(0).run();
     settle(discovery);
@@ -209,10 +208,10 @@ final class FunctionDiscoveryTest {
 
   @Test
   void functionWhoseLastInstanceIsGone_runsHereUntilItsLeaseEnds() throws Exception {
-    ActorRef<Consumer<FunctionsCore>> discovery = start();
+    ActorRef<DiscoveryCommand> discovery = start();
     register(discovery, "f", "a");
 
-    discovery.tell(functions -> functions.instanceGone("f", "a"));
+    discovery.tell(new DiscoveryCommand.InstanceGone("f", "a"));
     settle(discovery);
 
     assertThat(directory.view().runsHere("f")).isTrue();
@@ -223,7 +222,7 @@ final class FunctionDiscoveryTest {
 
   @Test
   void register_answersWhetherTheInstanceIsNew_unregisterWhetherItWasKnown() throws Exception {
-    ActorRef<Consumer<FunctionsCore>> discovery = start();
+    ActorRef<DiscoveryCommand> discovery = start();
 
     assertThat(register(discovery, "f", "a")).isTrue();
     assertThat(register(discovery, "f", "a")).isFalse();
@@ -237,7 +236,7 @@ final class FunctionDiscoveryTest {
 
   @Test
   void registrations_areBounded_inInstancesAndInFunctions() throws Exception {
-    ActorRef<Consumer<FunctionsCore>> discovery = start();
+    ActorRef<DiscoveryCommand> discovery = start();
     register(discovery, "f", "a");
     register(discovery, "f", "b");
     register(discovery, "g", "a");
@@ -251,7 +250,7 @@ final class FunctionDiscoveryTest {
 
   @Test
   void functionWithoutLeaseOrData_freesItsPlace() throws Exception {
-    ActorRef<Consumer<FunctionsCore>> discovery = start();
+    ActorRef<DiscoveryCommand> discovery = start();
     register(discovery, "removed", "a");
     register(discovery, "stored", "a");
     holding.add("stored");
@@ -266,7 +265,7 @@ final class FunctionDiscoveryTest {
 
   @Test
   void crashedInstance_yieldsItsPlace_afterALease() throws Exception {
-    ActorRef<Consumer<FunctionsCore>> discovery = start();
+    ActorRef<DiscoveryCommand> discovery = start();
     register(discovery, "f", "crashed");
     passes(discovery, LEASE.minusSeconds(10));
     register(discovery, "f", "running");
@@ -282,17 +281,17 @@ final class FunctionDiscoveryTest {
 
   @Test
   void peerRow_countsBeforeItIsAnswered_andNobodyWritesThisNodesRow() throws Exception {
-    ActorRef<Consumer<FunctionsCore>> discovery = start();
+    ActorRef<DiscoveryCommand> discovery = start();
 
     heard(KnownRows.table(KnownRows.row(PEER, 1, "f", true)));
     assertThat(directory.view().interestedPeers("f")).containsExactly(PEER);
     heard(KnownRows.table(KnownRows.row(SELF, 99, "g", true)));
     assertThat(directory.view().runsHere("g")).isFalse();
 
-    discovery.tell(functions -> functions.forget(PEER, false));
+    discovery.tell(new DiscoveryCommand.PeerRemoved(PEER, false));
     settle(discovery);
     assertThat(directory.view().interestedPeers("f")).as("others may see it").containsExactly(PEER);
-    discovery.tell(functions -> functions.forget(PEER, true));
+    discovery.tell(new DiscoveryCommand.PeerRemoved(PEER, true));
     settle(discovery);
     assertThat(directory.view().interestedPeers("f")).isEmpty();
     assertThat(directory.view().isGone(PEER)).isTrue();
@@ -300,8 +299,7 @@ final class FunctionDiscoveryTest {
 
   @Test
   void nodeOfWhichNothingIsHeardForLong_isForgotten_andWhoeverWaitsForItIsTold() throws Exception {
-    ActorRef<Consumer<FunctionsCore>> discovery =
-        start(TestNodes.settings("peers.forget-after = 30 s"));
+    ActorRef<DiscoveryCommand> discovery = start(TestNodes.settings("peers.forget-after = 30 s"));
     NodeId other = TestNodes.id(3);
     heard(KnownRows.table(KnownRows.row(PEER, 1, "f", true), KnownRows.row(other, 1, "f", true)));
 
@@ -331,11 +329,11 @@ final class FunctionDiscoveryTest {
   @Test
   void whatRunsOnANodeThatIsForgotten_runsOnUnderTheNextId_withWhatIsToldMeanwhile()
       throws Exception {
-    ActorRef<Consumer<FunctionsCore>> discovery = start();
+    ActorRef<DiscoveryCommand> discovery = start();
     register(discovery, "f", "pod-1");
     heard(KnownRows.gone(SELF, 5));
     CompletableFuture<Boolean> meanwhile = new CompletableFuture<>();
-    discovery.tell(functions -> functions.register("f", "pod-2", "node", "10.0.0.1", meanwhile));
+    discovery.tell(new DiscoveryCommand.Register("f", "pod-2", "node", "10.0.0.1", meanwhile));
 
     before = forgotten.get(0);
     successor.complete(start()::tell);
@@ -350,15 +348,15 @@ final class FunctionDiscoveryTest {
 
   @Test
   void functionWhoseLastCopyWasDropped_isHeldNoMore_unlessThereIsAnotherByThen() throws Exception {
-    ActorRef<Consumer<FunctionsCore>> discovery = start();
-    discovery.tell(functions -> functions.held("f"));
+    ActorRef<DiscoveryCommand> discovery = start();
+    discovery.tell(new DiscoveryCommand.Held("f"));
     holding.add("f");
-    discovery.tell(functions -> functions.released("f"));
+    discovery.tell(new DiscoveryCommand.Released("f"));
     settle(discovery);
     assertThat(directory.view().ownRow().getFunctionsList()).hasSize(1);
 
     holding.clear();
-    discovery.tell(functions -> functions.released("f"));
+    discovery.tell(new DiscoveryCommand.Released("f"));
     settle(discovery);
 
     assertThat(directory.view().ownRow().getFunctionsList()).isEmpty();
@@ -366,9 +364,9 @@ final class FunctionDiscoveryTest {
 
   @Test
   void row_isToldOnlyWhenItChanged() throws Exception {
-    ActorRef<Consumer<FunctionsCore>> discovery = start();
-    discovery.tell(functions -> functions.held("f"));
-    discovery.tell(functions -> functions.held("f"));
+    ActorRef<DiscoveryCommand> discovery = start();
+    discovery.tell(new DiscoveryCommand.Held("f"));
+    discovery.tell(new DiscoveryCommand.Held("f"));
     uses.joined("f").touch();
     uses.joined("f").touch();
     passes(discovery, Duration.ofSeconds(20));
@@ -377,12 +375,12 @@ final class FunctionDiscoveryTest {
   }
 
   /** The actor, set up: what it tells itself then comes before whatever the test tells it. */
-  private ActorRef<Consumer<FunctionsCore>> start() throws Exception {
+  private ActorRef<DiscoveryCommand> start() throws Exception {
     return start(settings);
   }
 
-  private ActorRef<Consumer<FunctionsCore>> start(NodeSettings of) throws Exception {
-    ActorRef<Consumer<FunctionsCore>> discovery = KIT.spawn(CoreActor.create(FunctionsCore.of(
+  private ActorRef<DiscoveryCommand> start(NodeSettings of) throws Exception {
+    ActorRef<DiscoveryCommand> discovery = KIT.spawn(FunctionDiscoveryActor.of(FunctionsCore.of(
         new FunctionScope(
             SELF,
             1,
@@ -399,20 +397,19 @@ final class FunctionDiscoveryTest {
     return discovery;
   }
 
-  private void passes(ActorRef<Consumer<FunctionsCore>> discovery, Duration duration)
-      throws Exception {
+  private void passes(ActorRef<DiscoveryCommand> discovery, Duration duration) throws Exception {
     clock.addAndGet(duration.toMillis());
     KIT.passes(settings.functions().checkInterval());
     settle(discovery);
   }
 
   /** Everything told before is handled, and what the actor told itself meanwhile. */
-  private static void settle(ActorRef<Consumer<FunctionsCore>> discovery) throws Exception {
+  private static void settle(ActorRef<DiscoveryCommand> discovery) throws Exception {
     unregister(discovery, "nobody's", "nobody");
     unregister(discovery, "nobody's", "nobody");
   }
 
-  private CompletionStage<Mailbox<Consumer<FunctionsCore>>> forgotten(FunctionRow ran) {
+  private CompletionStage<Mailbox<DiscoveryCommand>> forgotten(FunctionRow ran) {
     forgotten.add(ran);
     return successor;
   }
@@ -430,17 +427,17 @@ final class FunctionDiscoveryTest {
     counted.get(20, TimeUnit.SECONDS);
   }
 
-  private static boolean register(
-      ActorRef<Consumer<FunctionsCore>> discovery, String function, String pod) throws Exception {
+  private static boolean register(ActorRef<DiscoveryCommand> discovery, String function, String pod)
+      throws Exception {
     CompletableFuture<Boolean> reply = new CompletableFuture<>();
-    discovery.tell(functions -> functions.register(function, pod, "node", "10.0.0.1", reply));
+    discovery.tell(new DiscoveryCommand.Register(function, pod, "node", "10.0.0.1", reply));
     return reply.get(20, TimeUnit.SECONDS);
   }
 
   private static boolean unregister(
-      ActorRef<Consumer<FunctionsCore>> discovery, String function, String pod) throws Exception {
+      ActorRef<DiscoveryCommand> discovery, String function, String pod) throws Exception {
     CompletableFuture<Boolean> reply = new CompletableFuture<>();
-    discovery.tell(functions -> functions.unregister(function, pod, reply));
+    discovery.tell(new DiscoveryCommand.Unregister(function, pod, reply));
     return reply.get(20, TimeUnit.SECONDS);
   }
 }
