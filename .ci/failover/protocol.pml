@@ -24,9 +24,11 @@ typedef Node {
   /* On disk. */
   byte stored; byte copy; bool isComplete = true;
   /* In memory. */
-  byte known; bool leads; byte awaited = NOBODY; byte startedAt;
+  byte known; bool leads; byte awaited = NOBODY; bool replaces; byte startedAt;
+  /* The copy at the start of the term. The previous primary's late replies may show it. */
+  byte inherited;
   /* The request whose reply is held. */
-  bool holds; byte saw; byte mustSee; byte confirmedBy = NOBODY;
+  bool holds; byte saw; byte mustSee; byte confirmedBy = NOBODY; bool isOnReplacement;
   /* The proposal in flight. The voters refuse it once another has won. */
   bool proposes; Roles proposal
 }
@@ -43,6 +45,7 @@ byte crashes;
 #define isPrefix(a, b) ((a) == 0 || (a) == (b) || ((a) == 1 && (b) == 3))
 #define follows(n) (node[n].known == me.known)
 #define hasAll(n) (node[n].isComplete && node[n].copy == me.copy)
+#define replacement (NODES - self - me.awaited) /* The third node, while the primary replaces its standby. */
 #define mayLead (mine.epoch >= me.startedAt) /* The epoch began after the last restart. */
 #define mayPropose (me.known == latest && latest + 1 < VERSIONS && !me.proposes)
 
@@ -57,13 +60,13 @@ inline decide() {
   setProposal(0, false, 0, 0, 0); setProposal(1, false, 0, 0, 0); setProposal(2, false, 0, 0, 0)
 }
 
-inline dropRequest() { me.holds = false; me.saw = 0; me.mustSee = 0; me.confirmedBy = NOBODY }
+inline dropRequest() { me.holds = false; me.saw = 0; me.mustSee = 0; me.confirmedBy = NOBODY; me.isOnReplacement = false }
 
-inline stepDown() { me.leads = false; me.awaited = NOBODY; dropRequest() }
+inline stepDown() { me.leads = false; me.inherited = 0; me.awaited = NOBODY; me.replaces = false; dropRequest() }
 
 inline learn(version) {
   if
-  :: me.leads && decided[version].epoch == mine.epoch -> me.awaited = decided[version].standby
+  :: me.leads && decided[version].epoch == mine.epoch -> me.awaited = decided[version].standby; me.replaces = false; me.isOnReplacement = false
   :: else -> stepDown()
   fi;
   me.known = version;
@@ -88,18 +91,18 @@ proctype link(byte self; byte peer) {
 #ifdef WITHOUT_CANDIDATE_LAG
 #define maySend true
 #else
-#define maySend (me.awaited == NOBODY || me.awaited == peer || (follows(me.awaited) && hasAll(me.awaited)))
+#define maySend (me.awaited == NOBODY || me.awaited == peer || me.replaces || (follows(me.awaited) && hasAll(me.awaited)))
 #endif
-#define noteRelease released = released | (me.awaited == peer -> 0 : me.copy)
+#define noteRelease released = released | (me.awaited == peer || me.replaces -> 0 : me.copy)
 end:
   do
-  /* The tail continues a copy only if that is a prefix of the primary's. */
+  /* The tail continues a copy only if that is a prefix of the primary's. The commits come from memory or from the commit log. */
   :: d_step { me.leads && follows(peer) && maySend && other.isComplete && isPrefix(other.copy, me.copy) -> other.copy = me.copy; noteRelease }
 #ifdef WITHOUT_WHOLE_COMMITS
   :: d_step { me.leads && follows(peer) && me.awaited == peer && !hasAll(peer) -> other.copy = other.copy | TORN }
 #endif
   /* A scan replaces any other copy. */
-  :: d_step { me.leads && follows(peer) && me.awaited != peer && !hasAll(peer) -> other.isComplete = false; other.copy = 0 }
+  :: d_step { me.leads && follows(peer) && me.awaited != peer && !me.replaces && !hasAll(peer) -> other.isComplete = false; other.copy = 0 }
 #ifdef WITHOUT_SCAN_RULE
   :: d_step { me.leads && follows(peer) && me.awaited == peer -> other.isComplete = false; other.copy = 0 }
 #endif
@@ -125,6 +128,26 @@ end:
        && hasAll(peer)
 #endif
      ) -> propose(mine.epoch, self, peer) }
+  /* Replace the standby in one decision: wait for both nodes, and propose the new one once it has all that replies have shown. */
+  :: d_step { me.leads && mine.standby != NOBODY && me.awaited == mine.standby && me.awaited != peer && follows(peer) && other.isComplete -> me.replaces = true }
+  :: d_step { me.holds && me.replaces && me.awaited != peer && follows(peer) && hasAll(peer) -> me.isOnReplacement = true }
+  :: d_step { (me.replaces && mayPropose && me.awaited != peer && follows(peer) && isPrefix(other.copy, me.copy)
+#ifndef WITHOUT_CURRENT_REPLACEMENT
+       && includes(other.copy, shown | released)
+#endif
+#ifndef WITHOUT_INHERITED_COMMITS
+       && includes(other.copy, me.inherited)
+#endif
+     ) -> propose(mine.epoch, self, peer) }
+  /* The voters answer the probe in place of an absent standby that has all that the request saw. */
+  :: d_step { (me.holds && me.awaited == peer && (!me.replaces || !me.proposes || includes(node[replacement].copy, me.saw))
+#ifndef WITHOUT_VERIFIED_ROLES
+       && me.known == latest
+#endif
+#ifndef WITHOUT_DROP_BEFORE_WRITE
+       && includes(other.copy, me.saw)
+#endif
+     ) -> reply() }
   /* A planned move. The primary may resume before the voters have decided. */
   :: d_step { me.leads && mayPropose && mine.standby == peer -> propose(mine.epoch + 1, peer, self) }
   od
@@ -137,11 +160,17 @@ end:
   :: d_step { me.known < latest -> learn(me.known + 1) }
   :: d_step { !me.leads && mine.primary == self && mayLead && me.isComplete ->
        assert(me.known < latest || includes(me.copy, shown | released));
-       me.leads = true; me.awaited = mine.standby }
+       me.leads = true; me.inherited = me.copy; me.awaited = mine.standby }
   :: d_step { me.leads && !me.holds -> hold() }
   :: d_step { me.leads && !me.holds && writes < WRITES -> me.copy = me.copy | (1 << writes); writes++; hold() }
   /* A reply needs the awaited node. Without one, it is sent only with MISO_FAILOVER_ALONE, which includes the stricter default. */
-  :: d_step { me.holds && (me.awaited == NOBODY || me.confirmedBy == me.awaited) -> reply() }
+  :: d_step { (me.holds && (me.awaited == NOBODY || me.confirmedBy == me.awaited)
+#ifndef WITHOUT_WAIT_FOR_REPLACEMENT
+       && (!me.replaces || me.isOnReplacement)
+#endif
+     ) -> reply() }
+  /* Give up a replacement. */
+  :: d_step { mayPropose && me.replaces -> propose(mine.epoch, self, mine.standby) }
 #ifdef WITHOUT_HELD_WRITES
   :: d_step { me.holds && follows(me.awaited % NODES) -> reply() }
 #endif
@@ -157,18 +186,18 @@ end:
   /* Drop. The primary keeps waiting until the version changes. */
   :: d_step { mayPropose && me.leads && me.awaited != NOBODY -> propose(mine.epoch, self, NOBODY) }
 #ifdef WITHOUT_DECIDED_DROP
-  :: d_step { me.leads && me.proposes && me.proposal.standby == NOBODY -> me.awaited = NOBODY }
+  :: d_step { me.leads && me.proposes && me.proposal.standby == NOBODY -> me.awaited = NOBODY; me.replaces = false }
 #endif
 #ifdef WITHOUT_PATIENCE
   :: d_step { me.leads && mine.standby == NOBODY -> me.awaited = NOBODY }
 #endif
-  /* A restarted primary needs a new epoch. */
+  /* A restarted primary needs a new epoch, and keeps its standby. */
   :: d_step { crashes < CRASHES -> crashes++; stepDown(); me.known = me.stored;
 #ifndef WITHOUT_NEW_EPOCH
        me.startedAt = decided[latest].epoch + 1
 #endif
      }
-  :: d_step { mayPropose && mine.primary == self && !mayLead && me.isComplete -> propose(mine.epoch + 1, self, NOBODY) }
+  :: d_step { mayPropose && mine.primary == self && !mayLead && me.isComplete -> propose(mine.epoch + 1, self, mine.standby) }
   /* The listed standby can always take over. */
   :: d_step { decided[latest].standby == self -> assert(me.isComplete && includes(me.copy, shown)) }
   od

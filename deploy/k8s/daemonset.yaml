@@ -31,7 +31,8 @@ spec:
       # Otherwise Kubernetes adds variables such as MISO_NODE_PORT for the Service, which the node would report as unknown.
       enableServiceLinks: false
       # A stopping node waits up to 35 seconds for its triggers' requests, and needs up to 20 more.
-      terminationGracePeriodSeconds: 60
+      # Before that, a primary or standby with failover serves for up to an hour, until the peer that replaces it has caught up.
+      terminationGracePeriodSeconds: 3660
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -129,6 +130,7 @@ spec:
             periodSeconds: 1
             timeoutSeconds: 2
             failureThreshold: 120
+            terminationGracePeriodSeconds: 60
           livenessProbe:
             httpGet:
               path: /alive
@@ -136,6 +138,8 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 3
             failureThreshold: 6
+            # A stuck node waits for no peer.
+            terminationGracePeriodSeconds: 60
           # Frequent, because functions cannot connect until the probe succeeds.
           readinessProbe:
             httpGet:

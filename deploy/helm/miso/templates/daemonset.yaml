@@ -65,7 +65,8 @@ spec:
       dnsPolicy: ClusterFirstWithHostNet
       {{- end }}
       # A stopping node waits up to 35 seconds for its triggers' requests, and needs up to 20 more.
-      terminationGracePeriodSeconds: 60
+      # Before that, a primary or standby with failover serves for up to an hour, until the peer that replaces it has caught up.
+      terminationGracePeriodSeconds: 3660
       {{- with .Values.imagePullSecrets }}
       imagePullSecrets:
         {{- toYaml . | nindent 8 }}
@@ -252,6 +253,7 @@ spec:
             periodSeconds: 1
             timeoutSeconds: 2
             failureThreshold: 120
+            terminationGracePeriodSeconds: 60
           livenessProbe:
             httpGet:
               path: /alive
@@ -259,6 +261,8 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 3
             failureThreshold: 6
+            # A stuck node waits for no peer.
+            terminationGracePeriodSeconds: 60
           # Frequent, because functions cannot connect until the probe succeeds.
           readinessProbe:
             httpGet:

@@ -68,6 +68,15 @@ final class HandOver {
     }
   }
 
+  /** Restarts the timeouts of the node that has requested the data directory. */
+  void postpone() {
+    try {
+      turns.orElseThrow().postpone();
+    } catch (IOException e) {
+      LOG.debug("cannot postpone the handover of the data directory: {}", e.toString());
+    }
+  }
+
   /** Returns whether no process owns or has requested the data directory. */
   boolean isDirectoryFree() {
     try {

@@ -77,6 +77,7 @@ public final class MisoNode implements AutoCloseable, DatabaseHost, LocalNode {
   private final Descriptors descriptors;
   private final AttachedServers attached;
   private final Farewell farewell;
+  private final StopGuard stopGuard;
   private final HealthMonitor health;
   private final OpenClients clients;
   private final ShutdownHook hook;
@@ -109,6 +110,7 @@ public final class MisoNode implements AutoCloseable, DatabaseHost, LocalNode {
     this.descriptors = descriptors;
     this.attached = operations.attached();
     this.farewell = new Farewell(lives, operations);
+    this.stopGuard = new StopGuard(lives);
     this.health = new HealthMonitor(system, lives);
     this.clients = new OpenClients(embedded);
     this.hook = new ShutdownHook(this::close, stopped);
@@ -487,7 +489,8 @@ public final class MisoNode implements AutoCloseable, DatabaseHost, LocalNode {
   /**
    * Shuts the node down cleanly: it moves its primaries, hands its data to running peers, rejects further operations, notifies the
    * peers and stops. Blocks for at most about thirty seconds, or a minute with triggers. A node without storage waits up to two minutes more while a peer
-   * receives the only copy of its data, and logs the functions that no peer has taken. If the thread is
+   * receives the only copy of its data, and logs the functions that no peer has taken. The primary or standby of a function with failover
+   * first waits up to an hour for a peer that is catching up to replace it. If the thread is
    * interrupted, the shutdown continues in the background. This method is idempotent.
    */
   @Override
@@ -497,7 +500,12 @@ public final class MisoNode implements AutoCloseable, DatabaseHost, LocalNode {
       return;
     }
     try {
-      leave().thenCompose(done -> stop()).toCompletableFuture().get();
+      stopGuard
+          .whenStoppable()
+          .thenCompose(stoppable -> leave())
+          .thenCompose(done -> stop())
+          .toCompletableFuture()
+          .get();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException e) {
@@ -507,10 +515,16 @@ public final class MisoNode implements AutoCloseable, DatabaseHost, LocalNode {
 
   /**
    * Returns the address of a node that is waiting to take over this node's data directory
-   * ({@code miso.storage.take-over}); empty if there is none.
+   * ({@code miso.storage.take-over}); empty if there is none. While a handover would interrupt a
+   * function with failover, the result is empty too, and that node is asked to keep waiting.
    */
   public Optional<Address> wantedBy() {
-    return handOver.wantedBy();
+    Optional<Address> successor = handOver.wantedBy();
+    if (successor.isPresent() && stopGuard.mustStay()) {
+      handOver.postpone();
+      return Optional.empty();
+    }
+    return successor;
   }
 
   /**

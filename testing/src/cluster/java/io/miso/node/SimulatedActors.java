@@ -210,7 +210,10 @@ public final class SimulatedActors {
   /** Runs the steps of an orderly shutdown that involve peers. The operations are refused afterwards. */
   public CompletionStage<?> leave(LocalOperations operations) {
     Farewell farewell = new Farewell(started.join(), operations);
-    return farewell.begin().thenCompose(begun -> farewell.finish());
+    return new StopGuard(started.join())
+        .whenStoppable()
+        .thenCompose(stoppable -> farewell.begin())
+        .thenCompose(begun -> farewell.finish());
   }
 
   /** Says goodbye to every peer. */

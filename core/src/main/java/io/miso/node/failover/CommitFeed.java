@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class CommitFeed {
   static final long NO_POSITION = -1;
 
+  /** A follower still counts as catching up during a fault of this length. */
+  private static final long MAX_SETBACK_MS = 30_000;
+
   private enum Step {
     /** Only heartbeats are sent. */
     IDLE,
@@ -37,6 +40,7 @@ final class CommitFeed {
   final PeerLink link;
   private final FailoverRole role;
   private final RecentCommits recent;
+  private final MissedCommits missed;
   private final long session;
   private final FeedWindow window;
   private FollowerReport report = FollowerReport.getDefaultInstance();
@@ -56,15 +60,22 @@ final class CommitFeed {
 
   private long heardAtMs;
   private long progressedAtMs;
+  private long healthyAtMs;
+  private boolean hasNews;
 
   CommitFeed(FailoverRole role, PeerLink link, long session) {
     this.role = role;
     this.recent = role.copy.recent;
+    this.missed = new MissedCommits(role);
     this.link = link;
     this.session = session;
     this.window = new FeedWindow(link.identity().maxFrameBytes());
     this.heardAtMs = role.time.nowMs();
     this.progressedAtMs = heardAtMs;
+  }
+
+  String name() {
+    return link.identity().name();
   }
 
   NodeId node() {
@@ -126,12 +137,44 @@ final class CommitFeed {
     return report.getIsHeapFull() && isStarted() && fault().isEmpty();
   }
 
+  /** Returns true if the follower gets its commits from the disk. */
+  boolean isFarBehind() {
+    return saved() != NO_POSITION && !recent.reachesBackTo(saved());
+  }
+
+  /** Returns true if the follower has a current copy, or can be expected to get one. */
+  boolean isPromising() {
+    return fault().isEmpty()
+        || (isStarted()
+            && report.getUnfitness().isEmpty()
+            && role.time.since(healthyAtMs) < MAX_SETBACK_MS);
+  }
+
+  /** Returns true if the follower never stores the function's data. */
+  boolean keepsNoCopy() {
+    return report.getUnfitness().equals(FailoverScope.WITNESS)
+        || !link.identity().durable();
+  }
+
   boolean canStart() {
-    return step == Step.IDLE && report.getIsSettled() && fault().isEmpty();
+    return step == Step.IDLE
+        && report.getIsSettled()
+        && (fault().isEmpty() || (isLeaving() && node().equals(role.roles().standby())))
+        && (!report.hasPosition() || missed.load(report.getPosition().getSequence()));
   }
 
   boolean needsScan() {
-    return canStart() && !(report.hasPosition() && recent.continues(report.getPosition()));
+    return canStart() && !(report.hasPosition() && missed.continues(report.getPosition()));
+  }
+
+  /** Ends this session. The follower gets a new one. */
+  void cancel() {
+    step = Step.BROKEN;
+  }
+
+  /** Has the next heartbeat sent at once. */
+  void announce() {
+    hasNews = true;
   }
 
   /** Returns why the follower cannot be the standby now, as the predicate of a sentence. */
@@ -147,7 +190,9 @@ final class CommitFeed {
       return Optional.of("has no Redis port");
     }
     // If both heaps are full, the scan continues, because clients cannot delete without a standby.
-    if (isScanning() && report.getIsHeapFull() && !role.scope.engine().isHeapFull()) {
+    if ((isScanning() || isFarBehind())
+        && report.getIsHeapFull()
+        && !role.scope.engine().isHeapFull()) {
       return Optional.of("has a full heap");
     }
     return isAwaitingDisk() && role.time.since(progressedAtMs) > timeoutMs
@@ -161,10 +206,10 @@ final class CommitFeed {
         || (saved() != NO_POSITION && saved() < queuedUpTo);
   }
 
-  void start() {
-    if (needsScan()) {
-      FailoverCore.LOG.info(
-          "copying function '{}' to '{}'", role.function, link.identity().name());
+  /** @param scans the result of {@link #needsScan} */
+  void start(boolean scans) {
+    if (scans) {
+      FailoverCore.LOG.info("copying function '{}' to '{}'", role.function, name());
       step = Step.SCANNING;
       queuedUpTo = recent.head().getSequence();
       pages = new ScanPages(
@@ -176,13 +221,22 @@ final class CommitFeed {
     } else {
       step = Step.TAILING;
       queuedUpTo = report.getPosition().getSequence();
+      if (isFarBehind()) {
+        FailoverCore.LOG.info(
+            "sending '{}' the {} commits of function '{}' that it has missed",
+            name(),
+            recent.head().getSequence() - queuedUpTo,
+            role.function);
+      }
     }
   }
 
   /** Returns true if a candidate has waited long enough to get many commits at once, or is catching up. */
   boolean isDue(long intervalMs) {
     return role.time.since(sentAtMs) >= intervalMs
+        || hasNews
         || isScanning()
+        || isFarBehind()
         || (isStarted() && recent.bytesAfter(queuedUpTo) > FeedWindow.MAX_PART_BYTES);
   }
 
@@ -197,10 +251,12 @@ final class CommitFeed {
       progressedAtMs = role.time.nowMs();
     }
     if (takesCommits()) {
+      healthyAtMs = role.time.nowMs();
       fill(upTo);
     }
     boolean rests = mayRest && isQuiet() && heardAtMs >= sentAtMs && probe <= sentProbe;
-    boolean isDue = probe > sentProbe || role.time.nowMs() >= heartbeatDueMs(mayRest);
+    boolean isDue = hasNews || probe > sentProbe || role.time.nowMs() >= heartbeatDueMs(mayRest);
+    hasNews = false;
     long offset = window.sentBytes();
     for (List<FeedItem> items = window.nextFrame();
         isDue || !items.isEmpty();
@@ -224,8 +280,11 @@ final class CommitFeed {
 
   /** A standby that stops still confirms the commands in progress, because it may have no replacement. */
   private boolean takesCommits() {
-    Optional<String> fault = fault();
-    return fault.isEmpty() || (step == Step.TAILING && fault.get().equals(FailoverScope.LEAVING));
+    return fault().isEmpty() || (step == Step.TAILING && isLeaving());
+  }
+
+  private boolean isLeaving() {
+    return fault().filter(FailoverScope.LEAVING::equals).isPresent();
   }
 
   /** The last part of a rest is optional, so that the heartbeats of all feeds come to share a tick. */
@@ -259,7 +318,10 @@ final class CommitFeed {
       return;
     }
     while (queuedUpTo < upTo && window.hasRoom()) {
-      FeedItem commit = recent.after(queuedUpTo);
+      if (!missed.load(queuedUpTo)) {
+        return;
+      }
+      FeedItem commit = missed.after(queuedUpTo);
       if (commit == null) {
         step = Step.BROKEN;
         return;

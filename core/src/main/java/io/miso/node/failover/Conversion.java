@@ -12,7 +12,7 @@ import java.util.Optional;
  * a node first claims the function, and collects the data without serving.
  */
 final class Conversion {
-  /** Nodes claim in the order of their names, this far apart. */
+  /** Nodes claim in the order of their {@link #rank}, this far apart. */
   private static final long CLAIM_STEP_MS = 1_000;
 
   private static final long MOVE_MS = 10_000;
@@ -20,12 +20,15 @@ final class Conversion {
   private final FailoverCore core;
   private final FailoverScope scope;
   private final String function;
+  private final int index;
   private long blockedAtMs;
   private boolean hasClaimed;
   private long movedAtMs;
   private int moves;
 
-  Conversion(FailoverCore core, String function) {
+  /** @param index the position of the function among those in the settings */
+  Conversion(FailoverCore core, String function, int index) {
+    this.index = index;
     this.core = core;
     this.scope = core.scope;
     this.function = function;
@@ -101,9 +104,16 @@ final class Conversion {
             .map(node -> "node " + node + " is unreachable"));
   }
 
+  /**
+   * The functions begin at successive nodes in the ring of names, which spreads the primaries. The direction changes with each round, so that both neighbours of a
+   * witness share its functions.
+   */
   private long rank() {
-    return scope.primaries().links().stream()
-        .filter(link -> link.identity().name().compareTo(scope.settings().nodeName()) < 0)
-        .count();
+    int nodes = scope.primaries().links().size() + 1;
+    long distance = scope.primaries().links().stream()
+            .filter(link -> link.identity().name().compareTo(scope.settings().nodeName()) < 0)
+            .count()
+        - index;
+    return Math.floorMod(index / nodes % 2 == 0 ? distance : -distance, nodes);
   }
 }

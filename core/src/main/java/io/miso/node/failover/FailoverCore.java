@@ -202,7 +202,8 @@ public final class FailoverCore {
     for (String function : configured) {
       if (!roles.containsKey(function)) {
         conversions
-            .computeIfAbsent(function, same -> new Conversion(this, function))
+            .computeIfAbsent(
+                function, same -> new Conversion(this, function, configured.indexOf(function)))
             .advance();
       }
     }
@@ -211,7 +212,7 @@ public final class FailoverCore {
     scheduleTick();
   }
 
-  /** Does the work that need not follow each commit: at a tick, and before a function rests. */
+  /** Does the work that need not follow each commit: at a tick, after a decision, and before a function rests. */
   void review(FailoverRole role) {
     role.takeover.announce();
     PrimaryStatus latest = role.details();

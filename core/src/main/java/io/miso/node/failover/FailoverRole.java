@@ -120,6 +120,9 @@ final class FailoverRole implements Role {
       leading.rolesChanged();
     }
     advance();
+    if (!hasEnded) {
+      core.review(this);
+    }
   }
 
   private FailoverState firstState() {
@@ -291,14 +294,20 @@ final class FailoverRole implements Role {
 
   /** Returns what the function's status has beyond its route. */
   PrimaryStatus details() {
+    Redundancy redundancy = state.redundancy();
+    boolean isPrimarySilent = state instanceof Following && state.obstacle().isPresent();
     return PrimaryStatus.newBuilder()
         .setAutomatic(true)
-        .setStandby(roles.value().getStandby().getName())
-        .addAllCandidates(state.candidates())
+        .setStandby(
+            redundancy.isStandbyAbsent() && !isPrimarySilent
+                ? ""
+                : roles.value().getStandby().getName())
+        .addAllCandidates(redundancy.candidates())
+        .addAllCatchingUp(isPrimarySilent ? List.of() : redundancy.catchingUp())
         .setLastFailoverMs(roles.value().getLastFailoverMs())
         .setLastFailoverFrom(roles.value().getLastFailoverFrom())
         .setFault(
-            state instanceof Following following && following.obstacle().isEmpty()
+            state instanceof Following following && !isPrimarySilent
                 ? following.primaryFault()
                 : "")
         .build();
@@ -374,9 +383,18 @@ final class FailoverRole implements Role {
   }
 
   @Override
+  public boolean isBeingReplaced() {
+    return isStandby()
+        && state instanceof Following following
+        && following.expectsNewStandby()
+        && scope.arbiter().fault().isEmpty();
+  }
+
+  @Override
   public List<String> preferredSuccessors() {
     return Stream.concat(
-            Stream.of(roles.value().getStandby().getName()), state.candidates().stream())
+            Stream.of(roles.value().getStandby().getName()),
+            state.redundancy().candidates().stream())
         .toList();
   }
 

@@ -36,6 +36,9 @@ public record FailoverScope(
   /** The {@link #unfitness} of a node that stops. Peers compare this text. */
   static final String LEAVING = "is shutting down";
 
+  /** The {@link #unfitness} of a witness. Peers compare this text. */
+  static final String WITNESS = "is a witness";
+
   NodeSettings settings() {
     return host.settings();
   }
@@ -59,7 +62,7 @@ public record FailoverScope(
   /** Returns why this node cannot be a primary or a standby, as the predicate of a sentence. */
   Optional<String> unfitness() {
     if (settings().failover().isWitness()) {
-      return Optional.of("is a witness");
+      return Optional.of(WITNESS);
     }
     if (settings().failover().voters().isEmpty()) {
       return Optional.of("runs without MISO_VOTERS");

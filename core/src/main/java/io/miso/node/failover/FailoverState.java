@@ -2,12 +2,32 @@ package io.miso.node.failover;
 
 import io.miso.grpc.replication.v1.FailoverMessage;
 import io.miso.node.primary.PeerLink;
-import java.util.List;
 import java.util.Optional;
 
 /**
- * A node's behaviour for a function with failover in one epoch. A new epoch begins with {@link Following}, {@link Activating} or {@link Ending}. Within an epoch,
- * {@link Activating} leads to {@link Leading}, and back only if the copy proves to be outdated.
+ * A node's behaviour for a function with failover in one epoch. {@link FailoverRole} holds the
+ * state, and begins with the one that the stored roles call for.
+ *
+ * <pre>
+ * From        To          Cause
+ * ----------  ----------  ------------------------------------------------------------------
+ * Following   Activating  A new epoch names this node: a promotion, a move or --force.
+ * Following   Following   A new epoch names another node.
+ * Activating  Activating  A new epoch names this start of the node, after a restart, a
+ *                         conversion or --force.
+ * Activating  Leading     The epoch names this start, the copy is complete and on disk, and
+ *                         the clock has reached the previous primary's time.
+ * Activating  Following   A new epoch names another node: the standby was faster, or --force.
+ * Leading     Following   A new epoch names another node: a promotion, a move or --force.
+ * Leading     Activating  The copy proves to be outdated, or --force names this node.
+ * any         Ending      An operator has ended failover.
+ * Ending      (none)      The copy is erased, or is the last primary's. The function returns
+ *                         to ordinary replication.
+ * </pre>
+ *
+ * <p>A change of the standby keeps the epoch and the state: standby, candidate and witness are all
+ * {@link Following}. Only {@link Leading} executes commands. Leaving it fails the held replies,
+ * unless a move has brought their commits to the successor.
  */
 sealed interface FailoverState permits Following, Activating, Leading, Ending {
   /** Takes the steps that are possible now. */
@@ -24,8 +44,7 @@ sealed interface FailoverState permits Following, Activating, Leading, Ending {
   /** Handles a message of this epoch. */
   default void received(FailoverMessage message, PeerLink from) {}
 
-  /** Returns the names of the nodes that could replace the standby at once. */
-  default List<String> candidates() {
-    return List.of();
+  default Redundancy redundancy() {
+    return Redundancy.UNKNOWN;
   }
 }

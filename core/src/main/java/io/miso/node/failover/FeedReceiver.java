@@ -34,6 +34,7 @@ final class FeedReceiver {
   private long appliedAtMs;
   private boolean isSettled;
   private boolean isBroken;
+  private boolean isCatchingUp;
 
   FeedReceiver(FailoverRole role, PeerLink link, long session) {
     this.role = role;
@@ -49,6 +50,9 @@ final class FeedReceiver {
     }
     probe = Math.max(probe, message.getProbe());
     confirmed = message.getConfirmed();
+    copy.setDiscardable(message.getDiscardable());
+    isCatchingUp = !role.isStandby()
+        && !message.getCandidatesList().contains(role.scope.settings().nodeName());
     for (FeedItem item : message.getItemsList()) {
       receivedBytes += FeedWindow.cost(item);
       queue.add(item);
@@ -80,7 +84,7 @@ final class FeedReceiver {
   }
 
   private boolean waitsForEviction() {
-    return !copy.isComplete()
+    return (!copy.isComplete() || isCatchingUp)
         && role.scope.engine().isEvictionBehind()
         && role.time.since(appliedAtMs) < MAX_EVICTION_WAIT_MS;
   }

@@ -48,20 +48,45 @@ final class Followers {
   }
 
   /** Starts the feeds that are needed. Scans run one at a time, so that not all other copies are erased at once, and never to a node that may be promoted. */
-  void start(@Nullable NodeId awaited, @Nullable NodeId successor) {
-    for (boolean mayScan : List.of(false, true)) {
+  void start(Predicate<NodeId> isAwaited, @Nullable NodeId successor) {
+    for (boolean scans : List.of(false, true)) {
       for (CommitFeed feed : feeds.values()) {
-        boolean isAwaited = feed.node().equals(awaited);
-        if (feed.canStart()
-            && (isAwaited
-                || feed.node().equals(successor)
-                || countHealthy(CommitFeed::isStarted) < COPIES)
-            && (!feed.needsScan()
-                || (mayScan && !isAwaited && countHealthy(CommitFeed::isScanning) == 0))) {
-          feed.start();
+        if (feed.canStart() && feed.needsScan() == scans) {
+          boolean isWanted = feed.node().equals(successor) || countTailing() < COPIES;
+          if (scans
+              ? isWanted
+                  && !isAwaited.test(feed.node())
+                  && countHealthy(CommitFeed::isScanning) == 0
+              : isWanted || isAwaited.test(feed.node())) {
+            feed.start(scans);
+          }
         }
       }
     }
+    for (CommitFeed feed : feeds.values()) {
+      // The node that this scan was to replace has returned.
+      if (feed.isScanning() && !feed.node().equals(successor) && countTailing() >= COPIES) {
+        feed.cancel();
+      }
+    }
+  }
+
+  private long countTailing() {
+    return countHealthy(feed -> feed.saved() != CommitFeed.NO_POSITION);
+  }
+
+  /** Returns the last commit that no node will ask for; 0 while a node that may return with its copy has not been replaced. */
+  long discardable() {
+    long sequence = role.copy.recent.head().getSequence();
+    boolean isAnyUnknown = false;
+    for (CommitFeed feed : feeds.values()) {
+      sequence = Math.min(
+          sequence, feed.saved() == CommitFeed.NO_POSITION ? feed.queuedUpTo() : feed.saved());
+      isAnyUnknown |= !feed.isStarted() && !feed.keepsNoCopy();
+    }
+    boolean isAnyMissing =
+        isAnyUnknown || feeds.size() + 1 < role.scope.host().view().rows().size();
+    return isAnyMissing && countTailing() < COPIES ? 0 : sequence;
   }
 
   private long countHealthy(Predicate<CommitFeed> test) {
@@ -71,7 +96,7 @@ final class Followers {
   }
 
   /**
-   * Returns the last commit that the standby can get without leaving the candidate behind, which would then need a scan after a failover. A node that has failed,
+   * Returns the last commit that the standby can get without leaving the candidate behind, which would prolong a failover. A node that has failed,
    * or is already further behind, sets no limit.
    */
   long paceOf(CommitFeed standby) {
@@ -94,6 +119,7 @@ final class Followers {
       if (!feed.node().equals(awaited)
           && feed.saved() != CommitFeed.NO_POSITION
           && feed.fault().isEmpty()
+          && (!feed.isFarBehind() || feed.saved() >= confirmed)
           && recent.bytesAfter(feed.saved()) - recent.bytesAfter(confirmed)
               <= MAX_READY_LAG_BYTES) {
         ready.add(feed);

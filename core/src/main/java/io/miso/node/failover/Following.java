@@ -161,7 +161,19 @@ final class Following implements FailoverState {
   }
 
   @Override
-  public List<String> candidates() {
-    return latest.getCandidatesList();
+  public Redundancy redundancy() {
+    // The primary may not have spoken yet, and one of release 0.5 lists no node as catching up.
+    boolean isCatchingUp =
+        !role.isStandby() && !latest.getIsIdle() && latest.getCandidatesCount() == 0;
+    return new Redundancy(
+        latest.getCandidatesList(),
+        isCatchingUp ? List.of(scope.settings().nodeName()) : latest.getCatchingUpList(),
+        latest.getIsStandbyAbsent());
+  }
+
+  /** Returns true if the primary works, and may have a node that can replace its standby. */
+  boolean expectsNewStandby() {
+    return obstacle().isEmpty()
+        && (receiver == null || latest.getCandidatesCount() > 0 || latest.getCatchingUpCount() > 0);
   }
 }

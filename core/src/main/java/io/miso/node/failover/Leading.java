@@ -15,14 +15,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * A primary's term. It feeds the other nodes, releases replies, and replaces a standby that fails.
  *
- * <p>Invariant: the only other node that the voters may list, now or through a delayed proposal, is {@link #awaited}. That changes from one node to another, or to
- * none, only with a decision of the voters. Every released reply is therefore on the disk of whichever node can be promoted.
+ * <p>Invariant: the only other nodes that the voters may list, now or through a delayed proposal, are {@link #awaited} and {@link #replacement}. Replies wait for
+ * both, and only a decision of the voters ends that. Every released reply is therefore on the disk of whichever node can be promoted.
  */
 final class Leading implements FailoverState {
   /** Candidates get the commits of this interval together, which saves them most disk writes. */
   private static final long CANDIDATE_INTERVAL_MS = 50;
 
   private static final long MAX_CLIENTS_MS = 1_000;
+
+  /** If the voters take longer to confirm a read, the primary dismisses its absent standby. */
+  private static final long MAX_VERIFICATION_MS = 2_000;
+
   private static final int TIMEOUTS_PER_REPLY = 4;
 
   /** The commits that a connected node still needs may take this many times the usual memory. */
@@ -36,6 +40,10 @@ final class Leading implements FailoverState {
   private final long firstSequence;
   private final long sinceMs;
   private @Nullable NodeId awaited;
+
+  /** The candidate that is to succeed the listed standby in one decision, so that some node can take over at all times. */
+  private @Nullable NodeId replacement;
+
   private long awaitedLinkedAtMs;
   private boolean wasAwaitedLinked;
 
@@ -44,6 +52,9 @@ final class Leading implements FailoverState {
 
   private @Nullable PlannedMove move;
   private boolean hasServed;
+  private long discardable;
+  private long verifiedProbe;
+  private Redundancy redundancy = Redundancy.UNKNOWN;
 
   Leading(FailoverRole role) {
     this.role = role;
@@ -60,6 +71,7 @@ final class Leading implements FailoverState {
   /** Adopts a decision within this epoch, which voids all earlier proposals. */
   void rolesChanged() {
     awaited = role.roles().standby();
+    replacement = null;
     awaitedLinkedAtMs = role.time.nowMs();
     gate.setStandby(Optional.ofNullable(scope.primaries().link(awaited))
         .map(link -> link.identity().info()));
@@ -85,12 +97,13 @@ final class Leading implements FailoverState {
   @Override
   public void advance() {
     followers.refresh();
-    followers.start(awaited, successor());
+    followers.start(node -> node.equals(awaited) || node.equals(replacement), successor());
     releaseReplies();
     chooseStandby();
     if (move != null && !move.advance()) {
       move = null;
     }
+    reviewRedundancy();
     feed();
     role.copy.setFollowerFull(followers.all().stream().anyMatch(CommitFeed::isFull));
     hasServed = hasServed || obstacle().isEmpty();
@@ -108,43 +121,121 @@ final class Leading implements FailoverState {
         gate.release(confirmed, Long.MAX_VALUE);
       }
     } else if (standby != null) {
-      confirmed = Math.max(confirmed, standby.saved());
-      if (isListed() || mayServeAlone()) {
-        gate.release(standby.saved(), standby.report().getProbe());
+      CommitFeed other = replacement == null ? standby : followers.of(replacement);
+      if (other != null) {
+        long saved = Math.min(standby.saved(), other.saved());
+        confirmed = Math.max(confirmed, saved);
+        if (isListed() || mayServeAlone()) {
+          gate.release(
+              saved, Math.min(standby.report().getProbe(), other.report().getProbe()));
+        }
       }
+    }
+    if (!gate.isEmpty() && isStandbyAbsent()) {
+      releaseReads();
     }
     gate.failOlderThan(TIMEOUTS_PER_REPLY * scope.timeoutMs());
   }
 
+  /** The voters answer the probe in place of an absent standby, so a read does not cost that node its role. */
+  private void releaseReads() {
+    long probe = gate.probe();
+    if (probe > verifiedProbe) {
+      role.proposals.verify(() -> {
+        verifiedProbe = Math.max(verifiedProbe, probe);
+        role.advanceSoon();
+      });
+    }
+    gate.release(confirmed, verifiedProbe);
+  }
+
   private void chooseStandby() {
     if (awaited == null) {
-      awaited = followers.candidates(null, confirmed).stream()
-          .max(Comparator.comparing(feed -> feed.node().equals(successor())))
-          .map(CommitFeed::node)
-          .orElse(null);
+      awaited = bestCandidate();
       awaitedLinkedAtMs = role.time.nowMs();
+    } else if (replacement == null
+        && isListed()
+        && (move != null || standbyFault().isPresent())) {
+      NodeId best = bestCandidate();
+      replacement = best != null && shouldReplaceBy(best) ? best : null;
     }
     CommitFeed standby = followers.of(awaited);
     if (awaited != null && shouldDrop(standby)) {
       role.proposals.propose(role.roles().withoutStandby());
+    } else if (replacement != null) {
+      replaceBy(replacement);
     } else if (standby != null && !isListed() && standby.saved() >= confirmed) {
       role.proposals.propose(role.roles().withStandby(standby.link.identity()));
     }
   }
 
-  /** A failed standby without a replacement stays listed, because it can then still take over. */
+  private @Nullable NodeId bestCandidate() {
+    return followers.candidates(awaited, confirmed).stream()
+        .max(Comparator.comparing(feed -> feed.node().equals(successor())))
+        .map(CommitFeed::node)
+        .orElse(null);
+  }
+
+  private boolean shouldReplaceBy(NodeId candidate) {
+    return standbyFault().isPresent() || candidate.equals(successor());
+  }
+
+  private void replaceBy(NodeId candidate) {
+    CommitFeed feed = followers.of(candidate);
+    if (feed == null
+        || feed.fault().isPresent()
+        || feed.needsScan()
+        || !shouldReplaceBy(candidate)) {
+      role.proposals.propose(role.roles().renewed());
+    } else if (feed.saved() >= lastShown()) {
+      role.proposals.propose(role.roles().withStandby(feed.link.identity()));
+    }
+  }
+
+  /** Returns the last commit that a reply of this term or of an earlier one may have shown. */
+  private long lastShown() {
+    return Math.max(confirmed, firstSequence);
+  }
+
+  /** A failed standby stays listed until it is in the way, because it can still take over. */
   private boolean shouldDrop(@Nullable CommitFeed standby) {
     if (standby != null && standby.needsScan()) {
       return true;
     }
-    if (standbyFault().isPresent()) {
-      return mayServeAlone()
-          || followers.all().stream().anyMatch(CommitFeed::isClosingScan)
-          || !followers.candidates(awaited, confirmed).isEmpty();
+    if (standbyFault().isEmpty()) {
+      return false;
     }
-    return move != null
-        && followers.candidates(awaited, confirmed).stream()
-            .anyMatch(feed -> feed.node().equals(successor()));
+    if (!isListed() || (mayServeAlone() && gate.hasReplyOlderThan(MAX_VERIFICATION_MS))) {
+      return true;
+    }
+    return replacement == null
+        && ((mayServeAlone() && gate.needsCommitAfter(confirmed))
+            || followers.all().stream().anyMatch(CommitFeed::isClosingScan));
+  }
+
+  /** Returns true if the function is served without the standby that the voters list. */
+  private boolean isStandbyAbsent() {
+    return mayServeAlone() && isListed() && standbyFault().isPresent();
+  }
+
+  /** The followers hear of a change at once, because it decides whether they may stop. */
+  private void reviewRedundancy() {
+    NodeId standby = role.roles().standby();
+    List<String> candidates = followers.candidates(standby, lastShown()).stream()
+        .map(CommitFeed::name)
+        .toList();
+    List<String> catchingUp = hasStandby() && !candidates.isEmpty()
+        ? List.of()
+        : followers.all().stream()
+            .filter(feed -> !feed.node().equals(standby) && feed.isPromising())
+            .map(CommitFeed::name)
+            .filter(name -> !candidates.contains(name))
+            .toList();
+    Redundancy latest = new Redundancy(candidates, catchingUp, isStandbyAbsent());
+    if (!latest.equals(redundancy)) {
+      redundancy = latest;
+      followers.all().forEach(CommitFeed::announce);
+    }
   }
 
   private Optional<String> standbyFault() {
@@ -161,10 +252,16 @@ final class Leading implements FailoverState {
     long head = recent.head().getSequence();
     long unneeded = confirmed;
     boolean mayRest = mayRest();
+    discardable = followers.discardable();
+    role.copy.setDiscardable(discardable);
     for (CommitFeed feed : followers.all()) {
       if (feed.node().equals(awaited)) {
         boolean isUrgent = gate.hasReplyOlderThan(scope.timeoutMs());
         feed.send(isUrgent ? head : followers.paceOf(feed), gate.probe(), mayRest, this::header);
+      } else if (feed.node().equals(replacement)) {
+        CommitFeed standby = followers.of(awaited);
+        long upTo = Math.max(lastShown(), standby == null ? 0 : standby.saved());
+        feed.send(upTo, gate.probe(), mayRest, this::header);
       } else if (feed.isDue(CANDIDATE_INTERVAL_MS)) {
         feed.send(confirmed, 0, mayRest, this::header);
       }
@@ -179,6 +276,7 @@ final class Leading implements FailoverState {
     return gate.isEmpty()
         && hasServed
         && move == null
+        && replacement == null
         && isListed()
         && wasAwaitedLinked
         && confirmed == recent.head().getSequence()
@@ -200,7 +298,10 @@ final class Leading implements FailoverState {
     return FeedMessage.newBuilder()
         .setTimeMs(scope.clock().millis())
         .setConfirmed(confirmed)
-        .addAllCandidates(candidates())
+        .setDiscardable(discardable)
+        .addAllCandidates(redundancy.candidates())
+        .addAllCatchingUp(redundancy.catchingUp())
+        .setIsStandbyAbsent(redundancy.isStandbyAbsent())
         .setResigns(role.isDamaged() || hasDiskFault())
         .setFault(route.kind() == Route.Kind.UNAVAILABLE ? route.fault() : "");
   }
@@ -235,6 +336,7 @@ final class Leading implements FailoverState {
     }
     if (isListed()) {
       return standbyFault()
+          .filter(fault -> !mayServeAlone() || scope.arbiter().fault().isPresent())
           .map(fault -> "its standby '" + role.roles().value().getStandby().getName() + "' " + fault
               + role.votersFault());
     }
@@ -264,10 +366,8 @@ final class Leading implements FailoverState {
   }
 
   @Override
-  public List<String> candidates() {
-    return followers.candidates(role.roles().standby(), confirmed).stream()
-        .map(feed -> feed.link.identity().name())
-        .toList();
+  public Redundancy redundancy() {
+    return redundancy;
   }
 
   void startMove(PeerLink to, long deadlineMs, Consumer<String> outcome) {

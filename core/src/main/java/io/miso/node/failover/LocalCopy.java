@@ -82,6 +82,17 @@ final class LocalCopy {
     copy.setFollowerFull(isFull);
   }
 
+  /** Lets storage delete the logged commits up to a sequence number. */
+  void setDiscardable(long sequence) {
+    copy.setDiscardable(sequence);
+  }
+
+  /** Reads some consecutive commits after a sequence number from the disk; none if the log lacks the first. */
+  void readLog(long sequence, Consumer<List<FeedItem>> next) {
+    scope.then(
+        scope.engine().scan(() -> scope.durability().commitsAfter(function, sequence)), next);
+  }
+
   /** Returns the state after the last change that is on disk. */
   StoredCopy saved() {
     return saved;
@@ -155,17 +166,22 @@ final class LocalCopy {
    */
   void apply(List<FeedItem> items, ConfirmedCommit confirmed, Runnable failed) throws IOException {
     List<Incoming> records = decode(items);
-    items.stream().filter(item -> item.getKind() == FeedItem.Kind.COMMIT).forEach(recent::add);
+    List<FeedItem> commits =
+        items.stream().filter(item -> item.getKind() == FeedItem.Kind.COMMIT).toList();
+    commits.forEach(recent::add);
     CommitPosition position = recent.head();
     update(state -> state.clearStaged().addAllStaged(state.getIsComplete() ? items : List.of()));
     openChanges++;
     replay(records, isWhole -> {
-      update(state -> state
-          .clearStaged()
-          .setPosition(position)
-          .setIsComplete(state.getIsComplete() && isWhole)
-          .setConfirmed(confirmed.toBuilder()
-              .setSequence(Math.min(confirmed.getSequence(), position.getSequence()))));
+      scope.durability().atOnce(() -> {
+        copy.addApplied(commits);
+        copy.update(state -> state
+            .clearStaged()
+            .setPosition(position)
+            .setIsComplete(state.getIsComplete() && isWhole)
+            .setConfirmed(confirmed.toBuilder()
+                .setSequence(Math.min(confirmed.getSequence(), position.getSequence()))));
+      });
       if (!isWhole) {
         failed.run();
       }

@@ -15,6 +15,7 @@ final class Proposals {
   private final FailoverRole role;
   private @Nullable Roles askedFrom;
   private long askedAtMs;
+  private long nextVerificationMs;
 
   /** The base of the latest proposal, which can take effect while these roles last. */
   private @Nullable Roles proposedFrom;
@@ -45,6 +46,21 @@ final class Proposals {
     });
   }
 
+  /** Asks the voters whether the present roles are still the latest, and runs an action if so. A caller repeats this like a proposal. */
+  void verify(Runnable verified) {
+    if (role.time.nowMs() < nextVerificationMs) {
+      return;
+    }
+    nextVerificationMs = role.time.nowMs() + REPEAT_MS;
+    Roles base = role.roles();
+    request(entry -> {
+      if (base.equals(role.roles()) && base.equals(decode(entry))) {
+        nextVerificationMs = 0;
+        verified.run();
+      }
+    });
+  }
+
   /** Occasionally looks for a decision whose answer was lost. */
   void poll(boolean isResting) {
     boolean isUnlikely = isResting && !role.roles().equals(proposedFrom);
@@ -56,6 +72,10 @@ final class Proposals {
 
   private void read(Consumer<Arbiter.Entry> next) {
     askedAtMs = role.time.nowMs();
+    request(next);
+  }
+
+  private void request(Consumer<Arbiter.Entry> next) {
     role.scope
         .arbiter()
         .read(
@@ -67,8 +87,12 @@ final class Proposals {
   }
 
   private void learn(Arbiter.Entry entry) {
+    role.learn(decode(entry));
+  }
+
+  private Roles decode(Arbiter.Entry entry) {
     try {
-      role.learn(new Roles(FailoverRoles.parseFrom(entry.value())));
+      return new Roles(FailoverRoles.parseFrom(entry.value()));
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException("the voters have invalid roles for " + role.function, e);
     }

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The latest commits of a copy, without gaps. A node whose position is among them needs no scan, so followers keep them too, for the time after their promotion. */
+/** The latest commits of a copy, without gaps, in memory. Older ones are in the commit log on disk. Followers keep both too, for the time after their promotion. */
 final class RecentCommits {
   /** The heap of an entry beside its records. */
   private static final int OVERHEAD_BYTES = 256;
@@ -38,6 +38,11 @@ final class RecentCommits {
   boolean continues(CommitPosition position) {
     FeedItem next = after(position.getSequence());
     return position.equals(next == null ? head : next.getPrevious());
+  }
+
+  /** Returns true if all commits after a sequence number are here. */
+  boolean reachesBackTo(long sequence) {
+    return sequence >= first();
   }
 
   /** Returns the commit that follows a sequence number; null if there is none, or if it was discarded. */

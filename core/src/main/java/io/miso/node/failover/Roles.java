@@ -72,8 +72,15 @@ record Roles(FailoverRoles value) {
     return new Roles(next().clearStandby().build());
   }
 
+  /** Changes nothing but the version, which voids all earlier proposals. */
+  Roles renewed() {
+    return new Roles(next().build());
+  }
+
+  /** The standby stays, because it still has every acknowledged write. */
   Roles restarted(FailoverNode self, long incarnation) {
-    return new Roles(nextEpoch(self, incarnation).build());
+    FailoverRoles.Builder next = nextEpoch(self, incarnation);
+    return new Roles((value.hasStandby() ? next.setStandby(value.getStandby()) : next).build());
   }
 
   Roles promoted(FailoverNode self, long incarnation, long timeMs) {

@@ -112,6 +112,13 @@ final class StandbyGate implements ReplyGate {
     return hasReplyOlderThan(maxMs) && batches.element().commit == UNCOMMITTED;
   }
 
+  /** Returns true if the oldest reply may show a commit after this one. */
+  boolean needsCommitAfter(long commit) {
+    return !batches.isEmpty()
+        && batches.element().commit != UNCOMMITTED
+        && batches.element().commit > commit;
+  }
+
   boolean isEmpty() {
     return batches.isEmpty();
   }

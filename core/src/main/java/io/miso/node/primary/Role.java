@@ -35,7 +35,12 @@ public interface Role {
   /** Returns true if this node is about to serve, without the help of an operator. */
   boolean isArriving();
 
-  /** Returns the names of the peers that can take over soonest, in that order. */
+  /** Returns true if this node is a standby that stops, and a peer is about to take its place. */
+  default boolean isBeingReplaced() {
+    return false;
+  }
+
+  /** Returns the names of the peers that can take over at once, the fastest first. */
   default List<String> preferredSuccessors() {
     return List.of();
   }

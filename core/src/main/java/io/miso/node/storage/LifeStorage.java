@@ -2,6 +2,7 @@ package io.miso.node.storage;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.miso.crdt.Crdt;
+import io.miso.grpc.replication.v1.FeedItem;
 import io.miso.grpc.replication.v1.StoredTriggers;
 import io.miso.grpc.replication.v1.StoredVoter;
 import io.miso.grpc.storage.v1.StoredHistory;
@@ -117,6 +118,11 @@ final class LifeStorage implements Durability {
   @Override
   public OrderedCopies orderedCopies() {
     return ordered.copies;
+  }
+
+  @Override
+  public List<FeedItem> commitsAfter(String function, long sequence) {
+    return storage.read(() -> CommitLog.read(storage.store(), function, sequence));
   }
 
   @Override
@@ -363,7 +369,7 @@ final class LifeStorage implements Durability {
     }
     long position = journal.next();
     write.whenWritten(() -> committed(position));
-    ordered.stage(write);
+    ordered.stage(storage.store(), write);
   }
 
   private void stageChange(QueuedChange change, JournalEntry entry) {

@@ -1,6 +1,7 @@
 package io.miso.node.storage;
 
 import com.google.protobuf.UnsafeByteOperations;
+import io.miso.grpc.replication.v1.CommitLogExtent;
 import io.miso.grpc.replication.v1.CommitPosition;
 import io.miso.grpc.replication.v1.FeedItem;
 import io.miso.grpc.replication.v1.StoredCopy;
@@ -11,33 +12,38 @@ import io.miso.node.storage.format.Keys;
 import io.miso.node.storage.journal.JournalEntry;
 import io.miso.node.storage.store.KeyValueStore;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Stores the {@link OrderedCopies}, and takes each recorded function's share out of a commit. Only the thread that commits calls it. */
+/** Stores the {@link OrderedCopies} with their {@link CommitLog}s, and takes each recorded function's share out of a commit. Only the thread that commits calls it. */
 final class OrderedCommits {
   /** A copy at the end of a commit, and its records in that commit. */
   private static final class Share {
     private final OrderedCopy copy;
     private final StoredCopy state;
     private final OrderedCopy.@Nullable Recording recording;
+    private final List<FeedItem> applied;
     private @Nullable JournalEntry records;
 
     private Share(OrderedCopy copy) {
       this.copy = copy;
       this.state = copy.state();
       this.recording = copy.recording();
+      this.applied = copy.takeApplied();
     }
   }
 
   final OrderedCopies copies;
   private final long incarnation;
+  private final Runnable commitSoon;
   private final Map<String, StoredCopy> written = new TreeMap<>();
   private final Map<String, Share> shares = new TreeMap<>();
 
   OrderedCommits(long incarnation, Runnable commitSoon) {
     this.incarnation = incarnation;
+    this.commitSoon = commitSoon;
     this.copies = new OrderedCopies(commitSoon);
   }
 
@@ -72,22 +78,54 @@ final class OrderedCommits {
   }
 
   /** Adds the changed states to the commit. The replicas' effects must precede this, so that a scan sees each commit that was handed on. */
-  void stage(PendingWrite write) {
-    shares.forEach((function, share) -> {
-      StoredCopy state = advance(share, write);
-      if (!state.equals(written.get(function))) {
-        put(function, state, write);
-        write.whenWritten(() -> written.put(function, state));
-      }
-    });
+  void stage(KeyValueStore store, PendingWrite write) throws IOException {
+    long logBytes = 0;
+    for (StoredCopy state : written.values()) {
+      logBytes += state.getLog().getBytes();
+    }
+    for (Map.Entry<String, Share> each : shares.entrySet()) {
+      stage(each.getKey(), each.getValue(), CommitLog.MAX_BYTES - logBytes, store, write);
+    }
   }
 
-  private static StoredCopy advance(Share share, PendingWrite write) {
+  /** @param spareBytes the room for commit logs. If it is negative, the logs above an equal share shrink. */
+  private void stage(
+      String function, Share share, long spareBytes, KeyValueStore store, PendingWrite write)
+      throws IOException {
+    FeedItem recorded = recordedCommit(share, write);
+    assert recorded == null || share.applied.isEmpty() : "a primary has applied commits";
+    List<FeedItem> commits = recorded == null ? share.applied : List.of(recorded);
+    CommitPosition position = recorded == null ? share.state.getPosition() : recorded.getPosition();
+
+    CommitLogExtent stored = written.getOrDefault(function, share.state).getLog();
+    CommitLog log = new CommitLog(function, stored, write.batch);
+    long discardable = share.copy.discardable();
+    long maxBytes = Math.max(CommitLog.MAX_BYTES / shares.size(), stored.getBytes() + spareBytes);
+    if (log.needsTrimming(discardable, maxBytes)) {
+      log.trim(store, discardable, maxBytes, CommitLog.cost(commits));
+    }
+    commits.forEach(log::append);
+    log.moveTo(share.state.getIsReleased() ? CommitPosition.getDefaultInstance() : position);
+    share.copy.setLogWorthTrimming(log.isWorthTrimming());
+    if (log.needsTrimming(share.copy.discardable(), maxBytes)) {
+      write.whenWritten(commitSoon);
+    }
+
+    StoredCopy state =
+        share.state.toBuilder().setPosition(position).setLog(log.extent()).build();
+    if (!state.equals(written.get(function))) {
+      put(function, state, write);
+      write.whenWritten(() -> written.put(function, state));
+    }
+  }
+
+  /** Returns a primary's commit, which is handed on once it is written; null if there is none. */
+  private static @Nullable FeedItem recordedCommit(Share share, PendingWrite write) {
     OrderedCopy.Recording recording = share.recording;
     JournalEntry records = share.records;
     share.records = null;
     if (recording == null || records == null || records.isEmpty()) {
-      return share.state;
+      return null;
     }
     CommitPosition previous = share.state.getPosition();
     FeedItem commit = FeedItem.newBuilder()
@@ -101,11 +139,15 @@ final class OrderedCommits {
       share.copy.advanceTo(commit.getPosition());
       recording.sink().accept(commit);
     });
-    return share.state.toBuilder().setPosition(commit.getPosition()).build();
+    return commit;
   }
 
-  /** Writes all states again, because damage may have cost some. */
+  /** Writes all states again, because damage may have cost some. It may also have revived commits of an erased copy, so the logs are deleted. */
   void rewrite(PendingWrite write) {
+    if (!written.isEmpty()) {
+      write.batch.deleteRange(Keys.COMMIT_LOGS);
+      written.replaceAll((function, state) -> state.toBuilder().clearLog().build());
+    }
     written.forEach((function, state) -> put(function, state, write));
   }
 

@@ -44,6 +44,7 @@ public final class Turns {
   private final String self;
   private final Path order;
   private final Path request;
+  private final Path postponement;
 
   /**
    * Prepares the handover of a directory.
@@ -55,13 +56,14 @@ public final class Turns {
     this.self = self;
     this.order = directory.resolve("miso.turns");
     this.request = directory.resolve("miso.wanted");
+    this.postponement = directory.resolve("miso.postponed");
   }
 
   /**
    * Locks the directory. If another node holds it, requests a handover and waits. If that node is newer than this one, only waits.
    *
    * @param address where this node will serve
-   * @param within the timeout for the handover
+   * @param within the timeout for the handover, which the owner can {@link #postpone}
    * @param withheld runs once if the handover takes unusually long; the other node probably has to be stopped
    * @throws DiskException if the directory is unusable, or after the timeout
    */
@@ -73,6 +75,9 @@ public final class Turns {
     try (Request asking = new Request(request, self + "\n" + address + "\n")) {
       while (true) {
         Optional<DataDirectory> locked = takeFree();
+        if (postponement.toFile().delete()) {
+          begunMs = clock.steadyMillis();
+        }
         if (locked.isPresent()) {
           if (wasInUse) {
             LOG.info("took over the data directory {}", directory);
@@ -152,6 +157,11 @@ public final class Turns {
           ? Optional.empty()
           : Optional.of(Address.parse(address));
     }
+  }
+
+  /** Restarts the timeouts of the node that requests the directory. The owner repeats this until it can hand over. */
+  public void postpone() throws IOException {
+    Files.write(postponement, new byte[0]);
   }
 
   /** Returns true if no process holds or requests the directory. */

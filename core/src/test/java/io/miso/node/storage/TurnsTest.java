@@ -1,6 +1,7 @@
 package io.miso.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miso.node.identity.NodeClock;
@@ -56,6 +57,25 @@ final class TurnsTest {
       second.kill();
     }
     assertThat(turns.isFree()).isTrue();
+  }
+
+  @Test
+  void postponedHandover_timesOutOnlyAfterTheLastPostponement() throws Exception {
+    AtomicLong ticks = new AtomicLong();
+    AtomicLong withheldAt = new AtomicLong();
+    NodeClock clock = () -> {
+      if (ticks.incrementAndGet() < 20) {
+        assertThatCode(turns::postpone).doesNotThrowAnyException();
+      }
+      return ticks.get() * 10_000;
+    };
+    try (DataDirectory disk = take()) {
+      Turns second = new Turns(disk.path(), "second");
+      assertThatThrownBy(() ->
+              second.take(HERE, Duration.ofMinutes(1), clock, () -> withheldAt.set(ticks.get())))
+          .isInstanceOf(DiskException.class);
+    }
+    assertThat(withheldAt).hasValueGreaterThan(20);
   }
 
   @Test

@@ -8,9 +8,11 @@ import io.miso.app.terminal.UserFailure;
 import io.miso.app.terminal.UserFailure.Misuse;
 import io.miso.grpc.node.v1.PrimaryStatus;
 import io.miso.grpc.node.v1.SetPrimaryRequest;
+import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.node.primary.PrimaryCommands;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
@@ -77,6 +79,11 @@ public final class PrimaryCommand implements Callable<Integer> {
           + ". Default: ${DEFAULT-VALUE}.")
   private int timeoutSeconds = 60;
 
+  @Option(
+      names = "--check",
+      description = "Fail until the next node may stop. Run it on a node that has just returned.")
+  private boolean checks;
+
   @Mixin
   private Output output = new Output();
 
@@ -85,6 +92,9 @@ public final class PrimaryCommand implements Callable<Integer> {
     boolean changes = removes || !primary.isEmpty();
     if (timeoutSeconds < 1 || timeoutSeconds > MAX_SECONDS) {
       throw new Misuse("--timeout must be from 1 to " + MAX_SECONDS + ", not " + timeoutSeconds);
+    }
+    if (checks && (removes || !(function + from + to).isEmpty())) {
+      throw new Misuse("--check covers all functions, and changes none");
     }
     if (!from.isEmpty() || !to.isEmpty()) {
       moveAll();
@@ -105,10 +115,14 @@ public final class PrimaryCommand implements Callable<Integer> {
   }
 
   private void show() {
-    List<PrimaryStatus> primaries =
-        NodeConnection.status(node.address()).getPrimariesList().stream()
-            .filter(each -> function.isEmpty() || each.getFunction().equals(function))
-            .toList();
+    StatusResponse status = NodeConnection.status(node.address());
+    Optional<String> obstacle = checks ? MaintenanceCheck.obstacle(status) : Optional.empty();
+    if (obstacle.isPresent()) {
+      throw new UserFailure(Printable.of("stop no other node yet, because " + obstacle.get()));
+    }
+    List<PrimaryStatus> primaries = status.getPrimariesList().stream()
+        .filter(each -> function.isEmpty() || each.getFunction().equals(function))
+        .toList();
     String none = function.isEmpty()
         ? "no function has a primary"
         : PrimaryLines.sentence(PrimaryStatus.newBuilder().setFunction(function).build());

@@ -54,7 +54,10 @@ public final class PrimaryLines {
     if (!primary.getFault().isEmpty()) {
       return "UNAVAILABLE: " + primary.getFault();
     }
-    return primary.getServesHere() ? "served here" : "relayed";
+    return (primary.getServesHere() ? "served here" : "relayed")
+        + (primary.getCatchingUpCount() == 0
+            ? ""
+            : "; catching up: " + String.join(",", primary.getCatchingUpList()));
   }
 
   static String sentence(PrimaryStatus primary) {
@@ -82,6 +85,7 @@ public final class PrimaryLines {
     members.put("automatic", primary.getAutomatic());
     members.put("standby", primary.getStandby());
     members.put("candidates", primary.getCandidatesList());
+    members.put("catchingUp", primary.getCatchingUpList());
     members.put("lastFailoverMs", primary.getLastFailoverMs());
     members.put("lastFailoverFrom", primary.getLastFailoverFrom());
     return members;

@@ -1,5 +1,6 @@
 package io.miso.node.engine.table;
 
+import io.miso.grpc.replication.v1.FeedItem;
 import io.miso.grpc.replication.v1.StoredTriggers;
 import io.miso.grpc.replication.v1.StoredVoter;
 import io.miso.grpc.storage.v1.StoredHistory;
@@ -7,6 +8,7 @@ import io.miso.grpc.storage.v1.StoredPositions;
 import io.miso.node.identity.HybridClock;
 import io.miso.node.operation.Outcome.Refused;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -107,6 +109,11 @@ public interface Durability extends HybridClock.HighWater {
   /** Returns the stored positions of the functions with failover. Without storage, each call returns a new, empty table. */
   default OrderedCopies orderedCopies() {
     return new OrderedCopies(() -> {});
+  }
+
+  /** Reads some consecutive commits of a function with failover from the disk. Returns none if the first is not stored. */
+  default List<FeedItem> commitsAfter(String function, long sequence) {
+    return List.of();
   }
 
   /** Returns the checkpointed replicas. */

@@ -2,9 +2,12 @@ package io.miso.node.engine.table;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.miso.grpc.replication.v1.CommitPosition;
 import io.miso.grpc.replication.v1.FeedItem;
 import io.miso.grpc.replication.v1.StoredCopy;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -33,6 +36,11 @@ public final class OrderedCopy {
   private volatile @Nullable Recording recording;
   private volatile boolean isFrozen = true;
   private volatile boolean isFollowerFull;
+  private volatile long discardable;
+  private volatile boolean isLogWorthTrimming;
+
+  @GuardedBy("this")
+  private final List<FeedItem> applied = new ArrayList<>();
 
   OrderedCopy(StoredCopy initial, Runnable changed, Runnable releaseChanged) {
     this.state = new AtomicReference<>(initial);
@@ -80,6 +88,36 @@ public final class OrderedCopy {
   /** Advances the position, because storage has written a recorded commit. */
   public void advanceTo(CommitPosition position) {
     state.updateAndGet(before -> before.toBuilder().setPosition(position).build());
+  }
+
+  /** Adds a follower's commits to its log. Call this in the same {@link Durability#atOnce} that advances the position. */
+  public synchronized void addApplied(List<FeedItem> commits) {
+    applied.addAll(commits);
+  }
+
+  /** Returns the applied commits that storage has yet to log. */
+  public synchronized List<FeedItem> takeApplied() {
+    List<FeedItem> taken = List.copyOf(applied);
+    applied.clear();
+    return taken;
+  }
+
+  /** Lets storage delete the logged commits up to a sequence number. */
+  public void setDiscardable(long sequence) {
+    boolean hasRisen = sequence > discardable;
+    discardable = sequence;
+    if (hasRisen && isLogWorthTrimming) {
+      changed.run();
+    }
+  }
+
+  public long discardable() {
+    return discardable;
+  }
+
+  /** Notes whether discardable commits justify a local commit of their own. */
+  public void setLogWorthTrimming(boolean isWorthwhile) {
+    isLogWorthTrimming = isWorthwhile;
   }
 
   /** Starts a replay after the previous one, which an actor of the node's previous id may have started. */

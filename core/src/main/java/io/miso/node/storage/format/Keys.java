@@ -95,6 +95,9 @@ public final class Keys {
   /** Function: the {@code StoredCopy} of a function with failover. */
   public static final KeyRange ORDERED_COPIES = KeyRange.prefix(new byte[] {0x05});
 
+  /** Function, sequence number: the commit of a function with failover that follows this number. */
+  public static final KeyRange COMMIT_LOGS = KeyRange.prefix(new byte[] {0x06});
+
   /** Sorts the records of format 1 during a migration. */
   public static final int MIGRATION = 0x70;
 
@@ -116,6 +119,18 @@ public final class Keys {
         .putRaw(ORDERED_COPIES.from())
         .putString(function)
         .toArray();
+  }
+
+  public static byte[] commitAfter(String function, long sequence) {
+    return new RecordBuffer(USUAL_BYTES)
+        .putRaw(COMMIT_LOGS.from())
+        .putString(function)
+        .putOrdered(sequence)
+        .toArray();
+  }
+
+  public static KeyRange commitsAfter(String function, long sequence) {
+    return KeyRange.of(commitAfter(function, sequence), commitAfter(function, Long.MAX_VALUE));
   }
 
   public static byte[] entry(long position) {
@@ -203,8 +218,9 @@ public final class Keys {
     return afterLife(totalsKey).readString();
   }
 
-  public static long sequenceOf(byte[] totalsKey) {
-    return ByteBuffer.wrap(totalsKey).getLong(totalsKey.length - Long.BYTES);
+  /** Returns the sequence number in the key of totals or of a commit. */
+  public static long sequenceOf(byte[] key) {
+    return ByteBuffer.wrap(key).getLong(key.length - Long.BYTES);
   }
 
   public byte[] due(CrdtKey key, long dueMs) {

@@ -118,6 +118,10 @@ public final class Recovery {
       // An outdated position may have appeared.
       batch.deleteRange(Keys.ORDERED_COPIES);
     }
+    if (loss.overlaps(Keys.ORDERED_COPIES) || loss.overlaps(Keys.COMMIT_LOGS)) {
+      // Commits of an erased copy may have appeared.
+      batch.deleteRange(Keys.COMMIT_LOGS);
+    }
     store.write(batch);
     if (!loss.isEmpty()) {
       store.clearLoss();
