@@ -67,6 +67,7 @@ final class GuideExamplesTest {
 
   @ParameterizedTest
   @CsvSource({
+    "../README.md, 1",
     "sdk.md, 5",
     "sessions.md, 0",
     "expiry.md, 1",
@@ -105,6 +106,18 @@ final class GuideExamplesTest {
       sum.add(5);
       long value = sum.getValue();
     }
+  }
+
+  static long addToCart(Miso miso, String user, String item) {
+    StatefulObject cart = miso.statefulObject("cart-" + user);
+    cart.getORSet("items").add(item);
+    return cart.getPNCounter("changes").add(1);
+  }
+
+  @Test
+  void functionOfTheReadme() {
+    assertThat(addToCart(miso, "17", "milk")).isEqualTo(1);
+    assertThat(miso.statefulObject("cart-17").getORSet("items").getValue()).containsOnly("milk");
   }
 
   @Test
