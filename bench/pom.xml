@@ -8,7 +8,7 @@
   </parent>
   <artifactId>miso-bench</artifactId>
   <name>MISO benchmarks</name>
-  <description>Compares MISO with Redis, Valkey and Akka Distributed Data</description>
+  <description>Compares MISO with Redis, Valkey, Hazelcast and Akka Distributed Data</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -54,6 +54,11 @@
       <version>2.14.0</version>
     </dependency>
     <!-- What people would use instead. -->
+    <dependency>
+      <groupId>com.hazelcast</groupId>
+      <artifactId>hazelcast</artifactId>
+      <version>5.7.0</version>
+    </dependency>
     <dependency>
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-distributed-data_${scala.binary}</artifactId>

@@ -115,8 +115,18 @@ public final class MeasuredProcess implements AutoCloseable {
 
   /** Tells it what to do and waits for the line that it answers with. */
   public String ask(String line) throws IOException {
+    send(line);
+    return responseTo(line);
+  }
+
+  /** Sends a line without waiting. {@link #responseTo} must follow. */
+  public void send(String line) throws IOException {
     input.write(line + "\n");
     input.flush();
+  }
+
+  /** Waits for the response to a line that was sent. */
+  public String responseTo(String line) throws IOException {
     String answer = output.readLine();
     if (answer == null) {
       throw new IOException("'" + name + "' exited before it responded to '" + line + "'");

@@ -13,7 +13,6 @@ import akka.cluster.ddata.Replicator;
 import akka.cluster.ddata.SelfUniqueAddress;
 import akka.pattern.Patterns;
 import com.typesafe.config.ConfigFactory;
-import io.miso.bench.comparison.LocalNodes;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -35,15 +34,7 @@ final class DistributedCounter implements AutoCloseable {
     }
   }
 
-  private final ActorSystem system = ActorSystem.create(
-      "ddata", ConfigFactory.parseString("""
-      akka.actor.provider = cluster
-      # Those of typed actors would need their cluster module.
-      akka.library-extensions = []
-      akka.actor.typed.library-extensions = []
-      akka.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
-      akka.cluster.distributed-data.use-dispatcher = akka.actor.default-dispatcher
-      """).withFallback(LocalNodes.ofSystem()));
+  private final ActorSystem system = ClusterSystem.start(0, ConfigFactory.empty());
   private final ActorRef replicator = DistributedData.get(system).replicator();
   private final SelfUniqueAddress self = DistributedData.get(system).selfUniqueAddress();
   private final ActorRef answers = system.actorOf(Props.create(Answers.class, Answers::new));

@@ -5,7 +5,8 @@ import java.util.Locale;
 /** How callers reach a daemon. */
 enum Api {
   REDIS("Redis port"),
-  SDK("Java SDK");
+  SDK("Java SDK"),
+  SDK_OBJECTS("Java SDK, object per user");
 
   final String label;
 
@@ -16,6 +17,6 @@ enum Api {
   /** Returns the name on the command line. */
   @Override
   public String toString() {
-    return name().toLowerCase(Locale.ROOT);
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 }

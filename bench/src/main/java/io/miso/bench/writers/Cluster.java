@@ -60,7 +60,7 @@ final class Cluster implements AutoCloseable {
     Map<String, String> variables = new HashMap<>();
     variables.put("MISO_NODE_NAME", "writer-" + index);
     variables.put(
-        "MISO_REDIS_PORT", daemons.api() == Api.SDK ? "off" : Integer.toString(redisPort));
+        "MISO_REDIS_PORT", daemons.api() == Api.REDIS ? Integer.toString(redisPort) : "off");
     variables.put("MISO_SEEDS", index == 0 ? "" : "127.0.0.1:" + servers.get(0).port());
     variables.put(
         "MISO_JAVA_OPTS",
@@ -71,9 +71,9 @@ final class Cluster implements AutoCloseable {
         directories.get(index).resolve("data"),
         variables);
     Optional<Path> token = certificates.map(Certificates::token);
-    Client client = daemons.api() == Api.SDK
-        ? new SdkClient(daemon.port(), workload, token)
-        : new RedisClient(redisPort, workload, token);
+    Client client = daemons.api() == Api.REDIS
+        ? new RedisClient(redisPort, workload, token)
+        : new SdkClient(daemon.port(), daemons.api(), workload, token);
     client.touch();
     return new Server(daemon, certificates.isPresent() ? tlsPort : daemon.port(), client);
   }
@@ -96,6 +96,11 @@ final class Cluster implements AutoCloseable {
     last.client().close();
     last.process().kill();
     last.process().close();
+  }
+
+  /** Returns false if writes may be on their way after {@link #synchronize}, because an SDK syncs only one object at a time. */
+  boolean syncsAllKeys() {
+    return !(product instanceof Product.Daemons daemons && daemons.api() == Api.SDK_OBJECTS);
   }
 
   List<Client> clients() {

@@ -1,5 +1,7 @@
 package io.miso.bench.writers;
 
+import io.miso.bench.comparison.Wait;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -11,8 +13,24 @@ import java.util.stream.IntStream;
 /** Checks that nodes have the same keys, values and TTLs. */
 final class Equality {
   private static final int BATCH = 400;
+  private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
 
   private Equality() {}
+
+  /** Repeats {@link #check} until it passes. A check that starts at or after the timeout is the last. */
+  static List<String> await(
+      List<? extends Contents> nodes, LongSupplier clockMs, Duration timeout) {
+    long deadlineMs = clockMs.getAsLong() + timeout.toMillis();
+    while (clockMs.getAsLong() < deadlineMs) {
+      try {
+        return check(nodes, clockMs);
+      } catch (IllegalStateException different) {
+        System.out.println("  the nodes still differ; comparing them again");
+        Wait.untilNanoTime(System.nanoTime() + RETRY_PAUSE.toNanos());
+      }
+    }
+    return check(nodes, clockMs);
+  }
 
   /**
    * Returns the values that all nodes have. Keys that expire before they are compared are left out.

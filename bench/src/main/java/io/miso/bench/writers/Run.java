@@ -3,6 +3,7 @@ package io.miso.bench.writers;
 import io.miso.bench.comparison.Wait;
 import io.miso.bench.report.Report;
 import io.miso.sdk.MisoException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
@@ -51,7 +52,10 @@ record Run(Schedule schedule, Tally tally, Usage usage, double syncSeconds, int 
 
   /** Checks the data of synchronized servers, and returns the number of keys that were compared. */
   static int check(Cluster cluster, Workload workload, Tally tally) {
-    List<String> values = Equality.check(cluster.clients(), System::currentTimeMillis);
+    List<String> values = Equality.await(
+        cluster.clients(),
+        System::currentTimeMillis,
+        cluster.syncsAllKeys() ? Duration.ZERO : Client.TIMEOUT);
     if (workload == Workload.COUNTERS) {
       checkSum(values, tally);
     }

@@ -1,6 +1,5 @@
 package io.miso.bench.writers;
 
-import io.miso.sdk.CrdtEntry;
 import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
 import io.miso.sdk.LWWRegister;
@@ -22,9 +21,10 @@ import java.util.stream.Collectors;
 final class SdkClient implements Client {
   private final Miso miso;
   private final StatefulObject object;
+  private final Layout layout;
   private final Workload workload;
 
-  SdkClient(int port, Workload workload, Optional<Path> token) {
+  SdkClient(int port, Api api, Workload workload, Optional<Path> token) {
     this.miso = Miso.builder()
         .environment(
             token.map(file -> Map.of("MISO_TOKEN_FILE", file.toString())).orElse(Map.of()))
@@ -35,12 +35,13 @@ final class SdkClient implements Client {
         .callTimeout(TIMEOUT)
         .connect();
     this.object = miso.statefulObject();
+    this.layout = api == Api.SDK ? new Layout.OneObject(object) : new Layout.ObjectPerKey(miso);
     this.workload = workload;
   }
 
   @Override
   public Runnable caller(Traffic traffic) {
-    Caller caller = new SdkCaller(object);
+    Caller caller = new SdkCaller(layout);
     return () -> traffic.send(caller);
   }
 
@@ -52,12 +53,13 @@ final class SdkClient implements Client {
 
   @Override
   public boolean sync(int peers) {
-    return object.sync(TIMEOUT.dividedBy(4)).acknowledged().size() >= peers;
+    return object.sync(TIMEOUT.dividedBy(4)).acknowledged().size() >= peers
+        && miso.awaitData(TIMEOUT.dividedBy(4));
   }
 
   @Override
   public Set<String> keys() {
-    return object.scanNames("").stream().map(CrdtEntry::name).collect(Collectors.toSet());
+    return layout.keys().collect(Collectors.toSet());
   }
 
   @Override
@@ -75,7 +77,8 @@ final class SdkClient implements Client {
   /** Reads the TTL first, because a key that expires between the reads would otherwise seem to have none. */
   private CompletionStage<Optional<Entry>> readEntry(String key) {
     if (workload == Workload.SESSIONS) {
-      LWWRegister<Element.Bytes> session = object.getLWWRegister(key, ElementType.BYTES);
+      LWWRegister<Element.Bytes> session =
+          layout.object(key).getLWWRegister(layout.name(key), ElementType.BYTES);
       return session
           .expiresAtAsync()
           .thenCombine(
@@ -83,7 +86,7 @@ final class SdkClient implements Client {
               (expiry, value) ->
                   value.map(bytes -> entry(HexFormat.of().formatHex(bytes.toArray()), expiry)));
     }
-    PNCounter counter = object.getPNCounter(key);
+    PNCounter counter = layout.object(key).getPNCounter(layout.name(key));
     return counter
         .expiresAtAsync()
         .thenCombine(

@@ -10,6 +10,7 @@ enum Variant {
   CERTIFICATES,
   PIPELINES,
   SDK,
+  SDK_OBJECTS,
   /** Compares the working tree with certificates against itself without them. */
   TLS_OVERHEAD;
 
@@ -26,7 +27,11 @@ enum Variant {
   }
 
   private Api api() {
-    return this == SDK ? Api.SDK : Api.REDIS;
+    return switch (this) {
+      case SDK -> Api.SDK;
+      case SDK_OBJECTS -> Api.SDK_OBJECTS;
+      default -> Api.REDIS;
+    };
   }
 
   /** Returns the number of requests in a round trip. */
@@ -39,7 +44,7 @@ enum Variant {
   }
 
   boolean runs(Workload workload) {
-    return workload.runsOnSdk() || (this != SDK && this != PIPELINES);
+    return workload.runsOnSdk() || (api() == Api.REDIS && this != PIPELINES);
   }
 
   List<Workload> defaultWorkloads() {

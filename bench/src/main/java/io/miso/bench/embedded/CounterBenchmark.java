@@ -21,7 +21,7 @@ import java.util.stream.DoubleStream;
  * Measures a node in this process, as a long-running function has it, beside an actor that does nothing and Akka Distributed Data: one caller that waits for each
  * answer, two threads with many additions under way, and reads.
  */
-public final class EmbeddedBenchmark {
+public final class CounterBenchmark {
   private static final Options DEFAULTS = new Options(31, 4, 50_000, 1_000_000);
   private static final Callers CALLERS = new Callers(2, 64);
   private static final int READS = 1_000_000;
@@ -35,7 +35,7 @@ public final class EmbeddedBenchmark {
     }
   }
 
-  private EmbeddedBenchmark() {}
+  private CounterBenchmark() {}
 
   public static void main(String[] args) {
     Report.of(report -> {
