@@ -18,7 +18,9 @@ import io.miso.node.operation.NamePage;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.ObjectPage;
+import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Outcome;
+import io.miso.node.operation.Question;
 import io.miso.node.operation.RestoreMode;
 import io.miso.node.operation.SessionId;
 import io.miso.node.operation.SessionRequest;
@@ -92,6 +94,11 @@ final class EmbeddedOperations implements NodeOperations {
   @Override
   public Optional<Outcome> readNow(CrdtKey key) {
     return node.readNow(key);
+  }
+
+  @Override
+  public @Nullable OperationResult answerNow(CrdtKey key, Question question) {
+    return node.answerNow(key, question);
   }
 
   @Override

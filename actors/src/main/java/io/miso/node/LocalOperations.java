@@ -29,9 +29,11 @@ import io.miso.node.operation.NodeLeftException;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.ObjectPage;
+import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
+import io.miso.node.operation.Question;
 import io.miso.node.operation.RestoreMode;
 import io.miso.node.operation.SessionId;
 import io.miso.node.operation.SessionRequest;
@@ -235,18 +237,30 @@ public final class LocalOperations implements NodeOperations {
   public Optional<Outcome> readNow(CrdtKey key) {
     @Nullable CrdtHandle handle = lives.table().here(key);
     Optional<Crdt<?>> readable = handle == null ? Optional.empty() : handle.readable(lives.clock());
+    return readable.isPresent() && admitLocalRead(key)
+        ? readable.map(Outcome.Done::new)
+        : Optional.empty();
+  }
+
+  @Override
+  public @Nullable OperationResult answerNow(CrdtKey key, Question question) {
+    CrdtHandle handle = lives.table().here(key);
+    OperationResult answer = handle == null ? null : handle.answer(question, lives.clock());
+    return answer != null && admitLocalRead(key) ? answer : null;
+  }
+
+  /** Counts a read that has bypassed the event loop. Returns false if its result must not be used. */
+  private boolean admitLocalRead(CrdtKey key) {
     if (switches.leaving || router.hasFailover(key.object().function())) {
-      return Optional.empty();
+      return false;
     }
-    if (handle != null && readable.isPresent()) {
-      operations.increment();
-      @Nullable ObservedOperations told = switches.observed;
-      if (told != null) {
-        told.read(key);
-      }
-      renew(key.object().function());
+    operations.increment();
+    @Nullable ObservedOperations observer = switches.observed;
+    if (observer != null) {
+      observer.read(key);
     }
-    return readable.map(Outcome.Done::new);
+    renew(key.object().function());
+    return true;
   }
 
   @Override

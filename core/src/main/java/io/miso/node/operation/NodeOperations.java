@@ -89,6 +89,15 @@ public interface NodeOperations {
   /** Like {@link #read(CrdtKey, Deadline)}, but returns empty if the read would have to wait. */
   Optional<Outcome> readNow(CrdtKey key);
 
+  /** Answers a question about the result of {@link #readNow}, which may be cheaper than decoding that state. Returns null if the read would have to wait. */
+  default @Nullable OperationResult answerNow(CrdtKey key, Question question) {
+    return readNow(key)
+        .map(outcome -> outcome instanceof Outcome.Done done
+            ? OperationResult.of(key.type(), done.state(), question)
+            : StepResult.of((Outcome.Refused) outcome))
+        .orElse(null);
+  }
+
   /**
    * Performs a session's operations, each at most once.
    *

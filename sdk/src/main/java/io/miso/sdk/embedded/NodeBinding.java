@@ -9,7 +9,6 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.OperationResult;
-import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Question;
 import io.miso.node.operation.Step;
 import io.miso.node.operation.TypeViews;
@@ -28,8 +27,8 @@ import io.miso.sdk.binding.OpResult;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -107,17 +106,18 @@ final class NodeBinding implements Binding {
     CrdtKey key = key(crdt);
     if (op instanceof Op.Read read) {
       Question question = NodeUpdates.question(read);
-      Optional<Outcome> now = open().readNow(key);
-      if (now.isEmpty()) {
+      OperationResult now = open().answerNow(key, question);
+      if (now == null) {
         return NodeCall.READ.told(
             node.perform(key, List.of(new Step.Ask(question)), null),
             results ->
                 answer.apply(Outcomes.answer(new Part(crdt, op), results.get(0)).told()));
       }
-      return NodeCall.READ.told(
-          CompletableFuture.completedFuture(now.get()),
-          outcome -> answer.apply(
-              Outcomes.answer(OperationResult.of(key.type(), Outcomes.state(outcome), question))));
+      try {
+        return CompletableFuture.completedFuture(answer.apply(Outcomes.answer(now)));
+      } catch (RuntimeException e) {
+        return CompletableFuture.failedFuture(new CompletionException(e));
+      }
     }
     if (op instanceof Op.ReadRights || op instanceof Op.ReadAndRenew) {
       List<BatchStep> step = List.of(new BatchStep(key, NodeUpdates.step(op)));

@@ -2,7 +2,6 @@ package io.miso.sdk.embedded;
 
 import io.miso.crdt.ArrayValue;
 import io.miso.crdt.ByteValue;
-import io.miso.crdt.Crdt;
 import io.miso.crdt.Field;
 import io.miso.crdt.ObjectValue;
 import io.miso.crdt.Value;
@@ -19,6 +18,7 @@ import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.OpResult;
 import io.miso.sdk.binding.PlainValues;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,14 +32,6 @@ final class Outcomes {
   private static final Translator TRANSLATOR = new Translator();
 
   private Outcomes() {}
-
-  /** Returns the state after the operation, or throws if the operation was refused. */
-  static Crdt<?> state(Outcome outcome) {
-    if (outcome instanceof Outcome.Done done) {
-      return done.state();
-    }
-    throw refusal((Outcome.Refused) outcome);
-  }
 
   /**
    * Returns one result per operation of a batch.
@@ -114,6 +106,13 @@ final class Outcomes {
     };
   }
 
+  /** A stream would cost more than the rest of a register's read. */
+  private static List<Element> elements(List<Value> values) {
+    return values.size() == 1
+        ? Collections.singletonList(element(values.get(0)))
+        : values.stream().map(Outcomes::element).toList();
+  }
+
   static Element element(Value value) {
     Object plain = plain(value);
     if (plain == null) {
@@ -163,7 +162,7 @@ final class Outcomes {
 
     @Override
     public OpResult values(List<Value> values) {
-      return new OpResult.Values(values.stream().map(Outcomes::element).toList());
+      return new OpResult.Values(elements(values));
     }
 
     @Override
@@ -173,8 +172,7 @@ final class Outcomes {
 
     @Override
     public OpResult range(List<Value> values, @Nullable Value next) {
-      return new OpResult.Range(
-          values.stream().map(Outcomes::element).toList(), next == null ? null : element(next));
+      return new OpResult.Range(elements(values), next == null ? null : element(next));
     }
 
     @Override

@@ -56,6 +56,14 @@ public final class NodeIndexes {
     return new ReplicaId(node.high(), node.low(), in.readVarint());
   }
 
+  /** Skips the bytes that {@link #read} would read. */
+  static void skip(RecordReader in) {
+    if (in.readVarint() == NO_INDEX) {
+      in.skip(2 * Long.BYTES);
+    }
+    in.skipVarint();
+  }
+
   private static boolean isOf(ReplicaId replica, Entry entry) {
     return entry.node().high() == replica.nodeHigh() && entry.node().low() == replica.nodeLow();
   }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A state in a form that stays in this process. It is the end of an array, and immutable. Its body is that of {@link StateEncoder}, so the journal copies it.
  *
- * <p>The state's first long string stays an object, and leaves a gap in the body. Reads and later versions share that object, so a new TTL does not copy the value.
+ * <p>The state's first long string stays an object, and leaves a gap in the body. Reads and later versions share that object, so a new TTL does not copy the value. A last-writer-wins register shares its value only if it has a TTL.
  *
  * <pre>
  * type, number of replicas, number of those with a write time, (replica, [write time minus the previous one])*, [index of the gap], body
@@ -76,6 +76,25 @@ public final class PackedState implements Encodable {
     } catch (IOException e) {
       throw new AssertionError("cannot decode a state that this node encoded", e);
     }
+  }
+
+  /**
+   * Returns {@link io.miso.crdt.LWWRegister#value} without building the register. Deadlines are ignored.
+   *
+   * @param maxWrites the result is null if the register has more concurrent writes than this, or none
+   */
+  public @Nullable Value registerValue(int maxWrites) {
+    RecordReader in = new RecordReader(bytes, start + 1);
+    long replicas = in.readVarint();
+    long timed = in.readVarint();
+    for (int i = 0; i < replicas; i++) {
+      NodeIndexes.skip(in);
+      if (i < timed) {
+        in.skipVarint();
+      }
+    }
+    int gap = shared == null ? -1 : (int) in.readVarint() + in.position();
+    return RegisterReader.read(in, shared, gap, maxWrites);
   }
 
   /** Writes what {@link StateEncoder#write} would write. Only the header depends on the sequence. */

@@ -44,6 +44,21 @@ public final class RecordReader {
     return value;
   }
 
+  void skip(int length) {
+    position += length;
+  }
+
+  void skipVarint() {
+    while (bytes[position] < 0) {
+      position++;
+    }
+    position++;
+  }
+
+  byte[] bytes() {
+    return bytes;
+  }
+
   long readSigned() {
     return CodedInputStream.decodeZigZag64(readVarint());
   }

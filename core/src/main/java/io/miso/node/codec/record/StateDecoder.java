@@ -91,7 +91,7 @@ final class StateDecoder {
     }
   }
 
-  private static boolean hasFlag(long flagged) {
+  static boolean hasFlag(long flagged) {
     return (flagged & 1) != 0;
   }
 

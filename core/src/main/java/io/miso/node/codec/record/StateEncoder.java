@@ -10,6 +10,7 @@ import io.miso.crdt.Deadlines;
 import io.miso.crdt.Dot;
 import io.miso.crdt.Dotted;
 import io.miso.crdt.GCounter;
+import io.miso.crdt.LWWRegister;
 import io.miso.crdt.Lifetime;
 import io.miso.crdt.Mark;
 import io.miso.crdt.ORMap;
@@ -76,7 +77,7 @@ public final class StateEncoder {
 
   /** Writes the bytes of a {@link PackedState}, which do not belong to the sequence. Returns the string that they leave out, or null. */
   public @Nullable Value pack(RecordBuffer out, Crdt<?> state) {
-    mayShare = true;
+    mayShare = sharesString(state);
     shared = null;
     encodeBody(state, 0);
     PackedState.writeHeader(out, state, replicas.ids());
@@ -85,6 +86,11 @@ public final class StateEncoder {
     }
     out.putRaw(body);
     return shared;
+  }
+
+  /** Each write to a register without a TTL replaces its value, so no later version would share the string. */
+  private static boolean sharesString(Crdt<?> state) {
+    return !(state instanceof LWWRegister) || state.expires();
   }
 
   /** Writes the body of a packed state from an index to the end of the array, with its shared string in place. */

@@ -1,5 +1,7 @@
 package io.miso.node.codec.record;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.protobuf.CodedInputStream;
 import io.miso.crdt.ByteValue;
 import io.miso.crdt.Value;
@@ -62,6 +64,31 @@ final class Values {
         ValueCodec.decode(io.miso.grpc.replication.v1.Value.parseFrom(in.readByteArray()));
       default -> throw new IOException("a value has the unknown form " + form);
     };
+  }
+
+  /** Reads a value that this process has written at an index. */
+  static Value readOwn(byte[] source, int index, int form) {
+    if (form == TEXT) {
+      RecordReader text = new RecordReader(source, index);
+      int length = (int) text.readVarint();
+      return Value.of(new String(source, text.position(), length, UTF_8));
+    }
+    try {
+      CodedInputStream in = CodedInputStream.newInstance(source);
+      in.skipRawBytes(index);
+      return read(in, source, form);
+    } catch (IOException e) {
+      throw new AssertionError("cannot decode a value that this node encoded", e);
+    }
+  }
+
+  static void skip(RecordReader in, int form) {
+    switch (form) {
+      case TRUE -> {}
+      case WHOLE -> in.skipVarint();
+      case REAL -> in.skip(Double.BYTES);
+      default -> in.skip((int) in.readVarint());
+    }
   }
 
   private static Value readBytes(CodedInputStream in, byte[] source) throws IOException {

@@ -195,7 +195,7 @@ public final class Sweeper implements Eviction {
         Shard.Function function = functions.next();
         functionName = function.name;
         holders = scope.replication().holders(functionName);
-        objects = function.objects.values().iterator();
+        objects = function.objects();
         collectable = function.collectable.iterator();
         walksNames = !skipsIdle || isOffered(holders);
 

@@ -309,11 +309,13 @@ public final class Backlog {
     }
     if (mode != RestoreMode.READS && !name.equals(WHOLE_OBJECT)) {
       object.fetched(name);
+    } else if (request instanceof Request.OnCrdt write && object.any(name) == null) {
+      shard.backgroundFetches.add(write.key());
     }
     return true;
   }
 
-  /** Returns true if an admitted request leaves a new name's fetch to a later request. */
+  /** Returns true if an admitted request leaves a new name's fetch for later. */
   boolean defersFetch(String name, Request request) {
     return !object.isFetched(name) && mode(name, request) == RestoreMode.READS;
   }

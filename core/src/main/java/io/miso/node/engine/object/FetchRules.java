@@ -17,7 +17,7 @@ public final class FetchRules {
 
   /**
    * Returns the mode of one fetch. {@link RestoreMode#READS} means that the request is a blind write: it asks no peer, and leaves the
-   * fetch to the next request that reads.
+   * fetch to {@link BackgroundFetches} or the next request that reads.
    */
   static RestoreMode mode(ObjectCore object, String name, Request request, boolean isDamaged) {
     RestoreMode chosen = request.restoreMode();

@@ -87,7 +87,7 @@ public final class ObjectCore implements CrdtHandle.Owner {
 
   ObjectCore(Shard.Function function, ObjectKey key) {
     this.function = function;
-    this.replicas = scope().table().open(key);
+    this.replicas = scope().table().open(key, this);
   }
 
   @Override

@@ -11,6 +11,8 @@ import io.miso.node.engine.replica.ReplicaUpdater;
 import io.miso.node.engine.table.ChangeNumbers;
 import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.engine.table.NameHasher;
+import io.miso.node.engine.table.ObjectReplicas;
+import io.miso.node.engine.table.ObjectTable;
 import io.miso.node.engine.table.ReplicaSet;
 import io.miso.node.engine.types.NameFields;
 import io.miso.node.function.FunctionUse;
@@ -25,13 +27,13 @@ import io.miso.node.runtime.Mailbox;
 import io.miso.node.settings.Limit;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -70,8 +72,7 @@ public final class Shard {
     /** The tombstones, and the absent replicas that hold a session's results. A sweep finds them without walking all names. */
     public final ReplicaSet collectable = new ReplicaSet();
 
-    /** Concurrent only because a sweep iterates over it across messages. */
-    public final Map<String, ObjectCore> objects = new ConcurrentHashMap<>();
+    private final ObjectTable objects = new ObjectTable();
 
     /** The current {@link CrdtTable#era}. Fetches of earlier eras are void. Any thread reads it. */
     volatile int era;
@@ -82,6 +83,22 @@ public final class Shard {
       this.use = use;
 
       this.era = shard.scope.table().era(name);
+    }
+
+    /** The iterator tolerates changes, and may return objects that were removed meanwhile. */
+    public Iterator<ObjectCore> objects() {
+      Iterator<ObjectReplicas> all = objects.iterator();
+      return new Iterator<>() {
+        @Override
+        public boolean hasNext() {
+          return all.hasNext();
+        }
+
+        @Override
+        public ObjectCore next() {
+          return (ObjectCore) all.next().owner();
+        }
+      };
     }
   }
 
@@ -100,6 +117,7 @@ public final class Shard {
   public final Balancer balancer = new Balancer(this);
   final DroppedReplicas dropped = new DroppedReplicas(this);
   final AbsentNames absent = new AbsentNames();
+  final BackgroundFetches backgroundFetches = new BackgroundFetches(this);
   final NameHasher hasher = new NameHasher();
   final RecordCodec records = new RecordCodec();
   public final TypeConflicts conflicts = new TypeConflicts();
@@ -294,8 +312,9 @@ public final class Shard {
         active.stream().filter(each -> each.hasQueuedWork(name)).toList();
     Runnable next = Countdowns.of(busy.size() + 1, () -> {
       Function function = functions.get(name);
-      Collection<ObjectCore> objects = function == null ? List.of() : function.objects.values();
-      new ReplicaWalk(this, objects.iterator(), isWanted, visitor, done).run();
+      Iterator<ObjectCore> objects =
+          function == null ? Collections.emptyIterator() : function.objects();
+      new ReplicaWalk(this, objects, isWanted, visitor, done).run();
     });
     busy.forEach(object -> object.tell(Request.internal(same -> next.run())));
     next.run();
@@ -324,7 +343,8 @@ public final class Shard {
     if (key != lastKey || lastFound == null) {
       Function function = functions.get(key.function());
       lastKey = key;
-      lastFound = function == null ? null : function.objects.get(key.objectId());
+      ObjectReplicas found = function == null ? null : function.objects.get(key.objectId());
+      lastFound = found == null ? null : (ObjectCore) found.owner();
     }
     return lastFound;
   }
@@ -338,14 +358,14 @@ public final class Shard {
     Function function = functions.computeIfAbsent(
         key.function(), name -> new Function(this, name, uses.joined(name)));
     ObjectCore object = new ObjectCore(function, new ObjectKey(function.name, key.objectId()));
-    function.objects.put(key.objectId(), object);
+    function.objects.add(object.replicas);
 
     return object;
   }
 
   void remove(ObjectCore object) {
     Function function = object.function;
-    if (function.objects.remove(object.key().objectId(), object)) {
+    if (function.objects.remove(object.replicas)) {
       lastFound = null;
       scope.table().close(object.replicas);
       if (function.objects.isEmpty()) {

@@ -12,6 +12,7 @@ import io.miso.node.codec.record.PackedState;
 import io.miso.node.codec.record.RecordBuffer;
 import io.miso.node.codec.record.RecordReader;
 import io.miso.node.codec.record.StateEncoder;
+import io.miso.node.identity.NodeClock;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import java.nio.ByteBuffer;
@@ -209,6 +210,18 @@ public final class ReplicaRecord extends Published {
   public Crdt<?> state() {
     markUsed();
     return transientState();
+  }
+
+  /** Returns the visible value of a last-writer-wins register, or null if the caller has to decode the state. */
+  public @Nullable Value registerValue(NodeClock clock) {
+    if (type(bytes) != CrdtType.LWW_REGISTER
+        || !isLive()
+        || (expires() && !isCurrent(clock.millis()))) {
+      return null;
+    }
+    markUsed();
+    // Of concurrent writes, the latest may have expired alone.
+    return packed().registerValue(expires() ? 1 : Integer.MAX_VALUE);
   }
 
   @Override

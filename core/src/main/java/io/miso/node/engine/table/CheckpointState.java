@@ -7,7 +7,7 @@ import io.miso.node.engine.replica.Published;
  * The bookkeeping of storage for one replica. It is the base class of {@link CrdtHandle}, because millions of replicas can afford neither another
  * object nor a lookup per change. Any thread reads it; changes hold the handle's monitor.
  */
-public abstract class CheckpointState {
+public abstract class CheckpointState extends Named {
   /** The {@link #dirtyIndex} of a replica whose checkpoint includes the whole journal. */
   public static final int CLEAN = -1;
 
@@ -30,7 +30,9 @@ public abstract class CheckpointState {
 
   private int dirtyIndex = CLEAN;
 
-  CheckpointState() {}
+  CheckpointState(int hash) {
+    super(hash);
+  }
 
   /**
    * Notes that the durable state was read from a checkpoint, or written to one.

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
+import io.miso.crdt.Value;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.ReplicaRecord;
 import io.miso.node.engine.replica.SessionRecords;
@@ -15,6 +16,8 @@ import io.miso.node.engine.watch.Watchable;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.OperationResult;
+import io.miso.node.operation.Question;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -40,10 +43,9 @@ public class CrdtHandle extends CheckpointState implements Watchable, TombstoneR
     Durability durability();
   }
 
-  private record Detached(ObjectKey key, Durability durability) implements Owner {}
+  record Detached(ObjectKey key, Durability durability) implements Owner {}
 
   private final Owner owner;
-  private final int hash;
 
   /** A record {@linkplain ReplicaRecord#atRest at rest}, or an {@link ExpandedReplica}. */
   private volatile Object form;
@@ -57,8 +59,8 @@ public class CrdtHandle extends CheckpointState implements Watchable, TombstoneR
   }
 
   protected CrdtHandle(Owner owner, CrdtKey key, int hash, Published saved) {
+    super(hash);
     this.owner = owner;
-    this.hash = hash;
     this.form = new ExpandedReplica(key, saved);
   }
 
@@ -101,6 +103,7 @@ public class CrdtHandle extends CheckpointState implements Watchable, TombstoneR
         : ReplicaRecord.nameLength(ReplicaRecord.bytesOf(now));
   }
 
+  @Override
   final boolean hasName(String name) {
     Object now = form;
     return now instanceof ExpandedReplica expanded
@@ -150,17 +153,6 @@ public class CrdtHandle extends CheckpointState implements Watchable, TombstoneR
   protected final synchronized void attach(@Nullable Object attachment) {
     expanded().attachment = attachment;
     collapse();
-  }
-
-  /** Depends only on the object and the name, so that a simulation visits a set of replicas in the same order in every run. */
-  @Override
-  public final int hashCode() {
-    return hash;
-  }
-
-  @Override
-  public final boolean equals(@Nullable Object other) {
-    return this == other;
   }
 
   /** Returns the latest state, which a crash may undo. Two calls on a record may return different instances. */
@@ -219,13 +211,35 @@ public class CrdtHandle extends CheckpointState implements Watchable, TombstoneR
 
   /** Returns the state if a read needs neither the event loop, nor peers, nor a commit. */
   public final Optional<Crdt<?>> readable(NodeClock clock) {
+    Published latest = readableVersion();
+    return Optional.ofNullable(latest == null ? null : readableState(latest, clock));
+  }
+
+  /** Answers a question about the {@link #readable} state. Returns null if there is none. */
+  public final @Nullable OperationResult answer(Question question, NodeClock clock) {
+    Published latest = readableVersion();
+    if (latest instanceof ReplicaRecord record
+        && question.path().isEmpty()
+        && question.what() instanceof Question.Whole) {
+      Value value = record.registerValue(clock);
+      if (value != null) {
+        return new OperationResult.Values(List.of(value));
+      }
+    }
+    Crdt<?> state = latest == null ? null : readableState(latest, clock);
+    return state == null ? null : OperationResult.of(state.type(), state, question);
+  }
+
+  private @Nullable Published readableVersion() {
     boolean isCurrent = isOfCurrentEra();
     Published latest = published();
     boolean safe = !durability().isStrict() || latest.version() == durable().version();
-    return isCurrent && latest.restored() && safe && ownsName()
-        ? Optional.<Crdt<?>>of(latest.expires() ? latest.at(clock.millis()) : latest.state())
-            .filter(state -> !SortedIndexes.isMissing(state))
-        : Optional.empty();
+    return isCurrent && latest.restored() && safe && ownsName() ? latest : null;
+  }
+
+  private static @Nullable Crdt<?> readableState(Published version, NodeClock clock) {
+    Crdt<?> state = version.expires() ? version.at(clock.millis()) : version.state();
+    return SortedIndexes.isMissing(state) ? null : state;
   }
 
   /**

@@ -215,7 +215,11 @@ public final class CrdtTable {
   /** Returns the ids of a function's objects that are in memory. */
   List<String> objectsHere(String function) {
     FunctionReplicas replicas = functions.get(function);
-    return replicas == null ? List.of() : List.copyOf(replicas.objects.keySet());
+    List<String> ids = new ArrayList<>();
+    if (replicas != null) {
+      replicas.objects.forEach(object -> ids.add(object.key().objectId()));
+    }
+    return ids;
   }
 
   /** Visits the written replicas of a function that are in memory. */
@@ -393,11 +397,11 @@ public final class CrdtTable {
   }
 
   /** Adds an object without replicas in memory. */
-  public ObjectReplicas open(ObjectKey key) {
+  public ObjectReplicas open(ObjectKey key, CrdtHandle.Owner owner) {
     FunctionReplicas function = functions.compute(key.function(), (name, known) -> {
       FunctionReplicas replicas = known == null ? new FunctionReplicas(name, stored) : known;
       boolean mayHaveEvicted = replicas.evicted.count() > 0 && stored.mayContain(key);
-      replicas.objects.put(key.objectId(), new ObjectReplicas(key, replicas, mayHaveEvicted));
+      replicas.objects.add(new ObjectReplicas(key, owner, replicas, mayHaveEvicted));
       return replicas;
     });
     return requireNonNull(function.objects.get(key.objectId()));
@@ -406,7 +410,7 @@ public final class CrdtTable {
   /** Removes an object that has no replicas in memory. */
   public void close(ObjectReplicas object) {
     functions.computeIfPresent(object.key().function(), (name, function) -> {
-      function.objects.remove(object.key().objectId());
+      function.objects.remove(object);
       return function.objects.isEmpty() && function.count.get() == 0 ? null : function;
     });
   }

@@ -5,7 +5,6 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import java.util.Arrays;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -14,7 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The replicas of one function, in memory and evicted. Thread-safe. */
 public final class FunctionReplicas {
-  final ConcurrentHashMap<String, ObjectReplicas> objects = new ConcurrentHashMap<>();
+  /** The event loops change this only within an atomic update of the function's entry in the {@link CrdtTable}. */
+  final ObjectTable objects = new ObjectTable();
+
   final EvictedReplicas evicted = new EvictedReplicas();
   final EvictedReader reader;
   public final LastNumbers lastNumbers = new LastNumbers();
@@ -70,12 +71,10 @@ public final class FunctionReplicas {
 
   /** Visits the written replicas in memory. */
   void forEach(Consumer<CrdtHandle> action) {
-    objects
-        .values()
-        .forEach(object -> object.forEach(replica -> {
-          if (replica.published().version() > 0) {
-            action.accept(replica);
-          }
-        }));
+    objects.forEach(object -> object.forEach(replica -> {
+      if (replica.published().version() > 0) {
+        action.accept(replica);
+      }
+    }));
   }
 }

@@ -13,13 +13,13 @@ import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One replica per name, in a hash table with linear probing. It needs a third of the memory of a {@code ConcurrentHashMap}. A large table is split into child
+ * One entry per name, in a hash table with linear probing. It needs a third of the memory of a {@code ConcurrentHashMap}. A large table is split into child
  * tables by the leading bits of the hash, so no resize takes a time that grows with the number of names. One thread writes; any thread reads.
  *
  * <p>Invariant: an entry never moves within an array. Removal leaves a marker, and resizing or splitting fills new arrays, so a concurrent reader finds every
  * entry that is present throughout its read.
  */
-final class NameTable {
+final class NameTable<E extends Named> {
 
   private static final Hasher64 HASHER = Hashing.komihash5_0();
   private static final VarHandle SLOT = MethodHandles.arrayElementVarHandle(Object[].class);
@@ -45,19 +45,25 @@ final class NameTable {
 
   /** Unlike {@link String#hashCode}, this has no collisions that are easy to construct. */
   static int hash(ObjectKey object, String name) {
-    return hash(hash(object), name);
+    return hash(hashOfId(object.objectId()), name);
   }
 
-  static int hash(ObjectKey object) {
-    return (int) HASHER.hashCharsToLong(object.objectId());
+  static int hashOfId(String objectId) {
+    return (int) HASHER.hashCharsToLong(objectId);
   }
 
   static int hash(int ofObject, String name) {
     return (int) HASHER.hashCharsToLong(name) + ofObject;
   }
 
-  private static NameTable child(NameTable[] children, int hash, int depth) {
-    return children[(hash << (CHILD_BITS * depth)) >>> (Integer.SIZE - CHILD_BITS)];
+  @SuppressWarnings("unchecked") // a table has entries of one type
+  private E cast(Named entry) {
+    return (E) entry;
+  }
+
+  @SuppressWarnings("unchecked") // children have their parent's type
+  private NameTable<E> child(NameTable<?>[] children, int hash, int depth) {
+    return (NameTable<E>) children[(hash << (CHILD_BITS * depth)) >>> (Integer.SIZE - CHILD_BITS)];
   }
 
   int size() {
@@ -69,9 +75,9 @@ final class NameTable {
   }
 
   @Nullable
-  CrdtHandle get(String name, int hash) {
+  E get(String name, int hash) {
     @Nullable Object[] table = slots;
-    for (int depth = 0; table instanceof NameTable[] children; depth++) {
+    for (int depth = 0; table instanceof NameTable<?>[] children; depth++) {
       table = child(children, hash, depth).slots;
     }
     int mask = table.length - 1;
@@ -80,62 +86,60 @@ final class NameTable {
       if (entry == null) {
         return null;
       }
-      if (entry instanceof CrdtHandle replica
-          && replica.hashCode() == hash
-          && replica.hasName(name)) {
-        return replica;
+      if (entry instanceof Named found && found.hashCode() == hash && found.hasName(name)) {
+        return cast(found);
       }
     }
   }
 
-  /** Adds a replica that is not present. If several have one name, {@link #get} finds any of them. */
-  void add(CrdtHandle replica) {
-    add(replica, 0);
+  /** Adds an entry that is not present. If several have one name, {@link #get} finds any of them. */
+  void add(E entry) {
+    add(entry, 0);
   }
 
-  private void add(CrdtHandle replica, int depth) {
-    if (!(slots instanceof NameTable[]) && 2 * (used + 1) > slots.length) {
+  private void add(E entry, int depth) {
+    if (!(slots instanceof NameTable<?>[]) && 2 * (used + 1) > slots.length) {
       if (capacityFor(size + 1) > MAX_CAPACITY && depth < MAX_DEPTH) {
         split(depth);
       } else {
         resize(size + 1);
       }
     }
-    if (slots instanceof NameTable[] children) {
-      child(children, replica.hashCode(), depth).add(replica, depth + 1);
+    if (slots instanceof NameTable<?>[] children) {
+      child(children, entry.hashCode(), depth).add(entry, depth + 1);
     } else {
-      used += SLOT.getAndSet(slots, freeSlot(slots, replica), replica) == null ? 1 : 0;
+      used += SLOT.getAndSet(slots, freeSlot(slots, entry), entry) == null ? 1 : 0;
     }
     size++;
   }
 
-  /** Replaces an entry by another replica of the same name, or removes it if that is null. Does nothing if it is not present. */
-  void replace(CrdtHandle replica, @Nullable CrdtHandle successor) {
-    var unused = replace(replica, successor, 0);
+  /** Replaces an entry by another one of the same name, or removes it if that is null. Does nothing if it is not present. */
+  void replace(E entry, @Nullable E successor) {
+    var unused = replace(entry, successor, 0);
   }
 
   /** Returns false if the entry is not present. */
-  private boolean replace(CrdtHandle replica, @Nullable CrdtHandle successor, int depth) {
+  private boolean replace(E entry, @Nullable E successor, int depth) {
     @Nullable Object[] table = slots;
-    boolean isPresent = table instanceof NameTable[] children
-        ? child(children, replica.hashCode(), depth).replace(replica, successor, depth + 1)
-        : overwrite(table, replica, successor == null ? REMOVED : successor);
+    boolean isPresent = table instanceof NameTable<?>[] children
+        ? child(children, entry.hashCode(), depth).replace(entry, successor, depth + 1)
+        : overwrite(table, entry, successor == null ? REMOVED : successor);
     // Children are merged at about the size at which they would shrink themselves.
     if (isPresent
         && successor == null
-        && --size < (table instanceof NameTable[] ? MAX_CAPACITY : table.length) / 16) {
+        && --size < (table instanceof NameTable<?>[] ? MAX_CAPACITY : table.length) / 16) {
       resize(size);
     }
     return isPresent;
   }
 
-  private static boolean overwrite(@Nullable Object[] table, CrdtHandle replica, Object entry) {
+  private static boolean overwrite(@Nullable Object[] table, Named entry, Object content) {
     int mask = table.length - 1;
-    for (int index = replica.hashCode() & mask;
+    for (int index = entry.hashCode() & mask;
         read(table, index) != null;
         index = (index + 1) & mask) {
-      if (replica.equals(read(table, index))) {
-        SLOT.setVolatile(table, index, entry);
+      if (entry.equals(read(table, index))) {
+        SLOT.setVolatile(table, index, content);
         return true;
       }
     }
@@ -143,24 +147,24 @@ final class NameTable {
   }
 
   /** Returns the entries. It may include some that are removed meanwhile, and miss some that are added. */
-  Iterator<CrdtHandle> iterator() {
+  Iterator<E> iterator() {
     return new Entries(slots);
   }
 
-  private static final class Entries implements Iterator<CrdtHandle> {
+  private final class Entries implements Iterator<E> {
     /** Null unless the table has children. */
-    private @Nullable Deque<NameTable> unvisited;
+    private @Nullable Deque<NameTable<?>> unvisited;
 
     private @Nullable Object[] table = {};
     private int index;
-    private @Nullable CrdtHandle next;
+    private @Nullable E next;
 
     private Entries(@Nullable Object[] root) {
       enter(root);
     }
 
     private void enter(@Nullable Object[] slots) {
-      if (slots instanceof NameTable[] children) {
+      if (slots instanceof NameTable<?>[] children) {
         unvisited = unvisited == null ? new ArrayDeque<>() : unvisited;
         unvisited.addAll(Arrays.asList(children));
       } else {
@@ -173,7 +177,7 @@ final class NameTable {
     public boolean hasNext() {
       while (next == null) {
         if (index < table.length) {
-          next = read(table, index++) instanceof CrdtHandle replica ? replica : null;
+          next = read(table, index++) instanceof Named found ? cast(found) : null;
         } else if (unvisited != null && !unvisited.isEmpty()) {
           enter(unvisited.removeLast().slots);
         } else {
@@ -184,8 +188,8 @@ final class NameTable {
     }
 
     @Override
-    public CrdtHandle next() {
-      CrdtHandle found = hasNext() ? next : null;
+    public E next() {
+      E found = hasNext() ? next : null;
       if (found == null) {
         throw new NoSuchElementException();
       }
@@ -206,26 +210,25 @@ final class NameTable {
   private void resize(int entries) {
     @Nullable Object[] table = new Object[capacityFor(entries)];
     for (Entries all = new Entries(slots); all.hasNext(); ) {
-      CrdtHandle replica = all.next();
-      table[freeSlot(table, replica)] = replica;
+      E entry = all.next();
+      table[freeSlot(table, entry)] = entry;
     }
     used = size;
     slots = table;
   }
 
   private void split(int depth) {
-    NameTable[] children = new NameTable[1 << CHILD_BITS];
-    Arrays.setAll(children, index -> new NameTable());
+    NameTable<?>[] children = new NameTable<?>[1 << CHILD_BITS];
+    Arrays.setAll(children, index -> new NameTable<E>());
     iterator()
-        .forEachRemaining(
-            replica -> child(children, replica.hashCode(), depth).add(replica, depth + 1));
+        .forEachRemaining(entry -> child(children, entry.hashCode(), depth).add(entry, depth + 1));
     slots = children;
   }
 
   /** Returns the index of a slot that is empty or has a marker. */
-  private static int freeSlot(@Nullable Object[] table, CrdtHandle replica) {
+  private static int freeSlot(@Nullable Object[] table, Named entry) {
     int mask = table.length - 1;
-    int index = replica.hashCode() & mask;
+    int index = entry.hashCode() & mask;
     while (isEntry(table[index])) {
       index = (index + 1) & mask;
     }

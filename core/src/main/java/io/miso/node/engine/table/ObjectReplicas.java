@@ -6,6 +6,7 @@ import io.miso.crdt.CrdtType;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
@@ -15,13 +16,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The replicas of one object that are in memory, by name. Any thread reads; only the object's event loop writes. */
-public final class ObjectReplicas {
+public final class ObjectReplicas extends Named {
   private final ObjectKey key;
-  private final int objectHash;
+  private final CrdtHandle.Owner owner;
   private final FunctionReplicas function;
 
-  /** One replica of each name. The others are its {@link CrdtHandle#namesakes}. */
-  private final NameTable byName = new NameTable();
+  /**
+   * One replica of each name; the others are its {@link CrdtHandle#namesakes}. This is null or the replica itself until the object has two names, and a
+   * {@link NameTable} from then on.
+   */
+  private volatile @Nullable Object byName;
 
   /** The number of evicted replicas with content; negative until it has been read from disk. No replica is in memory before that. */
   private volatile int evicted;
@@ -29,9 +33,11 @@ public final class ObjectReplicas {
   /** The dropped replicas whose checkpoints may still be on disk, each with its number of drops; null if there are none. */
   private volatile @Nullable Map<CrdtKey, Integer> hidden;
 
-  ObjectReplicas(ObjectKey key, FunctionReplicas function, boolean mayHaveEvicted) {
+  ObjectReplicas(
+      ObjectKey key, CrdtHandle.Owner owner, FunctionReplicas function, boolean mayHaveEvicted) {
+    super(NameTable.hashOfId(key.objectId()));
     this.key = key;
-    this.objectHash = NameTable.hash(key);
+    this.owner = owner;
     this.function = function;
     this.evicted = mayHaveEvicted ? -1 : 0;
   }
@@ -78,33 +84,52 @@ public final class ObjectReplicas {
     return key;
   }
 
+  public CrdtHandle.Owner owner() {
+    return owner;
+  }
+
+  @Override
+  boolean hasName(String id) {
+    return key.objectId().equals(id);
+  }
+
   public FunctionReplicas function() {
     return function;
   }
 
   /** Only the object's event loop may call this. */
   public boolean isEmpty() {
-    return byName.isEmpty();
+    return names() == 0;
   }
 
   /** Returns the number of names in memory. Only the object's event loop may call this. */
   public int names() {
-    return byName.size();
+    return byName instanceof NameTable<?> table ? table.size() : byName == null ? 0 : 1;
   }
 
   /** Returns a replica of any type under the name. */
   public @Nullable CrdtHandle any(String name) {
-    return any(name, hash(name));
+    return byName instanceof CrdtHandle only ? ifNamed(only, name) : any(name, hash(name));
   }
 
   /** Like {@link #any(String)}, for a caller that has the {@link #hash(String)}. */
   public @Nullable CrdtHandle any(String name, int hash) {
-    return byName.get(name, hash);
+    Object now = byName;
+    return now instanceof NameTable ? table(now).get(name, hash) : ifNamed((CrdtHandle) now, name);
+  }
+
+  private static @Nullable CrdtHandle ifNamed(@Nullable CrdtHandle replica, String name) {
+    return replica != null && replica.hasName(name) ? replica : null;
+  }
+
+  @SuppressWarnings("unchecked") // the field has no other kind of table
+  private static NameTable<CrdtHandle> table(Object byName) {
+    return (NameTable<CrdtHandle>) byName;
   }
 
   /** Returns the {@code hashCode} of the replicas under a name. */
   public int hash(String name) {
-    return NameTable.hash(objectHash, name);
+    return NameTable.hash(hashCode(), name);
   }
 
   /** Returns the {@code hashCode} of the replicas under a key's name. */
@@ -113,12 +138,15 @@ public final class ObjectReplicas {
   }
 
   public @Nullable CrdtHandle get(String name, CrdtType type) {
-    return get(name, type, hash(name));
+    return ofType(any(name), type);
   }
 
   /** Like {@link #get(String, CrdtType)}, for a caller that has the {@link #hash}. */
   public @Nullable CrdtHandle get(String name, CrdtType type, int hash) {
-    CrdtHandle first = byName.get(name, hash);
+    return ofType(any(name, hash), type);
+  }
+
+  private static @Nullable CrdtHandle ofType(@Nullable CrdtHandle first, CrdtType type) {
     if (first == null || first.type() == type) {
       return first;
     }
@@ -137,11 +165,17 @@ public final class ObjectReplicas {
 
   /** Returns one replica of each name. The iterator tolerates changes, and may return replicas that were removed meanwhile. */
   public Iterator<CrdtHandle> onePerName() {
-    return byName.iterator();
+    Object now = byName;
+    if (now == null) {
+      return Collections.emptyIterator();
+    }
+    return now instanceof CrdtHandle only
+        ? List.of(only).iterator()
+        : table(now).iterator();
   }
 
   public void forEach(Consumer<? super CrdtHandle> action) {
-    for (Iterator<CrdtHandle> all = byName.iterator(); all.hasNext(); ) {
+    for (Iterator<CrdtHandle> all = onePerName(); all.hasNext(); ) {
       CrdtHandle first = all.next();
       if (first.namesakes().isEmpty()) {
         action.accept(first);
@@ -153,9 +187,9 @@ public final class ObjectReplicas {
 
   /** Adds a replica whose name and type are not present. It is not counted until {@link CrdtTable#created}. */
   public void add(CrdtHandle replica) {
-    CrdtHandle first = byName.get(replica.key().name(), replica.hashCode());
+    CrdtHandle first = any(replica.key().name(), replica.hashCode());
     if (first == null) {
-      byName.add(replica);
+      addName(replica);
     } else {
       List<CrdtHandle> all = new ArrayList<>(withNamesakes(first));
       all.add(replica);
@@ -168,22 +202,46 @@ public final class ObjectReplicas {
     if (namesakes.size() > 1) {
       link(List.copyOf(namesakes));
     }
-    byName.add(namesakes.get(0));
+    addName(namesakes.get(0));
+  }
+
+  private void addName(CrdtHandle replica) {
+    Object now = byName;
+    if (now == null) {
+      byName = replica;
+    } else if (now instanceof CrdtHandle first) {
+      NameTable<CrdtHandle> both = new NameTable<>();
+      both.add(first);
+      both.add(replica);
+      byName = both;
+    } else {
+      table(now).add(replica);
+    }
+  }
+
+  /** See {@link NameTable#replace}. */
+  private void replaceEntry(CrdtHandle replica, @Nullable CrdtHandle successor) {
+    Object now = byName;
+    if (now instanceof NameTable) {
+      table(now).replace(replica, successor);
+    } else if (replica.equals(now)) {
+      byName = successor;
+    }
   }
 
   /** Replaces the only replica of a name, so that a reader finds one of the two. */
   public void replace(CrdtHandle replica, CrdtHandle successor) {
     assert replica.namesakes().isEmpty() : replica.key() + " has namesakes";
-    byName.replace(replica, successor);
+    replaceEntry(replica, successor);
   }
 
   public void remove(CrdtHandle replica) {
     List<CrdtHandle> others = new ArrayList<>(replica.namesakes());
     others.remove(replica);
     if (others.isEmpty()) {
-      byName.replace(replica, null);
+      replaceEntry(replica, null);
     } else {
-      byName.replace(replica, others.get(0));
+      replaceEntry(replica, others.get(0));
       link(others);
     }
   }

@@ -8,7 +8,10 @@ import io.miso.crdt.CountingMap;
 import io.miso.crdt.CountingRegister;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
+import io.miso.crdt.Deadlines;
 import io.miso.crdt.Dot;
+import io.miso.crdt.LWWRegister;
+import io.miso.crdt.Lifetime;
 import io.miso.crdt.Mutation;
 import io.miso.crdt.ORSet;
 import io.miso.crdt.PNCounter;
@@ -105,6 +108,39 @@ final class StateEncoderTest {
       }
     }
     assertThat(Math.min(rejected, accepted)).isGreaterThan(10);
+  }
+
+  @Test
+  void valueOfAPackedRegister_isThatOfItsState() {
+    List<Value> values = List.of(
+        Value.of(true),
+        Value.of(false),
+        Value.of(-300),
+        Value.of(0.5),
+        Value.of(""),
+        Value.of("\u00e4".repeat(200)),
+        Value.of(new byte[200]));
+    for (int seed = 0; seed < SEEDS; seed++) {
+      Random random = new Random(seed);
+      List<Crdt<?>> states = samples(CrdtType.LWW_REGISTER, random);
+      LWWRegister concurrent = LWWRegister.empty();
+      for (int birth = 1; birth <= 4; birth++) {
+        ReplicaId writer = new ReplicaId(random.nextInt(3), 1, birth);
+        Value value = values.get(random.nextInt(values.size()));
+        concurrent = concurrent.join(
+            LWWRegister.empty().assign(writer, random.nextInt(3), value).state());
+        states.add(concurrent);
+        states.add(concurrent.withMetadata(
+            Deadlines.of(Lifetime.ofOneReplica(writer, 1, 900, 900, 100, 0)),
+            WriteTimes.of(writer, 100)));
+      }
+      for (Crdt<?> state : states) {
+        assertThat(PackedState.of(state).registerValue(Integer.MAX_VALUE))
+            .as("seed %d", seed)
+            .isEqualTo(((LWWRegister) state).value().orElse(null));
+      }
+      assertThat(PackedState.of(concurrent).registerValue(3)).isNull();
+    }
   }
 
   @Test

@@ -45,7 +45,8 @@ public final class FilledTable {
   }
 
   ObjectReplicas object(ObjectKey key) {
-    return objects.computeIfAbsent(key, table::open);
+    return objects.computeIfAbsent(
+        key, same -> table.open(key, new CrdtHandle.Detached(key, Durability.NONE)));
   }
 
   /** Synchronized like {@link #remove}, because an object accepts only one writer at a time: its event loop. */

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 final class NameTableTest {
   private static final ObjectKey OBJECT = ObjectKey.defaultOf("f");
 
-  private final NameTable table = new NameTable();
+  private final NameTable<CrdtHandle> table = new NameTable<>();
 
   @Test
   void randomChanges_agreeWithAMap() {
