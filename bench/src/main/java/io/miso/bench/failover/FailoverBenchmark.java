@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Measures how long a failover interrupts writes, and what the standby costs in throughput. */
+/** Measures how long a failover interrupts writes, how long a returning node needs, and what the standby costs in throughput. */
 public final class FailoverBenchmark {
-  private static final List<String> PARTS = List.of("outages", "throughput");
+  private static final List<String> PARTS = List.of("outages", "catch-up", "throughput");
   private static final String AUTOMATIC = "with failover";
   private static final String MANUAL = "manual primary, mode sync";
   private static final int CLIENTS = 32;
@@ -29,9 +29,12 @@ public final class FailoverBenchmark {
       int keys = report.setting(
           "keys", arguments.number("--keys", OutageComparison.FEW_KEYS + 1, 1_000_000));
       List<String> parts = arguments.choose("--part", PARTS, PARTS);
-      report.setting("valkey", RedisServer.version(SentinelSet.PROGRAM));
       if (parts.contains("outages")) {
+        report.setting("valkey", RedisServer.version(SentinelSet.PROGRAM));
         new OutageComparison(report, rounds, keys).run();
+      }
+      if (parts.contains("catch-up")) {
+        CatchUpComparison.run(report, rounds, keys);
       }
       if (parts.contains("throughput")) {
         compareThroughput(report);

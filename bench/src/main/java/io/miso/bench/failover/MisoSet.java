@@ -48,8 +48,7 @@ final class MisoSet implements ServerSet {
       variables.put("MISO_GRPC_PORT", Integer.toString(grpc));
       variables.put("MISO_MANAGEMENT_PORT", Integer.toString(management));
       servers.add(new Server(
-          redis,
-          () -> Daemon.start(new ProcessBuilder(Daemon.command()), Daemon.directory(), variables)));
+          redis, data -> Daemon.start(new ProcessBuilder(Daemon.command()), data, variables)));
 
       consoles.add(URI.create("http://" + Server.HOST + ":" + management + "/console/data/node"));
     }
@@ -59,19 +58,37 @@ final class MisoSet implements ServerSet {
   public Optional<Server> settledPrimary() throws IOException {
     Set<Optional<String>> views = new HashSet<>();
     for (URI console : consoles) {
-      try (Reader page =
-          new InputStreamReader(console.toURL().openStream(), StandardCharsets.UTF_8)) {
-        JsonObject node = JsonParser.parseReader(page).getAsJsonObject();
-        views.add(node.getAsJsonArray("primaries").asList().stream()
-            .map(JsonElement::getAsJsonObject)
-            .filter(roles -> isSettled(roles) && hasAllVoters(node))
-            .map(roles -> roles.get("primary").getAsString())
-            .findFirst());
-      }
+      JsonObject node = read(console);
+      views.add(node.getAsJsonArray("primaries").asList().stream()
+          .map(JsonElement::getAsJsonObject)
+          .filter(roles -> isSettled(roles) && hasAllVoters(node))
+          .map(roles -> roles.get("primary").getAsString())
+          .findFirst());
     }
-    return views.size() == 1
-        ? views.iterator().next().map(name -> servers.get(NAMES.indexOf(name)))
-        : Optional.empty();
+    return views.size() == 1 ? views.iterator().next().map(this::named) : Optional.empty();
+  }
+
+  List<Server> servers() {
+    return List.copyOf(servers);
+  }
+
+  /** Returns the function's roles as one server reports them. */
+  JsonObject roles(Server asked) throws IOException {
+    return read(consoles.get(servers.indexOf(asked)))
+        .getAsJsonArray("primaries")
+        .get(0)
+        .getAsJsonObject();
+  }
+
+  Server named(String name) {
+    return servers.get(NAMES.indexOf(name));
+  }
+
+  private static JsonObject read(URI console) throws IOException {
+    try (Reader page =
+        new InputStreamReader(console.toURL().openStream(), StandardCharsets.UTF_8)) {
+      return JsonParser.parseReader(page).getAsJsonObject();
+    }
   }
 
   private static boolean hasAllVoters(JsonObject node) {

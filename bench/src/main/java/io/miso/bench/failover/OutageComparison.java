@@ -66,7 +66,7 @@ final class OutageComparison {
     }
   }
 
-  private static void fill(Server primary, int keys) {
+  static void fill(Server primary, int keys) {
     try (Jedis client = primary.connect()) {
       for (int from = 0; from < keys; from += KEYS_PER_COMMAND) {
         client.mset(IntStream.range(from, Math.min(keys, from + KEYS_PER_COMMAND))

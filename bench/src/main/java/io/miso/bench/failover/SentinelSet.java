@@ -1,6 +1,5 @@
 package io.miso.bench.failover;
 
-import io.miso.bench.comparison.Daemon;
 import io.miso.bench.comparison.MeasuredProcess;
 import io.miso.bench.comparison.Ports;
 import java.io.IOException;
@@ -42,12 +41,11 @@ final class SentinelSet implements ServerSet {
 
   private static Server start(List<String> settings, List<String> options) throws Exception {
     int port = Ports.free();
-    return new Server(port, () -> launch(port, settings, options));
+    return new Server(port, data -> launch(port, data, settings, options));
   }
 
-  private static MeasuredProcess launch(int port, List<String> settings, List<String> options)
-      throws IOException {
-    Path data = Daemon.directory();
+  private static MeasuredProcess launch(
+      int port, Path data, List<String> settings, List<String> options) throws IOException {
     List<String> command = new ArrayList<>(List.of(
         PROGRAM,
         Files.write(data.resolve("server.conf"), settings).toString(),

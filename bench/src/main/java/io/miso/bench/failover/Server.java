@@ -1,9 +1,10 @@
 package io.miso.bench.failover;
 
+import io.miso.bench.comparison.Daemon;
 import io.miso.bench.comparison.MeasuredProcess;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import redis.clients.jedis.Jedis;
 
 /** A server that can fail, and whose replacement has the same ports and an empty disk. */
@@ -11,14 +12,21 @@ final class Server implements AutoCloseable {
   static final String HOST = "127.0.0.1";
   private static final int TIMEOUT_MS = 60_000;
 
+  /** Starts the server on a data directory. */
+  interface Launcher {
+    MeasuredProcess start(Path data) throws Exception;
+  }
+
   private final int port;
-  private final Callable<MeasuredProcess> launcher;
+  private final Launcher launcher;
+  private Path data;
   private MeasuredProcess process;
 
-  Server(int port, Callable<MeasuredProcess> launcher) throws Exception {
+  Server(int port, Launcher launcher) throws Exception {
     this.port = port;
     this.launcher = launcher;
-    this.process = launcher.call();
+    this.data = Daemon.directory();
+    this.process = launcher.start(data);
   }
 
   int port() {
@@ -34,8 +42,19 @@ final class Server implements AutoCloseable {
   }
 
   void replace() throws Exception {
+    data = Daemon.directory();
+    restart();
+  }
+
+  /** Kills the server if it runs, and starts it with its data. */
+  void restart() throws Exception {
     close();
-    process = launcher.call();
+    process = launcher.start(data);
+  }
+
+  /** Stops the server in an orderly way. */
+  void stop() {
+    process.close();
   }
 
   private void signal(String name) throws IOException, InterruptedException {

@@ -1,0 +1,98 @@
+package io.miso.bench.failover;
+
+import com.google.gson.JsonObject;
+import io.miso.bench.comparison.Series;
+import io.miso.bench.comparison.Wait;
+import io.miso.bench.report.Report;
+import io.miso.bench.report.Table;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import redis.clients.jedis.Jedis;
+
+/** Compares a node that has missed the changes to a hundredth of the keys with one that needs a full copy. */
+final class CatchUpComparison {
+  private static final int KEYS_PER_CHANGE = 100;
+  private static final double TARGET = 0.2;
+  private static final Duration POLL = Duration.ofMillis(50);
+
+  private record Round(double catchUpMs, double copyMs) {}
+
+  private CatchUpComparison() {}
+
+  static void run(Report report, int rounds, int keys) throws Exception {
+    List<Round> results = new ArrayList<>();
+    try (MisoSet servers = new MisoSet(MisoSet.FAILOVER)) {
+      OutageComparison.fill(servers.awaitPrimary(), keys);
+      for (int round = 0; round < rounds; round++) {
+        results.add(measure(servers, keys, "%0100d".formatted(round)));
+        report.progress(results.get(round).toString());
+      }
+    }
+    Series catchUps = Series.of(results, Round::catchUpMs);
+    Series copies = Series.of(results, Round::copyMs);
+    Table table = report.table("returning node", "until it is a candidate, ms");
+    table.row(
+        Table.text(keys / KEYS_PER_CHANGE) + " changed keys", report.samples("catch-up", catchUps));
+    table.row("full copy of " + Table.text(keys) + " keys", report.samples("full copy", copies));
+    report.atMost("time of a catch-up / full copy", catchUps.over(copies), TARGET);
+  }
+
+  private static Round measure(MisoSet servers, int keys, String value) throws Exception {
+    Server primary = servers.awaitPrimary();
+    Server returning =
+        servers.named(servers.roles(primary).getAsJsonArray("candidates").get(0).getAsString());
+    returning.stop();
+    try (Jedis client = primary.connect()) {
+      for (int key = 0; key < keys; key += KEYS_PER_CHANGE) {
+        client.set("key:" + key, value);
+      }
+    }
+    // Afterwards, the missed commits are only on disk.
+    for (Server server : servers.servers()) {
+      if (server != returning) {
+        server.restart();
+        awaitPair(servers, server);
+      }
+    }
+    FutureTask<Double> catchUp = timeReturn(servers, primary);
+    returning.restart();
+    double catchUpMs = catchUp.get();
+
+    returning.stop();
+    FutureTask<Double> copy = timeReturn(servers, primary);
+    returning.replace();
+    return new Round(catchUpMs, copy.get());
+  }
+
+  private static void awaitPair(MisoSet servers, Server asked) throws Exception {
+    Wait.until("only a primary and its standby run", POLL, () -> {
+      JsonObject roles = servers.roles(asked);
+      return roles.get("fault").getAsString().isEmpty()
+          && !roles.get("standby").getAsString().isEmpty()
+          && !hasThirdNode(roles);
+    });
+  }
+
+  /** Measures from the third node's connection until it is a candidate, in milliseconds. */
+  private static FutureTask<Double> timeReturn(MisoSet servers, Server asked) throws Exception {
+    awaitPair(servers, asked);
+    FutureTask<Double> time = new FutureTask<>(() -> {
+      Wait.until("the third node connects", POLL, () -> hasThirdNode(servers.roles(asked)));
+      long startNanos = System.nanoTime();
+      Wait.until(
+          "it is a candidate",
+          POLL,
+          () -> !servers.roles(asked).getAsJsonArray("candidates").isEmpty());
+      return Wait.millisSince(startNanos);
+    });
+    new Thread(time, "catch-up").start();
+    return time;
+  }
+
+  private static boolean hasThirdNode(JsonObject roles) {
+    return !roles.getAsJsonArray("catchingUp").isEmpty()
+        || !roles.getAsJsonArray("candidates").isEmpty();
+  }
+}
