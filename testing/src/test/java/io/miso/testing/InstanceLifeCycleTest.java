@@ -169,6 +169,19 @@ final class InstanceLifeCycleTest {
   }
 
   @Test
+  void read_followsTheClientsPendingWrite_asWithADaemon() {
+    PNCounter counter = counter(nodes.miso(0, "shop"), 0);
+    counter.add(1);
+
+    CompletionStage<Long> read = nodes.cluster().call(() -> {
+      counter.addAsync(1);
+      return counter.getValueAsync();
+    });
+
+    assertThat(nodes.cluster().await(read)).isEqualTo(2);
+  }
+
+  @Test
   void unknownSetting_isRefused() {
     assertThatThrownBy(() -> SimulatedCluster.of(1, 1, Map.of("mios.memory", "1 MB")))
         .hasMessageContaining("unknown setting 'mios'");

@@ -50,6 +50,7 @@ final class NodeBinding implements Binding {
   private final Instance instance;
   private final int nameBytes;
   private final Runnable onClose;
+  private final PendingWrites pending = new PendingWrites();
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /** Shared by all callers, so that a readiness probe does not start a wait each time. */
@@ -106,10 +107,10 @@ final class NodeBinding implements Binding {
     CrdtKey key = key(crdt);
     if (op instanceof Op.Read read) {
       Question question = NodeUpdates.question(read);
-      OperationResult now = open().answerNow(key, question);
+      OperationResult now = pending.mayInclude(key) ? null : open().answerNow(key, question);
       if (now == null) {
         return NodeCall.READ.told(
-            node.perform(key, List.of(new Step.Ask(question)), null),
+            open().perform(key, List.of(new Step.Ask(question)), null),
             results ->
                 answer.apply(Outcomes.answer(new Part(crdt, op), results.get(0)).told()));
       }
@@ -127,7 +128,7 @@ final class NodeBinding implements Binding {
               outcome -> answer.apply(Outcomes.only(new Part(crdt, op), outcome)));
     }
     return NodeCall.CHANGE.told(
-        open().change(key, NodeUpdates.update(op)),
+        pending.track(key, open().change(key, NodeUpdates.update(op))),
         result -> answer.apply(Outcomes.answer(result)));
   }
 
