@@ -24,6 +24,8 @@ import java.util.Map;
 
 /** A table in memory that a test fills. Each change gets the next number. */
 final class TestReplicas {
+  private record Owner(ObjectKey key, Durability durability) implements CrdtHandle.Owner {}
+
   final CrdtTable table = new CrdtTable();
   private final Map<ObjectKey, ObjectReplicas> objects = new HashMap<>();
   private final Map<CrdtKey, SavedCrdt> evicted = new HashMap<>();
@@ -39,7 +41,8 @@ final class TestReplicas {
 
   /** Sets the state of a replica that peers may know. */
   LocalChange put(CrdtKey key, Crdt<?> state) {
-    ObjectReplicas object = objects.computeIfAbsent(key.object(), table::open);
+    ObjectReplicas object = objects.computeIfAbsent(
+        key.object(), same -> table.open(same, new Owner(same, Durability.NONE)));
     CrdtHandle replica = table.here(key);
     if (replica == null) {
       replica = new CrdtHandle(key, Durability.NONE, Published.empty(key.type(), true));
