@@ -111,4 +111,9 @@ public final class PeerLink {
   public void fail(String fault) {
     stream.abandon(new PeerFaultException(fault));
   }
+
+  /** Returns true, because every supported release has triggers. */
+  public boolean knowsTriggers() {
+    return true;
+  }
 }
