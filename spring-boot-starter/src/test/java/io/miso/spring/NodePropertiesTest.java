@@ -18,6 +18,12 @@ import org.springframework.core.io.ByteArrayResource;
 final class NodePropertiesTest {
   private final StandardEnvironment environment = new StandardEnvironment();
 
+  /** The build passes options such as {@code miso.extra-seeds} to every test. */
+  NodePropertiesTest() {
+    String name = StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME;
+    environment.getPropertySources().remove(name);
+  }
+
   /** Later documents override earlier ones, as profiles do. */
   private Config read(String yaml) throws IOException {
     new YamlPropertySourceLoader()
