@@ -2,6 +2,7 @@ package demo;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.miso.sdk.Miso;
 import io.miso.testing.MisoNodes;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -12,9 +13,15 @@ final class CountingTest {
   final MisoNodes nodes = MisoNodes.of(2);
 
   @Test
-  void nodesCountTogether() {
-    Counting.add(nodes.miso(0, "counting"), 2);
-    nodes.advance(Duration.ofSeconds(1));
-    assertEquals(5, Counting.add(nodes.miso(1, "counting"), 3));
+  void countsOnBothSidesOfAPartition() {
+    Miso first = nodes.miso(0, "counting");
+    Miso second = nodes.miso(1, "counting");
+    nodes.partition(0, 1);
+    assertEquals(100, Counting.add(first, 100));
+    assertEquals(20, Counting.add(second, 20));
+
+    nodes.heal();
+    nodes.advance(Duration.ofMinutes(1));
+    assertEquals(121, Counting.add(first, 1));
   }
 }

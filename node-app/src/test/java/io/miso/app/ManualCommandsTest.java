@@ -30,7 +30,8 @@ import org.junit.jupiter.api.parallel.Isolated;
 /**
  * Runs the {@code bash} blocks of the tutorial, and then those of the README and the other pages on the tutorial's
  * nodes. Nodes and commands run in this process, and free ports stand in for the documented ones. A
- * comment after a command is its expected output, with commas between the lines.
+ * comment after a command is its expected output, with commas between the lines. The tutorial's {@code sh}
+ * blocks need Maven, so {@code .ci/tutorial} runs them.
  */
 @Isolated
 @Timeout(120)
@@ -39,9 +40,9 @@ final class ManualCommandsTest {
   private static final String DEFAULT_ADDRESS = "127.0.0.1:5001";
   private static final String DEFAULT_HTTP_ADDRESS = "localhost:5001";
 
-  /** A block of commands, or the tutorial's only step that is not a command. */
+  /** A block of commands, or a step of the tutorial that stops the oldest node. */
   private static final Pattern STEP =
-      Pattern.compile("```bash\n(.*?)```|Stop the first node", Pattern.DOTALL);
+      Pattern.compile("```bash\n(.*?)```|Stop the (?:first|second) node", Pattern.DOTALL);
 
   /** A line with its optional comment, and the here-document that may follow it. */
   private static final Pattern COMMAND = Pattern.compile(

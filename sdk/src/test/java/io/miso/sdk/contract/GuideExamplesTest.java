@@ -68,6 +68,7 @@ final class GuideExamplesTest {
   @ParameterizedTest
   @CsvSource({
     "../README.md, 1",
+    "getting-started.md, 2",
     "sdk.md, 5",
     "sessions.md, 0",
     "expiry.md, 1",
@@ -80,6 +81,8 @@ final class GuideExamplesTest {
         + Files.readString(SOURCES.resolve("GuideCollectionExamplesTest.java"))
         + Files.readString(SOURCES.resolve("GuideTogetherExamplesTest.java"))
         + Files.readString(SOURCES.resolve("GuideTransactionExampleTest.java"))
+        + Files.readString(Path.of("../examples/java/src/main/java/demo/Counting.java"))
+        + Files.readString(Path.of("../examples/java/src/test/java/demo/CountingTest.java"))
         + Files.readString(
             Path.of("../testing/src/test/java/io/miso/testing/WorkedMergesTest.java"))
         + Files.readString(Path.of("../testing/src/test/java/com/example/VisitsTest.java")));
