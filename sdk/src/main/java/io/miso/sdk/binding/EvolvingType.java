@@ -12,11 +12,8 @@ public interface EvolvingType<E> extends ElementType<E> {
   /** Returns the distinct forms in which a value may be stored. The first is the result of {@link #encode}. */
   List<Element> forms(E value);
 
-  /** Returns true if the values are points in time, which release 0.5 stored partly as numbers. */
-  boolean isTime();
-
-  /** Returns the least number that stands for this time or a later one. Requires {@link #isTime}. */
-  Element asNumber(E time);
+  /** Returns the points in time within a value, in the order in which nodes compare its parts. */
+  List<TimeField> times(E value);
 
   /** Returns the forms of a value of any element type. */
   static <E> List<Element> formsOf(ElementType<E> type, E value) {

@@ -50,10 +50,7 @@ public final class Jackson3Elements {
 
   /** Returns a codec for a class, using the default mapper. */
   public static <E> ElementType<E> of(Class<E> type) {
-    return new MappedType<>(
-        type,
-        codec(DEFAULT, type, Times.Format.CURRENT),
-        codec(DEFAULT, type, Times.Format.LEGACY));
+    return MappedType.ofDefaultMapper(type, times -> codec(DEFAULT, type, times));
   }
 
   /**
@@ -65,8 +62,8 @@ public final class Jackson3Elements {
    *     {}.getType()}
    */
   public static <E> ElementType<E> of(ObjectMapper mapper, Type type) {
-    return new MappedType<>(
-        mapper.constructType(type).getRawClass(), codec(mapper, type, Times.Format.CURRENT), null);
+    return MappedType.ofOwnMapper(
+        mapper.constructType(type).getRawClass(), codec(mapper, type, Times.Format.CURRENT));
   }
 
   private static <E> ElementType<E> codec(ObjectMapper mapper, Type type, Times.Format times) {

@@ -3,16 +3,16 @@ package io.miso.sdk.jackson;
 import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
 import io.miso.sdk.MisoException;
+import io.miso.sdk.binding.ElementPath;
 import io.miso.sdk.binding.EvolvingType;
-import io.miso.sdk.binding.PlainValues;
-import java.util.ArrayList;
+import io.miso.sdk.binding.TimeField;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -27,17 +27,47 @@ final class MappedType<E> implements EvolvingType<E> {
     }
   };
 
+  private static final ClassValue<DefaultMembers> DEFAULTS = new ClassValue<>() {
+    @Override
+    protected DefaultMembers computeValue(Class<?> type) {
+      return new DefaultMembers();
+    }
+  };
+
   private final Class<?> type;
   private final ElementType<E> codec;
   private final @Nullable ElementType<E> legacy;
+  private final @Nullable ElementType<E> marked;
   private final SeenForms seen;
+  private final DefaultMembers defaults;
 
-  /** @param legacy encodes as the default mapper of release 0.5 did; null for a user's mapper */
-  MappedType(Class<?> type, ElementType<E> codec, @Nullable ElementType<E> legacy) {
+  private MappedType(
+      Class<?> type,
+      ElementType<E> codec,
+      @Nullable ElementType<E> legacy,
+      @Nullable ElementType<E> marked,
+      DefaultMembers defaults) {
     this.type = type;
     this.codec = codec;
     this.legacy = legacy;
+    this.marked = marked;
     this.seen = SEEN.get(type);
+    this.defaults = defaults;
+  }
+
+  static <E> ElementType<E> ofDefaultMapper(
+      Class<E> type, Function<Times.Format, ElementType<E>> codecs) {
+    return new MappedType<>(
+        type,
+        codecs.apply(Times.Format.CURRENT),
+        codecs.apply(Times.Format.LEGACY),
+        codecs.apply(Times.Format.MARKED),
+        DEFAULTS.get(type));
+  }
+
+  /** A user's mapper has one form of times, and its own defaults. */
+  static <E> ElementType<E> ofOwnMapper(Class<?> type, ElementType<E> codec) {
+    return new MappedType<>(type, codec, null, null, new DefaultMembers());
   }
 
   @Override
@@ -84,10 +114,17 @@ final class MappedType<E> implements EvolvingType<E> {
     if (legacy != null) {
       forms.add(legacy.encode(value));
     }
-    Set<Element> candidates = new LinkedHashSet<>(forms);
-    candidates.add(rewritten(encoding, Times::inMilliseconds, true));
-    for (Element candidate : List.copyOf(candidates)) {
-      candidates.add(rewritten(candidate, UnaryOperator.identity(), false));
+    Element inMilliseconds =
+        Plain.rewritten(encoding, Times::inMilliseconds, (path, member) -> true);
+    if (!forms.contains(inMilliseconds) && isFormOf(encoding, inMilliseconds)) {
+      forms.add(inMilliseconds);
+    }
+    List<Set<ElementPath>> omissions = defaults.omissions(encoding, this::reread);
+    Set<Element> candidates = new LinkedHashSet<>();
+    for (Element complete : List.copyOf(forms)) {
+      omissions.forEach(paths -> forms.add(DefaultMembers.without(complete, paths)));
+      candidates.add(
+          Plain.rewritten(complete, UnaryOperator.identity(), (path, member) -> member != null));
     }
     candidates.addAll(seen.of(encoding));
     // The source needs no check, and would fail it if a field defaults to the current time.
@@ -99,45 +136,20 @@ final class MappedType<E> implements EvolvingType<E> {
 
   /** Rejects a candidate that means another value, for example because a string only looks like a time. */
   private boolean isFormOf(Element encoding, Element candidate) {
+    return reread(candidate).equals(Optional.of(encoding));
+  }
+
+  private Optional<Element> reread(Element guess) {
     try {
-      return codec.encode(codec.decode(candidate)).equals(encoding);
-    } catch (MisoException.WrongType | MisoException.InvalidRequest e) {
-      return false;
+      return Optional.of(codec.encode(codec.decode(guess)));
+    } catch (
+        RuntimeException refused) { // a user's deserializer may refuse a guess with any exception
+      return Optional.empty();
     }
   }
 
   @Override
-  public boolean isTime() {
-    return legacy != null && Times.isPointInTime(type);
-  }
-
-  @Override
-  public Element asNumber(E time) {
-    return Element.of(Times.ceiling(time));
-  }
-
-  private static Element rewritten(
-      Element element, UnaryOperator<String> text, boolean keepsNulls) {
-    return PlainValues.element(
-        Objects.requireNonNull(rewrittenPart(PlainValues.of(element), text, keepsNulls)));
-  }
-
-  private static @Nullable Object rewrittenPart(
-      @Nullable Object part, UnaryOperator<String> text, boolean keepsNulls) {
-    if (part instanceof List<?> items) {
-      List<@Nullable Object> copy = new ArrayList<>();
-      items.forEach(item -> copy.add(rewrittenPart(item, text, keepsNulls)));
-      return copy;
-    }
-    if (part instanceof Map<?, ?> members) {
-      Map<Object, @Nullable Object> copy = new HashMap<>();
-      members.forEach((name, member) -> {
-        if (member != null || keepsNulls) {
-          copy.put(name, rewrittenPart(member, text, keepsNulls));
-        }
-      });
-      return copy;
-    }
-    return part instanceof String string ? text.apply(string) : part;
+  public List<TimeField> times(E value) {
+    return marked == null ? List.of() : Times.fieldsOf(marked.encode(value));
   }
 }

@@ -1,5 +1,9 @@
 package io.miso.sdk.jackson;
 
+import io.miso.sdk.Element;
+import io.miso.sdk.binding.ElementPath;
+import io.miso.sdk.binding.PlainValues;
+import io.miso.sdk.binding.TimeField;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,8 +16,13 @@ import java.time.format.DateTimeFormatterBuilder;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.TemporalAccessor;
 import java.time.temporal.TemporalQueries;
+import java.util.ArrayList;
 import java.util.Date;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +35,13 @@ final class Times {
   enum Format {
     CURRENT,
     /** As in release 0.5: a number if that loses nothing, and otherwise {@code toString()}. */
-    LEGACY
+    LEGACY,
+    /** Never stored: lets {@link #fieldsOf} distinguish times from strings. */
+    MARKED
   }
+
+  /** Random, so that no user's text starts with it. */
+  private static final String MARK = UUID.randomUUID().toString();
 
   private static final DateTimeFormatter UTC =
       new DateTimeFormatterBuilder().appendInstant(9).toFormatter(Locale.ROOT);
@@ -44,7 +58,7 @@ final class Times {
     return type == Duration.class || isPointInTime(type);
   }
 
-  static boolean isPointInTime(Class<?> type) {
+  private static boolean isPointInTime(Class<?> type) {
     return type == Instant.class
         || type == OffsetDateTime.class
         || type == ZonedDateTime.class
@@ -55,6 +69,9 @@ final class Times {
   static @Nullable String textOf(Object time, @Nullable Object format) {
     if (time instanceof Duration duration) {
       return fits(duration.getSeconds(), duration.getNano()) ? null : time.toString();
+    }
+    if (format == Format.MARKED) {
+      return marked(time);
     }
     if (time instanceof Date date) {
       Instant instant = date.toInstant();
@@ -80,15 +97,32 @@ final class Times {
     return text.endsWith("Z") ? WHOLE_MILLISECONDS.matcher(text).replaceFirst("$1Z") : text;
   }
 
-  /** Returns the least number that Jackson reads as this point in time or a later one. */
-  static Number ceiling(Object time) {
+  private static String marked(Object time) {
     if (time instanceof Date date) {
-      return date.toInstant().toEpochMilli();
+      return MARK + TimeField.Kind.DATE + " " + date.toInstant();
     }
-    Instant instant = Instant.from((TemporalAccessor) time);
-    BigDecimal exact = decimal(instant.getEpochSecond(), instant.getNano());
-    double nearest = exact.doubleValue();
-    return BigDecimal.valueOf(nearest).compareTo(exact) < 0 ? Math.nextUp(nearest) : nearest;
+    TimeField.Kind kind = time instanceof Instant ? TimeField.Kind.INSTANT : TimeField.Kind.ZONED;
+    return MARK + kind + " " + Instant.from((TemporalAccessor) time);
+  }
+
+  /** Returns the times of an element in the format {@code MARKED}, in the order in which nodes compare its parts. */
+  static List<TimeField> fieldsOf(Element marked) {
+    List<TimeField> times = new ArrayList<>();
+    collect(PlainValues.of(marked), ElementPath.ROOT, times);
+    return times;
+  }
+
+  private static void collect(@Nullable Object part, ElementPath path, List<TimeField> times) {
+    if (part instanceof List<?> items) {
+      for (int i = 0; i < items.size(); i++) {
+        collect(items.get(i), path.child(i), times);
+      }
+    } else if (part instanceof Map<?, ?> members) {
+      new TreeMap<>(members).forEach((name, member) -> collect(member, path.child(name), times));
+    } else if (part instanceof String text && text.startsWith(MARK)) {
+      String[] words = text.substring(MARK.length()).split(" ", 2);
+      times.add(new TimeField(path, Instant.parse(words[1]), TimeField.Kind.valueOf(words[0])));
+    }
   }
 
   /** Parses the output of {@link #textOf}. Returns null for a string in another format. */

@@ -16,17 +16,26 @@ import io.miso.sdk.MisoException;
 import io.miso.sdk.ORMap;
 import io.miso.sdk.ORSet;
 import io.miso.sdk.PNCounter;
+import io.miso.sdk.Scan;
 import io.miso.sdk.StatefulObject;
 import io.miso.sdk.Watch;
+import io.miso.sdk.binding.EvolvingType;
 import io.miso.sdk.jackson.Jackson3Elements;
 import io.miso.sdk.jackson.JacksonElements;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.util.Date;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
@@ -41,6 +50,16 @@ interface RecordContract {
   record OldOrder(String id, List<OldLine> lines) {}
 
   record NewOrder(String id, List<NewLine> lines, @Nullable String note) {}
+
+  record Event(Instant at, int id) {}
+
+  record Visit(int page, List<Instant> times) {}
+
+  record Job(String id, int tries, boolean done, @Nullable String queue, List<NewLine> lines) {
+    public Job {
+      queue = queue == null ? "main" : queue;
+    }
+  }
 
   record Response(MapValue<String> cart) {}
 
@@ -106,6 +125,70 @@ interface RecordContract {
   }
 
   @Test
+  default void unreadElementWithoutDefaultMembers_getsNoDuplicate() {
+    ORSet<Element> raw = pair().objectHere().getORSet("jobs", ElementType.ELEMENT);
+    raw.add(Element.ofObject(Map.of("id", "a", "tries", 0, "lines", List.of(Map.of("sku", "x")))));
+    ORSet<Job> jobs = pair().objectHere().getORSet("jobs", JacksonElements.of(Job.class));
+    List<NewLine> lines = List.of(new NewLine("x", 0));
+
+    assertThat(jobs.contains(new Job("a", 0, false, "other", lines))).isFalse();
+    assertThat(jobs.addIfAbsent(new Job("a", 0, false, "main", lines))).isFalse();
+    jobs.remove(new Job("a", 0, false, "main", lines));
+    assertThat(raw.size()).isZero();
+  }
+
+  @Test
+  default void timesInAnyFormAndPosition_sortByTime() {
+    checkOrder(Event.class, i -> new Event(at(i / 3), i));
+    checkOrder(Visit.class, i -> new Visit(i / 8, List.of(at(i % 8 / 2), at(i))));
+    checkOrder(Date.class, i -> Date.from(at(i)));
+    checkOrder(
+        OffsetDateTime.class,
+        i -> at(i * 10_000L).atOffset(ZoneOffset.ofHours((i * 2 % 5 - 2) * 9)));
+  }
+
+  /** Stores ascending values in random forms, and checks scans and registers against their order. */
+  private <E> void checkOrder(Class<E> of, IntFunction<E> ascending) {
+    Random random = new Random(1);
+    StatefulObject object = pair().objectHere();
+    EvolvingType<E> type = (EvolvingType<E>) JacksonElements.of(of);
+    List<E> values = IntStream.range(8, 40).mapToObj(ascending).toList();
+    List<Element> stored = values.stream()
+        .map(type::forms)
+        .map(forms -> forms.get(random.nextInt(forms.size())))
+        .toList();
+    stored.forEach(object.getGSet(of.getName(), ElementType.ELEMENT)::add);
+    Scan<E> all = object.getGSet(of.getName(), type).scan();
+    assertThat(all).containsExactlyElementsOf(values);
+    for (int limit = 1; limit < 9; limit++) {
+      int from = random.nextInt(16);
+      int until = from + 1 + random.nextInt(16);
+      Scan<E> some = all.from(values.get(from)).until(values.get(until)).limit(limit);
+      assertThat(some)
+          .containsExactlyElementsOf(values.subList(from, Math.min(until, from + limit)));
+      assertThat(some.reverse())
+          .containsExactlyElementsOf(IntStream.iterate(until - 1, i -> i >= from, i -> i - 1)
+              .limit(limit)
+              .mapToObj(values::get)
+              .toList());
+      assertThat(all.limit(limit)).containsExactlyElementsOf(values.subList(0, limit));
+      assertThat(all.reverse().limit(limit)).last().isEqualTo(values.get(values.size() - limit));
+
+      String name = of.getName() + limit;
+      object.getMaxRegister("max" + name, ElementType.ELEMENT).assign(stored.get(limit));
+      object.getMinRegister("min" + name, ElementType.ELEMENT).assign(stored.get(limit));
+      MaxRegister<E> max = object.getMaxRegister("max" + name, type);
+      MinRegister<E> min = object.getMinRegister("min" + name, type);
+      for (E value : values.subList(limit - 1, limit + 2)) {
+        max.assign(value);
+        min.assign(value);
+      }
+      assertThat(max.getValue().map(type::times)).contains(type.times(values.get(limit + 1)));
+      assertThat(min.getValue().map(type::times)).contains(type.times(values.get(limit - 1)));
+    }
+  }
+
+  @Test
   default void keysAndMembersInAnOlderForm_keepTheirValues() {
     StatefulObject object = pair().objectHere();
     object
@@ -134,7 +217,7 @@ interface RecordContract {
     StatefulObject object = pair().objectHere();
     object.getORSet("times", ElementType.NUMBER).add(1);
     ORSet<Instant> times = object.getORSet("times", TIME);
-    for (int i = 2; i < 50; i++) {
+    for (int i = 2; i < 200; i++) {
       times.addAsync(at(i));
       times.removeAsync(at(i));
     }
@@ -157,9 +240,10 @@ interface RecordContract {
   default void popThatCannotDecode_putsTheElementBack() {
     StatefulObject object = pair().objectHere();
     List.of("a", "b").forEach(object.getList("list")::pushBack);
-    object.getList("single").pushBack("a");
+    object.withTtl(Duration.ofHours(1)).getList("single").pushBack("a");
     object.withTtl(Duration.ofHours(1)).getORSet("set").add("a");
-    object.getSortedSet("board").put("a", 7);
+    object.withTtl(Duration.ofHours(1)).getSortedSet("board").put("a", 7);
+    Instant expiry = object.getList("single").expiresAt().orElseThrow();
     ElementType<Integer> type =
         ElementType.of(Element::of, element -> Integer.valueOf(element.asString()));
     List<Runnable> pops = List.of(
@@ -176,9 +260,14 @@ interface RecordContract {
     }
     Batch batch = object.batch();
     CompletionStage<?> popped = batch.getList("list", type).popFrontAsync();
+    CompletionStage<?> emptied = batch.getList("single", type).popFrontAsync();
     batch.apply();
 
     assertThatThrownBy(popped.toCompletableFuture()::join).hasMessageContaining("was put back");
+    assertThatThrownBy(emptied.toCompletableFuture()::join).hasMessageContaining("was put back");
+    assertThat(object.getList("single").expiresAt()).contains(expiry);
+    assertThat(object.getSortedSet("board").ttl()).isPresent();
+    assertThat(object.getList("list").ttl()).isEmpty();
     assertThat(object.getList("list").first(3)).containsExactly("a", "b");
     assertThat(object.getORSet("set").getValue()).containsExactly("a");
     assertThat(object.getSortedSet("board").score("a")).hasValue(7);

@@ -14,9 +14,7 @@ import java.util.concurrent.CompletionStage;
 record BoundScan<E>(Place place, ElementType<E> type, Range range) implements Scan<E> {
 
   static <E> Scan<E> of(Place place, ElementType<E> type) {
-    return type instanceof EvolvingType<E> evolving && evolving.isTime()
-        ? TimeScan.of(place, evolving)
-        : new BoundScan<>(place, type, new Range(null, null, ""));
+    return new BoundScan<>(place, type, new Range(null, null, ""));
   }
 
   @Override
@@ -53,15 +51,22 @@ record BoundScan<E>(Place place, ElementType<E> type, Range range) implements Sc
 
   @Override
   public Iterator<E> iterator() {
+    if (type instanceof EvolvingType<E> evolving) {
+      return new TimeOrderIterator<>(
+          place, evolving, range, asked -> place.blocking().read(page(asked)));
+    }
     return new PageIterator<Range, Element, E>(
         place.way(), range, this::fetch, element -> place.one(element, type));
   }
 
-  /** A node of an earlier release returns the whole value instead of a page. */
   private CompletionStage<Fetched<Range, Element>> fetch(Range asked) {
+    return page(asked).thenApply(page -> fetched(asked, page));
+  }
+
+  /** A node of an earlier release returns the whole value instead of a page. */
+  private CompletionStage<OpResult.Range> page(Range asked) {
     return place.ask(
-        asked,
-        answer -> fetched(asked, answer instanceof OpResult.Range page ? page : asked.of(answer)));
+        asked, answer -> answer instanceof OpResult.Range page ? page : asked.of(answer));
   }
 
   private static Fetched<Range, Element> fetched(Range asked, OpResult.Range page) {

@@ -23,6 +23,8 @@ final class CallOrder {
   /** Invariant: a call stays in the queue until it has been sent. */
   private final Deque<Waiting> queue = new ArrayDeque<>();
 
+  final LookupWindow lookups = new LookupWindow();
+
   private volatile @Nullable Waiting last;
   private boolean isSending;
 

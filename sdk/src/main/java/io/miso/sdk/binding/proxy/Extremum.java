@@ -6,10 +6,11 @@ import io.miso.sdk.binding.CrdtKind;
 import io.miso.sdk.binding.ElementOrder;
 import io.miso.sdk.binding.EvolvingType;
 import io.miso.sdk.binding.Op;
-import java.util.ArrayList;
+import io.miso.sdk.binding.TimeField;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,11 +21,9 @@ final class Extremum {
   private Extremum() {}
 
   static <E> CompletionStage<@Nullable Void> assign(Place place, EvolvingType<E> type, E value) {
-    List<Element> forms = new ArrayList<>(type.forms(value));
-    if (type.isTime()) {
-      forms.add(type.asNumber(value));
-    }
-    if (forms.size() == 1) {
+    List<Element> forms = type.forms(value);
+    List<TimeField> times = type.times(value);
+    if (forms.size() == 1 && times.isEmpty()) {
       return place.apply(new Op.Assign(forms.get(0)));
     }
     Comparator<Element> order = place.kind() == CrdtKind.MAX_REGISTER
@@ -35,23 +34,45 @@ final class Extremum {
             .thenApply(stored -> List.of(at.inMaps(new Op.Assign(
                 stored.values().isEmpty()
                     ? forms.get(0)
-                    : choose(type, forms, stored.values().get(0), order))))),
+                    : choose(type, forms, times, stored.values().get(0), order))))),
         result -> null);
   }
 
   /** Returns a form that wins against the stored element exactly if its value should. */
   private static <E> Element choose(
-      EvolvingType<E> type, List<Element> forms, Element stored, Comparator<Element> order) {
+      EvolvingType<E> type,
+      List<Element> forms,
+      List<TimeField> times,
+      Element stored,
+      Comparator<Element> order) {
     Element current;
+    List<TimeField> storedTimes;
     try {
-      current = type.encode(type.decode(stored));
+      E value = type.decode(stored);
+      storedTimes = type.times(value);
+      current = TimeField.sortKey(type.encode(value), storedTimes);
     } catch (MisoException.WrongType | MisoException.InvalidRequest ofAnotherType) {
       return forms.get(0);
     }
-    boolean wins = order.compare(forms.get(0), current) > 0;
-    return forms.stream()
+    boolean wins = order.compare(TimeField.sortKey(forms.get(0), times), current) > 0;
+    return Stream.concat(
+            forms.stream(), Stream.of(aligned(forms.get(0), times, stored, storedTimes)))
         .filter(form -> (order.compare(form, stored) > 0) == wins)
         .findFirst()
         .orElse(wins ? forms.get(0) : stored);
+  }
+
+  /** Returns the element with each time in the form that the stored element has in its place. */
+  private static Element aligned(
+      Element element, List<TimeField> times, Element stored, List<TimeField> storedTimes) {
+    Element aligned = element;
+    for (TimeField time : times) {
+      Object part = time.path().in(stored);
+      if (part != null) {
+        aligned =
+            time.path().replace(aligned, storedTimes.contains(time) ? part : time.inFormOf(part));
+      }
+    }
+    return aligned;
   }
 }

@@ -43,7 +43,11 @@ final class Lookup {
     if (forms.size() == 1) {
       return CompletableFuture.completedFuture(forms);
     }
-    return all(forms.stream().map(form -> has(place, form)).toList())
+    return place
+        .way()
+        .order
+        .lookups
+        .start(() -> all(forms.stream().map(form -> has(place, form)).toList()))
         .thenApply(isStored -> Stream.concat(
                 IntStream.range(0, forms.size()).filter(isStored::get).mapToObj(forms::get),
                 Stream.of(forms.get(0)))
