@@ -107,7 +107,7 @@ export class RWSet<E> extends ORSet<E> {}
 abstract class Register<E, V> extends Holder<E, V> {
   /** Assigns a value. The type of the register determines which value wins a conflict. */
   assign(value: E): Promise<void> {
-    return this.place.apply(() => ({ $case: "assign", value: toWire(this.type.encode(value)) }));
+    return this.place.assign(this.type, value);
   }
 
   /**

@@ -1,7 +1,9 @@
+import { DefaultMembers, without } from "./default-members";
 import { type ElementType, type Value, fromWire, toWire, toWireWith } from "./element";
 import { InvalidRequest, WrongType } from "./errors";
 import type { Value as WireValue } from "./generated/miso/session/v1/session";
 import { SeenForms, identityOf } from "./seen-forms";
+import { type TimeField, timeFields } from "./time-fields";
 import { CURRENT, MILLISECONDS, SECONDS } from "./times";
 
 /** The distinct forms in which a value may be stored. The first is the current one. See ADR 0054. */
@@ -12,6 +14,8 @@ const seen = new SeenForms();
 
 /** An element type that reads several stored forms as one value, and can list these forms. */
 export class EvolvingType<E> implements ElementType<E> {
+  private readonly defaults = new DefaultMembers((form) => this.reread(form));
+
   /** @param codec throws only {@link InvalidRequest} and {@link WrongType} */
   constructor(private readonly codec: ElementType<E>) {}
 
@@ -41,7 +45,9 @@ export class EvolvingType<E> implements ElementType<E> {
     const current = toWire(encoded);
     const identity = identityOf(current);
     const timed = [current, toWireWith(encoded, MILLISECONDS), toWireWith(encoded, SECONDS)];
-    const candidates = new Map([...timed, ...timed.map(withoutNulls), ...seen.of(identity)].map((form) => [identityOf(form), form]));
+    const older = this.defaults.omissions(current).flatMap((paths) => timed.map((form) => without(form, (path) => paths.includes(path))));
+    const withoutNulls = timed.map((form) => without(form, (_path, member) => member.kind?.$case === "null"));
+    const candidates = new Map([...older, ...withoutNulls, ...seen.of(identity)].map((form) => [identityOf(form), form]));
     // The source needs no check, and would fail it if a missing field has a default such as the current time.
     const certain: Forms = [current, ...seen.sourceOf(value, identity)];
     certain.forEach((form) => candidates.delete(identityOf(form)));
@@ -49,15 +55,18 @@ export class EvolvingType<E> implements ElementType<E> {
     return [...certain, ...[...candidates.values()].filter(isSameValue)];
   }
 
+  /** Returns the current form of a stored element, or `undefined` if the element has another type. */
+  reread(form: WireValue): WireValue | undefined {
+    return ifValid(() => toWire(this.codec.encode(this.codec.decode(fromWire(form)))));
+  }
+
+  /** Returns the points in time within a stored element; none if the element has another type. */
+  times(stored: Value): TimeField[] {
+    return ifValid(() => timeFields(stored, this.codec.encode(this.codec.decode(stored)))) ?? [];
+  }
+
   private identityIfValid(value: () => E): string | undefined {
-    try {
-      return identityOf(toWire(this.codec.encode(value())));
-    } catch (error) {
-      if (error instanceof WrongType || error instanceof InvalidRequest) {
-        return undefined;
-      }
-      throw error;
-    }
+    return ifValid(() => identityOf(toWire(this.codec.encode(value()))));
   }
 }
 
@@ -75,14 +84,13 @@ export function formsOf<E>(type: ElementType<E>, value: E): Forms {
   return times > 0 ? [current, toWireWith(encoded, MILLISECONDS)] : [current];
 }
 
-function withoutNulls(form: WireValue): WireValue {
-  const { kind } = form;
-  if (kind?.$case === "array") {
-    return { kind: { $case: "array", value: { elements: kind.value.elements.map(withoutNulls) } } };
+function ifValid<T>(convert: () => T): T | undefined {
+  try {
+    return convert();
+  } catch (error) {
+    if (error instanceof WrongType || error instanceof InvalidRequest) {
+      return undefined;
+    }
+    throw error;
   }
-  if (kind?.$case === "object") {
-    const present = [...kind.value.members].filter(([, member]) => member.kind?.$case !== "null");
-    return { kind: { $case: "object", value: { members: new Map(present.map(([name, member]) => [name, withoutNulls(member)])) } } };
-  }
-  return form;
 }

@@ -1,11 +1,12 @@
 import { inspect } from "node:util";
-import { type ElementType, type Value, fromWire } from "./element";
+import { type ElementType, type Value, fromWire, toWire, untyped } from "./element";
 import { WrongType } from "./errors";
-import type { Forms } from "./forms";
-import { CrdtType, type Expire, type Field, type Read, type Value as WireValue } from "./generated/miso/session/v1/session";
+import { extremumForm } from "./extremum";
+import { EvolvingType, type Forms } from "./forms";
+import { CrdtType, type Expire, type Field, type Read, type Result, type Value as WireValue } from "./generated/miso/session/v1/session";
 import { lasting } from "./lasting";
 import { type Step, resolvePath, storedForms } from "./lookup";
-import { absent, elementsOf, requireDone } from "./reading";
+import { absent, countOf, elementsOf, requireDone } from "./reading";
 import { type CrdtRef, typeName } from "./types";
 import type { Told } from "./told";
 import { ContentLens, type ContentReader, type Lens, ValueLens, type Watch } from "./watch";
@@ -80,6 +81,28 @@ export class Place {
     return this.withStored(forms, (path, [form]) => [{ $case: "read", value: { path, what: what(form) } }], read);
   }
 
+  /** Assigns a register. A max or min register is read first, if it may hold another form of the value. */
+  assign<E>(type: ElementType<E>, value: E): Promise<void> {
+    const { way, root } = this;
+    const sign = Number(this.type === CrdtType.MAX_REGISTER) - Number(this.type === CrdtType.MIN_REGISTER);
+    if (sign === 0 || !(type instanceof EvolvingType)) {
+      return this.apply(() => ({ $case: "assign", value: toWire(type.encode(value)) }));
+    }
+    try {
+      const forms = type.forms(value);
+      if (forms.length === 1) {
+        return this.apply(() => ({ $case: "assign", value: forms[0] }));
+      }
+      const plan = resolvePath(way.direct, root, this.path).then(async (path) => {
+        const [stored] = await way.direct.send(root, { $case: "read", value: { path, what: undefined } }, elementsOf);
+        return [this.inMaps(path, { $case: "assign", value: extremumForm(type, forms, stored, sign) })];
+      });
+      return way.performPlan(root, plan, requireDone);
+    } catch (invalid) {
+      return way.reject(invalid);
+    }
+  }
+
   private inMaps(path: Field[], write: Doing): Doing {
     return path.reduceRight<Doing>((doing, field, level) => {
       const inner = this.renewal?.level === level ? lasting(doing, this.renewal.end) : doing;
@@ -136,13 +159,13 @@ export class Place {
   }
 
   /** Decodes a popped element. If that fails, applies `undo` to put the element back. */
-  async decodePopped<E>(type: ElementType<E>, element: WireValue, undo: Doing): Promise<E> {
+  private async decodePopped<E>(type: ElementType<E>, element: WireValue, undo: Doing, expiryMs: Promise<bigint> | undefined): Promise<E> {
     try {
       return type.decode(fromWire(element));
     } catch (cause) {
       const reason = `${String(this)}: ${cause instanceof Error ? cause.message : String(cause)}`;
       try {
-        await new Place(this.way.direct, this.root, this.path, this.renewal).change(() => undo, () => {});
+        await this.putBack(undo, expiryMs && (await expiryMs));
       } catch (failure) {
         const removed = fromWire(element);
         const message = `${reason}. The element ${inspect(removed)} was removed, and putting it back failed: ${String(failure)}`;
@@ -152,16 +175,39 @@ export class Place {
     }
   }
 
+  private putBack(undo: Doing, atMs: bigint | undefined): Promise<void> {
+    const { direct } = this.way;
+    if (!atMs) {
+      return new Place(direct, this.root, this.path, this.renewal).change(() => undo, () => {});
+    }
+    const size = direct.send(this.root, { $case: "read", value: { path: [], what: { $case: "count", value: {} } } }, countOf);
+    return direct.performPlan(this.root, size.then((count) => [count > 0 ? undo : lasting(undo, { afterMs: 0n, atMs })]), () => {});
+  }
+
   /** Removes the first or last element of a set or list. */
   pop<E>(type: ElementType<E>, last: boolean): Promise<E | undefined> {
     const undo = (element: WireValue): Doing =>
       this.type === CrdtType.LIST ? { $case: "push", value: { element, front: !last } } : { $case: "addElement", value: element };
-    return this.popWith(last, (result) => elementsOf(result).map((element) => this.decodePopped(type, element, undo(element)))[0]);
+    return this.popWith(type, last, (result, decode) => elementsOf(result).map((element) => decode(element, undo(element)))[0]);
   }
 
   /** Pops with an asynchronous reader, whose promise the returned one adopts. */
-  popWith<T>(last: boolean, read: Reader<Promise<T> | undefined>): Promise<T | undefined> {
-    return this.change(() => ({ $case: "pop", value: { last } }), read) as Promise<T | undefined>;
+  popWith<E, T>(
+    type: ElementType<E>,
+    last: boolean,
+    read: (result: Result, decode: (element: WireValue, undo: Doing) => Promise<E>) => Promise<T> | undefined,
+  ): Promise<T | undefined> {
+    const { way, root } = this;
+    const pop: Doing = { $case: "pop", value: { last } };
+    // A list or sorted set loses its TTL with its last element. If the read fails, the element is put back without a TTL.
+    const expiryMs =
+      type !== untyped && (this.type === CrdtType.LIST || this.type === CrdtType.SORTED_SET)
+        ? way.direct.perform(root, { $case: "readEnd", value: { path: [] } }, countOf).then(BigInt, () => 0n)
+        : undefined;
+    const reader: Reader<Promise<T> | undefined> = (result) => read(result, (element, undo) => this.decodePopped(type, element, undo, expiryMs));
+    // A batch could overtake the read, and may have no room for it.
+    const popped = expiryMs && this.isInBatch ? way.performPlan(root, expiryMs.then(() => [pop]), reader) : this.change(() => pop, reader);
+    return popped as Promise<T | undefined>;
   }
 
   /** @param prepare validates and encodes the arguments now, even if the operation has to wait for a lookup */

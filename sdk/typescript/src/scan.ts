@@ -1,10 +1,12 @@
 import { type ElementType, type Value, fromWire, toWire } from "./element";
 import { InvalidRequest } from "./errors";
+import { EvolvingType } from "./forms";
 import type { Range, Result, Value as WireValue } from "./generated/miso/session/v1/session";
 import { describe, requireCount, requireText } from "./names";
 import { compare } from "./order";
 import type { Place } from "./place";
 import { mapKeys, valuesOf } from "./reading";
+import { type RangePage, inTimeOrder } from "./time-order";
 
 /** The direction and length of a scan. */
 export interface ScanOrder {
@@ -41,19 +43,25 @@ export function orderOf({ reverse = false, limit }: ScanOrder): Pick<Range, "rev
 
 async function* elementsOf<E>(place: Place, type: ElementType<E>, range: Range): AsyncGenerator<E, void, undefined> {
   place.requireScannable();
+  const fetch = (value: Range): Promise<RangePage> => place.ask(() => ({ $case: "range", value }), (result) => partOf(result, value));
+  if (type instanceof EvolvingType) {
+    for await (const element of inTimeOrder(type, range, fetch)) {
+      yield place.decode<E>(type, element);
+    }
+    return;
+  }
   let rest: Range | undefined = range;
   while (rest) {
-    const value: Range = rest;
-    const part: Part = await place.ask(() => ({ $case: "range", value }), (result) => partOf(result, value));
+    const part = await fetch(rest);
     for (const element of part.elements) {
       yield place.decode(type, element);
     }
-    rest = following(value, part);
+    rest = following(rest, part);
   }
 }
 
 /** Returns the rest of a range after one page, or `undefined` if there is none. */
-function following(range: Range, { elements, next }: Part): Range | undefined {
+function following(range: Range, { elements, next }: RangePage): Range | undefined {
   if (!next || (range.limit > 0 && elements.length >= range.limit)) {
     return undefined;
   }
@@ -61,13 +69,7 @@ function following(range: Range, { elements, next }: Part): Range | undefined {
   return range.reverse ? { ...range, limit, until: next } : { ...range, limit, from: next };
 }
 
-interface Part {
-  readonly elements: Value[];
-  /** Where to go on; `undefined` at the end. */
-  readonly next: WireValue | undefined;
-}
-
-function partOf(result: Result, range: Range): Part {
+function partOf(result: Result, range: Range): RangePage {
   if (result.kind?.$case === "range") {
     const { elements, next } = result.kind.value;
     return { elements: elements.map(fromWire), next };

@@ -33,9 +33,15 @@ interface Extensions<E> {
 
 type Container = Record<PropertyKey, unknown>;
 
+/** An element type learns the defaults of its schema, so each schema has only one. */
+const schemaTypes = new WeakMap<object, unknown>();
+
 /** Returns the element type of a validator. */
 export function schemaType<E>(schema: StandardSchema<E> & Extensions<E>): ElementType<E> {
-  return new EvolvingType({ encode: (value) => encode(schema, value) as Value, decode: (stored) => decode(schema, stored) });
+  if (!schemaTypes.has(schema)) {
+    schemaTypes.set(schema, new EvolvingType<E>({ encode: (value) => encode(schema, value) as Value, decode: (stored) => decode(schema, stored) }));
+  }
+  return schemaTypes.get(schema) as ElementType<E>;
 }
 
 function encode<E>(schema: Extensions<E>, value: E): unknown {

@@ -85,11 +85,13 @@ export class SortedSet<M> extends Sliced<M, ScoredMember<M>> {
   }
 
   private pop(last: boolean): Promise<ScoredMember<M> | undefined> {
-    const decode = async ({ element, score }: Item): Promise<ScoredMember<M>> => ({
-      member: await this.place.decodePopped(this.type, element!, { $case: "setScore", value: { member: element, score } }),
-      score,
+    return this.place.popWith(this.type, last, (result, decode) => {
+      const scored = async ({ element, score }: Item): Promise<ScoredMember<M>> => ({
+        member: await decode(element!, { $case: "setScore", value: { member: element, score } }),
+        score,
+      });
+      return itemsOf(result).items.map(scored)[0];
     });
-    return this.place.popWith(last, (result) => itemsOf(result).items.map(decode)[0]);
   }
 
   private find(member: M, reverse: boolean, property: "score" | "rank"): Promise<number | undefined> {

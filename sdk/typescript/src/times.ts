@@ -2,7 +2,7 @@
 export type TimeFormat = (time: Date) => string | number;
 
 /** The form of all SDKs: UTC with nine fractional digits, so that the order of strings is the order of time. */
-export const CURRENT: TimeFormat = (time) => time.toISOString().replace("Z", "000000Z");
+export const CURRENT = (time: Date): string => time.toISOString().replace("Z", "000000Z");
 
 /** The form of this SDK in release 0.5. */
 export const MILLISECONDS: TimeFormat = (time) => time.toISOString();
@@ -13,7 +13,7 @@ export const SECONDS: TimeFormat = (time) => time.getTime() / 1000;
 const TIME = /^((?:[+-]\d\d)?\d{4}-\d\d-\d\dT\d\d:\d\d(?::\d\d(?:\.\d{1,9})?)?(?:Z|[+-]\d\d:\d\d))(?:\[[^\]]+\])?$/;
 
 /** A greater number counts milliseconds, as `Date.now()` does. This is the year 5138 in seconds, and 1973 in milliseconds. */
-const MAX_SECONDS = 1e11;
+export const MAX_SECONDS = 1e11;
 
 /** Reads a time in any stored form, down to milliseconds. Returns `undefined` for another value. */
 export function timeOf(stored: unknown): Date | undefined {

@@ -122,6 +122,68 @@ test("a pop that cannot decode its element puts it back", async () => {
   await Promise.all([assert.rejects(popped, (error) => error instanceof WrongType && error.removed === "a"), other.close()]);
 });
 
+test("a pop that is put back keeps the TTL of the collection that it emptied", async () => {
+  const object = miso.statefulObject("emptied");
+  await Promise.all([object.withTtl(3_600_000).getList("list").pushBack("a"), object.withTtl(3_600_000).getSortedSet("board").put("a", 7)]);
+  const [list, board] = [object.getList("list", elements.date), object.getSortedSet("board", elements.date)];
+  const expiries = [await list.expiresAt(), await board.expiresAt()];
+  await assert.rejects(list.popBack(), /was put back/);
+  await assert.rejects(object.batch((batch) => [batch.getList("list", elements.date).popFront()]), /was put back/);
+  await assert.rejects(board.popMin(), /was put back/);
+  assert.deepEqual([await list.expiresAt(), await board.expiresAt()], expiries);
+});
+
+test("an unread element that lacks members with defaults gets no duplicate", async () => {
+  const object = miso.statefulObject("defaults");
+  await object.getORSet<unknown>("jobs").add({ at: AT.getTime() / 1000, tries: 0, lines: [{ sku: "x" }] });
+  const line = z.object({ sku: z.string(), count: z.number().default(1) });
+  const jobs = object.getORSet("jobs", z.object({ at: z.date(), tries: z.number().default(0), queue: z.string().default("main"), lines: z.array(line) }));
+  const job = { at: AT, tries: 0, queue: "main", lines: [{ sku: "x", count: 1 }] };
+  assert.deepEqual([await jobs.has({ ...job, queue: "other" }), await jobs.addIfAbsent(job)], [false, false]);
+  await jobs.remove(job);
+  assert.equal(await jobs.size(), 0);
+});
+
+test("scans and registers order times in any form and position by time", async () => {
+  const at = (seconds: number): Date => new Date(AT.getTime() + seconds * 1000);
+  const shapes: [StandardSchema<unknown>, unitMs: number, (i: number, time: (seconds: number) => unknown) => unknown][] = [
+    [z.date(), 1000, (i, time) => time(i)],
+    [z.date(), 1, (i, time) => time(i)],
+    [z.object({ at: z.date(), id: z.number() }), 1000, (i, time) => ({ at: time(i >> 1), id: i })],
+    [z.object({ page: z.number(), times: z.array(z.date()) }), 1000, (i, time) => ({ page: i >> 3, times: [time((i % 8) >> 1), time(i)] })],
+  ];
+  for (const [n, [schema, unitMs, make]] of shapes.entries()) {
+    const object = miso.statefulObject(`order ${n}`);
+    const values = Array.from({ length: 24 }, (_, i) => make(i, at));
+    const stored = values.map((_, i) => make(i, (seconds) => [at(seconds), at(seconds).getTime() / unitMs, at(seconds).toISOString()][i % 3]));
+    await Promise.all(stored.map((each) => object.getGSet<unknown>("set").add(each)));
+    for (let limit = 1; limit < 7; limit++) {
+      for (const [from, until, reverse] of [[-1, 99, false], [-1, 99, true], [limit, 3 * limit, false], [limit, 3 * limit, true]] as const) {
+        const [found, selected] = [[] as unknown[], values.slice(Math.max(0, from), until)];
+        for await (const each of object.getGSet("set", schema).scan({ from: values[from], until: values[until], reverse, limit })) {
+          found.push(each);
+        }
+        assert.deepEqual(found, (reverse ? selected.reverse() : selected).slice(0, limit));
+      }
+      for (const [get, step] of [["getMaxRegister", 1], ["getMinRegister", -1]] as const) {
+        await object[get]<unknown>(`${get} ${limit}`).assign(stored[limit]);
+        const register = object[get](`${get} ${limit}`, schema);
+        await register.assign(values[limit - step]);
+        assert.deepEqual(await register.getValue(), values[limit]);
+        await register.assign(values[limit + step]);
+        assert.deepEqual(await register.getValue(), values[limit + step]);
+      }
+    }
+  }
+});
+
+test("a max register compares a time with an offset by time", async () => {
+  const object = miso.statefulObject("offset");
+  await object.getMaxRegister<string>("max").assign("2027-01-02T12:00+05:00");
+  await object.getMaxRegister("max", elements.date).assign(AT);
+  assert.deepEqual(await object.getMaxRegister("max", elements.date).getValue(), AT);
+});
+
 test("a PNCounter takes amounts of any sign", async () => {
   const sum = miso.statefulObject("signs").getPNCounter("sum");
   assert.deepEqual(await Promise.all([sum.add(0), sum.add(-5), sum.subtract(-7n), sum.subtract(0n)]), [0, -5, 2n, 2n]);
