@@ -61,6 +61,14 @@ class Order:
     key: UUID = field(default_factory=uuid4)
 
 
+@dataclass
+class Job:
+    at: datetime
+    tries: int = 0
+    done: bool = False
+    queue: str = "main"
+
+
 class OrderDict(TypedDict):
     lines: list[Line]
     note: str | None
@@ -111,6 +119,11 @@ def test_another_type_is_refused(of):
     for plain in (True, "text", b"abc", [], [1] * 9, {"unrelated": 1}):
         with pytest.raises(miso.WrongType):
             element_type(of).decode(plain)
+
+
+def test_a_missing_field_is_reported_with_the_stored_names():
+    with pytest.raises(miso.WrongType, match=r"value.at is missing: .*\(placedAt, price\)"):
+        element_type(Priced).decode({"placedAt": STORED_AT, "price": 1})
 
 
 def test_a_decimal_is_never_rounded():
@@ -221,6 +234,81 @@ def test_a_pop_that_cannot_decode_its_element_puts_it_back(node):
             pop()
     assert shop.list_("list").first(4) == ["a", "b", "c"]
     assert (shop.or_set("set").value(), shop.sorted_set("board").score("a")) == (["a"], 7)
+
+
+def test_a_pop_that_is_put_back_keeps_the_ttl_of_the_collection_that_it_emptied(node):
+    shop = node.stateful_object()
+    shop.with_ttl(3600).list_("list").push_back("a")
+    shop.with_ttl(3600).sorted_set("board").put("a", 7)
+    jobs, board = shop.list_("list", int), shop.sorted_set("board", UUID)
+    expiries = jobs.expires_at(), board.expires_at()
+    with shop.batch() as batch:
+        in_batch = batch.list_("list", int).pop_front()
+    for pop in (
+        in_batch.result,
+        jobs.pop_back,
+        board.pop_min,
+        shop.delivery().list_("list", int).pop_back,
+    ):
+        with pytest.raises(miso.WrongType, match="was put back"):
+            pop()
+    assert (jobs.expires_at(), board.expires_at()) == expiries
+
+
+def test_an_unread_element_that_lacks_members_with_defaults_gets_no_duplicate(node):
+    node.stateful_object().or_set("jobs").add({"at": SECONDS, "tries": 0})
+    jobs = node.stateful_object().or_set("jobs", Job)
+    assert not jobs.contains(Job(AT, queue="other"))
+    assert not jobs.add_if_absent(Job(AT))
+    jobs.remove(Job(AT))
+    assert jobs.size() == 0
+
+
+@pytest.mark.parametrize(
+    ("of", "per_second", "make"),
+    [
+        (datetime, 1, lambda i, time: time(i)),
+        (datetime, 1000, lambda i, time: time(i)),
+        (Priced, 1, lambda i, time: {"at": time(i // 3), "price": i}),
+        (
+            tuple[int, Line, datetime],
+            1,
+            lambda i, time: [i // 8, {"at": time(i % 8 // 2)}, time(i)],
+        ),
+    ],
+)
+def test_scans_and_registers_order_times_in_any_form_by_time(node, of, per_second, make):
+    rng, shop = random.Random(1), node.stateful_object()
+
+    def any_form(second):
+        text = f"2027-01-02T08:00:{second:02}.000"
+        return rng.choice([(SECONDS + second) * per_second, text + "Z", text + "000000Z"])
+
+    stored = [make(i, any_form) for i in range(32)]
+    values = list(map(element_type(of).decode, stored))
+    for each in stored:
+        shop.g_set("set").add(each)
+    scan = shop.g_set("set", of).scan
+    for n in range(1, 9):
+        first, end = sorted(rng.sample(range(32), 2))
+        some = {"from_": values[first], "until": values[end]}
+        for bounds, selected in (({}, values), (some, values[first:end])):
+            assert list(scan(**bounds, limit=n)) == selected[:n]
+            assert list(scan(**bounds, limit=n, reverse=True)) == selected[::-1][:n]
+        for get, step in ((shop.max_register, 1), (shop.min_register, -1)):
+            get(f"{n * step}").assign(stored[n])
+            register = get(f"{n * step}", of)
+            register.assign(values[n - step])
+            assert register.value() == values[n]
+            register.assign(values[n + step])
+            assert register.value() == values[n + step]
+
+
+def test_a_max_register_compares_a_time_with_an_offset_by_time(node):
+    shop = node.stateful_object()
+    shop.max_register("max").assign("2027-01-02T12:00+05:00")
+    shop.max_register("max", datetime).assign(AT)
+    assert shop.max_register("max", datetime).value() == AT
 
 
 @pytest.mark.parametrize("amount", [0, -1])

@@ -9,7 +9,7 @@ import pytest
 
 from miso import _places as places
 from miso._places import Place
-from miso._scans import Scan
+from miso._scans import scan_of
 from miso._wire import session_pb2 as wire
 from miso.elements import ANY, encode, order
 
@@ -27,7 +27,7 @@ def test_elements_have_one_order() -> None:
 
 
 def scanned(place: Place, told: wire.Result, *bounds: Any) -> list[Any]:
-    scan = Scan(place, ANY, *bounds)
+    scan = scan_of(place, ANY, *bounds)
     ask = scan.next()
     assert ask is not None
     elements = list(ask.answer(told))

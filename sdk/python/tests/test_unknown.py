@@ -15,7 +15,7 @@ from miso._core.rules import Endings
 from miso._core.watches import Watches
 from miso._feeds import Feed, ObjectFeed, value_feed, watching_value
 from miso._places import Ask, Place
-from miso._scans import Scan
+from miso._scans import scan_of
 from miso._wire import session_pb2 as wire
 from miso.elements import ANY, encode
 
@@ -55,7 +55,7 @@ def test_a_change_is_unconfirmed(change: Ask[Any], result: wire.Result) -> None:
         SET.contains("a"),
         SET.size(),
         SET.end(),
-        Scan(SET, ANY, None, None, "").next(),
+        scan_of(SET, ANY, None, None, "").next(),
     ],
 )
 def test_a_read_is_unavailable(read: Ask[Any], result: wire.Result) -> None:

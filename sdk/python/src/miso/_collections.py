@@ -10,7 +10,7 @@ from ._core.encoding import VARINTS, delimited
 from ._core.rules import unexpected
 from ._items import ItemReader, ScoredMember
 from ._numpy import native
-from ._places import Ask, Place, popped, read_flag
+from ._places import Ask, Place, Restoring, popped, read_flag
 from ._scans import checked_count, checked_reverse
 from ._settings import named
 from ._wire import session_pb2 as wire
@@ -55,15 +55,15 @@ def rank(place: Place, member: Plain, *, reverse: bool) -> Ask[int | None]:
 
 
 def pop_member(place: Place, of: ElementType[E], *, last: bool) -> Ask[ScoredMember[E] | None]:
-    def read(told: wire.Result) -> ScoredMember[E] | None:
+    def read(_place: Place, told: wire.Result, restoring: Restoring) -> ScoredMember[E] | None:
         for item in told.items.items:
             return ScoredMember(
-                popped(item.element, of, partial(put, place, score=item.score)), item.score
+                popped(item.element, of, partial(put, place, score=item.score), restoring),
+                item.score,
             )
         return None
 
-    operation = wire.Operation(pop=wire.Pop(last=last)).SerializeToString()
-    return place.planned(lambda resolved: resolved.write(operation, read, _ITEMS))
+    return place.pop_with(of, read, _ITEMS, last=last)
 
 
 def append(place: Place, element: Plain, max_length: int) -> Ask[str]:

@@ -302,14 +302,20 @@ def _decode_fields(of: type, fields: Mapping[str, _Field], plain: Any) -> dict[s
     if members and fields and fields.keys().isdisjoint(members):
         raise Mismatch(f"{of.__name__} has none of the fields {', '.join(members)}")
     return {
-        name: _member(
-            field.decode,
-            f".{name}" if name in members else f".{name} is missing",
-            members.get(name),
-        )
+        name: _member(field.decode, f".{name}", members[name])
+        if name in members
+        else _missing(name, field, members)
         for name, field in fields.items()
         if name in members or field.is_required
     }
+
+
+def _missing(name: str, field: _Field, members: Collection[str]) -> Any:
+    try:
+        return field.decode(None)
+    except Mismatch:
+        reason = f"give the field a default, or one of the stored names ({', '.join(members):.200})"
+        raise Mismatch(reason, f".{name} is missing") from None
 
 
 def _dataclass(of: Any, derive: _Derive) -> tuple[_Converter, _Converter]:

@@ -14,7 +14,8 @@ from ._core.calls import Call, Crdt, Told
 from ._core.differences import field_key
 from ._core.encoding import addition, delimited
 from ._core.rules import checked, unexpected
-from ._ends import lasting, moment, remaining
+from ._ends import at, lasting, moment, remaining
+from ._extremum import extremum_form
 from ._items import list_element, log_entry, page_reader, scored_member
 from ._numpy import native
 from ._settings import named
@@ -137,7 +138,7 @@ class _Revision1Ask(Ask[T]):
 
 
 #: Yields lookups, continues once they have results, and returns what it has found.
-Plan = Generator[list[Ask[bool]], None, T]
+Plan = Generator[list[Ask[Any]], None, T]
 
 
 class Planned(Ask[T]):
@@ -146,7 +147,7 @@ class Planned(Ask[T]):
     It is never sent itself. Its result is that of its first step.
     """
 
-    __slots__ = ("_failure", "_plan", "_value", "adjustments", "steps")
+    __slots__ = ("_failure", "_plan", "_value", "adjustments", "prelude", "steps")
 
     is_planned = True
 
@@ -156,10 +157,12 @@ class Planned(Ask[T]):
         self._value: list[T] = []
         self._failure: Exception | None = None
         self.steps: list[Ask[Any]] = []
+        #: Reads for the undo. They precede the steps, which do not wait for them.
+        self.prelude: list[Ask[Any]] = []
         #: Applied to each step, for example to add a TTL.
         self.adjustments: list[Callable[[Ask[Any]], None]] = []
 
-    def next_lookups(self) -> list[Ask[bool]]:
+    def next_lookups(self) -> list[Ask[Any]]:
         """Returns no lookups once the steps are known, or a lookup has failed."""
         if self._plan is None:
             return []
@@ -210,8 +213,9 @@ class _Undecodable(Exception):
         self.undo = undo
 
     def error(self) -> WrongType:
-        told, subject = self.undo.told, f"{self.__cause__}; the element {self.element!r:.200}"
-        failure = "interrupted" if told is None else self.undo.error(told)
+        [undo] = expanded([self.undo]) or [self.undo]  # no step if its lookup has failed
+        subject = f"{self.__cause__}; the element {self.element!r:.200}"
+        failure = "interrupted" if undo.told is None else undo.error(undo.told)
         if failure is None:
             return WrongType(f"{subject} was put back; pop it without a type to remove it")
         error = WrongType(f"{subject} was removed, and putting it back failed: {failure}")
@@ -240,13 +244,19 @@ def _single(told: wire.Result, of: ElementType[E]) -> E | None:
     return of.decode(decode(elements[0])) if elements else None
 
 
-def popped(element: wire.Value, of: ElementType[E], undo: Callable[[Plain], Ask[Any]]) -> E:
+#: Adds the former expiry time to the operation that puts a popped element back.
+Restoring = Callable[[Ask[Any]], Ask[Any]]
+
+
+def popped(
+    element: wire.Value, of: ElementType[E], undo: Callable[[Plain], Ask[Any]], restoring: Restoring
+) -> E:
     """Decodes a removed element for a :class:`Planned` call, which applies ``undo`` on failure."""
     try:
         return of.decode(decode(element))
     except Exception as error:
         plain = decode(element)  # again, because the decoder may have changed its argument
-        raise _Undecodable(plain, undo(plain)) from error
+        raise _Undecodable(plain, restoring(undo(plain))) from error
 
 
 def _map(told: wire.Result, of: ElementType[K]) -> MapValue[K]:
@@ -386,7 +396,7 @@ class Place:
         found = [form for form, lookup in zip(forms, lookups, strict=True) if lookup.result()]
         return found if lookups[0].result() else [*found, forms[0]]
 
-    def planned(self, make: Callable[[Place], Ask[T]]) -> Ask[T]:
+    def planned(self, make: Callable[[Place], Ask[T]]) -> Planned[T]:
         """Returns a call whose operation is made for the resolved place."""
 
         def plan() -> Plan[list[Ask[T]]]:
@@ -468,14 +478,50 @@ class Place:
     def pop(self, of: ElementType[E], *, last: bool = False) -> Ask[E | None]:
         """Removes an element of a set or a list."""
 
-        def read(place: Place, told: wire.Result) -> E | None:
+        def read(place: Place, told: wire.Result, restoring: Restoring) -> E | None:
             undo = partial(place.push, front=not last) if self.kind is LIST else place.add_element
-            return popped(told.values.elements[0], of, undo) if told.values.elements else None
+            for element in told.values.elements:
+                return popped(element, of, undo, restoring)
+            return None
 
+        return self.pop_with(of, read, _VALUES, last=last)
+
+    def pop_with(
+        self,
+        of: ElementType[Any],
+        read: Callable[[Place, wire.Result, Restoring], T],
+        expected: Container[str | None],
+        *,
+        last: bool,
+    ) -> Ask[T]:
         operation = wire.Operation(pop=wire.Pop(last=last)).SerializeToString()
+
+        def pop(restoring: Restoring, place: Place) -> Ask[T]:
+            return place.write(operation, lambda told: read(place, told, restoring), expected)
+
         if of is ANY:  # needs no undo
-            return self.write(operation, partial(read, self), _VALUES)
-        return self.planned(lambda place: place.write(operation, partial(read, place), _VALUES))
+            return pop(itself, self)
+        if self.kind in SETS:
+            return self.planned(partial(pop, itself))
+        expiry = self.end()  # a list or sorted set loses its TTL with its last element
+        call = self.planned(partial(pop, partial(self._restoring, expiry)))
+        call.prelude.append(expiry)
+        return call
+
+    def _restoring(self, expiry: Ask[datetime | None], undo: Ask[Any]) -> Ask[Any]:
+        """Makes an undo restore the expiry time, if it is known and the collection is empty."""
+        end = None if expiry.told is None or expiry.error(expiry.told) else expiry.result()
+        if end is None:
+            return undo
+
+        def plan() -> Plan[list[Ask[Any]]]:
+            size = self.size()
+            yield [size]
+            if size.result() == 0:
+                undo.operation = lasting(undo.encoded(), at(end))
+            return [undo]
+
+        return Planned(self.crdt, plan())
 
     def push(self, element: Plain, *, front: bool) -> Ask[int]:
         body = delimited(b"\x0a", serialize(element)) + (b"\x10\x01" if front else b"")
@@ -484,8 +530,20 @@ class Place:
     def remove_element(self, element: Plain) -> Ask[None]:
         return self._change(delimited(_REMOVE_ELEMENT, serialize(element)), _read_nothing, _DONE)
 
-    def assign(self, value: Plain) -> Ask[None]:
-        return self._change(delimited(_ASSIGN, serialize(value)), _read_nothing, _DONE)
+    def assign(self, value: Plain, of: ElementType[Any] = ANY) -> Ask[None]:
+        """Assigns a register. A max or min register is read first if it may hold another form."""
+        is_max = self.kind is MAX_REGISTER
+        if not (is_max or self.kind is MIN_REGISTER) or len(forms := of._forms(value)) == 1:
+            return self._change(delimited(_ASSIGN, serialize(value)), _read_nothing, _DONE)
+        forms = _snapshots(forms)
+
+        def plan() -> Plan[list[Ask[None]]]:
+            place = yield from self.resolve()
+            stored = place.value(partial(_single, of=ANY))
+            yield [stored]
+            return [place.assign(extremum_form(of, forms, stored.result(), is_max=is_max))]
+
+        return Planned(self.crdt, plan())
 
     def assign_if_absent(self, value: Plain) -> Ask[bool]:
         return self.write(delimited(_ASSIGN_IF_ABSENT, serialize(value)), read_flag, _FLAG)

@@ -11,30 +11,36 @@ from fractions import Fraction
 from typing import Any
 from uuid import UUID
 
-_EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
+EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 _MICROSECOND = timedelta(microseconds=1)
 
 #: A greater number counts milliseconds. This is the year 5138 in seconds, and 1973 in milliseconds.
-_MAX_SECONDS = 10**11
+MAX_SECONDS = 10**11
 
 _STORED_TIME = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}000Z", re.ASCII)
 _ISO_TIME = re.compile(r"([\d-]{10}T[\d:]{5,8})(?:\.(\d{1,9}))?(Z|[+-][\d:]{5,8})?(?:\[.+\])?")
 _ISO_DURATION = re.compile(r"PT(?=.)(?:(-?\d+)H)?(?:(-?\d+)M)?(?:(-?[\d.]+)S)?")
 
 
+class TimeText(str):
+    """An encoded point in time, as distinct from a str that only looks like one."""
+
+    __slots__ = ()
+
+
 def _store_datetime(value: datetime) -> str | list[int]:
     if value.utcoffset() is None:
         return _store_date(value.date()) + _store_time(value.time())
     utc = value.astimezone(timezone.utc).replace(tzinfo=None)
-    return utc.isoformat(timespec="microseconds") + "000Z"
+    return TimeText(utc.isoformat(timespec="microseconds") + "000Z")
 
 
-def _read_datetime(plain: Any) -> datetime:
+def read_datetime(plain: Any) -> datetime:
     if isinstance(plain, list):
         return datetime.combine(_read_date(plain[:3]), _read_time(plain[3:]))
     if not isinstance(plain, str):
         seconds = Fraction(repr(plain))
-        return _EPOCH + _duration(seconds if abs(seconds) < _MAX_SECONDS else seconds / 1000)
+        return EPOCH + _duration(seconds if abs(seconds) < MAX_SECONDS else seconds / 1000)
     match = _ISO_TIME.fullmatch(plain)
     if match is None:
         raise ValueError("expected a time such as 2027-01-02T08:00:00Z")
@@ -94,7 +100,7 @@ def _store_decimal(value: Decimal) -> int | float:
 
 #: The encoder and decoder of each class. They raise ValueError, TypeError or ArithmeticError.
 SCALARS: dict[type, tuple[Callable[[Any], Any], Callable[[Any], Any]]] = {
-    datetime: (_store_datetime, _read_datetime),
+    datetime: (_store_datetime, read_datetime),
     date: (_store_date, _read_date),
     time: (_store_time, _read_time),
     timedelta: (_store_duration, _read_duration),
@@ -113,6 +119,6 @@ def as_older_java(text: str) -> str | int | float:
     if not _STORED_TIME.fullmatch(text):
         return text
     try:
-        return _store_duration(_read_datetime(text) - _EPOCH)
+        return _store_duration(read_datetime(text) - EPOCH)
     except ValueError:  # no number is exact
         return text.replace("000Z", "Z")

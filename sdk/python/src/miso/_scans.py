@@ -8,6 +8,7 @@ from typing import Generic, Protocol, TypeVar
 from ._numpy import native
 from ._places import Ask, Place
 from ._settings import well_formed
+from ._time_order import Interval, TimeOrder
 from ._wire import session_pb2 as wire
 from .elements import ANY, ElementType, Plain, decode, encode, order
 from .errors import InvalidRequest
@@ -36,30 +37,44 @@ class Pages(Protocol[E]):
         """Returns the read of the next page, or None at the end."""
 
 
-class Scan(Generic[E]):
-    """What to ask for next, and how to read it. Bounds that cannot be are refused at once."""
+def scan_of(
+    place: Place,
+    of: ElementType[E],
+    from_: E | None,
+    until: E | None,
+    starting_with: str,
+    reverse: bool = False,
+    limit: int | None = None,
+) -> Pages[E]:
+    """Validates the arguments of a scan, and returns its pages."""
+    range_ = wire.Range(
+        prefix=well_formed("starting_with", starting_with),
+        reverse=checked_reverse(reverse),
+        limit=0 if limit is None else checked_count("limit", limit),
+    )
+    bounds = Interval(
+        *(None if each is None else decode(encode(of.encode(each))) for each in (from_, until))
+    )
+    _restrict(range_, bounds)
+    return _TimeScan(place, of, range_, bounds) if of._is_evolving else _Scan(place, of, range_)
 
-    def __init__(
-        self,
-        place: Place,
-        of: ElementType[E],
-        from_: E | None,
-        until: E | None,
-        starting_with: str,
-        reverse: bool = False,
-        limit: int | None = None,
-    ) -> None:
+
+def _restrict(range_: wire.Range, bounds: Interval) -> None:
+    range_.ClearField("from")
+    range_.ClearField("until")
+    for name, bound in zip(("from", "until"), bounds, strict=True):
+        if bound is not None:
+            getattr(range_, name).CopyFrom(encode(bound))
+
+
+class _Scan(Generic[E]):
+    """Reads a range in the node's order."""
+
+    def __init__(self, place: Place, of: ElementType[E], range_: wire.Range) -> None:
         self._place = place
         self._of = of
-        self._range = wire.Range(
-            prefix=well_formed("starting_with", starting_with),
-            until=None if until is None else encode(of.encode(until)),
-            reverse=checked_reverse(reverse),
-            limit=0 if limit is None else checked_count("limit", limit),
-        )
+        self._range = range_
         self._is_over = False
-        if from_ is not None:
-            self._go_on(encode(of.encode(from_)))
 
     def next(self) -> Ask[Iterator[E]] | None:
         """Asks for the next elements; None at the end."""
@@ -72,9 +87,13 @@ class Scan(Generic[E]):
         self._is_over = not told.range.HasField("next")
         if told.HasField("range"):
             self._advance(told.range)
-            return map(self._of.decode, map(decode, told.range.elements))
-        # A node of an earlier release tells all there is.
-        return map(self._of.decode, filter(self._contains, self._place.kind.read(told, ANY)))
+        return map(self._of.decode, self._elements(told))
+
+    def _elements(self, told: wire.Result) -> Iterator[Plain]:
+        if told.HasField("range"):
+            return map(decode, told.range.elements)
+        # A node of an earlier release returns the whole value.
+        return filter(self._contains, self._place.kind.read(told, ANY))
 
     def _advance(self, page: wire.RangeContent) -> None:
         rest = self._range
@@ -96,3 +115,30 @@ class Scan(Generic[E]):
                 not asked.prefix or (isinstance(element, str) and element.startswith(asked.prefix))
             )
         )
+
+
+class _TimeScan(_Scan[E]):
+    """Reads the intervals that a :class:`TimeOrder` wants."""
+
+    def __init__(
+        self, place: Place, of: ElementType[E], range_: wire.Range, bounds: Interval
+    ) -> None:
+        super().__init__(place, of, range_)
+        self._order = TimeOrder(of, bounds, range_.reverse, range_.limit)
+        self._grow(1)  # one further element usually settles the order
+
+    def next(self) -> Ask[Iterator[E]] | None:
+        if not self._order.wanted:
+            return None
+        _restrict(self._range, self._order.wanted[-1])
+        return super().next()
+
+    def _part(self, told: wire.Result) -> Iterator[E]:
+        elements = list(self._elements(told))
+        self._grow(len(elements))
+        next_ = decode(told.range.next) if told.range.HasField("next") else None
+        return map(self._of.decode, self._order.add_page(elements, next_))
+
+    def _grow(self, count: int) -> None:
+        if self._range.limit:
+            self._range.limit = min(self._range.limit + count, _MAX_COUNT)

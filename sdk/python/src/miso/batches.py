@@ -92,7 +92,7 @@ class BatchRegister(_Gathered):
     __slots__ = ()
 
     def assign(self, value: Any) -> Outcome[None]:
-        return self._gathering.add(self._place.assign(self._of._for_write(value)))
+        return self._gathering.add(self._place.assign(self._of._for_write(value), self._of))
 
     def assign_if_absent(self, value: Any) -> Outcome[bool]:
         return self._gathering.add(self._place.assign_if_absent(self._of._for_write(value)))

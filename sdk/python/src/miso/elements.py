@@ -13,6 +13,7 @@ from ._comparison import identity as identity
 from ._comparison import order as order
 from ._converters import KINDS, Mismatch, converters_of, is_model, itself
 from ._core.encoding import VARINTS
+from ._default_members import DefaultMembers, without
 from ._numpy import native
 from ._readonly import ReadOnlyList
 from ._scalars import as_older_java, as_older_typescript
@@ -45,6 +46,8 @@ class ElementType(Generic[E]):
 
     #: Whether decoding runs no code of the user.
     _is_builtin = False
+    #: Whether a value may be stored in several forms.
+    _is_evolving = False
 
     def __init__(self, encode: Callable[[E], Plain], decode: Callable[[Plain], E]) -> None:
         #: Should raise :class:`InvalidRequest` if it cannot convert the value.
@@ -59,6 +62,10 @@ class ElementType(Generic[E]):
     def _forms(self, plain: Plain) -> list[Plain]:
         """Returns an encoded value, followed by the other forms in which it may be stored."""
         return [plain]
+
+    def _reread(self, plain: Plain) -> Plain:
+        """Returns the current form of a stored element, or None if it has another type."""
+        return plain
 
     def _decode_held(self, plain: Plain, _held: list[object]) -> E:
         """Decodes an element, and remembers its stored form for as long as the list exists."""
@@ -90,6 +97,8 @@ class _DerivedType(ElementType[Any]):
         self._of = of
         self._to_plain, self._from_plain = converters_of(of)
         self._is_builtin = of in KINDS
+        self._is_evolving = not self._is_builtin
+        self._defaults = DefaultMembers(self._reread)
         self._seen = SeenForms()
 
     def __reduce__(self) -> tuple[Any, ...]:
@@ -120,24 +129,27 @@ class _DerivedType(ElementType[Any]):
         if self._is_builtin:
             return [plain]
         key = identity(plain)
-        guesses = {}
-        for keeps_none in (True, False):
-            for text in (itself, as_older_java, as_older_typescript):
-                form = _rewritten(plain, text, keeps_none)
-                guesses[identity(form)] = form
-        others = {
-            each: form
-            for each, form in guesses.items()
-            if each != key and self._is_form_of(key, form)
-        }
-        return [plain, *(others | self._seen.of(key)).values()]
+        forms = {key: plain}
+        for text in (as_older_java, as_older_typescript):
+            self._add_guess(forms, key, _rewritten(plain, text, keeps_none=True))
+        omissions = self._defaults.omissions(plain)
+        for complete in list(forms.values()):
+            for form in (without(complete, paths) for paths in omissions):
+                forms[identity(form)] = form
+            self._add_guess(forms, key, _rewritten(complete, itself, keeps_none=False))
+        return list((forms | self._seen.of(key)).values())
 
-    def _is_form_of(self, key: Hashable, form: Plain) -> bool:
+    def _add_guess(self, forms: dict[Hashable, Plain], key: Hashable, form: Plain) -> None:
         """Rejects a form that means another value, as if a str only looks like a time."""
+        if identity(form) not in forms and identity(self._reread(form)) == key:
+            forms[identity(form)] = form
+
+    def _reread(self, plain: Plain) -> Plain:
         try:
-            return identity(self._to_plain(self._from_plain(form))) == key
+            copied = _rewritten(plain, itself, keeps_none=True)  # a class may change its arguments
+            return self._to_plain(self._from_plain(copied))
         except (Mismatch, *DECODE_ERRORS):
-            return False
+            return None
 
     def _converted(self, plain: Plain) -> Any:
         try:

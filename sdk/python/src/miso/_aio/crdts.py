@@ -11,7 +11,7 @@ from .. import _places as places
 from .._aio_calls import Watch, _Complete, _Way
 from .._durations import Duration
 from .._places import Kind, Place
-from .._scans import Scan
+from .._scans import scan_of
 from ..elements import ANY, Elements, ElementType, element_type
 from ..errors import InsufficientRights
 from ..results import (
@@ -173,7 +173,7 @@ class GSet(_Typed[E, Elements[E]]):
         :param reverse: iterates over the same range in descending order
         :param limit: the maximum number of elements
         """
-        scan = Scan(self._place, self._of, from_, until, starting_with, reverse, limit)
+        scan = scan_of(self._place, self._of, from_, until, starting_with, reverse, limit)
         return _scanned(self._way, scan)
 
     def watch(self, complete: _Complete | None = None) -> Watch[Elements[E]]:
@@ -238,7 +238,7 @@ class MVRegister(_Register[E, Elements[E]]):
 
     async def assign(self, value: E) -> None:
         """Replaces all values that this node has seen."""
-        await self._way.ask(self._place.assign(self._of._for_write(value)))
+        await self._way.ask(self._place.assign(self._of._for_write(value), self._of))
 
     async def value(self) -> Elements[E]:
         """Returns the values: none if never written, several after concurrent assignments."""
@@ -256,7 +256,7 @@ class LWWRegister(_Register[E, E | None]):
 
     async def assign(self, value: E) -> None:
         """Assigns a value. A MaxRegister ignores a smaller one, a MinRegister a greater one."""
-        await self._way.ask(self._place.assign(self._of._for_write(value)))
+        await self._way.ask(self._place.assign(self._of._for_write(value), self._of))
 
     async def value(self) -> E | None:
         """Returns the value, or None if the register was never written."""
@@ -443,7 +443,7 @@ class ORMap(_Typed[K, MapValue[K]], Crdts[K]):
         limit: int | None = None,
     ) -> AsyncIterator[K]:
         """Iterates over the keys in order, without reading the values; see :meth:`GSet.scan`."""
-        scan = Scan(self._place, self._of, from_, until, starting_with, reverse, limit)
+        scan = scan_of(self._place, self._of, from_, until, starting_with, reverse, limit)
         return _scanned(self._way, scan)
 
     async def value(self) -> MapValue[K]:

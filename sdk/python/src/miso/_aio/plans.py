@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from .._places import Ask, Planned, expanded
+from .._places import Ask, Planned
 from ..errors import MisoError
 
 if TYPE_CHECKING:
@@ -16,10 +16,13 @@ T = TypeVar("T")
 
 async def perform(way: _Way, call: Ask[T]) -> T:
     assert isinstance(call, Planned)
-    await look_up(way.direct, [call])
-    for step in call.steps:
-        step.told = await way.ask(step)  # a step does not decode its result
-    await finish(way.direct, [call])
+    if call.prelude and way is way.direct:
+        await pipeline(way.direct, [call])  # saves a round trip; the result has the error
+    else:
+        await look_up(way.direct, [call])
+        for step in call.steps:
+            step.told = await way.ask(step)  # a step does not decode its result
+        await finish(way.direct, [call])
     result: T = call.result()
     return result
 
@@ -29,13 +32,26 @@ async def pipeline(direct: _Direct, asks: list[Ask[Any]]) -> MisoError | None:
     calls = [ask for ask in asks if isinstance(ask, Planned)]
     if not calls:
         return await direct.execute(asks)
-    lookup_error = await look_up(direct, calls)
-    error = await direct.execute(expanded(asks))
+    lookup_error = await _plan(direct, calls)
+    error = await direct.execute(
+        [
+            each
+            for ask in asks
+            for each in ((*ask.prelude, *ask.steps) if isinstance(ask, Planned) else (ask,))
+        ]
+    )
     await finish(direct, calls)
     return lookup_error or error
 
 
 async def look_up(direct: _Direct, calls: Sequence[Planned[Any]]) -> MisoError | None:
+    """Makes all reads that precede the steps of the calls. Returns the first error of a lookup."""
+    if preludes := [read for call in calls for read in call.prelude]:
+        await direct.execute(preludes)  # an undo does without a read that has failed
+    return await _plan(direct, calls)
+
+
+async def _plan(direct: _Direct, calls: Sequence[Planned[Any]]) -> MisoError | None:
     """Determines the steps of the calls. Returns the first error, which also fails its call."""
     first_error = None
     while lookups := [lookup for call in calls for lookup in call.next_lookups()]:
@@ -48,4 +64,4 @@ async def finish(direct: _Direct, calls: Sequence[Planned[Any]]) -> None:
     """Decodes the results, and puts undecodable popped elements back in their former order."""
     undos = [undo for call in reversed(calls) if (undo := call.decode()) is not None]
     if undos:
-        await direct.execute(undos)  # each call reports the error of its own undo
+        await pipeline(direct, undos)  # each call reports the error of its own undo
