@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recognizes a resent write that this node has already applied. Only this node has its record, so another primary would apply it again. A replica with
+ * Recognizes a resent write that this node has already applied. Only this node has recorded the result, so relaying the write to a new primary would apply it twice. A replica with
  * unconfirmed results stays in memory, so nothing here reads the disk. Thread-safe.
  */
 record RecordedWrites(CrdtTable table) {

@@ -15,6 +15,16 @@ import java.util.Set;
  * <p>A dot that is in the context but not live in the store has been removed. The join is that of causal CRDTs in the paper:
  * {@code (s, c) join (s', c') = ((s and s') or (s - c') or (s' - c), c or c')}.
  *
+ * <p>A dot names one write: {@code A3} is the third write of replica A. Suppose that a set on A holds
+ * "milk" under {@code A3}, and joins a state of B that lacks it. B's context gives the reason:
+ *
+ * <ul>
+ *   <li>If it has only {@code A1..A2}, B has not seen the addition, so "milk" stays.
+ *   <li>If it has {@code A1..A3}, B has seen the addition and removed it, so "milk" is removed.
+ *   <li>If A has meanwhile added "milk" again under {@code A4}, that dot is not in B's context and
+ *       stays. A removal thus affects only the writes that it has seen.
+ * </ul>
+ *
  * @param <S> the type itself
  * @param <T> what it stores
  */

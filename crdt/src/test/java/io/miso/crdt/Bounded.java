@@ -20,7 +20,7 @@ final class Bounded extends Subject<BoundedCounter> {
         new Action("give", 1));
   }
 
-  /** A refusal is a mutation that says nothing. */
+  /** Returns an empty delta if the replica refuses the action. */
   @Override
   Mutation<BoundedCounter> mutate(BoundedCounter state, ReplicaId replica, Action action) {
     ReplicaId receiver = History.replica(action.argument());
@@ -37,9 +37,9 @@ final class Bounded extends Subject<BoundedCounter> {
     return state.value();
   }
 
-  /** The increments less the decrements of the latest era, of which those that their replica had no rights for are none. */
+  /** Sums the increments and decrements of the latest era, except decrements that were refused for lack of rights. */
   @Override
-  Object sentence(List<Event<BoundedCounter>> visible) {
+  Object expectedValue(List<Event<BoundedCounter>> visible) {
     long era = era(visible);
     long value = 0;
     for (Event<BoundedCounter> event : ofEra(era, visible)) {
@@ -49,7 +49,7 @@ final class Bounded extends Subject<BoundedCounter> {
     return value;
   }
 
-  /** Deletions of an era in which something was counted, as they saw it, start the next one. */
+  /** Returns the latest era. A deletion starts a new era if it has seen a write in the current one. */
   private static long era(List<Event<BoundedCounter>> visible) {
     long era = 0;
     for (Event<BoundedCounter> event : visible) {
@@ -65,12 +65,13 @@ final class Bounded extends Subject<BoundedCounter> {
   private static List<Event<BoundedCounter>> ofEra(long era, List<Event<BoundedCounter>> visible) {
     return visible.stream()
         .filter(event -> !isDeletion(event) && era(seenBy(event, visible)) == era)
-        .filter(event -> took(event, seenBy(event, visible)))
+        .filter(event -> wasAccepted(event, seenBy(event, visible)))
         .toList();
   }
 
-  /** Whether the event was not refused. */
-  private static boolean took(Event<BoundedCounter> event, List<Event<BoundedCounter>> seen) {
+  /** Returns true unless the replica refused the event. */
+  private static boolean wasAccepted(
+      Event<BoundedCounter> event, List<Event<BoundedCounter>> seen) {
     if (event.action().is("increment")) {
       return true;
     }
@@ -85,7 +86,7 @@ final class Bounded extends Subject<BoundedCounter> {
     return rights >= (event.action().is("give") ? 1 : event.action().argument());
   }
 
-  /** What an event does to the rights of a replica. */
+  /** Returns the amount by which an event changes a replica's rights. */
   private static long effect(Event<BoundedCounter> event, ReplicaId replica) {
     boolean own = event.replica().equals(replica);
     return switch (event.action().verb()) {

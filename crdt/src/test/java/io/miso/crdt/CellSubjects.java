@@ -92,7 +92,7 @@ final class CellSubjects {
     }
 
     @Override
-    Object sentence(List<Event<CountingRegister>> visible) {
+    Object expectedValue(List<Event<CountingRegister>> visible) {
       return Optional.ofNullable(valueOf(visible)).map(value -> Value.of(value.longValue()));
     }
   }
@@ -153,7 +153,7 @@ final class CellSubjects {
     }
 
     @Override
-    Object sentence(List<Event<CountingMap>> visible) {
+    Object expectedValue(List<Event<CountingMap>> visible) {
       Map<Value, Long> values = values(visible);
       return List.of(values, values.size());
     }
@@ -189,7 +189,7 @@ final class CellSubjects {
     }
 
     @Override
-    Object sentence(List<Event<ScoredSet>> visible) {
+    Object expectedValue(List<Event<ScoredSet>> visible) {
       List<ScoredSet.Scored> members = new ArrayList<>();
       values(visible)
           .forEach((key, score) -> members.add(new ScoredSet.Scored(key, score.doubleValue())));
@@ -239,7 +239,7 @@ final class CellSubjects {
     }
 
     @Override
-    Object sentence(List<Event<ElementList>> visible) {
+    Object expectedValue(List<Event<ElementList>> visible) {
       EndedBy<ElementList> ends = (later, insert) ->
           isDeletion(later) || (later.action().is("remove") && insert.action().argument() == 1);
       return events(visible, "insert", ends).stream()

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every type reads what its sentence over the history says. The sentences are in {@link Subjects}, and those for expiry in {@link ExpirySpec}. */
+/** Every type reads what its specification over the history says. The specifications are in {@link Subjects}, and those for expiry in {@link ExpirySpec}. */
 class CrdtSpecTest {
 
   /** How long the histories are that are tried one by one; each more takes ten times as long. */
@@ -58,7 +58,7 @@ class CrdtSpecTest {
       }
       assertThat(subject.read(copy))
           .as("%s", history)
-          .isEqualTo(subject.sentence(history.events()));
+          .isEqualTo(subject.expectedValue(history.events()));
     });
   }
 
@@ -188,7 +188,7 @@ class CrdtSpecTest {
 
   private static <S extends Crdt<S>> void checkReadings(Subject<S> subject, History<S> history) {
     for (int replica = 0; replica < History.REPLICAS; replica++) {
-      Object expected = subject.sentence(history.visibleTo(replica));
+      Object expected = subject.expectedValue(history.visibleTo(replica));
       if (!subject
           .read(history.state(replica))
           .equals(expected)) { // assertThat is slow in millions of checks

@@ -41,7 +41,7 @@ final class LogSubject extends CellSubjects.OfCells<AppendLog> {
   }
 
   @Override
-  Object sentence(List<Event<AppendLog>> visible) {
+  Object expectedValue(List<Event<AppendLog>> visible) {
     EndedBy<AppendLog> ends =
         (later, append) -> isDeletion(later) || later.action().is("remove");
     return List.of(

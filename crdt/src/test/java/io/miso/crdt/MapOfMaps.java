@@ -67,9 +67,9 @@ final class MapOfMaps extends Subject<ORMap> {
     return read;
   }
 
-  /** Each value by its own sentence, with the removals of its key, of the outer key, and of both maps, as deletions of it. */
+  /** Each value by its own specification, with the removals of its key, of the outer key, and of both maps, as deletions of it. */
   @Override
-  Object sentence(List<Event<ORMap>> visible) {
+  Object expectedValue(List<Event<ORMap>> visible) {
     Map<String, Object> read = new TreeMap<>();
     List<Long> assigned = events(
             visible,

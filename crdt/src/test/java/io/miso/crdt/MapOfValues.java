@@ -58,7 +58,7 @@ final class MapOfValues extends Subject<ORMap> {
    * no removal of its key and no deletion.
    */
   @Override
-  Object sentence(List<Event<ORMap>> visible) {
+  Object expectedValue(List<Event<ORMap>> visible) {
     Map<String, Object> read = new TreeMap<>();
     if (!standing(
             visible,

@@ -66,7 +66,7 @@ final class MapOfWinningRemovals extends Subject<ORMap> {
    * holds of enabling and disabling. Nothing else is to be seen.
    */
   @Override
-  Object sentence(List<Event<ORMap>> visible) {
+  Object expectedValue(List<Event<ORMap>> visible) {
     Map<Field, Object> read = new TreeMap<>();
     if (stands(visible, "add") && !stands(visible, "take")) {
       read.put(SET, Set.of(1));

@@ -42,7 +42,7 @@ final class SketchSubject extends CellSubjects.OfCells<HyperLogLog> {
   }
 
   @Override
-  Object sentence(List<Event<HyperLogLog>> visible) {
+  Object expectedValue(List<Event<HyperLogLog>> visible) {
     List<Event<HyperLogLog>> effective = new ArrayList<>();
     for (Event<HyperLogLog> event : visible) {
       Action action = event.action();

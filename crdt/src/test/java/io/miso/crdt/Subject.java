@@ -5,7 +5,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** One data type as the harnesses see it: a tiny alphabet of actions, a reading, and the sentence that says what to read. */
+/** One data type as the harnesses see it: a tiny alphabet of actions, a reading, and the specification that says what to read. */
 abstract class Subject<S extends Crdt<S>> {
 
   abstract S empty();
@@ -29,7 +29,7 @@ abstract class Subject<S extends Crdt<S>> {
   abstract Object read(S state);
 
   /** What a reader shall see who has these events and, with each of them, all that it had seen. */
-  abstract Object sentence(List<Event<S>> visible);
+  abstract Object expectedValue(List<Event<S>> visible);
 
   /** Takes a state apart through the public API and puts it together again. */
   abstract S rebuilt(S state);

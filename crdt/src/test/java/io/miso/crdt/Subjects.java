@@ -75,7 +75,7 @@ final class Subjects {
 
     /** An element is in the set if some add of it was seen by no remove of it and by no deletion. */
     @Override
-    Object sentence(List<Event<ORSet>> visible) {
+    Object expectedValue(List<Event<ORSet>> visible) {
       return standing(
           visible,
           "add",
@@ -113,7 +113,7 @@ final class Subjects {
 
     /** An element is in the set if some add of it was seen by no deletion. */
     @Override
-    Object sentence(List<Event<GSet>> visible) {
+    Object expectedValue(List<Event<GSet>> visible) {
       return standing(visible, "add", (later, add) -> isDeletion(later));
     }
 
@@ -146,7 +146,7 @@ final class Subjects {
 
     /** A value shows if some assignment of it was seen by no other assignment and by no deletion. */
     @Override
-    Object sentence(List<Event<MVRegister>> visible) {
+    Object expectedValue(List<Event<MVRegister>> visible) {
       return standing(visible, "assign", (later, assignment) -> true);
     }
 
@@ -184,7 +184,7 @@ final class Subjects {
 
     /** The flag is true if some enable was seen by no disable and by no deletion. */
     @Override
-    Object sentence(List<Event<EWFlag>> visible) {
+    Object expectedValue(List<Event<EWFlag>> visible) {
       return !standing(
               visible,
               "enable",
@@ -221,7 +221,7 @@ final class Subjects {
 
     /** The value is the sum of the additions that no deletion has seen. */
     @Override
-    Object sentence(List<Event<GCounter>> visible) {
+    Object expectedValue(List<Event<GCounter>> visible) {
       return sum(visible, "add");
     }
 
@@ -256,7 +256,7 @@ final class Subjects {
 
     /** The value is the sum of the additions less the subtractions that no deletion has seen. */
     @Override
-    Object sentence(List<Event<PNCounter>> visible) {
+    Object expectedValue(List<Event<PNCounter>> visible) {
       return sum(visible, "add") - sum(visible, "subtract");
     }
 
@@ -289,7 +289,7 @@ final class Subjects {
 
     /** The flag is true if some enable, and no disable, was seen by no later write and by no deletion. */
     @Override
-    Object sentence(List<Event<DWFlag>> visible) {
+    Object expectedValue(List<Event<DWFlag>> visible) {
       return !standing(visible, "enable", (later, enable) -> true).isEmpty()
           && standing(visible, "disable", (later, disable) -> true).isEmpty();
     }
@@ -328,7 +328,7 @@ final class Subjects {
 
     /** An element is in the set if some add of it, and no remove of it, was seen by no later write of it and by no deletion. */
     @Override
-    Object sentence(List<Event<RWSet>> visible) {
+    Object expectedValue(List<Event<RWSet>> visible) {
       EndedBy<RWSet> ends = (later, write) ->
           isDeletion(later) || later.action().argument() == write.action().argument();
       Set<Integer> elements = standing(visible, "add", ends);
@@ -366,7 +366,7 @@ final class Subjects {
 
     /** Of the assignments that no other one and no deletion has seen, the one with the highest stamp shows, of equal ones that of the highest replica. */
     @Override
-    Object sentence(List<Event<LWWRegister>> visible) {
+    Object expectedValue(List<Event<LWWRegister>> visible) {
       Set<Integer> shown = new TreeSet<>();
       latest(visible).ifPresent(event -> shown.add(event.action().argument()));
       return shown;
@@ -429,7 +429,7 @@ final class Subjects {
     }
 
     @Override
-    Object sentence(List<Event<MaxRegister>> visible) {
+    Object expectedValue(List<Event<MaxRegister>> visible) {
       return best(visible, Comparator.reverseOrder())
           .map(event -> Set.of(event.action().argument()))
           .orElse(Set.of());
@@ -463,7 +463,7 @@ final class Subjects {
     }
 
     @Override
-    Object sentence(List<Event<MinRegister>> visible) {
+    Object expectedValue(List<Event<MinRegister>> visible) {
       return best(visible, Comparator.naturalOrder())
           .map(event -> Set.of(event.action().argument()))
           .orElse(Set.of());

@@ -41,7 +41,7 @@ final class TimedHistory<S extends Crdt<S>> {
   }
 
   /**
-   * One operation, as the expiry specification and as the data type's own sentence see it.
+   * One operation, as the expiry specification and as the data type's own specification see it.
    *
    * @param event null for a deadline
    * @param tombstone for a write, the delta that removes this write alone
@@ -156,7 +156,7 @@ final class TimedHistory<S extends Crdt<S>> {
     hidden.removeAll(visible);
     Set<Integer> discarded = new HashSet<>(hidden);
     discarded.removeAll(writesIn(after.stored(), hidden));
-    // For the data type's sentence, an operation has not seen the writes that had expired.
+    // For the data type's specification, an operation has not seen the writes that had expired.
     Set<Integer> seen = new HashSet<>(visible);
     visible.forEach(write -> seen.addAll(eventOf(write).seen()));
     seen.removeAll(hidden);
@@ -266,9 +266,9 @@ final class TimedHistory<S extends Crdt<S>> {
     }
     events.add(new Event<>(-1, replica.id(), Action.DELETE, gone, subject.empty()));
     Object read = subject.read(cast(value));
-    if (!read.equals(subject.sentence(events))) {
-      throw new AssertionError("reads " + read + " instead of " + subject.sentence(events) + " at "
-          + timeMs + describe(replica, operations));
+    if (!read.equals(subject.expectedValue(events))) {
+      throw new AssertionError("reads " + read + " instead of " + subject.expectedValue(events)
+          + " at " + timeMs + describe(replica, operations));
     }
   }
 

@@ -31,7 +31,7 @@ final class ServedNode implements AfterAllCallback, AutoCloseable {
     this("");
   }
 
-  /** A node with further settings changed. */
+  /** Starts a node with additional settings. */
   ServedNode(String changed) {
     node = RealNodes.start(changed);
     client = WireClient.plain(node);
@@ -72,7 +72,7 @@ final class ServedNode implements AfterAllCallback, AutoCloseable {
     return client.refusal(method, request);
   }
 
-  /** Of a function that no other test uses. */
+  /** Returns a request builder for a new function, which no other test uses. */
   WireRequests newFunction() {
     return new WireRequests("function-" + functions.incrementAndGet());
   }

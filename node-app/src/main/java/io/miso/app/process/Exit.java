@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * the original code.
  */
 public final class Exit {
-  private static final int NOT_SAID = -1;
-  private static final AtomicInteger CODE = new AtomicInteger(NOT_SAID);
+  private static final int NO_CODE = -1;
+  private static final AtomicInteger CODE = new AtomicInteger(NO_CODE);
   private static final Deque<Runnable> STEPS = new ArrayDeque<>();
 
   private static volatile boolean leaving;
@@ -24,7 +24,7 @@ public final class Exit {
 
   /** From here on SIGTERM and SIGINT run the steps and end the process with 0. Call once, early. */
   public static void cleanlyOnSignal() {
-    Runtime.getRuntime().addShutdownHook(new Thread(Exit::leave, "leave"));
+    Runtime.getRuntime().addShutdownHook(new Thread(Exit::shutDown, "leave"));
   }
 
   /** Registers a shutdown step. Each step must bound its own duration. */
@@ -45,7 +45,7 @@ public final class Exit {
     return leaving;
   }
 
-  private static void leave() {
+  private static void shutDown() {
     leaving = true;
     int code = 1;
     try {
@@ -61,15 +61,15 @@ public final class Exit {
   }
 
   private static int code() {
-    int said = CODE.get();
-    if (said != NOT_SAID) {
-      return said;
+    int requested = CODE.get();
+    if (requested != NO_CODE) {
+      return requested;
     }
-    return isCalledFor() ? 1 : 0;
+    return wasExitCalled() ? 1 : 0;
   }
 
   /** Returns whether a thread is in {@link Runtime#exit}, which signals bypass. */
-  private static boolean isCalledFor() {
+  private static boolean wasExitCalled() {
     return Thread.getAllStackTraces().values().stream()
         .flatMap(Arrays::stream)
         .anyMatch(frame -> frame.getClassName().equals(Runtime.class.getName())

@@ -33,8 +33,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings one peer everything that this node has of the functions that the peer wants, and the tombstones of those that it only holds. It has a {@link Feed} for
- * each, and answers every question about what the peer has by comparing numbers. Pure; time is an input.
+ * Keeps one peer up to date. The peer gets all data of the functions that it wants, and the
+ * tombstones of the functions that it only holds. Pure; time is an input.
+ *
+ * <p><b>Positions.</b> Each local change has the number of its commit. A {@link Progress} records
+ * up to which number the peer has a function's changes, so comparing two numbers shows whether the
+ * peer has a change.
+ *
+ * <p><b>A stream.</b> {@link #peerRow} creates a {@link Feed} for each of the peer's functions, and
+ * {@link #resume} reports where that feed continues. If the peer is behind, {@link Scans} sends the
+ * replicas that have changed since. Later changes arrive as log entries. All feeds share one
+ * {@link Outbox}; if it drops entries, the feed falls back to a scan.
+ *
+ * <p><b>Waits.</b> A caller such as {@code sync} waits until the peer has the changes up to a
+ * number. The wait fails if the peer gives up the function. Its {@code Purpose} decides which
+ * changes count, and whether a full heap on the peer fails it too.
  */
 public final class Feeds {
   /** A deferred or refused key takes about this much heap. */
