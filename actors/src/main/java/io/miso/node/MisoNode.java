@@ -117,6 +117,7 @@ public final class MisoNode implements AutoCloseable, DatabaseHost, LocalNode {
     firstRound.thenRun(this::publishHealth);
     health.repeat(this::checkHealth);
     system.every(lives.settings().functions().checkInterval(), clients::renewLeases);
+    system.after(InliningLimits.DELAY, InliningLimits::apply);
     if (system.isOwn()) {
       hook.install();
       system.every(ShutdownHook.INTERVAL, hook::noteThreads);

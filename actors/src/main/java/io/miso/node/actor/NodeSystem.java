@@ -98,6 +98,13 @@ public final class NodeSystem {
     var unused = untilCancelled(interval, task);
   }
 
+  /** Runs a task that may block, unless the node stops before the delay has passed. */
+  public void after(Duration delay, Runnable task) {
+    scheduled.add(system
+        .scheduler()
+        .scheduleOnce(delay, task, system.dispatchers().lookup(DispatcherSelector.blocking())));
+  }
+
   /** Like {@link #every}, for a task that may be cancelled before the node stops. */
   public Cancellable untilCancelled(Duration interval, Runnable task) {
     Cancellable repeated = system
