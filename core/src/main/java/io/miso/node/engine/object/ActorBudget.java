@@ -9,6 +9,9 @@ import io.miso.node.settings.NodeSettings;
  *
  * <p>A write starts actors as long as a token bucket allows it. The more actors there are, the more recent operations their CRDT needs, so the remaining places go to
  * the most used. An actor is never displaced; it stops when it is idle.
+ *
+ * <p>A refused start also takes a fraction of a token. If the demand far exceeds the rate, the bucket thus stays empty, and only busy CRDTs get actors. Otherwise an
+ * arbitrary few would get actors that stop before their next operation.
  */
 final class ActorBudget {
   /** Only a bounded counter that has to wait for rights exceeds this. */
@@ -20,6 +23,8 @@ final class ActorBudget {
   static final int STARTS_PER_SECOND = 50;
 
   private static final long MS_PER_START = 1_000 / STARTS_PER_SECOND;
+
+  private static final long MS_PER_REFUSAL = MS_PER_START / 10;
 
   private final NodeSettings.Engine settings;
   private int actors;
@@ -38,15 +43,17 @@ final class ActorBudget {
 
   /** Takes the tokens for the actors of a CRDT that a function has written. Returns false if the CRDT stays passivated. */
   boolean admitsWritten(int usage, int starts, long nowMs) {
-    long nextMs = Math.max(nowMs, refilledAtMs) + starts * MS_PER_START;
     if (!settings.activatesOnWrite()
-        || nextMs - nowMs > BURST * MS_PER_START
         || actors + starts > MAX_ACTORS
         || Usage.count(usage) < 1 << (actors / BURST)) {
       return false;
     }
-    refilledAtMs = nextMs;
-    return true;
+
+    long emptyMs = nowMs + BURST * MS_PER_START;
+    long nextMs = Math.max(nowMs, refilledAtMs) + starts * MS_PER_START;
+    boolean hasTokens = nextMs <= emptyMs;
+    refilledAtMs = hasTokens ? nextMs : Math.min(emptyMs, refilledAtMs + starts * MS_PER_REFUSAL);
+    return hasTokens;
   }
 
   void started() {

@@ -48,6 +48,20 @@ final class ActivationCoreTest {
   }
 
   @Test
+  void floodOfSingleWrites_startsNoActorsAfterTheBurst_untilItEnds() {
+    TestEngine node = new TestEngine("");
+    for (int user = 0; user < 5_000; user++) {
+      node.increment(ofUser(user));
+      node.time.passes(3);
+    }
+    assertThat(node.actors()).isZero();
+
+    node.time.passes(100);
+    node.increment(KEY);
+    assertThat(node.engine.lifeCycle(KEY)).isEqualTo(ACTIVE);
+  }
+
+  @Test
   void readsAndRedisKeys_startNoActor() {
     TestEngine node = new TestEngine("");
     node.increment(KEY);
