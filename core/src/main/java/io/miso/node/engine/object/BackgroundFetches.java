@@ -12,7 +12,7 @@ import java.util.List;
 
 /**
  * Runs the initial fetches that blind writes have skipped, so that a name's first read need not wait (docs/adr/0035-initial-fetch.md). One batch is in flight at a
- * time, and no request waits for it. A name that is dropped here, or whose fetch gets no answer, is fetched by its first read.
+ * time, and no request waits for it. A name that is dropped here, or whose fetches get no answer, is fetched by its first read.
  */
 final class BackgroundFetches {
   static final int BATCH = 256;
@@ -23,10 +23,15 @@ final class BackgroundFetches {
   /** The pause after a fetch without an answer. */
   static final Duration BACKOFF = Duration.ofMillis(250);
 
+  /** A burst of new names often makes a peer miss one deadline. */
+  static final int MAX_ATTEMPTS = 3;
+
   private static final int MAX_QUEUED = 50_000;
 
+  private record Queued(CrdtKey key, int failures) {}
+
   private final Shard shard;
-  private final Deque<CrdtKey> queue = new ArrayDeque<>();
+  private final Deque<Queued> queue = new ArrayDeque<>();
 
   /** True while a batch is scheduled or in flight. */
   private boolean isRunning;
@@ -37,10 +42,14 @@ final class BackgroundFetches {
 
   /** Queues a CRDT that a blind write is about to create. */
   void add(CrdtKey key) {
+    add(key, 0);
+  }
+
+  private void add(CrdtKey key, int failures) {
     if (queue.size() < MAX_QUEUED
         && !shard.scope.heap().isTight()
         && shard.scope.replication().hasNearTarget(key.object().function())) {
-      queue.add(key);
+      queue.add(new Queued(key, failures));
       if (!isRunning) {
         scheduleBatch(DELAY);
       }
@@ -57,11 +66,12 @@ final class BackgroundFetches {
   private void startBatch() {
     List<Attempt> batch = new ArrayList<>();
     for (int left = BATCH; left > 0 && !queue.isEmpty(); left--) {
-      CrdtKey key = queue.remove();
+      Queued queued = queue.remove();
+      CrdtKey key = queued.key();
       ObjectCore object = shard.find(key.object());
       Replica replica = object == null ? null : object.find(key);
       if (replica != null && needsFetch(replica)) {
-        batch.add(new Attempt(key, replica));
+        batch.add(new Attempt(queued, replica));
       }
     }
     Runnable next = Countdowns.of(batch.size() + 1, () -> shard.tell(() -> endBatch(batch)));
@@ -91,12 +101,14 @@ final class BackgroundFetches {
   /** The fetch of one name. */
   private final class Attempt {
     private final CrdtKey key;
+    private final int failures;
     private final Replica replica;
     private final int era;
     private volatile boolean isAnswered;
 
-    private Attempt(CrdtKey key, Replica replica) {
-      this.key = key;
+    private Attempt(Queued queued, Replica replica) {
+      this.key = queued.key();
+      this.failures = queued.failures();
       this.replica = replica;
       this.era = replica.object().function.era;
     }
@@ -122,6 +134,8 @@ final class BackgroundFetches {
     private void end() {
       if (isAnswered && era == replica.object().function.era && needsFetch(replica)) {
         replica.object().fetched(key.name());
+      } else if (!isAnswered && failures + 1 < MAX_ATTEMPTS) {
+        add(key, failures + 1);
       }
     }
   }

@@ -47,7 +47,7 @@ final class BackgroundFetchCoreTest {
   }
 
   @Test
-  void unansweredFetch_isLeftToTheFirstRead_andDelaysTheNextBatch() {
+  void unansweredFetch_isRepeated_andDelaysTheNextBatch() {
     node.time.passes(DELAY_MS);
     node.increment(TestEngine.counter("next"));
     asked.get(0).proceed().unanswered();
@@ -55,7 +55,7 @@ final class BackgroundFetchCoreTest {
     node.time.passes(DELAY_MS);
     assertThat(asked).hasSize(1);
     node.time.passes(BackgroundFetches.BACKOFF.toMillis());
-    assertThat(asked).extracting(Asked::name).containsExactly("new", "next");
+    assertThat(asked).extracting(Asked::name).containsExactly("new", "next", "new");
     assertThat(node.read(KEY)).isNotDone();
   }
 
@@ -80,5 +80,17 @@ final class BackgroundFetchCoreTest {
     asked.forEach(each -> each.proceed().run());
     node.time.passes(DELAY_MS);
     assertThat(asked).hasSize(BackgroundFetches.BATCH + 1);
+  }
+
+  @Test
+  void nameThatNeverGetsAnAnswer_isLeftToItsFirstRead() {
+    node.time.passes(DELAY_MS);
+    for (int attempt = 0; attempt < BackgroundFetches.MAX_ATTEMPTS; attempt++) {
+      asked.get(attempt).proceed().unanswered();
+      node.time.passes(2 * BackgroundFetches.BACKOFF.toMillis());
+    }
+
+    assertThat(asked).hasSize(BackgroundFetches.MAX_ATTEMPTS);
+    assertThat(node.read(KEY)).isNotDone();
   }
 }
