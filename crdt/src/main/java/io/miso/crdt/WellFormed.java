@@ -11,9 +11,10 @@ final class WellFormed {
   /** @throws IllegalArgumentException if the text has a lone surrogate */
   static void require(String text) {
     // The JIT compiler removes the first loop for Latin-1 strings, if its bound is a local.
+    // With charAt it does not, once any code in the JVM has called that on a few other strings.
     int length = text.length();
     int plain = 0;
-    while (plain < length && text.charAt(plain) < Character.MIN_SURROGATE) {
+    while (plain < length && text.codePointBefore(plain + 1) < Character.MIN_SURROGATE) {
       plain++;
     }
     for (int i = plain; i < length; i++) {
