@@ -30,6 +30,9 @@ record UsersRun(
   /** Lets the compilers finish the work of the start. */
   private static final Duration PAUSE = Duration.ofSeconds(2);
 
+  /** Counted from the first write, so that a store that creates its users faster is not measured on a younger JVM. */
+  private static final Duration LOAD_START = Duration.ofSeconds(45);
+
   private record Sample(long nanos, long operations, long emptyReads, long cpuNanos) {
     static Sample of(List<MeasuredProcess> members) {
       long operations = ask(members, Command.OPERATIONS).getSum();
@@ -64,6 +67,7 @@ record UsersRun(
   private static UsersRun measure(List<MeasuredProcess> members, UsersOptions options)
       throws InterruptedException {
     double creationNanos = ask(members, Command.CREATE_USERS).getAverage();
+    TimeUnit.NANOSECONDS.sleep(LOAD_START.toNanos() - (long) creationNanos);
     ask(members, Command.START_LOAD);
     TimeUnit.SECONDS.sleep(options.warmup());
     Sample before = Sample.of(members);
