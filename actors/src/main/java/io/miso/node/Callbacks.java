@@ -136,19 +136,23 @@ final class Callbacks {
   private void add(Runnable completion) {
     queue.add(completion);
     boolean due = incomplete.decrementAndGet() < PIPELINED || added.incrementAndGet() % BATCH == 0;
-    if (due && drainer.get() == null) {
-      takeOver(null);
+    if (due && drainer.get() == null && takeOver(null)) {
+      // Only an earlier completion could stall this one, and its sender starts the timer.
+      return;
     }
     if (!watching.get() && watching.compareAndSet(false, true)) {
       watch(null, 0);
     }
   }
 
-  private void takeOver(@Nullable Drainer previous) {
+  /** Returns false if another thread has replaced the previous drainer. */
+  private boolean takeOver(@Nullable Drainer previous) {
     Drainer next = new Drainer();
-    if (drainer.compareAndSet(previous, next)) {
+    boolean isInCharge = drainer.compareAndSet(previous, next);
+    if (isInCharge) {
       threads.execute(() -> drain(next));
     }
+    return isInCharge;
   }
 
   private void drain(Drainer self) {

@@ -605,8 +605,8 @@ public final class Engine {
     List<CompletableFuture<Void>> all = new ArrayList<>();
     for (String function : table.functions()) {
       table.forEachHere(function, handle -> {
-        CrdtKey key = handle.key();
-        if (key.type() == CrdtType.BOUNDED_COUNTER && handle.hasContent()) {
+        if (handle.type() == CrdtType.BOUNDED_COUNTER && handle.hasContent()) {
+          CrdtKey key = handle.key();
           CompletableFuture<Void> handedOver = new CompletableFuture<>();
           all.add(handedOver);
           onObject(key.object(), object -> {

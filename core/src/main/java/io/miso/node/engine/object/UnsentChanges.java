@@ -169,4 +169,15 @@ public final class UnsentChanges implements Debouncer.Waiter {
       object.unsent = null;
     }
   }
+
+  /** A debouncer hashes each instance, and the first identity hash of an object takes a call into the JVM. */
+  @Override
+  public int hashCode() {
+    return object.replicas.hashCode();
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return this == other;
+  }
 }

@@ -165,15 +165,18 @@ public interface Operation {
 
     @Override
     default List<Update> updates() {
-      return stepList().stream()
-          .filter(Step.Change.class::isInstance)
-          .map(step -> ((Step.Change) step).update())
-          .toList();
+      List<Update> updates = new ArrayList<>(stepList().size());
+      for (Step step : stepList()) {
+        if (step instanceof Step.Change change) {
+          updates.add(change.update());
+        }
+      }
+      return updates;
     }
 
     @Override
     default boolean onlyWrites() {
-      return stepList().stream().allMatch(Step.Change.class::isInstance);
+      return updates().size() == stepList().size();
     }
 
     @Override
