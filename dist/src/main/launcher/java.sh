@@ -158,7 +158,7 @@ choose_flags() {
       esac
       if has_large_heap; then
         flags+=("${g1_flags[@]}")
-        # The JVM refuses a minimum above the user's maximum.
+        # The JVM refuses a minimum above the user's maximum. The daemon's HeapGrowth suspends this value while the heap has room.
         [[ $(user_options) == *HeapFreeRatio* ]] || flags+=(-XX:MinHeapFreeRatio=55)
       fi
       # A write marks a random card of the old generation, and the next young collection scans all of that card.

@@ -75,6 +75,7 @@ public final class Daemon {
           rehearsal.beforeTakingOver();
         },
         () -> withheld.complete(null));
+    HeapGrowth.follow(node);
     Optional<RedisPort> redis = startRedis(node);
     CompletableFuture<Void> warm = rehearsal.beside(node);
     NodeHealth.of(node.system().classicSystem())
