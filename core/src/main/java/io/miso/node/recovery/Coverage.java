@@ -25,6 +25,10 @@ final class Coverage {
       Lineage.Overlap overlap) {}
 
   private final Map<String, List<Claim>> claims = new TreeMap<>();
+
+  /** The proven claims from before earlier rollbacks. No scan continues from them. */
+  private final Map<String, List<Claim>> abandoned = new TreeMap<>();
+
   private final long scope;
   private final long forkedIn;
   private final boolean isSuperseded;
@@ -74,6 +78,24 @@ final class Coverage {
     }
     this.forkedIn = fork;
     this.isSuperseded = superseded;
+    theirs.getAbandonedList().forEach(history -> addAbandoned(history, lineage, grants));
+  }
+
+  private void addAbandoned(KnownHistory history, Lineage lineage, Map<Long, Grant> grants) {
+    for (KnownPosition position : history.getPositionsList()) {
+      Lineage.Overlap overlap =
+          unlessDropped(lineage.overlap(position, history.getStartsList()), position);
+      if (overlap.isProven()) {
+        abandoned
+            .computeIfAbsent(position.getFunction(), same -> new ArrayList<>())
+            .add(new Claim(
+                grants.get(position.getScope()),
+                position.getScope(),
+                false,
+                position.getEpoch(),
+                overlap));
+      }
+    }
   }
 
   /** If the other version of the directory dropped data after the two diverged, its later commits did not include that data. */
@@ -121,7 +143,9 @@ final class Coverage {
    * @param sharedSince the unknown scopes that the neighbour says include the key
    */
   long covered(CrdtKey key, long acknowledged, List<Long> sharedSince) {
-    List<Claim> granted = of(key.object().function())
+    String function = key.object().function();
+    List<Claim> granted = Stream.concat(
+            of(function), abandoned.getOrDefault(function, List.of()).stream())
         .filter(claim -> claim.grant() == null
             ? sharedSince.contains(claim.scope())
             : claim.grant().mayRead(key))

@@ -2,6 +2,7 @@ package io.miso.node.recovery;
 
 import com.google.protobuf.ByteString;
 import io.miso.grpc.replication.v1.StartMark;
+import io.miso.grpc.storage.v1.AbandonedHistory;
 import io.miso.grpc.storage.v1.Delivery;
 import io.miso.grpc.storage.v1.NeighbourHistory;
 import io.miso.grpc.storage.v1.StoredHistory;
@@ -20,12 +21,17 @@ final class Neighbours {
   /** The limit for a peer or a parent. A hub has too many children to keep as many for each. */
   static final int MAX_STARTS = 100;
 
+  /** The limit for all abandoned histories. Beyond it, the oldest is dropped. */
+  private static final int MAX_ABANDONED_BYTES = 64 * 1024;
+
   private record Recipient(String function, ByteString node, long scope) {}
 
   private final Map<ByteString, NeighbourHistory> histories = new LinkedHashMap<>();
   private final Map<Recipient, Delivery> deliveries = new LinkedHashMap<>();
+  private final List<AbandonedHistory> abandoned = new ArrayList<>();
 
   Neighbours(StoredHistory stored) {
+    abandoned.addAll(stored.getAbandonedList());
     stored.getNeighboursList().forEach(each -> histories.put(each.getNodeId(), each));
     stored.getDeliveriesList().forEach(this::delivered);
   }
@@ -33,6 +39,7 @@ final class Neighbours {
   synchronized StoredHistory.Builder encode() {
     return StoredHistory.newBuilder()
         .addAllNeighbours(histories.values())
+        .addAllAbandoned(abandoned)
         .addAllDeliveries(deliveries.values());
   }
 
@@ -75,6 +82,22 @@ final class Neighbours {
     return isSuccessor;
   }
 
+  synchronized void addAbandoned(AbandonedHistory history) {
+    abandoned.add(history);
+    long bytes =
+        abandoned.stream().mapToLong(AbandonedHistory::getSerializedSize).sum();
+    while (bytes > MAX_ABANDONED_BYTES) {
+      bytes -= abandoned.remove(0).getSerializedSize();
+    }
+  }
+
+  synchronized List<AbandonedHistory> abandoned(NodeId node) {
+    ByteString id = node.toBytes();
+    return abandoned.stream()
+        .filter(each -> each.getHistory().getNodeId().equals(id))
+        .toList();
+  }
+
   /** Returns false if the delivery is known. */
   synchronized boolean delivered(Delivery delivery) {
     Recipient recipient =
@@ -102,6 +125,7 @@ final class Neighbours {
   synchronized void forget(NodeId node) {
     ByteString id = node.toBytes();
     histories.remove(id);
+    abandoned.removeIf(each -> each.getHistory().getNodeId().equals(id));
     deliveries.keySet().removeIf(each -> each.node().equals(id));
   }
 

@@ -14,6 +14,7 @@ import io.miso.grpc.replication.v1.ReviewAnswer;
 import io.miso.grpc.replication.v1.ReviewPage;
 import io.miso.grpc.replication.v1.ReviewedValue;
 import io.miso.grpc.replication.v1.StartMark;
+import io.miso.grpc.storage.v1.AbandonedHistory;
 import io.miso.grpc.storage.v1.UsedGrant;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.codec.RightsCodec;
@@ -122,19 +123,38 @@ final class Responder {
           .addAllStarts(lineage.latestStarts())
           .addAllPositions(ownPositions(lineage));
     }
-    return withinFrame(known);
+    return withinFrame(
+        known, ids.stream().flatMap(id -> abandonedBy(id, lineage)).toList());
+  }
+
+  /** Returns the positions from before a node's rollbacks, if it has changed its history again. Like others, they end if this node drops data. */
+  private Stream<KnownHistory> abandonedBy(NodeId id, Lineage lineage) {
+    if (hasLatest(scope.history().neighbours().starts(id))) {
+      return Stream.empty();
+    }
+    return scope.history().neighbours().abandoned(id).stream()
+        .filter(each -> each.getIncarnation() >= lineage.stored().getRolledBackIn())
+        .map(each -> each.getHistory().toBuilder()
+            .clearPositions()
+            .addAllPositions(each.getHistory().getPositionsList().stream()
+                .filter(position -> grant.covers(position.getFunction())
+                    && !lineage.hasDroppedSince(position.getFunction(), each.getIncarnation()))
+                .toList())
+            .build());
+  }
+
+  private boolean hasLatest(List<StartMark> known) {
+    return !known.isEmpty() && introduction.getStartsList().contains(known.get(known.size() - 1));
   }
 
   /** A neighbour needs the older starts only if it lacks the latest. */
   private List<StartMark> startsOf(NodeId id) {
     List<StartMark> known = scope.history().neighbours().starts(id);
-    boolean hasLatest =
-        !known.isEmpty() && introduction.getStartsList().contains(known.get(known.size() - 1));
-    return hasLatest ? known.subList(known.size() - 1, known.size()) : known;
+    return hasLatest(known) ? known.subList(known.size() - 1, known.size()) : known;
   }
 
   /** Without a position, the neighbour keeps its data. */
-  private Recollection withinFrame(Recollection.Builder known) {
+  private Recollection withinFrame(Recollection.Builder known, List<KnownHistory> abandoned) {
     long room = neighbour.maxFrameBytes() / 2;
     for (KnownHistory.Builder history : known.getHistoriesBuilderList()) {
       List<KnownPosition> all = List.copyOf(history.getPositionsList());
@@ -144,6 +164,12 @@ final class Responder {
         if (room >= 0) {
           history.addPositions(position);
         }
+      }
+    }
+    for (KnownHistory history : abandoned) {
+      room -= history.getSerializedSize() + POSITION_OVERHEAD;
+      if (room >= 0) {
+        known.addAbandoned(history);
       }
     }
     return known.build();
@@ -297,6 +323,7 @@ final class Responder {
 
   /** Adopts the neighbour's history, once both nodes have finished their reviews. */
   void adopt(Conclusion conclusion) {
+    keepLoweredPositions(conclusion);
     Positions.Origin origin = new Positions.Origin(neighbour.id(), scope.scopeOf(neighbour));
     recollection.getHistoriesList().stream()
         .flatMap(history -> history.getPositionsList().stream())
@@ -323,6 +350,24 @@ final class Responder {
             introduction.getStartsList(),
             RecoveryScope.isChild(neighbour) ? Lineage.MAX_TOLD_STARTS : Neighbours.MAX_STARTS);
     scope.history().store();
+  }
+
+  /** The neighbour may yet restore a later backup of the history that it has abandoned. */
+  private void keepLoweredPositions(Conclusion conclusion) {
+    KnownHistory known = recollection.getHistories(0);
+    List<KnownPosition> lowered = known.getPositionsList().stream()
+        .filter(each ->
+            each.getCovered() > conclusion.getCoveredOrDefault(each.getFunction(), Long.MAX_VALUE))
+        .toList();
+    if (!lowered.isEmpty()) {
+      scope
+          .history()
+          .neighbours()
+          .addAbandoned(AbandonedHistory.newBuilder()
+              .setHistory(known.toBuilder().clearPositions().addAllPositions(lowered))
+              .setIncarnation(scope.history().incarnation())
+              .build());
+    }
   }
 
   private long droppedBy(String function) {

@@ -70,9 +70,9 @@ final class Checker {
         history -> history.diskReplaced(machine, before.of(history.key), after.of(history.key)));
   }
 
-  /** See {@link KeyHistory#lacksProof}. */
-  void lacksProof(Machine machine, long timeMs) {
-    histories.forEach(history -> history.lacksProof(machine, timeMs));
+  /** See {@link KeyHistory#cutOff}. */
+  void cutOff(Machine machine) {
+    histories.forEach(history -> history.cutOff(machine));
   }
 
   /** Adds the contents of the disks to the histories. */

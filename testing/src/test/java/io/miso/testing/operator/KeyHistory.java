@@ -65,11 +65,10 @@ final class KeyHistory {
     formerHolders.clear();
   }
 
-  /** Notes that no neighbour may be able to prove that it had a machine's last changes before a time. */
-  void lacksProof(Machine machine, long timeMs) {
-    mayReturn |= key.scope().isReadBy(machine)
-        && lastWriteMs >= timeMs - PROOF_LAG_MS
-        && lastWriteMs <= timeMs;
+  /** Notes that a machine is about to be cut off, and may be removed before it returns. */
+  void cutOff(Machine machine) {
+    mayReturn |=
+        key.scope().isReadBy(machine) && lastWriteMs >= key.fleet().cluster.millis() - PROOF_LAG_MS;
   }
 
   void removed(Machine machine, int write) {

@@ -20,7 +20,7 @@ final class Machine {
   }
 
   /** A copy of a data directory. */
-  record Backup(String name, MemoryDisk disk, long timeMs) {}
+  record Backup(String name, MemoryDisk disk) {}
 
   private final Fleet fleet;
   private final SimulatedCluster cluster;
@@ -111,8 +111,7 @@ final class Machine {
 
   Backup backUp() {
     backups++;
-    Backup backup =
-        new Backup("backup " + backups + " of " + this, disk().copied(), cluster.millis());
+    Backup backup = new Backup("backup " + backups + " of " + this, disk().copied());
     log("is copied to " + backup.name());
     return backup;
   }

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,9 +24,6 @@ final class Operator {
   private final Workload workload;
   private final Random random;
   private final Map<Machine, List<Machine.Backup>> backups = new LinkedHashMap<>();
-  /** The backups whose machine has since gone back to an older one. */
-  private final Set<Machine.Backup> abandoned = new HashSet<>();
-
   private final Set<Action> taken = EnumSet.noneOf(Action.class);
 
   Operator(Fleet fleet, Checker checker, Workload workload, Random random) {
@@ -66,7 +62,7 @@ final class Operator {
   private void take(Action action) {
     Machine machine = pick(fleet.machines(Machine::isRunning));
     if (MAY_END_IN_A_REMOVAL.contains(action)) {
-      checker.lacksProof(machine, fleet.cluster.millis());
+      checker.cutOff(machine);
     }
     switch (action) {
       case PARTITION -> partition(machine);
@@ -148,15 +144,7 @@ final class Operator {
 
   private void useBackup(BiConsumer<Machine, Machine.Backup> step) {
     var chosen = pick(List.copyOf(backups.entrySet()));
-    replaceDisk(chosen.getKey(), machine -> {
-      List<Machine.Backup> all = chosen.getValue();
-      Machine.Backup backup = pick(all);
-      if (abandoned.contains(backup)) {
-        checker.lacksProof(machine, backup.timeMs());
-      }
-      abandoned.addAll(all.subList(all.indexOf(backup) + 1, all.size()));
-      step.accept(machine, backup);
-    });
+    replaceDisk(chosen.getKey(), machine -> step.accept(machine, pick(chosen.getValue())));
   }
 
   private void replaceDisk(Machine machine, Consumer<Machine> step) {
@@ -166,7 +154,6 @@ final class Operator {
 
   private void startClone(Machine original) {
     if (fleet.machines().size() < MAX_MACHINES) {
-
       start(original.cloned());
     }
   }

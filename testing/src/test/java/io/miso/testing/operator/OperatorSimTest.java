@@ -3,6 +3,8 @@ package io.miso.testing.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.miso.node.Effort;
+import io.miso.node.SeededCases;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
@@ -21,12 +23,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class OperatorSimTest {
   private static final String ACTIONS = System.getProperty("miso.actions", "");
   private static final int MIN_REQUIRED_WRITES = 20;
+
+  /** A seed takes long, so extra seeds replace half of the fixed ones. */
   private static final int CASES =
-      Integer.getInteger("miso.cases", Boolean.getBoolean("miso.thorough") ? 60 : 8);
+      Effort.of("miso.cases", Long.getLong("miso.extra-seeds") == null ? 8 : 4, 60);
 
   static LongStream seeds() {
-    Long only = Long.getLong("miso.seed");
-    return only == null ? LongStream.rangeClosed(1, CASES) : LongStream.of(only);
+    return SeededCases.seeds(CASES);
   }
 
   @ParameterizedTest(name = "seed {0}")

@@ -54,6 +54,31 @@ final class RecoveryClusterSimTest {
   }
 
   @Test
+  void newerBackupAfterAnOlderOne_revivesNothing() {
+    script(fleet -> {
+      Machine hub = fleet.start(Site.ROOT);
+      Machine shop = fleet.start(SHOP);
+      hub.redis("SET shared:offer 1");
+      shop.redis("SET shared:sales 1");
+      fleet.replicate();
+      Machine.Backup older = shop.backUp();
+      shop.redis("SET shared:voucher 50");
+      Machine.Backup newer = shop.backUp();
+      fleet.replicate();
+      hub.redis("DEL shared:voucher");
+      fleet.outlastTombstones();
+      shop.restore(older).start();
+      fleet.settle();
+      hub.stop().start();
+
+      shop.restore(newer).start();
+      fleet.settle();
+
+      expect("KEYS shared:*", "[shared:offer, shared:sales]", hub, shop);
+    });
+  }
+
+  @Test
   void removedShop_keepsItsUnsharedKeys() {
     script(Fleet.Option.SHORT_FORGET_AFTER, fleet -> {
       Machine hub = fleet.start(Site.ROOT);
