@@ -13,9 +13,12 @@ from nodes import Node, seconds_until
 WORK = Path(sys.argv[1])
 KEY = 'café "1":sales'
 SALES = [{"cents": str(cents), "item": "🍵"} for cents in range(20)]
+JAVA = "java -Dfile.encoding=UTF-8 -Dstdout.encoding=UTF-8"
+SPRING = "spring/target/classes:spring/target/dependency/*"
 RECEIVERS: dict[str, tuple[str, dict[str, object]]] = {
     "express": ("node express.mjs", {"format": "binary"}),
     "django": (".venv/bin/python view.py", {"format": "binary"}),
+    "spring": (f"{JAVA} -cp {SPRING} stock.Receiver", {"format": "binary"}),
     "knative": ("node knative.mjs", {"format": "binary"}),
     "knative-batch": ("node knative.mjs", {"batch": 100}),
 }
