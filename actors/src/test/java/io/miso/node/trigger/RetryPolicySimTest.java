@@ -6,6 +6,7 @@ import io.miso.crdt.CrdtType;
 import io.miso.crdt.Value;
 import io.miso.grpc.node.v1.TriggerRequest.Action;
 import io.miso.node.operation.Update;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -42,6 +43,27 @@ final class RetryPolicySimTest {
       assertThat(chain.receiver.values("sales")).containsExactly("1", "5", "6", "7");
       assertThat(chain.figures().getDeadLetters()).isEqualTo(4);
       assertThat(chain.figures().getDelivered()).isEqualTo(4);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void entryThatIsDeferredForAnHour_becomesADeadLetter_exceptInAnOutage(boolean isOutage) {
+    try (Chain chain = new Chain(1, 0)) {
+      chain.receiver.status = event -> isOutage || event.value().equals("0") ? 503 : 200;
+      chain.add(Chain.spec().setAttempts(2));
+      chain.append(0, "sales", 3);
+      chain.pass(10_000);
+      assertThat(chain.receiver.accepted).isEmpty();
+      chain.cluster.pause(0);
+      chain.cluster.advance(Duration.ofHours(1));
+      chain.cluster.resume(0);
+      chain.pass(20_000);
+      chain.receiver.status = event -> 200;
+      chain.pass(5_000);
+      assertThat(chain.figures().getDeadLetters()).isEqualTo(isOutage ? 0 : 1);
+      assertThat(chain.receiver.values("sales"))
+          .isEqualTo(chain.appended("sales").subList(isOutage ? 0 : 1, 3));
     }
   }
 
@@ -147,6 +169,56 @@ final class RetryPolicySimTest {
       chain.crash(0);
       chain.start(0);
       chain.await("the value is sent again", () -> chain.receiver.accepted.size() == 3);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void unchangedValue_isNoEventAfterARollingRestart(int hubs) {
+    try (Chain chain = new Chain(hubs, 0)) {
+      chain.add(Chain.spec());
+      assign(chain, "open");
+      for (int hub = 0; hub < hubs; hub++) {
+        chain.stop(hub);
+        chain.start(hub);
+        chain.pass(5_000);
+        assign(chain, "open");
+      }
+      assign(chain, "paid");
+      assertThat(chain.receiver.requests).hasValue(2);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void successor_sendsAValueAgain_ifARequestHasNoReceipt(boolean crashes) {
+    try (Chain chain = new Chain(2, 0)) {
+      chain.receiver.status = event -> event.value().contains("paid") ? 504 : 200;
+      chain.receiver.retryAfter = "600";
+      chain.add(Chain.spec());
+      assign(chain, "open");
+      assign(chain, "paid");
+      assign(chain, "open");
+      assertThat(chain.receiver.accepted).hasSize(1);
+      if (crashes) {
+        chain.crash(chain.deliverer());
+      } else {
+        chain.stop(chain.deliverer());
+      }
+      chain.await("the value is sent again", () -> chain.receiver.accepted.size() == 2);
+    }
+  }
+
+  @Test
+  void unchangedLargeValue_isNoEvent() {
+    try (Chain chain = new Chain(1, 0)) {
+      String scan = "x".repeat(2 << 20);
+      chain.add(Chain.spec());
+      assign(chain, scan + "a");
+      assign(chain, scan + "a");
+      assertThat(chain.receiver.requests).hasValue(1);
+      assign(chain, scan + "b");
+      assertThat(chain.receiver.requests).hasValue(2);
     }
   }
 

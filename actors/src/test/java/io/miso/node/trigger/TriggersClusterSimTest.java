@@ -16,6 +16,7 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Update;
 import io.miso.node.storage.MemoryDisk;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -324,6 +325,49 @@ final class TriggersClusterSimTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"function", "objects", "keys"})
+  void mistypedSelection_losesNeitherEntriesNorDeletions(String option) {
+    try (Chain chain = new Chain(1, 2, 0, configured("http://127.0.0.1/"))) {
+      chain.count(0, "visits");
+      chain.append(0, "sales", 1);
+      chain.awaitEntries("sales");
+      restart(chain, 0, configured(option, "typo"));
+      restart(chain, 1, configured(option, "typo"));
+      chain.append(1, "sales", 2);
+      chain.delete(1, "visits");
+      chain.pass(40_000);
+      assertThat(chain.receiver.accepted).hasSize(2);
+      assertThat(chain.triggers(1)).hasSize(1);
+
+      restart(chain, 0, configured("http://127.0.0.1/"));
+      chain.awaitEntries("sales");
+      chain.await("the deletion arrives", () -> chain.receiver.of("visits").size() == 2);
+      chain.assertNoRepeats();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void formerFunction_endsAfterSevenDays_orOnRequest(boolean isRequested) {
+    try (Chain chain = new Chain(1, 1, 0, configured("http://127.0.0.1/"))) {
+      restart(chain, 0, configured("function", "other"));
+      chain.append(0, "sales", 1);
+      assertThat(chain.triggers(0).get(0).getFormerRemovalMs()).isPositive();
+      if (isRequested) {
+        chain.ask(Action.REMOVE_FORMER);
+      } else {
+        chain.cluster.jumpClock(0, Duration.ofDays(7));
+      }
+      chain.await(
+          "the progress is removed", () -> chain.triggers(0).get(0).getFormerRemovalMs() == 0);
+      restart(chain, 0, configured("http://127.0.0.1/"));
+      chain.append(0, "sales", 1);
+      chain.pass(3_000);
+      assertThat(chain.receiver.values("sales")).containsExactly("1");
+    }
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"ADD", "REPLACE", "RESUME"})
   void operator_takesOverATriggerThatHasLeftTheConfiguration(Action action) {
     try (Chain chain = new Chain(1, 1, 0, configured("http://127.0.0.1/"))) {
@@ -628,11 +672,14 @@ final class TriggersClusterSimTest {
   }
 
   private static Map<String, ?> configured(String url) {
-    return Map.of(
-        "miso.triggers.secret",
-        Chain.SECRET,
-        "miso.triggers.definitions.sales",
-        Map.of("function", Chain.FUNCTION, "objects", "*", "url", url));
+    return configured("url", url);
+  }
+
+  private static Map<String, ?> configured(String option, String value) {
+    Map<String, String> options = new HashMap<>(
+        Map.of("function", Chain.FUNCTION, "objects", "*", "url", "http://127.0.0.1/"));
+    options.put(option, value);
+    return Map.of("miso.triggers.secret", Chain.SECRET, "miso.triggers.definitions.sales", options);
   }
 
   private static void restart(Chain chain, int hub, Map<String, ?> settings) {

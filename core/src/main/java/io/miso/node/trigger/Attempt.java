@@ -25,6 +25,9 @@ final class Attempt {
 
   private static final long PAUSED_WAIT_MS = Duration.ofDays(1).toMillis();
 
+  /** Keeps a large value that changes all the time from occupying the actor. */
+  private static final long PAUSE_PER_HASHED_MIB_MS = 200;
+
   final boolean isRetry;
   private final Deliverer deliverer;
   private final Trigger trigger;
@@ -128,8 +131,9 @@ final class Attempt {
             task.gapsOpenSince(scope.nowMs() - settings.gapTimeout().toMillis()),
             trigger.selection().contains(task.key),
             scope.clock.millis(),
-            trigger.contentSalt(),
+            trigger.salt.current(),
             task.hasUnrecordedRequest));
+    task.nextReadMs = scope.nowMs() + (plan.hashedWeight >> 20) * PAUSE_PER_HASHED_MIB_MS;
     task.setGaps(plan.gaps, scope.nowMs());
     task.isLog = snapshot.log() != null;
     task.pending = plan.events.size() + plan.remaining;
@@ -149,7 +153,9 @@ final class Attempt {
       return false;
     }
     assert tasks.size() == 1 : "an event that has failed alone stays alone";
-    if (mayPost() && !task.isSkipped()) {
+    if (mayPost()
+        && !task.isSkipped()
+        && !probe.isObsolete(deliverer.health.lastAccepted(), scope.nowMs())) {
       probe
           .next(plan(task, snapshot, receipt, probe.depth(), MAX_PROBE_BYTES).events)
           .ifPresent(events::add);

@@ -140,7 +140,7 @@ final class Baseline {
       if (state != null
           && snapshot.number() <= number
           && !(deliversExisting && state.value() != null)) {
-        receipt = receipt.with(state, trigger.contentSalt());
+        receipt = receipt.with(state, trigger.salt.shared());
       }
       if (!receipt.equals(Receipt.NONE)) {
         write.receipts.add(

@@ -11,6 +11,7 @@ import io.miso.node.settings.TriggerSpecs;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,7 +21,7 @@ import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The triggers that this node knows. It merges, stores and announces their definitions, and has a {@link Trigger} for each that is not removed. */
+/** The triggers that this node knows. It merges, stores and announces their definitions, and has a {@link Trigger} for each generation that is not removed. */
 final class Definitions {
   private static final Logger LOG = LoggerFactory.getLogger(Triggers.class);
   private static final int MAX_SUPERSEDED = 16;
@@ -44,7 +45,7 @@ final class Definitions {
   private final TriggerScope scope;
   private final SitePeers peers;
   private final Map<String, TriggerDefinition> all = new TreeMap<>();
-  private final Map<String, Trigger> triggers = new TreeMap<>();
+  private final Map<Long, Trigger> triggers = new LinkedHashMap<>();
   private final Set<Long> retired = new TreeSet<>();
 
   /** The configured triggers that this start has created, and that no peer had. */
@@ -58,6 +59,7 @@ final class Definitions {
   private StoredTriggers stored;
   private long nextStoreMs = Long.MIN_VALUE;
   private boolean isDeleting;
+  private boolean hasLeft;
 
   Definitions(TriggerScope scope, SitePeers peers) {
     this.scope = scope;
@@ -73,18 +75,14 @@ final class Definitions {
     retired.addAll(stored.getRetiredList());
     for (TriggerDefinition each : stored.getDefinitionsList()) {
       boolean isStarter = each.getStarter().equals(self.toBytes());
-      Long baseline = stored.getBaselinesMap().get(each.getGeneration());
-      TriggerDefinition definition = isStarter && baseline == null ? started(each) : each;
+      TriggerDefinition definition =
+          isStarter && !stored.containsBaselines(each.getGeneration()) ? started(each) : each;
       all.put(definition.getName(), definition);
-      if (definition.hasSpec()) {
-        long last = scope.table.numbers().last();
-        Trigger trigger = create(definition);
-        if (isStarter && baseline != null) {
-          trigger.resumeBaseline(Math.min(last, baseline));
-        }
-        trigger.open(
-            Math.min(last, stored.getPositionsOrDefault(each.getGeneration(), ChangeNumbers.NONE)));
-      }
+      FormerDefinitions.byGeneration(definition).values().forEach(group -> reopen(group, self));
+    }
+    if (stored.getContentSaltsCount() > 0) {
+      // A crash of this start must not find the salts.
+      store();
     }
     scope.settings.triggers().definitions().forEach((name, spec) -> {
       if (!all.containsKey(name) && scope.mayDeliver()) {
@@ -92,6 +90,18 @@ final class Definitions {
         onlyHere.add(name);
       }
     });
+  }
+
+  private void reopen(List<TriggerDefinition> ofGeneration, NodeId self) {
+    TriggerDefinition definition = ofGeneration.get(0);
+    long generation = definition.getGeneration();
+    long last = scope.table.numbers().last();
+    Trigger trigger = create(ofGeneration);
+    if (definition.getStarter().equals(self.toBytes()) && stored.containsBaselines(generation)) {
+      trigger.resumeBaseline(Math.min(last, stored.getBaselinesOrThrow(generation)));
+    }
+    trigger.salt.adopt(stored.getContentSaltsOrDefault(generation, ContentSalt.NONE));
+    trigger.open(Math.min(last, stored.getPositionsOrDefault(generation, ChangeNumbers.NONE)));
   }
 
   /** Applies what has changed in this node's configuration. A node that restarts with its old one during a rolling update thus undoes nothing. */
@@ -130,15 +140,21 @@ final class Definitions {
           "ignoring this node's configuration of trigger '{}', because the site has changed or removed it since. Update the configuration, or set the trigger with 'miso trigger add'.",
           name);
     } else {
-      change((spec.getFunction().equals(known.getSpec().getFunction())
-              ? Retention.cancel(known).setSpec(spec)
-              : fresh(name, spec, starter))
+      if (known.hasSpec() && known.getIsStarted() && !Selection.isSame(known.getSpec(), spec)) {
+        LOG.warn(
+            "trigger '{}' has another function or pattern now. The former one keeps its progress and its tombstones for {} days. Restore it, or run 'miso trigger remove --former'.",
+            name,
+            Retention.PERIOD.toDays());
+      }
+      change(FormerDefinitions.replace(
+              known, spec, () -> fresh(name, spec, starter), scope.clock.millis())
           .setIsConfigured(true));
     }
   }
 
   /** Removes the triggers whose {@link Retention} has ended, and the oldest ones if too many are retained. */
   void removeExpired() {
+    named().forEach(trigger -> removeExpiredFormer(trigger.definition()));
     List<TriggerDefinition> retained = all.values().stream()
         .filter(Retention::applies)
         .sorted(Comparator.comparingLong(TriggerDefinition::getRemovalMs).reversed())
@@ -151,6 +167,15 @@ final class Definitions {
             each.getName());
         change(each.toBuilder().clearSpec());
       }
+    }
+  }
+
+  private void removeExpiredFormer(TriggerDefinition definition) {
+    List<TriggerDefinition> kept = definition.getFormerList().stream()
+        .filter(each -> each.getRemovalMs() > scope.clock.millis())
+        .toList();
+    if (kept.size() < definition.getFormerCount()) {
+      change(definition.toBuilder().clearFormer().addAllFormer(kept));
     }
   }
 
@@ -177,12 +202,20 @@ final class Definitions {
     return all.values();
   }
 
+  /** Returns the triggers that an operator sees, by name. */
+  List<Trigger> named() {
+    return all.keySet().stream().flatMap(name -> trigger(name).stream()).toList();
+  }
+
+  /** Also returns the paused triggers of former functions. */
   List<Trigger> triggers() {
     return List.copyOf(triggers.values());
   }
 
   Optional<Trigger> trigger(String name) {
-    return Optional.ofNullable(triggers.get(name));
+    return Optional.of(get(name))
+        .filter(TriggerDefinition::hasSpec)
+        .map(each -> triggers.get(each.getGeneration()));
   }
 
   private TriggerDefinition get(String name) {
@@ -237,6 +270,8 @@ final class Definitions {
       both.setSpec(earlier.getSpec())
           .setSpecVersion(earlier.getSpecVersion())
           .setIsConfigured(earlier.getIsConfigured())
+          .clearFormer()
+          .addAllFormer(earlier.getFormerList())
           .clearSuperseded()
           .addAllSuperseded(earlier.getSupersededList());
       if (earlier.getRemovalMs() != later.getRemovalMs()) {
@@ -245,7 +280,7 @@ final class Definitions {
             .setIsPaused(earlier.getIsPaused());
       }
     }
-    return (later.hasSpec() && earlier.hasSpec() ? both : both.clearSpec()).build();
+    return (later.hasSpec() && earlier.hasSpec() ? both : both.clearSpec().clearFormer()).build();
   }
 
   private static TriggerDefinition started(TriggerDefinition definition) {
@@ -253,24 +288,15 @@ final class Definitions {
   }
 
   private void adopt(TriggerDefinition next, NodeId self) {
+    Set<Long> before = FormerDefinitions.byGeneration(get(next.getName())).keySet();
+    Map<Long, List<TriggerDefinition>> after = FormerDefinitions.byGeneration(next);
     all.put(next.getName(), next);
-    Trigger present = triggers.get(next.getName());
-    if (present != null
-        && next.hasSpec()
-        && present.definition().getGeneration() == next.getGeneration()) {
-      present.update(next);
-    } else {
-      // The successor opens first, so that no tombstone is dropped in between.
-      if (!next.hasSpec()) {
-        triggers.remove(next.getName());
-      } else if (!next.getIsStarted() && next.getStarter().equals(self.toBytes())) {
-        create(next).openAsStarter();
-      } else {
-        create(next).open(ChangeNumbers.NONE);
-      }
-      if (present != null) {
-        present.close();
-        retired.add(present.definition().getGeneration());
+    // A successor opens first, so that no tombstone is dropped in between.
+    after.values().forEach(group -> openOrUpdate(group, self));
+    for (long generation : before) {
+      if (!after.containsKey(generation)) {
+        Optional.ofNullable(triggers.remove(generation)).ifPresent(Trigger::close);
+        retired.add(generation);
       }
     }
     all.values().stream()
@@ -285,13 +311,28 @@ final class Definitions {
     }
   }
 
-  private Trigger create(TriggerDefinition definition) {
+  private void openOrUpdate(List<TriggerDefinition> ofGeneration, NodeId self) {
+    TriggerDefinition definition = ofGeneration.get(0);
+    Trigger present = triggers.get(definition.getGeneration());
+    if (present != null) {
+      present.keepTombstonesOf(ofGeneration);
+      present.update(definition);
+    } else if (!definition.getIsStarted() && definition.getStarter().equals(self.toBytes())) {
+      create(ofGeneration).openAsStarter();
+    } else {
+      create(ofGeneration).open(ChangeNumbers.NONE);
+    }
+  }
+
+  private Trigger create(List<TriggerDefinition> ofGeneration) {
+    TriggerDefinition definition = ofGeneration.get(0);
     Trigger trigger = new Trigger(scope, definition, () -> {
       if (get(definition.getName()).getGeneration() == definition.getGeneration()) {
         merge(started(get(definition.getName())));
       }
     });
-    triggers.put(definition.getName(), trigger);
+    trigger.keepTombstonesOf(ofGeneration);
+    triggers.put(definition.getGeneration(), trigger);
     retired.remove(definition.getGeneration());
     return trigger;
   }
@@ -318,6 +359,12 @@ final class Definitions {
     }
   }
 
+  /** Stores the salts too, because this start sends no further request. */
+  void storeForNextStart() {
+    hasLeft = true;
+    store();
+  }
+
   void store() {
     nextStoreMs = scope.nowMs() + STORE_INTERVAL_MS;
     StoredTriggers.Builder next = StoredTriggers.newBuilder()
@@ -327,6 +374,9 @@ final class Definitions {
     for (Trigger each : triggers.values()) {
       long generation = each.definition().getGeneration();
       next.putPositions(generation, each.position());
+      if (hasLeft) {
+        next.putContentSalts(generation, each.salt.shared());
+      }
       each.baselineNumber().ifPresent(number -> next.putBaselines(generation, number));
     }
     if (!next.build().equals(stored)) {

@@ -128,7 +128,7 @@ final class Deliverer {
     }
     if (queue.nextDueMs() < timerMs) {
       timerMs = queue.nextDueMs();
-      scope.later(trigger.definition().getName(), timerMs - scope.nowMs(), () -> {
+      scope.later(trigger.ledger, timerMs - scope.nowMs(), () -> {
         timerMs = Long.MAX_VALUE;
         advance();
       });

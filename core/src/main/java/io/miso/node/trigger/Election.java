@@ -98,12 +98,13 @@ final class Election {
     return Hashing.xxh3_64().hashLongLongLongToLong(generation, node.high(), node.low());
   }
 
-  void report(TriggerFigures figures, long position) {
+  void report(TriggerFigures figures, long position, long contentSalt) {
     TriggerReport own = TriggerReport.newBuilder()
         .setGeneration(generation)
         .setRole(role)
         .setIsPrimary(isPrimary)
         .setClaim(claim)
+        .setContentSalt(contentSalt)
         .setFigures(figures)
         .build();
     reachable.forEach(member -> member.send(own, position));

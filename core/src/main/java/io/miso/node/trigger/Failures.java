@@ -27,6 +27,8 @@ final class Failures {
   private int counted;
   private long uncountedInARow;
   private long probedAt;
+  private long deferredInARow;
+  private int deferredProbes;
 
   Failures(long nowMs) {
     this.firstMs = nowMs;
@@ -40,16 +42,18 @@ final class Failures {
    */
   void add(
       Verdict verdict, boolean isOvertaken, long acceptedBefore, long latestRequest, long nowMs) {
-    boolean receiverWorks = acceptedBefore > lastRequest;
-    boolean isUnavailable = verdict.kind() == Verdict.Kind.UNAVAILABLE;
+    boolean hasReachedReceiver = verdict.kind() != Verdict.Kind.UNAVAILABLE;
+    boolean receiverWorks = acceptedBefore > lastRequest || (isOvertaken && hasReachedReceiver);
     lastRequest = latestRequest;
-    if (isUnavailable
-        ? receiverWorks && ageMs(nowMs) >= TRY_LATER_MS
-        : receiverWorks || isOvertaken) {
+    if (receiverWorks && (!verdict.suggestsOutage() || ageMs(nowMs) >= TRY_LATER_MS)) {
       counted++;
       uncountedInARow = 0;
+      deferredInARow = 0;
       probedAt = 0;
-    } else if (!isUnavailable) {
+      deferredProbes = 0;
+    } else if (verdict.kind() == Verdict.Kind.DEFERRED) {
+      deferredInARow++;
+    } else if (hasReachedReceiver) {
       uncountedInARow++;
     }
   }
@@ -59,13 +63,23 @@ final class Failures {
   }
 
   /** Probes become rarer, because one that meets the end of an outage arrives out of order. */
-  boolean needsProbe(int attempts) {
-    return uncountedInARow - probedAt >= Math.max(attempts, Math.min(probedAt, MAX_PROBE_INTERVAL));
+  boolean needsProbe(Verdict verdict, int attempts, long nowMs) {
+    return switch (verdict.kind()) {
+      case DELIVERED, UNAVAILABLE -> false;
+      case DEFERRED -> deferredInARow >= attempts && ageMs(nowMs) >= TRY_LATER_MS << deferredProbes;
+      case REJECTED, BROKEN ->
+        uncountedInARow - probedAt >= Math.max(attempts, Math.min(probedAt, MAX_PROBE_INTERVAL));
+    };
   }
 
-  Probe startProbe(long nowMs) {
+  /** A probe takes a small share of the time for which the key has been failing, so the end of an outage rarely meets one. */
+  Probe startProbe(Verdict verdict, long nowMs) {
+    if (verdict.kind() == Verdict.Kind.DEFERRED) {
+      deferredProbes++;
+      return new Probe(eventId, 2L << deferredProbes, ageMs(nowMs) / 1_000, lastRequest, nowMs);
+    }
     probedAt = uncountedInARow;
-    return new Probe(eventId, uncountedInARow, ageMs(nowMs), nowMs);
+    return new Probe(eventId, uncountedInARow, ageMs(nowMs) / 100, lastRequest, nowMs);
   }
 
   private long ageMs(long nowMs) {

@@ -1,5 +1,6 @@
 package io.miso.node.trigger;
 
+import com.dynatrace.hash4j.hashing.HashStream64;
 import com.dynatrace.hash4j.hashing.Hashing;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -10,6 +11,7 @@ import io.miso.crdt.WriteTimes;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.types.ByteStrings;
 import io.miso.node.inspection.ReadableValue;
+import java.io.OutputStream;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +30,11 @@ record KeyState(
   /** The state of a key that expired so long ago that nothing identifies its writes. */
   static final KeyState PURGED = new KeyState(null, true, 2);
 
-  /** A larger value is identified by its writes, because rendering it at each change would take too long. */
+  /** A larger value is identified by its writes, because rendering it at each read would take too long. */
   private static final long MAX_HASHED_WEIGHT = 1 << 20;
+
+  /** Comparing a larger collection with its receipt would stall all triggers. */
+  private static final long MAX_CONTENT_WEIGHT = 32 << 20;
 
   KeyState(@Nullable Crdt<?> value, boolean hasExpired, long fingerprint) {
     this(value, hasExpired, fingerprint, null);
@@ -85,19 +90,38 @@ record KeyState(
     return new KeyState(visible, false, fingerprint, UnsafeByteOperations.unsafeWrap(json));
   }
 
-  /** Returns a hash of what an event shows of this state, or 0 if it has no value or a large one. */
+  /** Returns a hash of the value and its expiry time, or 0 if there is no value or a huge one. */
   long content(long salt) {
-    if (value == null || (hashedJson == null && value.weight() > MAX_HASHED_WEIGHT)) {
+    if (value == null || value.weight() > MAX_CONTENT_WEIGHT) {
       return 0;
     }
-    return Hashing.xxh3_64()
-            .hashStream()
-            .putLong(salt)
-            .putInt(value.type().number())
-            .putByteArray(hashedJson == null ? render(value) : hashedJson.toByteArray())
-            .putLong(value.endMs())
-            .getAsLong()
-        | 1;
+    HashStream64 hash =
+        Hashing.xxh3_64().hashStream().putLong(salt).putInt(value.type().number());
+    if (hashedJson == null) {
+      ByteStrings.json(json -> ReadableValue.write(value, json), into(hash));
+    } else {
+      hash.putBytes(hashedJson.toByteArray());
+    }
+    return hash.putLong(value.endMs()).getAsLong() | 1;
+  }
+
+  /** Returns the weight that {@link #content} reads. */
+  long contentWeight() {
+    return value == null || value.weight() > MAX_CONTENT_WEIGHT ? 0 : value.weight();
+  }
+
+  private static OutputStream into(HashStream64 hash) {
+    return new OutputStream() {
+      @Override
+      public void write(int oneByte) {
+        hash.putByte((byte) oneByte);
+      }
+
+      @Override
+      public void write(byte[] bytes, int offset, int count) {
+        hash.putBytes(bytes, offset, count);
+      }
+    };
   }
 
   /** A bounded counter has no write times. Its live generations identify it, or the last one if all are deleted. */

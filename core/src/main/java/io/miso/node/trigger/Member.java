@@ -24,6 +24,7 @@ final class Member {
   private long barrierPosition;
 
   private long passedBarrier;
+  private long firstSalt = ContentSalt.NONE;
 
   Member(PeerLink link) {
     this.link = link;
@@ -45,7 +46,17 @@ final class Member {
     return theirs != null && theirs.getRole() == role;
   }
 
+  /** Returns the salt of the first report only once, because it does not cover a later time in which the peer was unreachable. */
+  long takeFirstSalt() {
+    long salt = firstSalt;
+    firstSalt = ContentSalt.NONE;
+    return salt;
+  }
+
   void received(TriggerReport report, ChangeNumbers numbers) {
+    if (theirs == null) {
+      firstSalt = report.getContentSalt();
+    }
     if (report.getBarrier() != report().getBarrier()) {
       barrierPosition = numbers.cut();
     }

@@ -62,6 +62,7 @@ final class OperatorRequest {
         case DISCARD -> change(known().setVersion(version).setDiscardVersion(version));
         case SKIP -> change(known().setVersion(version).setSkipVersion(version));
         case REMOVE -> change(unconfigured().clearSpec());
+        case REMOVE_FORMER -> change(known().clearFormer());
         case LIST_DEAD_LETTERS -> listLetters(trigger().ledger);
         case UNRECOGNIZED ->
           throw new IllegalArgumentException("this release does not know the action");

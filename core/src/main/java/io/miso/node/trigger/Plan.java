@@ -21,7 +21,7 @@ final class Plan {
    * @param events the share of the request that is left for this key
    * @param isSelected false if only the key's dead letters are still of interest
    * @param timeMs the Unix time
-   * @param contentSalt see {@link Trigger#contentSalt}
+   * @param contentSalt see {@link ContentSalt}
    * @param hasUnrecordedRequest see {@link Task#hasUnrecordedRequest}
    */
   record Limits(
@@ -46,6 +46,9 @@ final class Plan {
 
   /** An estimate of the entries that wait behind the events. */
   long remaining;
+
+  /** The weight of the value that this plan has compared with its receipt. */
+  long hashedWeight;
 
   /** See {@link LogProgress.Step}. */
   Set<Dot> gaps = Set.of();
@@ -109,6 +112,7 @@ final class Plan {
   private void planState(@Nullable KeyState state, List<Letter> letters) {
     if (state != null && isNews(state)) {
       after = after.with(state, limits.contentSalt());
+      hashedWeight = state.contentWeight();
       if (after.content() == 0
           || after.content() != before.content()
           || limits.hasUnrecordedRequest()) {

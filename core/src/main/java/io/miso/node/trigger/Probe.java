@@ -17,19 +17,26 @@ final class Probe {
   private final long maxEntries;
   private final long delayMs;
   private final long deadlineMs;
+  private final long lastRequest;
   private String accepted = "";
 
-  /** A probe takes a small share of the time for which the key has been failing, so the end of an outage rarely meets one. */
-  Probe(String blockingId, long maxEntries, long failingMs, long nowMs) {
+  /** @param lastRequest the latest request that has started by now */
+  Probe(String blockingId, long maxEntries, long delayMs, long lastRequest, long nowMs) {
+    this.lastRequest = lastRequest;
     this.maxEntries = Math.min(maxEntries, Letter.MAX_LETTERS);
-    this.delayMs = Math.min(MAX_DELAY_MS, failingMs / 100);
-    this.deadlineMs = nowMs + 5 * delayMs;
+    this.delayMs = Math.min(MAX_DELAY_MS, delayMs);
+    this.deadlineMs = nowMs + 5 * this.delayMs;
     failed.add(blockingId);
   }
 
   /** Returns the time that the receiver gets to restart, in case the failing entry has crashed it. */
   long delayMs() {
     return delayMs;
+  }
+
+  /** Returns true if this probe has waited behind other keys until the receiver worked again. */
+  boolean isObsolete(long lastAccepted, long nowMs) {
+    return lastAccepted > lastRequest && nowMs > deadlineMs;
   }
 
   boolean isSearching() {

@@ -34,7 +34,7 @@ final class ReceiverHealth {
     } else {
       failed++;
     }
-    if (verdict.kind() == Verdict.Kind.UNAVAILABLE) {
+    if (verdict.suggestsOutage()) {
       if (unavailable++ > 0 && !first.equals(lastUnavailable)) {
         nextRequestMs = Math.max(nextRequestMs, nowMs + verdict.pauseMs());
       }

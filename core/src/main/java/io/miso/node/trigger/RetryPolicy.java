@@ -23,11 +23,11 @@ final class RetryPolicy {
   void batchFailed(Task task, Plan plan, Verdict verdict, int events, BatchSize.Split split) {
     var unused = task.failedAt(plan.events.get(0), scope.nowMs());
     task.maxEvents = events / 2;
-    if (verdict.kind() != Verdict.Kind.UNAVAILABLE) {
+    if (!verdict.suggestsOutage()) {
       task.split = Objects.requireNonNullElse(task.split, split);
       task.split.failed(events);
     }
-    if (verdict.kind() == Verdict.Kind.UNAVAILABLE || verdict.pauseMs() > 0) {
+    if (verdict.suggestsOutage() || verdict.pauseMs() > 0) {
       backOff(task, describe(plan, verdict), verdict.pauseMs());
     } else {
       report(task, describe(plan, verdict));
@@ -43,7 +43,6 @@ final class RetryPolicy {
   boolean eventFailed(Task task, Plan plan, Verdict verdict, long acceptedBefore) {
     Event event = plan.events.get(0);
     int attempts = trigger.definition().getSpec().getAttempts();
-    boolean isAvailable = verdict.kind() != Verdict.Kind.UNAVAILABLE;
     task.maxEvents = 1;
     if (task.split != null) {
       task.split.failed(1);
@@ -55,14 +54,14 @@ final class RetryPolicy {
         acceptedBefore,
         health.lastRequest(),
         scope.nowMs());
-    if (failures.counted() >= attempts || (plan.isRetry && isAvailable)) {
+    if (failures.counted() >= attempts || (plan.isRetry && !verdict.suggestsOutage())) {
       return reject(task, plan, verdict.error());
     }
-    if (isAvailable && plan.hasMore && failures.needsProbe(attempts)) {
-      Probe probe = failures.startProbe(scope.nowMs());
+    if (plan.hasMore && failures.needsProbe(verdict, attempts, scope.nowMs())) {
+      Probe probe = failures.startProbe(verdict, scope.nowMs());
       task.probe = probe;
       report(task, describe(plan, verdict));
-      queue.delayOrPostpone(task, Math.max(verdict.pauseMs(), probe.delayMs()));
+      queue.delayOrPostpone(task, Math.max(pauseBeforeProbeMs(verdict), probe.delayMs()));
     } else {
       backOff(task, describe(plan, verdict), verdict.pauseMs());
     }
@@ -75,7 +74,12 @@ final class RetryPolicy {
     } else if (verdict.kind() == Verdict.Kind.DELIVERED) {
       task.doublings = 0;
     }
-    queue.delay(task, verdict.pauseMs());
+    queue.delay(task, task.probe == null ? verdict.pauseMs() : pauseBeforeProbeMs(verdict));
+  }
+
+  /** A probe that waited for the announced end of an outage would always arrive out of order. */
+  private static long pauseBeforeProbeMs(Verdict verdict) {
+    return verdict.suggestsOutage() ? 0 : verdict.pauseMs();
   }
 
   /** Makes a plan's only event a dead letter. If there is no room for one, lets the task wait and returns false. */

@@ -33,6 +33,12 @@ final class Selection {
     this.objects = spec.getObjects().isEmpty() ? null : pattern(spec.getObjects());
   }
 
+  static boolean isSame(TriggerSpec one, TriggerSpec other) {
+    return one.getFunction().equals(other.getFunction())
+        && one.getKeys().equals(other.getKeys())
+        && one.getObjects().equals(other.getObjects());
+  }
+
   private static GlobPattern pattern(String text) {
     return new GlobPattern(text.getBytes(UTF_8), false);
   }

@@ -47,6 +47,9 @@ final class Task {
   long pending = 1;
   long dueMs;
 
+  /** No wait ends before this time. */
+  long nextReadMs = Long.MIN_VALUE;
+
   /** Since when each gap in the log has been open. */
   private Map<Dot, Long> gaps = Map.of();
 

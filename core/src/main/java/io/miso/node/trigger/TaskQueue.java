@@ -115,6 +115,10 @@ final class TaskQueue {
     ready.addFirst(ready.removeLast());
   }
 
+  boolean hasUnrecordedRequest() {
+    return tasks.values().stream().anyMatch(task -> task.hasUnrecordedRequest);
+  }
+
   void skipFailing() {
     tasks.values().forEach(Task::skip);
   }
@@ -151,7 +155,10 @@ final class TaskQueue {
   /** Ends a task whose last read is delivered, unless its key has changed since. */
   void complete(Task task, long rereadMs) {
     task.since = task.later;
-    if (task.since.isNever()) {
+    if (task.nextReadMs > scope.nowMs()) {
+      task.since = task.since.min(scope.now());
+      delay(task, rereadMs);
+    } else if (task.since.isNever()) {
       tasks.remove(task.key);
     } else if (rereadMs == 0) {
       requeue(task);
@@ -162,8 +169,8 @@ final class TaskQueue {
 
   /** Lets a task wait. If it has not failed, a change to its key ends the wait. */
   void delay(Task task, long delayMs) {
-    task.dueMs = scope.nowMs()
-        + (task.isFailing() || task.later.isNever() ? delayMs : Math.min(delayMs, REREAD_MS));
+    long waitMs = task.isFailing() || task.later.isNever() ? delayMs : Math.min(delayMs, REREAD_MS);
+    task.dueMs = Math.max(task.nextReadMs, scope.nowMs() + waitMs);
     waiting.add(task);
   }
 
@@ -173,7 +180,7 @@ final class TaskQueue {
       delay(task, delayMs);
     } else {
       tasks.remove(task.key);
-      trigger.distrustContents();
+      trigger.salt.renew();
       postpone(task.since.min(task.later));
     }
   }

@@ -40,6 +40,7 @@ final class Trigger {
   final Notices notices;
   final Election election;
   final PurgedLogs purged;
+  final ContentSalt salt;
   private final Barrier barrier = new Barrier(this);
   private final Runnable started;
   private final DroppedKeys dropped;
@@ -48,6 +49,7 @@ final class Trigger {
       (replica, crdt, cause) -> ledgerChanging(crdt, cause);
   private final AtomicBoolean hasNewLetters = new AtomicBoolean();
   private volatile Selection selection;
+  private volatile List<Selection> formerSelections = List.of();
   private volatile @Nullable Baseline baseline;
   private volatile long position;
   private TriggerDefinition definition;
@@ -55,7 +57,6 @@ final class Trigger {
   private @Nullable Deliverer deliverer;
   private TriggerFigures figures = TriggerFigures.getDefaultInstance();
   private long starterSeenMs;
-  private long contentSalt;
   private boolean isHandingOver;
   private boolean isClosed;
 
@@ -69,7 +70,8 @@ final class Trigger {
     this.requests = new CloudEvents(definition.getSpec(), scope.settings);
     this.ledger = new Ledger(scope, definition.getGeneration());
     this.starterSeenMs = scope.nowMs();
-    this.contentSalt = scope.random.nextLong();
+    this.salt = new ContentSalt(
+        scope.random, definition.getIsStarted() ? ContentSalt.NONE : definition.getGeneration());
     this.dropped = new DroppedKeys(ledger);
     this.purged = new PurgedLogs(this);
     this.notices = new Notices(definition.getName(), scope.clock);
@@ -148,14 +150,16 @@ final class Trigger {
     return requests;
   }
 
-  /** Returns the salt of the receipts whose value the receiver is known to have. */
-  long contentSalt() {
-    return contentSalt;
+  /** Keeps the tombstones of the former patterns among some definitions, so that a pattern that returns still finds its deletions. */
+  void keepTombstonesOf(List<TriggerDefinition> ofGeneration) {
+    formerSelections =
+        ofGeneration.stream().skip(1).map(each -> new Selection(each.getSpec())).toList();
   }
 
-  /** Makes each key's next write an event, because the receiver may have got a value that no receipt shows. */
-  void distrustContents() {
-    contentSalt++;
+  private boolean wasSelected(CrdtKey crdt) {
+    List<Selection> former = formerSelections;
+    return !former.isEmpty()
+        && former.stream().anyMatch(each -> each.contains(crdt.object(), crdt.name()));
   }
 
   long position() {
@@ -169,14 +173,12 @@ final class Trigger {
     TriggerSpec spec = next.getSpec();
     definition = next;
     requests = new CloudEvents(spec, scope.settings);
-    if (!spec.getKeys().equals(before.getKeys())
-        || !spec.getObjects().equals(before.getObjects())
-        || spec.getConsume() != before.getConsume()) {
+    if (!Selection.isSame(spec, before) || spec.getConsume() != before.getConsume()) {
       selection = new Selection(spec);
       rewindTo(ChangeNumbers.NONE);
     }
-    if (!spec.getUrl().equals(before.getUrl())) {
-      distrustContents();
+    if (!spec.getUrl().equals(before.getUrl()) || !Selection.isSame(spec, before)) {
+      salt.renew();
     }
     if (next.getIsStarted()) {
       baseline = null;
@@ -219,12 +221,8 @@ final class Trigger {
    */
   void decide(List<PeerLink> peers, boolean isServing) {
     Route route = scope.route(function);
-    List<Member> before = election.reachable();
     election.refresh(peers, route.kind() == Route.Kind.SERVING);
-    if (definition.getIsStarted()
-        && (election.deliveringPeer().isPresent() || !election.reachable().equals(before))) {
-      distrustContents();
-    }
+    salt.observe(election.reachable(), deliverer != null);
     if (isServing) {
       startBaseline();
     }
@@ -248,7 +246,8 @@ final class Trigger {
     if (deliverer == null) {
       election.deliveringPeer().ifPresent(peer -> figures = peer.report().getFigures());
     }
-    election.report(deliverer == null ? TriggerFigures.getDefaultInstance() : figures, position);
+    election.report(
+        deliverer == null ? TriggerFigures.getDefaultInstance() : figures, position, salt.shared());
   }
 
   private boolean awaitsBaseline() {
@@ -289,7 +288,9 @@ final class Trigger {
       isHandingOver = true;
       handOver(() -> {
         changes.stopListing();
-        distrustContents();
+        if (own.queue.hasUnrecordedRequest()) {
+          salt.renew();
+        }
         changes.addUnlisted(own.checkpoints.oldest());
         deliverer = null;
         isHandingOver = false;
@@ -368,6 +369,8 @@ final class Trigger {
         .setBatch(spec.getBatch())
         .setBinary(spec.getBinary())
         .setRemovalMs(Retention.applies(definition) ? definition.getRemovalMs() : 0)
+        .setFormerRemovalMs(
+            definition.getFormerCount() == 0 ? 0 : definition.getFormer(0).getRemovalMs())
         .setConsume(spec.getConsume())
         .setConfigured(definition.getIsConfigured())
         .setState(state(node))
@@ -403,6 +406,9 @@ final class Trigger {
     @Override
     public void changing(CrdtHandle replica, CrdtKey crdt, Cause cause) {
       if (!selection.contains(crdt.object(), crdt.name())) {
+        if (wasSelected(crdt)) {
+          replica.share();
+        }
         return;
       }
       // Otherwise the delivering node would never learn of a key that is deleted before it is sent.
@@ -434,9 +440,10 @@ final class Trigger {
 
     @Override
     public boolean needs(CrdtKey crdt, long number) {
-      return (number > position || dropped.isFull())
-          && scope.mayDeliver()
-          && selection.contains(crdt.object(), crdt.name());
+      return scope.mayDeliver()
+          && (selection.contains(crdt.object(), crdt.name())
+              ? number > position || dropped.isFull()
+              : wasSelected(crdt));
     }
   }
 }

@@ -164,13 +164,17 @@ public final class Triggers implements Core<Runnable>, Primaries.TriggerFrames {
   private void merge(PeerLink link, TriggerDefinition definition) {
     try {
       TriggerSpecs.checkName(definition.getName());
-      if (definition.hasSpec()
-          && !TriggerSpecs.checked(definition.getSpec()).equals(definition.getSpec())) {
+      if (FormerDefinitions.withFormer(definition)
+          .map(TriggerDefinition::getSpec)
+          .anyMatch(spec -> !TriggerSpecs.checked(spec).equals(spec))) {
         throw new IllegalArgumentException("a number is missing");
+      }
+      if (definition.getFormerCount() > FormerDefinitions.MAX_FORMER) {
+        throw new IllegalArgumentException("it has too many former definitions");
       }
       if (definition.hasSpec()
           && definitions.trigger(definition.getName()).isEmpty()
-          && definitions.triggers().size() >= Definitions.MAX_MERGED) {
+          && definitions.named().size() >= Definitions.MAX_MERGED) {
         throw new IllegalArgumentException("there are too many");
       }
     } catch (IllegalArgumentException e) {
@@ -217,6 +221,10 @@ public final class Triggers implements Core<Runnable>, Primaries.TriggerFrames {
     peers.refresh(definitions.all());
     if (knowsPeers) {
       phase = Phase.CONFIRMING;
+      if (!peers.areAllConnected()) {
+        // An absent peer may have delivered since this node's stop.
+        definitions.triggers().forEach(trigger -> trigger.salt.renew());
+      }
       peers.confirm(this::startServing);
     }
     definitions
@@ -225,7 +233,7 @@ public final class Triggers implements Core<Runnable>, Primaries.TriggerFrames {
     publishStatus();
     if (phase == Phase.LEAVING && definitions.triggers().stream().noneMatch(Trigger::isBusy)) {
       phase = Phase.LEFT;
-      definitions.store();
+      definitions.storeForNextStart();
       if (finishesBaseline) {
         // A peer that misses the end of the baseline would wait for this node.
         peers.confirm(() -> left.complete(null));
@@ -244,6 +252,6 @@ public final class Triggers implements Core<Runnable>, Primaries.TriggerFrames {
   }
 
   private void publishStatus() {
-    status = definitions.triggers().stream().map(Trigger::status).toList();
+    status = definitions.named().stream().map(Trigger::status).toList();
   }
 }

@@ -20,12 +20,14 @@ public record Verdict(Kind kind, String error, long pauseMs) {
   /** The classes of outcomes, which decide how a request is retried. */
   public enum Kind {
     DELIVERED,
-    /** The request has not reached the receiver, or the receiver wants it later. */
+    /** The request has not reached the receiver. */
     UNAVAILABLE,
     /** The request was sent, but has no response. */
     BROKEN,
-    /** Any other status. An event may be the cause, or an outage. */
-    REJECTED
+    /** A status that is neither a success nor a deferral. An event may be the cause, or an outage. */
+    REJECTED,
+    /** The receiver wants the request later. */
+    DEFERRED
   }
 
   /**
@@ -43,7 +45,7 @@ public record Verdict(Kind kind, String error, long pauseMs) {
       return unavailable(error + ", but triggers follow no redirect");
     }
     return new Verdict(
-        TRY_LATER.contains(status) ? Kind.UNAVAILABLE : Kind.REJECTED,
+        TRY_LATER.contains(status) ? Kind.DEFERRED : Kind.REJECTED,
         error,
         Math.max(0, Math.min(MAX_PAUSE_MS, pauseMs(retryAfter.strip(), timeMs))));
   }
@@ -54,6 +56,11 @@ public record Verdict(Kind kind, String error, long pauseMs) {
 
   static Verdict broken(String error) {
     return new Verdict(Kind.BROKEN, error, 0);
+  }
+
+  /** Returns true if an outage is a far more likely cause than an event. */
+  boolean suggestsOutage() {
+    return kind == Kind.UNAVAILABLE || kind == Kind.DEFERRED;
   }
 
   private static long pauseMs(String retryAfter, long timeMs) {

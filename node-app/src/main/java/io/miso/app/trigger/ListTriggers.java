@@ -92,6 +92,10 @@ final class ListTriggers implements Runnable {
         errors.add(each.getName() + ": no longer in the configuration; its progress stays until "
             + Instant.ofEpochMilli(each.getRemovalMs()));
       }
+      if (each.getFormerRemovalMs() != 0) {
+        errors.add(each.getName() + ": the progress of its former function or pattern stays until "
+            + Instant.ofEpochMilli(each.getFormerRemovalMs()));
+      }
       if (!figures.getLastError().isEmpty()) {
         errors.add(Printable.of(each.getName() + ": " + figures.getLastError()));
       }

@@ -63,9 +63,19 @@ public final class TriggerCommand {
 
   @Command(name = "remove", description = "Remove a trigger with its progress. The data stays.")
   static final class Remove extends TriggerChange {
+    @Option(
+        names = "--former",
+        description =
+            "Remove only the progress of the functions and patterns that the configuration has replaced.")
+    private boolean isFormer;
+
     @Override
     public void run() {
-      change(Action.REMOVE, "removed");
+      if (isFormer) {
+        change(Action.REMOVE_FORMER, "keeps no former function or pattern");
+      } else {
+        change(Action.REMOVE, "removed");
+      }
     }
   }
 }

@@ -31,6 +31,10 @@ public final class TriggerObject {
     if (trigger.getRemovalMs() != 0) {
       members.put("removalAt", Instant.ofEpochMilli(trigger.getRemovalMs()).toString());
     }
+    if (trigger.getFormerRemovalMs() != 0) {
+      members.put(
+          "formerRemovalAt", Instant.ofEpochMilli(trigger.getFormerRemovalMs()).toString());
+    }
     return members;
   }
 }

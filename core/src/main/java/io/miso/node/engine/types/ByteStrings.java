@@ -52,12 +52,17 @@ public final class ByteStrings {
   /** Returns JSON text in UTF-8. */
   public static byte[] json(JsonContent content) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (JsonGenerator json = JSON.createGenerator(bytes)) {
+    json(content, bytes);
+    return bytes.toByteArray();
+  }
+
+  /** Writes JSON text in UTF-8 to a stream that does no I/O. */
+  public static void json(JsonContent content, OutputStream out) {
+    try (JsonGenerator json = JSON.createGenerator(out)) {
       content.writeTo(json);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write JSON to memory", e);
     }
-    return bytes.toByteArray();
   }
 
   /** Copies an encoded value to a generator of {@link #json}. */
