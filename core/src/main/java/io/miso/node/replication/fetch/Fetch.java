@@ -6,7 +6,8 @@ import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents.Restored;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** One initial fetch. It ends with the first complete answer, the last answer or its deadline. Thread-safe. */
 final class Fetch {
@@ -16,6 +17,7 @@ final class Fetch {
   private final class Part implements Question {
     private final FetchTarget peer;
     private boolean responded;
+    private boolean hasAnswered;
     private boolean closed;
 
     private Part(FetchTarget peer) {
@@ -36,6 +38,7 @@ final class Fetch {
     public void answered(boolean complete) {
       synchronized (Fetch.this) {
         answers++;
+        hasAnswered = true;
         if (complete) {
           end(Restored.FOUND);
         }
@@ -56,6 +59,13 @@ final class Fetch {
     }
 
     @Override
+    public boolean isAwaited() {
+      synchronized (Fetch.this) {
+        return !over && !closed;
+      }
+    }
+
+    @Override
     public boolean isObsolete() {
       return over;
     }
@@ -67,7 +77,7 @@ final class Fetch {
   private final PeerEvents events;
   private final List<Part> parts;
   private final long timeoutAtMs;
-  private final BooleanSupplier needsAnswer;
+  private final Supplier<Stream<FetchTarget>> required;
   private long deadlineMs;
   private int open;
   private int answers;
@@ -79,7 +89,7 @@ final class Fetch {
    *
    * @param deadlineMs when every peer must have responded
    * @param timeoutAtMs when the fetch also stops waiting for deferred answers
-   * @param needsAnswer while it returns true, neither time ends the fetch
+   * @param required returns the peers whose answers the fetch awaits beyond both times
    */
   Fetch(
       ObjectKey object,
@@ -87,14 +97,14 @@ final class Fetch {
       List<FetchTarget> peers,
       long deadlineMs,
       long timeoutAtMs,
-      BooleanSupplier needsAnswer,
+      Supplier<Stream<FetchTarget>> required,
       FetchEnd end,
       PeerEvents events) {
     this.object = object;
     this.name = name;
     this.deadlineMs = deadlineMs;
     this.timeoutAtMs = timeoutAtMs;
-    this.needsAnswer = needsAnswer;
+    this.required = required;
     this.end = end;
     this.events = events;
     this.open = peers.size();
@@ -120,7 +130,7 @@ final class Fetch {
     if (over) {
       return;
     }
-    if (needsAnswer.getAsBoolean()) {
+    if (needsAnswer()) {
       deadlineMs += EXTENSION_MS;
       return;
     }
@@ -142,10 +152,17 @@ final class Fetch {
     }
   }
 
+  private boolean needsAnswer() {
+    return required
+        .get()
+        .anyMatch(
+            peer -> parts.stream().noneMatch(part -> part.hasAnswered && part.peer.equals(peer)));
+  }
+
   private synchronized void close(Part part) {
     if (!part.closed) {
       part.closed = true;
-      if (--open == 0 && (answers == parts.size() || !needsAnswer.getAsBoolean())) {
+      if (--open == 0 && (answers == parts.size() || !needsAnswer())) {
         end(anyLate ? Restored.TIMEOUT : Restored.NOTHING);
       }
     }

@@ -166,10 +166,13 @@ public final class Fetches {
         : neighbours.stream().anyMatch(peer -> peer.unfinishedScans.contains(function));
   }
 
-  /** A full heap here or a full disk there stops the transfer, and clients have to list and delete data to end that. */
   private boolean awaitsAny(Stream<FetchTarget> peers, String function) {
-    return !scope.heap().isFull()
-        && peers.anyMatch(peer -> !peer.isCaughtUp(function) && !peer.cannotSave);
+    return peers.anyMatch(peer -> awaits(peer, function));
+  }
+
+  /** A full heap here or a full disk there stops the transfer, and clients have to list and delete data to end that. */
+  private boolean awaits(FetchTarget peer, String function) {
+    return !scope.heap().isFull() && !peer.isCaughtUp(function) && !peer.cannotSave;
   }
 
   /** Returns the reachable nodes of this site and its parent that may have data of a function. */
@@ -223,7 +226,7 @@ public final class Fetches {
         selection.peers(),
         nowMs + selection.deadlineMs(),
         nowMs + Math.max(timeoutMs, selection.deadlineMs()),
-        () -> needsAnswer(object.function(), nowMs),
+        () -> requiredPeers(object.function(), nowMs),
         end,
         scope.events());
     deadlines.add(fetch);
@@ -232,13 +235,14 @@ public final class Fetches {
   }
 
   /**
-   * Returns true if a fetch must outlast its deadline. The peers did not wait for this node while it was offline, so its replica may be a deleted login. The scan that
+   * Returns the peers that a fetch awaits beyond its deadline. They did not wait for this node while it was offline, so its replica may be a deleted login. The scan that
    * is under way delays the answer, and can make a near peer seem far.
    */
-  private boolean needsAnswer(String function, long startMs) {
+  private Stream<FetchTarget> requiredPeers(String function, long startMs) {
     return scope.waitForNear().contains(function)
-        && scope.clock().steadyMillis() - startMs < MAX_CATCH_UP_WAIT_MS
-        && awaitsAny(sources(function).filter(peer -> !peer.isAcrossUplink), function);
+            && scope.clock().steadyMillis() - startMs < MAX_CATCH_UP_WAIT_MS
+        ? sources(function).filter(peer -> !peer.isAcrossUplink && awaits(peer, function))
+        : Stream.empty();
   }
 
   /** @param object null to select for any object of the function */

@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** The questions that were sent to one peer and have no answer yet. Each has a number that never repeats. */
@@ -127,6 +128,9 @@ final class OpenQuestions {
       if (nowMs - oldest.getValue().atMs() < Math.max(timeoutMs, maxRoundTripMs)) {
         break;
       }
+      if (isAnyAwaited(oldest.getKey(), oldest.getValue().count())) {
+        continue;
+      }
       all.remove();
       for (int i = 0; i < oldest.getValue().count(); i++) {
         Question question = open.remove(oldest.getKey() + i);
@@ -144,12 +148,18 @@ final class OpenQuestions {
       if (oldest.getKey() > checkedNumber) {
         break;
       }
-      if (!oldest.getValue().name().isEmpty()) {
+      if (!oldest.getValue().name().isEmpty() && !oldest.getValue().isAwaited()) {
         all.remove();
         oldest.getValue().unanswered();
       }
     }
     checkedNumber = lastNumber;
     checkedAtMs = nowMs;
+  }
+
+  private boolean isAnyAwaited(long first, int count) {
+    return LongStream.range(first, first + count)
+        .mapToObj(open::get)
+        .anyMatch(question -> question != null && question.isAwaited());
   }
 }

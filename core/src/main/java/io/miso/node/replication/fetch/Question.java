@@ -18,6 +18,11 @@ public interface Question {
   /** Reports that the peer has responded, and sends its answer later. */
   default void deferred() {}
 
+  /** Returns true while a caller waits for the answer, with a deadline of its own. */
+  default boolean isAwaited() {
+    return false;
+  }
+
   /** Returns true if the question need not be sent any more. */
   default boolean isObsolete() {
     return false;

@@ -32,6 +32,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -54,13 +55,14 @@ final class FetchesCoreTest {
   private final CompletableFuture<Void> firstRound = new CompletableFuture<>();
   private final Map<NodeId, FetchTarget> targets = new HashMap<>();
   private final List<String> ended = new ArrayList<>();
+  private final Set<String> waitForNear = new HashSet<>();
   private long nowMs;
   private long timerMs;
   private @Nullable Runnable timer;
   private final Fetches fetches = new Fetches(
       new Fetches.Scope(
           SETTINGS,
-          Set.of(),
+          waitForNear,
           () -> nowMs,
           () -> view,
           new FunctionDirectory(TestNodes.id(1)).topology(),
@@ -254,6 +256,40 @@ final class FetchesCoreTest {
 
     assertThat(ended).containsExactly("a unanswered");
     assertThat(fetches.needsNoPeer("f", RestoreMode.ALWAYS)).isTrue();
+  }
+
+  @Test
+  void fetchOfALogin_endsWithAVeryLateAnswer_beforeTheCatchUp() throws Exception {
+    waitForNear.add("f");
+    Remote two = remote(2);
+    fetch("login");
+    long question = two.last().getFirst();
+    pass(20_000);
+    two.peer.tick(nowMs, false);
+    assertThat(ended).isEmpty();
+
+    two.peer.take(
+        PeerFrame.newBuilder()
+            .setFetchAnswer(FetchAnswer.newBuilder().setFirst(question))
+            .build(),
+        nowMs);
+
+    assertThat(ended).containsExactly("login");
+  }
+
+  @Test
+  void fetchOfALogin_endsWithTheRemainingPeersAnswer_beforeTheCatchUp() throws Exception {
+    waitForNear.add("f");
+    Remote two = remote(2);
+    Remote three = remote(3);
+    fetch("login");
+    three.peer.streamLost();
+    pass(2_000);
+    assertThat(ended).isEmpty();
+
+    two.answer(FetchAnswer.newBuilder());
+
+    assertThat(ended).containsExactly("login");
   }
 
   @Test
