@@ -52,12 +52,16 @@ public final class Dialling {
 
   /** Handles a discovered candidate. */
   public void found(Candidate candidate, boolean configured) {
+    note(candidate, configured, !configured);
+  }
+
+  private void note(Candidate candidate, boolean configured, boolean mayWait) {
     if (candidate.id().filter(id -> id.equals(self) || streams.connected(id)).isPresent()
         || (streams.full() && !configured)) {
       return;
     }
     boolean waits =
-        !configured && candidate.id().filter(id -> id.compareTo(self) < 0).isPresent();
+        mayWait && candidate.id().filter(id -> id.compareTo(self) < 0).isPresent();
     for (Seed address : candidate.addresses()) {
       book.note(address, candidate.id(), configured)
           .ifPresent(waits ? this::awaitStream : this::dial);
@@ -66,10 +70,22 @@ public final class Dialling {
 
   /** Handles the nodes that a peer has reported. */
   public void introduced(KnownNodes nodes) {
+    note(nodes, true);
+  }
+
+  /** Dials the peers of the previous start at once. They may be backing off, or not know this node's new address. */
+  void remembered(KnownNodes nodes) {
+    note(nodes, false);
+  }
+
+  private void note(KnownNodes nodes, boolean mayWait) {
     for (NodeAddress node : nodes.getNodesList()) {
       if (node.getNodeId().size() == 16 && !node.getHost().isEmpty() && node.getPort() > 0) {
         Seed address = new Seed(node.getHost(), node.getPort());
-        found(new Candidate(Optional.of(NodeId.of(node.getNodeId())), List.of(address)), false);
+        note(
+            new Candidate(Optional.of(NodeId.of(node.getNodeId())), List.of(address)),
+            false,
+            mayWait);
       }
     }
   }

@@ -92,7 +92,7 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
     later("first round", settings.restore().firstRoundTimeout(), this::firstRoundTimedOut);
     later("no peer yet", settings.discovery().noPeerNotice(), this::noPeerYet);
     runner.tellEvery("look", settings.discovery().interval(), NodesCore::lookAgain);
-    dialling.introduced(scope.before());
+    dialling.remembered(scope.before());
     later("those of before", PATIENCE_WITH_OLD_ADDRESSES, () -> dialling.settled(scope.before()));
     look(true);
   }

@@ -3,6 +3,8 @@ package io.miso.node.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.grpc.replication.v1.Goodbye;
+import io.miso.grpc.replication.v1.KnownNodes;
+import io.miso.grpc.replication.v1.NodeAddress;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.PeerFrame.FrameCase;
 import io.miso.node.ExpectedLog;
@@ -79,6 +81,18 @@ final class MembershipCoreTest {
 
     assertThat(stream.wire.sent).isEmpty();
     assertThat(effects).containsExactly("dial " + SEED, "attach node-9", "introduce 1");
+  }
+
+  @Test
+  void peerOfThePreviousStart_isDialledAtOnce_althoughItHasPrecedence() {
+    dialling.remembered(KnownNodes.newBuilder()
+        .addNodes(NodeAddress.newBuilder()
+            .setNodeId(TestNodes.id(1).toBytes())
+            .setHost(SEED.host())
+            .setPort(SEED.port()))
+        .build());
+
+    assertThat(effects).containsExactly("dial " + SEED);
   }
 
   @Test
