@@ -78,6 +78,7 @@ public final class MisoNode implements AutoCloseable, DatabaseHost, LocalNode {
   private final AttachedServers attached;
   private final Farewell farewell;
   private final StopGuard stopGuard;
+  private final HandOverCheckpoint checkpoint;
   private final HealthMonitor health;
   private final OpenClients clients;
   private final ShutdownHook hook;
@@ -111,6 +112,7 @@ public final class MisoNode implements AutoCloseable, DatabaseHost, LocalNode {
     this.attached = operations.attached();
     this.farewell = new Farewell(lives, operations);
     this.stopGuard = new StopGuard(lives);
+    this.checkpoint = new HandOverCheckpoint(lives);
     this.health = new HealthMonitor(system, lives);
     this.clients = new OpenClients(embedded);
     this.hook = new ShutdownHook(this::close, stopped);
@@ -517,15 +519,17 @@ public final class MisoNode implements AutoCloseable, DatabaseHost, LocalNode {
   /**
    * Returns the address of a node that is waiting to take over this node's data directory
    * ({@code miso.storage.take-over}); empty if there is none. While a handover would interrupt a
-   * function with failover, the result is empty too, and that node is asked to keep waiting.
+   * function with failover, or leave a long journal to replay, the result is empty too, and that node is asked to keep waiting.
    */
   public Optional<Address> wantedBy() {
     Optional<Address> successor = handOver.wantedBy();
-    if (successor.isPresent() && stopGuard.mustStay()) {
-      handOver.postpone();
-      return Optional.empty();
+    if (successor.isEmpty() || stopGuard.mustStay()) {
+      checkpoint.reset();
+    } else if (checkpoint.advance()) {
+      return successor;
     }
-    return successor;
+    successor.ifPresent(waiting -> handOver.postpone());
+    return Optional.empty();
   }
 
   /**

@@ -715,6 +715,23 @@ public final class Storage implements AutoCloseable {
     }
   }
 
+  /** Starts to replace a long journal with checkpoints between the commits, so that the next start replays only later changes. */
+  public void shortenJournal() {
+    synchronized (writer) {
+      if (journal.isWorthClearing()) {
+        journal.retireEntries();
+      }
+    }
+    checkpointSoon();
+  }
+
+  /** Returns true until the work of {@link #shortenJournal} is done, unless the node cannot write. */
+  public boolean isShorteningJournal() {
+    synchronized (writer) {
+      return !closed && fault == null && journal.hasRetiredEntries();
+    }
+  }
+
   /** Checkpoints as many replicas as time allows, so that the next start has less to replay. */
   void drain(BooleanSupplier hasTime) throws IOException {
     boolean more = true;

@@ -145,7 +145,9 @@ final class StoreWriter {
         life.index.refillDamageExamples();
       }
       int dirty = dirtyReplicas();
-      if (journal.isFull() || journal.isWasteful(this::checkpointBytes)) {
+      if (journal.isFull()
+          || journal.hasRetiredEntries()
+          || journal.isWasteful(this::checkpointBytes)) {
         shorten(journal.youngStart());
       } else if (journal.isCrowded(dirty)) {
         return checkpoint(journal.youngStart());

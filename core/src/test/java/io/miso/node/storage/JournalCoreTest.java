@@ -185,6 +185,28 @@ final class JournalCoreTest {
     assertThat(disk.states()).containsEntry(COUNTER, node.state(COUNTER));
   }
 
+  @Test
+  void shortenedJournal_keepsNoEarlierEntry_andLosesNoLaterWrite() throws IOException {
+    NodeOnStorage node = new NodeOnStorage(disk.mount());
+    IntStream.range(0, 500).forEach(i -> node.add(counter("device-" + i), 1));
+    node.storage.commit();
+
+    node.storage.shortenJournal();
+    assertThat(node.storage.isShorteningJournal()).isTrue();
+    int writes = 0;
+    for (; writes < 10 && node.storage.isShorteningJournal(); writes++) {
+      var unused = node.storage.maintain();
+      node.add(COUNTER, 1);
+      node.storage.commit(() -> 0);
+    }
+
+    assertThat(node.storage.isShorteningJournal()).isFalse();
+    assertThat(journalEntries()).isEqualTo(writes);
+    NodeOnStorage next = new NodeOnStorage(disk.mount());
+    assertThat(next.value(counter("device-7"))).isEqualTo(1);
+    assertThat(next.value(COUNTER)).isEqualTo(writes);
+  }
+
   private int journalEntries() throws IOException {
     KeyValueStore store = DiskStore.open(disk.copied().mount());
     return Scans.page(store, Keys.entries(0, Long.MAX_VALUE), 100).entries().size();

@@ -72,6 +72,9 @@ public final class Journal {
   private long youngDeletedBytes;
   private volatile boolean overdue;
 
+  /** The entries before this position are to be deleted, however small the journal is. */
+  private long retiredBefore;
+
   /** True during a peer's scan or a client's bulk load. Checkpoints then wait until the burst limit, so that they do not compete for the CPU. */
   private boolean isInBurst;
 
@@ -119,6 +122,15 @@ public final class Journal {
 
   public void setBurst(boolean inBurst) {
     isInBurst = inBurst;
+  }
+
+  /** Marks all present entries for deletion. */
+  public void retireEntries() {
+    retiredBefore = next;
+  }
+
+  public boolean hasRetiredEntries() {
+    return first < retiredBefore;
   }
 
   /** Returns true if the old half has to be deleted. */
