@@ -131,7 +131,7 @@ def test_nothing_is_sent_after_a_long_sleep_until_the_connection_has_answered(al
 def test_pauses_grow_to_three_seconds() -> None:
     line = Line()
     pauses = []
-    for _ in range(12):
+    for _ in range(50):
         assert line.engine.dials(line.now)
         line.engine.broke("refused", line.now)
         due = line.engine.due(line.now)
@@ -139,6 +139,7 @@ def test_pauses_grow_to_three_seconds() -> None:
         assert not line.engine.dials(line.now)
         line.now = due
     assert 0.02 < pauses[0] < 0.06
+    assert all(pause < 0.06 + sum(pauses[:index]) / 5 for index, pause in enumerate(pauses))
     assert 1.5 <= pauses[-1] <= 3
 
 

@@ -257,12 +257,12 @@ testBoth("an operation that is larger than a frame is refused alone", ({ connect
 
 testBoth("pauses between attempts grow to three seconds and begin anew after a welcome", ({ welcome }) => {
   const core = coreWith();
-  const pauses = Array.from({ length: 10 }, () => {
+  const pauses = Array.from({ length: 50 }, () => {
     core.hello(0);
     core.lost("refused", 0);
     return core.nextTick(0);
   });
-  assert.deepEqual(pauses.slice(0, 3), [25, 50, 100]);
+  assert.deepEqual(pauses.slice(0, 3).map(Number).map(Math.floor), [25, 27, 30]);
   assert.equal(pauses.at(-1), 1_500); // half of the longest one, as the dice fell
   core.hello(0);
   core.received(welcome, 0);

@@ -25,6 +25,9 @@ _PATH = "/miso.session.v1.SessionService/Open"
 _SHORTEST_PAUSE = 0.05
 _LONGEST_PAUSE = 3.0
 
+# A pause stays near a tenth of the outage so far, and so adds little to it.
+_PAUSE_GROWTH = 1.1
+
 #: While a node is away that said it comes back: the functions of one machine are few.
 _LONGEST_WHILE_EXPECTED = 0.25
 
@@ -291,7 +294,7 @@ class Engine:
             self.end(CLOSED, now)
         longest = _LONGEST_WHILE_EXPECTED if self._session.is_expected else _LONGEST_PAUSE
         self._dial_at = now + min(self._pause, longest) * random.uniform(0.5, 1)
-        self._pause = min(2 * self._pause, _LONGEST_PAUSE)
+        self._pause = min(_PAUSE_GROWTH * self._pause, _LONGEST_PAUSE)
 
     def output(self, now: float) -> bytes:
         """What to send next; to be asked again once that has left."""

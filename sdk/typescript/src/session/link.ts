@@ -25,7 +25,8 @@ const LONGEST_PAUSE_MS = 3_000;
 /** While a node is away that said it comes back: the functions of one machine are few, and wait for it. */
 const LONGEST_WHILE_EXPECTED_MS = 250;
 
-const MOST_DOUBLINGS = 10;
+/** A pause stays near a tenth of the outage so far, and so adds little to it. */
+const PAUSE_GROWTH = 1.1;
 
 /** Whether there is a stream, when the next one is opened, and what becomes of operations meanwhile. */
 export class Link {
@@ -89,9 +90,9 @@ export class Link {
     }
     this.state = this.isExpected ? "connecting" : AFTER_LOSS[this.state];
     this.reason = reason;
-    // Each pause is up to twice the one before, and spread, so that many clients do not come at once.
+    // The jitter keeps clients from reconnecting all at once.
     const longest = this.isExpected ? LONGEST_WHILE_EXPECTED_MS : LONGEST_PAUSE_MS;
-    const full = Math.min(SHORTEST_PAUSE_MS * 2 ** Math.min(this.failures, MOST_DOUBLINGS), longest);
+    const full = Math.min(SHORTEST_PAUSE_MS * PAUSE_GROWTH ** this.failures, longest);
     this.nextAt = now + full * (0.5 + this.random() / 2);
     this.failures++;
   }

@@ -157,11 +157,12 @@ final class Connection {
   /** Capped exponential backoff, with jitter so that clients do not reconnect all at once. */
   static final class Backoff {
 
-    private static final int MOST_DOUBLINGS = 20;
+    /** A pause stays near a tenth of the outage so far, and so adds little to it. */
+    private static final double GROWTH = 1.1;
 
     private final Duration shortest;
     private final RandomGenerator random;
-    private int attempts;
+    private long attempts;
 
     Backoff(Duration shortest, RandomGenerator random) {
       this.shortest = shortest;
@@ -170,8 +171,9 @@ final class Connection {
 
     /** Returns a random delay between half of the current backoff and all of it. */
     Duration next(Duration longest) {
-      int doublings = Math.min(attempts++, MOST_DOUBLINGS);
-      long full = Math.min(shortest.toNanos() << doublings, longest.toNanos());
+      long full = (long)
+          Math.min((double) shortest.toNanos() * Math.pow(GROWTH, (double) attempts++), (double)
+              longest.toNanos());
       return Duration.ofNanos(full / 2 + random.nextLong(full / 2 + 1));
     }
 

@@ -17,15 +17,18 @@ final class BackoffTest {
   private final Backoff backoff = new Backoff(Duration.ofMillis(50), new SplittableRandom(SEED));
 
   @Test
-  void pauses_doubleUpToTheCapAndAreSpreadOverTheirUpperHalf() {
+  void pauses_addLittleToAnOutage_andAreSpreadBelowTheCap() {
     List<Duration> pauses =
         IntStream.range(0, 100).mapToObj(i -> backoff.next(LONGEST)).toList();
 
-    for (int i = 0; i < pauses.size(); i++) {
-      long fullMs = Math.min(50L << Math.min(i, 10), 3_000);
-      assertThat(pauses.get(i)).isBetween(Duration.ofMillis(fullMs / 2), Duration.ofMillis(fullMs));
+    Duration outage = Duration.ZERO;
+    for (Duration pause : pauses) {
+      assertThat(pause).isBetween(Duration.ofMillis(25), outage.dividedBy(5).plusMillis(50));
+      outage = outage.plus(pause);
     }
-    assertThat(pauses.stream().skip(10).distinct().count()).isGreaterThan(50);
+    assertThat(pauses.subList(50, 100))
+        .doesNotHaveDuplicates()
+        .allSatisfy(pause -> assertThat(pause).isBetween(LONGEST.dividedBy(2), LONGEST));
   }
 
   @Test
