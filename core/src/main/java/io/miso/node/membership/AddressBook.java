@@ -147,6 +147,10 @@ public final class AddressBook {
         .toList();
   }
 
+  List<Seed> beingDialled() {
+    return entries.values().stream().filter(entry -> entry.dialling).map(Entry::address).toList();
+  }
+
   List<Seed> configuredAddressesOf(NodeId id) {
     return addressesOf(id).stream().filter(address -> configured(address)).toList();
   }

@@ -1,5 +1,8 @@
 package io.miso.node.membership;
 
+import io.miso.node.replication.stream.PeerIdentity;
+import java.util.Set;
+import java.util.HashSet;
 import io.miso.grpc.replication.v1.KnownNodes;
 import io.miso.grpc.replication.v1.NodeAddress;
 import io.miso.node.identity.NodeId;
@@ -39,6 +42,10 @@ public final class Dialling {
   private final FirstRound firstRound;
   private final PeerStreams streams;
   private final Effects effects;
+
+  /** The remembered addresses whose first dial has neither failed nor led to a stream that has lasted. */
+  private final Set<Seed> firstDials = new HashSet<>();
+
   private boolean leaving;
 
   public Dialling(
@@ -76,6 +83,16 @@ public final class Dialling {
   /** Dials the peers of the previous start at once. They may be backing off, or not know this node's new address. */
   void remembered(KnownNodes nodes) {
     note(nodes, false);
+    firstDials.addAll(book.beingDialled());
+  }
+
+  /**
+   * Returns true if this node's first dial goes before a stream that the peer has opened. The calls that have waited for the start would be unconfirmed
+   * if that stream replaced theirs. After a handover, it may also lead through the old daemon, and end with it.
+   */
+  boolean goesBeforeStreamOf(PeerIdentity peer) {
+    return firstDials.contains(peer.address())
+        && streams.peer(peer.id()).map(connected -> connected.incarnation() == peer.incarnation()).orElseGet(firstRound::followsHandover);
   }
 
   private void note(KnownNodes nodes, boolean mayWait) {
@@ -111,6 +128,7 @@ public final class Dialling {
   /** Resets the backoff of a node whose stream has stayed open for a while. */
   void lasted(NodeId id) {
     book.lasted(id);
+    book.addressesOf(id).forEach(firstDials::remove);
   }
 
   /** Records the address that a node advertises. */
@@ -121,12 +139,14 @@ public final class Dialling {
   /** Records that the dial reached a node that keeps another stream to this one. */
   void duplicate(Seed address, NodeId id) {
     book.duplicate(address, id);
+    firstDials.remove(address);
     firstRound.settled(address);
   }
 
   /** Marks an address as this node's own. */
   void isSelf(Seed address) {
     book.isSelf(address);
+    firstDials.remove(address);
     firstRound.settled(address);
   }
 
@@ -168,6 +188,7 @@ public final class Dialling {
   }
 
   private void again(Seed address) {
+    firstDials.remove(address);
     if (!leaving) {
       book.failed(address).ifPresent(delay -> effects.dialLater(address, delay));
     }

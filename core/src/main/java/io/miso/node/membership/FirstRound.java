@@ -20,6 +20,7 @@ public final class FirstRound {
   private int looks;
   private volatile boolean isInconclusive;
   private Set<String> upToDate = Set.of();
+  private boolean followsHandover;
 
   /** Returns a stage that completes when the round ends. It never fails. */
   public CompletionStage<Void> over() {
@@ -48,6 +49,11 @@ public final class FirstRound {
    */
   public void areUpToDate(Set<String> functions) {
     upToDate = Set.copyOf(functions);
+    followsHandover = true;
+  }
+
+  boolean followsHandover() {
+    return followsHandover;
   }
 
   public boolean isOver() {

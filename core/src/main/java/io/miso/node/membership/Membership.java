@@ -236,6 +236,10 @@ public final class Membership {
     Seed dialled = streams.dialledAddress(link).orElse(null);
     if (dialled != null) {
       dialling.answered(dialled, peer.id());
+    } else if (dialling.goesBeforeStreamOf(peer)) {
+      streams.refuse(link);
+      link.end(Frames.goodbye(Goodbye.Reason.NOT_READY, "the node has started, and opens the stream itself"));
+      return;
     }
     Admission admission = streams.admit(link, peer, accepted.stream(), accepted.process());
     if (admission == Admission.COPIED_ID) {

@@ -1,5 +1,6 @@
 package io.miso.node.membership;
 
+import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.grpc.replication.v1.Goodbye;
@@ -84,15 +85,45 @@ final class MembershipCoreTest {
   }
 
   @Test
-  void peerOfThePreviousStart_isDialledAtOnce_althoughItHasPrecedence() {
-    dialling.remembered(KnownNodes.newBuilder()
-        .addNodes(NodeAddress.newBuilder()
-            .setNodeId(TestNodes.id(1).toBytes())
-            .setHost(SEED.host())
-            .setPort(SEED.port()))
-        .build());
+  void peerOfThePreviousStart_isDialledAtOnce_andCannotReplaceTheYoungStream() {
+    Seed address = rememberLowerPeer();
+    new Stream(address).first(hello(1, 0));
 
-    assertThat(effects).containsExactly("dial " + SEED);
+    assertThat(answerToLowerPeer().getGoodbye().getReason()).isEqualTo(Goodbye.Reason.NOT_READY);
+    assertThat(effects).containsExactly("dial " + address, "attach node-1", "introduce 1");
+
+    dialling.lasted(TestNodes.id(1));
+    assertThat(answerToLowerPeer().hasHello()).isTrue();
+  }
+
+  @Test
+  void afterARestart_aPeersStreamIsAccepted_ifItComesFirst() {
+    rememberLowerPeer();
+
+    assertThat(answerToLowerPeer().hasHello()).isTrue();
+  }
+
+  @Test
+  void afterAHandover_aPeersStreamIsAccepted_onlyIfTheOwnDialHasFailed() {
+    firstRound.areUpToDate(Set.of());
+    Stream own = new Stream(rememberLowerPeer());
+    assertThat(answerToLowerPeer().getGoodbye().getReason()).isEqualTo(Goodbye.Reason.NOT_READY);
+
+    membership.ended(own.link, null);
+
+    assertThat(answerToLowerPeer().hasHello()).isTrue();
+  }
+
+  private Seed rememberLowerPeer() {
+    Seed address = new Seed("10.0.0.1", 5001);
+    dialling.remembered(KnownNodes.newBuilder().addNodes(NodeAddress.newBuilder().setNodeId(TestNodes.id(1).toBytes()).setHost(address.host()).setPort(address.port())).build());
+    return address;
+  }
+
+  private PeerFrame answerToLowerPeer() {
+    Stream stream = new Stream(null);
+    stream.first(hello(1, 1));
+    return stream.wire.sent.get(0);
   }
 
   @Test
