@@ -214,6 +214,10 @@ public final class Dialling {
     return entry != null && entry.reportable();
   }
 
+  boolean followsHandover() {
+    return firstRound.followsHandover();
+  }
+
   boolean known(Seed address) {
     return book.get(address) != null;
   }

@@ -52,6 +52,11 @@ public final class FirstRound {
     followsHandover = true;
   }
 
+  void forgetHandover() {
+    followsHandover = false;
+  }
+
+  /** Returns true if this node has recently taken over its data directory. */
   boolean followsHandover() {
     return followsHandover;
   }

@@ -135,6 +135,10 @@ public final class Membership {
         effects.nodeIdIsCopied();
       }
       link.close();
+    } else if (verdict instanceof Verdict.Original && dialling.followsHandover()) {
+      // The old daemon may have discovered this address before it handed over. A real original
+      // dials again.
+      refusals.postpone(link);
     } else if (verdict instanceof Verdict.Original) {
       link.end(Frames.goodbye(Goodbye.Reason.NOT_READY, "the node takes a new id"));
       effects.nodeIdIsCopied();

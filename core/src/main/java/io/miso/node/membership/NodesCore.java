@@ -36,6 +36,9 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
    */
   private static final Duration PATIENCE_WITH_OLD_ADDRESSES = Duration.ofSeconds(3);
 
+  /** How long after a handover a dial of the old daemon may still arrive. */
+  private static final Duration PREDECESSORS_DIALS = Duration.ofMinutes(1);
+
   private final OverlayScope scope;
   private final Runner<Consumer<NodesCore>> runner;
   private final Handshake handshake;
@@ -94,6 +97,9 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
     runner.tellEvery("look", settings.discovery().interval(), NodesCore::lookAgain);
     dialling.remembered(scope.before());
     later("those of before", PATIENCE_WITH_OLD_ADDRESSES, () -> dialling.settled(scope.before()));
+    if (scope.firstRound().followsHandover()) {
+      later("handover", PREDECESSORS_DIALS, scope.firstRound()::forgetHandover);
+    }
     look(true);
   }
 

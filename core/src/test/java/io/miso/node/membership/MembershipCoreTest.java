@@ -114,6 +114,18 @@ final class MembershipCoreTest {
     assertThat(answerToLowerPeer().hasHello()).isTrue();
   }
 
+  @Test
+  void afterAHandover_theOldDaemonsDial_doesNotMakeThisNodeACopy() {
+    PeerFrame older = new Handshake(SELF, 0, 9, SETTINGS, () -> 3_600_000).hello(SEED, 1);
+    firstRound.areUpToDate(Set.of());
+    new Stream(null).first(older);
+    assertThat(effects).isEmpty();
+
+    firstRound.forgetHandover();
+    new Stream(null).first(older);
+    assertThat(effects).as("the change of the id").hasSize(1);
+  }
+
   private Seed rememberLowerPeer() {
     Seed address = new Seed("10.0.0.1", 5001);
     dialling.remembered(KnownNodes.newBuilder().addNodes(NodeAddress.newBuilder().setNodeId(TestNodes.id(1).toBytes()).setHost(address.host()).setPort(address.port())).build());
