@@ -559,8 +559,8 @@ public final class MisoNode implements AutoCloseable, DatabaseHost, LocalNode {
     }
     handOver
         .begin(successor, listening::unbind)
-        .thenCompose(begun -> {
-          var unusedMoving = services.moveOut();
+        .thenCompose(begun -> moveSessionsOut(mayRelay))
+        .thenCompose(moved -> {
           var unused = farewell.said();
           return farewell.within(
               "closing connections",
@@ -576,6 +576,17 @@ public final class MisoNode implements AutoCloseable, DatabaseHost, LocalNode {
         })
         .toCompletableFuture()
         .join();
+  }
+
+  /** Completes once the peer streams may close, which carry the answers to relayed calls. */
+  private CompletionStage<Done> moveSessionsOut(boolean mayRelay) {
+    CompletionStage<Void> moved = services.moveOut();
+    if (!mayRelay) {
+      return CompletableFuture.completedStage(Done.getInstance());
+    }
+    return farewell
+        .within("finishing client requests", MOVE_TIMEOUT, moved)
+        .thenCompose(done -> farewell.within("finishing relayed calls", MOVE_TIMEOUT, operations.batches().settled()));
   }
 
   /**
