@@ -299,11 +299,11 @@ final class FailoverSimTest {
       nodes.call(
           nodes.awaitCopies(0),
           "EVAL \"for i = 1, 30 do redis.call('SET', i, string.rep('x', 60000)) end return 1\" 0");
-      nodes.restart(1, Map.of("miso.failover.witness", false));
       nodes
           .cluster
           .network()
           .delay(nodes.cluster.node(1), nodes.cluster.node(0), Duration.ofMillis(200));
+      nodes.restart(1, Map.of("miso.failover.witness", false));
       nodes.await(
           "the first page", () -> nodes.cluster.node(1).copies(FailoverCluster.FUNCTION) > 0);
       nodes.cluster.disk(1).stall();
