@@ -42,7 +42,12 @@ class Voters(Cluster):
         """Waits until all nodes see exactly the configured voters voting."""
 
         def all_vote(name: str) -> bool:
-            voters = self._status(name)["voters"]
+            try:
+                voters = self._status(name)["voters"]
+            except ConnectionResetError:
+                # A cold JVM on an overloaded machine can miss a timeout of its HTTP server.
+                print(f"{name} has reset a connection to its management port")
+                return False
             states = {node["name"]: node["state"] for node in voters["nodes"]}
             return not voters["fault"] and states == dict.fromkeys(self.voting, "voting")
 

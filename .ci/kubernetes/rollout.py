@@ -1,5 +1,6 @@
 """Compares a rollout with a failover, and the outage after a kill with the daemon's start."""
 
+import http.client
 import itertools
 import json
 import os
@@ -8,7 +9,7 @@ import socket
 import subprocess
 import sys
 import time
-from contextlib import ExitStack
+from contextlib import ExitStack, closing
 from pathlib import Path
 
 from applications import redis
@@ -114,6 +115,13 @@ def has_open_port(machine: str, address: str) -> bool:
         return probe.connect_ex((address, 5001)) == 0
 
 
+def is_ready(machine: str, address: str) -> bool:
+    with closing(http.client.HTTPConnection(address, 8558, timeout=30)) as management:
+        inside(machine, management.connect)
+        management.request("GET", "/ready")
+        return management.getresponse().status == http.HTTPStatus.OK
+
+
 def kill_daemon(machine: str) -> float:
     """Returns the outage of the machine's functions, as a multiple of that of the daemon's port."""
     address = pod_address(machine)
@@ -124,6 +132,8 @@ def kill_daemon(machine: str) -> float:
     seconds_until(lambda: not has_open_port(machine, address), "the port closes")
     seconds_until(lambda: has_open_port(machine, address), "the port opens", pause=0.05)
     opened = time.time()
+    seconds_until(lambda: is_ready(machine, address), "the daemon is ready", pause=0.1)
+    print(f"kill: the daemon is ready after {time.time() - since:.2f} s")
     await_calls(MACHINES)
     served = {name: successes(machine, name, opened)[0] - since for name in FUNCTIONS}
     print(f"kill: the port is open after {opened - since:.2f} s")
