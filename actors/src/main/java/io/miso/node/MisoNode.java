@@ -586,7 +586,8 @@ public final class MisoNode implements AutoCloseable, DatabaseHost, LocalNode {
     }
     return farewell
         .within("finishing client requests", MOVE_TIMEOUT, moved)
-        .thenCompose(done -> farewell.within("finishing relayed calls", MOVE_TIMEOUT, operations.batches().settled()));
+        .thenCompose(done -> farewell.within(
+            "finishing relayed calls", MOVE_TIMEOUT, operations.batches().settled()));
   }
 
   /**

@@ -148,7 +148,10 @@ public final class AddressBook {
   }
 
   List<Seed> beingDialled() {
-    return entries.values().stream().filter(entry -> entry.dialling).map(Entry::address).toList();
+    return entries.values().stream()
+        .filter(entry -> entry.dialling)
+        .map(Entry::address)
+        .toList();
   }
 
   List<Seed> configuredAddressesOf(NodeId id) {

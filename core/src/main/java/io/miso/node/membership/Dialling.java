@@ -1,16 +1,16 @@
 package io.miso.node.membership;
 
-import io.miso.node.replication.stream.PeerIdentity;
-import java.util.Set;
-import java.util.HashSet;
 import io.miso.grpc.replication.v1.KnownNodes;
 import io.miso.grpc.replication.v1.NodeAddress;
 import io.miso.node.identity.NodeId;
 import io.miso.node.membership.PeerFinder.Candidate;
+import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.settings.NodeSettings.Seed;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,7 +92,10 @@ public final class Dialling {
    */
   boolean goesBeforeStreamOf(PeerIdentity peer) {
     return firstDials.contains(peer.address())
-        && streams.peer(peer.id()).map(connected -> connected.incarnation() == peer.incarnation()).orElseGet(firstRound::followsHandover);
+        && streams
+            .peer(peer.id())
+            .map(connected -> connected.incarnation() == peer.incarnation())
+            .orElseGet(firstRound::followsHandover);
   }
 
   private void note(KnownNodes nodes, boolean mayWait) {

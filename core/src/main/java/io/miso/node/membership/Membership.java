@@ -242,7 +242,8 @@ public final class Membership {
       dialling.answered(dialled, peer.id());
     } else if (dialling.goesBeforeStreamOf(peer)) {
       streams.refuse(link);
-      link.end(Frames.goodbye(Goodbye.Reason.NOT_READY, "the node has started, and opens the stream itself"));
+      link.end(Frames.goodbye(
+          Goodbye.Reason.NOT_READY, "the node has started, and opens the stream itself"));
       return;
     }
     Admission admission = streams.admit(link, peer, accepted.stream(), accepted.process());

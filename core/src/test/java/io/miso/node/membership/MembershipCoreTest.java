@@ -1,6 +1,5 @@
 package io.miso.node.membership;
 
-import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.grpc.replication.v1.Goodbye;
@@ -29,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -128,7 +128,12 @@ final class MembershipCoreTest {
 
   private Seed rememberLowerPeer() {
     Seed address = new Seed("10.0.0.1", 5001);
-    dialling.remembered(KnownNodes.newBuilder().addNodes(NodeAddress.newBuilder().setNodeId(TestNodes.id(1).toBytes()).setHost(address.host()).setPort(address.port())).build());
+    dialling.remembered(KnownNodes.newBuilder()
+        .addNodes(NodeAddress.newBuilder()
+            .setNodeId(TestNodes.id(1).toBytes())
+            .setHost(address.host())
+            .setPort(address.port()))
+        .build());
     return address;
   }
 
