@@ -175,7 +175,7 @@ public record NodeAssembly(
         current,
         history,
         new StreamedRows(),
-        new FirstRound(),
+        FirstRound.afterIdChange(),
         limits,
         heap,
         events,

@@ -82,6 +82,11 @@ public final class Dialling {
 
   /** Dials the peers of the previous start at once. They may be backing off, or not know this node's new address. */
   void remembered(KnownNodes nodes) {
+    if (firstRound.followsIdChange()) {
+      // These peers may be the losing side of a partition, and know only their own removal marks.
+      introduced(nodes);
+      return;
+    }
     note(nodes, false);
     firstDials.addAll(book.beingDialled());
   }

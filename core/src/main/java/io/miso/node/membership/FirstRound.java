@@ -21,6 +21,18 @@ public final class FirstRound {
   private volatile boolean isInconclusive;
   private Set<String> upToDate = Set.of();
   private boolean followsHandover;
+  private boolean followsIdChange;
+
+  /** Returns the round of a running node that has taken a new id. */
+  public static FirstRound afterIdChange() {
+    FirstRound round = new FirstRound();
+    round.followsIdChange = true;
+    return round;
+  }
+
+  boolean followsIdChange() {
+    return followsIdChange;
+  }
 
   /** Returns a stage that completes when the round ends. It never fails. */
   public CompletionStage<Void> over() {
