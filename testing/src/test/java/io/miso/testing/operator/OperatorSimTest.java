@@ -23,13 +23,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class OperatorSimTest {
   private static final String ACTIONS = System.getProperty("miso.actions", "");
   private static final int MIN_REQUIRED_WRITES = 20;
+  private static final int CASES = Effort.of("miso.cases", 8, 60);
 
-  /** A seed takes long, so extra seeds replace half of the fixed ones. */
-  private static final int CASES =
-      Effort.of("miso.cases", Long.getLong("miso.extra-seeds") == null ? 8 : 4, 60);
-
+  /** A seed takes long, so there are only half as many extra seeds as fixed ones. */
   static LongStream seeds() {
-    return SeededCases.seeds(CASES);
+    LongStream shared = SeededCases.seeds(CASES / 2);
+    return Long.getLong("miso.seed") == null
+        ? LongStream.concat(LongStream.rangeClosed(1, CASES), shared).distinct()
+        : shared;
   }
 
   @ParameterizedTest(name = "seed {0}")
