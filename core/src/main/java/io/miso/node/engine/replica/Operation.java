@@ -176,7 +176,12 @@ public interface Operation {
 
     @Override
     default boolean onlyWrites() {
-      return updates().size() == stepList().size();
+      for (Step step : stepList()) {
+        if (!(step instanceof Step.Change)) {
+          return false;
+        }
+      }
+      return true;
     }
 
     @Override
