@@ -9,7 +9,7 @@ import { MAX_SECONDS } from "./times";
 /** One page of a range. */
 export interface RangePage {
   readonly elements: Value[];
-  /** Where the range continues; `undefined` at its end. */
+  /** The bound of the next page, or `undefined` if this page is the last. */
   readonly next: WireValue | undefined;
 }
 
