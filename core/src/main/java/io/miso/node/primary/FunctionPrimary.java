@@ -327,12 +327,15 @@ final class FunctionPrimary implements Role {
     if (!core.isInDoubt() || open.cause() != Start.Cause.OTHER) {
       return Optional.empty();
     }
+    // Without a peer, a node whose peers were all removed cannot tell whether it is a clone.
+    boolean needsPeer = !core.hasHeardAPeer() && !primaries.isAlone(function);
     return core
         .nodesWithout(link -> link.hasListedNodes && open.isPrepared(link), assignment)
         .stream()
         .findFirst()
         .map(peer -> "may run on a restored or copied data directory, and waits for node " + peer
-            + "; if that node is down, run " + Start.forceCommand(host, assignment));
+            + "; if that node is down, run " + Start.forceCommand(host, assignment))
+        .or(() -> needsPeer ? Optional.of(Start.noPeerHeard(host, assignment)) : Optional.empty());
   }
 
   /** Stops serving, and collects from the peers again. */

@@ -250,6 +250,25 @@ final class RecoveryClusterSimTest {
     });
   }
 
+  @ParameterizedTest(name = "a clone: {0}")
+  @ValueSource(booleans = {true, false})
+  void copyOfAPrimaryWhosePeersWereRemoved_servesOnlyByForce(boolean isClone) {
+    script(Set.of(Fleet.Option.PRIMARY, Fleet.Option.SHORT_FORGET_AFTER), fleet -> {
+      Machine original = fleet.start(Site.ROOT);
+      Machine peer = fleet.start(Site.ROOT);
+      fleet.replicate();
+      peer.kill();
+      fleet.outlastMembership();
+
+      Machine copy = isClone ? original.kill().cloned() : original.restore(original.backUp());
+      copy.disconnect().start();
+      fleet.outlastTombstones();
+
+      assertThat(fleet.primaries()).isEmpty();
+      assertThat(copy.takePrimary(true)).isTrue();
+    });
+  }
+
   @Test
   void restoredFormerPrimary_doesNotServe() {
     script(Fleet.Option.PRIMARY, fleet -> {
