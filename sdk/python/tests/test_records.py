@@ -304,6 +304,17 @@ def test_scans_and_registers_order_times_in_any_form_by_time(node, of, per_secon
             assert register.value() == values[n + step]
 
 
+def test_scans_order_times_with_offsets_by_time(node):
+    shop = node.stateful_object()
+    for local in ("13:00+05", "01:00-08", "23:00+13", "12:00+01", "02:00-10"):
+        shop.g_set("set").add(f"2027-01-02T{local}:00")
+    values = [datetime(2027, 1, 2, hour, tzinfo=timezone.utc) for hour in range(8, 13)]
+    scan = shop.g_set("set", datetime).scan
+    for bounds, selected in (({}, values), ({"from_": values[1], "until": values[3]}, values[1:3])):
+        assert list(scan(**bounds, limit=2)) == selected[:2]
+        assert list(scan(**bounds, limit=2, reverse=True)) == selected[::-1][:2]
+
+
 def test_a_max_register_compares_a_time_with_an_offset_by_time(node):
     shop = node.stateful_object()
     shop.max_register("max").assign("2027-01-02T12:00+05:00")

@@ -33,6 +33,11 @@ export function sortable(ms: number): string {
   return ms < YEAR_0 ? MIN_TEXT : ms < YEAR_10000 ? CURRENT(new Date(ms)) : MAX_TEXT;
 }
 
+/** Returns true if a time is stored in local time, as Java stores an `OffsetDateTime`. */
+export function isLocal({ stored }: TimeField): boolean {
+  return typeof stored === "string" && /T[\d:.]+[+-](?!00:?00)/.test(stored);
+}
+
 /** Returns the element with its times in a form that sorts by time. */
 export function sortKey(element: Value, times: TimeField[]): Value {
   return times.reduce((key, { path, ms }) => replaced(key, path, sortable(ms)), element);

@@ -125,12 +125,14 @@ class _TimeScan(_Scan[E]):
     ) -> None:
         super().__init__(place, of, range_)
         self._order = TimeOrder(of, bounds, range_.reverse, range_.limit)
+        self._page_limit = range_.limit
         self._grow(1)  # one further element usually settles the order
 
     def next(self) -> Ask[Iterator[E]] | None:
         if not self._order.wanted:
             return None
         _restrict(self._range, self._order.wanted[-1])
+        self._range.limit = 1 if self._order.is_sampling else self._page_limit
         return super().next()
 
     def _part(self, told: wire.Result) -> Iterator[E]:
@@ -140,5 +142,5 @@ class _TimeScan(_Scan[E]):
         return map(self._of.decode, self._order.add_page(elements, next_))
 
     def _grow(self, count: int) -> None:
-        if self._range.limit:
-            self._range.limit = min(self._range.limit + count, _MAX_COUNT)
+        if self._page_limit:
+            self._page_limit = min(self._page_limit + count, _MAX_COUNT)

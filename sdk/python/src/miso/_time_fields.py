@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator
 from datetime import datetime, timedelta
 from typing import Any, NamedTuple
@@ -13,6 +14,7 @@ from ._scalars import EPOCH, MAX_SECONDS, TimeText, read_datetime
 MIN_TEXT, MAX_TEXT = "", ":"
 
 _MILLISECOND = timedelta(milliseconds=1)
+_OFFSET = re.compile(r"T[\d:.]+[+-](?!00:?00)")
 
 #: Member names and list indexes, outermost first.
 Path = tuple[Any, ...]
@@ -27,6 +29,11 @@ class TimeField(NamedTuple):
     @property
     def ms(self) -> int:
         return (read_datetime(self.text) - EPOCH) // _MILLISECOND
+
+    @property
+    def is_local(self) -> bool:
+        """True if it is stored in local time, as Java stores an ``OffsetDateTime``."""
+        return isinstance(self.stored, str) and _OFFSET.search(self.stored) is not None
 
     def in_form_of(self, other: TimeField) -> str | float:
         """Returns this time as a number in the other's unit, or as a string with its offset."""
@@ -55,11 +62,11 @@ def time_fields(stored: Any, encoded: Any, path: Path = ()) -> Iterator[TimeFiel
 
 
 def sortable(ms: int) -> str:
-    """Returns the current form of a time, also for the millisecond after ``datetime.max``."""
+    """Returns the current form of a time, or a bound if ``datetime`` cannot hold it."""
     try:
         return _text(EPOCH + ms * _MILLISECOND)
     except OverflowError:
-        return MAX_TEXT
+        return MIN_TEXT if ms < 0 else MAX_TEXT
 
 
 def _text(time: datetime) -> str:

@@ -10,6 +10,9 @@ from ._scalars import MAX_SECONDS
 from ._time_fields import MAX_TEXT, MIN_TEXT, TimeField, replaced, sort_key, sortable, time_fields
 from .elements import ElementType, Plain, order
 
+#: How far a local time can sort from its time: the largest offset, and omitted seconds.
+_MAX_DISPLACEMENT_MS = (18 * 60 + 1) * 60_000
+
 
 class Interval(NamedTuple):
     """A half-open range of elements; None is unbounded."""
@@ -35,6 +38,11 @@ class _Loaded(NamedTuple):
     def bound(self, first_time: Plain) -> Plain:
         return replaced(self.stored, self.times[0].path, first_time, truncate=True)
 
+    def around(self) -> Interval:
+        """Returns where an offset can put an element on the wrong side of this one."""
+        ms, margin = self.times[0].ms, _MAX_DISPLACEMENT_MS
+        return Interval(self.bound(sortable(ms - margin)), self.bound(sortable(ms + margin)))
+
 
 class _Unread(NamedTuple):
     """Invariant: unread intervals are disjoint, and no element of one precedes its key."""
@@ -44,7 +52,10 @@ class _Unread(NamedTuple):
 
 
 class TimeOrder:
-    """Splits a range between numeric times and the strings that follow them, and merges pages."""
+    """Splits a range between numeric times and the strings that follow them, and merges pages.
+
+    If it finds a local time, it also reads the elements that an offset can displace.
+    """
 
     def __init__(self, of: ElementType[Any], bounds: Interval, reverse: bool, limit: int) -> None:
         self._of = of
@@ -52,13 +63,27 @@ class TimeOrder:
         self._remaining = limit or math.inf
         self._first, self._end = (None if each is None else self._load(each) for each in bounds)
         self._queue: list[_Loaded | _Unread] = []  # the next one is last
-        parts = (part for each in _starting_at(self._first) for part in _ending_at(each, self._end))
+        self._displacement_ms = 0
+        samples = [each.around() for each in (self._first, self._end) if each and each.times]
+        #: True while one element of a wanted interval is enough, because only its form matters.
+        self.is_sampling = bool(samples)
         #: The intervals to read before the next element is known, last first. Empty at the end.
-        self.wanted = [part for part in parts if not part.is_empty()]
+        self.wanted = samples or self._intervals()
+
+    def _intervals(self) -> list[Interval]:
+        starts = _starting_at(self._first, self._displacement_ms)
+        parts = (p for each in starts for p in _ending_at(each, self._end, self._displacement_ms))
+        return [part for part in parts if not part.is_empty()]
 
     def add_page(self, elements: list[Plain], next_: Plain) -> list[Plain]:
         """Takes a page of the last wanted interval; returns the elements whose order is settled."""
         interval, loaded = self.wanted.pop(), [self._load(each) for each in elements]
+        if any(each.times and each.times[0].is_local for each in loaded):
+            self._displacement_ms = _MAX_DISPLACEMENT_MS
+        if self.is_sampling:
+            self.is_sampling = bool(self.wanted)
+            self.wanted = self.wanted or self._intervals()
+            return []
         if next_ is not None:
             rest = interval.below(next_) if self._reverse else interval.above(next_)
             self._queue += self._split(rest, loaded[-1])
@@ -88,13 +113,16 @@ class TimeOrder:
             yield _Unread(last.key, rest)
             return
         is_text = isinstance(last.times[0].stored, str)
-        reached = order(last.bound(sortable(last.times[0].ms + self._reverse)))
+        # The last element and an unread one can be displaced in opposite directions.
+        margin_ms = 2 * self._displacement_ms if is_text else 0
+        reached_ms = last.times[0].ms + (1 + margin_ms if self._reverse else -margin_ms)
+        reached = order(last.bound(sortable(reached_ms)))
         start = order(last.bound(MAX_TEXT if self._reverse else MIN_TEXT))
         yield _Unread(start if is_text else reached, rest.below(last.bound(MIN_TEXT)))
         yield _Unread(reached if is_text else start, rest.above(last.bound(MIN_TEXT)))
 
 
-def _starting_at(first: _Loaded | None) -> list[Interval]:
+def _starting_at(first: _Loaded | None, displacement_ms: int) -> list[Interval]:
     """Returns the intervals for the elements from a bound on: seconds, milliseconds and strings."""
     if first is None or not first.times:
         return [Interval(first.stored if first else None)]
@@ -102,11 +130,11 @@ def _starting_at(first: _Loaded | None) -> list[Interval]:
     return [
         Interval(first.bound(min(ms / 1000, ms)), first.bound(MAX_SECONDS)),
         Interval(first.bound(max(ms, MAX_SECONDS)), first.bound(MIN_TEXT)),
-        Interval(first.bound(sortable(ms))),
+        Interval(first.bound(sortable(ms - displacement_ms))),
     ]
 
 
-def _ending_at(whole: Interval, end: _Loaded | None) -> list[Interval]:
+def _ending_at(whole: Interval, end: _Loaded | None, displacement_ms: int) -> list[Interval]:
     """Returns the parts of an interval that can hold the elements before a bound."""
     if end is None or not end.times:
         return [whole.below(end.stored) if end else whole]
@@ -114,5 +142,5 @@ def _ending_at(whole: Interval, end: _Loaded | None) -> list[Interval]:
     return [
         whole.below(end.bound(min(ms / 1000, MAX_SECONDS))),
         whole.above(end.bound(MAX_SECONDS)).below(end.bound(ms)),
-        whole.above(end.bound(MIN_TEXT)).below(end.bound(sortable(ms))),
+        whole.above(end.bound(MIN_TEXT)).below(end.bound(sortable(ms + displacement_ms))),
     ]
