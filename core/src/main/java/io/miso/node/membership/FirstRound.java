@@ -1,5 +1,6 @@
 package io.miso.node.membership;
 
+import io.miso.node.identity.NodeId;
 import io.miso.node.settings.NodeSettings.Seed;
 import java.util.HashSet;
 import java.util.Set;
@@ -8,8 +9,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * The first discovery round. It ends when every discovery method has run once, and every address
- * found has either failed or led to a node whose membership record has arrived. The first
- * operations wait for it, so its owner bounds it with a timeout. Only the owner's thread modifies
+ * found has either failed or led to a node whose membership record has arrived. A restarted node that has met all its former peers does not wait for the methods. The first
+ * operations wait for the round, so its owner bounds it with a timeout. Only the owner's thread modifies
  * it.
  */
 public final class FirstRound {
@@ -17,6 +18,9 @@ public final class FirstRound {
 
   private final CompletableFuture<Void> over = new CompletableFuture<>();
   private final Set<Seed> unsettled = new HashSet<>();
+  private final Set<NodeId> unmetFormerPeers = new HashSet<>();
+  private boolean hasMetFormerPeers;
+  private boolean awaitsParent;
   private int looks;
   private volatile boolean isInconclusive;
   private Set<String> upToDate = Set.of();
@@ -82,13 +86,33 @@ public final class FirstRound {
     check();
   }
 
+  /** Must precede {@link #expectLooks}. */
+  void expectParent() {
+    awaitsParent = true;
+  }
+
+  void parentSettled() {
+    awaitsParent = false;
+    check();
+  }
+
+  void expectFormerPeer(NodeId peer) {
+    unmetFormerPeers.add(peer);
+  }
+
+  /** Notes that a peer's membership record has arrived. */
+  void met(NodeId peer) {
+    hasMetFormerPeers |= unmetFormerPeers.remove(peer) && unmetFormerPeers.isEmpty();
+    check();
+  }
+
   public void looked() {
     looks--;
     check();
   }
 
   void dialling(Seed address) {
-    if (!over.isDone() && looks > 0) {
+    if (!over.isDone() && (looks > 0 || awaitsParent)) {
       unsettled.add(address);
     }
   }
@@ -116,7 +140,7 @@ public final class FirstRound {
   }
 
   private void check() {
-    if (looks <= 0 && unsettled.isEmpty()) {
+    if ((looks <= 0 || hasMetFormerPeers) && !awaitsParent && unsettled.isEmpty()) {
       over.complete(null);
     }
   }

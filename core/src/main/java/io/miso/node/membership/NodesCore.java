@@ -90,7 +90,13 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
         new ChildUplinks(uplinks, new ParentReadiness(scope.directory(), book, scope.firstRound()));
     this.parent = settings.site().uplinks().isEmpty() ? null : new ParentUplink(uplinks);
     scope.transport().acceptWith(newStreams::accepted);
-    scope.firstRound().expectLooks(scope.finders().size() + (parent == null ? 0 : 1));
+    if (parent != null) {
+      scope.firstRound().expectParent();
+    }
+    scope.directory().view().rows().keySet().stream()
+        .filter(node -> !node.equals(scope.self()))
+        .forEach(scope.firstRound()::expectFormerPeer);
+    scope.firstRound().expectLooks(scope.finders().size());
     scope.listen((finder, found) -> runner.tell(nodes -> nodes.looked(finder, found, null)));
     later("first round", settings.restore().firstRoundTimeout(), this::firstRoundTimedOut);
     later("no peer yet", settings.discovery().noPeerNotice(), this::noPeerYet);
@@ -123,6 +129,7 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
     SiteLink uplink = peer.uplink();
     if (uplink == null) {
       membership.rowReceived(peer.id());
+      scope.firstRound().met(peer.id());
     } else if (uplink.isToParent() && parent != null) {
       parent.rowReceived();
     }

@@ -191,7 +191,7 @@ final class ParentUplink implements StreamLink.Receiver {
   private void endFirstRound() {
     if (delaysFirstRound) {
       delaysFirstRound = false;
-      scope.node().firstRound().looked();
+      scope.node().firstRound().parentSettled();
     }
   }
 
