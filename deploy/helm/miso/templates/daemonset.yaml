@@ -245,19 +245,13 @@ spec:
             - name: management
               containerPort: {{ .Values.ports.management }}
               protocol: TCP
-          # A JVM on a small machine may take a while to start; the other probes wait for this one.
-          startupProbe:
-            httpGet:
-              path: /alive
-              port: management
-            periodSeconds: 1
-            timeoutSeconds: 2
-            failureThreshold: 120
-            terminationGracePeriodSeconds: 60
+          # There is no startup probe, because it would delay readiness after a crash.
           livenessProbe:
             httpGet:
               path: /alive
               port: management
+            # A JVM on a small machine may take a while to start.
+            initialDelaySeconds: 60
             periodSeconds: 10
             timeoutSeconds: 3
             failureThreshold: 6
@@ -266,7 +260,7 @@ spec:
           # Frequent, because functions cannot connect until the probe succeeds.
           readinessProbe:
             httpGet:
-              path: /ready
+              path: /ready?or=restarting
               port: management
             periodSeconds: 1
             timeoutSeconds: 3

@@ -186,6 +186,12 @@ public final class Turns {
     }
   }
 
+  /** Returns true if the directory's latest owner had this node's name, as after the restart of a container. */
+  public boolean wasLastOwner() throws IOException {
+    List<String> names = names();
+    return !names.isEmpty() && names.get(names.size() - 1).equals(self);
+  }
+
   /** Returns true if a newer node has held the directory. */
   private boolean isFollowed() throws IOException {
     List<String> names = names();

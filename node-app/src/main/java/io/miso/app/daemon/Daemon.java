@@ -18,8 +18,10 @@ import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.NodeSettings.Security.OpenTo;
 import io.miso.node.settings.SettingsFiles;
 import io.miso.node.settings.SettingsReview;
+import io.miso.node.storage.Turns;
 import io.miso.redis.RedisPort;
 import io.miso.surroundings.Address;
+import io.miso.surroundings.HostName;
 import io.opentelemetry.api.GlobalOpenTelemetry;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.trace.Span;
@@ -67,6 +69,8 @@ public final class Daemon {
     MisoNode node = startNode(
         settings,
         (system, connections) -> {
+          NodeHealth.of(system.classicSystem())
+              .setRestarting(isRestart(settings) && !settings.engine().warmsUpAtEveryStart());
           management.set(Management.start(
               system, connections, settings.grpcHost(), settings.managementPort(), metrics, page));
           // Kubernetes stops the old node once the new one is ready, and some nodes do not hand
@@ -83,6 +87,8 @@ public final class Daemon {
             node::livenessFailure,
             () -> node.readinessFailure().or(() -> warm.isDone() ? Optional.empty() : WARMING_UP),
             node::isFull);
+    node.firstRound()
+        .thenRun(() -> NodeHealth.of(node.system().classicSystem()).setRestarting(false));
     redis.ifPresent(metrics::include);
     metrics.areOf(node);
     redis.ifPresent(page::include);
@@ -113,6 +119,18 @@ public final class Daemon {
     });
     node.firstRound().thenRun(() -> traceIfAsked(node));
     return node;
+  }
+
+  private static boolean isRestart(NodeSettings settings) {
+    if (settings.storage().takeOver().isZero()) {
+      return false;
+    }
+    Turns turns = new Turns(settings.storage().directory(), HostName.own());
+    try {
+      return turns.wasLastOwner() && turns.isFree();
+    } catch (IOException e) {
+      return false; // the start reports the error
+    }
   }
 
   private static Optional<RedisPort> startRedis(MisoNode node) {

@@ -16,6 +16,7 @@ import io.miso.node.endpoint.http1.Http1Layer;
 import io.miso.surroundings.Address;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,9 @@ final class Management {
    * three.
    */
   private static final int LONGEST_URI = 8 * 1024;
+
+  /** Kubernetes needs seconds to route to a ready pod, which can pass while the node starts. */
+  private static final String READY_OR_RESTARTING = "/ready?or=restarting";
 
   private static final Duration IDLE_TIME = Duration.ofMinutes(1);
 
@@ -111,6 +115,11 @@ final class Management {
       }
       if (NodePage.has(request.getUri().path())) {
         return page.answer(request);
+      }
+      if (health.isRestarting()
+          && request.getUri().toRelative().toString().equals(READY_OR_RESTARTING)) {
+        return CompletableFuture.completedFuture(
+            HttpResponse.create().withEntity("OK, but the node is restarting"));
       }
       return checks.apply(request).thenApply(answer -> switch (request.getUri().path()) {
         case "/alive" -> explained(answer, health.livenessFailure());

@@ -28,6 +28,8 @@ final class NodeHealth implements Extension {
   private volatile Conditions conditions =
       new Conditions(Optional::empty, () -> STARTING, () -> false);
 
+  private volatile boolean isRestarting;
+
   static NodeHealth of(ActorSystem system) {
     return ID.get(system);
   }
@@ -48,6 +50,15 @@ final class NodeHealth implements Extension {
       Supplier<Optional<String>> readinessFailure,
       BooleanSupplier full) {
     conditions = new Conditions(livenessFailure, readinessFailure, full);
+  }
+
+  void setRestarting(boolean restarting) {
+    isRestarting = restarting;
+  }
+
+  /** Returns true while the node starts in place of its own earlier process. Its clients then have no other daemon, and its port holds their calls. */
+  boolean isRestarting() {
+    return isRestarting;
   }
 
   boolean isFull() {

@@ -53,6 +53,12 @@ final class ManagementTest {
   void ready_answers500UntilTheNodeHasStarted() throws Exception {
     full.set(true);
     assertThat(get("/ready").statusCode()).isEqualTo(500);
+    assertThat(get("/ready?or=restarting").statusCode()).isEqualTo(500);
+
+    NodeHealth.of(system.classicSystem()).setRestarting(true);
+    assertThat(get("/ready").statusCode()).isEqualTo(500);
+    assertThat(get("/ready?or=restarting").statusCode()).isEqualTo(200);
+    NodeHealth.of(system.classicSystem()).setRestarting(false);
     assertThat(get("/alive").statusCode()).isEqualTo(200);
 
     nodeHas(Optional.empty(), Optional.empty());

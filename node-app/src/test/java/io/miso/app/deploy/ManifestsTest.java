@@ -92,9 +92,9 @@ class ManifestsTest {
         .containsOnly(
             Map.entry("grpc", 5001), Map.entry("direct", 5004), Map.entry("management", 8558));
     assertThat(valueOf("MISO_DIRECT_PORT")).isEqualTo("5004");
-    assertThat(pathOf(container().getStartupProbe())).isEqualTo("/alive");
+    assertThat(container().getLivenessProbe().getInitialDelaySeconds()).isGreaterThanOrEqualTo(60);
     assertThat(pathOf(container().getLivenessProbe())).isEqualTo("/alive");
-    assertThat(pathOf(container().getReadinessProbe())).isEqualTo("/ready");
+    assertThat(pathOf(container().getReadinessProbe())).isEqualTo("/ready?or=restarting");
   }
 
   @Test
