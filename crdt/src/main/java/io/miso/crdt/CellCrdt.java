@@ -123,7 +123,13 @@ abstract sealed class CellCrdt<S extends CellCrdt<S>> extends CausalCrdt<S, Cell
     List<DotRange> covered = new ArrayList<>(context().minus(before.context()).ranges());
     Consumer<Live<Cell>> cover = cell -> {
       Dot dot = cell.dot();
-      covered.add(new DotRange(dot.replica(), dot.sequence(), dot.sequence()));
+      // A range per cell would need much memory just when a full node deletes a collection.
+      DotRange last = covered.isEmpty() ? null : covered.get(covered.size() - 1);
+      if (last != null && last.last() == dot.sequence() - 1 && last.replica().equals(dot.replica())) {
+        covered.set(covered.size() - 1, new DotRange(dot.replica(), last.first(), dot.sequence()));
+      } else {
+        covered.add(new DotRange(dot.replica(), dot.sequence(), dot.sequence()));
+      }
     };
     List<Live<Cell>> added = new ArrayList<>();
     store().diff(before.store(), cover, added::add);

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A primary's session with one follower. It sends the commits after the follower's position, or else replaces the follower's copy by a scan.
  *
- * <p>Commits continue during a scan, but not while a page is being read. A page is therefore never older than the commits before it, and the commits behind it
+ * <p>Commits continue during a scan, but not while a page is being read, nor between the chunks of one state. A page is therefore never older than the commits before it, and the commits behind it
  * bring each replica to its exact state.
  */
 final class CommitFeed {
@@ -317,7 +317,8 @@ final class CommitFeed {
     if (step == Step.IDLE || step == Step.READING || step == Step.BROKEN) {
       return;
     }
-    while (queuedUpTo < upTo && window.hasRoom()) {
+    boolean isWithinState = pages != null && pages.isWithinState();
+    while (!isWithinState && queuedUpTo < upTo && window.hasRoom()) {
       if (!missed.load(queuedUpTo)) {
         return;
       }

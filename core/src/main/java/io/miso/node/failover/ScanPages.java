@@ -1,5 +1,8 @@
 package io.miso.node.failover;
 
+import io.miso.crdt.Crdt;
+import io.miso.node.codec.record.Encodable;
+import java.util.Iterator;
 import com.google.protobuf.UnsafeByteOperations;
 import io.miso.grpc.replication.v1.FeedItem;
 import io.miso.node.engine.replica.Published;
@@ -23,9 +26,13 @@ final class ScanPages {
   private static final long PAGE_WEIGHT = 256 * 1024;
   private static final int CURSOR_WORK = 50_000;
 
+  /** The remaining chunks of a state that is heavier than a page. */
+  private record LargeState(CrdtKey key, Iterator<? extends Crdt<?>> chunks) {}
+
   private final CrdtTable table;
   private final ChangeCursor cursor;
   private final Deque<CrdtKey> keys = new ArrayDeque<>();
+  private volatile @Nullable LargeState unfinished;
   private volatile boolean isDone;
 
   ScanPages(CrdtTable table, String function, long nowMs) {
@@ -43,25 +50,50 @@ final class ScanPages {
     return next;
   }
 
-  /** Returns the next states, as they are on disk. */
+  /** Returns true if the next page continues a state that was read earlier. No commit may come before it. */
+  boolean isWithinState() {
+    return unfinished != null;
+  }
+
+  /** Returns the next states, as they are on disk, or the next chunk of one. */
   FeedItem nextPage() {
-    if (keys.isEmpty()) {
-      keys.addAll(cursor.next(PAGE_KEYS, CURSOR_WORK));
-    }
     JournalEntry page = new JournalEntry();
-    for (long weight = 0; weight < PAGE_WEIGHT && !keys.isEmpty(); ) {
-      CrdtKey key = keys.remove();
-      Published state = read(key);
-      if (state != null && state.version() > 0) {
-        page.addForPeers(key, state, true);
-        weight += state.weight() + key.name().length();
-      }
+    LargeState large = unfinished;
+    if (large == null) {
+      addStates(page);
+    } else {
+      addChunk(large, false, page);
     }
-    isDone = keys.isEmpty() && cursor.isDone();
+    isDone = !isWithinState() && keys.isEmpty() && cursor.isDone();
     return FeedItem.newBuilder()
         .setKind(FeedItem.Kind.SCAN_PAGE)
         .setRecords(UnsafeByteOperations.unsafeWrap(page.encode()))
         .build();
+  }
+
+  private void addStates(JournalEntry page) {
+    if (keys.isEmpty()) {
+      keys.addAll(cursor.next(PAGE_KEYS, CURSOR_WORK));
+    }
+    for (long weight = 0; weight < PAGE_WEIGHT && !keys.isEmpty(); ) {
+      CrdtKey key = keys.remove();
+      Published state = read(key);
+      if (state == null || state.version() <= 0) {
+        continue;
+      }
+      if (state.weight() > PAGE_WEIGHT) {
+        addChunk(new LargeState(key, state.transientState().chunks(PAGE_WEIGHT)), true, page);
+        return;
+      }
+      page.addForPeers(key, state, true);
+      weight += state.weight() + key.name().length();
+    }
+  }
+
+  /** The first chunk replaces the follower's replica, and the others are joined into it. */
+  private void addChunk(LargeState state, boolean isFirst, JournalEntry page) {
+    page.addForPeers(state.key(), Encodable.of(state.chunks().next()), isFirst);
+    unfinished = state.chunks().hasNext() ? state : null;
   }
 
   private @Nullable Published read(CrdtKey key) {

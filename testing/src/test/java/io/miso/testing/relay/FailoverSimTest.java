@@ -277,6 +277,26 @@ final class FailoverSimTest {
   }
 
   @Test
+  void largeList_isCopiedInChunks_whileItChanges() {
+    try (FailoverCluster nodes = new FailoverCluster(1, index -> Map.of("miso.failover.witness", index == 2))) {
+      int primary = nodes.awaitCopies(1);
+      nodes.call(primary, "EVAL \"for i = 1, 60 do redis.call('RPUSH', 'jobs', string.rep('x', 50000)) end return 1\" 0");
+      nodes.cluster.network().delay(nodes.cluster.node(2), nodes.cluster.node(primary), Duration.ofMillis(200));
+
+      nodes.restart(2, Map.of("miso.failover.witness", false));
+      nodes.await("the first chunk", () -> nodes.cluster.node(2).copies(FailoverCluster.FUNCTION) > 0);
+      nodes.pass(Duration.ofMillis(100));
+      assertThat(nodes.stored(2)).isNotEmpty().isNotEqualTo(nodes.stored(primary));
+      nodes.call(primary, "LTRIM jobs 1 50");
+      nodes.call(primary, "RPUSH jobs last");
+      nodes.awaitCopies(2);
+      nodes.pass(Duration.ofSeconds(5));
+
+      assertThat(nodes.stored(2)).isEqualTo(nodes.stored(primary));
+    }
+  }
+
+  @Test
   void stoppingPrimary_prefersItsStandby_toAPeerWithAnEarlierName() {
     try (FailoverCluster nodes = threeDataNodes()) {
       for (String next : List.of("node-2", "node-1")) {

@@ -38,7 +38,7 @@ public record Checkpoint(
   }
 
   /**
-   * The records of a large state: the whole state, and the deltas since. Parts never change, so a
+   * The records of a large state: the whole state, and the deltas since, each in one part or in {@linkplain ChunkWriter chunks}. Parts never change, so a
    * reader needs no snapshot.
    *
    * @param positions identify the parts; empty for a small state

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Adds checkpoints of one life to a batch, together with the changes to their index entries, counts
- * and totals. It reads the store, but has no effect until the batch is written.
+ * and totals. It reads the store, and may write chunks ahead, but changes no checkpoint until the batch is written.
  */
 public final class CheckpointBatch {
   /** A heavier state is stored in parts. A delta is joined into the last part until that is as heavy. */
@@ -215,6 +215,10 @@ public final class CheckpointBatch {
     if (state.weight() <= PART_WEIGHT) {
       return Checkpoint.Parts.NONE;
     }
+    if (needsChunks(state)) {
+      // The last weight keeps deltas from being joined into a chunk.
+      return new Checkpoint.Parts(new ChunkWriter(checkpoints).write(key, state, old, position, batch), 0, PART_WEIGHT);
+    }
     putPart(key, position, state);
     return new Checkpoint.Parts(List.of(position), 0, 0);
   }
@@ -223,6 +227,10 @@ public final class CheckpointBatch {
       CrdtKey key, Checkpoint.Parts old, Crdt<?> delta, long position) throws IOException {
     List<Long> positions = new ArrayList<>(old.positions());
     long earlierWeight = old.deltaWeight();
+    if (needsChunks(delta)) {
+      positions.addAll(new ChunkWriter(checkpoints).write(key, delta, old, position, batch));
+      return new Checkpoint.Parts(positions, earlierWeight + delta.weight(), PART_WEIGHT);
+    }
     Crdt<?> part = delta;
     if (positions.size() > 1 && old.lastWeight() < PART_WEIGHT) {
       long last = positions.remove(positions.size() - 1);
@@ -233,6 +241,10 @@ public final class CheckpointBatch {
     positions.add(position);
     putPart(key, position, part);
     return new Checkpoint.Parts(positions, earlierWeight + part.weight(), part.weight());
+  }
+
+  private static boolean needsChunks(Crdt<?> value) {
+    return value.weight() > ChunkWriter.CHUNK_WEIGHT && value.entryCount() > 1;
   }
 
   private void putPart(CrdtKey key, long position, Crdt<?> part) {

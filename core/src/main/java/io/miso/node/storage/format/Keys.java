@@ -1,5 +1,6 @@
 package io.miso.node.storage.format;
 
+import java.util.stream.Stream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.CodedInputStream;
@@ -28,7 +29,7 @@ public final class Keys {
   public enum Family {
     /** Function, object, name: the {@code Checkpoint}s of all types under the name. */
     STATE(0x10),
-    /** Replica, journal position: one part of a large state. */
+    /** Replica, journal position or chunk id: one part of a large state. */
     PART(0x11),
     /** Function, object: the {@code ObjectCount}. */
     OBJECT(0x12),
@@ -38,6 +39,8 @@ public final class Keys {
     DUE(0x14),
     /** Replica: no value. Lists the damaged replicas. */
     DAMAGED(0x15),
+    /** Replica: no value. Lists the replicas that may have chunks to which no checkpoint refers yet. */
+    UNFINISHED(0x16),
     /** Function, key hash, object, name, type: the {@code CatalogEntry} of an indexed replica with content. */
     DIGEST(0x20),
     /** Replica: the {@code CatalogEntry} of a replica that is loaded at startup. */
@@ -127,6 +130,12 @@ public final class Keys {
         .putString(function)
         .putOrdered(sequence)
         .toArray();
+  }
+
+  /** Returns the ranges that hold a function's checkpoints and their main index entries. */
+  public List<KeyRange> ofFunction(String function) {
+    return Stream.of(Family.STATE, Family.PART, Family.OBJECT, Family.DIGEST, Family.RESIDENT, Family.TOMBSTONE)
+        .map(family -> all(family, function)).toList();
   }
 
   public static KeyRange commitsAfter(String function, long sequence) {
@@ -242,6 +251,10 @@ public final class Keys {
     return put(start(Family.DAMAGED), key).toArray();
   }
 
+  public byte[] unfinished(CrdtKey key) {
+    return put(start(Family.UNFINISHED), key).toArray();
+  }
+
   public byte[] resident(CrdtKey key) {
     return put(start(Family.RESIDENT), key).toArray();
   }
@@ -265,7 +278,7 @@ public final class Keys {
         KeyRange.prefix(digestsAt(function, lastHash).toArray()).to());
   }
 
-  /** Returns the replica of a key of the families DAMAGED, RESIDENT, TOMBSTONE or DIGEST. */
+  /** Returns the replica of a key of the families DAMAGED, UNFINISHED, RESIDENT, TOMBSTONE or DIGEST. */
   public static CrdtKey replicaOf(byte[] key) throws IOException {
     CodedInputStream in = afterLife(key);
     String function = in.readString();

@@ -1,5 +1,6 @@
 package io.miso.node.storage.recovery;
 
+import io.miso.node.storage.checkpoint.ChunkWriter;
 import io.miso.grpc.storage.v1.NodeRecord;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
@@ -173,6 +174,7 @@ public final class Recovery {
 
   private void replay(JournalReplay journal, long life) throws IOException {
     Checkpoints checkpoints = new Checkpoints(store, life);
+    new ChunkWriter(checkpoints).discardUnfinished();
     CheckpointLoader loader = new CheckpointLoader(checkpoints);
     List<CrdtKey> keys = journal.keys(life);
     for (int i = 0; i < keys.size(); i++) {

@@ -1,0 +1,83 @@
+package io.miso.node.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import io.miso.node.storage.checkpoint.ChunkWriter;
+import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.operation.Update;
+import java.util.ArrayList;
+import java.util.Objects;
+import java.io.IOException;
+import io.miso.node.storage.checkpoint.CheckpointBatch;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.storage.format.Keys;
+import io.miso.node.storage.format.Scans;
+import io.miso.node.storage.store.Batch;
+import io.miso.node.storage.checkpoint.Checkpoints;
+import io.miso.crdt.Value;
+
+/** A large collection is stored in parts of bounded size. */
+final class ChunkedCheckpointCoreTest {
+  private static final CrdtKey SET = NodeOnStorage.set("large");
+
+  private final MemoryDisk disk = new MemoryDisk();
+
+  @Test
+  void stateAndLaterDelta_haveNoLargePart_andLoadUnchanged() throws IOException {
+    NodeOnStorage node = new NodeOnStorage(disk.mount());
+    grow(node, "a", 80);
+    grow(node, "b", 30);
+    node.update(SET, new Update.SetRemove(Value.of(prefix("a") + 3)));
+    grow(node, "c", 1);
+
+    assertThat(partSizes(node)).hasSizeGreaterThan(5).allMatch(size -> size <= ChunkWriter.CHUNK_WEIGHT);
+    assertThat((Object) new NodeOnStorage(disk.mount()).state(SET)).isEqualTo(node.state(SET));
+  }
+
+  @Test
+  void crashBeforeTheLastBatch_keepsTheOldCheckpoint_andFreesTheNewChunks() throws IOException {
+    NodeOnStorage node = new NodeOnStorage(disk.mount());
+    grow(node, "a", 50);
+    List<Integer> before = partSizes(node);
+
+    CrdtHandle replica = Objects.requireNonNull(node.objects.table().here(SET));
+    new CheckpointBatch(checkpoints(node), new Batch()).put(SET, replica.durable(), List.of(), null, replica.number());
+    assertThat(partSizes(node)).hasSize(2 * before.size());
+
+    NodeOnStorage restarted = new NodeOnStorage(disk.mount());
+    assertThat(partSizes(restarted)).isEqualTo(before);
+    assertThat((Object) restarted.state(SET)).isEqualTo(node.state(SET));
+  }
+
+  @Test
+  void deletion_freesAllChunks() throws IOException {
+    NodeOnStorage node = new NodeOnStorage(disk.mount());
+    grow(node, "a", 50);
+
+    node.update(SET, new Update.Delete());
+    node.storage.commit();
+
+    assertThat(partSizes(node)).isEmpty();
+  }
+
+  private static String prefix(String letter) {
+    return letter.repeat(50_000);
+  }
+
+  private static void grow(NodeOnStorage node, String letter, int count) throws IOException {
+    node.addElements(SET, prefix(letter), count);
+    node.storage.commit();
+    node.storage.drain(() -> true);
+  }
+
+  private static Checkpoints checkpoints(NodeOnStorage node) {
+    return ((LifeStorage) node.storage.node().durability()).checkpoints;
+  }
+
+  private static List<Integer> partSizes(NodeOnStorage node) throws IOException {
+    List<Integer> sizes = new ArrayList<>();
+    Scans.forEach(node.storage.store(), Keys.ofAllLives(Keys.Family.PART), (key, part) -> sizes.add(part.length));
+    return sizes;
+  }
+}
