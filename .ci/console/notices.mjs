@@ -13,7 +13,7 @@ const CASES = [
   [{ reviews: 1, setAside: 1, kept: 1 }, {}, ['This node is recovering', '1 value was set aside', 'Deleted data may have returned']],
   [{ stopped: 1 }, { state: 'stopped' }, ['edge-2 is connected']],
   [{}, { state: 'connecting' }, ['edge-2 is connected']],
-  [{}, { full: true }, ['The heap of edge-3 is full']],
+  [{}, { full: true }, ['edge-3 is full']],
   [{}, { oldestMs: 9000 }, ['edge-3 is behind']],
   [{}, { bulkTransfers: [{ function: 'f', done: 1, total: 2 }] }, ['edge-3 is catching up']],
   [{ cutOff: 1, primaries: primary('edge-3'), unsafeUses: [{ function: 'my jobs' }] }, { state: 'unreachable' },

@@ -128,5 +128,7 @@ class Voters(Cluster):
         """The node pauses, because a file system cannot shrink below its use."""
         disk = self._disks[name]
         self.nodes[name].freeze()
+        for reserve in disk.rglob("miso.reserve"):
+            reserve.unlink()
         run(f"mount -o remount,size={shutil.disk_usage(disk).used + 16384} {disk}")
         self.nodes[name].thaw()

@@ -44,6 +44,14 @@ groups:
           summary: "{{ $labels.instance }} has a full heap and rejects writes that need more memory"
           description: "Reads and removals continue. Give the node a larger heap, or delete data."
 
+      - alert: MisoFunctionIsFull
+        expr: miso_function_full == 1 unless on (instance) miso_heap_full == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} rejects writes that enlarge function {{ $labels.function }}"
+          description: "Its quota is used up, or the disk is nearly full. Delete data, or provide more space."
+
       - alert: MisoHeapFills
         expr: miso_heap_live_bytes / miso_heap_most_bytes > 0.8
         for: 15m

@@ -86,6 +86,10 @@ tests:
     input_series:
       - series: 'miso_heap_full{instance="a:8558"}'
         values: "0x2 1x30"
+      - series: 'miso_function_full{instance="a:8558", function="cache"}'
+        values: "0x2 1x30"
+      - series: 'miso_function_full{instance="b:8558", function="cache"}'
+        values: "0x2 1x30"
       - series: 'miso_heap_live_bytes{instance="a:8558"}'
         values: "90x30"
       - series: 'miso_heap_most_bytes{instance="a:8558"}'
@@ -115,6 +119,13 @@ tests:
             exp_annotations:
               summary: "a:8558 has a full heap and rejects writes that need more memory"
               description: "Reads and removals continue. Give the node a larger heap, or delete data."
+      - eval_time: 5m
+        alertname: MisoFunctionIsFull
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: "b:8558", function: cache}
+            exp_annotations:
+              summary: "b:8558 rejects writes that enlarge function cache"
+              description: "Its quota is used up, or the disk is nearly full. Delete data, or provide more space."
       - eval_time: 10m
         alertname: MisoHeapFills
         exp_alerts: []

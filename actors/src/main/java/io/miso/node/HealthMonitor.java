@@ -9,8 +9,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** Finds the reasons why a started node cannot serve (docs/monitoring.md). Thread-safe. */
@@ -49,21 +47,7 @@ final class HealthMonitor {
 
   /** Repeats a check on a thread of its own, which no stall affects, until the node's actors stop. */
   void repeat(Runnable check) {
-    CountDownLatch stopped = new CountDownLatch(1);
-    lives.over().thenRun(stopped::countDown);
-    Thread thread = new Thread(() -> checkUntil(stopped, check), "miso-health");
-    thread.setDaemon(true);
-    thread.start();
-  }
-
-  private static void checkUntil(CountDownLatch stopped, Runnable check) {
-    try {
-      while (!stopped.await(StallDetector.CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
-        check.run();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    PollingThread.start("miso-health", StallDetector.CHECK_INTERVAL, lives.over(), check);
   }
 
   synchronized void check() {

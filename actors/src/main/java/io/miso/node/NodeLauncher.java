@@ -45,6 +45,7 @@ import io.miso.node.socket.PeerPort;
 import io.miso.node.socket.SocketLoop;
 import io.miso.node.storage.Storage;
 import io.miso.node.storage.StoredNode;
+import io.miso.node.storage.space.DiskWatch;
 import io.miso.node.transport.ConnectionGuard;
 import io.miso.node.transport.Descriptors;
 import io.miso.node.transport.DirectPeers;
@@ -242,6 +243,7 @@ final class NodeLauncher {
             settings.limits().heapPercent(),
             settings.limits().memoryBytes(),
             node.clock()));
+    node.storage().ifPresent(storage -> watchDisk(storage, lives));
     system.every(settings.functions().checkInterval(), served::sweep);
     system.every(LOOK_INTERVAL, descriptors::look);
     lives.over().thenRun(descriptors::close);
@@ -255,6 +257,15 @@ final class NodeLauncher {
         OpenConnections.ofGrpc(settings.connections().most(), descriptors, limits));
     return new MisoNode(
         system, lives, operations, served, listening, host, guard, handOver, descriptors);
+  }
+
+  private void watchDisk(Storage storage, Lives lives) {
+    DiskWatch watch = new DiskWatch(
+        settings.storage(),
+        storage.sizes(),
+        lives.node().crdts()::functions,
+        lives.heap().functions());
+    PollingThread.start("miso-disk", DiskWatch.INTERVAL, lives.over(), watch);
   }
 
   private void logStart(int port) {

@@ -43,8 +43,8 @@ import org.jspecify.annotations.Nullable;
  * Publishes a node's metrics to a Micrometer registry:
  * {@code new NodeMetrics(node).bindTo(registry)}. Only users of this class need
  * {@code io.micrometer:micrometer-core} (1.15 or newer) on the class path. Clients cannot create an
- * unbounded number of series, because the names of functions, objects and CRDTs are not used as
- * tags, except for a few damaged CRDTs. This class is thread-safe.
+ * unbounded number of series, because only a limited number of names is used as
+ * tags. This class is thread-safe.
  */
 public final class NodeMetrics implements MeterBinder, AutoCloseable {
   private static final Duration REFRESH = Duration.ofSeconds(10);
@@ -73,6 +73,7 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
   private final NamingMeters faults = new NamingMeters();
   private final SiteMeters sites = new SiteMeters();
   private final TriggerMeters triggers = new TriggerMeters();
+  private final FunctionMeters functions = new FunctionMeters();
   private final List<Meter> fixed = new ArrayList<>();
   private final Operations operations = new Operations();
   private final Peers exchange = new Peers();
@@ -133,6 +134,7 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
         faults.show(StatusResponse.getDefaultInstance(), from);
         sites.remove(from);
         triggers.show(List.of(), from);
+        functions.show(List.of(), from);
         fixed.clear();
         peers.clear();
       }
@@ -276,6 +278,7 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
     latest = seen;
     operations.look();
     faults.show(seen.status(), into);
+    functions.show(seen.status().getFunctionsList(), into);
     triggers.show(seen.status().getTriggersList(), into);
     if (seen.status().hasSite()) {
       sites.show(seen.status().getSite(), into);

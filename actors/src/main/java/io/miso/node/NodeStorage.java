@@ -7,6 +7,7 @@ import io.miso.node.settings.NodeSettings.Storage.Mode;
 import io.miso.node.storage.DataDirectory;
 import io.miso.node.storage.Storage;
 import io.miso.node.storage.Turns;
+import io.miso.node.storage.space.Reserve;
 import io.miso.surroundings.Address;
 import io.miso.surroundings.HostName;
 import java.io.IOException;
@@ -41,6 +42,7 @@ final class NodeStorage {
       return Optional.empty();
     }
     try {
+      new Reserve(settings.directory()).releaseForStart();
       Turns.Taken taken = settings.takeOver().isZero()
           ? new Turns.Taken(DataDirectory.take(settings.directory()), false)
           : turns(settings).take(address, settings.takeOver(), clock, withheld);

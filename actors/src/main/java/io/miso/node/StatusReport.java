@@ -17,6 +17,7 @@ import io.miso.node.actor.Life;
 import io.miso.node.actor.Lives;
 import io.miso.node.actor.NodeAssembly;
 import io.miso.node.engine.heap.HeapRoom;
+import io.miso.node.engine.heap.Shortage;
 import io.miso.node.engine.table.ChangeNumbers;
 import io.miso.node.function.FunctionView;
 import io.miso.node.identity.NodeId;
@@ -203,6 +204,7 @@ public final class StatusReport {
 
   private static FunctionStatus function(NodeAssembly node, String name, FunctionView view) {
     FunctionEntry here = view.here(name);
+    Shortage shortage = node.heap().functions().shortage(name);
     return FunctionStatus.newBuilder()
         .setFunction(name)
         .setInterested(here.getRuns())
@@ -211,6 +213,11 @@ public final class StatusReport {
         .setPartial(node.replication().isPartial(name))
         .setInstances(here.getInstancesCount())
         .setCrdts(node.crdts().count(name))
+        .setHeapBytes(node.crdts().heapBytes(name))
+        .setDiskBytes(
+            node.storage().map(storage -> storage.sizes().bytesOf(name)).orElse(0L))
+        .setQuotaBytes(node.settings().storage().quotas().getOrDefault(name, 0L))
+        .setFull(shortage == null ? "" : shortage.name().toLowerCase(Locale.ROOT))
         .addAllInterestedPeers(
             view.interestedPeers(name).stream().map(peer -> label(node, peer)).toList())
         .build();

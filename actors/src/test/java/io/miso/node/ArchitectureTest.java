@@ -63,6 +63,7 @@ final class ArchitectureTest {
                   "NodeMetrics",
                   "NamingMeters",
                   "SiteMeters",
+                  "FunctionMeters",
                   "TriggerMeters",
                   "FailoverSeries",
                   "NodeTracing")

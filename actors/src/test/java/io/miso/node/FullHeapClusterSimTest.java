@@ -110,6 +110,36 @@ final class FullHeapClusterSimTest {
     }
   }
 
+  @Test
+  void fullFunction_leavesOthersWriting_replicating_andCatchingUp() {
+    CrdtKey other = new CrdtKey(ObjectKey.defaultOf("other"), "first", CrdtType.PNCOUNTER);
+    CrdtKey later = new CrdtKey(other.object(), "later", CrdtType.PNCOUNTER);
+    CrdtKey local = new CrdtKey(other.object(), "local", CrdtType.PNCOUNTER);
+    try (SimulatedCluster cluster = SimulatedCluster.of(2)) {
+      SimulatedNode writer = cluster.node(0);
+      SimulatedNode full = cluster.node(1);
+      everybodyReads(cluster, COUNTER);
+      full.exceedQuotas("f");
+      done(cluster, writer, name(1), new Update.CounterAdd(1));
+      done(cluster, writer, other, new Update.CounterAdd(1));
+      cluster.advance(Duration.ofSeconds(3));
+
+      done(cluster, full, local, new Update.CounterAdd(1));
+      cluster.advance(Duration.ofSeconds(3));
+      done(cluster, writer, later, new Update.CounterAdd(1));
+      SyncResult sync =
+          cluster.await(writer.operations().sync(other.object(), Duration.ofSeconds(5)));
+
+      assertThat(sync.acknowledged()).hasSize(1);
+      assertThat(full.copies("other")).isEqualTo(3);
+      assertThat(full.copies("f")).isZero();
+
+      full.exceedQuotas();
+      cluster.advance(Duration.ofSeconds(5));
+      assertThat(full.copies("f")).isOne();
+    }
+  }
+
   /** It has the counter, and nothing else. */
   private static SimulatedNode fullNode(SimulatedCluster cluster) {
     everybodyReads(cluster, COUNTER);

@@ -113,7 +113,7 @@ final class NodeMetricsTest {
   }
 
   @Test
-  void namesThatFunctionsChoose_addNoMeters() throws Exception {
+  void namesThatFunctionsChoose_addMetersForAHundredFunctionsAtMost() throws Exception {
     try (MisoNode node = node("")) {
       NodeMetrics metrics = new NodeMetrics(node);
       metrics.bindTo(registry);
@@ -124,16 +124,19 @@ final class NodeMetricsTest {
       });
       NodeCalls.result(metrics.refresh());
       int before = registry.getMeters().size();
-      for (int i = 0; i < 50; i++) {
+      for (int i = 0; i < 150; i++) {
         NodeCalls.add(
             node, new CrdtKey(new ObjectKey("f" + i, "o" + i), "c" + i, CrdtType.PNCOUNTER));
       }
       NodeCalls.result(metrics.refresh());
 
-      assertThat(registry.getMeters()).hasSize(before);
-      assertThat(registry.get("miso.functions").gauge().value()).isEqualTo(51);
+      assertThat(registry.getMeters()).hasSize(before + 3 * 99);
+      assertThat(registry.get("miso.function.heap").gauges())
+          .hasSize(100)
+          .allMatch(gauge -> gauge.value() > 0);
+      assertThat(registry.get("miso.functions").gauge().value()).isEqualTo(151);
       assertThat(registry.get("miso.crdts").tag("type", "PNCounter").gauge().value())
-          .isEqualTo(51);
+          .isEqualTo(151);
     }
   }
 

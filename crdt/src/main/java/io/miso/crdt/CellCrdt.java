@@ -125,7 +125,9 @@ abstract sealed class CellCrdt<S extends CellCrdt<S>> extends CausalCrdt<S, Cell
       Dot dot = cell.dot();
       // A range per cell would need much memory just when a full node deletes a collection.
       DotRange last = covered.isEmpty() ? null : covered.get(covered.size() - 1);
-      if (last != null && last.last() == dot.sequence() - 1 && last.replica().equals(dot.replica())) {
+      if (last != null
+          && last.last() == dot.sequence() - 1
+          && last.replica().equals(dot.replica())) {
         covered.set(covered.size() - 1, new DotRange(dot.replica(), last.first(), dot.sequence()));
       } else {
         covered.add(new DotRange(dot.replica(), dot.sequence(), dot.sequence()));
@@ -134,6 +136,11 @@ abstract sealed class CellCrdt<S extends CellCrdt<S>> extends CausalCrdt<S, Cell
     List<Live<Cell>> added = new ArrayList<>();
     store().diff(before.store(), cover, added::add);
     return withContent(Cells.of(added), CausalContext.ofRanges(covered));
+  }
+
+  @Override
+  public final boolean isIndexed() {
+    return store().hasKeyIndex();
   }
 
   @Override

@@ -315,6 +315,10 @@ sealed class Cells extends Store<Cells> permits ListedCells {
     return sorted.elements(order);
   }
 
+  boolean hasKeyIndex() {
+    return index != null;
+  }
+
   /** Returns true if {@link #sorted} has nothing to build. */
   boolean hasSortedIndex() {
     CellIndex known = index;

@@ -63,6 +63,11 @@ final class ListedCells extends Cells {
   }
 
   @Override
+  boolean hasKeyIndex() {
+    return content instanceof Cells cells && cells.hasKeyIndex();
+  }
+
+  @Override
   boolean hasSortedIndex() {
     return content instanceof Cells cells && cells.hasSortedIndex();
   }

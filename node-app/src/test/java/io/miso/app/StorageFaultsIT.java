@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -81,6 +82,12 @@ final class StorageFaultsIT {
       for (int round = 0; round < FULL_DISKS; round++) {
         try (Miso miso = daemon.open(FUNCTION)) {
           List<Future<?>> callers = write(miso, 1 + random.nextInt(3_000));
+          Daemon running = daemon;
+          MisoProcess.await("a failed commit, although the reserve is freed", () -> {
+            fill(disk.resolve("filler"));
+            return !Files.exists(disk.resolve("data/miso.reserve"))
+                && !running.status().getStorage().getFault().isEmpty();
+          });
           fill(disk.resolve("filler"));
           await(callers);
         }
@@ -96,6 +103,37 @@ final class StorageFaultsIT {
         Files.deleteIfExists(disk.resolve("filler"));
         daemon = cluster.restart(daemon);
         check(daemon);
+      }
+    } finally {
+      run("umount", "--lazy", disk.toString());
+    }
+  }
+
+  @Test
+  void diskThatAnotherProgramFills_allowsARestartAndDeletions() throws Exception {
+    Path disk = Files.createDirectory(directory.resolve("disk"));
+    run("mount", "-t", "tmpfs", "-o", "size=32m", "tmpfs", disk.toString());
+    try (DaemonCluster cluster = start(disk.resolve("data"))) {
+      try (Miso miso = cluster.daemon(0).open(FUNCTION)) {
+        counter(miso, 0).add(1);
+      }
+      MisoProcess.await(
+          "a reserve", () -> disk.resolve("data/miso.reserve").toFile().length() >= 4 << 20);
+      cluster.daemon(0).process().kill();
+      cluster.daemon(0).process().awaitExit();
+      fill(disk.resolve("filler"));
+
+      Daemon restarted = cluster.restart(cluster.daemon(0));
+
+      MisoProcess.await(
+          "a full disk", () -> restarted.status().getFunctions(0).getFull().equals("disk"));
+      try (Miso miso = restarted.open(FUNCTION)) {
+        assertThatThrownBy(() -> counter(miso, 1).add(1))
+            .isInstanceOf(MisoException.LimitExceeded.class)
+            .hasMessageContaining("disk is nearly full");
+        assertThat(counter(miso, 0).getValue()).isOne();
+        miso.statefulObject("object-0").delete();
+        assertThat(counter(miso, 0).getValue()).isZero();
       }
     } finally {
       run("umount", "--lazy", disk.toString());
@@ -148,6 +186,9 @@ final class StorageFaultsIT {
       possible.incrementAndGet(number);
       try {
         counter(miso, number).add(1);
+      } catch (MisoException.LimitExceeded newCounter) {
+        possible.decrementAndGet(number);
+        continue;
       } catch (MisoException.Unconfirmed e) {
         return;
       } catch (MisoException.Unavailable | IllegalStateException notApplied) {
@@ -191,7 +232,8 @@ final class StorageFaultsIT {
 
   private static void fill(Path file) {
     assertThatThrownBy(() -> {
-          try (OutputStream out = Files.newOutputStream(file)) {
+          try (OutputStream out =
+              Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
             while (true) {
               out.write(new byte[4096]);
             }

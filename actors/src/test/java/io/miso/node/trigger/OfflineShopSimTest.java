@@ -158,6 +158,19 @@ final class OfflineShopSimTest {
     }
   }
 
+  @Test
+  void shopWhoseHubRefusesItsData_isBehind_untilTheHubHasRoom() {
+    chain.cluster.node(HUB).exceedQuotas(Chain.FUNCTION);
+    chain.append(SHOP, "sales", 3);
+    chain.pass(30_000);
+    assertThat(site(SHOP).getParent().getBehind()).isTrue();
+
+    chain.cluster.node(HUB).exceedQuotas();
+    reconnect();
+
+    assertThat(chain.length(HUB, "sales")).isEqualTo(3);
+  }
+
   /** The shop then has no queue for the hub. */
   private void restartOffline() {
     chain.cluster.network().isolate(chain.cluster.node(SHOP));

@@ -49,6 +49,21 @@ final class TriggersClusterSimTest {
   }
 
   @Test
+  void delivererWhoseFunctionIsFull_leavesTheTriggerToAPeer() {
+    try (Chain chain = new Chain(2, 0)) {
+      chain.add(Chain.spec());
+      chain.pass(2_000);
+      int full = chain.deliverer();
+
+      chain.cluster.node(full).exceedQuotas(Chain.FUNCTION);
+      chain.append(1 - full, "sales", 3);
+
+      chain.await("the entries arrive", () -> chain.receiver.accepted.size() == 3);
+      assertThat(chain.deliverer()).isEqualTo(1 - full);
+    }
+  }
+
+  @Test
   void olderData_isNeitherDeliveredNorConsumed_unlessAskedFor() {
     try (Chain chain = new Chain(2, 0)) {
       chain.append(1, "sales", 5, 3);

@@ -6,6 +6,7 @@ import io.miso.crdt.ReplicaId;
 import io.miso.node.engine.eviction.Sweeper;
 import io.miso.node.engine.expiry.EvictedExpiries;
 import io.miso.node.engine.expiry.EvictedTombstones;
+import io.miso.node.engine.heap.Shortage;
 import io.miso.node.engine.loop.Countdowns;
 import io.miso.node.engine.loop.LoopPlace;
 import io.miso.node.engine.loop.Workers;
@@ -151,7 +152,7 @@ public final class Engine {
 
   /** Adds what an earlier process left on disk. Call this before any operation. Reads the disk. */
   public void load(SavedCopies saved) {
-    scope.heap().measureReplicasBy(table::heapBytes);
+    scope.heap().measureReplicasBy(table);
     StoredReplicas stored = scope.durability().stored();
     table.start().forEach(scope.replication()::held);
     Map<ObjectKey, Map<String, List<SavedCrdt>>> objects = new LinkedHashMap<>();
@@ -271,6 +272,16 @@ public final class Engine {
   /** Renews a function's lease, regardless of the limit of functions. */
   public void renew(String function) {
     uses.joined(function).touch();
+  }
+
+  /** Returns true if the heap, the disk or a quota keeps the function from growing. */
+  public boolean isFull(String function) {
+    return scope.heap().functions().isFull(function);
+  }
+
+  /** Returns true if the lack of disk space is what keeps the function from growing. */
+  public boolean isDiskFull(String function) {
+    return scope.heap().functions().shortage(function) == Shortage.DISK;
   }
 
   public boolean isHeapFull() {

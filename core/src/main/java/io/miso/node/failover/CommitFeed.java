@@ -62,6 +62,7 @@ final class CommitFeed {
   private long progressedAtMs;
   private long healthyAtMs;
   private boolean hasNews;
+  private boolean excludesFullDisk;
 
   CommitFeed(FailoverRole role, PeerLink link, long session) {
     this.role = role;
@@ -132,9 +133,19 @@ final class CommitFeed {
     return step == Step.CLOSING_SCAN && fault().isEmpty();
   }
 
-  /** Returns true if the follower receives commits, although its heap is full. */
+  /** Returns true if the follower receives commits, although the function must not grow there. */
   boolean isFull() {
     return report.getIsHeapFull() && isStarted() && fault().isEmpty();
+  }
+
+  /** Returns true if the follower has a current copy, and disk space for more. */
+  boolean hasDiskSpace() {
+    return !report.getIsDiskFull() && saved() != NO_POSITION && fault().isEmpty();
+  }
+
+  /** Sets whether a full disk is a {@link #fault}. Otherwise it only keeps the function from growing. */
+  void setExcludesFullDisk(boolean excludes) {
+    excludesFullDisk = excludes;
   }
 
   /** Returns true if the follower gets its commits from the disk. */
@@ -189,11 +200,14 @@ final class CommitFeed {
     if (!link.identity().hasRedisPort() && role.scope.settings().redis().port().isPresent()) {
       return Optional.of("has no Redis port");
     }
+    if (excludesFullDisk && report.getIsDiskFull()) {
+      return Optional.of("has a full disk");
+    }
     // If both heaps are full, the scan continues, because clients cannot delete without a standby.
     if ((isScanning() || isFarBehind())
         && report.getIsHeapFull()
-        && !role.scope.engine().isHeapFull()) {
-      return Optional.of("has a full heap");
+        && !role.scope.engine().isFull(role.function)) {
+      return Optional.of("has a full heap or disk");
     }
     return isAwaitingDisk() && role.time.since(progressedAtMs) > timeoutMs
         ? Optional.of("does not keep up")

@@ -96,7 +96,8 @@ final class Following implements FailoverState {
   private void report(FeedReceiver feed) {
     FollowerReport report = feed.report()
         .setUnfitness(scope.unfitness().orElse(""))
-        .setIsHeapFull(scope.engine().isHeapFull())
+        .setIsHeapFull(scope.engine().isFull(role.function))
+        .setIsDiskFull(scope.engine().isDiskFull(role.function))
         .setHaveClientsMoved(role.haveClientsMoved())
         .build();
     // While a commit is being written, other news can wait for it.

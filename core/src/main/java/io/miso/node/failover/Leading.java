@@ -27,6 +27,9 @@ final class Leading implements FailoverState {
   /** If the voters take longer to confirm a read, the primary dismisses its absent standby. */
   private static final long MAX_VERIFICATION_MS = 2_000;
 
+  /** A move away from a full disk may take this long, and is not repeated sooner. */
+  private static final long DISK_MOVE_MS = 30_000;
+
   private static final int TIMEOUTS_PER_REPLY = 4;
 
   /** The commits that a connected node still needs may take this many times the usual memory. */
@@ -51,6 +54,7 @@ final class Leading implements FailoverState {
   private long confirmed;
 
   private @Nullable PlannedMove move;
+  private long nextDiskMoveMs = Long.MIN_VALUE;
   private boolean hasServed;
   private long discardable;
   private long verifiedProbe;
@@ -97,6 +101,7 @@ final class Leading implements FailoverState {
   @Override
   public void advance() {
     followers.refresh();
+    avoidFullDisks();
     followers.start(node -> node.equals(awaited) || node.equals(replacement), successor());
     releaseReplies();
     chooseStandby();
@@ -107,6 +112,33 @@ final class Leading implements FailoverState {
     feed();
     role.copy.setFollowerFull(followers.all().stream().anyMatch(CommitFeed::isFull));
     hasServed = hasServed || obstacle().isEmpty();
+  }
+
+  /** If two nodes have disk space, they become the primary and the standby. Otherwise the roles stay, because clients need both to delete data. */
+  private void avoidFullDisks() {
+    boolean isFullHere = scope.engine().isDiskFull(role.function);
+    if (!isFullHere && followers.all().stream().noneMatch(feed -> feed.report().getIsDiskFull())) {
+      return;
+    }
+    long withSpace = followers.all().stream().filter(CommitFeed::hasDiskSpace).count();
+    followers.all().forEach(feed -> feed.setExcludesFullDisk(!isFullHere && withSpace > 0));
+    CommitFeed standby = followers.of(role.roles().standby());
+    long nowMs = scope.host().nowMs();
+    if (isFullHere
+        && withSpace > 1
+        && standby != null
+        && move == null
+        && nowMs >= nextDiskMoveMs
+        && obstacle().isEmpty()) {
+      nextDiskMoveMs = nowMs + DISK_MOVE_MS;
+      startMove(
+          standby.link,
+          nextDiskMoveMs,
+          failure -> FailoverCore.LOG.warn(
+              "this node's disk is nearly full, and the primary of function '{}' {}",
+              role.function,
+              failure.isEmpty() ? "has moved" : "cannot move: " + failure));
+    }
   }
 
   private void releaseReplies() {

@@ -1,10 +1,9 @@
 package io.miso.node.failover;
 
-import io.miso.crdt.Crdt;
-import io.miso.node.codec.record.Encodable;
-import java.util.Iterator;
 import com.google.protobuf.UnsafeByteOperations;
+import io.miso.crdt.Crdt;
 import io.miso.grpc.replication.v1.FeedItem;
+import io.miso.node.codec.record.Encodable;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.ChangeCursor;
 import io.miso.node.engine.table.CrdtHandle;
@@ -14,6 +13,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.storage.journal.JournalEntry;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

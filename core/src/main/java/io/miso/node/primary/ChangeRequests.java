@@ -196,7 +196,8 @@ final class ChangeRequests {
     } else if (isServing) {
       outcome.accept("");
     } else {
-      String unfitness = core.unfitness(request.getForce()).orElse("");
+      String unfitness =
+          core.unfitness(request.getFunction(), request.getForce()).orElse("");
       require(unfitness.isEmpty(), "'" + request.getNode() + "' " + unfitness);
       role.claim(request.getForce(), outcome);
     }

@@ -135,7 +135,7 @@ final class FunctionPrimary implements Role {
   }
 
   private void answerOffer(long request, PeerLink from) {
-    String failure = core.unfitness().orElse("");
+    String failure = core.unfitness(function).orElse("");
     if (failure.isEmpty()) {
       offered = assignment;
       offeredAtMs = host.nowMs();
@@ -281,7 +281,7 @@ final class FunctionPrimary implements Role {
   }
 
   private void advanceClaim() {
-    if (assignment.epoch() > 0 && core.unfitness().isEmpty()) {
+    if (assignment.epoch() > 0 && core.unfitness(function).isEmpty()) {
       if (state instanceof Following) {
         become(new Recovering(
             new Start(host, primaries, assignment, Start.Cause.RECOVERY, core::advance)));
@@ -302,7 +302,7 @@ final class FunctionPrimary implements Role {
         primaries.collected(assignment);
       }
       if (!assignment.name().equals(host.settings().nodeName())
-          && core.unfitness().isEmpty()) {
+          && core.unfitness(function).isEmpty()) {
         // After the loss of its disk, this node is recognized only by its name.
         author(assignment.next(host.settings().nodeName(), self), outcome);
         return;
@@ -375,7 +375,7 @@ final class FunctionPrimary implements Role {
 
   /** Returns what keeps a node that has only the primary's name from claiming the function. */
   private Optional<String> claimObstacle() {
-    Optional<String> unfitness = core.unfitness();
+    Optional<String> unfitness = core.unfitness(function);
     if (unfitness.isPresent()) {
       return unfitness;
     }

@@ -120,7 +120,8 @@ final class Move {
     if (result == Delivery.FAILED) {
       nextDeliveryMs = host.nowMs() + REPEAT_MS;
     } else if (result == Delivery.IMPOSSIBLE) {
-      fail("cannot get all data: its heap is full, or it or the primary cannot write to its disk");
+      fail(
+          "cannot get all data: its heap, disk or quota is full, or it or the primary cannot write to its disk");
     } else if (step == Step.COPYING) {
       enter(Step.FENCED, Math.min(deadlineMs, host.nowMs() + MAX_FENCED_MS));
     } else {

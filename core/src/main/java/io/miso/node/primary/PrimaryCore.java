@@ -232,18 +232,18 @@ public final class PrimaryCore {
   }
 
   /** Returns why this node cannot become a primary, as a predicate of a sentence. */
-  Optional<String> unfitness() {
-    return unfitness(false);
+  Optional<String> unfitness(String function) {
+    return unfitness(function, false);
   }
 
   /** @param isForced true if an operator vouches that a node with the same name is down */
-  Optional<String> unfitness(boolean isForced) {
+  Optional<String> unfitness(String function, boolean isForced) {
     if (departure != null) {
       return Optional.of("is shutting down");
     }
     return hasMetNamesake && !isForced
         ? Optional.of("has met a node with the same name; give each its own MISO_NODE_NAME")
-        : host.writeFault();
+        : host.writeFault(function);
   }
 
   boolean hasHeardAPeer() {

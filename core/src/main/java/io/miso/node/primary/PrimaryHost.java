@@ -34,8 +34,8 @@ public interface PrimaryHost {
   /** Returns true once the first round of peer discovery has ended. */
   boolean hasDiscoveredPeers();
 
-  /** Returns why this node cannot accept writes. */
-  Optional<String> writeFault();
+  /** Returns why this node cannot accept a function's writes. */
+  Optional<String> writeFault(String function);
 
   /** Renews a function's lease, so that peers send this node its data. */
   void replicate(String function);

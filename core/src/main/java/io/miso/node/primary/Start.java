@@ -29,7 +29,7 @@ final class Start {
   private static final Logger LOG = LoggerFactory.getLogger(Primaries.class);
 
   private static final String CANNOT_DELIVER =
-      "which cannot deliver its data because a disk is full or stalled, or the primary's heap is full";
+      "which cannot deliver its data because a disk is full or stalled, or the primary's heap or quota is full";
 
   /** A peer does not answer if its delivery fails, so the request is repeated. */
   private static final long REPEAT_MS = 100;

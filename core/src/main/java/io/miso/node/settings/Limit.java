@@ -33,7 +33,9 @@ public enum Limit {
   WATCHES("sessions.watches"),
   CONNECTED_PEERS("peers.max-connected"),
   FRAME_BYTES("replication.max-frame-bytes"),
-  CHILD_SITES("site.max-children");
+  CHILD_SITES("site.max-children"),
+  DISK_SPACE("storage.directory"),
+  DISK_QUOTA("storage.quotas");
 
   private final String key;
 

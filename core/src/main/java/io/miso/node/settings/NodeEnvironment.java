@@ -57,6 +57,7 @@ public record NodeEnvironment(Config overrides, List<String> unknown) {
       Map.entry("MISO_REDIS_TLS_CERT", new Key("miso.redis.tls.certificate", Kind.TEXT)),
       Map.entry("MISO_REDIS_TLS_KEY", new Key("miso.redis.tls.key", Kind.TEXT)),
       Map.entry("MISO_WAIT_FOR_NEAR", new Key("miso.functions.wait-for-near", Kind.LIST)),
+      Map.entry("MISO_QUOTAS", new Key("miso.storage.quotas", Kind.LIST)),
       Map.entry("MISO_PRIMARY", new Key("miso.functions.primaries", Kind.LIST)),
       Map.entry("MISO_VOTERS", new Key("miso.failover.voters", Kind.LIST)),
       Map.entry("MISO_FAILOVER", new Key("miso.failover.functions", Kind.LIST)),

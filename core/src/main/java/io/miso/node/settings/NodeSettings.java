@@ -510,9 +510,21 @@ public record NodeSettings(
    * @param interval in {@link Mode#ASYNC}, the maximum time until an acknowledged write is on disk
    * @param takeOver how long to wait for a running node to hand over the directory; zero to fail immediately
    * @param memoryBytes the limit for the store's caches and write buffers, which are outside the heap
+   * @param quotas the disk space in bytes from which a function stops growing, by function
    */
   public record Storage(
-      Mode mode, Path directory, Duration interval, Duration takeOver, long memoryBytes) {
+      Mode mode,
+      Path directory,
+      Duration interval,
+      Duration takeOver,
+      long memoryBytes,
+      Map<String, Long> quotas) {
+
+    /** Without quotas. */
+    public Storage(
+        Mode mode, Path directory, Duration interval, Duration takeOver, long memoryBytes) {
+      this(mode, directory, interval, takeOver, memoryBytes, Map.of());
+    }
 
     /** With the memory limit of {@code reference.conf}. */
     public Storage(Mode mode, Path directory, Duration interval, Duration takeOver) {

@@ -1,11 +1,15 @@
 package io.miso.node.settings;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
 import io.miso.node.settings.NodeSettings.Storage;
 import io.miso.node.settings.NodeSettings.Storage.Mode;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /** Reads the storage settings. */
@@ -14,6 +18,8 @@ final class StorageReader extends SectionReader {
   private static final String DIRECTORY = "storage.directory";
   private static final String TAKE_OVER = "storage.take-over";
   private static final String MEMORY = "storage.memory";
+  private static final String QUOTAS = "storage.quotas";
+  private static final long MIN_QUOTA_BYTES = 1_000_000;
   private static final String EXPORTS = "export-dir";
   private static final long MIN_MEMORY_BYTES = 8 << 20;
 
@@ -39,9 +45,34 @@ final class StorageReader extends SectionReader {
     Duration interval = positive("storage.interval");
     Duration takeOver = takeOver();
     long memory = memory();
+    Map<String, Long> quotas = quotas();
     return mode == Mode.NONE
         ? new Storage(mode, NOWHERE, interval, Duration.ZERO, memory)
-        : new Storage(mode, directory, interval, takeOver, memory);
+        : new Storage(mode, directory, interval, takeOver, memory, quotas);
+  }
+
+  private Map<String, Long> quotas() {
+    Map<String, Long> quotas = new HashMap<>();
+    for (String pair : miso.getStringList(QUOTAS)) {
+      int sign = pair.lastIndexOf('=');
+      String function = pair.substring(0, Math.max(0, sign)).strip();
+      String invalid = named(QUOTAS)
+          + " must list pairs such as cache=2GiB, each of at least 1 MB, not '" + pair + "'";
+      long bytes;
+      try {
+        bytes = ConfigFactory.parseMap(Map.of("size", pair.substring(sign + 1))).getBytes("size");
+      } catch (ConfigException e) {
+        throw new InvalidSettingsException(invalid, e);
+      }
+      if (function.isEmpty() || bytes < MIN_QUOTA_BYTES) {
+        throw new InvalidSettingsException(invalid);
+      }
+      if (quotas.put(function, bytes) != null) {
+        throw new InvalidSettingsException(
+            named(QUOTAS) + " has two quotas for function '" + function + "'");
+      }
+    }
+    return Map.copyOf(quotas);
   }
 
   private long memory() {

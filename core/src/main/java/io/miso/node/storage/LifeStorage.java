@@ -24,6 +24,7 @@ import io.miso.node.storage.checkpoint.Checkpoints;
 import io.miso.node.storage.checkpoint.DirtyReplicas;
 import io.miso.node.storage.journal.Journal;
 import io.miso.node.storage.journal.JournalEntry;
+import io.miso.node.storage.space.FunctionSizes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -326,6 +327,10 @@ final class LifeStorage implements Durability {
     return dirty.size();
   }
 
+  FunctionSizes sizes() {
+    return new FunctionSizes(checkpoints.store, checkpoints.keys, dirty::growthOf);
+  }
+
   /** See {@link DirtyReplicas#checkpointBytes}. */
   long checkpointBytes() {
     return dirty.checkpointBytes();
@@ -485,6 +490,7 @@ final class LifeStorage implements Durability {
     } else {
       dirty.journaledDelta(replica, position, delta, change.latest().weight());
     }
+    dirty.grew(replica, Math.toIntExact(change.latest().weight() - change.savedWeight()));
   }
 
   /** Has the space freed that a large state gives up. */

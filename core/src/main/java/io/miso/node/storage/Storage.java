@@ -19,6 +19,7 @@ import io.miso.node.session.SessionsOnDisk;
 import io.miso.node.storage.format.Metadata;
 import io.miso.node.storage.journal.Journal;
 import io.miso.node.storage.recovery.Recovery;
+import io.miso.node.storage.space.FunctionSizes;
 import io.miso.node.storage.store.DamageException;
 import io.miso.node.storage.store.KeyValueStore;
 import io.miso.node.storage.store.Snapshot;
@@ -143,6 +144,7 @@ public final class Storage implements AutoCloseable {
   private final List<LifeStorage> lives = new CopyOnWriteArrayList<>();
   private final List<Left> left = new ArrayList<>();
   private final StoredNode node;
+  private final FunctionSizes sizes;
 
   /** Is its own lock. */
   private final StoreWriter writer;
@@ -259,6 +261,7 @@ public final class Storage implements AutoCloseable {
         journal.next() - 1,
         before.getPositions());
     lives.add(life);
+    this.sizes = life.sizes();
     try {
       loadEarlierLives();
       var unused = read(() -> life.ordered.load(store(), before.getIncarnation()));
@@ -338,6 +341,10 @@ public final class Storage implements AutoCloseable {
   /** Returns the node as it was at startup. */
   public StoredNode node() {
     return node;
+  }
+
+  public FunctionSizes sizes() {
+    return sizes;
   }
 
   /** Sets the committer, and asks it for a first commit. */

@@ -25,6 +25,7 @@ final class Election {
   private List<Member> reachable = List.of();
   private Role role = Role.UNREADY;
   private boolean isPrimary;
+  private boolean isFull;
   private long claim;
   private long nextClaimMs = Long.MIN_VALUE;
 
@@ -45,13 +46,24 @@ final class Election {
     return reachable.stream().filter(member -> member.is(Role.DELIVERING)).findFirst();
   }
 
-  void refresh(List<PeerLink> links, boolean servesAsPrimary) {
+  void refresh(List<PeerLink> links, boolean servesAsPrimary, boolean isFunctionFull) {
     if (reachable.stream().anyMatch(member -> goesFirst(member) && !links.contains(member.link))) {
       nextClaimMs = scope.nowMs() + RECONNECT_MS;
     }
     reachable = links.stream().map(this::member).toList();
     members.keySet().removeIf(PeerLink::isClosed);
     isPrimary = servesAsPrimary;
+    isFull = isFunctionFull;
+  }
+
+  /** Returns true if this node refuses new data that a ready peer accepts, and so could not deliver it. */
+  boolean defersToPeerWithRoom() {
+    return isFull
+        && !isPrimary
+        && reachable.stream()
+            .anyMatch(member -> !member.report().getIsFull()
+                && !member.is(Role.EXCLUDED)
+                && !member.is(Role.UNREADY));
   }
 
   /** Takes the next step of a node that does not deliver. Returns true if it is to start. */
@@ -103,6 +115,7 @@ final class Election {
         .setGeneration(generation)
         .setRole(role)
         .setIsPrimary(isPrimary)
+        .setIsFull(isFull)
         .setClaim(claim)
         .setContentSalt(contentSalt)
         .setFigures(figures)

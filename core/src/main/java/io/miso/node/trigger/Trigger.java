@@ -221,7 +221,8 @@ final class Trigger {
    */
   void decide(List<PeerLink> peers, boolean isServing) {
     Route route = scope.route(function);
-    election.refresh(peers, route.kind() == Route.Kind.SERVING);
+    election.refresh(
+        peers, route.kind() == Route.Kind.SERVING, scope.host.engine().isFull(function));
     salt.observe(election.reachable(), deliverer != null);
     if (isServing) {
       startBaseline();
@@ -232,6 +233,7 @@ final class Trigger {
     boolean isAble = isServing
         && scope.mayDeliver()
         && scope.durability.refusal().isEmpty()
+        && !election.defersToPeerWithRoom()
         && (!route.hasFailover() || route.isLocal());
     if (deliverer == null) {
       if (election.contend(isAble

@@ -1,21 +1,22 @@
 package io.miso.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.List;
-import org.junit.jupiter.api.Test;
-import io.miso.node.storage.checkpoint.ChunkWriter;
+
+import io.miso.crdt.Value;
 import io.miso.node.engine.table.CrdtHandle;
-import io.miso.node.operation.Update;
-import java.util.ArrayList;
-import java.util.Objects;
-import java.io.IOException;
-import io.miso.node.storage.checkpoint.CheckpointBatch;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.Update;
+import io.miso.node.storage.checkpoint.CheckpointBatch;
+import io.miso.node.storage.checkpoint.Checkpoints;
+import io.miso.node.storage.checkpoint.ChunkWriter;
 import io.miso.node.storage.format.Keys;
 import io.miso.node.storage.format.Scans;
 import io.miso.node.storage.store.Batch;
-import io.miso.node.storage.checkpoint.Checkpoints;
-import io.miso.crdt.Value;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
 
 /** A large collection is stored in parts of bounded size. */
 final class ChunkedCheckpointCoreTest {
@@ -31,7 +32,9 @@ final class ChunkedCheckpointCoreTest {
     node.update(SET, new Update.SetRemove(Value.of(prefix("a") + 3)));
     grow(node, "c", 1);
 
-    assertThat(partSizes(node)).hasSizeGreaterThan(5).allMatch(size -> size <= ChunkWriter.CHUNK_WEIGHT);
+    assertThat(partSizes(node))
+        .hasSizeGreaterThan(5)
+        .allMatch(size -> size <= ChunkWriter.CHUNK_WEIGHT);
     assertThat((Object) new NodeOnStorage(disk.mount()).state(SET)).isEqualTo(node.state(SET));
   }
 
@@ -42,7 +45,8 @@ final class ChunkedCheckpointCoreTest {
     List<Integer> before = partSizes(node);
 
     CrdtHandle replica = Objects.requireNonNull(node.objects.table().here(SET));
-    new CheckpointBatch(checkpoints(node), new Batch()).put(SET, replica.durable(), List.of(), null, replica.number());
+    new CheckpointBatch(checkpoints(node), new Batch())
+        .put(SET, replica.durable(), List.of(), null, replica.number());
     assertThat(partSizes(node)).hasSize(2 * before.size());
 
     NodeOnStorage restarted = new NodeOnStorage(disk.mount());
@@ -77,7 +81,10 @@ final class ChunkedCheckpointCoreTest {
 
   private static List<Integer> partSizes(NodeOnStorage node) throws IOException {
     List<Integer> sizes = new ArrayList<>();
-    Scans.forEach(node.storage.store(), Keys.ofAllLives(Keys.Family.PART), (key, part) -> sizes.add(part.length));
+    Scans.forEach(
+        node.storage.store(),
+        Keys.ofAllLives(Keys.Family.PART),
+        (key, part) -> sizes.add(part.length));
     return sizes;
   }
 }

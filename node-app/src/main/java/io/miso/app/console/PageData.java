@@ -155,6 +155,10 @@ final class PageData {
           row.put("keeps", function.getKeeps());
           row.put("instances", function.getInstances());
           row.put("crdts", function.getCrdts());
+          row.put("heapBytes", function.getHeapBytes());
+          row.put("diskBytes", function.getDiskBytes());
+          row.put("quotaBytes", function.getQuotaBytes());
+          row.put("full", function.getFull());
           row.put("nodesInAll", function.getInterestedPeersCount());
           row.put(
               "nodes",

@@ -1,6 +1,7 @@
 package io.miso.app.doctor;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.miso.grpc.node.v1.FunctionStatus;
 import io.miso.grpc.node.v1.HeapStatus;
 import io.miso.grpc.node.v1.LimitStatus;
 import io.miso.grpc.node.v1.StatusResponse;
@@ -40,6 +41,17 @@ final class LimitCheck {
       findings.add(CHECK.warning(
           "the node's heap is nearly full",
           "raise -Xmx in its MISO_JAVA_OPTS before it rejects writes (docs/memory.md)"));
+    }
+    for (String cause : List.of("disk", "quota")) {
+      List<String> full = status.getFunctionsList().stream()
+          .filter(function -> function.getFull().equals(cause))
+          .map(FunctionStatus::getFunction)
+          .toList();
+      if (!full.isEmpty()) {
+        findings.add(CHECK.fault(
+            "a full " + cause + " keeps these functions from growing: " + String.join(", ", full),
+            "delete data, or enlarge the " + cause + " (docs/storage.md)"));
+      }
     }
     for (LimitStatus limit : status.getLimitsList()) {
       findings.add(CHECK.warning(

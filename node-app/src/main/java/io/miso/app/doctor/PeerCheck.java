@@ -65,8 +65,8 @@ final class PeerCheck {
   private static void reached(PeerStatus peer, String name, List<Finding> findings) {
     if (peer.getFull()) {
       findings.add(CHECK.warning(
-          name + " has a full heap and accepts no new data",
-          "give it more memory, or delete data"));
+          name + " has a full heap, disk or quota, and refuses new data",
+          "run 'miso doctor' there"));
     }
     Duration oldest = Duration.ofMillis(peer.getOldestUnacknowledgedMs());
     if (oldest.compareTo(LATE) > 0) {

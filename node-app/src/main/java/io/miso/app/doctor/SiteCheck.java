@@ -2,6 +2,7 @@ package io.miso.app.doctor;
 
 import io.miso.app.status.SiteLines;
 import io.miso.app.terminal.Launcher;
+import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.SiteStatus;
 import io.miso.node.site.SiteOverview;
 import io.miso.node.site.SiteOverview.Entry;
@@ -55,6 +56,12 @@ final class SiteCheck {
           CHECK.fault(
               what + ", but exchanges no object with this site",
               "correct MISO_SITE_PREFIXES or MISO_SITE_KEYS; the site's certificate allows none of them"));
+    }
+    if (parent.state() == State.BEHIND
+        && parent.site().getLinksList().stream().anyMatch(PeerStatus::getFull)) {
+      return List.of(CHECK.fault(
+          what + ": it refuses this site's data",
+          "run 'miso status' there; its heap, its disk or a quota is full. The data waits here"));
     }
     Finding state =
         parent.state() == State.BEHIND ? CHECK.warning(what, WHEN_BEHIND) : CHECK.ok(what);

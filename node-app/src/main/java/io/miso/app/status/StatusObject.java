@@ -87,6 +87,10 @@ record StatusObject(StatusResponse status) {
     members.put("function", function.getFunction());
     members.put("instances", function.getInstances());
     members.put("crdts", function.getCrdts());
+    members.put("heapBytes", function.getHeapBytes());
+    members.put("diskBytes", function.getDiskBytes());
+    members.put("quotaBytes", function.getQuotaBytes());
+    members.put("full", function.getFull());
     members.put("sent", exchanged.sent());
     members.put("received", exchanged.received());
     members.put("runsHere", function.getInterested());

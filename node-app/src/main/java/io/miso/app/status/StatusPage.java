@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -178,22 +179,38 @@ public record StatusPage(StatusResponse status) {
         + (heap.getMostBytes() >> 20) + " MB live after GC";
   }
 
+  private static String megabytes(long bytes) {
+    return String.format(Locale.ROOT, "%.1f MB", bytes / 1e6);
+  }
+
   Table functions() {
     Map<String, FunctionStates> traffic = FunctionStates.of(status);
     String peers = status.hasSite() ? "PEERS IN THIS SITE" : "REPLICATED TO";
-    Table table =
-        new Table("FUNCTION", ">INSTANCES", ">CRDTS", ">SENT", ">RECEIVED", "RUNS HERE", peers);
+    Table table = new Table(
+        "FUNCTION",
+        ">INSTANCES",
+        ">CRDTS",
+        ">HEAP",
+        ">DISK",
+        ">SENT",
+        ">RECEIVED",
+        "RUNS HERE",
+        peers);
     for (FunctionStatus function : status.getFunctionsList()) {
       FunctionStates states = traffic.getOrDefault(function.getFunction(), FunctionStates.NONE);
       table.row(
           function.getFunction(),
           function.getInstances(),
           function.getCrdts(),
+          megabytes(function.getHeapBytes()),
+          megabytes(function.getDiskBytes())
+              + (function.getQuotaBytes() == 0 ? "" : " of " + megabytes(function.getQuotaBytes())),
           states.sent(),
           states.received(),
           here(function)
               + (function.getCatchingUp() ? ", catching up" : "")
-              + (function.getPartial() ? ", partial" : ""),
+              + (function.getPartial() ? ", partial" : "")
+              + (function.getFull().isEmpty() ? "" : ", FULL (" + function.getFull() + ")"),
           replicatedTo(function));
     }
     return table;

@@ -106,7 +106,7 @@ public final class VerifyCommand implements Callable<Integer> {
       case NOT_SHARED -> "nothing to compare";
       case OFFLINE -> "not compared: offline";
       case SCANNING -> "not compared: a scan is still running";
-      case FULL -> "not compared: a heap is full";
+      case FULL -> "not compared: a heap, a disk or a quota is full";
       case EARLIER_RELEASE -> "not compared: it runs an earlier release";
       case BUSY -> "not compared: pausing after the previous comparison";
       case TIMEOUT -> "not compared: timeout";

@@ -1,5 +1,5 @@
 // Functions, the objects of one, and the values of one of these. The address of the page says which, so that it can be kept and sent.
-import { count, element, several, text } from './text.js';
+import { bytes, count, element, several, text } from './text.js';
 import { cell, fill } from './table.js';
 import { entriesPreview, showEntries } from './entries.js';
 import { isDatabase, keyName, showLargest, sizeCell, ttlCell, typeCell } from './keys.js';
@@ -28,6 +28,10 @@ function functionCells(row) {
       ? element('span', 'quiet', none)
       : [...row.nodes.flatMap((node, i) => i ? [', ', text(node)] : [text(node)]), others > 0 ? ` and ${count(others)} more` : '']),
     cell([row.crdts], () => count(row.crdts), 'number'),
+    cell([row.heapBytes, row.full], () => bytes(row.heapBytes) + (row.full === 'heap' ? ', full' : ''), 'number'),
+    cell([row.diskBytes, row.quotaBytes, row.full], () => bytes(row.diskBytes)
+      + (row.quotaBytes ? ` of ${bytes(row.quotaBytes)}` : '')
+      + (row.full === 'disk' || row.full === 'quota' ? ', full' : ''), 'number'),
   ];
 }
 
@@ -60,7 +64,7 @@ const valueCells = (at) => (row) => [nameCell(at)(row), cell([row.type], () => r
 const keyCells = (at) => (row) => [nameCell(at)(row), typeCell(row), ttlCell(row), sizeCell(row), valueCell(row)];
 
 const KINDS = {
-  functions: { heads: ['Function', 'This node', 'Also on', '>Values'], what: 'function', key: (row) => row.name, cells: () => functionCells },
+  functions: { heads: ['Function', 'This node', 'Also on', '>Values', '>Heap', '>Disk'], what: 'function', key: (row) => row.name, cells: () => functionCells },
   objects: { heads: ['Object', '>Values'], what: 'object', key: (row) => row.id, cells: objectCells },
   crdts: { heads: ['Name', 'Type', 'Value'], what: 'value', key: (row) => `${row.type} ${row.name}`, cells: valueCells },
   keys: {

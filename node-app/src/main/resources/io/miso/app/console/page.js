@@ -40,7 +40,7 @@ function nodeCells(node) {
     lags && node.commitsBehind ? `${several(node.commitsBehind, 'commit')} behind` : '',
     node.scans ? 'needs a scan' : '',
     lags && node.holdsTombstones ? 'holds tombstones back' : '',
-    node.full ? 'peer heap is full' : '',
+    node.full ? 'peer is full' : '',
   ].filter(Boolean).join(', ');
   return [
     cell([node.name, node.address], () => [text(node.name || '?'), element('small', '', node.address)]),

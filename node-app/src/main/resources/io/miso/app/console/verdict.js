@@ -30,8 +30,8 @@ function cutOff(node, now, uptimeMs) {
 
 function lagging(node) {
   if (node.full) {
-    return problem('warning', ['The heap of ', peer(node), ' is full'], ['It rejects changes that need more memory.'],
-      ['Delete data there, or restart it with a larger -Xmx in MISO_JAVA_OPTS.']);
+    return problem('warning', [peer(node), ' is full'], ['Its heap, its disk or a quota has no room for some changes.'],
+      ['Run ', miso('doctor'), ' there. Then delete data, or give it more room.']);
   }
   const [scan] = node.bulkTransfers;
   if (!scan) {

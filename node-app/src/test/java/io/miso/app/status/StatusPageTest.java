@@ -122,6 +122,10 @@ final class StatusPageTest {
             .setInterested(true)
             .setInstances(2)
             .setCrdts(3)
+            .setHeapBytes(1_500_000)
+            .setDiskBytes(21_000_000)
+            .setQuotaBytes(20_000_000)
+            .setFull("quota")
             .addInterestedPeers("edge-2"))
         .addFunctions(FunctionStatus.newBuilder().setFunction("kept").setKeeps(true))
         .addFunctions(FunctionStatus.newBuilder().setFunction("held"))
@@ -130,7 +134,9 @@ final class StatusPageTest {
         .build();
     String page = String.join("\n", new StatusPage(status).lines());
     assertThat(page).contains("edge-1  127.0.0.1:5001").contains("cluster    miso");
-    assertThat(page).containsPattern("f +2 +3 +42 +2 +yes +edge-2");
+    assertThat(page)
+        .containsPattern(
+            "f +2 +3 +1.5 MB +21.0 MB of 20.0 MB +42 +2 +yes, FULL \\(quota\\) +edge-2");
     assertThat(page).containsPattern("kept .* replica only +-").containsPattern("held .* no +-");
     assertThat(page).containsPattern("edge-3 +edge-3:5001 +reachable +2");
   }

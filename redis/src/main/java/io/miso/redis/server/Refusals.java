@@ -1,5 +1,6 @@
 package io.miso.redis.server;
 
+import io.miso.node.engine.heap.Shortage;
 import io.miso.node.engine.object.Listing;
 import io.miso.node.operation.BusyException;
 import io.miso.node.operation.LimitException;
@@ -46,7 +47,7 @@ final class Refusals {
   private static Reply reply(Reason reason, String message, boolean isHeapFull) {
     String code = switch (reason) {
       case BUSY, LATE, UNAVAILABLE -> "TRYAGAIN ";
-      case LIMIT -> isHeapFull ? "OOM " : "ERR ";
+      case LIMIT -> isHeapFull || Shortage.isCauseOf(message) ? "OOM " : "ERR ";
       case NOT_ALLOWED -> "NOPERM ";
       case WRONG_TYPE -> "WRONGTYPE ";
       case INVALID, OUT_OF_RANGE, RIGHTS, INTERNAL -> "ERR ";

@@ -8,6 +8,7 @@ import io.miso.node.LocalNode;
 import io.miso.node.LocalOperations;
 import io.miso.node.SimulatedActors;
 import io.miso.node.engine.Databases;
+import io.miso.node.engine.heap.Fullness;
 import io.miso.node.engine.heap.HeapUse;
 import io.miso.node.function.FunctionView;
 import io.miso.node.function.OpenClients;
@@ -181,6 +182,16 @@ public final class SimulatedNode implements LocalNode {
   /** Sets whether the node behaves as if its heap limit were exceeded. */
   public void heapIsFull(boolean isFull) {
     actors.heap().see(new HeapUse(0, 0, 0, 0), isFull);
+  }
+
+  /** Simulates a disk that has space only for deletions. */
+  public void diskIsNearlyFull() {
+    actors.heap().functions().setDisk(Fullness.ALL, Fullness.NONE);
+  }
+
+  /** Makes exactly these functions exceed their disk quotas. */
+  public void exceedQuotas(String... functions) {
+    actors.heap().functions().setDisk(Fullness.NONE, Fullness.of(List.of(functions)));
   }
 
   /**

@@ -278,13 +278,20 @@ final class FailoverSimTest {
 
   @Test
   void largeList_isCopiedInChunks_whileItChanges() {
-    try (FailoverCluster nodes = new FailoverCluster(1, index -> Map.of("miso.failover.witness", index == 2))) {
+    try (FailoverCluster nodes =
+        new FailoverCluster(1, index -> Map.of("miso.failover.witness", index == 2))) {
       int primary = nodes.awaitCopies(1);
-      nodes.call(primary, "EVAL \"for i = 1, 60 do redis.call('RPUSH', 'jobs', string.rep('x', 50000)) end return 1\" 0");
-      nodes.cluster.network().delay(nodes.cluster.node(2), nodes.cluster.node(primary), Duration.ofMillis(200));
+      nodes.call(
+          primary,
+          "EVAL \"for i = 1, 60 do redis.call('RPUSH', 'jobs', string.rep('x', 50000)) end return 1\" 0");
+      nodes
+          .cluster
+          .network()
+          .delay(nodes.cluster.node(2), nodes.cluster.node(primary), Duration.ofMillis(200));
 
       nodes.restart(2, Map.of("miso.failover.witness", false));
-      nodes.await("the first chunk", () -> nodes.cluster.node(2).copies(FailoverCluster.FUNCTION) > 0);
+      nodes.await(
+          "the first chunk", () -> nodes.cluster.node(2).copies(FailoverCluster.FUNCTION) > 0);
       nodes.pass(Duration.ofMillis(100));
       assertThat(nodes.stored(2)).isNotEmpty().isNotEqualTo(nodes.stored(primary));
       nodes.call(primary, "LTRIM jobs 1 50");
@@ -332,6 +339,30 @@ final class FailoverSimTest {
 
       nodes.await("a standby", () -> nodes.status(0).getStandby().equals("node-2"));
       assertThat(nodes.stored(2)).hasSize(30);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"primary", "standby", "candidate"})
+  void oneNearlyFullDisk_isAvoided_andThreeStillAllowDeletions(String role) {
+    try (FailoverCluster nodes = threeDataNodes()) {
+      int primary = nodes.awaitCopies(2);
+      int full = switch (role) {
+        case "primary" -> primary;
+        case "standby" -> nodes.standby();
+        default -> FailoverCluster.NODES - primary - nodes.standby();
+      };
+
+      nodes.cluster.node(full).diskIsNearlyFull();
+      nodes.pass(Duration.ofSeconds(5));
+      assertThat(List.of(nodes.primary(), nodes.standby())).doesNotContain(full);
+      assertThat(nodes.call(full, "SET first value")).isEqualTo("+OK");
+
+      nodes.cluster.nodes().forEach(node -> node.diskIsNearlyFull());
+      nodes.pass(Duration.ofSeconds(5));
+      assertThat(nodes.call(full, "SET second value"))
+          .startsWith("-OOM this node's disk is nearly full");
+      assertThat(nodes.call(full, "DEL first")).isEqualTo(":1");
     }
   }
 

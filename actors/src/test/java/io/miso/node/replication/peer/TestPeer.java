@@ -18,6 +18,7 @@ import io.miso.node.codec.MalformedStateException;
 import io.miso.node.discovery.AkkaDetector;
 import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.debounce.Versions;
+import io.miso.node.engine.heap.Fullness;
 import io.miso.node.engine.table.ChangeNumbers;
 import io.miso.node.engine.table.Durability;
 import io.miso.node.function.FunctionDirectory;
@@ -372,8 +373,8 @@ final class TestPeer {
     }
 
     @Override
-    public boolean isFull() {
-      return isFull;
+    public Fullness fullness() {
+      return isFull ? Fullness.ALL : Fullness.NONE;
     }
 
     @Override

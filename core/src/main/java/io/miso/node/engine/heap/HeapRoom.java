@@ -1,9 +1,9 @@
 package io.miso.node.engine.heap;
 
 import io.miso.node.settings.ClientMemory;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.LongSupplier;
 
 /**
  * The heap's headroom as of the last measurement. Thread-safe. Every write checks it, so the check
@@ -37,11 +37,12 @@ public final class HeapRoom {
   private volatile boolean ample;
   private volatile boolean emptying;
   private final LongAdder left = new LongAdder();
-  private volatile LongSupplier replicas = () -> 0;
+  private volatile ReplicaHeap replicas = Map::of;
 
   private volatile long spareReplicas = Long.MAX_VALUE;
   private volatile Seen seen = new Seen(new HeapUse(0, 0, 0, 0), false);
   private final ClientMemory clients;
+  private final FunctionRoom functions = new FunctionRoom();
 
   public HeapRoom() {
     this(new ClientMemory());
@@ -56,7 +57,11 @@ public final class HeapRoom {
     return clients;
   }
 
-  /** Returns true if operations that need more heap must be refused. */
+  public FunctionRoom functions() {
+    return functions;
+  }
+
+  /** Returns true if the heap is above its limit. {@link #functions} tells whose writes are refused. */
   public boolean isFull() {
     return full;
   }
@@ -98,13 +103,19 @@ public final class HeapRoom {
   }
 
   /** Sets the source of {@link #replicaBytes}. It replaces that of the node's previous id. */
-  public void measureReplicasBy(LongSupplier source) {
+  public void measureReplicasBy(ReplicaHeap source) {
     replicas = source;
   }
 
   /** Returns the estimated heap of the replicas in memory. */
   public long replicaBytes() {
-    return replicas.getAsLong();
+    return replicas.heapBytesByFunction().values().stream()
+        .mapToLong(Long::longValue)
+        .sum();
+  }
+
+  ReplicaHeap replicas() {
+    return replicas;
   }
 
   /** Returns the estimated heap that is in use, without garbage. */
@@ -192,8 +203,15 @@ public final class HeapRoom {
     emptying = isEmptying;
   }
 
-  /** Records a measurement of the heap. */
+  /** Records a measurement that affects all functions alike. */
   public void see(HeapUse use, boolean isFull) {
+    see(use, isFull ? Fullness.ALL : Fullness.NONE);
+  }
+
+  /** Records a measurement of the heap, and the functions that it refuses. */
+  public void see(HeapUse use, Fullness refused) {
+    boolean isFull = refused.isFull();
+    functions.setHeap(refused);
     seen = new Seen(use, isFull);
     if (isFull != full) {
       loadedBytes.set(0);

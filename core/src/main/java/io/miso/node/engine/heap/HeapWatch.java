@@ -57,6 +57,12 @@ public final class HeapWatch implements Runnable {
   private final NodeClock clock;
   private final int percent;
   private final MemoryBudget budget;
+  private final HeapShares shares = new HeapShares();
+  private long measuredLiveBytes;
+
+  /** The unbuilt indexes at the time of {@link #measuredLiveBytes}. */
+  private long unbuiltLiveBytes;
+
   private long left;
   private long leftMs;
 
@@ -99,11 +105,15 @@ public final class HeapWatch implements Runnable {
       room.allow(Math.max(MIN_SPARE_REPLICAS, spareBytes / UNSAVED_REPLICA_BYTES));
       resizeClientMemory(allowed - use.used());
     }
-    room.see(use, gauge.isFull());
+    room.see(
+        use,
+        gauge.isFull()
+            ? shares.whenFull(use, room.replicas().heapBytesByFunction())
+            : shares.withRoom());
     budget.update(use, allowed);
     if (gauge.isFull() && !wasFull) {
       LOG.warn(
-          "heap limit exceeded: {} MB live after GC, limit is {}% of {} MB (miso.limits.heap). Rejecting writes that need more memory;"
+          "heap limit exceeded: {} MB live after GC, limit is {}% of {} MB (miso.limits.heap). Rejecting writes that need more memory, those of large functions first;"
               + " reads and removals continue. Delete data or raise -Xmx.",
           use.live() >> 20, percent, use.most() >> 20);
     } else if (!gauge.isFull() && wasFull) {
@@ -129,6 +139,7 @@ public final class HeapWatch implements Runnable {
     room.emptying(left > 0 && nowMs - leftMs < LEAVING_MS);
   }
 
+  /** Unbuilt indexes count as used, because any read can allocate them at once. */
   private HeapUse use() {
     long used = 0;
     long live = 0;
@@ -143,6 +154,11 @@ public final class HeapWatch implements Runnable {
     long collections = collectors.stream()
         .mapToLong(GarbageCollectorMXBean::getCollectionCount)
         .sum();
-    return new HeapUse(used, live, most, collections);
+    long unbuilt = room.replicas().unbuiltIndexBytes();
+    if (live != measuredLiveBytes) {
+      measuredLiveBytes = live;
+      unbuiltLiveBytes = unbuilt;
+    }
+    return new HeapUse(used + unbuilt, live + unbuiltLiveBytes, most, collections);
   }
 }

@@ -4,6 +4,7 @@ import io.miso.crdt.Crdt;
 import io.miso.crdt.ReplicaId;
 import io.miso.node.engine.debounce.ReplicationIntervals;
 import io.miso.node.engine.heap.HeapRoom;
+import io.miso.node.engine.heap.Shortage;
 import io.miso.node.engine.loop.LoopClock;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.ReplicaUpdater;
@@ -28,6 +29,7 @@ import io.miso.node.settings.NodeSettings;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** What all objects of a node share. Every part is thread-safe. */
 public record EngineScope(
@@ -69,7 +71,7 @@ public record EngineScope(
         table,
         births,
         clock,
-        new UpdateRules(settings.limits(), stamps, limits, clock::millis, heap),
+        new UpdateRules(settings.limits(), stamps, limits, clock::millis),
         intervals,
         new VersionRanges(),
         durability,
@@ -110,8 +112,12 @@ public record EngineScope(
           }
 
           @Override
-          public boolean isFollowerFull(CrdtKey key) {
-            return table.ordered().isFollowerFull(key.object().function());
+          public @Nullable Shortage shortage(CrdtKey key) {
+            String function = key.object().function();
+            Shortage own = heap.functions().shortage(function);
+            return own == null && table.ordered().isFollowerFull(function)
+                ? Shortage.FOLLOWER
+                : own;
           }
 
           @Override

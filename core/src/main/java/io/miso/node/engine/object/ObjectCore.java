@@ -5,6 +5,7 @@ import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
 import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.debounce.Versions;
+import io.miso.node.engine.heap.Shortage;
 import io.miso.node.engine.loop.Countdowns;
 import io.miso.node.engine.loop.Usage;
 import io.miso.node.engine.object.LifeCycle.Event;
@@ -796,8 +797,9 @@ public final class ObjectCore implements CrdtHandle.Owner {
   @Nullable
   public Refused refuseCreation(CrdtKey crdt, @Nullable Update update, int uncommitted) {
     EngineScope scope = scope();
-    if (update != null && scope.heap().isFull()) {
-      Optional<Refused> full = scope.rules().refusal(crdt.type(), update);
+    Shortage shortage = scope.heap().functions().shortage(function.name);
+    if (update != null && shortage != null) {
+      Optional<Refused> full = scope.rules().during(shortage).refusal(crdt.type(), update);
       if (full.isPresent()) {
         return full.get();
       }

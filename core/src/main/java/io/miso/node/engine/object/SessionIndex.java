@@ -3,7 +3,6 @@ package io.miso.node.engine.object;
 import static java.util.Objects.requireNonNull;
 
 import io.miso.node.engine.replica.SessionRecords;
-import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.engine.table.HeapEstimate;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Outcome.Refused;
@@ -24,12 +23,6 @@ public final class SessionIndex {
 
   /** Recently ended sessions, whose last operations may still be waiting. */
   private final Set<SessionId> ended = new LinkedHashSet<>();
-
-  private final CrdtTable table;
-
-  SessionIndex(CrdtTable table) {
-    this.table = table;
-  }
 
   SessionRecords recordsFor(Replica replica, SessionId session) {
     SessionRecords records = replica.sessions();
@@ -126,7 +119,7 @@ public final class SessionIndex {
 
   private void setRecords(Replica replica, @Nullable SessionRecords records) {
     int change = (records == null ? 0 : 1) - (replica.sessions() == null ? 0 : 1);
-    table.addHeapBytes(change * HeapEstimate.SESSION_BYTES);
+    replica.object().replicas.function().heap.add(change * HeapEstimate.SESSION_BYTES);
     replica.setSessions(records);
     if (records != null && replica.state() == LifeCycle.ABSENT) {
       replica.object().function.collectable.add(replica);

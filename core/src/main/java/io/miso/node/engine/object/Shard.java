@@ -166,7 +166,7 @@ public final class Shard {
     this.expiries = new ExpiryQueue(clock);
     this.schedule = new SendSchedule(scope, clock);
     this.throttle = new Throttle(this);
-    this.sessions = new SessionIndex(scope.table());
+    this.sessions = new SessionIndex();
 
     this.unseen = new UnseenReplicas(scope.births(), scope.replication());
     this.eviction = evictionOf.apply(this);

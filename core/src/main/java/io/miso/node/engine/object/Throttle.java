@@ -1,6 +1,7 @@
 package io.miso.node.engine.object;
 
 import io.miso.node.engine.heap.HeapRoom;
+import io.miso.node.engine.heap.Shortage;
 import io.miso.node.engine.object.LoadGroup.Purpose;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.Durability;
@@ -54,7 +55,9 @@ final class Throttle {
       return WAIT_FOR_HEAP_MS;
     }
     CrdtHandle replica = object.any(name);
-    if (heap.isFull() && heap.isEmptying() && (replica == null || !replica.hasContent())) {
+    if (heap.functions().shortage(object.function.name) == Shortage.HEAP
+        && heap.isEmptying()
+        && (replica == null || !replica.hasContent())) {
       return WAIT_FOR_HEAP_MS;
     }
     // A replica that is unsaved already needs no more memory for another small change.

@@ -425,8 +425,6 @@ public final class Changes {
   }
 
   private UpdateRules rules() {
-    return scope.environment().isFollowerFull(key)
-        ? scope.rules().withFullFollower()
-        : scope.rules();
+    return scope.rules().during(scope.environment().shortage(key));
   }
 }

@@ -8,6 +8,7 @@ import io.miso.crdt.ReplicaId;
 import io.miso.crdt.TimedChange;
 import io.miso.node.engine.debounce.ReplicationIntervals;
 import io.miso.node.engine.debounce.Versions;
+import io.miso.node.engine.heap.Shortage;
 import io.miso.node.engine.types.Recipients;
 import io.miso.node.engine.types.SortedIndexes;
 import io.miso.node.engine.types.UpdateRules;
@@ -107,9 +108,9 @@ public final class ReplicaUpdater {
     /** Returns true if all nodes that hold the CRDT have been reachable for a while. */
     boolean peersInSync(CrdtKey key);
 
-    /** Returns true if the replica must not grow, because a node that follows this primary has a full heap. */
-    default boolean isFollowerFull(CrdtKey key) {
-      return false;
+    /** Returns why the replica must not grow, or null if it may. */
+    default @Nullable Shortage shortage(CrdtKey key) {
+      return null;
     }
 
     /** Returns true if the replica must stay as its function's primary has sent it. */

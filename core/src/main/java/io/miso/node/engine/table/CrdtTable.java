@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
 import io.miso.node.engine.heap.HeapRoom;
+import io.miso.node.engine.heap.ReplicaHeap;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.StoredReplicas.Digest;
 import io.miso.node.engine.watch.Watch;
@@ -15,6 +16,7 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.WatchedNames;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +24,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,10 +35,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: a replica that is not in memory has a checkpoint with its latest state. A reader
  * therefore checks memory first and the disk second; see {@link StoredReplicas}.
  */
-public final class CrdtTable {
+public final class CrdtTable implements ReplicaHeap {
   private final ConcurrentHashMap<String, FunctionReplicas> functions = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<String, Integer> eras = new ConcurrentHashMap<>();
-  private final LongAdder bytes = new LongAdder();
   private final Watches watches;
   private final NameIndex names = new NameIndex(this);
   private final TableScans scans = new TableScans(this);
@@ -69,22 +69,28 @@ public final class CrdtTable {
 
   /** Returns the estimated heap of the written replicas in memory. */
   public long heapBytes() {
-    return bytes.sum();
+    return functions.values().stream()
+        .mapToLong(function -> function.heap.bytes())
+        .sum();
   }
 
-  /** Counts the change of a written replica in memory. */
-  public void changed(Published before, Published after) {
-    bytes.add(HeapEstimate.of(after) - HeapEstimate.of(before));
+  public long heapBytes(String function) {
+    FunctionReplicas replicas = functions.get(function);
+    return replicas == null ? 0 : replicas.heap.bytes();
   }
 
-  /** Counts memory that a replica needs beside its state. */
-  public void addHeapBytes(long change) {
-    bytes.add(change);
+  @Override
+  public Map<String, Long> heapBytesByFunction() {
+    Map<String, Long> bytes = new HashMap<>();
+    functions.forEach((name, function) -> bytes.put(name, function.heap.bytes()));
+    return bytes;
   }
 
-  /** @param sign 1 if the replica enters memory, and -1 if it leaves */
-  private void countBytes(CrdtHandle replica, int sign) {
-    bytes.add(sign * (HeapEstimate.of(replica.published()) + replica.nameLength()));
+  @Override
+  public long unbuiltIndexBytes() {
+    return functions.values().stream()
+        .mapToLong(function -> function.heap.unbuiltIndexBytes())
+        .sum();
   }
 
   /** Returns the replica if it is in memory. It may be one that was only read. */
@@ -418,7 +424,7 @@ public final class CrdtTable {
   /** Counts a replica after its first state was published. Returns true if it is the function's first. */
   public boolean created(ObjectReplicas object, CrdtHandle replica) {
     boolean isFirst = object.function().count.getAndIncrement() == 0;
-    countBytes(replica, 1);
+    object.function().heap.count(replica, 1);
     names.add(replica.key());
     watches.came(replica);
     return isFirst;
@@ -427,7 +433,7 @@ public final class CrdtTable {
   /** Removes a written replica. Returns true if it was the function's last. */
   public boolean drop(ObjectReplicas object, CrdtHandle replica) {
     object.remove(replica);
-    countBytes(replica, -1);
+    object.function().heap.count(replica, -1);
     watches.dropped(replica);
     if (replica.namesakes().isEmpty()
         || replica.namesakes().stream()
@@ -455,7 +461,7 @@ public final class CrdtTable {
     function.evicted.add(key, replica.isTombstone(), fetchedInEra);
     object.setEvicted(object.evicted() + (replica.isTombstone() ? 0 : 1));
     object.remove(replica);
-    countBytes(replica, -1);
+    object.function().heap.count(replica, -1);
     names.remove(key);
     if (replica.isTombstone()) {
       keepEvictedTombstone(function.name, replica.number());
@@ -483,7 +489,7 @@ public final class CrdtTable {
     object.addAll(replicas);
     digests.forEach(each -> uncount(object, each));
     for (CrdtHandle replica : replicas) {
-      countBytes(replica, 1);
+      object.function().heap.count(replica, 1);
       names.add(replica.key());
       watches.came(replica);
     }

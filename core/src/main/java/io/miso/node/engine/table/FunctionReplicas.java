@@ -18,6 +18,7 @@ public final class FunctionReplicas {
 
   final EvictedReplicas evicted = new EvictedReplicas();
   final EvictedReader reader;
+  public final HeapAccount heap = new HeapAccount();
   public final LastNumbers lastNumbers = new LastNumbers();
 
   /** No evicted tombstone has a lower number. */

@@ -3,6 +3,7 @@ package io.miso.node.engine.table;
 import io.miso.crdt.Crdt;
 import io.miso.grpc.replication.v1.BatchRefusal;
 import io.miso.node.engine.debounce.Versions;
+import io.miso.node.engine.heap.Fullness;
 import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.types.Growth;
@@ -13,7 +14,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Selects which of a peer's states are joined: all of them, or on a full heap those that need no more memory. Thread-safe. */
+/** Selects which of a peer's states are joined: all of them, or for a full function those that need no more room. Thread-safe. */
 public final class Intake {
 
   /**
@@ -46,19 +47,24 @@ public final class Intake {
   }
 
   /**
-   * Accepts all states unless the heap is full. A concurrent join may change what is refused, but
+   * Accepts all states unless their function is full. A concurrent join may change what is refused, but
    * by no more than the joined state.
    *
-   * @param always selects CRDTs that are accepted regardless of size: those that this node
+   * @param always selects CRDTs that are accepted as far as they can be evicted again: those that this node
    *     requested, which a function would otherwise read as empty
    */
   public Taken take(List<Incoming> states, Predicate<CrdtKey> always) {
-    if (!room.isFull()) {
+    Fullness full = room.functions().fullness();
+    if (!full.isFull()) {
       return new Taken(states, NOTHING);
     }
     List<Incoming> taken = new ArrayList<>();
     BatchRefusal.Builder untaken = BatchRefusal.newBuilder();
     for (Incoming theirs : states) {
+      if (!full.includes(theirs.key().object().function())) {
+        taken.add(theirs);
+        continue;
+      }
       @Nullable CrdtHandle here;
       try {
         here = table.get(theirs.key());
@@ -73,7 +79,9 @@ public final class Intake {
       boolean isTombstone = theirs.isFull() && !theirs.state().isLive();
       boolean staysOnDisk =
           mine != null && mine.version() == Versions.EVICTED && !room.admitsLoads();
-      if (always.test(theirs.key())
+      boolean isHuge =
+          room.isFull() && mine != null && HeapEstimate.of(mine) > StoredReplicas.MAX_HEAP_BYTES;
+      if ((always.test(theirs.key()) && !isHuge)
           || (mine == null
               ? isTombstone
               : !staysOnDisk && !Growth.isOf(mine.state(), theirs.state()))) {
@@ -84,7 +92,7 @@ public final class Intake {
         untaken.addGrowing(KeyHash.of(theirs.key()));
       }
     }
-    return new Taken(taken, untaken.build());
+    return new Taken(taken, untaken.addAllFullFunctions(full.announcedNames()).build());
   }
 
   public static int count(BatchRefusal untaken) {

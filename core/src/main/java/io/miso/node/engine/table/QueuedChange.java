@@ -26,6 +26,9 @@ public final class QueuedChange {
   /** Two deltas above this weight are joined by the thread that commits, not by the event loop. */
   private static final long MAX_JOINED_ON_LOOP = 32 * 1024;
 
+  /** A state replaces a delta of half its weight, unless that repeats more than this. */
+  private static final long MAX_REPEATED_WEIGHT = 1 << 20;
+
   /** A commit, as the event loops see it. Thread-safe. */
   public interface Commit {
 
@@ -168,7 +171,8 @@ public final class QueuedChange {
         && (!latest.isSmall() || hasRecentState.test(replica))
         && changes.leadsFromTo(savedVersion, latest.version())) {
       Crdt<?> joined = changes.joined(replica.durable());
-      takenDelta = 2 * joined.weight() < latest.weight() ? joined : null;
+      long savedBytes = latest.weight() - joined.weight();
+      takenDelta = savedBytes > Math.min(joined.weight(), MAX_REPEATED_WEIGHT) ? joined : null;
     }
   }
 

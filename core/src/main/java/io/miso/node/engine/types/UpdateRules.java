@@ -7,20 +7,19 @@ import io.miso.crdt.CrdtType;
 import io.miso.crdt.Mutation;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.TimedChange;
-import io.miso.node.engine.heap.HeapRoom;
+import io.miso.node.engine.heap.Shortage;
 import io.miso.node.identity.HybridClock;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.Step;
 import io.miso.node.operation.Update;
-import io.miso.node.settings.Limit;
 import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings.Limits;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Checks and applies updates for the engine. The {@link DataType} of the state does the work; this class adds the node's heap limit. */
+/** Checks and applies updates for the engine. The {@link DataType} of the state does the work; this class refuses growth during a {@link Shortage}. */
 public final class UpdateRules {
   /** Signals that an update was not applied. */
   public static final class RefusedException extends Exception {
@@ -50,28 +49,21 @@ public final class UpdateRules {
   private static final ReplicaId TRIAL_REPLICA = new ReplicaId(0, 0, 1);
 
   private final WriteScope scope;
-  private final HeapRoom room;
-  private final boolean isFollowerFull;
+  private final @Nullable Shortage shortage;
 
-  /** Creates rules without a heap limit, whose bounded counters have no generation time. */
+  /** Creates rules whose bounded counters have no generation time. */
   public UpdateRules(Limits limits, HybridClock clock, LimitCounts counts) {
-    this(limits, clock, counts, () -> 0, new HeapRoom());
+    this(limits, clock, counts, () -> 0);
   }
 
   /**
    * Creates the rules of a node.
    *
    * @param beginsAtMs distinguishes a bounded counter that is created now from earlier ones
-   * @param room the headroom of the heap
    */
   public UpdateRules(
-      Limits limits,
-      HybridClock clock,
-      LimitCounts counts,
-      LongSupplier beginsAtMs,
-      HeapRoom room) {
-    this.room = room;
-    this.isFollowerFull = false;
+      Limits limits, HybridClock clock, LimitCounts counts, LongSupplier beginsAtMs) {
+    this.shortage = null;
     this.scope = new WriteScope(
         new ValueLimits(limits, counts),
         clock,
@@ -81,19 +73,14 @@ public final class UpdateRules {
         Recipients.NONE);
   }
 
-  private UpdateRules(UpdateRules usual) {
-    this.scope = usual.scope;
-    this.room = usual.room;
-    this.isFollowerFull = true;
+  private UpdateRules(WriteScope scope, Shortage shortage) {
+    this.scope = scope;
+    this.shortage = shortage;
   }
 
-  /** Returns the rules of a primary whose standby or candidate has a full heap. */
-  public UpdateRules withFullFollower() {
-    return new UpdateRules(this);
-  }
-
-  private boolean isFull() {
-    return isFollowerFull || room.isFull();
+  /** Returns the rules for a function that must not grow, or these if the argument is null. */
+  public UpdateRules during(@Nullable Shortage cause) {
+    return cause == null ? this : new UpdateRules(scope, cause);
   }
 
   /** Applies an update without recording its time. */
@@ -134,8 +121,8 @@ public final class UpdateRules {
     if (state instanceof CellBased) {
       scope.limits().checkEdit(state, mutation);
     }
-    if (isFull() && Growth.isOf(state, handler.effect(), mutation.state())) {
-      throw new RefusedException(noRoom());
+    if (shortage != null && Growth.isOf(state, handler.effect(), mutation.state())) {
+      throw new RefusedException(noRoom(shortage));
     }
     return mutation;
   }
@@ -147,10 +134,10 @@ public final class UpdateRules {
     Mutation<? extends Crdt<?>> mutation = edit.apply((S) state, replica);
     scope.limits().checkEdit(state, mutation);
     // Removing the contribution of another replica writes a reset, which must pass.
-    if (isFull()
+    if (shortage != null
         && Growth.isOf(state, Effect.WRITE, mutation.state())
         && mutation.delta().isLive()) {
-      throw new RefusedException(noRoom());
+      throw new RefusedException(noRoom(shortage));
     }
     return mutation;
   }
@@ -165,14 +152,8 @@ public final class UpdateRules {
     return scope.clock().next(nowMs);
   }
 
-  private Refused noRoom() {
-    return new Refused(
-        Reason.LIMIT,
-        "",
-        "heap limit exceeded on "
-            + (isFollowerFull ? "the function's standby or candidate " : "this node ")
-            + scope.limits().counts().refusedBy(Limit.HEAP)
-            + "; nothing was applied. Reads and removals still work. Delete data or give the node more memory.");
+  private Refused noRoom(Shortage cause) {
+    return new Refused(Reason.LIMIT, "", cause.refuse(scope.limits().counts()));
   }
 
   /** Returns the refusal, if any, of an update of the empty state. Another state may have the {@link Reason#RIGHTS} that the empty one lacks. */

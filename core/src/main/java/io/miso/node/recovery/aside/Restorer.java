@@ -99,9 +99,9 @@ public record Restorer(
     engine.writeRefusal(key).ifPresent(refused -> {
       throw new NotRestoredException(refused.message());
     });
-    if (engine.isHeapFull()) {
+    if (engine.isFull(key.object().function())) {
       throw new NotRestoredException(
-          "heap limit exceeded on this node. Delete data or give the node more memory");
+          "quota, disk or heap limit exceeded on this node. Delete data or give the function more room");
     }
     CompletableFuture<Void> joined = new CompletableFuture<>();
     importer.accept(new Incoming(key, delta), () -> joined.complete(null));

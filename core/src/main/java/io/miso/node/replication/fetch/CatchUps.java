@@ -2,6 +2,7 @@ package io.miso.node.replication.fetch;
 
 import io.miso.grpc.replication.v1.CatchUp;
 import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.node.engine.heap.Fullness;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
@@ -83,14 +84,14 @@ final class CatchUps {
     }
   }
 
-  /** Notes that this node may have missed writes of the peer. */
-  void fellBehind() {
-    caughtUp.clear();
-    awaited.clear();
+  /** Notes that this node may have missed writes of the peer to some functions. */
+  void fellBehind(Fullness refused) {
+    caughtUp.removeIf(refused::includes);
+    awaited.keySet().removeIf(refused::includes);
   }
 
   void streamEnded() {
-    fellBehind();
+    fellBehind(Fullness.ALL);
     owed.clear();
   }
 

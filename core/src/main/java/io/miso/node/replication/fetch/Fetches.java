@@ -161,7 +161,7 @@ public final class Fetches {
   /** Returns true if this node cannot finish catching up, because its heap or the disks of all senders are full, or because it has lost them during a scan. */
   public boolean isPartial(String function, Collection<FetchTarget> neighbours) {
     return sources(function).findAny().isPresent()
-        ? scope.heap().isFull()
+        ? scope.heap().functions().isFull(function)
             || sources(function).allMatch(peer -> peer.cannotSave && !peer.isCaughtUp(function))
         : neighbours.stream().anyMatch(peer -> peer.unfinishedScans.contains(function));
   }
@@ -172,7 +172,9 @@ public final class Fetches {
 
   /** A full heap here or a full disk there stops the transfer, and clients have to list and delete data to end that. */
   private boolean awaits(FetchTarget peer, String function) {
-    return !scope.heap().isFull() && !peer.isCaughtUp(function) && !peer.cannotSave;
+    return !scope.heap().functions().isFull(function)
+        && !peer.isCaughtUp(function)
+        && !peer.cannotSave;
   }
 
   /** Returns the reachable nodes of this site and its parent that may have data of a function. */
@@ -257,7 +259,7 @@ public final class Fetches {
     // Peers withhold new names from a node whose heap is full.
     boolean asksAll = mode == RestoreMode.ALWAYS
         || !view.wantsHere(function)
-        || scope.heap().isFull()
+        || scope.heap().functions().isFull(function)
         || !isCaughtUp(function, holders, upstream);
     if (!asksAll && mode != RestoreMode.NEAR) {
       return NOBODY;

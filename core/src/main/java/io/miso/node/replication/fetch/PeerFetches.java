@@ -9,6 +9,7 @@ import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RestoreRequest;
 import io.miso.node.codec.MalformedStateException;
+import io.miso.node.engine.heap.Fullness;
 import io.miso.node.function.FunctionView;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
@@ -23,6 +24,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 
 /** The initial fetches between this node and one peer, in both directions. It runs on the peer's actor; time is an input. */
 public final class PeerFetches {
@@ -191,8 +193,8 @@ public final class PeerFetches {
   }
 
   /** Notes that this node has refused states of the peer. */
-  public void fellBehind() {
-    catchUps.fellBehind();
+  public void fellBehind(Fullness refused) {
+    catchUps.fellBehind(refused);
   }
 
   /** Sends the questions that the event loops have submitted. */
@@ -259,14 +261,19 @@ public final class PeerFetches {
     catchUps.confirm();
   }
 
-  /** Runs at each heartbeat. If this node's heap is full, the peer withholds states, so the node falls behind. */
-  public void tick(long nowMs, boolean isFull) {
+  /** Runs at each heartbeat. The peer withholds the states of functions that are full here, so they fall behind. */
+  public void tick(long nowMs, Fullness full) {
     open.forgetOverdue(nowMs, timeoutMs, MAX_ROUND_TRIP_MS);
     unsent.removeIf(PeerFetches::discardIfObsolete);
-    if (isFull) {
-      catchUps.fellBehind();
-    } else if (hasStream) {
-      requestCatchUp(nowMs);
+    catchUps.fellBehind(full);
+    if (hasStream) {
+      catchUps.want(
+          full.isFull()
+              ? wanted.stream()
+                  .filter(function -> !full.includes(function))
+                  .collect(Collectors.toSet())
+              : wanted,
+          nowMs);
       catchUps.retry(nowMs);
     }
     catchUps.confirm();

@@ -1,6 +1,7 @@
 package io.miso.node.replication.peer;
 
 import io.miso.grpc.replication.v1.BatchRefusal;
+import io.miso.node.engine.heap.Fullness;
 import io.miso.node.engine.table.Intake;
 import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.operation.CrdtKey;
@@ -29,6 +30,7 @@ final class BatchJoin {
   private final Consumer<BatchRefusal> done;
   private final BatchRefusal.Builder refusal = BatchRefusal.newBuilder();
   private final Queue<CrdtKey> damaged = new ConcurrentLinkedQueue<>();
+  private Fullness refused = Fullness.NONE;
 
   /**
    * Creates the join, which starts with {@link #next}.
@@ -68,13 +70,19 @@ final class BatchJoin {
   void next() {
     if (steps.hasNext()) {
       Intake.Taken taken = intake.take(steps.next(), sender::isAlwaysTaken);
-      refusal.mergeFrom(taken.untaken());
+      if (Intake.count(taken.untaken()) > 0) {
+        refusal.mergeFrom(taken.untaken());
+        refused = refused.and(Fullness.announced(true, taken.untaken().getFullFunctionsList()));
+      }
       step.join(taken.states(), damaged::add, () -> actor.execute(this::next));
       return;
     }
     // The peer must not count a state for a damaged name as delivered. It later sends the full
     // state.
     damaged.forEach(key -> refusal.addLacking(KeyHash.of(key)));
+    refusal
+        .clearFullFunctions()
+        .addAllFullFunctions(damaged.isEmpty() ? refused.announcedNames() : List.of());
     done.accept(refusal.build());
   }
 }

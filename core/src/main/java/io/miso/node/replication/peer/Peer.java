@@ -12,6 +12,7 @@ import io.miso.grpc.replication.v1.Goodbye;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RestoreRequest;
 import io.miso.node.codec.MalformedStateException;
+import io.miso.node.engine.heap.Fullness;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.Intake;
 import io.miso.node.function.FunctionView;
@@ -121,9 +122,9 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
       return false;
     }
 
-    /** Whether the heap of this node is full. */
-    default boolean isFull() {
-      return false;
+    /** Returns the functions that must not grow on this node. */
+    default Fullness fullness() {
+      return Fullness.NONE;
     }
 
     /**
@@ -194,7 +195,7 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
   private final TheirRow theirRow;
   private PeerIdentity identity;
   private long attachedAtMs;
-  private boolean announcedFull;
+  private Fullness announcedFull = Fullness.NONE;
   private boolean announcedSaved = true;
 
   public Peer(
@@ -304,7 +305,7 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
       if (!reachable(nowMs()) || !feeds.isPeerKnown()) {
         return Optional.of(PeerComparison.Result.OFFLINE);
       }
-      return feeds.isFull() || effects.isFull()
+      return feeds.isFull() || effects.fullness().isFull()
           ? Optional.of(PeerComparison.Result.FULL)
           : Optional.empty();
     }
@@ -438,7 +439,7 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
 
     stream.opened(link, nowMs);
     pace.reset();
-    announcedFull = false;
+    announcedFull = Fullness.NONE;
     announcedSaved = true;
     if (uplink != null) {
       theirRow.reset();
@@ -543,7 +544,7 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
 
   /** Sends the peer the covered data that this node has now. */
   SyncWait sync(Covered covered, Consumer<SyncOutcome> over, long nowMs) {
-    SyncWait wait = new SyncWait(feeds, over);
+    SyncWait wait = new SyncWait(feeds, covered.object().function(), over);
     if (!reachable(nowMs)) {
       wait.end(SyncOutcome.FAILED);
     } else if (isUnwanted(covered.object().function())) {
@@ -559,7 +560,7 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
 
   /** Sends the peer the tombstones of a function that this node has now. */
   SyncWait syncTombstones(String function, Consumer<SyncOutcome> over, long nowMs) {
-    SyncWait wait = new SyncWait(feeds, over);
+    SyncWait wait = new SyncWait(feeds, function, over);
     if (!reachable(nowMs) || !feeds.isPeerKnown() || (uplink != null && isUnwanted(function))) {
       wait.end(SyncOutcome.FAILED);
     } else {
@@ -571,12 +572,12 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
 
   /** Sends the peer, without the usual delays, everything that this node's disk has of a function. */
   void deliver(String function, Consumer<SyncOutcome> over, long nowMs) {
-    if (isFull()) {
+    if (stream.isOpen() && feeds.isFull(function)) {
       over.accept(SyncOutcome.INCOMPLETE);
     } else if (!reachable(nowMs) || !feeds.isPeerKnown() || isUnwanted(function)) {
       over.accept(SyncOutcome.FAILED);
     } else {
-      feeds.deliverNow(function, new SyncWait(feeds, over).delivery, nowMs);
+      feeds.deliverNow(function, new SyncWait(feeds, function, over).delivery, nowMs);
       ship(nowMs);
     }
   }
@@ -592,17 +593,18 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
     ship(nowMs);
   }
 
-  /** Returns true if changes have waited long for the peer, or if either node lacks much. */
+  /** Returns true if changes have waited long for the peer, if it refuses some, or if either node lacks much. */
   @Override
   public boolean isBehind(long nowMs) {
     long intervalMs = uplink == null ? 0 : uplink.terms().interval().toMillis();
     return feeds.isScanning()
+        || feeds.isWithholding()
         || incomingBulk.status(nowMs).isPresent()
         || (outbox.waitingStates() > LogEntry.MAX_RECORDS && !identity.hasLongInterval())
         || nowMs - outbox.undelivered().oldestMs().orElse(nowMs) > BEHIND_AFTER_MS + intervalMs;
   }
 
-  /** Returns true if the peer is connected and its heap is full. */
+  /** Returns true if the peer is connected and refuses the growth of some function. */
   public boolean isFull() {
     return stream.isOpen() && feeds.isFull();
   }
@@ -660,7 +662,7 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
    */
   public void joined(Batch batch, Set<String> functions, BatchRefusal untaken, long nowMs) {
     if (Intake.count(untaken) > 0) {
-      fetches.fellBehind();
+      fetches.fellBehind(Fullness.announced(true, untaken.getFullFunctionsList()));
     }
     incomingBulk.received(batch, nowMs);
     fetches.received(batch);
@@ -686,7 +688,7 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
         theirRow.taken(frame.getFunctionRow()).ifPresent(taken -> peerRow(taken, nowMs));
       case BATCH -> throw new IllegalArgumentException("a batch must be joined first");
       case BATCH_REFUSAL -> {
-        feeds.setFull(true);
+        feeds.setFull(Fullness.announced(true, frame.getBatchRefusal().getFullFunctionsList()));
         shipping.refused(frame.getBatchRefusal(), nowMs);
       }
       case BATCH_ACKNOWLEDGEMENT -> shipping.acknowledged(frame.getBatchAcknowledgement(), nowMs);
@@ -698,7 +700,8 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
         send(Frames.summaryAnswer(SummaryExchange.answer(frame.getSummaryRequest(), copies)));
       case SUMMARY_ANSWER -> shipping.answered(frame.getSummaryAnswer(), nowMs);
       case HEARTBEAT -> {
-        feeds.setFull(frame.getHeartbeat().getFull());
+        feeds.setFull(Fullness.announced(
+            frame.getHeartbeat().getFull(), frame.getHeartbeat().getFullFunctionsList()));
         fetches.setCannotSave(frame.getHeartbeat().getCannotSave());
         if (!frame.getHeartbeat().getCannotSave()) {
           outbox.probeDisk();
@@ -834,7 +837,7 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
   public void tick(long nowMs) {
     outbox.limitStates();
     audit.tick(identity, nowMs);
-    fetches.tick(nowMs, effects.isFull());
+    fetches.tick(nowMs, effects.fullness());
     StreamLink open = stream.link();
     if (open == null) {
       if (stream.isNextMissing(nowMs)) {
@@ -862,17 +865,18 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
   }
 
   private boolean hasUnannouncedState() {
-    return announcedFull != effects.isFull() || announcedSaved != effects.isSaved();
+    return !announcedFull.equals(effects.fullness()) || announcedSaved != effects.isSaved();
   }
 
   private void sendHeartbeat(boolean wantsReply) {
-    announcedFull = effects.isFull();
+    announcedFull = effects.fullness();
     announcedSaved = effects.isSaved();
     PeerFrame.Builder frame =
-        Frames.heartbeat(rows.heartbeat(), announcedFull, effects.timeMs()).toBuilder();
+        Frames.heartbeat(rows.heartbeat(), announcedFull.isFull(), effects.timeMs()).toBuilder();
     frame
         .getHeartbeatBuilder()
         .setKnownRoutesVersion(effects.knownRoutesVersion())
+        .addAllFullFunctions(announcedFull.announcedNames())
         .setCannotSave(!announcedSaved)
         .setWantsReply(wantsReply);
     send(frame.build());

@@ -11,6 +11,7 @@ import io.miso.grpc.replication.v1.Goodbye;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RelayRequest;
 import io.miso.node.codec.MalformedStateException;
+import io.miso.node.engine.heap.Fullness;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.engine.table.Intake;
@@ -407,11 +408,11 @@ public final class PeerCore implements Core<PeerCore.Command> {
     releaseIfEnded();
   }
 
-  /** With a full heap, {@link Intake} compares the peer's states with those on disk. */
+  /** For a full function, {@link Intake} compares the peer's states with those on disk. */
   @Override
   public boolean isBrief(Command command) {
     return command instanceof RoutineCommand routine
-        && !scope.heap().isFull()
+        && !scope.heap().functions().fullness().isFull()
         && peer.onlyFollowsLog(now())
         && routine.isBrief(this);
   }
@@ -552,7 +553,9 @@ public final class PeerCore implements Core<PeerCore.Command> {
       case RIGHTS_INVITATION -> {
         List<Incoming> states = flatten(decode(frame));
         // A full node takes no new CRDT, and so declines the invitation.
-        states.removeIf(state -> scope.heap().isFull() && !copies.isHere(state.key()));
+        states.removeIf(
+            state -> scope.heap().functions().isFull(state.key().object().function())
+                && !copies.isHere(state.key()));
         join(frame, states, counted);
       }
       case RIGHTS_ANSWER -> join(frame, flatten(decode(frame)), counted);
@@ -798,8 +801,8 @@ public final class PeerCore implements Core<PeerCore.Command> {
     }
 
     @Override
-    public boolean isFull() {
-      return scope.heap().isFull();
+    public Fullness fullness() {
+      return scope.heap().functions().fullness();
     }
 
     @Override

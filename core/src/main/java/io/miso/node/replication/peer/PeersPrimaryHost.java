@@ -1,5 +1,6 @@
 package io.miso.node.replication.peer;
 
+import io.miso.node.engine.heap.Shortage;
 import io.miso.node.function.FunctionView;
 import io.miso.node.identity.NodeId;
 import io.miso.node.primary.PrimaryHost;
@@ -44,11 +45,14 @@ record PeersPrimaryHost(PeerScope scope, PeerTable table, Runner<Consumer<PeersC
   }
 
   @Override
-  public Optional<String> writeFault() {
+  public Optional<String> writeFault(String function) {
     if (scope.durability().refusal().isPresent()) {
       return Optional.of("cannot write to its disk");
     }
-    return scope.heap().isFull() ? Optional.of("has a full heap") : Optional.empty();
+    // A quota or a low disk can last, and clients need a primary to delete data.
+    return scope.heap().functions().shortage(function) == Shortage.HEAP
+        ? Optional.of("has a full heap")
+        : Optional.empty();
   }
 
   @Override

@@ -241,13 +241,13 @@ final class Feed {
    * @param isAwaited true if a caller waits for the progress
    */
   void advance(boolean isAwaited, long nowMs) {
-    if (!peer.isFull() && !progress.refused.isEmpty()) {
+    if (!isRefused() && !progress.refused.isEmpty()) {
       progress.refused.forEach(this::queue);
       progress.refused.clear();
     }
     if (main != null) {
       main.awaitAgain();
-    } else if (progress.state() == Progress.State.BEHIND && !peer.isFull() && nowMs >= nextScanMs) {
+    } else if (progress.state() == Progress.State.BEHIND && !isRefused() && nowMs >= nextScanMs) {
       scan();
     } else if (progress.state() == Progress.State.TAILING
         && progress.refused.isEmpty()
@@ -263,6 +263,20 @@ final class Feed {
     }
   }
 
+  private boolean isRefused() {
+    return peer.isFull(progress.function);
+  }
+
+  /** See {@link Feeds#isWithholding}. */
+  boolean isWithholding() {
+    return isRefused()
+        && switch (progress.state()) {
+          case UNKNOWN -> false;
+          case BEHIND, SCANNING -> last().ofChanges() > progress.covered();
+          case TAILING -> !progress.refused.isEmpty();
+        };
+  }
+
   private boolean hasNews() {
     return last().ofChanges() > progress.covered()
         || lastIndex > progress.sent()
@@ -274,7 +288,7 @@ final class Feed {
     return switch (progress.state()) {
       case UNKNOWN ->
         peer.onlyHolds(progress.function) || (isAwaited && peer.isUnwanted(progress.function));
-      case BEHIND, SCANNING -> peer.isFull() || hasFailedScans();
+      case BEHIND, SCANNING -> isRefused() || hasFailedScans();
       case TAILING -> !progress.refused.isEmpty();
     };
   }

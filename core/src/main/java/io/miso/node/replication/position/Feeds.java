@@ -6,6 +6,7 @@ import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.replication.v1.FunctionEntry;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.Source;
+import io.miso.node.engine.heap.Fullness;
 import io.miso.node.engine.table.ChangeNumbers;
 import io.miso.node.engine.table.LastNumbers;
 import io.miso.node.function.FunctionView;
@@ -122,7 +123,7 @@ public final class Feeds {
   private Consumer<Progress> whenSaved = progress -> {};
   private boolean isPeerKnown;
   private long knownSinceMs;
-  private boolean isFull;
+  private Fullness full = Fullness.NONE;
   private int refusals;
   private long nowMs;
 
@@ -289,7 +290,7 @@ public final class Feeds {
   public void streamReplaced() {
     outbox.streamReplaced();
     isPeerKnown = false;
-    setFull(false);
+    setFull(Fullness.NONE);
   }
 
   public void streamLost() {
@@ -299,16 +300,26 @@ public final class Feeds {
     endWaits(wait -> true, false);
   }
 
-  /** Returns true if the peer refuses states that need more memory. */
+  /** Returns true if the peer refuses the growth of any function. */
   public boolean isFull() {
-    return isFull;
+    return full.isFull();
   }
 
-  public void setFull(boolean full) {
-    isFull = full;
-    refusals = full ? refusals : 0;
+  public boolean isFull(String function) {
+    return full.includes(function);
+  }
+
+  /** Returns true if changes wait until the peer has room for them. */
+  public boolean isWithholding() {
+    return isFull() && feeds.values().stream().anyMatch(Feed::isWithholding);
+  }
+
+  public void setFull(Fullness next) {
+    full = next;
+    refusals = next.isFull() ? refusals : 0;
     endWaits(
-        wait -> full && (wait.purpose() == Purpose.DELIVERY || wait.purpose() == Purpose.SYNC),
+        wait -> next.includes(wait.function())
+            && (wait.purpose() == Purpose.DELIVERY || wait.purpose() == Purpose.SYNC),
         false);
   }
 
@@ -390,7 +401,7 @@ public final class Feeds {
     if (!isPeerKnown) {
       return continues;
     }
-    continues |= scans.advance(isFull, now);
+    continues |= scans.advance(full, now);
     while (!scanned.isEmpty()) {
       continueAfterScan(scanned.remove());
     }
@@ -504,7 +515,7 @@ public final class Feeds {
       outbox.whenAcknowledged(covered, over);
     } else if (feed == null || !(covered.onlyLocalWrites() || isLeftToScan(covered, feed))) {
       syncByNumber(covered, covered(function), over, now);
-    } else if (isFull || feed.postponesScan(now)) {
+    } else if (isFull(function) || feed.postponesScan(now)) {
       over.accept(false);
     } else {
       // A scan is cheaper than a second pass over a database.
@@ -523,7 +534,7 @@ public final class Feeds {
     Progress.State state = feed.progress.state();
     return covered.crdt() == null
         && covered.object().isDatabase()
-        && !isFull
+        && !isFull(feed.progress.function)
         && !feed.hasFailedScans()
         && (state == Progress.State.BEHIND || state == Progress.State.SCANNING);
   }
@@ -543,8 +554,11 @@ public final class Feeds {
   /** Runs an action once the peer has the queued changes that match, and the scans that replace dropped ones. It also runs if the peer fails or refuses some. */
   public void drain(Predicate<CrdtKey> covers, Runnable drained) {
     outbox.whenAcknowledged(covers, acknowledged -> {
-      List<String> dropped =
-          acknowledged && !isFull ? outbox.log().gaps().functionsWith(covers) : List.of();
+      List<String> dropped = acknowledged
+          ? outbox.log().gaps().functionsWith(covers).stream()
+              .filter(function -> !isFull(function))
+              .toList()
+          : List.of();
       if (dropped.isEmpty()) {
         drained.run();
       } else {

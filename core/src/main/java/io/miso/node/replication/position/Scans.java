@@ -5,6 +5,7 @@ import io.miso.grpc.node.v1.BulkTransfer;
 import io.miso.grpc.replication.v1.BulkProgress;
 import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.debounce.Versions;
+import io.miso.node.engine.heap.Fullness;
 import io.miso.node.engine.table.ChangeCursor;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.replication.exchange.Copies;
@@ -176,10 +177,10 @@ final class Scans {
   /**
    * Queues the next slice if there is room for it. Returns true if it should be called again soon.
    *
-   * @param onlyTombstones true to pause all other scans
+   * @param full the functions of which the peer takes only tombstones
    */
-  boolean advance(boolean onlyTombstones, long nowMs) {
-    for (Scan scan = next(onlyTombstones); scan != null && hasRoom(); scan = next(onlyTombstones)) {
+  boolean advance(Fullness full, long nowMs) {
+    for (Scan scan = next(full); scan != null && hasRoom(); scan = next(full)) {
       scan.readSlice(nowMs);
       if (!scan.isRead) {
         return hasRoom();
@@ -190,9 +191,9 @@ final class Scans {
     return false;
   }
 
-  private @Nullable Scan next(boolean onlyTombstones) {
+  private @Nullable Scan next(Fullness full) {
     for (Scan scan : scans) {
-      if (!onlyTombstones || scan.selection.onlyTombstones()) {
+      if (!full.includes(scan.function) || scan.selection.onlyTombstones()) {
         return scan;
       }
     }

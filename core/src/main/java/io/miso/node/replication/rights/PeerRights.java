@@ -256,7 +256,8 @@ public final class PeerRights {
 
   private void passOn(Call call, NodeId target, Consumer<PeerRights> action) {
     // The response would create a replica, and a full node takes no new CRDT.
-    boolean hasRoom = !scope.heap().isFull() || copies.isHere(call.key());
+    boolean hasRoom = !scope.heap().functions().isFull(call.key().object().function())
+        || copies.isHere(call.key());
     if (hasRoom
         && relayed + call.weight() <= MAX_RELAYED
         && routes.passOn(peer.identity(), target, call.key(), action)) {

@@ -10,11 +10,13 @@ public final class SyncWait {
 
   private final Consumer<Boolean> diskCheck = this::diskCheckEnded;
   private final Feeds feeds;
+  private final String function;
   private final Consumer<SyncOutcome> over;
   private volatile boolean isOver;
 
-  public SyncWait(Feeds feeds, Consumer<SyncOutcome> over) {
+  public SyncWait(Feeds feeds, String function, Consumer<SyncOutcome> over) {
     this.feeds = feeds;
+    this.function = function;
     this.over = over;
   }
 
@@ -22,7 +24,7 @@ public final class SyncWait {
     if (isAcknowledged) {
       feeds.outbox().checkDisk(diskCheck);
     } else {
-      end(feeds.isFull() ? SyncOutcome.INCOMPLETE : SyncOutcome.FAILED);
+      end(feeds.isFull(function) ? SyncOutcome.INCOMPLETE : SyncOutcome.FAILED);
     }
   }
 

@@ -217,7 +217,8 @@ public final class CheckpointBatch {
     }
     if (needsChunks(state)) {
       // The last weight keeps deltas from being joined into a chunk.
-      return new Checkpoint.Parts(new ChunkWriter(checkpoints).write(key, state, old, position, batch), 0, PART_WEIGHT);
+      return new Checkpoint.Parts(
+          new ChunkWriter(checkpoints).write(key, state, old, position, batch), 0, PART_WEIGHT);
     }
     putPart(key, position, state);
     return new Checkpoint.Parts(List.of(position), 0, 0);

@@ -1,16 +1,16 @@
 package io.miso.node.storage.checkpoint;
 
-import java.util.List;
 import io.miso.crdt.Crdt;
-import java.util.ArrayList;
-import java.util.Iterator;
-import java.io.IOException;
 import io.miso.node.operation.CrdtKey;
-import io.miso.node.storage.store.KeyRange;
-import io.miso.node.storage.format.ReplicaCodec;
 import io.miso.node.storage.format.Keys;
+import io.miso.node.storage.format.ReplicaCodec;
 import io.miso.node.storage.format.Scans;
 import io.miso.node.storage.store.Batch;
+import io.miso.node.storage.store.KeyRange;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
 
 /**
  * Stores a heavy state or delta as several parts, so that neither writing nor loading it needs its whole encoding in memory.
@@ -40,14 +40,17 @@ public final class ChunkWriter {
    * @param stored the parts of the replica's present checkpoint
    * @param completion the batch that will have the next checkpoint
    */
-  List<Long> write(CrdtKey key, Crdt<?> value, Checkpoint.Parts stored, long position, Batch completion) throws IOException {
+  List<Long> write(
+      CrdtKey key, Crdt<?> value, Checkpoint.Parts stored, long position, Batch completion)
+      throws IOException {
     byte[] marker = checkpoints.keys.unfinished(key);
     long id = Math.max(firstFreeId(stored), FIRST_ID + (position << ID_BITS_PER_POSITION));
     // An earlier attempt may have failed.
     Batch batch = deletionOfUnlisted(key, stored).put(marker, new byte[0]);
     List<Long> ids = new ArrayList<>();
     for (Iterator<? extends Crdt<?>> chunks = value.chunks(CHUNK_WEIGHT); chunks.hasNext(); id++) {
-      checkpoints.store.write(batch.put(checkpoints.keys.part(key, id), ReplicaCodec.encodePart(chunks.next())));
+      checkpoints.store.write(
+          batch.put(checkpoints.keys.part(key, id), ReplicaCodec.encodePart(chunks.next())));
       ids.add(id);
       batch = new Batch();
     }
@@ -57,17 +60,20 @@ public final class ChunkWriter {
 
   /** Deletes the chunks of the checkpoints that a crash or a failed write has interrupted. */
   public void discardUnfinished() throws IOException {
-    Scans.forEach(checkpoints.store, checkpoints.keys.all(Keys.Family.UNFINISHED), (marker, empty) -> {
-      CrdtKey key = Keys.replicaOf(marker);
-      Checkpoint checkpoint = checkpoints.find(key);
-      Checkpoint.Parts stored = checkpoint == null ? Checkpoint.Parts.NONE : checkpoint.parts();
-      checkpoints.store.write(deletionOfUnlisted(key, stored).delete(marker));
-    });
+    Scans.forEach(
+        checkpoints.store, checkpoints.keys.all(Keys.Family.UNFINISHED), (marker, empty) -> {
+          CrdtKey key = Keys.replicaOf(marker);
+          Checkpoint checkpoint = checkpoints.find(key);
+          Checkpoint.Parts stored = checkpoint == null ? Checkpoint.Parts.NONE : checkpoint.parts();
+          checkpoints.store.write(deletionOfUnlisted(key, stored).delete(marker));
+        });
   }
 
   private Batch deletionOfUnlisted(CrdtKey key, Checkpoint.Parts stored) {
     Keys keys = checkpoints.keys;
-    return new Batch().deleteRange(KeyRange.of(keys.part(key, firstFreeId(stored)), keys.parts(key).to()));
+    return new Batch()
+        .deleteRange(
+            KeyRange.of(keys.part(key, firstFreeId(stored)), keys.parts(key).to()));
   }
 
   private static long firstFreeId(Checkpoint.Parts stored) {

@@ -8,10 +8,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The replicas whose checkpoints lack journal entries. Adding and removing take constant time. Not thread-safe. */
+/** The replicas whose checkpoints lack journal entries. Adding and removing take constant time. Only {@link #growthOf} is thread-safe. */
 public final class DirtyReplicas {
   private static final int MIN_CAPACITY = 16;
 
@@ -33,6 +34,12 @@ public final class DirtyReplicas {
 
   /** The changes since their checkpoints, for the large replicas that know them as a delta. */
   private final Map<CrdtHandle, DeltaSeries> deltas = new HashMap<>();
+
+  /** For each replica, by how much its weight exceeds that of its checkpoint. */
+  private int[] growth = new int[MIN_CAPACITY];
+
+  /** The sums of {@link #growth} by function, unless they are 0. */
+  private final Map<String, Long> functionGrowth = new ConcurrentHashMap<>();
 
   private long sampledBytes;
   private long changesSinceSample;
@@ -101,6 +108,22 @@ public final class DirtyReplicas {
     addIfAbsent(replica, entry);
   }
 
+  /** Notes that the latest record of a dirty replica has changed its weight. */
+  public void grew(CrdtHandle replica, int bytes) {
+    if (bytes != 0) {
+      growth[replica.dirtyIndex()] += bytes;
+      functionGrowth.merge(
+          replica.objectKey().function(),
+          (long) bytes,
+          (sum, more) -> sum + more == 0 ? null : sum + more);
+    }
+  }
+
+  /** Returns by how much the journal enlarges a function's checkpoints. Removals can make it negative. */
+  public long growthOf(String function) {
+    return functionGrowth.getOrDefault(function, 0L);
+  }
+
   private void addIfAbsent(CrdtHandle replica, long entry) {
     changesSinceSample++;
     if (contains(replica)) {
@@ -108,13 +131,19 @@ public final class DirtyReplicas {
     }
     int index = replicas.size();
     if (index == neededEntries.length) {
-      neededEntries = Arrays.copyOf(neededEntries, index + index / 2);
+      resize(index + index / 2);
     }
     replicas.add(replica);
-    place(replica, entry, index);
+    place(replica, entry, 0, index);
   }
 
-  private void place(CrdtHandle replica, long neededEntry, int index) {
+  private void resize(int capacity) {
+    neededEntries = Arrays.copyOf(neededEntries, capacity);
+    growth = Arrays.copyOf(growth, capacity);
+  }
+
+  private void place(CrdtHandle replica, long neededEntry, int grown, int index) {
+    growth[index] = grown;
     replicas.set(index, replica);
     neededEntries[index] = neededEntry;
     replica.setDirtyIndex(index);
@@ -126,14 +155,15 @@ public final class DirtyReplicas {
       return;
     }
     changesSinceSample++;
+    grew(replica, -growth[replica.dirtyIndex()]);
     int last = replicas.size() - 1;
-    place(replicas.get(last), neededEntries[last], replica.dirtyIndex());
+    place(replicas.get(last), neededEntries[last], growth[last], replica.dirtyIndex());
     replicas.remove(last);
     replica.setDirtyIndex(CheckpointState.CLEAN);
     deltas.remove(replica);
     if (MIN_CAPACITY + last < neededEntries.length / 4) {
       replicas.trimToSize();
-      neededEntries = Arrays.copyOf(neededEntries, MIN_CAPACITY + 2 * last);
+      resize(MIN_CAPACITY + 2 * last);
     }
   }
 
@@ -174,13 +204,14 @@ public final class DirtyReplicas {
     }
     CrdtHandle[] before = replicas.subList(cursor, groupedUntil).toArray(new CrdtHandle[0]);
     long[] entries = Arrays.copyOfRange(neededEntries, cursor, groupedUntil);
+    int[] grown = Arrays.copyOfRange(growth, cursor, groupedUntil);
     long[] order = new long[count];
     for (int i = 0; i < count; i++) {
       order[i] = (long) before[i].objectKey().objectId().hashCode() << Integer.SIZE | i;
     }
     Arrays.sort(order);
     for (int i = 0; i < count; i++) {
-      place(before[(int) order[i]], entries[(int) order[i]], cursor + i);
+      place(before[(int) order[i]], entries[(int) order[i]], grown[(int) order[i]], cursor + i);
     }
   }
 }

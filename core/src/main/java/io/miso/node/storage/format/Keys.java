@@ -1,6 +1,5 @@
 package io.miso.node.storage.format;
 
-import java.util.stream.Stream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.CodedInputStream;
@@ -15,6 +14,7 @@ import io.miso.node.storage.store.KeyValueStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -134,8 +134,15 @@ public final class Keys {
 
   /** Returns the ranges that hold a function's checkpoints and their main index entries. */
   public List<KeyRange> ofFunction(String function) {
-    return Stream.of(Family.STATE, Family.PART, Family.OBJECT, Family.DIGEST, Family.RESIDENT, Family.TOMBSTONE)
-        .map(family -> all(family, function)).toList();
+    return Stream.of(
+            Family.STATE,
+            Family.PART,
+            Family.OBJECT,
+            Family.DIGEST,
+            Family.RESIDENT,
+            Family.TOMBSTONE)
+        .map(family -> all(family, function))
+        .toList();
   }
 
   public static KeyRange commitsAfter(String function, long sequence) {

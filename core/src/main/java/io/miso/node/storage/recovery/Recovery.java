@@ -1,12 +1,12 @@
 package io.miso.node.storage.recovery;
 
-import io.miso.node.storage.checkpoint.ChunkWriter;
 import io.miso.grpc.storage.v1.NodeRecord;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.storage.checkpoint.CheckpointBatch;
 import io.miso.node.storage.checkpoint.CheckpointLoader;
 import io.miso.node.storage.checkpoint.Checkpoints;
+import io.miso.node.storage.checkpoint.ChunkWriter;
 import io.miso.node.storage.format.Head;
 import io.miso.node.storage.format.Keys;
 import io.miso.node.storage.format.Metadata;

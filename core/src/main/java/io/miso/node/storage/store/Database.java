@@ -16,6 +16,9 @@ interface Database extends AutoCloseable {
 
   void scan(KeyRange range, Visitor visitor) throws IOException;
 
+  /** The range must have an end. */
+  long estimateBytes(KeyRange range) throws IOException;
+
   void write(Batch batch) throws IOException;
 
   /** Returns a number that increases with each batch that changes something, also across restarts. */

@@ -141,6 +141,20 @@ final class DirectoryStore implements KeyValueStore {
   }
 
   @Override
+  public long estimateBytes(List<KeyRange> ranges) throws IOException {
+    handle.readLock().lock();
+    try {
+      long bytes = 0;
+      for (KeyRange range : ranges) {
+        bytes += database().estimateBytes(range);
+      }
+      return bytes;
+    } finally {
+      handle.readLock().unlock();
+    }
+  }
+
+  @Override
   public void write(Batch batch) throws IOException {
     synchronized (writer) {
       requireOpen();

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Objects;
 import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class JavaDatabase implements Database {
   private static final int CACHE_MEGABYTES = 4;
+  private static final int SAMPLED_ENTRIES = 16;
   private static final long SPARE_BYTES = 8 << 20;
 
   /** Each commit costs heap until the file is replaced. */
@@ -108,6 +110,25 @@ final class JavaDatabase implements Database {
       }
       entry = entry(entry.next);
     }
+  }
+
+  @Override
+  public synchronized long estimateBytes(KeyRange range) throws IOException {
+    long first = rank(range.from());
+    long count = rank(Objects.requireNonNull(range.to())) - first;
+    long samples = Math.min(count, SAMPLED_ENTRIES);
+    long bytes = 0;
+    for (long i = 0; i < samples; i++) {
+      ChainedEntry entry = entryAt(first + i * count / samples);
+      bytes += size(entry.key, entry.value) * count / samples;
+    }
+    return bytes;
+  }
+
+  /** Returns the number of entries before a key. */
+  private long rank(byte[] key) throws DamageException {
+    long index = read(() -> map.getKeyIndex(key));
+    return index < 0 ? -index - 1 : index;
   }
 
   @Override

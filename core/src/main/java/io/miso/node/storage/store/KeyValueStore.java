@@ -1,6 +1,7 @@
 package io.miso.node.storage.store;
 
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,18 @@ public interface KeyValueStore extends AutoCloseable {
    * @throws DamageException if the scan reaches damaged data; the entries visited before are sound and have no gaps
    */
   void scan(KeyRange range, Visitor visitor) throws IOException;
+
+  /** Estimates the space of some ranges. A store with files does not read the entries, and may include deleted ones. */
+  default long estimateBytes(List<KeyRange> ranges) throws IOException {
+    long[] bytes = {0};
+    for (KeyRange range : ranges) {
+      scan(range, (key, value) -> {
+        bytes[0] += key.length + value.length;
+        return true;
+      });
+    }
+    return bytes[0];
+  }
 
   /**
    * Applies a batch atomically, and returns when it would survive a power loss. The store writes nothing between batches, apart from finishing the

@@ -9,10 +9,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.Options;
+import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
+import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
 import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
@@ -111,6 +113,18 @@ final class RocksDatabase implements Database {
     }
     entries.status();
     return true;
+  }
+
+  @Override
+  public long estimateBytes(KeyRange range) {
+    try (Slice from = new Slice(range.from());
+        Slice to = new Slice(Objects.requireNonNull(range.to()))) {
+      return db.getApproximateSizes(
+              families.of(range.from()),
+              List.of(new Range(from, to)),
+              SizeApproximationFlag.INCLUDE_FILES,
+              SizeApproximationFlag.INCLUDE_MEMTABLES)[0];
+    }
   }
 
   @Override

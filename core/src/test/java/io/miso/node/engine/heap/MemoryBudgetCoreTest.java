@@ -2,6 +2,7 @@ package io.miso.node.engine.heap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +14,7 @@ final class MemoryBudgetCoreTest {
 
   @BeforeEach
   void start() {
-    room.measureReplicasBy(() -> replicaBytes);
+    room.measureReplicasBy(() -> Map.of("f", replicaBytes));
     assertThat(isTight(0, 20, 0, 0)).isFalse();
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
+import io.miso.crdt.ElementList;
 import io.miso.crdt.Field;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.Value;
@@ -29,8 +30,9 @@ final class FullHeapCoreTest {
   private static final Value A = Value.of("a");
 
   private final HeapRoom room = new HeapRoom();
-  private final UpdateRules rules = new UpdateRules(
-      TestNodes.settings("").limits(), TestNodes.stamps(() -> 0), new LimitCounts(), () -> 0, room);
+  private final UpdateRules usual = new UpdateRules(
+      TestNodes.settings("").limits(), TestNodes.stamps(() -> 0), new LimitCounts());
+  private UpdateRules rules = usual;
 
   @Test
   void whatWouldMakeItGrow_isRefused_andNamesTheSetting() throws Exception {
@@ -134,6 +136,23 @@ final class FullHeapCoreTest {
     assertThat(grows(map, new Update.MapRemove(Value.of("x")))).isFalse();
   }
 
+  @Test
+  void indexesOfAReceivedList_countUntilAReadBuildsThem() {
+    ElementList written = ElementList.empty();
+    for (int i = 0; i < 10_000; i++) {
+      written = written.pushLast(THERE, i, A).state();
+    }
+    ElementList received = written.rebuilt(written.liveDots(), written.context());
+    CrdtKey key = new CrdtKey(ObjectKey.defaultOf("f"), "list", CrdtType.LIST);
+    FilledTable table = new FilledTable();
+    table.put(
+        FilledTable.replica(key, Durability.NONE, Published.of(received, true, 1, 0, HERE, 0)));
+
+    assertThat(table.table().unbuiltIndexBytes()).isGreaterThan(1_000_000);
+    assertThat(received.elements()).hasSize(10_000);
+    assertThat(table.table().unbuiltIndexBytes()).isZero();
+  }
+
   /** Whether a copy grows by what another node did to the same state. */
   private boolean grows(Crdt<?> state, Update update) throws Exception {
     return Growth.isOf(state, rules.apply(state, update, THERE).delta());
@@ -141,6 +160,7 @@ final class FullHeapCoreTest {
 
   private void fill(boolean isFull) {
     room.see(new HeapUse(9, 9, 10, 1), isFull);
+    rules = usual.during(room.functions().shortage("f"));
   }
 
   private Crdt<?> after(CrdtType type, Update update) throws Exception {

@@ -13,6 +13,7 @@ import io.miso.grpc.replication.v1.RestoreAnswer;
 import io.miso.grpc.replication.v1.RestoreRequest;
 import io.miso.node.TestNodes;
 import io.miso.node.codec.MalformedStateException;
+import io.miso.node.engine.heap.Fullness;
 import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.table.Replication.FetchEnd;
 import io.miso.node.function.FunctionDirectory;
@@ -239,8 +240,8 @@ final class FetchesCoreTest {
     two.caughtUp();
     assertThat(fetches.needsNoPeer("f", RestoreMode.NEVER)).isTrue();
 
-    two.peer.fellBehind();
-    two.peer.tick(nowMs, false);
+    two.peer.fellBehind(Fullness.ALL);
+    two.peer.tick(nowMs, Fullness.NONE);
     two.peer.take(stale, nowMs);
 
     assertThat(fetches.needsNoPeer("f", RestoreMode.NEVER)).isFalse();
@@ -265,7 +266,7 @@ final class FetchesCoreTest {
     fetch("login");
     long question = two.last().getFirst();
     pass(20_000);
-    two.peer.tick(nowMs, false);
+    two.peer.tick(nowMs, Fullness.NONE);
     assertThat(ended).isEmpty();
 
     two.peer.take(
@@ -306,8 +307,8 @@ final class FetchesCoreTest {
     assertThat(ended).containsExactly("n1");
 
     pass(1_000);
-    two.peer.tick(nowMs, false);
-    two.peer.tick(nowMs + 500, false);
+    two.peer.tick(nowMs, Fullness.NONE);
+    two.peer.tick(nowMs + 500, Fullness.NONE);
 
     assertThat(isAsked(two, "any")).as("the whole object is never forgotten").isTrue();
     two.complete(wholeObject);
