@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.Cell;
 import io.miso.crdt.CellBased;
+import io.miso.crdt.CountingMap;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
+import io.miso.crdt.Deadlines;
 import io.miso.crdt.Dot;
 import io.miso.crdt.Value;
 import io.miso.node.codec.RandomCellEdits;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -58,6 +61,36 @@ final class CellRecoveryCoreTest {
       assertThat(cells(node, key)).as("round %d", round).isEqualTo(expected);
     }
     assertThat(disk.notAsIndexed()).isEmpty();
+  }
+
+  @Test
+  void purgeOfOneField_doesNotRewriteALargeHash() throws IOException {
+    CrdtKey key = new CrdtKey(DATABASE, "key", CountingMap.empty().type());
+    NodeOnStorage node = new NodeOnStorage(disk.mount());
+    for (int i = 0; i < 30; i++) {
+      Value field = Value.of(i);
+      run(
+          node,
+          key,
+          (state, writer) ->
+              ((CountingMap) state).put(writer, 1, field, Value.of("x".repeat(50_000))),
+          true);
+    }
+    run(
+        node,
+        key,
+        (state, writer) -> ((CountingMap) state).expire(writer, 1_000, Value.of(0), 2_000),
+        true);
+    node.storage.commit();
+    node.storage.drain(() -> true);
+    long written = disk.written();
+
+    node.pass(2 * Deadlines.RETENTION_MS);
+
+    assertThat(disk.written() - written).isLessThan(50_000);
+    assertThat(cells(new NodeOnStorage(disk.mount()), key).keySet())
+        .hasSize(29)
+        .isEqualTo(cells(node, key).keySet());
   }
 
   private static Map<Dot, Cell> cells(NodeOnStorage node, CrdtKey key) {

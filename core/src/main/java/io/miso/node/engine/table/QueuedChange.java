@@ -173,7 +173,22 @@ public final class QueuedChange {
       Crdt<?> joined = changes.joined(replica.durable());
       long savedBytes = latest.weight() - joined.weight();
       takenDelta = savedBytes > Math.min(joined.weight(), MAX_REPEATED_WEIGHT) ? joined : null;
+    } else if (isNewVersion && Math.min(savedWeight, latest.weight()) > MAX_REPEATED_WEIGHT) {
+      takenDelta = derivedDelta(replica.durable().transientState(), latest.transientState());
     }
+  }
+
+  /** A purge has no delta, but one that only removes cells is still a join. Returns null for any other. */
+  private static @Nullable Crdt<?> derivedDelta(Crdt<?> before, Crdt<?> after) {
+    if (!(after instanceof CellBased cells)
+        || !before.context().minus(after.context()).isEmpty()) {
+      return null;
+    }
+    Crdt<?> delta = cells.changesSince(before);
+    return delta.weight() < after.weight() / 2
+            && Crdt.join(before, delta).digest() == after.digest()
+        ? delta
+        : null;
   }
 
   /** Returns the delta from the durable state to the {@link #latest}; null if the whole state is written. */
