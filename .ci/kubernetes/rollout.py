@@ -19,6 +19,8 @@ from nodes import seconds_until
 MISO, CLUSTER, WORK, KEYS, *MACHINES = sys.argv[1:]
 FUNCTIONS = ("jobs", "sessions")  # only the first has failover
 KEYS_PER_COMMAND = 1_000
+# A killed primary may have an unconfirmed commit. It then erases its copy, and gets a new one.
+FULL_COPY_SECONDS = 600
 MAX_OUTAGE_PER_START = 1.5
 
 
@@ -42,6 +44,7 @@ def await_three_copies() -> str:
         lambda: subprocess.call([*command, "--check"], stdout=subprocess.DEVNULL) == 0,
         "the next node may stop",
         pause=3,
+        limit=FULL_COPY_SECONDS,
     )
     return json.loads(subprocess.check_output(command))["primary"]
 

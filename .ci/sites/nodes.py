@@ -18,10 +18,12 @@ PATIENCE_SECONDS = 120
 REDIS_PORT = "6380"
 
 
-def seconds_until(holds: Callable[[], bool], what: str, pause: float = 0.01) -> float:
+def seconds_until(
+    holds: Callable[[], bool], what: str, pause: float = 0.01, limit: float = PATIENCE_SECONDS
+) -> float:
     start = time.monotonic()
     while not holds():
-        assert time.monotonic() - start < PATIENCE_SECONDS, f"timed out waiting until {what}"
+        assert time.monotonic() - start < limit, f"timed out waiting until {what}"
         time.sleep(pause)
     return time.monotonic() - start
 
