@@ -49,10 +49,12 @@ final class IsolationIT {
             .hasValueSatisfying(refusal -> assertThat(refusal).contains("disk quota"));
       }
       Daemon restarted = crashAndRestart(cluster, 0);
-      MisoProcess.await("a full quota", () -> isAnyFull(restarted));
-      assertSmallFunctionWorks(0);
 
       try (Miso miso = restarted.open("large")) {
+        // The restart has compressed the data a little. Alone, these values would fit.
+        assertThat(fill(collection(miso, 0), 1_000, 10_000)).isPresent();
+        assertSmallFunctionWorks(0);
+
         miso.statefulObject().delete();
         MisoProcess.await("a free quota", () -> !isAnyFull(restarted));
         assertThat(fill(collection(miso, 0), 1_000, 1_000)).isEmpty();
