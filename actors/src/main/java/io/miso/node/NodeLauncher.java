@@ -95,6 +95,7 @@ final class NodeLauncher {
 
   private final NodeSettings settings;
   private final NodeSystem system;
+  private final NodeStorage nodeStorage;
   private final CompletableFuture<NodeServices> services = new CompletableFuture<>();
   private final CompletableFuture<Lives> started = new CompletableFuture<>();
   private final LimitCounts limits = new LimitCounts();
@@ -102,7 +103,9 @@ final class NodeLauncher {
   private final Runnable withheld;
   private final ConnectionGuard functionConnections;
 
-  private NodeLauncher(NodeSettings settings, NodeSystem system, Runnable withheld) {
+  private NodeLauncher(
+      NodeSettings settings, NodeSystem system, NodeStorage nodeStorage, Runnable withheld) {
+    this.nodeStorage = nodeStorage;
     this.settings = settings;
     this.system = system;
     this.withheld = withheld;
@@ -126,10 +129,12 @@ final class NodeLauncher {
       Supplier<NodeSystem> system,
       BiConsumer<ActorSystem<?>, ServerSettings> early,
       Runnable withheld) {
+    NodeStorage storage = new NodeStorage(settings.storage(), NodeClock.system());
     try {
       // On an actor's thread, Akka would answer an incompatible protobuf-java by ending the JVM.
       var unused = PeerFrame.getDescriptor();
-      return new NodeLauncher(settings, system.get(), withheld).startOrUndo(early);
+      storage.begin();
+      return new NodeLauncher(settings, system.get(), storage, withheld).startOrUndo(early);
     } catch (ConfigException.Missing e) {
       throw new NodeStartException(e.getMessage() + ". " + SettingsFiles.MERGE_ADVICE, e);
     } catch (LinkageError e) {
@@ -137,6 +142,8 @@ final class NodeLauncher {
           "a library is missing or has an incompatible version (see docs/frameworks.md): "
               + (e.getCause() == null ? e : e.getCause()),
           e);
+    } finally {
+      storage.abandon();
     }
   }
 
@@ -316,8 +323,7 @@ final class NodeLauncher {
   }
 
   private NodeAssembly assemble(GrpcPeerTransport transport, int port, int peerPort) {
-    Optional<NodeStorage.Opened> opened =
-        NodeStorage.open(settings.storage(), reachedAt(port), NodeClock.system(), withheld);
+    Optional<NodeStorage.Opened> opened = nodeStorage.open(reachedAt(port), withheld);
     Optional<Storage> storage = opened.map(NodeStorage.Opened::storage);
     try {
       NodeAssembly node = NodeAssembly.of(

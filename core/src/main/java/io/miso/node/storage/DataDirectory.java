@@ -67,6 +67,11 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
+  /** Returns true if this process has locked a directory. */
+  public static boolean isLockedHere(Path directory) throws IOException {
+    return LOCKED_BY_THIS_PROCESS.contains(directory.toRealPath());
+  }
+
   private static RandomAccessFile lock(Path path) throws DiskException {
     try {
       RandomAccessFile file = new RandomAccessFile(path.resolve(LOCK).toFile(), "rw");

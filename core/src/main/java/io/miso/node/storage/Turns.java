@@ -119,7 +119,8 @@ public final class Turns {
         .join();
   }
 
-  private Optional<DataDirectory> takeFree() throws IOException {
+  /** Locks the directory, unless another node holds it. */
+  public Optional<DataDirectory> takeFree() throws IOException {
     DataDirectory locked;
     try {
       locked = DataDirectory.take(directory);

@@ -65,12 +65,13 @@ public final class Daemon {
     Metrics metrics = new Metrics(settings.security().isOpenTo(OpenTo.METRICS));
     NodePage page = new NodePage(settings);
     CompletableFuture<Void> withheld = new CompletableFuture<>();
+    boolean isRestart = isRestart(settings);
     Rehearsal rehearsal = new Rehearsal(settings);
     MisoNode node = startNode(
         settings,
         (system, connections) -> {
           NodeHealth.of(system.classicSystem())
-              .setRestarting(isRestart(settings) && !settings.engine().warmsUpAtEveryStart());
+              .setRestarting(isRestart && !settings.engine().warmsUpAtEveryStart());
           management.set(Management.start(
               system, connections, settings.grpcHost(), settings.managementPort(), metrics, page));
           // Kubernetes stops the old node once the new one is ready, and some nodes do not hand

@@ -6,6 +6,7 @@ import io.miso.app.process.Stopwatch;
 import io.miso.app.terminal.UserFailure;
 import io.miso.node.MisoNode;
 import io.miso.node.settings.NodeSettings;
+import io.miso.node.storage.DataDirectory;
 import io.miso.node.storage.Turns;
 import io.miso.surroundings.HostName;
 import java.io.IOException;
@@ -148,9 +149,11 @@ final class Rehearsal {
     return Files.isWritable(Path.of(System.getProperty("java.io.tmpdir")));
   }
 
+  /** Returns true if no other process holds or requests the data directory. */
   private boolean isDirectoryFree() {
     try {
-      return new Turns(settings.storage().directory(), HostName.own()).isFree();
+      Path data = settings.storage().directory();
+      return DataDirectory.isLockedHere(data) || new Turns(data, HostName.own()).isFree();
     } catch (IOException e) {
       return true; // the start reports the error
     }

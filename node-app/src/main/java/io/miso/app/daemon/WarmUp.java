@@ -28,6 +28,7 @@ public final class WarmUp {
   /** Takes no arguments, and ends the process. */
   @SuppressWarnings("CatchAndPrintStackTrace") // as for every command
   public static void main(String[] none) {
+    LogOutput.forCommands();
     Exit.cleanlyOnSignal();
     try {
       MisoNode daemon = Daemon.start(VARIABLES, null);
