@@ -28,6 +28,7 @@ import picocli.CommandLine.Option;
       "  MISO_REDIS_FUNCTION       function of Redis clients that name no user (redis)",
       "  MISO_REDIS_TLS_CERT       PEM certificate chain of the Redis port (no TLS)",
       "  MISO_REDIS_TLS_KEY        PEM private key of that certificate",
+      "  MISO_QUOTAS               disk quotas, as function=size, comma-separated (none)",
       "  MISO_PRIMARY              first primaries, as function=node, comma-separated (none)",
       "  MISO_WAIT_FOR_NEAR        functions whose writes wait for the near peers (none)",
       "  MISO_FAILOVER             functions that fail over automatically (none)",
