@@ -181,7 +181,7 @@ test("scans order times with offsets by time", async () => {
   const object = miso.statefulObject("offsets");
   const stored = ["2027-01-02T13:00+05:00", "2027-01-02T01:00-08:00", "2027-01-02T23:00+13:00", "2027-01-02T12:00+01:00", "2027-01-02T02:00-10:00"];
   const values = stored.map((each) => new Date(each));
-  await Promise.all(stored.map((each) => object.getGSet<string>("set").add(each)));
+  await Promise.all(stored.map((each) => object.getGSet("set").add(each)));
   for (const [from, until, reverse] of [[-1, 9, false], [-1, 9, true], [1, 3, false], [1, 3, true]] as const) {
     const [found, selected] = [[] as Date[], values.slice(Math.max(0, from), until)];
     for await (const each of object.getGSet("set", elements.date).scan({ from: values[from], until: values[until], reverse, limit: 2 })) {

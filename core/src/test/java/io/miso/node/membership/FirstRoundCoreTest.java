@@ -2,6 +2,7 @@ package io.miso.node.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miso.node.identity.NodeId;
 import io.miso.node.settings.NodeSettings.Seed;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -9,6 +10,8 @@ import org.junit.jupiter.api.Test;
 final class FirstRoundCoreTest {
   private static final Seed ONE = new Seed("10.0.0.1", 5001);
   private static final Seed OTHER = new Seed("10.0.0.2", 5001);
+  private static final NodeId PEER = new NodeId(0, 1);
+  private static final NodeId OTHER_PEER = new NodeId(0, 2);
 
   private final FirstRound round = new FirstRound();
 
@@ -83,5 +86,41 @@ final class FirstRoundCoreTest {
     round.settled(OTHER);
 
     assertThat(round.over().toCompletableFuture()).isCompletedWithValue(null);
+  }
+
+  @Test
+  void restartedNodeThatHasMetAllFormerPeers_doesNotWaitForALookup() {
+    round.expectFormerPeer(PEER);
+    round.expectFormerPeer(OTHER_PEER);
+    round.expectLooks(1);
+
+    round.met(PEER);
+    assertThat(round.isOver()).isFalse();
+    round.met(OTHER_PEER);
+    assertThat(round.isOver()).isTrue();
+  }
+
+  @Test
+  void newNode_waitsForItsLookups() {
+    round.expectLooks(1);
+
+    round.met(PEER);
+    assertThat(round.isOver()).isFalse();
+    round.looked();
+    assertThat(round.isOver()).isTrue();
+  }
+
+  @Test
+  void formerPeers_replaceNeitherTheParentNorAnOpenDial() {
+    round.expectParent();
+    round.expectFormerPeer(PEER);
+    round.expectLooks(1);
+
+    round.met(PEER);
+    round.dialling(ONE);
+    round.parentSettled();
+    assertThat(round.isOver()).isFalse();
+    round.settled(ONE);
+    assertThat(round.isOver()).isTrue();
   }
 }
