@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks both guarantees of triggers while shops sell and hubs write. {@code -Dmiso.seed} replays the seed in a test's name. */
 final class TriggerFaultsSimTest {
@@ -48,8 +49,10 @@ final class TriggerFaultsSimTest {
     }
   }
 
+  /** In the further seed, two delivering hubs meet while one has a request in flight. */
   @ParameterizedTest
   @MethodSource("seeds")
+  @ValueSource(longs = 1777929032L)
   void crashesAndPartitions_loseNothing(long seed) {
     try (Run run = new Run(seed)) {
       for (int fault = 0; fault < 25; fault++) {

@@ -18,7 +18,7 @@ final class ContentSalt {
   private final RandomGenerator random;
   private long shared;
 
-  /** Applies while a peer has yet to report its salt. */
+  /** Applies while a peer has yet to report its salt, and while several nodes deliver. */
   private long provisional;
 
   /** The reachable peers whose salt has been compared. */
@@ -26,6 +26,7 @@ final class ContentSalt {
 
   private List<Member> reachable = List.of();
   private List<Member> delivering = List.of();
+  private boolean isContested;
 
   ContentSalt(RandomGenerator random, long initial) {
     this.random = random;
@@ -34,7 +35,7 @@ final class ContentSalt {
 
   /** Returns the salt for reading and writing receipts. */
   long current() {
-    return compared.size() == reachable.size() ? shared : shared ^ provisional;
+    return compared.size() == reachable.size() && !isContested ? shared : shared ^ provisional;
   }
 
   /** Returns the salt for the peers and for the next start. */
@@ -53,11 +54,19 @@ final class ContentSalt {
 
   /** Reads the peers' reports. The caller then sends its own, so a peer learns of a doubt before this node follows it. */
   void observe(List<Member> peers, boolean deliversHere) {
-    for (Member member : delivering) {
-      boolean follows = !deliversHere && delivering.size() == 1 && peers.contains(member);
-      adopt(follows ? member.report().getContentSalt() : NONE);
+    List<Member> deliveringNow =
+        peers.stream().filter(member -> member.is(Role.DELIVERING)).toList();
+    boolean follows = !deliversHere && delivering.size() == 1 && peers.containsAll(delivering);
+    boolean hasDoubt = !follows && !delivering.isEmpty();
+    boolean lasts = hasDoubt && deliveringNow.equals(delivering);
+    if (follows) {
+      adopt(delivering.get(0).report().getContentSalt());
+    } else if (hasDoubt && !(isContested && lasts)) {
+      // Only at the start and the end: each new salt is a report, which the rival would answer.
+      renew();
     }
-    if (!reachable.containsAll(peers)) {
+    isContested = lasts;
+    if (isContested || !reachable.containsAll(peers)) {
       provisional = random.nextLong();
     }
     reachable = peers;
@@ -67,6 +76,6 @@ final class ContentSalt {
         renew();
       }
     }
-    delivering = peers.stream().filter(member -> member.is(Role.DELIVERING)).toList();
+    delivering = deliveringNow;
   }
 }
