@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
-import { type Socket, createServer } from "node:net";
+import net, { type Socket, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
@@ -215,4 +215,15 @@ test("a fallback is not a failed attempt, which would fail the calls that wait f
   // The mock closes the stream without a result. Unconfirmed shows that the call was sent.
   await assert.rejects(miso.statefulObject().getPNCounter("n").add(1), { name: "Unconfirmed" });
   assert.deepEqual(node.log, ["gRPC redirect undefined", "gRPC 0 undefined"]);
+});
+
+test("an attempt to connect that gets no response is replaced once the node accepts connections", async (t) => {
+  const node = new MockNode(t);
+  await node.redirectTo(await node.tcp(node.direct("TCP")));
+  // The lookup never ends, so the socket stays connecting, as if its packets were dropped.
+  const stuck = net.createConnection({ host: "localhost", port: node.port, lookup: () => {} });
+  t.mock.method(net, "createConnection", () => stuck, { times: 1 });
+  await node.outcome();
+  assert.deepEqual(node.log.slice(1), ["TCP the ticket 0"]);
+  assert.ok(stuck.destroyed);
 });

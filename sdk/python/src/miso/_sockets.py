@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+import os
+import selectors
 import socket
+from contextlib import suppress
 from time import monotonic
 from typing import Any
 
@@ -12,6 +15,7 @@ from ._wire import session_pb2 as wire
 
 _DIRECT_CONNECT_TIMEOUT = 0.2
 _GREETING_TIMEOUT = 1.0
+_REDIAL_INTERVAL = 0.25
 
 
 class Dialler:
@@ -39,7 +43,7 @@ class Dialler:
         failure = OSError(f"{settings.host} has no address")
         for family, _, _, _, address in addresses:
             try:
-                connection = _connect(family, address, max(deadline - monotonic(), 0.001))
+                connection = _connect_redialling(family, address, deadline)
             except OSError as error:
                 failure = error
             else:
@@ -81,6 +85,46 @@ def _connect(family: int, address: Any, timeout: float) -> socket.socket:
         connection.close()
         raise
     return connection
+
+
+def _connect_redialling(family: int, address: Any, deadline: float) -> socket.socket:
+    """Connects by TCP, with a fresh attempt beside the first one at short intervals.
+
+    A Kubernetes Service drops packets while its daemon restarts, and TCP backs off for seconds.
+    The first attempt stays, because a slow link may need longer than the interval.
+    """
+    attempts: list[socket.socket] = []
+    try:
+        while True:
+            if len(attempts) > 1:
+                attempts.pop().close()
+            attempts.append(socket.socket(family, socket.SOCK_STREAM))
+            attempts[-1].setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            attempts[-1].setblocking(False)
+            with suppress(BlockingIOError):
+                attempts[-1].connect(address)
+            timeout = min(max(deadline - monotonic(), 0.001), _REDIAL_INTERVAL)
+            if connection := _first_connected(attempts, timeout):
+                attempts.remove(connection)
+                return connection
+            if monotonic() >= deadline:
+                raise TimeoutError
+    finally:
+        for attempt in attempts:
+            attempt.close()
+
+
+def _first_connected(attempts: list[socket.socket], timeout: float) -> socket.socket | None:
+    """Returns None after the timeout. Raises OSError if the first attempt to end has failed."""
+    with selectors.DefaultSelector() as selector:
+        for attempt in attempts:
+            selector.register(attempt, selectors.EVENT_WRITE, attempt)
+        ended: list[socket.socket] = [key.data for key, _ in selector.select(timeout)]
+    if not ended:
+        return None
+    if code := ended[0].getsockopt(socket.SOL_SOCKET, socket.SO_ERROR):
+        raise OSError(code, os.strerror(code))
+    return ended[0]
 
 
 def _expect_greeting(connection: socket.socket, greeting: bytes) -> None:

@@ -105,7 +105,14 @@ export class Connection implements Stream {
   }
 
   private openGrpc(dialledPort: number): GrpcStream {
-    return new GrpcStream(this.endpoint, this.token, this.owner.hello(dialledPort), this.events);
+    const stream = new GrpcStream(this.endpoint, this.token, this.owner.hello(dialledPort), this.events);
+    stream.whenOvertaken(this.endpoint, () => {
+      const next = this.openGrpc(dialledPort);
+      this.stream = next;
+      this.redirectable &&= next;
+      stream.close("replaced by a new attempt to connect");
+    });
+    return stream;
   }
 }
 

@@ -5,6 +5,7 @@ import { type ClientHttp2Session, type ClientHttp2Stream, type IncomingHttpHeade
 import { type LookupFunction, type Socket, createConnection } from "node:net";
 import { unescape } from "node:querystring";
 import { GRPC_PREFIX, MessageReader, prefixed } from "./messages";
+import { whenOvertaken } from "./port-probe";
 import { type Endpoint, KEEPALIVE, NOT_A_NODE, type Stream, type StreamOwner, closeWithStatus } from "./stream";
 import { clearTimeout, setImmediate, setTimeout } from "./timers";
 
@@ -62,6 +63,15 @@ export class GrpcStream implements Stream {
   /** The node's IP address, once the socket is connected. */
   get remoteAddress(): string | undefined {
     return this.socket.remoteAddress;
+  }
+
+  /** Calls `redial` if the node accepts connections while this one still waits for TCP's next retransmission. */
+  whenOvertaken(endpoint: Endpoint, redial: () => void): void {
+    whenOvertaken(this.socket, endpoint, () => {
+      if (!this.isClosed) {
+        redial();
+      }
+    });
   }
 
   get isWritable(): boolean {

@@ -12,6 +12,7 @@ import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -27,6 +28,7 @@ public final class Route extends NameResolver.Factory {
 
   private final Address address;
   private final AtomicInteger skipped = new AtomicInteger();
+  private volatile Optional<InetSocketAddress> preferred = Optional.empty();
 
   public Route(String host, int port) {
     this.address = new Address(host, port);
@@ -51,6 +53,11 @@ public final class Route extends NameResolver.Factory {
   /** Moves the host's first address to the end of later results, because it does not respond. */
   public void preferNextAddress() {
     skipped.incrementAndGet();
+  }
+
+  /** Returns the address that the channel tries first; empty until the name has been resolved. */
+  public Optional<InetSocketAddress> preferredAddress() {
+    return preferred;
   }
 
   @Override
@@ -99,6 +106,7 @@ public final class Route extends NameResolver.Factory {
       try {
         List<InetAddress> hosts = Arrays.asList(InetAddress.getAllByName(address.host()));
         Collections.rotate(hosts, -skipped.get());
+        preferred = Optional.of(new InetSocketAddress(hosts.get(0), address.port()));
         List<EquivalentAddressGroup> found = hosts.stream()
             .map(each -> new EquivalentAddressGroup(new InetSocketAddress(each, address.port())))
             .toList();

@@ -6,6 +6,7 @@ import io.grpc.ManagedChannelBuilder;
 import io.miso.sdk.ConnectionSettings;
 import io.miso.surroundings.Route;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
@@ -45,6 +46,8 @@ final class Connection {
   final ManagedChannel channel;
   private final Backoff backoff = new Backoff(SHORTEST_PAUSE, new SplittableRandom());
   private final Duration connectTimeout;
+  private final PortProbe probe;
+  private boolean isLost;
   private long restartedNanos = System.nanoTime();
   private int turn;
 
@@ -61,11 +64,28 @@ final class Connection {
         .maxInboundMessageSize(LARGEST_FRAME_BYTES)
         .directExecutor()
         .build();
+    probe = new PortProbe(
+        thread, () -> isDialling() ? route.preferredAddress() : Optional.empty(), this::redial);
+  }
+
+  private boolean isDialling() {
+    ConnectivityState state = channel.getState(false);
+    return state == ConnectivityState.CONNECTING || state == ConnectivityState.TRANSIENT_FAILURE;
+  }
+
+  /** Replaces a pending attempt to connect. A call that waits for it continues on the new one. */
+  private void redial() {
+    if (isDialling()) {
+      channel.enterIdle();
+      channel.getState(true);
+    }
   }
 
   /** Resets the backoff after the node has accepted the session. */
   void welcomed() {
     backoff.reset();
+    isLost = false;
+    probe.stop();
   }
 
   /**
@@ -77,6 +97,10 @@ final class Connection {
    */
   void again(Runnable attempt, boolean isExpected) {
     int mine = ++turn;
+    if (!isLost) {
+      isLost = true;
+      probe.start();
+    }
     if (isExpected) {
       // The connection to the stopping process may stay open for a while.
       channel.enterIdle();
@@ -142,6 +166,7 @@ final class Connection {
 
   void close() {
     turn++;
+    probe.stop();
     channel.shutdownNow();
   }
 
