@@ -46,6 +46,7 @@ import io.miso.node.socket.SocketLoop;
 import io.miso.node.storage.Storage;
 import io.miso.node.storage.StoredNode;
 import io.miso.node.storage.space.DiskWatch;
+import io.miso.node.transport.ClientWarmUp;
 import io.miso.node.transport.ConnectionGuard;
 import io.miso.node.transport.Descriptors;
 import io.miso.node.transport.DirectPeers;
@@ -212,6 +213,9 @@ final class NodeLauncher {
   private MisoNode start(GrpcPeerTransport transport, Listening listening, NodeSecurity security) {
     int port = listening.address().getPort();
     transport.bound(listening.peerPort());
+    if (nodeStorage.isRecovering() && expectsPeers()) {
+      ClientWarmUp.connectTo(listening.address());
+    }
     NodeAssembly node = assemble(transport, port, listening.peerPort());
     logStart(port);
     security.warn();
@@ -264,6 +268,13 @@ final class NodeLauncher {
         OpenConnections.ofGrpc(settings.connections().most(), descriptors, limits));
     return new MisoNode(
         system, lives, operations, served, listening, host, guard, handOver, descriptors);
+  }
+
+  /** Ignores mDNS, which is on by default. A single node never loads gRPC's client. */
+  private boolean expectsPeers() {
+    return !settings.discovery().seeds().isEmpty()
+        || !List.of(DiscoveryMethod.CONFIG, DiscoveryMethod.MDNS)
+            .containsAll(settings.discovery().methods());
   }
 
   private void watchDisk(Storage storage, Lives lives) {

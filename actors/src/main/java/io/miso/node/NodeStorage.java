@@ -50,6 +50,11 @@ final class NodeStorage {
     }
   }
 
+  /** Returns true if {@link #open} would wait for the recovery that {@link #begin} has started. */
+  boolean isRecovering() {
+    return recovery != null && !recovery.isDone();
+  }
+
   private Optional<DataDirectory> takeIfFree() {
     try {
       new Reserve(settings.directory()).releaseForStart();

@@ -14,14 +14,15 @@ import io.miso.node.transport.ConnectionGuard;
 import java.util.Collection;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Server reflection by Akka gRPC, which implements version v1alpha. Version v1 has the same
  * messages under another name, so it is served too.
  */
-record ReflectionEndpoint(
-    Function<HttpRequest, CompletionStage<HttpResponse>> alpha, ConnectionGuard connections)
-    implements Function<HttpRequest, CompletionStage<HttpResponse>> {
+final class ReflectionEndpoint implements Function<HttpRequest, CompletionStage<HttpResponse>> {
+  private static final long serialVersionUID = 1;
+
   static final String V1 = "grpc.reflection.v1.ServerReflection";
   static final String V1_ALPHA = "grpc.reflection.v1alpha.ServerReflection";
 
@@ -31,16 +32,31 @@ record ReflectionEndpoint(
   /** The heap that the stages of one reflection stream take. */
   private static final long HEAP_PER_STREAM = 32 << 10;
 
+  private final transient Collection<ServiceDescription> services;
+  private final transient ConnectionGuard connections;
+  private final transient ActorSystem system;
+  private transient @Nullable Function<HttpRequest, CompletionStage<HttpResponse>> alpha;
+
   ReflectionEndpoint(
       Collection<ServiceDescription> services, ConnectionGuard connections, ActorSystem system) {
-    this(ServerReflection.create(services, system), connections);
+    this.services = services;
+    this.connections = connections;
+    this.system = system;
+  }
+
+  /** Creates the service at its first use, because clients wait for the node's start. */
+  private synchronized Function<HttpRequest, CompletionStage<HttpResponse>> alpha() {
+    if (alpha == null) {
+      alpha = ServerReflection.create(services, system);
+    }
+    return alpha;
   }
 
   @Override
   public CompletionStage<HttpResponse> apply(HttpRequest request) throws Exception {
     String method = request.getUri().path().substring(request.getUri().path().lastIndexOf('/'));
     connections.charge(request, HEAP_PER_STREAM);
-    return alpha
+    return alpha()
         .apply(request
             .withUri(request.getUri().path("/" + V1_ALPHA + method))
             .withEntity(limited(request)))

@@ -1,24 +1,35 @@
 package io.miso.app.daemon;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import akka.http.javadsl.settings.ServerSettings;
+import io.miso.app.console.NodePage;
 import io.miso.app.process.Exit;
 import io.miso.app.process.Stopwatch;
 import io.miso.node.MisoNode;
+import io.miso.node.transport.ClientWarmUp;
+import io.miso.surroundings.Address;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The training run for the image's class cache. Beyond {@link WarmUp}, it covers a pod's return to its cluster: DNS discovery, voters, and relayed calls.
- * The launcher cannot afford that at its first start.
+ * The training run for the image's class cache. Beyond {@link WarmUp}, it covers a pod's return to its cluster: DNS discovery, health probes, voters, relayed
+ * calls, and the catch-up with peers. The launcher cannot afford that at its first start.
  */
 public final class ImageTraining {
   private static final List<String> NAMES = List.of("a", "b", "c");
+  private static final String WITHOUT_FAILOVER = "replicated";
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private final Path directory;
@@ -49,8 +60,11 @@ public final class ImageTraining {
     NAMES.forEach(this::start);
     call();
     nodes.remove(0).close();
+    call(nodes.get(0), WITHOUT_FAILOVER);
     start(NAMES.get(0));
     call();
+    ClientWarmUp.connectTo(new InetSocketAddress(nodes.get(0).port()));
+    probe(nodes.get(0));
     new Rehearsal(nodes.get(0).settings()).train();
   }
 
@@ -83,9 +97,43 @@ public final class ImageTraining {
       throw new IllegalStateException("the function has no three copies after " + TIMEOUT);
     }
     for (MisoNode node : nodes) {
-      try (ScratchClient client = new ScratchSdkClient(node)) {
-        client.round(1);
-      }
+      call(node, ScratchCluster.FUNCTION);
+      call(node, WITHOUT_FAILOVER);
+    }
+  }
+
+  private static void call(MisoNode node, String function) throws IOException {
+    try (ScratchClient client = new ScratchSdkClient(node, function)) {
+      client.round(1);
+    }
+  }
+
+  /** Binds a second management port, because a daemon only logs the number of its own. */
+  private static void probe(MisoNode node) throws IOException {
+    Address management = Address.parse(Management.start(
+        node.system(),
+        ServerSettings.create(node.system().classicSystem()),
+        node.host(),
+        0,
+        new Metrics(true),
+        new NodePage(node.settings())));
+    get(management, "/alive");
+    get(management, "/ready");
+    NodeHealth health = NodeHealth.of(node.system().classicSystem());
+    health.follow(Optional::empty, () -> Optional.of("the node is training"), () -> false);
+    health.setRestarting(true);
+    get(management, "/ready");
+    get(management, Management.READY_OR_RESTARTING);
+  }
+
+  /** Sends the same headers as a kubelet. */
+  private static void get(Address server, String path) throws IOException {
+    String request = "GET " + path + " HTTP/1.1\r\nHost: " + server
+        + "\r\nUser-Agent: kube-probe/1.0\r\nAccept: */*\r\nConnection: close\r\n\r\n";
+    try (Socket socket = new Socket(server.host(), server.port())) {
+      socket.setSoTimeout((int) TIMEOUT.toMillis());
+      socket.getOutputStream().write(request.getBytes(US_ASCII));
+      socket.getInputStream().transferTo(OutputStream.nullOutputStream());
     }
   }
 

@@ -33,7 +33,7 @@ final class Management {
   private static final int LONGEST_URI = 8 * 1024;
 
   /** Kubernetes needs seconds to route to a ready pod, which can pass while the node starts. */
-  private static final String READY_OR_RESTARTING = "/ready?or=restarting";
+  static final String READY_OR_RESTARTING = "/ready?or=restarting";
 
   private static final Duration IDLE_TIME = Duration.ofMinutes(1);
 
@@ -57,14 +57,14 @@ final class Management {
       int port,
       Metrics metrics,
       NodePage page) {
-    ServerSettings settings = connections
-        .withRemoteAddressAttribute(true)
-        .withParserSettings(connections.getParserSettings().withMaxUriLength(LONGEST_URI));
+    ServerSettings settings = connections.withParserSettings(
+        connections.getParserSettings().withMaxUriLength(LONGEST_URI));
     Function<HttpRequest, CompletionStage<HttpResponse>> handler = telling(
         NodeHealth.of(system.classicSystem()),
         metrics,
         page,
         AkkaManagement.get(system).getRoutes().function(system));
+    Http1Layer http = new Http1Layer(settings, system.classicSystem());
     try {
       Tcp.ServerBinding binding = Tcp.get(system)
           .bind(
@@ -74,7 +74,7 @@ final class Management {
               settings.getSocketOptions(),
               false,
               Optional.of(IDLE_TIME))
-          .to(Sink.foreach(connection -> serve(connection, settings, handler, system)))
+          .to(Sink.foreach(connection -> serve(connection, http, handler, system)))
           .run(system)
           .toCompletableFuture()
           .join();
@@ -90,14 +90,10 @@ final class Management {
   /** Assembles the server by hand, because only this way can a stage see the raw bytes. */
   private static void serve(
       Tcp.IncomingConnection connection,
-      ServerSettings settings,
+      Http1Layer http,
       Function<HttpRequest, CompletionStage<HttpResponse>> handler,
       ActorSystem<?> system) {
-    Http1Layer.flow(
-            HeadRequests.asGet(handler),
-            Optional.of(connection.remoteAddress()),
-            settings,
-            system.classicSystem())
+    http.flow(HeadRequests.asGet(handler), Optional.of(connection.remoteAddress()))
         .join(RequestSizeLimit.create())
         .join(connection.flow())
         .run(system);

@@ -23,6 +23,10 @@ final class ScratchSdkClient implements ScratchClient {
   private final Miso miso;
 
   ScratchSdkClient(MisoNode node) {
+    this(node, ScratchCluster.FUNCTION);
+  }
+
+  ScratchSdkClient(MisoNode node, String function) {
     this.prefix = node.port() + ":";
     this.miso = Miso.builder()
         .environment(ScratchCluster.tokenFile(node)
@@ -30,7 +34,7 @@ final class ScratchSdkClient implements ScratchClient {
             .orElse(Map.of()))
         .host(node.host())
         .port(node.port())
-        .function(ScratchCluster.FUNCTION)
+        .function(function)
         .connectTimeout(ScratchCluster.TIMEOUT)
         .callTimeout(ScratchCluster.TIMEOUT)
         .connect();
