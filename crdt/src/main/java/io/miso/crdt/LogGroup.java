@@ -34,10 +34,18 @@ public final class LogGroup {
 
   /** An entry that was delivered and not acknowledged. The latest delivery wins, also over a concurrent acknowledgement. */
   public record Pending(LogId id, String consumer, long deliveredMs, long deliveries) {
-    static Pending of(Row row) {
-      List<Value> parts = ((ArrayValue) row.slot().value()).elements();
+    private static Pending of(Row row) {
+      return of(row.slot());
+    }
+
+    static Pending of(Slot slot) {
+      List<Value> parts = ((ArrayValue) slot.value()).elements();
       String consumer = ((Value.Text) parts.get(2)).value();
-      return new Pending(row.key().id(), consumer, number(parts, 0), number(parts, 1));
+      return new Pending(
+          Objects.requireNonNull(LogKey.decode(slot.name())).id(),
+          consumer,
+          number(parts, 0),
+          number(parts, 1));
     }
   }
 
@@ -193,7 +201,7 @@ public final class LogGroup {
     List<String> owners = new ArrayList<>();
     int index = 0;
     while (index < rows.size()) {
-      String owner = rows.get(index).key().consumer();
+      String owner = Pending.of(rows.get(index)).consumer();
       owners.add(owner);
       index += owned(owner, LogId.MIN, LogId.MAX).size();
     }
@@ -284,7 +292,7 @@ public final class LogGroup {
   /** Removes a consumer with its pending entries. */
   public Mutation<AppendLog> removeConsumer(ReplicaId replica, String consumer) {
     CellEdit<AppendLog> edit = log.edit(replica);
-    owned(consumer, LogId.MIN, LogId.MAX).forEach(row -> edit.remove(row.slot().name()));
+    LogIndex.remove(owned(consumer, LogId.MIN, LogId.MAX), edit);
     return edit.remove(LogKey.consumer(name, consumer).encode()).finish();
   }
 
@@ -330,7 +338,7 @@ public final class LogGroup {
 
   private CellEdit<AppendLog> removeCells(CellEdit<AppendLog> edit) {
     for (Section section : LogKey.OF_GROUP) {
-      log.index().ofGroup(section, name).forEach(row -> edit.remove(row.slot().name()));
+      LogIndex.remove(log.index().ofGroup(section, name), edit);
     }
     return edit;
   }
