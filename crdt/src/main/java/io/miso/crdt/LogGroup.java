@@ -87,11 +87,17 @@ public final class LogGroup {
     return cursor().entriesRead();
   }
 
-  /** Returns the first unread entries, in the order of their ids. */
+  /** Returns the first unread entries, in the order of their ids. Throws a {@link TooLargeException} if they need too much heap. */
   public List<AppendLog.Entry> unread(int max) {
     LogCursor cursor = cursor();
     if (mayHaveSkippedEntries(cursor)) {
-      return unreadAfter(cursor).take(max, LogId.MAX);
+      List<AppendLog.Entry> entries = new ArrayList<>();
+      DecodedSize size = new DecodedSize();
+      unreadAfter(cursor).take(max, LogId.MAX, entry -> {
+        size.reserve(entry.payload().weight());
+        entries.add(entry);
+      });
+      return entries;
     }
     List<AppendLog.Entry> all = log.entriesAfter(cursor.last());
     return all.subList(0, Math.min(max, all.size()));
@@ -101,7 +107,7 @@ public final class LogGroup {
   public int unreadCount() {
     LogCursor cursor = cursor();
     return log.entriesAfter(cursor.last()).size()
-        + unreadAfter(cursor).take(Integer.MAX_VALUE, cursor.last()).size();
+        + unreadAfter(cursor).take(Integer.MAX_VALUE, cursor.last(), entry -> {});
   }
 
   /** Returns true if an entry up to the {@link #lastRead} id is unread. */
@@ -212,15 +218,13 @@ public final class LogGroup {
   public Mutation<AppendLog> markRead(ReplicaId replica, int count, long entriesRead) {
     LogCursor before = cursor();
     UnreadEntries unread = unreadAfter(before);
-    LogId last = before.last();
-    for (AppendLog.Entry entry : unread.take(count, LogId.MAX)) {
-      last = LogId.max(last, entry.id());
-    }
+    LogId[] last = {before.last()};
+    unread.take(count, LogId.MAX, entry -> last[0] = LogId.max(last[0], entry.id()));
     CausalContext passed = before.passed().join(unread.passed());
     return write(
         replica,
         new LogCursor(
-            before.creation(), before.epoch(), before.floor(), last, entriesRead, passed));
+            before.creation(), before.epoch(), before.floor(), last[0], entriesRead, passed));
   }
 
   /**
