@@ -1,6 +1,5 @@
 package io.miso.crdt;
 
-import java.util.Collections;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
@@ -30,16 +29,12 @@ final class DotComparison<T extends LiveStore<T, W>, W extends Write<W>> {
     LiveTable<W> left = ours.dots();
     LiveTable<W> right = theirs.dots();
     theirContext.forEachRange((replica, first, last) -> {
-      boolean isNew = first > mine.max(replica);
       if (first == last) {
         Dot dot = new Dot(replica, first);
-        comparison.compare(isNew ? null : left.get(dot), right.get(dot));
+        comparison.compare(left.get(dot), right.get(dot));
       } else {
         DotRange range = new DotRange(replica, first, last);
-        align(
-            isNew ? Collections.emptyIterator() : left.within(range),
-            right.within(range),
-            comparison::compare);
+        align(left.within(range), right.within(range), comparison::compare);
       }
     });
     boolean replacesAll = comparison.added > 0

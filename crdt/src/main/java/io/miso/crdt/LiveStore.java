@@ -102,8 +102,13 @@ abstract sealed class LiveStore<T extends LiveStore<T, W>, W extends Write<W>> e
   }
 
   private boolean removesMost(T theirs, CausalContext theirContext) {
-    long needed = size() / 2 + (long) theirs.size();
+    long needed = size() - maxCopiedDots() + theirs.size();
     return theirContext.hasMoreDotsThan(needed) && count(theirContext) > needed;
+  }
+
+  /** A removal copies about this many survivors at most, because it must not need much new space. */
+  private long maxCopiedDots() {
+    return Math.min(size() / 2, MAX_LISTED_PART_WEIGHT * size() / Math.max(1, weight()));
   }
 
   /** Returns the number of live dots in a part of the context. */
@@ -141,8 +146,8 @@ abstract sealed class LiveStore<T extends LiveStore<T, W>, W extends Write<W>> e
         .map(writer -> new DotRange(writer, 1, Long.MAX_VALUE))
         .toList();
     int removedDots = removed.stream().mapToInt(table::count).sum();
-    // The rest that a map passes to its fields may also lack dots of other replicas.
-    if (removedDots > size() / 2 || count(rest) + removedDots != size()) {
+
+    if (removedDots > size() - maxCopiedDots()) {
       return within(rest);
     }
     StoreEdit<T, W> edit = new StoreEdit<>(self());

@@ -383,7 +383,7 @@ final class LifeStorage implements Durability {
       if (isRecorded(change) && change.needsCheckpoint()) {
         changed = changed == null ? new CheckpointBatch(checkpoints, write.batch) : changed;
         stageCheckpoint(change, changed);
-        entry.keep();
+        entry.addCheckpoint(number, change.key());
       } else if (isRecorded(change)) {
         stageChange(change, entry);
       } else if (hasExpired(change)) {

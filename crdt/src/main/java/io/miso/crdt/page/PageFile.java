@@ -114,6 +114,7 @@ public final class PageFile {
     try {
       new PageWriter(this, trees).finish();
       spillBytes = PageLimits.SPILL_BYTES;
+      medium.spilled();
     } catch (IOException e) {
       spillBytes = trees.stream().mapToLong(PageTree::unsavedBytes).sum() + PageLimits.BATCH_BYTES;
       medium.spillFailed(e);

@@ -19,6 +19,9 @@ public interface PageMedium {
   /** Reports that a reader has met a missing, damaged or unreadable page. Returns the exception for that reader. */
   RuntimeException unreadable(IOException cause);
 
+  /** Reports that pages were saved which no checkpoint may ever refer to. */
+  void spilled();
+
   /** Reports that a writer keeps more pages in the heap than it should, because it cannot save them. */
   void spillFailed(IOException cause);
 }

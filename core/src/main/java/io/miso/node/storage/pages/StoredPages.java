@@ -197,6 +197,11 @@ public final class StoredPages implements PageMedium {
   }
 
   @Override
+  public void spilled() {
+    sweepIfNeeded();
+  }
+
+  @Override
   public void spillFailed(IOException cause) {
     LOG.warn("cannot save the pages of {} ({}); they stay in the heap", key, cause.getMessage());
   }

@@ -112,6 +112,9 @@ public final class JournalReplay {
     if (last == null || last.position() <= included) {
       return null;
     }
+    if (needsLostCheckpoint(last, included)) {
+      return null;
+    }
     if (last.body() == null) {
       return new Outcome(null, null, last.position());
     }
@@ -140,6 +143,15 @@ public final class JournalReplay {
         new StoredState(state, last.body().writer(), last.body().sessions()),
         delta,
         last.position());
+  }
+
+  /** Returns true if the records continue a checkpoint that had changes of its own, and is gone. */
+  private static boolean needsLostCheckpoint(Change last, long included) {
+    Change first = last;
+    while (first.previous() != null) {
+      first = first.previous();
+    }
+    return first.kind() == JournalEntry.Kind.CHECKPOINT && first.position() > included;
   }
 
   /** Decodes and joins the next records, as many as fit into little memory. */
