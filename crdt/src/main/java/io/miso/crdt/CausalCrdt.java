@@ -397,22 +397,24 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
             store().countersBeyond(peer),
             CausalContext.empty(),
             Changes.IGNORED);
-    List<DotRange> removed = new ArrayList<>();
-    removedSince(peer).forEachRemaining(removed::add);
-    return withContent(lacking, news.join(CausalContext.ofRanges(removed)));
+    return withContent(lacking, news.join(removedSince(peer)));
   }
 
   /** Returns the dots that were removed here but may still be live on the peer. */
-  final Iterator<DotRange> removedSince(Summary peer) {
+  private CausalContext removedSince(Summary peer) {
     CausalContext known = context().intersect(peer.context());
-    return new Concatenation<>(peer.live().iterator(), theirs -> {
+    List<DotRange> removed = new ArrayList<>();
+    for (Summary.LiveRange theirs : peer.live()) {
       List<DotRange> runs = CausalContext.of(theirs.range()).intersect(known).ranges();
-      List<DotRange> removed = new ArrayList<>();
-      if (runs.stream().mapToLong(store().dots()::sum).sum() != theirs.digest()) {
+      long sum = 0;
+      for (DotRange run : runs) {
+        sum += store().dots().sum(run);
+      }
+      if (sum != theirs.digest()) {
         runs.forEach(run -> addRemoved(run, removed));
       }
-      return removed.iterator();
-    });
+    }
+    return CausalContext.ofRanges(removed);
   }
 
   /** Adds the ranges of a run that have no live dots. */
@@ -433,7 +435,7 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
 
   @Override
   public final Iterator<S> chunks(long weight) {
-    return new Chunks<>(this, context.ranges().iterator(), store, weight);
+    return new Chunks<>(this, weight);
   }
 
   @Override

@@ -25,15 +25,14 @@ final class Chunks<S extends CausalCrdt<S, T>, T extends Store<T>> implements It
 
   private boolean sentLifetimes;
 
-  /** Splits the part of a state that has some runs of its context, and the counters of a store. */
-  Chunks(CausalCrdt<S, T> state, Iterator<DotRange> runs, T counted, long weight) {
+  Chunks(CausalCrdt<S, T> state, long weight) {
     if (weight < 1) {
       throw new IllegalArgumentException("weight must be at least 1, not " + weight);
     }
     this.state = state;
     this.weight = weight;
-    this.runs = runs;
-    this.counters = counted.counterParts(weight).iterator();
+    this.runs = state.context().ranges().iterator();
+    this.counters = state.store().counterParts(weight).iterator();
     Crdt<?> writes = state.deadlines().observed().orElse(null);
     this.observed = writes == null ? Collections.emptyIterator() : writes.chunks(weight);
     Crdt<?> late = writes == null ? null : state.expiration().observedAfterDeadline();
@@ -91,8 +90,8 @@ final class Chunks<S extends CausalCrdt<S, T>, T extends Store<T>> implements It
     long left = room;
     long last = 0;
     for (var live = state.store().dots().within(run); live.hasNext(); ) {
-      Dots.Entry entry = live.next();
-      left -= state.store().weightOf(entry);
+      Dot dot = live.next().dot();
+      left -= state.store().weightOf(dot);
       if (left < 0 && last == 0 && !taken.isEmpty()) {
         rest = run;
         return 0;
@@ -102,7 +101,7 @@ final class Chunks<S extends CausalCrdt<S, T>, T extends Store<T>> implements It
         rest = new DotRange(run.replica(), last + 1, run.last());
         return 0;
       }
-      last = entry.dot().sequence();
+      last = dot.sequence();
     }
     taken.add(run);
     return left;

@@ -138,7 +138,7 @@ final class Escrow extends Store<Escrow> {
   }
 
   @Override
-  DotMap<?> dots() {
+  Dots<?> dots() {
     return Dots.empty();
   }
 

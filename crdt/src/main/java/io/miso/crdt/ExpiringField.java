@@ -260,8 +260,8 @@ final class ExpiringField extends Store<ExpiringField> {
   }
 
   @Override
-  long weightOf(Dots.Entry entry) {
-    return shared.weightOf(entry);
+  long weightOf(Dot dot) {
+    return shared.weightOf(dot);
   }
 
   @Override
@@ -270,7 +270,7 @@ final class ExpiringField extends Store<ExpiringField> {
   }
 
   @Override
-  DotMap<?> dots() {
+  Dots<?> dots() {
     return shared.dots();
   }
 

@@ -34,18 +34,10 @@ public final class LogGroup {
 
   /** An entry that was delivered and not acknowledged. The latest delivery wins, also over a concurrent acknowledgement. */
   public record Pending(LogId id, String consumer, long deliveredMs, long deliveries) {
-    private static Pending of(Row row) {
-      return of(row.slot());
-    }
-
-    static Pending of(Slot slot) {
-      List<Value> parts = ((ArrayValue) slot.value()).elements();
+    static Pending of(Row row) {
+      List<Value> parts = ((ArrayValue) row.slot().value()).elements();
       String consumer = ((Value.Text) parts.get(2)).value();
-      return new Pending(
-          Objects.requireNonNull(LogKey.decode(slot.name())).id(),
-          consumer,
-          number(parts, 0),
-          number(parts, 1));
+      return new Pending(row.key().id(), consumer, number(parts, 0), number(parts, 1));
     }
   }
 
@@ -87,17 +79,11 @@ public final class LogGroup {
     return cursor().entriesRead();
   }
 
-  /** Returns the first unread entries, in the order of their ids. Throws a {@link TooLargeException} if they need too much heap. */
+  /** Returns the first unread entries, in the order of their ids. */
   public List<AppendLog.Entry> unread(int max) {
     LogCursor cursor = cursor();
     if (mayHaveSkippedEntries(cursor)) {
-      List<AppendLog.Entry> entries = new ArrayList<>();
-      DecodedSize size = new DecodedSize();
-      unreadAfter(cursor).take(max, LogId.MAX, entry -> {
-        size.reserve(entry.payload().weight());
-        entries.add(entry);
-      });
-      return entries;
+      return unreadAfter(cursor).take(max, LogId.MAX);
     }
     List<AppendLog.Entry> all = log.entriesAfter(cursor.last());
     return all.subList(0, Math.min(max, all.size()));
@@ -107,7 +93,7 @@ public final class LogGroup {
   public int unreadCount() {
     LogCursor cursor = cursor();
     return log.entriesAfter(cursor.last()).size()
-        + unreadAfter(cursor).take(Integer.MAX_VALUE, cursor.last(), entry -> {});
+        + unreadAfter(cursor).take(Integer.MAX_VALUE, cursor.last()).size();
   }
 
   /** Returns true if an entry up to the {@link #lastRead} id is unread. */
@@ -207,7 +193,7 @@ public final class LogGroup {
     List<String> owners = new ArrayList<>();
     int index = 0;
     while (index < rows.size()) {
-      String owner = Pending.of(rows.get(index)).consumer();
+      String owner = rows.get(index).key().consumer();
       owners.add(owner);
       index += owned(owner, LogId.MIN, LogId.MAX).size();
     }
@@ -218,13 +204,15 @@ public final class LogGroup {
   public Mutation<AppendLog> markRead(ReplicaId replica, int count, long entriesRead) {
     LogCursor before = cursor();
     UnreadEntries unread = unreadAfter(before);
-    LogId[] last = {before.last()};
-    unread.take(count, LogId.MAX, entry -> last[0] = LogId.max(last[0], entry.id()));
+    LogId last = before.last();
+    for (AppendLog.Entry entry : unread.take(count, LogId.MAX)) {
+      last = LogId.max(last, entry.id());
+    }
     CausalContext passed = before.passed().join(unread.passed());
     return write(
         replica,
         new LogCursor(
-            before.creation(), before.epoch(), before.floor(), last[0], entriesRead, passed));
+            before.creation(), before.epoch(), before.floor(), last, entriesRead, passed));
   }
 
   /**
@@ -296,7 +284,7 @@ public final class LogGroup {
   /** Removes a consumer with its pending entries. */
   public Mutation<AppendLog> removeConsumer(ReplicaId replica, String consumer) {
     CellEdit<AppendLog> edit = log.edit(replica);
-    LogIndex.remove(owned(consumer, LogId.MIN, LogId.MAX), edit);
+    owned(consumer, LogId.MIN, LogId.MAX).forEach(row -> edit.remove(row.slot().name()));
     return edit.remove(LogKey.consumer(name, consumer).encode()).finish();
   }
 
@@ -342,7 +330,7 @@ public final class LogGroup {
 
   private CellEdit<AppendLog> removeCells(CellEdit<AppendLog> edit) {
     for (Section section : LogKey.OF_GROUP) {
-      LogIndex.remove(log.index().ofGroup(section, name), edit);
+      log.index().ofGroup(section, name).forEach(row -> edit.remove(row.slot().name()));
     }
     return edit;
   }

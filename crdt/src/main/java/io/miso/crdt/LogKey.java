@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * <p>An entry's key is stored as 24 bytes: the id and a hash of the dot. The other keys are arrays of the section's number, the group, the consumer and
  * the id.
  */
-record LogKey(Section section, String group, String consumer, LogId id) {
+record LogKey(Section section, String group, String consumer, LogId id)
+    implements Comparable<LogKey> {
 
   /** The kinds of keys, in the order of the index. */
   enum Section {
@@ -24,7 +25,7 @@ record LogKey(Section section, String group, String consumer, LogId id) {
     /** The pending entries by consumer. These keys exist only in the index. */
     OWNED(5);
 
-    final int number;
+    private final int number;
 
     Section(int number) {
       this.number = number;
@@ -59,14 +60,14 @@ record LogKey(Section section, String group, String consumer, LogId id) {
   }
 
   /** Returns the stored key of a new entry. */
-  static Value encodeEntry(LogId id, long dotHash) {
-    return ByteValue.owning(
-        id.writeTo(ByteBuffer.allocate(ENTRY_BYTES)).putLong(dotHash).array());
+  static Value encodeEntry(LogId id, Dot dot) {
+    return Value.of(
+        id.writeTo(ByteBuffer.allocate(ENTRY_BYTES)).putLong(Hash.of(dot)).array());
   }
 
-  /** Returns the stored form of a key that is no entry. */
+  /** Returns the stored form of a key in one of the sections {@link #OF_GROUP}. */
   Value encode() {
-    Value encodedId = section == Section.PENDING || section == Section.OWNED
+    Value encodedId = section == Section.PENDING
         ? Value.of(id.writeTo(ByteBuffer.allocate(LogId.BYTES)).array())
         : NO_ID;
     return Value.array(
@@ -76,7 +77,7 @@ record LogKey(Section section, String group, String consumer, LogId id) {
   /** Returns null if the value is not the stored form of a key. */
   static @Nullable LogKey decode(Value key) {
     if (key instanceof ByteValue entry) {
-      byte[] bytes = entry.shared();
+      byte[] bytes = entry.bytes();
       LogId id = bytes.length == ENTRY_BYTES ? LogId.read(ByteBuffer.wrap(bytes)) : LogId.MIN;
       return id.equals(LogId.MIN) ? null : entry(id);
     }
@@ -105,5 +106,18 @@ record LogKey(Section section, String group, String consumer, LogId id) {
       }
     }
     return null;
+  }
+
+  /** Compares only the sections and the groups. */
+  int compareGroups(LogKey other) {
+    int order = section.compareTo(other.section);
+    return order != 0 ? order : group.compareTo(other.group);
+  }
+
+  @Override
+  public int compareTo(LogKey other) {
+    int order = compareGroups(other);
+    order = order != 0 ? order : consumer.compareTo(other.consumer);
+    return order != 0 ? order : id.compareTo(other.id);
   }
 }

@@ -75,14 +75,14 @@ public final class RWSet extends WritesCrdt<RWSet, Mark> {
     return !dotsOf(element).isEmpty();
   }
 
-  /** Returns a copy of the elements, in no particular order. */
+  /** Returns the elements in no particular order, which is cheaper than {@link #values()}. */
   public List<Value> elements() {
     return store().terms().stream().filter(this::contains).toList();
   }
 
   /** Returns the elements in canonical order; see {@link Value}. */
   public List<Value> values() {
-    return size() == termCount() ? remembered() : elements();
+    return remembered().stream().filter(this::contains).toList();
   }
 
   /** Like {@link #values()}, but includes removed elements. Repeated calls are cheap. */

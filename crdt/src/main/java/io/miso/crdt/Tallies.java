@@ -344,7 +344,7 @@ abstract sealed class Tallies extends Store<Tallies> {
   }
 
   @Override
-  DotMap<?> dots() {
+  Dots<?> dots() {
     return Dots.empty();
   }
 

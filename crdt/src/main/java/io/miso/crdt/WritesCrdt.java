@@ -1,6 +1,8 @@
 package io.miso.crdt;
 
 import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -75,12 +77,14 @@ abstract sealed class WritesCrdt<S extends WritesCrdt<S, W>, W extends Write<W>>
    * twice. The cost is about proportional to the number of such values.
    */
   public final void forEachChanged(S before, Consumer<Value> action) {
-    store().forEachChangedKey(before.store(), action);
+    store().forEachChanged(before.store(), action);
   }
 
   /** Returns an unmodifiable copy of the live dots and their payloads, in dot order. */
   public final Map<Dot, W> liveDots() {
-    return store().toMap();
+    Map<Dot, W> live = new LinkedHashMap<>();
+    forEachLive(live::put);
+    return Collections.unmodifiableMap(live);
   }
 
   static void requireNotNull(Value value) {

@@ -11,10 +11,10 @@ import java.util.List;
  *
  * @param residentBytes of the largest server
  */
-public record Usage(long cpuMicros, long clientCpuMicros, long diskBytes, long residentBytes) {
+record Usage(long cpuMicros, long clientCpuMicros, long diskBytes, long residentBytes) {
   private static final long MICROS_PER_TICK = 10_000;
 
-  public static Usage of(List<Long> servers) throws IOException {
+  static Usage of(List<Long> servers) throws IOException {
     long cpu = 0;
     long disk = 0;
     long resident = 0;

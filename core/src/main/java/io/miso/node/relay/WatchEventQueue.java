@@ -1,8 +1,6 @@
 package io.miso.node.relay;
 
 import io.miso.crdt.Crdt;
-import io.miso.crdt.PagedState;
-import io.miso.crdt.page.PageLimits;
 import io.miso.node.engine.watch.LargeMaps;
 import io.miso.node.engine.watch.LargeSets;
 import io.miso.node.operation.CrdtKey;
@@ -13,7 +11,6 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The events that a {@link RoutedWatch} has for its reader, and what the reader has been told. Thread-safe. */
@@ -50,11 +47,9 @@ final class WatchEventQueue {
     }
   }
 
-  private record Queued(Watched.Seen seen, long bytes) {}
-
   private final ClientMemory.Account memory;
   private final Map<CrdtKey, Reported> reported = new LinkedHashMap<>();
-  private final Deque<Queued> events = new ArrayDeque<>();
+  private final Deque<Watched.Seen> events = new ArrayDeque<>();
   private int source;
   private int completeSource = -1;
   private boolean isComplete;
@@ -69,27 +64,24 @@ final class WatchEventQueue {
     source++;
   }
 
-  /** @param isLocal true if the states are those of this node's engine */
-  synchronized void add(Pages.Page page, boolean isLocal) {
-    page.events().forEach(seen -> add(seen, weight(seen, isLocal)));
+  synchronized void add(Pages.Page page) {
+    page.events().forEach(seen -> add(seen.key(), seen.state()));
     if (page.isComplete() && completeSource != source) {
       completeSource = source;
       reported.entrySet().stream()
           .filter(entry -> entry.getValue().source != source)
           .map(Map.Entry::getKey)
           .toList()
-          .forEach(key -> add(new Watched.Seen(key, null), 0));
+          .forEach(key -> add(key, null));
     }
   }
 
-  private void add(Watched.Seen seen, long weight) {
-    CrdtKey key = seen.key();
-    Crdt<?> state = seen.state();
+  private void add(CrdtKey key, @Nullable Crdt<?> state) {
     Reported known = Objects.requireNonNullElseGet(reported.remove(key), Reported::new);
     charge(-known.bytes);
-    charge(weight);
+    charge(weight(state));
     if (state == null) {
-      events.add(new Queued(new Watched.Seen(key, null), weight));
+      events.add(new Watched.Seen(key, null));
       return;
     }
     if (known.versions != null && known.versions.latest.type() == state.type()) {
@@ -99,21 +91,19 @@ final class WatchEventQueue {
           LargeSets.isOne(state) || LargeMaps.isOne(state) ? new Versions(state) : null;
     }
     known.source = source;
-    known.bytes = KEY_BYTES + key.name().length() + (known.versions == null ? 0 : weight);
+    known.bytes = KEY_BYTES + key.name().length() + (known.versions == null ? 0 : state.weight());
     charge(known.bytes);
     reported.put(key, known);
-    Supplier<Watched.Since> since =
-        known.versions == null ? () -> new Watched.Since(null, state) : known.versions::since;
-    events.add(new Queued(new Watched.Seen(key, state, since, seen.page()), weight));
+    events.add(
+        known.versions == null
+            ? new Watched.Seen(key, state)
+            : new Watched.Seen(key, state, known.versions::since));
   }
 
   synchronized Watched.@Nullable Seen poll() {
-    Queued next = events.poll();
-    if (next == null) {
-      return null;
-    }
-    charge(-next.bytes());
-    return next.seen();
+    Watched.Seen seen = events.poll();
+    charge(seen == null ? 0 : -weight(seen.state()));
+    return seen;
   }
 
   synchronized boolean isComplete() {
@@ -128,18 +118,8 @@ final class WatchEventQueue {
     charge(-bytes);
   }
 
-  /** The pages of a local state count towards the engine's memory, if they are in the heap at all. */
-  private static long weight(Watched.Seen seen, boolean isLocal) {
-    if (seen.page() != null) {
-      return seen.page().items().stream()
-          .mapToLong(item -> item.element().weight() + item.id().length())
-          .sum();
-    }
-    Crdt<?> state = seen.state();
-    if (state == null) {
-      return 0;
-    }
-    return isLocal && PagedState.appliesTo(state) ? PageLimits.PAGED_WEIGHT : state.weight();
+  private static long weight(@Nullable Crdt<?> state) {
+    return state == null ? 0 : state.weight();
   }
 
   private void charge(long more) {

@@ -142,10 +142,6 @@ final class StoreWriter {
   boolean maintain() throws IOException {
     return repairing(() -> {
       for (LifeStorage life : lives) {
-        IOException lostPage = life.checkpoints.pages.damage();
-        if (lostPage != null) {
-          throw stop(lostPage.getMessage() + ". Start the node again to repair it");
-        }
         life.index.refillDamageExamples();
       }
       int dirty = dirtyReplicas();
@@ -298,11 +294,9 @@ final class StoreWriter {
     List<Repair> repairs =
         lives.stream().map(life -> new Repair(life.checkpoints, loss)).toList();
     if (loss.recentWrites() || !repairs.stream().allMatch(Repair::isLocal)) {
-      throw stop(
+      fatal = new IOException(
           "the data directory is damaged too widely to be repaired while the node runs; start the node again");
-    }
-    if (lives.stream().anyMatch(life -> life.checkpoints.pages.isInUse(loss))) {
-      throw stop("a collection in use has damaged pages; start the node again to repair it");
+      throw new UncheckedIOException(fatal);
     }
     finishWrite();
     for (Repair repair : repairs) {
@@ -322,10 +316,5 @@ final class StoreWriter {
     write(write);
     store.clearLoss();
     repairEpoch++;
-  }
-
-  private UncheckedIOException stop(String reason) {
-    fatal = new IOException(reason);
-    return new UncheckedIOException(fatal);
   }
 }

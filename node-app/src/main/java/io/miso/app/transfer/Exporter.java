@@ -5,7 +5,6 @@ import io.miso.app.connection.ObjectNames;
 import io.miso.app.export.Content.ExportedCrdt;
 import io.miso.app.export.ExportWriter;
 import io.miso.app.export.RedisValue;
-import io.miso.app.export.SpooledRows;
 import io.miso.app.process.Stopwatch;
 import io.miso.app.redisimport.NodePort;
 import io.miso.app.terminal.FileError;
@@ -158,9 +157,7 @@ final class Exporter {
       if (CollectionAccess.isRedisValue(names.object(), entry)) {
         redis.add(entry);
       } else if (TypeViews.named(entry.type()).isPresent()) {
-        try (SpooledRows rows = new SpooledRows()) {
-          writeCollection(names, entry.name(), ValueLines.kind(entry.type()).orElseThrow(), rows);
-        }
+        writeCollection(names, entry.name(), ValueLines.kind(entry.type()).orElseThrow());
       } else {
         group.add(entry);
       }
@@ -182,11 +179,10 @@ final class Exporter {
     }
   }
 
-  private void writeCollection(ObjectNames names, String name, CrdtKind kind, SpooledRows rows)
-      throws IOException {
+  private void writeCollection(ObjectNames names, String name, CrdtKind kind) throws IOException {
     Optional<ObjectSnapshot.Reading> reading;
     try {
-      reading = new CollectionAccess(names).read(name, kind, rows);
+      reading = new CollectionAccess(names).read(name, kind);
     } catch (MisoException.Unavailable damaged) {
       if (!NodeConnection.answers(address)) {
         throw damaged;

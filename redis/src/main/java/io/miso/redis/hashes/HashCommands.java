@@ -6,9 +6,7 @@ import static io.miso.redis.command.Flag.FAST;
 import static io.miso.redis.command.KeySpec.FIRST;
 
 import io.miso.crdt.CountingMap.Entry;
-import io.miso.crdt.DecodedSize;
 import io.miso.crdt.Value;
-import io.miso.node.engine.types.ComputedList;
 import io.miso.redis.command.Call;
 import io.miso.redis.command.CommandTable;
 import io.miso.redis.command.EventClass;
@@ -18,7 +16,6 @@ import io.miso.redis.keyspace.Increments;
 import io.miso.redis.keyspace.Key;
 import io.miso.redis.keyspace.RedisType;
 import io.miso.redis.keyspace.Values;
-import io.miso.redis.resp.AlternatingReplies;
 import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
 import java.util.ArrayList;
@@ -165,17 +162,18 @@ public final class HashCommands {
   }
 
   private static Reply list(Call call, Function<Entry, Value> part) {
-    // A view would keep the other halves of the entries in memory until a transaction ends.
-    List<Value> parts =
-        DecodedSize.copyOf(ComputedList.of(hash(call).entries(), part), Value::weight);
-    return new Reply.Array(ComputedList.of(parts, Values::reply));
+    return new Reply.Array(
+        hash(call).entries().stream().map(part).map(Values::reply).toList());
   }
 
   private static Reply getAll(Call call) {
-    return new Reply.Entries(new AlternatingReplies<>(
-        hash(call).entries(),
-        entry -> Values.reply(entry.key()),
-        entry -> Values.reply(entry.value())));
+    List<Entry> entries = hash(call).entries();
+    List<Reply> all = new ArrayList<>(2 * entries.size());
+    for (Entry entry : entries) {
+      all.add(Values.reply(entry.key()));
+      all.add(Values.reply(entry.value()));
+    }
+    return new Reply.Entries(all);
   }
 
   private static Reply random(Call call) {

@@ -2,10 +2,8 @@ package io.miso.redis.hashes;
 
 import io.miso.crdt.CountingMap;
 import io.miso.crdt.CountingMap.Entry;
-import io.miso.crdt.DecodedSize;
 import io.miso.crdt.ScanPage;
 import io.miso.crdt.Value;
-import io.miso.node.engine.types.ComputedList;
 import io.miso.redis.command.ScanOptions;
 import io.miso.redis.keyspace.Database;
 import io.miso.redis.keyspace.Increments;
@@ -40,24 +38,19 @@ final class RedisHash implements HashValue {
 
   @Override
   public List<Entry> entries() {
-    return DecodedSize.fits(map) ? map.entries() : new ComputedList<>(size(), map::entryAt);
+    return map.entries();
   }
 
   @Override
   public IntFunction<Entry> positions() {
-    DecodedSize held = new DecodedSize();
-    return index -> {
-      Entry entry = map.entryAt(index);
-      held.reserve(entry.key().weight() + entry.value().weight());
-      return entry;
-    };
+    return map::entryAt;
   }
 
   @Override
   public ScanPage<Entry> scan(ScanOptions options) {
-    return ScanOptions.isOnePage(map, size())
+    return size() <= ScanOptions.SMALL_SIZE
         ? new ScanPage<>(entries(), 0)
-        : options.limitedFor(map).page(map::scan);
+        : options.page(map::scan);
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.miso.redis.list;
 
-import io.miso.crdt.DecodedSize;
 import io.miso.crdt.ElementList;
 import io.miso.crdt.Value;
 import io.miso.redis.command.Call;
@@ -89,7 +88,6 @@ final class ListPops {
   private static List<Value> take(Call call, Key key, boolean isLast, long count) {
     List<Value> elements = ListReads.elements(call, key);
     IndexRange range = IndexRange.atEnd(isLast, count, elements.size());
-    DecodedSize.requireCount(range.size());
     ListWrites.removeRange(call.db(), key, range);
     call.notifyRemoval(EventClass.LIST, isLast ? "rpop" : "lpop", key);
     call.poppedFromList(key, isLast, range.size());

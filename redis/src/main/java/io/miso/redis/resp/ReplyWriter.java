@@ -8,9 +8,6 @@ public final class ReplyWriter {
 
   private static final byte[] OK = bytes("+OK\r\n");
 
-  /** The size of a null in RESP3. */
-  private static final int MIN_REPLY_BYTES = 3;
-
   private final ByteQueue output;
   private int maxBytes;
   private boolean isResp3;
@@ -30,13 +27,7 @@ public final class ReplyWriter {
     int before = output.size();
     isResp3 = protocol == 3;
     isFull = false;
-    try {
-      value(reply);
-    } catch (RuntimeException e) {
-      // A reply can read stored pages on demand. The client must not get half of it.
-      output.truncate(before);
-      throw e;
-    }
+    value(reply);
     if (isFull || output.size() > maxBytes) {
       output.truncate(before);
       return false;
@@ -61,7 +52,7 @@ public final class ReplyWriter {
     } else if (reply instanceof Reply.Array array) {
       aggregate('*', array.elements());
     } else if (reply instanceof Reply.Several several) {
-      several.replies().stream().takeWhile(each -> hasRoom(0)).forEach(this::value);
+      values(several.replies());
     } else if (isResp3) {
       resp3(reply);
     } else {
@@ -123,9 +114,6 @@ public final class ReplyWriter {
   }
 
   private void values(List<? extends Reply> replies) {
-    if (!hasRoom((long) MIN_REPLY_BYTES * replies.size())) {
-      return;
-    }
     for (Reply reply : replies) {
       if (!hasRoom(0)) {
         return;
@@ -172,7 +160,7 @@ public final class ReplyWriter {
     output.add('\n');
   }
 
-  private boolean hasRoom(long count) {
+  private boolean hasRoom(int count) {
     isFull |= count > maxBytes - output.size();
     return !isFull;
   }

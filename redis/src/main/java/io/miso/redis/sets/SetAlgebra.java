@@ -1,6 +1,5 @@
 package io.miso.redis.sets;
 
-import io.miso.crdt.DecodedSize;
 import io.miso.crdt.Value;
 import io.miso.redis.command.Call;
 import io.miso.redis.command.CommandTable;
@@ -62,11 +61,8 @@ final class SetAlgebra {
   }
 
   private static List<Value> compute(Call call, int firstKey, Operation operation) {
-    DecodedSize held = new DecodedSize();
-    return SetValue.sortedIfSmallIntegerSet(operation
-        .apply(call.db(), call.keys(firstKey, call.size()))
-        .map(held::hold)
-        .toList());
+    return SetValue.sortedIfSmallIntegerSet(
+        operation.apply(call.db(), call.keys(firstKey, call.size())).toList());
   }
 
   private static Reply store(Call call, Operation operation) {
@@ -123,20 +119,14 @@ final class SetAlgebra {
   private static Stream<Value> union(Database db, List<Key> keys) {
     // A client can choose members with equal hash codes, so this is no hash set.
     Set<Value> all = new TreeSet<>();
-    DecodedSize held = new DecodedSize();
-    sets(db, keys).stream().flatMap(SetAlgebra::members).forEach(member -> {
-      if (all.add(member)) {
-        held.reserve(member.weight());
-      }
-    });
+    sets(db, keys).stream().flatMap(SetAlgebra::members).forEach(all::add);
     return all.stream();
   }
 
   /** Visits the smaller side for each set, so the cost is about linear in the total size. */
   private static Stream<Value> difference(Database db, List<Key> keys) {
     Set<Value> rest = new TreeSet<>();
-    DecodedSize held = new DecodedSize();
-    members(SetValue.of(db, keys.get(0))).map(held::hold).forEach(rest::add);
+    members(SetValue.of(db, keys.get(0))).forEach(rest::add);
     for (SetValue other : sets(db, keys.subList(1, keys.size()))) {
       if (other.size() < rest.size()) {
         members(other).forEach(rest::remove);

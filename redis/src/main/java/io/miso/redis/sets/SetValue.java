@@ -1,7 +1,6 @@
 package io.miso.redis.sets;
 
 import io.miso.crdt.Crdt;
-import io.miso.crdt.DecodedSize;
 import io.miso.crdt.GSet;
 import io.miso.crdt.ORSet;
 import io.miso.crdt.RWSet;
@@ -85,10 +84,10 @@ public final class SetValue {
     return state instanceof GSet set ? set.contains(element) : ((RWSet) state).contains(element);
   }
 
-  /** Returns a view of the members as they are stored. As in Redis, a small set of integers is sorted, and another small set is in the order of addition. */
+  /** Returns the members as they are stored. As in Redis, a small set of integers is sorted, and another small set is in the order of addition. */
   public List<Value> members() {
     return sortedIfSmallIntegerSet(
-        state instanceof ORSet set && ScanOptions.isOnePage(set, size())
+        state instanceof ORSet set && size() <= ScanOptions.SMALL_SIZE
             ? set.liveDots().values().stream().distinct().toList()
             : unordered());
   }
@@ -103,9 +102,9 @@ public final class SetValue {
 
   private List<Value> unordered() {
     if (state instanceof ORSet set) {
-      return set.values();
+      return set.elements();
     }
-    return state instanceof GSet set ? set.values() : ((RWSet) state).values();
+    return state instanceof GSet set ? set.elements() : ((RWSet) state).elements();
   }
 
   /** Returns true if Redis would store the set as a sorted array of integers. */
@@ -122,16 +121,14 @@ public final class SetValue {
     return Numbers.parseLong(Values.bytes(member));
   }
 
-  /** Returns the members by position, in any order. Each result counts towards a {@link DecodedSize}. */
+  /** Returns the members by position, in any order. */
   IntFunction<Value> positions() {
-    IntFunction<Value> members = state instanceof ORSet set ? set::elementAt : unordered()::get;
-    DecodedSize held = new DecodedSize();
-    return index -> held.hold(members.apply(index));
+    return state instanceof ORSet set ? set::elementAt : unordered()::get;
   }
 
   ScanPage<Value> scan(ScanOptions options) {
-    return state instanceof ORSet set && !ScanOptions.isOnePage(set, size()) && !isSmallIntegerSet()
-        ? options.limitedFor(set).page(set::scan)
+    return state instanceof ORSet set && size() > ScanOptions.SMALL_SIZE && !isSmallIntegerSet()
+        ? options.page(set::scan)
         : new ScanPage<>(members(), 0);
   }
 

@@ -4,7 +4,6 @@ import io.miso.crdt.Crdt;
 import io.miso.crdt.ScoredSet;
 import io.miso.crdt.ScoredSet.Scored;
 import io.miso.crdt.Value;
-import io.miso.node.engine.types.ComputedList;
 import io.miso.redis.keyspace.Database;
 import io.miso.redis.keyspace.Key;
 import io.miso.redis.keyspace.RedisType;
@@ -32,7 +31,9 @@ record Operand(
       SetValue set = SetValue.of(db, key);
       return new Operand(
           set.size(),
-          () -> ComputedList.of(set.members(), member -> new Scored(Values.normalized(member), 1)),
+          () -> set.members().stream()
+              .map(member -> new Scored(Values.normalized(member), 1))
+              .toList(),
           member -> set.contains(Values.bytes(member)) ? 1.0 : null,
           1);
     }

@@ -5,7 +5,6 @@ import static io.miso.node.endpoint.http.JsonWriter.object;
 
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Value;
-import io.miso.node.engine.types.ComputedList;
 import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.OperationResult.Item;
 import io.miso.node.operation.Outcome;
@@ -74,7 +73,7 @@ final class ResultValues implements ResultVisitor<Object> {
 
   @Override
   public Object entries(List<OperationResult.Entry> entries) {
-    return ComputedList.of(entries, ResultValues::entry);
+    return entries.stream().map(ResultValues::entry).toList();
   }
 
   private static Object entry(OperationResult.Entry entry) {

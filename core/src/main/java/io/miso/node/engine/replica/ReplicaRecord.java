@@ -265,7 +265,7 @@ public final class ReplicaRecord extends Published {
   public void pack() {}
 
   @Override
-  public long heapBytes() {
+  public int entryCount() {
     return 0;
   }
 

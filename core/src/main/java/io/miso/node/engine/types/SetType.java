@@ -297,7 +297,7 @@ abstract class SetType<S extends Crdt<?>> implements DataType<S>, SetView<S> {
 
     @Override
     List<Value> elements(RWSet state) {
-      return VisibleKeys.of(state.remembered(), state.size(), state::contains);
+      return state.values();
     }
 
     @Override

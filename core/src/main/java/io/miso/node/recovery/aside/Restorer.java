@@ -32,11 +32,9 @@ public record Restorer(
   private static final int MAX_ATTEMPTS = 16;
 
   /** Restores a value. Returns false if it has expired. Fails with a {@link NotRestoredException} if it must stay set aside. */
-  CompletionStage<Boolean> restore(ExportLine line) {
-    CrdtKey key = line.key();
-    Crdt<?> value = line.state();
+  CompletionStage<Boolean> restore(CrdtKey key, Crdt<?> value) {
     long nowMs = clock.millis();
-    if (line.hasExpired(nowMs)) {
+    if (!value.at(nowMs).isLive()) {
       return CompletableFuture.completedStage(false);
     }
     return read(key)

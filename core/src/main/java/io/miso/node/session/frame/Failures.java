@@ -1,6 +1,5 @@
 package io.miso.node.session.frame;
 
-import io.miso.crdt.TooLargeException;
 import io.miso.node.operation.LimitException;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
@@ -42,7 +41,7 @@ public final class Failures {
     if (cause instanceof NotAllowedException) {
       return new Refused(Reason.NOT_ALLOWED, "", String.valueOf(cause.getMessage()));
     }
-    if (cause instanceof LimitException || cause instanceof TooLargeException) {
+    if (cause instanceof LimitException) {
       return new Refused(Reason.LIMIT, "", String.valueOf(cause.getMessage()));
     }
     log.error("internal error in a session operation", cause);

@@ -2,8 +2,6 @@ package io.miso.node.storage.checkpoint;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.miso.crdt.Crdt;
-import io.miso.crdt.PagedState;
-import io.miso.node.codec.record.Encodable;
 import io.miso.node.codec.record.RecordBuffer;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.SessionRecords;
@@ -13,8 +11,6 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.storage.format.Keys;
 import io.miso.node.storage.format.ReplicaCodec;
 import io.miso.node.storage.format.Scans;
-import io.miso.node.storage.pages.PageRoot;
-import io.miso.node.storage.pages.StoredPages;
 import io.miso.node.storage.store.Batch;
 import io.miso.node.storage.store.KeyRange;
 import java.io.IOException;
@@ -31,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Adds checkpoints of one life to a batch, together with the changes to their index entries, counts
- * and totals. It reads the store, and may write chunks and pages ahead, but changes no checkpoint until the batch is written.
+ * and totals. It reads the store, and may write chunks ahead, but changes no checkpoint until the batch is written.
  */
 public final class CheckpointBatch {
   /** A heavier state is stored in parts. A delta is joined into the last part until that is as heavy. */
@@ -58,7 +54,6 @@ public final class CheckpointBatch {
   private final Map<ObjectKey, ObjectCount> countChanges = new LinkedHashMap<>();
   private final Map<String, FunctionTotals> totalsChanges = new LinkedHashMap<>();
   private final List<CrdtKey> repaired = new ArrayList<>();
-  private final List<Runnable> whenWritten = new ArrayList<>();
 
   /** The steps for one replica all use the same name. */
   private @Nullable OfName latest;
@@ -141,17 +136,13 @@ public final class CheckpointBatch {
       throws IOException {
     Crdt<?> state = published.transientState();
     Checkpoint before = find(key);
-    PagedState paged = published.isPaged() ? PagedState.of(state) : null;
-    Checkpoint.Parts parts = paged == null
-        ? putParts(key, before, state, delta, position)
-        : putPages(key, before, paged);
-    Encodable inline = paged == null ? published : Encodable.of(paged.header());
+    Checkpoint.Parts parts = putParts(key, before, state, delta, position);
 
     codec
         .restart()
         .write(
             body.clear(),
-            parts.positions().isEmpty() ? inline : null,
+            parts.positions().isEmpty() ? published : null,
             published.replica(),
             sessions);
 
@@ -197,22 +188,11 @@ public final class CheckpointBatch {
         totalsOf(object).addObjects(Integer.signum(after.live()) - Integer.signum(before.live()));
       }
     }
-    List<Runnable> actions = new ArrayList<>(whenWritten);
+    List<Runnable> actions = new ArrayList<>();
     for (Map.Entry<String, FunctionTotals> change : totalsChanges.entrySet()) {
       actions.add(checkpoints.totals.append(change.getKey(), change.getValue(), batch));
     }
     return () -> actions.forEach(Runnable::run);
-  }
-
-  private Checkpoint.Parts putPages(CrdtKey key, @Nullable Checkpoint before, PagedState state)
-      throws IOException {
-    if (before != null && before.parts().pages() == null) {
-      deleteParts(before);
-    }
-    StoredPages pages = checkpoints.pages.of(key);
-    PageRoot root = pages.save(state);
-    whenWritten.add(pages.stageUsage(state, batch));
-    return new Checkpoint.Parts(root);
   }
 
   /** Writes only the delta of a large state, until the deltas together are as heavy as the state. */
@@ -272,10 +252,7 @@ public final class CheckpointBatch {
     batch.put(checkpoints.keys.part(key, position), ReplicaCodec.encodePart(part));
   }
 
-  private void deleteParts(Checkpoint checkpoint) throws IOException {
-    if (checkpoint.parts().pages() != null) {
-      whenWritten.add(checkpoints.pages.of(checkpoint.key()).stageUsage(null, batch));
-    }
+  private void deleteParts(Checkpoint checkpoint) {
     for (long position : checkpoint.parts().positions()) {
       batch.delete(checkpoints.keys.part(checkpoint.key(), position));
     }
