@@ -176,8 +176,7 @@ function inside(value: Result | undefined, path: readonly Step[]): Result | unde
 
 /** Returns the entry under the first form of the key that has one. */
 function entryAt(entries: Entry[], { keys, type }: Step): Entry | undefined {
-  const [known] = keys.known.flatMap((key) => entries.find(({ field }) => isDeepStrictEqual(field, { key, type })) ?? []);
-  return known ?? entries.find(({ field }) => field?.type === type && field.key && keys.isVariant(field.key));
+  return keys.flatMap((key) => entries.find(({ field }) => isDeepStrictEqual(field, { key, type })) ?? [])[0];
 }
 
 /** Tells of the one field of a large map that somebody watches, where it is among what changed. */

@@ -61,10 +61,6 @@ export class Session implements ConnectionOwner {
     this.step();
   }
 
-  get findsVariants(): boolean {
-    return this.core.findsVariants;
-  }
-
   /** Resolves with the first welcome. */
   connected(): Promise<void> {
     return new Promise((resolve, reject) => {

@@ -1,13 +1,11 @@
 package io.miso.node.relay;
 
-import io.miso.crdt.Value;
 import io.miso.grpc.replication.v1.CallQuestion;
 import io.miso.grpc.replication.v1.CallQuestion.Kind;
 import io.miso.grpc.replication.v1.CallStep;
 import io.miso.node.codec.parts.ValueCodec;
 import io.miso.node.operation.Question;
 import io.miso.node.operation.Step;
-import io.miso.node.operation.Variants;
 import java.util.Optional;
 
 /** Encodes the steps of relayed calls, with their questions. */
@@ -39,10 +37,7 @@ final class CallStepCodec {
     } else if (what instanceof Question.Count) {
       return encoded.setKind(Kind.COUNT);
     } else if (what instanceof Question.Contains contains) {
-      return encoded
-          .setKind(Kind.CONTAINS)
-          .setValue(ValueCodec.encode(contains.value()))
-          .setVariants(contains.variants().digits());
+      return encoded.setKind(Kind.CONTAINS).setValue(ValueCodec.encode(contains.value()));
     } else if (what instanceof Question.Member member) {
       return encoded
           .setKind(Kind.MEMBER)
@@ -56,8 +51,7 @@ final class CallStepCodec {
           .setPrefix(range.prefix())
           .setWeight(range.weight())
           .setReverse(range.reverse())
-          .setLimit(range.limit())
-          .setDisplacedTimes(range.displacedTimes());
+          .setLimit(range.limit());
     }
     Question.Slice slice = (Question.Slice) what;
     Optional.ofNullable(slice.after()).ifPresent(item -> encoded.setAfter(PartCodec.encode(item)));
@@ -93,10 +87,7 @@ final class CallStepCodec {
       case WHOLE -> new Question.Whole();
       case END -> new Question.End();
       case COUNT -> new Question.Count();
-      case CONTAINS -> {
-        Value element = ValueCodec.decode(asked.getValue());
-        yield new Question.Contains(element, Variants.of(element, asked.getVariants()));
-      }
+      case CONTAINS -> new Question.Contains(ValueCodec.decode(asked.getValue()));
       case MEMBER -> new Question.Member(ValueCodec.decode(asked.getValue()), asked.getReverse());
       case RANGE ->
         new Question.Range(
@@ -105,8 +96,7 @@ final class CallStepCodec {
             asked.getPrefix(),
             asked.getWeight(),
             asked.getReverse(),
-            asked.getLimit(),
-            asked.getDisplacedTimes());
+            asked.getLimit());
       case SLICE ->
         new Question.Slice(
             asked.getReverse(),

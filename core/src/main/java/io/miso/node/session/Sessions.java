@@ -228,7 +228,6 @@ public final class Sessions {
                 .setAddress(address))
             .setLimits(limits)
             .setRevision(StepCodec.REVISION)
-            .setVariants(true)
             .build());
   }
 

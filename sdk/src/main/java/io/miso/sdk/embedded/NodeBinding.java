@@ -92,11 +92,6 @@ final class NodeBinding implements Binding {
   }
 
   @Override
-  public boolean findsVariants() {
-    return true;
-  }
-
-  @Override
   public long nowMs() {
     return host.nowMs();
   }

@@ -1,6 +1,7 @@
 package io.miso.sdk.jackson;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
+import java.time.ZonedDateTime;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
@@ -15,7 +16,6 @@ import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
-import tools.jackson.databind.deser.jdk.JavaUtilDateDeserializer;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.jsontype.TypeSerializer;
 import tools.jackson.databind.module.SimpleModule;
@@ -93,15 +93,14 @@ final class ExactTimes3 extends ValueSerializerModifier {
         DeserializationConfig config,
         BeanDescription.Supplier bean,
         ValueDeserializer<?> deserializer) {
-      return Times.isRead(bean.getBeanClass())
-              && (deserializer instanceof JavaUtilDateDeserializer
-                  || deserializer.getClass().getName().startsWith(OURS))
+      return bean.getBeanClass() == ZonedDateTime.class
+              && deserializer.getClass().getName().startsWith(OURS)
           ? new Zoned(deserializer)
           : deserializer;
     }
   }
 
-  /** Keeps fixed-offset zones such as UTC, which Jackson would replace with their offset, and reads any zoned time as an instant. */
+  /** Keeps fixed-offset zones such as UTC, which Jackson would replace with their offset. */
   private static final class Zoned extends DelegatingDeserializer {
 
     Zoned(ValueDeserializer<?> jacksons) {
@@ -115,9 +114,8 @@ final class ExactTimes3 extends ValueSerializerModifier {
 
     @Override
     public Object deserialize(JsonParser json, DeserializationContext context) {
-      Object time = json.hasToken(JsonToken.VALUE_STRING)
-          ? Times.read(json.getString(), handledType())
-          : null;
+      ZonedDateTime time =
+          json.hasToken(JsonToken.VALUE_STRING) ? Times.zoned(json.getString()) : null;
       return time == null ? super.deserialize(json, context) : time;
     }
   }

@@ -35,11 +35,6 @@ record TracedBinding(Binding binding, Tracer tracer) implements Binding {
   }
 
   @Override
-  public boolean findsVariants() {
-    return binding.findsVariants();
-  }
-
-  @Override
   public long nowMs() {
     return binding.nowMs();
   }
