@@ -2,8 +2,6 @@ package io.miso.node.transport;
 
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.miso.surroundings.Route;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
@@ -16,10 +14,8 @@ public final class ClientWarmUp {
     InetAddress host = bound.getAddress().isAnyLocalAddress()
         ? InetAddress.getLoopbackAddress()
         : bound.getAddress();
-    ManagedChannel channel = Route.to(
-            host.getHostAddress(), bound.getPort(), NettyChannelBuilder.forTarget(Route.TARGET))
-        .usePlaintext()
-        .build();
+    ManagedChannel channel =
+        GrpcPeerTransport.plaintextChannel(host.getHostAddress(), bound.getPort());
     channel.notifyWhenStateChanged(
         channel.getState(true),
         () -> channel.notifyWhenStateChanged(ConnectivityState.CONNECTING, channel::shutdown));

@@ -13,6 +13,7 @@ import akka.stream.UniqueKillSwitch;
 import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
+import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
@@ -317,6 +318,13 @@ public final class GrpcPeerTransport implements PeerTransport {
                         address.port(),
                         tuning.apply(NettyChannelBuilder.forTarget(Route.TARGET))))
                 .maxInboundMessageSize(maxFrame));
+  }
+
+  /** Returns a channel of the kind that peers use, for {@link ClientWarmUp}. */
+  static ManagedChannel plaintextChannel(String host, int port) {
+    return Route.to(host, port, NettyChannelBuilder.forTarget(Route.TARGET))
+        .usePlaintext()
+        .build();
   }
 
   private NettyChannelBuilder protectedAs(

@@ -70,7 +70,7 @@ public final class Http1Server {
         // A reset is ordinary, and Akka would log it as a server error.
         .recoverWithRetries(1, Throwable.class, Source::empty)
         .via(new TunnelInput(bytesToRead))
-        .via(new Http1Layer(settings, streams.system()).flow(this::respond, connection.address()))
+        .via(Http1Layer.flow(this::respond, connection.address(), settings, streams.system()))
         .runWith(new SocketSink(connection), streams);
     return connection
         .outputEnded()

@@ -57,14 +57,14 @@ final class Management {
       int port,
       Metrics metrics,
       NodePage page) {
-    ServerSettings settings = connections.withParserSettings(
-        connections.getParserSettings().withMaxUriLength(LONGEST_URI));
+    ServerSettings settings = connections
+        .withRemoteAddressAttribute(true)
+        .withParserSettings(connections.getParserSettings().withMaxUriLength(LONGEST_URI));
     Function<HttpRequest, CompletionStage<HttpResponse>> handler = telling(
         NodeHealth.of(system.classicSystem()),
         metrics,
         page,
         AkkaManagement.get(system).getRoutes().function(system));
-    Http1Layer http = new Http1Layer(settings, system.classicSystem());
     try {
       Tcp.ServerBinding binding = Tcp.get(system)
           .bind(
@@ -74,7 +74,7 @@ final class Management {
               settings.getSocketOptions(),
               false,
               Optional.of(IDLE_TIME))
-          .to(Sink.foreach(connection -> serve(connection, http, handler, system)))
+          .to(Sink.foreach(connection -> serve(connection, settings, handler, system)))
           .run(system)
           .toCompletableFuture()
           .join();
@@ -90,10 +90,14 @@ final class Management {
   /** Assembles the server by hand, because only this way can a stage see the raw bytes. */
   private static void serve(
       Tcp.IncomingConnection connection,
-      Http1Layer http,
+      ServerSettings settings,
       Function<HttpRequest, CompletionStage<HttpResponse>> handler,
       ActorSystem<?> system) {
-    http.flow(HeadRequests.asGet(handler), Optional.of(connection.remoteAddress()))
+    Http1Layer.flow(
+            HeadRequests.asGet(handler),
+            Optional.of(connection.remoteAddress()),
+            settings,
+            system.classicSystem())
         .join(RequestSizeLimit.create())
         .join(connection.flow())
         .run(system);

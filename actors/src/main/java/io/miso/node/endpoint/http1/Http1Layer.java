@@ -3,10 +3,8 @@ package io.miso.node.endpoint.http1;
 import akka.NotUsed;
 import akka.actor.ActorSystem;
 import akka.http.javadsl.Http;
-import akka.http.javadsl.model.AttributeKeys;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
-import akka.http.javadsl.model.RemoteAddress;
 import akka.http.javadsl.settings.ServerSettings;
 import akka.japi.function.Function;
 import akka.stream.Attributes;
@@ -21,7 +19,6 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import scala.concurrent.duration.FiniteDuration;
 
 /** Akka's plain HTTP/1 server, without a socket. */
@@ -32,42 +29,22 @@ public final class Http1Layer {
           FiniteDuration.create(100, TimeUnit.MILLISECONDS),
           Attributes.cancellationStrategyFailStage())));
 
-  private final ServerSettings settings;
-  private final ActorSystem system;
-  private @Nullable BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, NotUsed> blueprint;
-
-  /** Creates a layer that any number of connections can share. */
-  public Http1Layer(ServerSettings settings, ActorSystem system) {
-    this.settings = settings;
-    this.system = system;
-  }
+  private Http1Layer() {}
 
   /** Returns a flow from the bytes of a client's requests to the bytes of the responses. */
-  public Flow<ByteString, ByteString, NotUsed> flow(
+  public static Flow<ByteString, ByteString, NotUsed> flow(
       Function<HttpRequest, CompletionStage<HttpResponse>> handler,
-      Optional<InetSocketAddress> client) {
+      Optional<InetSocketAddress> client,
+      ServerSettings settings,
+      ActorSystem system) {
     return Flow.of(HttpRequest.class)
-        .mapAsync(
-            1,
-            request -> handler.apply(client
-                .map(address -> request.addAttribute(
-                    AttributeKeys.remoteAddress, RemoteAddress.create(address)))
-                .orElse(request)))
-        .join(blueprint())
+        .mapAsync(1, handler)
+        .join(Http.get(system)
+            .serverLayer(settings, client)
+            .atop(BidiFlow.fromFlows(
+                Flow.of(SslTlsOutbound.class),
+                Flow.<SessionBytes, SslTlsInbound>fromFunction(bytes -> bytes)))
+            .atop(TLSPlacebo.getInstance()))
         .addAttributes(DELAYED_CANCELLATION);
-  }
-
-  /** Builds the blueprint once, because its header parser costs more than a health probe. */
-  private synchronized BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, NotUsed>
-      blueprint() {
-    if (blueprint == null) {
-      blueprint = Http.get(system)
-          .serverLayer(settings, Optional.empty())
-          .atop(BidiFlow.fromFlows(
-              Flow.of(SslTlsOutbound.class),
-              Flow.<SessionBytes, SslTlsInbound>fromFunction(bytes -> bytes)))
-          .atop(TLSPlacebo.getInstance());
-    }
-    return blueprint;
   }
 }
