@@ -7,13 +7,11 @@ import io.miso.app.console.NodePage;
 import io.miso.app.process.Exit;
 import io.miso.app.process.Stopwatch;
 import io.miso.node.MisoNode;
-import io.miso.node.transport.ClientWarmUp;
 import io.miso.surroundings.Address;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,7 +61,6 @@ public final class ImageTraining {
     call(nodes.get(0), WITHOUT_FAILOVER);
     start(NAMES.get(0));
     call();
-    ClientWarmUp.connectTo(new InetSocketAddress(nodes.get(0).port()));
     probe(nodes.get(0));
     new Rehearsal(nodes.get(0).settings()).train();
   }
