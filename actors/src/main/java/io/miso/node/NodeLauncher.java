@@ -45,6 +45,8 @@ import io.miso.node.socket.PeerPort;
 import io.miso.node.socket.SocketLoop;
 import io.miso.node.storage.Storage;
 import io.miso.node.storage.StoredNode;
+import io.miso.node.storage.pages.HeapCollector;
+import io.miso.node.storage.pages.PageSweeper;
 import io.miso.node.storage.space.DiskWatch;
 import io.miso.node.transport.ClientWarmUp;
 import io.miso.node.transport.ConnectionGuard;
@@ -284,6 +286,10 @@ final class NodeLauncher {
         lives.node().crdts()::functions,
         lives.heap().functions());
     PollingThread.start("miso-disk", DiskWatch.INTERVAL, lives.over(), watch);
+    HeapCollector collector = new HeapCollector(
+        () -> lives.heap().functions().fullness().isFull(), lives.node().clock());
+    PollingThread.start(
+        "miso-pages", PageSweeper.INTERVAL, lives.over(), () -> storage.sweepPages(collector));
   }
 
   private void logStart(int port) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,8 +16,11 @@ import org.jspecify.annotations.Nullable;
  * time, and lists are views whose {@code get} does too. This is the type of a Redis stream.
  */
 public final class AppendLog extends CellCrdt<AppendLog> {
-  private static final AppendLog EMPTY =
-      new AppendLog(Cells.EMPTY, CausalContext.empty(), Deadlines.NONE, WriteTimes.NONE);
+  private static final AppendLog EMPTY = new AppendLog(
+      Cells.empty(new CellLayout(false, LogIndex::ownerKey)),
+      CausalContext.empty(),
+      Deadlines.NONE,
+      WriteTimes.NONE);
 
   /** The key of the counter of appends. */
   private static final Value ADDED = Value.of(0);
@@ -43,7 +47,7 @@ public final class AppendLog extends CellCrdt<AppendLog> {
   }
 
   LogIndex index() {
-    return new LogIndex(store());
+    return new LogIndex(store().indexed());
   }
 
   /** Returns the number of entries. */
@@ -171,7 +175,8 @@ public final class AppendLog extends CellCrdt<AppendLog> {
   private Mutation<AppendLog> appendEntry(ReplicaId replica, LogId id, Value payload) {
     CellEdit<AppendLog> edit = edit(replica);
     collectOrphans(edit);
-    Mutation<AppendLog> append = edit.assign(LogKey.encodeEntry(id, edit.nextDot()), 0, payload)
+    Mutation<AppendLog> append = edit.assign(
+            LogKey.encodeEntry(id, Hash.of(edit.nextDot())), 0, payload)
         .increment(ADDED, Value.of(1))
         .finish();
     Live<Cell> earlier = countOfPredecessor(replica);
@@ -179,7 +184,7 @@ public final class AppendLog extends CellCrdt<AppendLog> {
         ? append
         : new Mutation<>(
             append.state(),
-            append.delta().join(create(Cells.of(earlier), CausalContext.of(earlier.dot()))));
+            append.delta().join(create(store().holding(earlier), CausalContext.of(earlier.dot()))));
   }
 
   /** Adds {@link #countOfPredecessor} to a delta of the visible part of this log. That count may have expired, but a trigger still delivers its entries. */
@@ -190,8 +195,8 @@ public final class AppendLog extends CellCrdt<AppendLog> {
             || delta.appendCounts().isEmpty()
             || !delta.isLive()
         ? delta
-        : delta.join(
-            create(Cells.of(earlier), CausalContext.of(earlier.dot()), deadlines(), writeTimes()));
+        : delta.join(create(
+            store().holding(earlier), CausalContext.of(earlier.dot()), deadlines(), writeTimes()));
   }
 
   /**
@@ -233,14 +238,14 @@ public final class AppendLog extends CellCrdt<AppendLog> {
   /** Removes the first entries. The count must not exceed the size. */
   public Mutation<AppendLog> trim(ReplicaId replica, int count) {
     CellEdit<AppendLog> edit = edit(replica);
-    rows().subList(0, count).forEach(row -> edit.remove(row.slot().name()));
+    LogIndex.remove(rows().subList(0, count), edit);
     if (count > 0 && count == size()) {
       writeMarks(edit, lastId(), maxDeletedId());
     }
     return edit.finish();
   }
 
-  /** Removes the entries in some cells. Unlike {@link #trim}, this does not sort the log. */
+  /** Removes the entries in some cells.  */
   Mutation<AppendLog> removeCells(ReplicaId replica, List<Live<Cell>> entries) {
     CellEdit<AppendLog> edit = edit(replica);
     LogId marked = mark(LAST_MARK);
@@ -266,6 +271,30 @@ public final class AppendLog extends CellCrdt<AppendLog> {
   public @Nullable Entry entryOf(Dot dot) {
     Live<Cell> cell = store().dots().get(dot);
     return cell != null && isEntry(cell) ? entryIn(cell) : null;
+  }
+
+  /** Only the counter of appends has runs. */
+  @Override
+  void visitForeignRuns(ReplicaId own, Predicate<Slot> visitor) {
+    Slot slot = store().slot(ADDED);
+    if (slot != null) {
+      var unused = visitor.test(slot);
+    }
+  }
+
+  /** Returns the number of entries among some dots. It reads the keys of the groups, but no entry. */
+  int countEntries(CausalContext dots) {
+    TableIndex<Cell> keys = store().indexed().byKey();
+    List<Row> entries = rows();
+    if (entries.isEmpty()) {
+      return 0;
+    }
+    int first = entries.get(0).rank();
+    long others = IntStream.concat(
+            IntStream.range(0, first), IntStream.range(first + entries.size(), keys.size()))
+        .mapToLong(rank -> keys.dots(rank).stream().filter(dots::contains).count())
+        .sum();
+    return store().count(dots) - (int) others;
   }
 
   /** Returns the cells of the counter of appends. */

@@ -19,6 +19,11 @@ public final class ByteValue implements Value {
     return new ByteValue(Arrays.copyOfRange(source, from, from + length));
   }
 
+  /** Keeps an array that the caller does not use again. */
+  static ByteValue owning(byte[] bytes) {
+    return new ByteValue(bytes);
+  }
+
   /** Returns the number of bytes. */
   public int length() {
     return bytes.length;

@@ -207,6 +207,16 @@ public final class CausalContext {
     return count;
   }
 
+  boolean hasMoreDotsThan(long count) {
+    long left = onlyReplica == null ? count : count - (onlyLast - onlyFirst + 1);
+    for (long[] each : runs) {
+      for (int run = 0; run < each.length && left >= 0; run += 2) {
+        left -= each[run + 1] - each[run] + 1;
+      }
+    }
+    return left < 0;
+  }
+
   public boolean isEmpty() {
     return size() == 0;
   }

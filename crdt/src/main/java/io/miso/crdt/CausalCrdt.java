@@ -397,24 +397,22 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
             store().countersBeyond(peer),
             CausalContext.empty(),
             Changes.IGNORED);
-    return withContent(lacking, news.join(removedSince(peer)));
+    List<DotRange> removed = new ArrayList<>();
+    removedSince(peer).forEachRemaining(removed::add);
+    return withContent(lacking, news.join(CausalContext.ofRanges(removed)));
   }
 
   /** Returns the dots that were removed here but may still be live on the peer. */
-  private CausalContext removedSince(Summary peer) {
+  final Iterator<DotRange> removedSince(Summary peer) {
     CausalContext known = context().intersect(peer.context());
-    List<DotRange> removed = new ArrayList<>();
-    for (Summary.LiveRange theirs : peer.live()) {
+    return new Concatenation<>(peer.live().iterator(), theirs -> {
       List<DotRange> runs = CausalContext.of(theirs.range()).intersect(known).ranges();
-      long sum = 0;
-      for (DotRange run : runs) {
-        sum += store().dots().sum(run);
-      }
-      if (sum != theirs.digest()) {
+      List<DotRange> removed = new ArrayList<>();
+      if (runs.stream().mapToLong(store().dots()::sum).sum() != theirs.digest()) {
         runs.forEach(run -> addRemoved(run, removed));
       }
-    }
-    return CausalContext.ofRanges(removed);
+      return removed.iterator();
+    });
   }
 
   /** Adds the ranges of a run that have no live dots. */
@@ -435,7 +433,7 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
 
   @Override
   public final Iterator<S> chunks(long weight) {
-    return new Chunks<>(this, weight);
+    return new Chunks<>(this, context.ranges().iterator(), store, weight);
   }
 
   @Override

@@ -18,7 +18,7 @@ public sealed interface CellBased extends Dotted<Cell> permits CellCrdt {
    */
   Mutation<? extends Crdt<?>> clear(ReplicaId replica);
 
-  /** Returns the keys of all cells in canonical order, including keys that have only resets. Later states reuse the sorting. */
+  /** Returns the keys of all cells in canonical order, including keys that have only resets. The list is a view. */
   List<Value> storedKeys();
 
   /** Visits the keys that may differ from those of an earlier state, in time proportional to their number. */
@@ -42,7 +42,7 @@ public sealed interface CellBased extends Dotted<Cell> permits CellCrdt {
   /** Returns true if the state has the index for reads in its type's order. The first such read builds it, and later states inherit it. */
   boolean isSorted();
 
-  /** Like {@link #isSorted}, for the index by key. */
+  /** Returns the same as {@link #isSorted}, because all indexes are built together. */
   boolean isIndexed();
 
   /** Returns true if a live dot is a reset. */

@@ -1,12 +1,14 @@
 package io.miso.crdt;
 
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.LinkedHashMap;
+import static java.util.Objects.requireNonNull;
+
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The base of the types that store {@link Cells}. A type adds its queries, and mutators that use a {@link CellEdit}. */
@@ -32,25 +34,23 @@ abstract sealed class CellCrdt<S extends CellCrdt<S>> extends CausalCrdt<S, Cell
 
   /** Like {@link CellEdit#assign}, as the only change of a mutation. */
   final Mutation<S> assignKey(ReplicaId replica, Value key, long clock, Value value) {
-    long hash = store().hashOf(key);
-    Slot slot = store().slot(hash, key);
+    Slot slot = store().slot(key);
     if (!isOverwritable(slot, Cell.Kind.ASSIGNMENT, replica)) {
       return edit(replica).assign(key, clock, value).finish();
     }
     Cell cell = CellEdit.assignment(slot, key, clock, value);
-    return overwrite(hash, slot, Live.of(context().next(replica), cell));
+    return overwrite(slot, Live.of(context().next(replica), cell));
   }
 
   /** Like {@link CellEdit#increment}, as the only change of a mutation. See {@link Cell#writtenMs} for the time. */
   final Mutation<S> incrementKey(ReplicaId replica, long nowMs, Value key, Value amount) {
-    long hash = store().hashOf(key);
-    Slot slot = store().slot(hash, key);
+    Slot slot = store().slot(key);
     if (!isOverwritable(slot, Cell.Kind.CONTRIBUTION, replica)) {
       return edit(replica).contribute(key, nowMs, CellEdit.adding(amount)).finish();
     }
     Dot dot = context().next(replica);
     Cell cell = CellEdit.contribution(slot, key, dot, nowMs, CellEdit.adding(amount));
-    return overwrite(hash, slot, Live.of(dot, cell));
+    return overwrite(slot, Live.of(dot, cell));
   }
 
   /** Returns true if a new cell simply takes the place of the key's cell, with no resets to write or collect. Most writes do. */
@@ -64,15 +64,15 @@ abstract sealed class CellCrdt<S extends CellCrdt<S>> extends CausalCrdt<S, Cell
             : slot.first().dot().replica().equals(replica));
   }
 
-  private Mutation<S> overwrite(long hash, @Nullable Slot slot, Live<Cell> added) {
+  private Mutation<S> overwrite(@Nullable Slot slot, Live<Cell> added) {
     Live<Cell> removed = slot == null ? null : slot.first();
-    Cells store = store().overwrite(hash, removed, added);
+    Cells store = store().with(removed == null ? List.of() : List.of(removed), List.of(added));
     CausalContext covered = removed == null
         ? CausalContext.of(added.dot())
         : CausalContext.of(removed.dot(), added.dot());
     return new Mutation<>(
         withContent(store, context().plus(added.dot())),
-        create(store.size() == 1 ? store : Cells.of(added), covered));
+        create(store.size() == 1 ? store : store().holding(added), covered));
   }
 
   /** @deprecated states have no write buffer */
@@ -87,7 +87,7 @@ abstract sealed class CellCrdt<S extends CellCrdt<S>> extends CausalCrdt<S, Cell
 
   @Override
   public final List<Value> storedKeys() {
-    return store().storedKeys();
+    return store().sortedKeys();
   }
 
   @Override
@@ -95,57 +95,39 @@ abstract sealed class CellCrdt<S extends CellCrdt<S>> extends CausalCrdt<S, Cell
     store().forEachChangedKey(((CellCrdt<?>) before).store(), action);
   }
 
-  /** Joins states of this type in one pass. A dot stays live unless one of them has removed it. */
-  final S joinAll(List<Crdt<?>> states) {
-    List<DotRange> seen = new ArrayList<>(2 * states.size());
-    List<DotRange> removed = new ArrayList<>(states.size());
-    List<Live<Cell>> cells = new ArrayList<>(states.size());
-    Deadlines deadlines = Deadlines.NONE;
-    WriteTimes times = WriteTimes.NONE;
-    for (Crdt<?> each : states) {
-      CellCrdt<S> state = cast(each);
-      for (DotRange run : state.context().ranges()) {
-        seen.add(run);
-        state.addRemoved(run, removed);
+  /** Visits the slots that may have contributions of other replicas, each once, until the visitor returns false. */
+  void visitForeignRuns(ReplicaId own, Predicate<Slot> visitor) {
+    int left = store().contributions();
+    Predicate<Live<Cell>> isForeignRun = cell ->
+        cell.write().kind() == Cell.Kind.CONTRIBUTION && !cell.dot().replica().equals(own);
+    Iterator<Live<Cell>> cells = new Concatenation<>(
+        context().without(Set.of(own)).ranges().iterator(), store().dots()::within);
+    while (left > 0 && cells.hasNext()) {
+      Live<Cell> cell = cells.next();
+      if (isForeignRun.test(cell)) {
+        left--;
+        Slot slot = requireNonNull(store().slot(cell.write().key()));
+        if (slot.cells().stream().filter(isForeignRun).findFirst().orElseThrow().equals(cell)
+            && !visitor.test(slot)) {
+          return;
+        }
       }
-      state.store().forEach(cells::add);
-      deadlines = deadlines.join(state.deadlines());
-      times = times.join(state.writeTimes());
     }
-    CausalContext dead = CausalContext.ofRanges(removed);
-    cells.removeIf(cell -> dead.contains(cell.dot()));
-    return create(Cells.ofAny(cells), CausalContext.ofRanges(seen), deadlines, times);
   }
 
   @Override
   public final S changesSince(Crdt<?> earlier) {
-    CellCrdt<S> before = cast(earlier);
-    List<DotRange> covered = new ArrayList<>(context().minus(before.context()).ranges());
-    Consumer<Live<Cell>> cover = cell -> {
-      Dot dot = cell.dot();
-      // A range per cell would need much memory just when a full node deletes a collection.
-      DotRange last = covered.isEmpty() ? null : covered.get(covered.size() - 1);
-      if (last != null
-          && last.last() == dot.sequence() - 1
-          && last.replica().equals(dot.replica())) {
-        covered.set(covered.size() - 1, new DotRange(dot.replica(), last.first(), dot.sequence()));
-      } else {
-        covered.add(new DotRange(dot.replica(), dot.sequence(), dot.sequence()));
-      }
-    };
-    List<Live<Cell>> added = new ArrayList<>();
-    store().diff(before.store(), cover, added::add);
-    return withContent(Cells.of(added), CausalContext.ofRanges(covered));
+    return cast(PagedState.changes(earlier, this));
   }
 
   @Override
   public final boolean isIndexed() {
-    return store().hasKeyIndex();
+    return !store().dots().needsPages();
   }
 
   @Override
   public final boolean isSorted() {
-    return store().hasSortedIndex();
+    return isIndexed();
   }
 
   @Override
@@ -155,14 +137,12 @@ abstract sealed class CellCrdt<S extends CellCrdt<S>> extends CausalCrdt<S, Cell
 
   @Override
   public final void forEachLive(BiConsumer<Dot, Cell> action) {
-    store().forEach(each -> action.accept(each.dot(), each.write()));
+    store().dots().forEach(each -> action.accept(each.dot(), each.write()));
   }
 
   @Override
   public final Map<Dot, Cell> liveDots() {
-    Map<Dot, Cell> cells = new LinkedHashMap<>();
-    forEachLive(cells::put);
-    return Collections.unmodifiableMap(cells);
+    return store().toMap();
   }
 
   @Override

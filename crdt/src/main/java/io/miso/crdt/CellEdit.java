@@ -1,5 +1,8 @@
 package io.miso.crdt;
 
+import static java.util.Objects.requireNonNull;
+
+import io.miso.crdt.page.PageLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -27,6 +30,9 @@ final class CellEdit<S extends CellCrdt<S>> {
   private final List<Live<Cell>> added = new ArrayList<>(1);
   private final List<Live<Cell>> removed = new ArrayList<>(1);
   private final long firstSequence;
+
+  /** The dots of a large removal, which are not decoded. */
+  private @Nullable RemovedDots bulk;
 
   CellEdit(S before, ReplicaId replica) {
     this.before = before;
@@ -102,9 +108,11 @@ final class CellEdit<S extends CellCrdt<S>> {
   }
 
   private void collectExpired(Value changedKey, long cutoffMs) {
-    SlotSchedule schedule = before.store().schedule();
-    if (schedule.queue().countUntil(cutoffMs) > MAX_EXPIRED_KEYS) {
-      for (Value key : schedule.dueBy(cutoffMs, COLLECTED_KEYS)) {
+    List<Value> expired = before.store().dots().expiries > MAX_EXPIRED_KEYS
+        ? before.store().schedule().dueBy(cutoffMs)
+        : List.of();
+    if (expired.size() > MAX_EXPIRED_KEYS) {
+      for (Value key : expired.subList(0, COLLECTED_KEYS)) {
         if (!key.equals(changedKey)) {
           Slot slot = Objects.requireNonNull(before.store().slot(key));
           remove(slot, SlotExpiry.of(slot)::covers);
@@ -149,6 +157,25 @@ final class CellEdit<S extends CellCrdt<S>> {
     Slot slot = before.store().slot(key);
     if (slot != null) {
       remove(slot);
+    }
+    return this;
+  }
+
+  /** Removes the keys of an index from one rank up to, but not including, another. They must have only assignments. */
+  CellEdit<S> removeAssigned(TableIndex<Cell> index, int from, int until) {
+    int rank = from;
+    for (long weight = 0;
+        rank < until && rank - from < PageLimits.STEP_DOTS && weight < PageLimits.BATCH_BYTES;
+        rank++) {
+      List<Live<Cell>> cells = index.lives(rank);
+      removed.addAll(cells);
+      weight += cells.get(0).weight();
+    }
+    for (; rank < until; rank++) {
+      if (bulk == null) {
+        bulk = new RemovedDots(before.store().dots(), before.context());
+      }
+      index.dots(rank).forEach(bulk::add);
     }
     return this;
   }
@@ -198,17 +225,23 @@ final class CellEdit<S extends CellCrdt<S>> {
       return new Mutation<>(before, before.emptyState());
     }
     List<Dot> covered = new ArrayList<>(removed.size() + added.size());
-    collectResets(covered);
+    if (before.store().hasResets()) {
+      collectResets(covered);
+    }
     removed.forEach(cell -> covered.add(cell.dot()));
     added.forEach(cell -> covered.add(cell.dot()));
-    return new Mutation<>(
-        before.withContent(before.store().with(removed, added), contextAfter()),
-        before.create(Cells.of(added), CausalContext.of(covered)));
+    S state = before.withContent(before.store().with(removed, added), contextAfter());
+    S delta = before.create(before.store().holding(added), CausalContext.of(covered));
+    if (bulk == null) {
+      return new Mutation<>(state, delta);
+    }
+    S removal = before.create(before.emptyStore(), bulk.toContext());
+    return new Mutation<>(state.join(removal), delta.join(removal));
   }
 
   /** Removes some resets of runs that this replica has ended. The delta also covers their targets, which a peer may still have. */
   private void collectResets(List<Dot> covered) {
-    for (Live<Cell> reset : before.store().resetsOf(replica, firstSequence, COLLECTED_RESETS)) {
+    for (Live<Cell> reset : before.store().resets().of(replica, firstSequence, COLLECTED_RESETS)) {
       Slot slot = before.store().slot(reset.write().key());
       Live<Cell> own = slot == null ? null : slot.contributionOf(replica);
       Dot target = reset.write().target();
@@ -231,22 +264,40 @@ final class CellEdit<S extends CellCrdt<S>> {
   Mutation<S> replaceAll(@Nullable Cell successor) {
     List<Live<Cell>> rest = new ArrayList<>(1);
     if (before.store().hasRuns()) {
-      for (Slot slot : before.store().slots()) {
-        for (Live<Cell> cell : slot.cells()) {
-          if (staysAfterRemoval(slot, cell)) {
-            rest.add(cell);
-          }
-          resetIfForeign(slot, cell);
-        }
-      }
+      resetAllRuns(rest);
     }
     if (successor != null) {
       add(successor);
     }
     rest.addAll(added);
-    Cells store = Cells.of(rest);
+    Cells store = before.store().holding(rest);
     CausalContext context = contextAfter();
     return new Mutation<>(before.withContent(store, context), before.create(store, context));
+  }
+
+  /**
+   * Writes the resets of a deletion, and finds the earlier ones that stay. It stops if they would fill the heap. The other runs are then removed as by
+   * {@link Crdt#delete}.
+   */
+  private void resetAllRuns(List<Live<Cell>> kept) {
+    DecodedSize size = new DecodedSize();
+    before.visitForeignRuns(replica, slot -> {
+      for (Live<Cell> cell : slot.cells()) {
+        resetIfForeign(slot, cell);
+        size.add(cell);
+      }
+      return !size.isExcessive();
+    });
+    if (before.store().hasResets()) {
+      before.store().resets().forEach(reset -> {
+        if (!size.isExcessive()
+            && staysAfterRemoval(
+                requireNonNull(before.store().slot(reset.write().key())), reset)) {
+          kept.add(reset);
+          size.add(reset);
+        }
+      });
+    }
   }
 
   private CausalContext contextAfter() {

@@ -46,8 +46,9 @@ public final class CellsBuilder {
   /** Returns the state, without deadlines and write times. */
   public Crdt<?> build() {
     if (first == null) {
-      return type.create(Cells.EMPTY, context);
+      return type.create(type.emptyStore(), context);
     }
-    return type.create(all == null ? Cells.of(first) : Cells.of(all), context);
+    return type.create(
+        all == null ? type.store().holding(first) : type.store().holding(all), context);
   }
 }

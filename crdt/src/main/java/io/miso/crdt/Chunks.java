@@ -25,14 +25,15 @@ final class Chunks<S extends CausalCrdt<S, T>, T extends Store<T>> implements It
 
   private boolean sentLifetimes;
 
-  Chunks(CausalCrdt<S, T> state, long weight) {
+  /** Splits the part of a state that has some runs of its context, and the counters of a store. */
+  Chunks(CausalCrdt<S, T> state, Iterator<DotRange> runs, T counted, long weight) {
     if (weight < 1) {
       throw new IllegalArgumentException("weight must be at least 1, not " + weight);
     }
     this.state = state;
     this.weight = weight;
-    this.runs = state.context().ranges().iterator();
-    this.counters = state.store().counterParts(weight).iterator();
+    this.runs = runs;
+    this.counters = counted.counterParts(weight).iterator();
     Crdt<?> writes = state.deadlines().observed().orElse(null);
     this.observed = writes == null ? Collections.emptyIterator() : writes.chunks(weight);
     Crdt<?> late = writes == null ? null : state.expiration().observedAfterDeadline();
@@ -90,8 +91,8 @@ final class Chunks<S extends CausalCrdt<S, T>, T extends Store<T>> implements It
     long left = room;
     long last = 0;
     for (var live = state.store().dots().within(run); live.hasNext(); ) {
-      Dot dot = live.next().dot();
-      left -= state.store().weightOf(dot);
+      Dots.Entry entry = live.next();
+      left -= state.store().weightOf(entry);
       if (left < 0 && last == 0 && !taken.isEmpty()) {
         rest = run;
         return 0;
@@ -101,7 +102,7 @@ final class Chunks<S extends CausalCrdt<S, T>, T extends Store<T>> implements It
         rest = new DotRange(run.replica(), last + 1, run.last());
         return 0;
       }
-      last = dot.sequence();
+      last = entry.dot().sequence();
     }
     taken.add(run);
     return left;

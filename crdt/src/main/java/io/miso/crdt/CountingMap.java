@@ -13,8 +13,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CountingMap extends CellCrdt<CountingMap> {
 
-  private static final CountingMap EMPTY =
-      new CountingMap(Cells.EMPTY, CausalContext.empty(), Deadlines.NONE, WriteTimes.NONE);
+  private static final CountingMap EMPTY = new CountingMap(
+      Cells.empty(new CellLayout(true, slot -> null)),
+      CausalContext.empty(),
+      Deadlines.NONE,
+      WriteTimes.NONE);
 
   /** A key and its value. */
   public record Entry(Value key, Value value) {}
@@ -39,6 +42,7 @@ public final class CountingMap extends CellCrdt<CountingMap> {
 
   /** Returns all entries. The entries of one replica are in the order in which it wrote them. */
   public List<Entry> entries() {
+    store().dots().requireDecodable();
     List<Entry> entries = new ArrayList<>();
     store().forEachInDotOrder(slot -> {
       if (slot.isVisible()) {
@@ -50,12 +54,12 @@ public final class CountingMap extends CellCrdt<CountingMap> {
 
   /** Returns the entry at a position in the order of {@link #scan}, for random sampling. */
   public Entry entryAt(int index) {
-    return entry(store().byHash().get(index));
+    return entry(store().slotOf(store().byHash().index().lives(index)));
   }
 
   /** Returns about {@code count} entries from a cursor on. */
   public ScanPage<Entry> scan(long cursor, int count) {
-    return store().byHash().scan(cursor, count, CountingMap::entry);
+    return store().byHash().scan(cursor, count, cells -> entry(store().slotOf(cells)));
   }
 
   private static Entry entry(Slot slot) {
@@ -136,7 +140,7 @@ public final class CountingMap extends CellCrdt<CountingMap> {
   /** Returns the delta of the writes that a purge of an earlier state has removed. It omits those of forgotten replicas. */
   public CountingMap purgedSince(CountingMap earlier) {
     CausalContext changed = changesSince(earlier).context();
-    return EMPTY.withContent(Cells.EMPTY, changed.minus(changed.minus(context())));
+    return EMPTY.withContent(EMPTY.store(), changed.minus(changed.minus(context())));
   }
 
   /** Removes the writes to a key that this state has seen. */

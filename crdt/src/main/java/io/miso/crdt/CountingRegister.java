@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CountingRegister extends CellCrdt<CountingRegister> {
 
-  private static final CountingRegister EMPTY =
-      new CountingRegister(Cells.EMPTY, CausalContext.empty(), Deadlines.NONE, WriteTimes.NONE);
+  private static final CountingRegister EMPTY = new CountingRegister(
+      Cells.empty(CellLayout.BY_KEY), CausalContext.empty(), Deadlines.NONE, WriteTimes.NONE);
 
   private static final Value KEY = Value.of(true);
 
@@ -32,7 +32,7 @@ public final class CountingRegister extends CellCrdt<CountingRegister> {
       DotRange context, Cell.Kind kind, long stamp, Value value, long timeMs) {
     Dot last = new Dot(context.replica(), context.last());
     return new CountingRegister(
-        Cells.of(Live.of(last, new Cell(kind, KEY, stamp, value, null))),
+        EMPTY.store().holding(Live.of(last, new Cell(kind, KEY, stamp, value, null))),
         CausalContext.of(context),
         Deadlines.NONE,
         WriteTimes.of(context.replica(), timeMs));
@@ -75,7 +75,7 @@ public final class CountingRegister extends CellCrdt<CountingRegister> {
       return edit(replica).replaceAll(cell);
     }
     Dot dot = context().next(replica);
-    Cells store = Cells.of(Live.of(dot, cell));
+    Cells store = EMPTY.store().holding(Live.of(dot, cell));
     CausalContext context = context().plus(dot);
     return new Mutation<>(withContent(store, context), create(store, context));
   }

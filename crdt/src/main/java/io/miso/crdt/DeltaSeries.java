@@ -44,15 +44,23 @@ public final class DeltaSeries {
     if (series == null) {
       return new DeltaSeries(delta, null);
     }
-    if (series.earlier == null && series.first.context().rangeCount() <= MAX_EAGER_RUNS) {
+    if (series.earlier == null
+        && series.first.context().rangeCount() <= MAX_EAGER_RUNS
+        && !hasManyDots(series.first)
+        && !hasManyDots(delta)) {
       return new DeltaSeries(Crdt.join(series.first, delta), null);
     }
     DeltaSeries longer = new DeltaSeries(delta, series);
     return longer.isDue() ? new DeltaSeries(longer.join(), null) : longer;
   }
 
+  /** Joining such a delta would copy its list, or build pages that nothing reads. */
+  private static boolean hasManyDots(Crdt<?> delta) {
+    return delta.entryCount() > MAX_EAGER_RUNS && delta instanceof Dotted;
+  }
+
   private boolean isDue() {
-    return (deferred > MIN_DEFERRED && deferred > first.context().rangeCount())
+    return (deferred > MIN_DEFERRED && deferred > first.context().rangeCount() + first.entryCount())
         || (deferredWeight > MIN_DEFERRED_WEIGHT && deferredWeight > first.weight());
   }
 
@@ -70,7 +78,50 @@ public final class DeltaSeries {
     for (DeltaSeries each = this; each != null; each = each.earlier) {
       deltas.add(each.last);
     }
-    return first instanceof CellCrdt<?> cells ? cells.joinAll(deltas) : joinInPairs(deltas);
+    return first instanceof Dotted ? joinInOnePass(deltas) : joinInPairs(deltas);
+  }
+
+  /** A dot stays live unless one of the deltas has removed it. Of different writes under one dot, the greatest wins. */
+  @SuppressWarnings("unchecked") // all deltas have the same type
+  private static <S extends CausalCrdt<S, T>, T extends LiveStore<T, W>, W extends Write<W>>
+      Crdt<?> joinInOnePass(List<Crdt<?>> newestFirst) {
+    List<DotRange> seen = new ArrayList<>(2 * newestFirst.size());
+    List<DotRange> removed = new ArrayList<>(newestFirst.size());
+    List<Live<W>> lives = new ArrayList<>(newestFirst.size());
+    Deadlines deadlines = Deadlines.NONE;
+    WriteTimes times = WriteTimes.NONE;
+    for (int i = newestFirst.size() - 1; i >= 0; i--) {
+      S delta = (S) newestFirst.get(i);
+      for (DotRange run : delta.context().ranges()) {
+        seen.add(run);
+        delta.addRemoved(run, removed);
+      }
+      delta.store().dots().forEach(lives::add);
+      deadlines = deadlines.join(delta.deadlines());
+      times = times.join(delta.writeTimes());
+    }
+    S any = (S) newestFirst.get(0);
+    return any.create(
+        any.store().holding(survivors(lives, CausalContext.ofRanges(removed))),
+        CausalContext.ofRanges(seen),
+        deadlines,
+        times);
+  }
+
+  private static <W extends Write<W>> List<Live<W>> survivors(
+      List<Live<W>> lives, CausalContext removed) {
+    lives.sort((one, other) -> one.dot().equals(other.dot())
+        ? other.write().compareTo(one.write())
+        : one.dot().compareTo(other.dot()));
+    List<Live<W>> survivors = new ArrayList<>(lives.size());
+    Dot previous = null;
+    for (Live<W> live : lives) {
+      if (!live.dot().equals(previous) && !removed.contains(live.dot())) {
+        survivors.add(live);
+      }
+      previous = live.dot();
+    }
+    return survivors;
   }
 
   private static Crdt<?> joinInPairs(List<Crdt<?>> deltas) {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * @param replica the replica that wrote
  * @param sequence the position among that replica's writes to this CRDT; at least 1
  */
-public record Dot(ReplicaId replica, long sequence) implements Comparable<Dot>, DotSet {
+public record Dot(ReplicaId replica, long sequence) implements Comparable<Dot> {
 
   /**
    * Validates the sequence number.

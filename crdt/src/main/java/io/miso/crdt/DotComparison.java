@@ -1,60 +1,94 @@
 package io.miso.crdt;
 
-import java.util.ArrayList;
 import java.util.Iterator;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The live dots that a join removes from our store, and those that it adds. It examines only the dots in their context. */
-record DotComparison<W extends Write<W>>(
-    CausalContext mine, List<Live<W>> removed, List<Live<W>> added) {
+/** The join of two {@link LiveStore}s. It examines only the dots in their context. */
+final class DotComparison<T extends LiveStore<T, W>, W extends Write<W>> {
+  /** Receives the two sides of one dot, of which at most one is null. */
+  interface Pairs<W extends Write<W>> {
+    void accept(@Nullable Live<W> left, @Nullable Live<W> right);
+  }
 
-  static <W extends Write<W>> DotComparison<W> of(
-      Dots<Live<W>> ours, CausalContext mine, Dots<Live<W>> theirs, CausalContext theirContext) {
-    DotComparison<W> comparison = new DotComparison<>(mine, new ArrayList<>(1), new ArrayList<>(1));
+  private final CausalContext mine;
+  private final StoreEdit<T, W> edit;
+  private final Store.Changes changes;
+  private int removed;
+  private int added;
+
+  private DotComparison(T ours, CausalContext mine, Store.Changes changes) {
+    this.mine = mine;
+    this.edit = new StoreEdit<>(ours);
+    this.changes = changes;
+  }
+
+  /** See {@link Store#join}. */
+  static <T extends LiveStore<T, W>, W extends Write<W>> T join(
+      T ours, CausalContext mine, T theirs, CausalContext theirContext, Store.Changes changes) {
+    DotComparison<T, W> comparison = new DotComparison<>(ours, mine, changes);
+    LiveTable<W> left = ours.dots();
+    LiveTable<W> right = theirs.dots();
     theirContext.forEachRange((replica, first, last) -> {
       if (first == last) {
         Dot dot = new Dot(replica, first);
-        comparison.compare(ours.get(dot), theirs.get(dot));
+        comparison.compare(left.get(dot), right.get(dot));
       } else {
         DotRange range = new DotRange(replica, first, last);
-        comparison.compare(ours.within(range), theirs.within(range));
+        align(left.within(range), right.within(range), comparison::compare);
       }
     });
-    return comparison;
+    boolean replacesAll = comparison.added > 0
+        && comparison.added == right.size()
+        && comparison.removed == left.size();
+    return replacesAll ? theirs : comparison.edit.apply();
   }
 
-  private void compare(Iterator<Live<W>> ours, Iterator<Live<W>> theirs) {
-    Live<W> left = next(ours);
-    Live<W> right = next(theirs);
+  /** Pairs the live dots of two series in dot order. */
+  static <W extends Write<W>> void align(
+      Iterator<Live<W>> lefts, Iterator<Live<W>> rights, Pairs<W> pairs) {
+    Live<W> left = next(lefts);
+    Live<W> right = next(rights);
     while (left != null || right != null) {
-      int order = left == null ? 1 : right == null ? -1 : Long.compare(left.key(), right.key());
-      compare(order <= 0 ? left : null, order >= 0 ? right : null);
-      left = order <= 0 ? next(ours) : left;
-      right = order >= 0 ? next(theirs) : right;
+      int order = left == null ? 1 : right == null ? -1 : left.dot().compareTo(right.dot());
+      pairs.accept(order <= 0 ? left : null, order >= 0 ? right : null);
+      left = order <= 0 ? next(lefts) : left;
+      right = order >= 0 ? next(rights) : right;
     }
   }
 
   /**
-   * Compares the two writes of one dot. They differ only if a copied or rolled-back data directory wrote twice under one replica id. The greater
-   * write then wins, so that replicas still converge. Writes with equal hashes count as equal, as they do in digests.
+   * Compares the two writes of one dot. They differ only if a copied or rolled-back data directory wrote twice under one replica id. The greater write
+   * then wins, so that replicas still converge. Writes with equal hashes count as equal, as they do in digests.
    */
   private void compare(@Nullable Live<W> ours, @Nullable Live<W> theirs) {
     if (theirs == null) {
       if (ours != null) {
-        removed.add(ours);
+        remove(ours);
       }
     } else if (ours == null) {
       if (!mine.contains(theirs.dot())) {
-        added.add(theirs);
+        add(theirs);
       }
     } else if (ours.sum() != theirs.sum() && ours.write().compareTo(theirs.write()) < 0) {
-      removed.add(ours);
-      added.add(theirs);
+      remove(ours);
+      edit.apply(); // One step must not have a dot twice.
+      add(theirs);
     }
   }
 
-  private static <T> @Nullable T next(Iterator<T> entries) {
+  private void remove(Live<W> live) {
+    removed++;
+    edit.remove(live);
+    changes.remove(live.dot());
+  }
+
+  private void add(Live<W> live) {
+    added++;
+    edit.add(live);
+    changes.add(live);
+  }
+
+  private static <E> @Nullable E next(Iterator<E> entries) {
     return entries.hasNext() ? entries.next() : null;
   }
 }

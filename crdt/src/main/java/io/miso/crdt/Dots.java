@@ -1,6 +1,5 @@
 package io.miso.crdt;
 
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Iterator;
@@ -10,11 +9,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable, persistent map from dots to entries, in dot order. It has one {@link Trie} per
+ * The index of a map from dots to its fields. It has one {@link Trie} per
  * replica, so successive writes of a replica are adjacent. A lookup costs O(log n), and a change
  * additionally copies one reference per replica.
  */
-final class Dots<E extends Dots.Entry> implements Iterable<E> {
+final class Dots<E extends Dots.Entry> implements DotMap<E> {
 
   /** The data stored for a dot. */
   interface Entry extends Trie.Entry {
@@ -28,7 +27,7 @@ final class Dots<E extends Dots.Entry> implements Iterable<E> {
 
   private static final Dots<?> EMPTY = new Dots<>(new ReplicaId[0], new Trie<?>[0], 0);
 
-  // Registers, flags and most deltas have one entry, which is stored without tries.
+  // Most deltas have one entry, which is stored without tries.
   private final @Nullable E only;
   private final ReplicaId[] replicas; // ascending, each with an entry; empty if there is one entry
   private final Trie<?>[] tries;
@@ -62,12 +61,6 @@ final class Dots<E extends Dots.Entry> implements Iterable<E> {
             1);
   }
 
-  /** Returns the entry if there is exactly one, and otherwise null. */
-  @Nullable
-  E only() {
-    return only;
-  }
-
   @SuppressWarnings("unchecked") // it has no entries of any type
   static <E extends Entry> Dots<E> empty() {
     return (Dots<E>) EMPTY;
@@ -95,16 +88,14 @@ final class Dots<E extends Dots.Entry> implements Iterable<E> {
     return new Dots<>(replicas, tries, entries.size());
   }
 
-  int size() {
+  @Override
+  public int size() {
     return size;
   }
 
-  List<ReplicaId> replicas() {
+  @Override
+  public List<ReplicaId> replicas() {
     return only == null ? List.of(replicas) : List.of(only.dot().replica());
-  }
-
-  boolean isEmpty() {
-    return size == 0;
   }
 
   @Nullable
@@ -167,8 +158,8 @@ final class Dots<E extends Dots.Entry> implements Iterable<E> {
     return longer;
   }
 
-  /** Returns the entries of a run of dots, in order. */
-  Iterator<E> within(DotRange range) {
+  @Override
+  public Iterator<E> within(DotRange range) {
     if (only != null) {
       return isIn(only, range) ? iterator() : Collections.emptyIterator();
     }
@@ -184,17 +175,8 @@ final class Dots<E extends Dots.Entry> implements Iterable<E> {
         && entry.key() <= range.last();
   }
 
-  /** Returns the number of entries in a run of dots. */
-  int count(DotRange range) {
-    if (only != null) {
-      return isIn(only, range) ? 1 : 0;
-    }
-    int index = indexOf(range.replica());
-    return index < 0 ? 0 : tries[index].count(range.first(), range.last());
-  }
-
-  /** Returns the sum of the entries of a run of dots. */
-  long sum(DotRange range) {
+  @Override
+  public long sum(DotRange range) {
     if (only != null) {
       return isIn(only, range) ? only.sum() : 0;
     }
@@ -202,8 +184,8 @@ final class Dots<E extends Dots.Entry> implements Iterable<E> {
     return index < 0 ? 0 : tries[index].sum(range.first(), range.last());
   }
 
-  /** Returns the sum of all entries, which wraps on overflow. */
-  long sum() {
+  @Override
+  public long sum() {
     long sum = only == null ? 0 : only.sum();
     for (Trie<?> trie : tries) {
       sum += trie.sum();
@@ -211,13 +193,8 @@ final class Dots<E extends Dots.Entry> implements Iterable<E> {
     return sum;
   }
 
-  /** Receives the parts into which {@link #cut} divides the dots. */
-  interface Part {
-    void accept(DotRange range, long sum);
-  }
-
-  /** Partitions all dots, in order, into runs of at most the given number of entries. */
-  void cut(int atMost, Part part) {
+  @Override
+  public void cut(int atMost, Part part) {
     if (only != null) {
       part.accept(new DotRange(only.dot().replica(), only.key(), only.key()), only.sum());
     }
@@ -228,41 +205,6 @@ final class Dots<E extends Dots.Entry> implements Iterable<E> {
           (first, last, count, sum) -> part.accept(
               new DotRange(replica, Math.max(1, first), last < 0 ? Long.MAX_VALUE : last), sum));
     }
-  }
-
-  /** Calls the action, in order, for each entry that is not the same instance in {@code before}. Skips shared subtrees. */
-  void forEachNew(Dots<E> before, Consumer<E> action) {
-    Dots<E> ours = inTries();
-    Dots<E> theirs = before.inTries();
-    for (int i = 0; i < ours.replicas.length; i++) {
-      int index = theirs.indexOf(ours.replicas[i]);
-      ours.trie(i).forEachNew(index < 0 ? Trie.empty() : theirs.trie(index), action);
-    }
-  }
-
-  boolean hasSameEntries(Dots<?> other) {
-    if (size != other.size) {
-      return false;
-    }
-    if (only != null) {
-      return only.equals(other.only);
-    }
-    Iterator<?> theirs = other.iterator();
-    for (E entry : this) {
-      if (!entry.equals(theirs.next())) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  /** Returns all dots in order. */
-  List<Dot> toList() {
-    List<Dot> dots = new ArrayList<>(size);
-    for (E entry : this) {
-      dots.add(entry.dot());
-    }
-    return dots;
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.miso.crdt;
 
-import java.util.AbstractList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,22 +12,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ElementList extends CellCrdt<ElementList> {
 
-  private static final ElementList EMPTY =
-      new ElementList(Cells.EMPTY, CausalContext.empty(), Deadlines.NONE, WriteTimes.NONE);
-
-  private record Item(ByteValue position, Value value) {}
-
-  private static final CellIndex.Order<Item> ORDER = new CellIndex.Order<>() {
-    @Override
-    public Item element(Slot slot) {
-      return new Item((ByteValue) slot.name(), slot.value());
-    }
-
-    @Override
-    public int compare(Item one, Item other) {
-      return one.position().compareBytes(other.position());
-    }
-  };
+  private static final ElementList EMPTY = new ElementList(
+      Cells.empty(CellLayout.BY_KEY), CausalContext.empty(), Deadlines.NONE, WriteTimes.NONE);
 
   private ElementList(Cells store, CausalContext context, Deadlines deadlines, WriteTimes times) {
     super(store, context, deadlines, times);
@@ -45,18 +30,13 @@ public final class ElementList extends CellCrdt<ElementList> {
 
   /** Returns the elements. The list is a view whose {@code get} takes O(log n) time. */
   public List<Value> elements() {
-    List<Item> items = store().sorted(ORDER);
-    return new AbstractList<>() {
-      @Override
-      public Value get(int index) {
-        return items.get(index).value();
-      }
+    TableIndex<Cell> positions = positions();
+    return new LazyList<>(
+        positions.size(), index -> Slot.of(positions.lives(index)).value());
+  }
 
-      @Override
-      public int size() {
-        return items.size();
-      }
-    };
+  private TableIndex<Cell> positions() {
+    return store().indexed().byKey();
   }
 
   /** Adds an element at the start. */
@@ -97,15 +77,11 @@ public final class ElementList extends CellCrdt<ElementList> {
 
   /** Removes the elements from one index up to, but not including, another. */
   public Mutation<ElementList> remove(ReplicaId replica, int from, int until) {
-    CellEdit<ElementList> edit = edit(replica);
-    for (int index = from; index < until; index++) {
-      edit.remove(position(index));
-    }
-    return edit.finish();
+    return edit(replica).removeAssigned(positions(), from, until).finish();
   }
 
   private ByteValue position(int index) {
-    return store().sorted(ORDER).get(index).position();
+    return (ByteValue) positions().key(index);
   }
 
   private @Nullable ByteValue positionIfAny(int index) {

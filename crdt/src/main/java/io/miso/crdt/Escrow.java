@@ -138,7 +138,7 @@ final class Escrow extends Store<Escrow> {
   }
 
   @Override
-  Dots<?> dots() {
+  DotMap<?> dots() {
     return Dots.empty();
   }
 

@@ -260,8 +260,8 @@ final class ExpiringField extends Store<ExpiringField> {
   }
 
   @Override
-  long weightOf(Dot dot) {
-    return shared.weightOf(dot);
+  long weightOf(Dots.Entry entry) {
+    return shared.weightOf(entry);
   }
 
   @Override
@@ -270,7 +270,7 @@ final class ExpiringField extends Store<ExpiringField> {
   }
 
   @Override
-  Dots<?> dots() {
+  DotMap<?> dots() {
     return shared.dots();
   }
 

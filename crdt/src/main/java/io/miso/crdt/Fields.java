@@ -281,9 +281,9 @@ final class Fields extends Store<Fields> {
   }
 
   @Override
-  long weightOf(Dot dot) {
-    Route route = routes.get(dot);
-    return route == null ? 0 : route.field().weight() + get(route.field()).weightOf(dot);
+  long weightOf(Dots.Entry entry) {
+    Route route = routes.get(entry.dot());
+    return route == null ? 0 : route.field().weight() + get(route.field()).weightOf(entry);
   }
 
   /** Returns the nesting depth of maps, including this one. */
@@ -470,7 +470,7 @@ final class Fields extends Store<Fields> {
   }
 
   @Override
-  Dots<?> dots() {
+  DotMap<?> dots() {
     return routes;
   }
 

@@ -56,14 +56,13 @@ public final class GSet extends WritesCrdt<GSet, Value> {
     return store().anyTerm();
   }
 
-  /** Returns the elements in no particular order, which is cheaper than {@link #values()}. */
+  /** Returns a copy of the elements, in no particular order. */
   public List<Value> elements() {
     return store().terms();
   }
 
   /**
-   * Returns the elements in canonical order; see {@link Value}. A large set is sorted once, and
-   * later calls cost only as much as the changes since then.
+   * Returns the elements in canonical order; see {@link Value}. The list is a view whose {@code get} takes O(log n) time.
    */
   public List<Value> values() {
     return store().orderedTerms();

@@ -23,8 +23,8 @@ public final class HyperLogLog extends CellCrdt<HyperLogLog> {
 
   private static final int BLOCKS = REGISTERS / RegisterBlock.SIZE;
 
-  private static final HyperLogLog EMPTY =
-      new HyperLogLog(Cells.EMPTY, CausalContext.empty(), Deadlines.NONE, WriteTimes.NONE);
+  private static final HyperLogLog EMPTY = new HyperLogLog(
+      Cells.empty(CellLayout.BY_KEY), CausalContext.empty(), Deadlines.NONE, WriteTimes.NONE);
 
   /** Threads that race compute the same count. */
   private @Nullable Long count;

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /**
  * Translates the unread entries up to the last read id of a group between dots and {@linkplain LogRun runs}. A copy of a log has the same ids but other dots,
@@ -68,23 +69,28 @@ final class LateEntries {
   }
 
   /** @param isAppendOrder true to order the entries with one id as they were appended, and not as the log lists them */
-  private static List<Place> places(AppendLog log, LogId first, LogId last, boolean isAppendOrder) {
-    List<Place> places = new ArrayList<>();
+  private static Iterable<Place> places(
+      AppendLog log, LogId first, LogId last, boolean isAppendOrder) {
     List<Row> rows = log.index().between(LogKey.entry(first), LogKey.entry(last));
-    int at = 0;
-    while (at < rows.size()) {
-      LogId id = rows.get(at).key().id();
-      List<Dot> dots = new ArrayList<>(1);
-      while (at < rows.size() && rows.get(at).key().id().equals(id)) {
-        dots.add(rows.get(at++).slot().cells().get(0).dot());
-      }
-      if (isAppendOrder) {
-        dots.sort(Comparator.comparing(Dot::replica).thenComparingLong(Dot::sequence));
-      }
-      for (int index = 0; index < dots.size(); index++) {
-        places.add(new Place(id, index, dots.get(index)));
-      }
+    return () -> new Concatenation<>(
+        IntStream.range(0, rows.size()).iterator(),
+        start -> placesOfId(rows, start, isAppendOrder).iterator());
+  }
+
+  /** Returns the entries with the id of a row, or nothing unless that row is the first of them. */
+  private static List<Place> placesOfId(List<Row> rows, int start, boolean isAppendOrder) {
+    LogId id = rows.get(start).key().id();
+    if (start > 0 && rows.get(start - 1).key().id().equals(id)) {
+      return List.of();
     }
-    return places;
+    List<Dot> dots = new ArrayList<>(1);
+    for (int at = start; at < rows.size() && rows.get(at).key().id().equals(id); at++) {
+      Row row = rows.get(at);
+      dots.add(row.index().dots(row.rank()).get(0));
+    }
+    if (isAppendOrder) {
+      dots.sort(Comparator.comparing(Dot::replica).thenComparingLong(Dot::sequence));
+    }
+    return new LazyList<>(dots.size(), index -> new Place(id, index, dots.get(index)));
   }
 }

@@ -1,11 +1,16 @@
 package io.miso.crdt;
 
+import java.util.Comparator;
+
 /**
  * A live dot and its payload. Immutable.
  *
  * <p>The hashes are computed on first use, because a register's value is often replaced before any digest needs it.
  */
 final class Live<W extends Write<W>> implements Dots.Entry {
+  static final Comparator<Live<?>> BY_DOT = (one, other) -> one.dot.compareTo(other.dot);
+  private static final long DOT_WEIGHT = 6;
+
   private final Dot dot;
   private final W write;
   private final long timeMs;
@@ -41,6 +46,11 @@ final class Live<W extends Write<W>> implements Dots.Entry {
 
   W write() {
     return write;
+  }
+
+  /** Estimates the encoded size of dot and payload. */
+  long weight() {
+    return write.weight() + DOT_WEIGHT;
   }
 
   /** Returns the time of the write if it is in a map value, and otherwise {@link WriteTimes#UNKNOWN}. It is not part of equality. */

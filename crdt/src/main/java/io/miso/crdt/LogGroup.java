@@ -34,10 +34,18 @@ public final class LogGroup {
 
   /** An entry that was delivered and not acknowledged. The latest delivery wins, also over a concurrent acknowledgement. */
   public record Pending(LogId id, String consumer, long deliveredMs, long deliveries) {
-    static Pending of(Row row) {
-      List<Value> parts = ((ArrayValue) row.slot().value()).elements();
+    private static Pending of(Row row) {
+      return of(row.slot());
+    }
+
+    static Pending of(Slot slot) {
+      List<Value> parts = ((ArrayValue) slot.value()).elements();
       String consumer = ((Value.Text) parts.get(2)).value();
-      return new Pending(row.key().id(), consumer, number(parts, 0), number(parts, 1));
+      return new Pending(
+          Objects.requireNonNull(LogKey.decode(slot.name())).id(),
+          consumer,
+          number(parts, 0),
+          number(parts, 1));
     }
   }
 
@@ -79,11 +87,17 @@ public final class LogGroup {
     return cursor().entriesRead();
   }
 
-  /** Returns the first unread entries, in the order of their ids. */
+  /** Returns the first unread entries, in the order of their ids. Throws a {@link TooLargeException} if they need too much heap. */
   public List<AppendLog.Entry> unread(int max) {
     LogCursor cursor = cursor();
     if (mayHaveSkippedEntries(cursor)) {
-      return unreadAfter(cursor).take(max, LogId.MAX);
+      List<AppendLog.Entry> entries = new ArrayList<>();
+      DecodedSize size = new DecodedSize();
+      unreadAfter(cursor).take(max, LogId.MAX, entry -> {
+        size.reserve(entry.payload().weight());
+        entries.add(entry);
+      });
+      return entries;
     }
     List<AppendLog.Entry> all = log.entriesAfter(cursor.last());
     return all.subList(0, Math.min(max, all.size()));
@@ -93,7 +107,7 @@ public final class LogGroup {
   public int unreadCount() {
     LogCursor cursor = cursor();
     return log.entriesAfter(cursor.last()).size()
-        + unreadAfter(cursor).take(Integer.MAX_VALUE, cursor.last()).size();
+        + unreadAfter(cursor).take(Integer.MAX_VALUE, cursor.last(), entry -> {});
   }
 
   /** Returns true if an entry up to the {@link #lastRead} id is unread. */
@@ -193,7 +207,7 @@ public final class LogGroup {
     List<String> owners = new ArrayList<>();
     int index = 0;
     while (index < rows.size()) {
-      String owner = rows.get(index).key().consumer();
+      String owner = Pending.of(rows.get(index)).consumer();
       owners.add(owner);
       index += owned(owner, LogId.MIN, LogId.MAX).size();
     }
@@ -204,15 +218,13 @@ public final class LogGroup {
   public Mutation<AppendLog> markRead(ReplicaId replica, int count, long entriesRead) {
     LogCursor before = cursor();
     UnreadEntries unread = unreadAfter(before);
-    LogId last = before.last();
-    for (AppendLog.Entry entry : unread.take(count, LogId.MAX)) {
-      last = LogId.max(last, entry.id());
-    }
+    LogId[] last = {before.last()};
+    unread.take(count, LogId.MAX, entry -> last[0] = LogId.max(last[0], entry.id()));
     CausalContext passed = before.passed().join(unread.passed());
     return write(
         replica,
         new LogCursor(
-            before.creation(), before.epoch(), before.floor(), last, entriesRead, passed));
+            before.creation(), before.epoch(), before.floor(), last[0], entriesRead, passed));
   }
 
   /**
@@ -284,7 +296,7 @@ public final class LogGroup {
   /** Removes a consumer with its pending entries. */
   public Mutation<AppendLog> removeConsumer(ReplicaId replica, String consumer) {
     CellEdit<AppendLog> edit = log.edit(replica);
-    owned(consumer, LogId.MIN, LogId.MAX).forEach(row -> edit.remove(row.slot().name()));
+    LogIndex.remove(owned(consumer, LogId.MIN, LogId.MAX), edit);
     return edit.remove(LogKey.consumer(name, consumer).encode()).finish();
   }
 
@@ -330,7 +342,7 @@ public final class LogGroup {
 
   private CellEdit<AppendLog> removeCells(CellEdit<AppendLog> edit) {
     for (Section section : LogKey.OF_GROUP) {
-      log.index().ofGroup(section, name).forEach(row -> edit.remove(row.slot().name()));
+      LogIndex.remove(log.index().ofGroup(section, name), edit);
     }
     return edit;
   }

@@ -11,8 +11,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An entry's key is stored as 24 bytes: the id and a hash of the dot. The other keys are arrays of the section's number, the group, the consumer and
  * the id.
  */
-record LogKey(Section section, String group, String consumer, LogId id)
-    implements Comparable<LogKey> {
+record LogKey(Section section, String group, String consumer, LogId id) {
 
   /** The kinds of keys, in the order of the index. */
   enum Section {
@@ -25,7 +24,7 @@ record LogKey(Section section, String group, String consumer, LogId id)
     /** The pending entries by consumer. These keys exist only in the index. */
     OWNED(5);
 
-    private final int number;
+    final int number;
 
     Section(int number) {
       this.number = number;
@@ -60,14 +59,14 @@ record LogKey(Section section, String group, String consumer, LogId id)
   }
 
   /** Returns the stored key of a new entry. */
-  static Value encodeEntry(LogId id, Dot dot) {
-    return Value.of(
-        id.writeTo(ByteBuffer.allocate(ENTRY_BYTES)).putLong(Hash.of(dot)).array());
+  static Value encodeEntry(LogId id, long dotHash) {
+    return ByteValue.owning(
+        id.writeTo(ByteBuffer.allocate(ENTRY_BYTES)).putLong(dotHash).array());
   }
 
-  /** Returns the stored form of a key in one of the sections {@link #OF_GROUP}. */
+  /** Returns the stored form of a key that is no entry. */
   Value encode() {
-    Value encodedId = section == Section.PENDING
+    Value encodedId = section == Section.PENDING || section == Section.OWNED
         ? Value.of(id.writeTo(ByteBuffer.allocate(LogId.BYTES)).array())
         : NO_ID;
     return Value.array(
@@ -77,7 +76,7 @@ record LogKey(Section section, String group, String consumer, LogId id)
   /** Returns null if the value is not the stored form of a key. */
   static @Nullable LogKey decode(Value key) {
     if (key instanceof ByteValue entry) {
-      byte[] bytes = entry.bytes();
+      byte[] bytes = entry.shared();
       LogId id = bytes.length == ENTRY_BYTES ? LogId.read(ByteBuffer.wrap(bytes)) : LogId.MIN;
       return id.equals(LogId.MIN) ? null : entry(id);
     }
@@ -106,18 +105,5 @@ record LogKey(Section section, String group, String consumer, LogId id)
       }
     }
     return null;
-  }
-
-  /** Compares only the sections and the groups. */
-  int compareGroups(LogKey other) {
-    int order = section.compareTo(other.section);
-    return order != 0 ? order : group.compareTo(other.group);
-  }
-
-  @Override
-  public int compareTo(LogKey other) {
-    int order = compareGroups(other);
-    order = order != 0 ? order : consumer.compareTo(other.consumer);
-    return order != 0 ? order : id.compareTo(other.id);
   }
 }

@@ -75,9 +75,7 @@ public record LogProgress(
 
   private static Count countRemoved(AppendLog log, AppendRun run) {
     return new Count(
-        run.dots().first(),
-        run.total()
-            - entries(log, CausalContext.of(run.dots()), Integer.MAX_VALUE).size());
+        run.dots().first(), run.total() - log.countEntries(CausalContext.of(run.dots())));
   }
 
   /** Returns the progress that neither reads nor consumes the present entries. */
@@ -213,7 +211,7 @@ public record LogProgress(
     List<DotRange> purged = before.context().minus(after.context()).ranges().stream()
         .filter(range -> before.writeTimes().get(range.replica()) >= sinceMs)
         .toList();
-    return entries(before, CausalContext.ofRanges(purged), Integer.MAX_VALUE).size();
+    return before.countEntries(CausalContext.ofRanges(purged));
   }
 
   /** Counts the unread ones of some {@link #purgedAppends} as trimmed. Their dots stay unread, because a peer that has renewed the TTL sends them again. */

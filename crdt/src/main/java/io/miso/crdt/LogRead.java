@@ -201,6 +201,6 @@ final class LogRead {
   }
 
   private long cells(CausalContext dots) {
-    return dots.ranges().stream().mapToLong(log.store().dots()::count).sum();
+    return log.store().count(dots);
   }
 }

@@ -61,14 +61,13 @@ public final class ORSet extends WritesCrdt<ORSet, Value> {
     return store().anyTerm();
   }
 
-  /** Returns the elements in no particular order, which is cheaper than {@link #values()}. */
+  /** Returns a copy of the elements, in no particular order. */
   public List<Value> elements() {
     return store().terms();
   }
 
   /**
-   * Returns the elements in canonical order; see {@link Value}. A large set is sorted once, and
-   * later calls cost only as much as the changes since then.
+   * Returns the elements in canonical order; see {@link Value}. The list is a view whose {@code get} takes O(log n) time.
    */
   public List<Value> values() {
     return store().orderedTerms();
@@ -76,12 +75,12 @@ public final class ORSet extends WritesCrdt<ORSet, Value> {
 
   /** Returns the element at a position in the order of {@link #scan}, for random sampling. */
   public Value elementAt(int index) {
-    return store().byHash().get(index).value();
+    return store().byHash().index().key(index);
   }
 
   /** Returns about {@code count} elements from a cursor on. */
   public ScanPage<Value> scan(long cursor, int count) {
-    return store().byHash().scan(cursor, count, IndexedValue::value);
+    return store().byHash().scan(cursor, count, lives -> lives.get(0).write());
   }
 
   @Override

@@ -75,14 +75,14 @@ public final class RWSet extends WritesCrdt<RWSet, Mark> {
     return !dotsOf(element).isEmpty();
   }
 
-  /** Returns the elements in no particular order, which is cheaper than {@link #values()}. */
+  /** Returns a copy of the elements, in no particular order. */
   public List<Value> elements() {
     return store().terms().stream().filter(this::contains).toList();
   }
 
   /** Returns the elements in canonical order; see {@link Value}. */
   public List<Value> values() {
-    return remembered().stream().filter(this::contains).toList();
+    return size() == termCount() ? remembered() : elements();
   }
 
   /** Like {@link #values()}, but includes removed elements. Repeated calls are cheap. */

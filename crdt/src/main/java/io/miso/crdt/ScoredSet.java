@@ -1,5 +1,7 @@
 package io.miso.crdt;
 
+import io.miso.crdt.page.ByteReader;
+import io.miso.crdt.page.ByteWriter;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.function.Predicate;
@@ -11,24 +13,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ScoredSet extends CellCrdt<ScoredSet> {
 
-  private static final ScoredSet EMPTY =
-      new ScoredSet(Cells.EMPTY, CausalContext.empty(), Deadlines.NONE, WriteTimes.NONE);
+  private static final ScoredSet EMPTY = new ScoredSet(
+      Cells.empty(new CellLayout(true, slot -> sortKey(scored(slot)))),
+      CausalContext.empty(),
+      Deadlines.NONE,
+      WriteTimes.NONE);
 
   /** A member and its score, which is never NaN or -0. */
   public record Scored(Value member, double score) {}
-
-  private static final CellIndex.Order<Scored> ORDER = new CellIndex.Order<>() {
-    @Override
-    public Scored element(Slot slot) {
-      return scored(slot);
-    }
-
-    @Override
-    public int compare(Scored one, Scored other) {
-      int order = Double.compare(one.score(), other.score());
-      return order != 0 ? order : compareMembers(one.member(), other.member());
-    }
-  };
 
   private ScoredSet(Cells store, CausalContext context, Deadlines deadlines, WriteTimes times) {
     super(store, context, deadlines, times);
@@ -56,7 +48,30 @@ public final class ScoredSet extends CellCrdt<ScoredSet> {
 
   /** Returns the members in ascending order. The list is a view whose {@code get} takes O(log n) time. */
   public List<Scored> members() {
-    return store().sorted(ORDER);
+    TableIndex<Cell> index = store().indexed().secondary();
+    return new LazyList<>(size(), rank -> scoredAt(index, rank));
+  }
+
+  /** Scores are the first section of the secondary index. */
+  private static byte[] sortKey(Scored scored) {
+    return SortKeys.writeAsBytes(
+            SortKeys.writeDouble(new ByteWriter(32).putByte(SortKeys.SCORE), scored.score()),
+            scored.member())
+        .toArray();
+  }
+
+  /** A short member is in the sort key, which saves reading its cells. */
+  private static Scored scoredAt(TableIndex<Cell> index, int rank) {
+    ByteReader key = index.sortKey(rank);
+    key.readByte();
+    if (key.remaining() > Double.BYTES) {
+      double score = SortKeys.readDouble(key);
+      Value member = SortKeys.tryReadAsBytes(key);
+      if (member != null) {
+        return new Scored(member, score);
+      }
+    }
+    return scored(Slot.of(index.lives(rank)));
   }
 
   /** Returns the position of a member in {@link #members}, or -1 if the member is absent. */
@@ -65,18 +80,18 @@ public final class ScoredSet extends CellCrdt<ScoredSet> {
     if (score == null) {
       return -1;
     }
-    Scored sought = new Scored(member, score);
-    return countWhile(each -> ORDER.compare(each, sought) < 0);
+    return store().indexed().secondary().rank(sortKey(new Scored(member, score)));
   }
 
   /** Returns the number of leading {@link #members} that pass a test, by binary search. */
   public int countWhile(Predicate<Scored> test) {
-    return store().sorted(ORDER).countWhile(test);
+    List<Scored> members = members();
+    return LazyList.countWhile(members.size(), rank -> test.test(members.get(rank)));
   }
 
   /** Returns about {@code count} members from a cursor on. */
   public ScanPage<Scored> scan(long cursor, int count) {
-    return store().byHash().scan(cursor, count, ScoredSet::scored);
+    return store().byHash().scan(cursor, count, cells -> scored(Slot.of(cells)));
   }
 
   private static Scored scored(Slot slot) {

@@ -7,30 +7,20 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The live cells of one key, and their meaning. It is an entry in the key index of {@link Cells}.
+ * The live cells of one key, and their meaning.
  *
- * @param key the hash of the name
  * @param first the cell with the lowest dot
  * @param several all cells in dot order; null if there is one, which spares most keys an object
  * @param isExpired true if readers do not see the cells that the {@link SlotExpiry} covers
  */
-record Slot(
-    long key,
-    Value name,
-    Live<Cell> first,
-    @Nullable List<Live<Cell>> several,
-    boolean isExpired,
-    Trie<Slot> others)
-    implements Collisions.Entry<Slot> {
-
+record Slot(Live<Cell> first, @Nullable List<Live<Cell>> several, boolean isExpired) {
   /** @param cells in dot order; not empty */
-  static Slot of(long key, Value name, List<Live<Cell>> cells) {
-    return new Slot(key, name, cells.get(0), cells.size() == 1 ? null : cells, false, Trie.empty());
+  static Slot of(List<Live<Cell>> cells) {
+    return new Slot(cells.get(0), cells.size() == 1 ? null : cells, false);
   }
 
-  /** Returns the slot of a key with one cell. */
-  static Slot of(long key, Live<Cell> only) {
-    return new Slot(key, only.write().key(), only, null, false, Trie.empty());
+  Value name() {
+    return first.write().key();
   }
 
   /** Returns the cells in dot order. */
@@ -45,20 +35,10 @@ record Slot(
    */
   record Share(Value total, @Nullable Value cancelled) {}
 
-  @Override
-  public Slot at(long place, Trie<Slot> beside) {
-    return new Slot(place, name, first, several, isExpired, beside);
-  }
-
-  @Override
-  public long sum() {
-    return 0;
-  }
-
-  /** A trie of slots therefore counts the visible keys. */
-  @Override
-  public int count() {
-    return (isVisible() ? 1 : 0) + others.count();
+  /** Returns the same cells, marked as expired if they are due by a time. */
+  Slot at(long timeMs) {
+    long dueMs = SlotExpiry.of(this).dueMs();
+    return expired(dueMs != Deadlines.NEVER && dueMs <= timeMs);
   }
 
   boolean isVisible() {
@@ -71,7 +51,7 @@ record Slot(
 
   /** Returns the same cells with another mark. */
   Slot expired(boolean expired) {
-    return expired == isExpired ? this : new Slot(key, name, first, several, expired, others);
+    return expired == isExpired ? this : new Slot(first, several, expired);
   }
 
   /** Returns the slot of the cells that have neither expired nor {@linkplain SlotExpiry#ended ended}, or null if there are none. */
@@ -88,7 +68,7 @@ record Slot(
   @Nullable
   Slot without(Predicate<Live<Cell>> removed) {
     List<Live<Cell>> rest = cells().stream().filter(removed.negate()).toList();
-    return rest.isEmpty() ? null : of(key, name, rest);
+    return rest.isEmpty() ? null : of(rest);
   }
 
   boolean hasExpiryCells() {

@@ -1,45 +1,46 @@
 package io.miso.crdt;
 
+import io.miso.crdt.page.ByteWriter;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
-/**
- * An immutable index of the keys in {@link Cells} by their {@link SlotExpiry#dueMs}.
- *
- * <p>Invariant: a slot {@linkplain Slot#isExpired is expired} exactly if it is due by {@code timeMs}.
- */
-record SlotSchedule(long timeMs, FieldQueue queue) {
-
-  static final SlotSchedule NONE = new SlotSchedule(Long.MIN_VALUE, FieldQueue.NONE);
-
-  /** Returns the schedule after a key's slot was replaced. */
-  SlotSchedule with(Value key, @Nullable Slot before, @Nullable Slot after) {
-    long beforeMs = SlotExpiry.of(before).dueMs();
-    long afterMs = SlotExpiry.of(after).dueMs();
-    return beforeMs == afterMs
-        ? this
-        : new SlotSchedule(
-            timeMs, queue.moved(new Field(key, CrdtType.LWW_REGISTER), beforeMs, afterMs));
+/** The keys with expiry cells in the secondary index of {@link Cells}, by their {@link SlotExpiry#dueMs}. */
+record SlotSchedule(TableIndex<Cell> index) {
+  static byte[] sortKey(Slot slot) {
+    return SortKeys.write(start(SlotExpiry.of(slot).dueMs()), slot.name()).toArray();
   }
 
-  /** Returns a slot that is marked as the invariant requires. */
-  Slot marked(Slot slot) {
-    long dueMs = SlotExpiry.of(slot).dueMs();
-    return slot.expired(dueMs != Deadlines.NEVER && dueMs <= timeMs);
+  private static ByteWriter start(long dueMs) {
+    return new ByteWriter(32).putByte(SortKeys.EXPIRY).putFixed(dueMs, Long.BYTES);
   }
 
-  /** Returns the keys whose marks differ at another time. */
-  List<Value> changedAt(long otherMs) {
-    return keys(
-        queue.between(Math.min(timeMs, otherMs), Math.max(timeMs, otherMs), Integer.MAX_VALUE));
+  /** Returns the earliest expiry after a time, or {@link Deadlines#NEVER}. */
+  long firstAfter(long timeMs) {
+    int rank = rankAfter(timeMs);
+    return rank == index.size()
+        ? Deadlines.NEVER
+        : SlotExpiry.of(Slot.of(index.lives(rank))).dueMs();
   }
 
-  /** Returns the first keys that are due by a time. */
-  List<Value> dueBy(long cutoffMs, int max) {
-    return keys(queue.between(Long.MIN_VALUE, cutoffMs, max));
+  /** Returns a view of the keys that are due by a time, the earliest first. */
+  List<Value> dueBy(long timeMs) {
+    return dueBetween(Long.MIN_VALUE, timeMs);
   }
 
-  private static List<Value> keys(List<Field> fields) {
-    return fields.stream().map(Field::key).toList();
+  /** Returns a view of the keys that have expired at only one of two times. */
+  List<Value> dueBetween(long oneMs, long otherMs) {
+    return index
+        .keys()
+        .subList(rankAfter(Math.min(oneMs, otherMs)), rankAfter(Math.max(oneMs, otherMs)));
+  }
+
+  /** Returns a view of all keys, including those whose expiry was removed. */
+  List<Value> all() {
+    return index.keys().subList(index.sectionStart(SortKeys.EXPIRY), index.size());
+  }
+
+  /** Expiries are the last section of the index. */
+  private int rankAfter(long timeMs) {
+    return index.rank(start(Math.max(0, Math.min(timeMs, Deadlines.NEVER - 1) + 1))
+        .toArray());
   }
 }

@@ -8,14 +8,14 @@ import java.util.Set;
 
 /**
  * The immutable part of a state other than its causal context. The stores are the dot stores of
- * Almeida, Shoker and Baquero 2018 ({@link Writes} for dots with their values, {@link Fields} for
+ * Almeida, Shoker and Baquero 2018 ({@link LiveStore} for dots with their values, {@link Fields} for
  * maps of stores), plus {@link Tallies} and {@link Escrow}, which are joined by maximum and need no
  * context. Each implements only its specific logic; {@link CausalCrdt} has the shared logic.
  *
  * @param <T> the store's own type
  */
 abstract sealed class Store<T extends Store<T>>
-    permits Writes, Fields, Tallies, Escrow, ExpiringField, Cells {
+    permits LiveStore, Fields, Tallies, Escrow, ExpiringField {
 
   /**
    * Joins with another store, given both contexts. The cost is that of the other store and its
@@ -74,7 +74,7 @@ abstract sealed class Store<T extends Store<T>>
   }
 
   @SuppressWarnings("unchecked") // a store is an instance of its own type parameter
-  private T self() {
+  final T self() {
     return (T) this;
   }
 
@@ -149,7 +149,7 @@ abstract sealed class Store<T extends Store<T>>
   void summarizeCounters(int perRange, Summary.Counters summary) {}
 
   /** Estimates the encoded size in bytes of a live dot with its value. */
-  long weightOf(Dot dot) {
+  long weightOf(Dots.Entry entry) {
     return 0;
   }
 
@@ -157,7 +157,7 @@ abstract sealed class Store<T extends Store<T>>
   abstract boolean isLive();
 
   /** Returns the live dots with their contributions to the digest. */
-  abstract Dots<?> dots();
+  abstract DotMap<?> dots();
 
   /** Returns the contribution of the dotless data to the digest. */
   long countersDigest() {

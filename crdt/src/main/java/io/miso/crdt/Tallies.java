@@ -344,7 +344,7 @@ abstract sealed class Tallies extends Store<Tallies> {
   }
 
   @Override
-  Dots<?> dots() {
+  DotMap<?> dots() {
     return Dots.empty();
   }
 

@@ -1,10 +1,9 @@
 package io.miso.crdt;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
-import java.util.List;
 import java.util.PriorityQueue;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,20 +28,19 @@ final class UnreadEntries {
     }
   }
 
-  /** Removes and returns the next entries, but none above an id. */
-  List<AppendLog.Entry> take(int max, LogId highest) {
-    List<AppendLog.Entry> entries = new ArrayList<>();
-    while (entries.size() < max
-        && !heads.isEmpty()
-        && !heads.element().entry().id().isAfter(highest)) {
+  /** Removes and visits the next entries, but none above an id. Returns their number. */
+  int take(int max, LogId highest, Consumer<AppendLog.Entry> visitor) {
+    int taken = 0;
+    while (taken < max && !heads.isEmpty() && !heads.element().entry().id().isAfter(highest)) {
       Head head = heads.remove();
-      entries.add(head.entry());
+      visitor.accept(head.entry());
+      taken++;
       DotRange rest = head.rest();
       if (rest.first() < rest.last()) {
         addHead(rest.replica(), rest.first() + 1, rest.last());
       }
     }
-    return entries;
+    return taken;
   }
 
   /** Returns the dots of the log that come before the remaining entries. */

@@ -1,5 +1,7 @@
 package io.miso.crdt;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.List;
 
 /**
@@ -10,7 +12,7 @@ public final class VisibleWrites {
   private long digest;
   private long weight;
 
-  /** Visits the keys of an ORMap, and those of a state with resets or expiring keys. Other states take constant time for each writer. */
+  /** Visits the keys of an ORMap, and the keys that have resets or expiries. Other states take constant time for each writer. */
   public static VisibleWrites of(Crdt<?> visible) {
     return new VisibleWrites(((CausalCrdt<?, ?>) visible).store());
   }
@@ -19,7 +21,8 @@ public final class VisibleWrites {
     if (store instanceof Fields fields) {
       fields.forEach(this::addField);
     } else if (store instanceof Cells cells && !cells.hasOnlyContent()) {
-      cells.slots().stream().filter(Slot::isVisible).forEach(this::addSlot);
+      add(cells);
+      subtractHidden(cells);
     } else if (store instanceof Tallies counts) {
       add(Tallies.of(remaining(counts, Tallies.ADDED), remaining(counts, Tallies.SUBTRACTED)));
     } else {
@@ -51,13 +54,27 @@ public final class VisibleWrites {
     }
   }
 
-  private void addSlot(Slot slot) {
-    for (Live<Cell> cell : slot.cells()) {
-      if (cell.write().kind() != Cell.Kind.RESET || lowersValue(cell.write(), slot)) {
-        digest += cell.sum();
-        weight += Cells.weight(cell);
+  /** Only a reset or an expiry makes a cell irrelevant to the value. */
+  private void subtractHidden(Cells cells) {
+    cells.resets().forEach(reset -> {
+      Slot slot = requireNonNull(cells.slot(reset.write().key()));
+      if (!slot.isVisible() || !lowersValue(reset.write(), slot)) {
+        subtract(reset);
+      }
+    });
+    for (Value key : cells.schedule().all()) {
+      Slot slot = requireNonNull(cells.slot(key));
+      if (!slot.isVisible()) {
+        slot.cells().stream()
+            .filter(cell -> cell.write().kind() != Cell.Kind.RESET)
+            .forEach(this::subtract);
       }
     }
+  }
+
+  private void subtract(Live<Cell> cell) {
+    digest -= cell.sum();
+    weight -= cell.weight();
   }
 
   private static boolean lowersValue(Cell reset, Slot slot) {

@@ -1,8 +1,6 @@
 package io.miso.crdt;
 
 import java.util.Collection;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -77,14 +75,12 @@ abstract sealed class WritesCrdt<S extends WritesCrdt<S, W>, W extends Write<W>>
    * twice. The cost is about proportional to the number of such values.
    */
   public final void forEachChanged(S before, Consumer<Value> action) {
-    store().forEachChanged(before.store(), action);
+    store().forEachChangedKey(before.store(), action);
   }
 
   /** Returns an unmodifiable copy of the live dots and their payloads, in dot order. */
   public final Map<Dot, W> liveDots() {
-    Map<Dot, W> live = new LinkedHashMap<>();
-    forEachLive(live::put);
-    return Collections.unmodifiableMap(live);
+    return store().toMap();
   }
 
   static void requireNotNull(Value value) {

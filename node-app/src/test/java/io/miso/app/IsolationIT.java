@@ -87,7 +87,16 @@ final class IsolationIT {
               .isPositive();
         }
       }
+      // The collections above move to disk as they grow. A map stays in the heap.
+      int writer = random.nextInt(2);
+      try (Miso miso = daemons.get(writer).open("large")) {
+        fill(map(miso), 1_000, 100_000).ifPresent(refusals::add);
+      }
       assertSmallFunctionWorks(ROUNDS);
+      try (Miso miso = crashAndRestart(cluster, writer).open("large")) {
+        assertThat(map(miso).size().getAsLong()).isPositive();
+      }
+      assertSmallFunctionWorks(ROUNDS + 1);
       assertThat(refusals).isNotEmpty().allMatch(message -> message.contains("heap"));
     }
   }
@@ -125,6 +134,12 @@ final class IsolationIT {
       case 2 -> new Filled(set::addAsync, set::size);
       default -> new Filled(member -> sorted.putAsync(member, member.hashCode()), sorted::size);
     };
+  }
+
+  private static Filled map(Miso miso) {
+    var map = miso.statefulObject().getORMap("map");
+    return new Filled(
+        value -> map.getLWWRegister(value.substring(0, 16)).assignAsync(value), map::size);
   }
 
   /** Adds random values until one is refused, and returns that message. */

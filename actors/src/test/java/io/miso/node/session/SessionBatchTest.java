@@ -10,6 +10,7 @@ import io.miso.grpc.session.v1.BatchOperation;
 import io.miso.grpc.session.v1.CrdtType;
 import io.miso.grpc.session.v1.Delivery;
 import io.miso.grpc.session.v1.Operation;
+import io.miso.grpc.session.v1.Push;
 import io.miso.grpc.session.v1.Refusal;
 import io.miso.grpc.session.v1.Refusal.Reason;
 import io.miso.grpc.session.v1.Request;
@@ -196,6 +197,25 @@ final class SessionBatchTest {
       assertThat(results.subList(0, 3)).allMatch(Result::hasValues);
       assertThat(results.get(3).getRefusal().getReason()).isEqualTo(Reason.TOO_LARGE);
       assertThat(results.get(4).getCount()).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void readThatExceedsALimit_doesNotClaimThatItsBatchWasRefused(TestInfo test) {
+    try (SessionClient client = new SessionClient(node)) {
+      client.greet(test.getDisplayName(), ByteString.EMPTY);
+      Operation push = Operation.newBuilder()
+          .setPush(Push.newBuilder().setElement(Value.newBuilder().setText("x".repeat(300_000))))
+          .build();
+      for (int i = 1; i <= 4; i++) {
+        batch(client, i, i - 1, on("list", CrdtType.LIST, push));
+      }
+
+      Response response = batch(client, 5, 4, counter("a", add(1)), register("list", read()));
+
+      assertThat(count(response)).isEqualTo(1);
+      assertThat(response.getBatch().getResults(1).getRefusal().getReason())
+          .isEqualTo(Reason.TOO_LARGE);
     }
   }
 

@@ -11,11 +11,11 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The CPU time and the context switches of the threads of some processes, from proc(5). */
-record ThreadUsage(Map<Path, Task> tasks) {
+public record ThreadUsage(Map<Path, Task> tasks) {
   /** One thread. Its name lacks its number within a pool. */
-  record Task(String name, long nanos, long switches) {}
+  public record Task(String name, long nanos, long switches) {}
 
-  static ThreadUsage of(List<Long> pids) throws IOException {
+  public static ThreadUsage of(List<Long> pids) throws IOException {
     Map<Path, Task> tasks = new HashMap<>();
     for (long pid : pids) {
       try (Stream<Path> threads = Files.list(Path.of("/proc/" + pid + "/task"))) {
@@ -57,7 +57,7 @@ record ThreadUsage(Map<Path, Task> tasks) {
     return tasks.values().stream().map(Task::name);
   }
 
-  double micros(Predicate<String> name) {
+  public double micros(Predicate<String> name) {
     return tasks.values().stream()
             .filter(task -> name.test(task.name()))
             .mapToLong(Task::nanos)

@@ -11,10 +11,10 @@ import java.util.List;
  *
  * @param residentBytes of the largest server
  */
-record Usage(long cpuMicros, long clientCpuMicros, long diskBytes, long residentBytes) {
+public record Usage(long cpuMicros, long clientCpuMicros, long diskBytes, long residentBytes) {
   private static final long MICROS_PER_TICK = 10_000;
 
-  static Usage of(List<Long> servers) throws IOException {
+  public static Usage of(List<Long> servers) throws IOException {
     long cpu = 0;
     long disk = 0;
     long resident = 0;

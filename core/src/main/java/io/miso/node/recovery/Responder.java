@@ -44,6 +44,8 @@ final class Responder {
   /** Keeps an answer within the smallest frame. */
   private static final long MAX_TOMBSTONE_BYTES = 32 * 1024;
 
+  private static final long MAX_TOMBSTONE_WEIGHT = 32 * MAX_TOMBSTONE_BYTES;
+
   static final int NODE_ID_BYTES = 16;
 
   private final RecoveryScope scope;
@@ -311,7 +313,10 @@ final class Responder {
       }
     }
     if (withholdsTombstone) {
-      result.setTombstone(StateCodec.encode(state));
+      // The resets of a large collection would not fit into the answer.
+      if (state.weight() <= MAX_TOMBSTONE_WEIGHT) {
+        result.setTombstone(StateCodec.encode(state));
+      }
     } else if (result.getMissingCount() > 0) {
       scope.engine().droppedTombstone(key).map(StateCodec::encode).ifPresent(result::setTombstone);
     }

@@ -1,7 +1,9 @@
 package io.miso.node.relay;
 
 import com.google.protobuf.MessageLite;
+import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
+import io.miso.crdt.DecodedSize;
 import io.miso.crdt.Value;
 import io.miso.grpc.replication.v1.CallAnswer;
 import io.miso.grpc.replication.v1.CallResult;
@@ -46,11 +48,19 @@ final class AnswerWriter implements ResultVisitor<CallResult.Builder> {
         ? ask.question()
         : step instanceof Step.Renew renew ? renew.question() : null;
     if (question != null && result instanceof StepResult.State read) {
-      answer.addResults(
-          OperationResult.of(type, read.state(), question).accept(this).setIsAnswer(true));
+      addAnswer(OperationResult.of(type, read.state(), question));
     } else {
       add(result);
     }
+  }
+
+  /** Returns true if a state leaves enough of the answer free for others, and for its encoding. */
+  boolean hasRoomFor(Crdt<?> state) {
+    return state.weight() <= maxBytes / 2 && DecodedSize.fits(state);
+  }
+
+  void addAnswer(OperationResult result) {
+    answer.addResults(result.accept(this).setIsAnswer(true));
   }
 
   void add(StepResult result) {

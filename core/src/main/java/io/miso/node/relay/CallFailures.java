@@ -1,5 +1,6 @@
 package io.miso.node.relay;
 
+import io.miso.crdt.TooLargeException;
 import io.miso.grpc.replication.v1.CallAnswer;
 import io.miso.grpc.replication.v1.CallAnswer.Failure;
 import io.miso.node.operation.BusyException;
@@ -55,7 +56,7 @@ final class CallFailures {
       return Failure.MISDIRECTED;
     } else if (cause instanceof UnavailableException) {
       return Failure.UNAVAILABLE;
-    } else if (cause instanceof LimitException) {
+    } else if (cause instanceof LimitException || cause instanceof TooLargeException) {
       return cause instanceof BusyException ? Failure.BUSY : Failure.LIMIT;
     } else if (cause instanceof NotAllowedException) {
       return Failure.NOT_ALLOWED;

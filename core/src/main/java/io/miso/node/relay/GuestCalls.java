@@ -1,5 +1,6 @@
 package io.miso.node.relay;
 
+import io.miso.crdt.TooLargeException;
 import io.miso.grpc.replication.v1.CallAnswer;
 import io.miso.grpc.replication.v1.CallMessage;
 import io.miso.grpc.replication.v1.RelayedCall;
@@ -117,7 +118,15 @@ final class GuestCalls {
         core, route, object, RemotePages.names(object, call), null, new Pages.Reader() {
           @Override
           public void page(Pages.Page page) {
-            send(number, encode(maxBytes, false, out -> RemotePages.encode(page, sent, out)));
+            send(
+                number,
+                encode(
+                    maxBytes,
+                    false,
+                    out -> RemotePages.encode(
+                        call.getAcceptsItems() ? RemotePages.shortened(page, out) : page,
+                        sent,
+                        out)));
           }
 
           @Override
@@ -137,7 +146,7 @@ final class GuestCalls {
     try {
       content.accept(out);
       return out.build();
-    } catch (LimitException e) {
+    } catch (LimitException | TooLargeException e) {
       return CallFailures.encode(
           hasWritten ? new UnsavedException("the change was applied, but " + e.getMessage()) : e);
     } catch (RuntimeException bug) {

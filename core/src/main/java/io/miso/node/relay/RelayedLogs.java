@@ -2,6 +2,7 @@ package io.miso.node.relay;
 
 import io.miso.crdt.AppendLog;
 import io.miso.crdt.Crdt;
+import io.miso.crdt.DecodedSize;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Watched;
 import io.miso.node.settings.ClientMemory;
@@ -29,7 +30,7 @@ final class RelayedLogs {
   @Nullable
   AppendLog deltaTo(Watched.Seen seen) {
     AppendLog before = logs.get(seen.key());
-    if (before == null || !(seen.state() instanceof AppendLog log)) {
+    if (before == null || !(seen.state() instanceof AppendLog log) || !DecodedSize.fits(log)) {
       return null;
     }
     AppendLog delta = log.changesSince(before);

@@ -107,7 +107,7 @@ final class RoutedWatch implements Watched {
     return new Pages.Reader() {
       @Override
       public void page(Pages.Page page) {
-        events.add(page);
+        events.add(page, source instanceof LocalPages);
         if (router.memory.isExceeded()) {
           end(
               core,

@@ -1,6 +1,8 @@
 package io.miso.node.relay;
 
 import io.miso.crdt.Crdt;
+import io.miso.crdt.PagedState;
+import io.miso.crdt.page.PageLimits;
 import io.miso.node.engine.watch.LargeMaps;
 import io.miso.node.engine.watch.LargeSets;
 import io.miso.node.operation.CrdtKey;
@@ -11,6 +13,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The events that a {@link RoutedWatch} has for its reader, and what the reader has been told. Thread-safe. */
@@ -47,9 +50,11 @@ final class WatchEventQueue {
     }
   }
 
+  private record Queued(Watched.Seen seen, long bytes) {}
+
   private final ClientMemory.Account memory;
   private final Map<CrdtKey, Reported> reported = new LinkedHashMap<>();
-  private final Deque<Watched.Seen> events = new ArrayDeque<>();
+  private final Deque<Queued> events = new ArrayDeque<>();
   private int source;
   private int completeSource = -1;
   private boolean isComplete;
@@ -64,24 +69,27 @@ final class WatchEventQueue {
     source++;
   }
 
-  synchronized void add(Pages.Page page) {
-    page.events().forEach(seen -> add(seen.key(), seen.state()));
+  /** @param isLocal true if the states are those of this node's engine */
+  synchronized void add(Pages.Page page, boolean isLocal) {
+    page.events().forEach(seen -> add(seen, weight(seen, isLocal)));
     if (page.isComplete() && completeSource != source) {
       completeSource = source;
       reported.entrySet().stream()
           .filter(entry -> entry.getValue().source != source)
           .map(Map.Entry::getKey)
           .toList()
-          .forEach(key -> add(key, null));
+          .forEach(key -> add(new Watched.Seen(key, null), 0));
     }
   }
 
-  private void add(CrdtKey key, @Nullable Crdt<?> state) {
+  private void add(Watched.Seen seen, long weight) {
+    CrdtKey key = seen.key();
+    Crdt<?> state = seen.state();
     Reported known = Objects.requireNonNullElseGet(reported.remove(key), Reported::new);
     charge(-known.bytes);
-    charge(weight(state));
+    charge(weight);
     if (state == null) {
-      events.add(new Watched.Seen(key, null));
+      events.add(new Queued(new Watched.Seen(key, null), weight));
       return;
     }
     if (known.versions != null && known.versions.latest.type() == state.type()) {
@@ -91,19 +99,21 @@ final class WatchEventQueue {
           LargeSets.isOne(state) || LargeMaps.isOne(state) ? new Versions(state) : null;
     }
     known.source = source;
-    known.bytes = KEY_BYTES + key.name().length() + (known.versions == null ? 0 : state.weight());
+    known.bytes = KEY_BYTES + key.name().length() + (known.versions == null ? 0 : weight);
     charge(known.bytes);
     reported.put(key, known);
-    events.add(
-        known.versions == null
-            ? new Watched.Seen(key, state)
-            : new Watched.Seen(key, state, known.versions::since));
+    Supplier<Watched.Since> since =
+        known.versions == null ? () -> new Watched.Since(null, state) : known.versions::since;
+    events.add(new Queued(new Watched.Seen(key, state, since, seen.page()), weight));
   }
 
   synchronized Watched.@Nullable Seen poll() {
-    Watched.Seen seen = events.poll();
-    charge(seen == null ? 0 : -weight(seen.state()));
-    return seen;
+    Queued next = events.poll();
+    if (next == null) {
+      return null;
+    }
+    charge(-next.bytes());
+    return next.seen();
   }
 
   synchronized boolean isComplete() {
@@ -118,8 +128,18 @@ final class WatchEventQueue {
     charge(-bytes);
   }
 
-  private static long weight(@Nullable Crdt<?> state) {
-    return state == null ? 0 : state.weight();
+  /** The pages of a local state count towards the engine's memory, if they are in the heap at all. */
+  private static long weight(Watched.Seen seen, boolean isLocal) {
+    if (seen.page() != null) {
+      return seen.page().items().stream()
+          .mapToLong(item -> item.element().weight() + item.id().length())
+          .sum();
+    }
+    Crdt<?> state = seen.state();
+    if (state == null) {
+      return 0;
+    }
+    return isLocal && PagedState.appliesTo(state) ? PageLimits.PAGED_WEIGHT : state.weight();
   }
 
   private void charge(long more) {

@@ -283,7 +283,7 @@ public final class Answers {
     Operation asked = asked(group.group, group.told);
     CrdtType type = Objects.requireNonNull(group.type);
     if (!room.takesParts()) {
-      return room.fitting(ResultCodec.encode(result, type, asked), 0);
+      return room.fitting(room.encode(ResultCodec.answer(result, type, asked)), 0);
     }
     Question question = StepCodec.question(asked);
     boolean isOfAll =

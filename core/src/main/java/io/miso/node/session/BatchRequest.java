@@ -9,6 +9,7 @@ import io.miso.grpc.session.v1.Refusal;
 import io.miso.grpc.session.v1.Response;
 import io.miso.grpc.session.v1.Result;
 import io.miso.node.codec.SyncCodec;
+import io.miso.node.engine.types.ComputedList;
 import io.miso.node.operation.BatchOutcome;
 import io.miso.node.operation.BatchStep;
 import io.miso.node.operation.CrdtKey;
@@ -104,8 +105,8 @@ final class BatchRequest {
     return new Reply(
         number,
         () -> response(
-            number, markApplied(room.fitting(results(outcome, false), besides)), delivered),
-        () -> response(number, results(outcome, true), delivered));
+            number, markApplied(room.fitting(results(outcome, false, room), besides)), delivered),
+        () -> response(number, results(outcome, true, room), delivered));
   }
 
   /** A pop was applied, even if its element does not fit into the frame. */
@@ -132,13 +133,13 @@ final class BatchRequest {
   }
 
   /**
-   * Encodes the results.
+   * Returns a view that encodes the results.
    *
    * @param small true to omit the values read, which are large and may be outdated when resent
    */
-  private List<Result> results(BatchOutcome outcome, boolean small) {
+  private List<Result> results(BatchOutcome outcome, boolean small, FrameRoom room) {
     return outcome instanceof BatchOutcome.Applied applied
-        ? applied(applied, small)
+        ? applied(applied, small, room)
         : refused((BatchOutcome.Refused) outcome);
   }
 
@@ -149,17 +150,23 @@ final class BatchRequest {
     return new CrdtKey(object, keys.checked(field + "name", operation.getName()), type);
   }
 
-  private List<Result> applied(BatchOutcome.Applied applied, boolean small) {
-    List<Result> results = new ArrayList<>(steps.size());
-    for (int i = 0; i < steps.size(); i++) {
+  private List<Result> applied(BatchOutcome.Applied applied, boolean small, FrameRoom room) {
+    return new ComputedList<>(steps.size(), i -> {
       StepResult result = applied.results().get(i);
-      results.add(
-          small && StepResult.isOfRead(result)
-              ? READ_AGAIN
-              : ResultCodec.encode(
-                  result, steps.get(i).key().type(), batch.getOperations(i).getOperation()));
-    }
-    return results;
+      return small && StepResult.isOfRead(result)
+          ? READ_AGAIN
+          : asApplied(room.encode(ResultCodec.answer(
+              result, steps.get(i).key().type(), batch.getOperations(i).getOperation())));
+    });
+  }
+
+  /** A read can exceed a limit after its batch was applied. To a client, {@code LIMIT} would mean that the batch was refused. */
+  private static Result asApplied(Result result) {
+    return result.getRefusal().getReason() == Refusal.Reason.LIMIT
+        ? Result.newBuilder()
+            .setRefusal(result.getRefusal().toBuilder().setReason(Refusal.Reason.TOO_LARGE))
+            .build()
+        : result;
   }
 
   private List<Result> refused(BatchOutcome.Refused refused) {

@@ -1,14 +1,16 @@
 package io.miso.node.session;
 
 import io.miso.crdt.Crdt;
+import io.miso.crdt.TooLargeException;
+import io.miso.crdt.page.PageLimits;
 import io.miso.grpc.session.v1.Difference;
 import io.miso.node.operation.Watched.Since;
 import io.miso.node.session.frame.FrameRoom;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,10 +28,14 @@ abstract class Differences<N extends Comparable<? super N>> {
   /** With more pending changes than this, the whole contents are sent again. */
   private static final int MOST_CHANGED = 20_000;
 
+  /** The same for their weight. */
+  private static final long MAX_CHANGED_WEIGHT = PageLimits.DECODED_BYTES / 8;
+
   /** The encoding overhead of an element or field. */
   static final int ITEM_BYTES = 6;
 
   private final NavigableSet<N> changed = new TreeSet<>();
+  private long changedWeight;
   private boolean isBegun;
 
   /** True once the ordered scan is complete. */
@@ -42,8 +48,10 @@ abstract class Differences<N extends Comparable<? super N>> {
 
   private int bytes;
 
-  /** Returns the items that may differ between two states. */
-  abstract Collection<N> between(Crdt<?> before, Crdt<?> after);
+  /** Visits the items that may differ between two states. */
+  abstract void forEachChanged(Crdt<?> before, Crdt<?> after, Consumer<N> action);
+
+  abstract long weight(N item);
 
   /** Returns all items in order, possibly including some that are invisible to readers. */
   abstract List<N> ordered(Crdt<?> state);
@@ -71,14 +79,12 @@ abstract class Differences<N extends Comparable<? super N>> {
     Difference.Builder told = Difference.newBuilder();
     Crdt<?> before = now.before();
     bytes = 0;
-    if (isBegun && before != null) {
-      between(before, now.state()).stream().filter(this::isTold).forEach(changed::add);
-    }
-    if (!isBegun || before == null || changed.size() > MOST_CHANGED) {
+    if (!isBegun || before == null || !collectChanges(before, now.state())) {
       begin();
       told.setBeginning(true);
     }
     while (!changed.isEmpty() && add(told, now.state(), changed.first())) {
+      changedWeight -= weight(changed.first());
       changed.pollFirst();
     }
     if (changed.isEmpty() && !isAllTold) {
@@ -86,6 +92,25 @@ abstract class Differences<N extends Comparable<? super N>> {
       isAllTold = rest == null;
     }
     return told.build();
+  }
+
+  /** Adds to the pending changes. Returns false as soon as there are too many. */
+  private boolean collectChanges(Crdt<?> before, Crdt<?> after) {
+    try {
+      forEachChanged(before, after, this::addChange);
+      return true;
+    } catch (TooLargeException e) {
+      return false;
+    }
+  }
+
+  private void addChange(N item) {
+    if (isTold(item) && changed.add(item)) {
+      changedWeight += weight(item);
+      if (changed.size() > MOST_CHANGED || changedWeight > MAX_CHANGED_WEIGHT) {
+        throw new TooLargeException();
+      }
+    }
   }
 
   /** Returns true if there is more to send for the last state examined. */
@@ -98,6 +123,7 @@ abstract class Differences<N extends Comparable<? super N>> {
     isAllTold = false;
     rest = null;
     changed.clear();
+    changedWeight = 0;
   }
 
   /** Makes the next part start from the beginning, because the client has lost the earlier ones. */

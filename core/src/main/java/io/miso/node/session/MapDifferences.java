@@ -9,8 +9,8 @@ import io.miso.node.engine.watch.LargeMaps;
 import io.miso.node.session.frame.FrameRoom;
 import io.miso.node.session.frame.ResultCodec;
 import io.miso.node.session.frame.Tellings.Telling;
-import java.util.Collection;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,8 +31,13 @@ final class MapDifferences extends Differences<Field> {
   private @Nullable Begun begun;
 
   @Override
-  Collection<Field> between(Crdt<?> before, Crdt<?> after) {
-    return LargeMaps.difference(before, after);
+  void forEachChanged(Crdt<?> before, Crdt<?> after, Consumer<Field> action) {
+    LargeMaps.forEachChanged(before, after, action);
+  }
+
+  @Override
+  long weight(Field item) {
+    return item.key().weight();
   }
 
   @Override

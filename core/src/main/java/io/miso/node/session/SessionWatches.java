@@ -298,25 +298,24 @@ final class SessionWatches {
     CrdtType type = seen.key().type();
     Crdt<?> state = seen.state();
     if (type == CrdtType.LOG && room.takesParts() && room.keepsEntries()) {
-      return newEntries(from.sent, change, state);
+      return newEntries(from.sent, change, seen);
     }
     if (state != null && room.takesParts()) {
-      return begin(from, change, type, state);
+      return begin(from, change, seen, state);
     }
     int besides = change.getSerializedSize() + FrameRoom.FRAMING_BYTES;
     return change.toBuilder()
-        .setValue(room.fitting(value(type, state), besides))
+        .setValue(room.fitting(state == null ? DONE : room.encode(seen.value()), besides))
         .build();
   }
 
-  private static Change newEntries(SentEntries sent, Change change, @Nullable Crdt<?> log) {
+  private static Change newEntries(SentEntries sent, Change change, Seen seen) {
     Change.Builder news = change.toBuilder();
-    if (log == null) {
+    if (seen.state() == null) {
       sent.forget(change.getName());
       return news.setValue(DONE).build();
     }
-    SentEntries.News next = sent.next(
-        change.getName(), (OperationResult.Items) OperationResult.of(CrdtType.LOG, log, WHOLE));
+    SentEntries.News next = sent.next(change.getName(), (OperationResult.Items) seen.value());
     next.known()
         .forEach(run ->
             news.addKnownBuilder().setStart(run.start()).setAt(run.at()).setCount(run.count()));
@@ -360,7 +359,8 @@ final class SessionWatches {
         || (room.takesMapDifferences() && LargeMaps.isOne(state));
   }
 
-  private @Nullable Change begin(Open from, Change change, CrdtType type, Crdt<?> state) {
+  private @Nullable Change begin(Open from, Change change, Seen seen, Crdt<?> state) {
+    CrdtType type = seen.key().type();
     from.begun = change;
     if (Tellings.isLong(type, state, WHOLE.path())) {
       tellings.read(type, state, WHOLE, telling -> {
@@ -369,7 +369,7 @@ final class SessionWatches {
       });
       return null;
     }
-    Telling telling = new Telling(OperationResult.of(type, state, WHOLE));
+    Telling telling = new Telling(seen.value());
     from.telling = telling;
     return part(from, change, telling);
   }
@@ -382,10 +382,6 @@ final class SessionWatches {
       from.telling = null;
     }
     return change.toBuilder().setValue(value).setUnfinished(!isOver).build();
-  }
-
-  private static Result value(CrdtType type, @Nullable Crdt<?> state) {
-    return state == null ? DONE : ResultCodec.encode(OperationResult.of(type, state, WHOLE));
   }
 
   private WatchedNames names(Watch watch) {

@@ -5,15 +5,20 @@ import io.miso.crdt.Value;
 import io.miso.grpc.session.v1.Difference;
 import io.miso.node.engine.watch.LargeSets;
 import io.miso.node.session.frame.Values;
-import java.util.Collection;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** The differences of a large set. */
 final class SetDifferences extends Differences<Value> {
 
   @Override
-  Collection<Value> between(Crdt<?> before, Crdt<?> after) {
-    return LargeSets.difference(before, after).keySet();
+  void forEachChanged(Crdt<?> before, Crdt<?> after, Consumer<Value> action) {
+    LargeSets.forEachChanged(before, after, action);
+  }
+
+  @Override
+  long weight(Value item) {
+    return item.weight();
   }
 
   @Override

@@ -1,10 +1,12 @@
 package io.miso.node.storage;
 
 import io.miso.crdt.Crdt;
+import io.miso.crdt.PagedState;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.storage.checkpoint.Checkpoint;
 import io.miso.node.storage.checkpoint.Checkpoints;
 import io.miso.node.storage.format.Keys;
+import io.miso.node.storage.format.ReplicaCodec;
 import io.miso.node.storage.format.Scans;
 import io.miso.node.storage.store.KeyRange;
 import java.io.IOException;
@@ -60,10 +62,17 @@ final class CheckpointedStates implements Iterator<Map.Entry<CrdtKey, Crdt<?>>> 
     for (Map.Entry<byte[], byte[]> name : names.entries()) {
       for (Checkpoint each : Checkpoint.decode(Keys.nameOf(name.getKey()), name.getValue())) {
         if (!each.isDamaged()) {
-          found.add(Map.entry(each.key(), checkpoints.load(each).state()));
+          found.add(Map.entry(each.key(), inHeap(checkpoints.load(each).state())));
         }
       }
     }
     return new Page(found, names.rest());
+  }
+
+  /** A state outlives the pages of its life. It fits into the heap, because the release that wrote it had no pages. */
+  private static Crdt<?> inHeap(Crdt<?> state) throws IOException {
+    return PagedState.appliesTo(state)
+        ? ReplicaCodec.decodePart(ReplicaCodec.encodePart(state), state.type())
+        : state;
   }
 }

@@ -1,5 +1,7 @@
 package io.miso.node.storage;
 
+import io.miso.crdt.PagedState;
+import io.miso.crdt.page.PageWriter;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.StoredReplicas;
@@ -7,18 +9,21 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.storage.checkpoint.Checkpoint;
 import io.miso.node.storage.checkpoint.CheckpointBatch;
 import io.miso.node.storage.checkpoint.DirtyReplicas;
+import io.miso.node.storage.journal.Journal;
+import io.miso.node.storage.pages.StoredPages;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Chooses the replicas of one life that are checkpointed next: those that the engine wants to evict,
- * and those that keep the journal from being shortened. It works in small steps, so that commits
+ * Chooses the replicas of one life that are checkpointed next: those that the engine wants to evict, those with many unsaved pages, and those that keep the journal from being shortened. It works in small steps, so that commits
  * need not wait long. Only {@link #request} is thread-safe.
  */
 final class Checkpointer {
@@ -27,13 +32,25 @@ final class Checkpointer {
 
   private record Request(Iterator<? extends CrdtHandle> replicas, Runnable done) {}
 
+  /**
+   * A version whose pages are written over several steps, while the replica keeps changing.
+   *
+   * @param nextEntry the first journal entry that the version lacks
+   */
+  private record Unfinished(
+      Published version, long number, long nextEntry, StoredPages pages, PageWriter writer) {}
+
+  final UnsavedPages unsavedPages = new UnsavedPages();
+  private final Map<CrdtHandle, Unfinished> unfinished = new LinkedHashMap<>();
+  private final Journal journal;
   private final LifeStorage life;
   private final DirtyReplicas dirty;
 
   private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
   private final List<Runnable> completed = new ArrayList<>();
 
-  Checkpointer(LifeStorage life, DirtyReplicas dirty) {
+  Checkpointer(LifeStorage life, DirtyReplicas dirty, Journal journal) {
+    this.journal = journal;
     this.life = life;
     this.dirty = dirty;
   }
@@ -43,8 +60,18 @@ final class Checkpointer {
     requests.add(new Request(List.copyOf(replicas).iterator(), done));
   }
 
+  /** Returns true if checkpoints are due, however short the journal is. */
   boolean hasRequests() {
-    return !requests.isEmpty();
+    return !requests.isEmpty() || !unfinished.isEmpty() || unsavedPages.needCheckpoint();
+  }
+
+  /** Forgets a replica whose checkpoint a commit has removed or replaced. */
+  void cancel(CrdtHandle replica) {
+    unsavedPages.remove(replica);
+    Unfinished abandoned = unfinished.isEmpty() ? null : unfinished.remove(replica);
+    if (abandoned != null) {
+      abandoned.pages.sweepIfNeeded();
+    }
   }
 
   /**
@@ -58,9 +85,19 @@ final class Checkpointer {
     Step step = new Step();
     takeRequested(step, neededBefore > 0 ? MAX_REPLICAS_PER_STEP / 2 : MAX_REPLICAS_PER_STEP);
     boolean anyDue = neededBefore > 0 && takeDue(step, neededBefore);
+    if (!unfinished.isEmpty()) {
+      step.add(unfinished.keySet().iterator().next());
+    } else if (unsavedPages.needCheckpoint()) {
+      step.add(unsavedPages.largest());
+    }
     CheckpointBatch batch = new CheckpointBatch(life.checkpoints, write.batch);
     for (CrdtHandle replica : step.replicas) {
-      stage(replica, batch, write);
+      if (replica.durable().isPaged()) {
+        writePages(replica, batch, write);
+      } else {
+        cancel(replica);
+        stage(replica, batch, write);
+      }
     }
     life.finish(batch, write);
     return anyDue;
@@ -105,6 +142,52 @@ final class Checkpointer {
     });
   }
 
+  /** Writes the next pages of a replica, and stages its checkpoint after the last ones. */
+  private void writePages(CrdtHandle replica, CheckpointBatch batch, PendingWrite write)
+      throws IOException {
+    Unfinished save = unfinished.get(replica);
+    if (save == null) {
+      StoredPages pages = life.checkpoints.pages.of(replica.key());
+      Published version = replica.durable();
+      save = new Unfinished(
+          version,
+          replica.number(),
+          journal.next(),
+          pages,
+          pages.writer(PagedState.of(version.transientState())));
+      unfinished.put(replica, save);
+    }
+    boolean continues = false;
+    try {
+      continues = !save.writer.step();
+    } finally {
+      if (!continues) {
+        unfinished.remove(replica);
+      }
+    }
+    if (continues) {
+      return;
+    }
+    if (save.version.version() == replica.durable().version()) {
+      stage(replica, batch, write);
+    } else {
+      stageOutdated(replica, save, batch, write);
+    }
+  }
+
+  private void stageOutdated(
+      CrdtHandle replica, Unfinished save, CheckpointBatch batch, PendingWrite write)
+      throws IOException {
+    replica.beginCheckpoint();
+    batch.put(
+        replica.key(), save.version, life.sessionsOf(replica, save.version), null, save.number);
+    write.whenWritten(() -> {
+      dirty.checkpointedUpTo(
+          replica, save.nextEntry, replica.durable().weight() - save.version.weight());
+      unsavedPages.update(replica, replica.durable());
+    });
+  }
+
   private void stage(CrdtHandle replica, CheckpointBatch batch, PendingWrite write)
       throws IOException {
     CrdtKey key = replica.key();
@@ -118,6 +201,7 @@ final class Checkpointer {
     long dueMs = written.entry().dueMs();
     write.whenWritten(() -> {
       dirty.remove(replica);
+      unsavedPages.remove(replica);
 
       replica.checkpointed(isIndexed, isPlain, dueMs, life.index.repairEpoch());
     });

@@ -2,6 +2,7 @@ package io.miso.node.storage;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.miso.crdt.Crdt;
+import io.miso.crdt.PagedState;
 import io.miso.grpc.replication.v1.FeedItem;
 import io.miso.grpc.replication.v1.StoredTriggers;
 import io.miso.grpc.replication.v1.StoredVoter;
@@ -35,6 +36,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The storage of one life: the replicas of a node. Releases up to 0.4 began another life with each node id. The methods of {@link
@@ -49,6 +51,9 @@ final class LifeStorage implements Durability {
 
   /** A small part of a millisecond's timestamps. Its further writes then skip the clock's lock. */
   private static final int RESERVED_STAMPS = 1_024;
+
+  /** Followers get a heavier state that was purged as its difference. */
+  private static final long MAX_SHIPPED_STATE = 1 << 20;
 
   /** The replicas that change or leave in one commit. */
   private static final class Queued implements QueuedChange.Commit {
@@ -112,7 +117,8 @@ final class LifeStorage implements Durability {
     this.stamp = new AtomicLong(lastStamp);
     this.checkpoints = new Checkpoints(storage.store(), number);
     this.index = new CheckpointIndex(storage, this, checkpoints);
-    this.checkpointer = new Checkpointer(this, dirty);
+    this.checkpointer = new Checkpointer(this, dirty, journal);
+    checkpoints.pages.onDamage(storage::checkpointSoon);
     this.ordered = new OrderedCommits(storage.incarnation(), storage::commitSoon);
   }
 
@@ -172,6 +178,11 @@ final class LifeStorage implements Durability {
   @Override
   public long unsavedBytes() {
     return queuedBytes.get() + takenBytes;
+  }
+
+  @Override
+  public boolean hasTooManyUnsavedPages() {
+    return checkpointer.unsavedPages.areOverdue();
   }
 
   @Override
@@ -328,7 +339,10 @@ final class LifeStorage implements Durability {
   }
 
   FunctionSizes sizes() {
-    return new FunctionSizes(checkpoints.store, checkpoints.keys, dirty::growthOf);
+    return new FunctionSizes(
+        checkpoints.store,
+        checkpoints.keys,
+        function -> dirty.growthOf(function) - checkpoints.pages.garbageBytes(function));
   }
 
   /** See {@link DirtyReplicas#checkpointBytes}. */
@@ -364,13 +378,20 @@ final class LifeStorage implements Durability {
 
     ordered.beginStaging();
     // Removals come first, because a new replica may have the same key.
-    stageRemovals(entry, write);
+    CheckpointBatch changed = stageRemovals(entry, write);
     for (QueuedChange change : taken.changed) {
-      if (isRecorded(change)) {
+      if (isRecorded(change) && change.needsCheckpoint()) {
+        changed = changed == null ? new CheckpointBatch(checkpoints, write.batch) : changed;
+        stageCheckpoint(change, changed);
+        entry.addCheckpoint(number, change.key());
+      } else if (isRecorded(change)) {
         stageChange(change, entry);
       } else if (hasExpired(change)) {
         entry.keep();
       }
+    }
+    if (changed != null) {
+      finish(changed, write);
     }
     long position = journal.next();
     write.whenWritten(() -> committed(position));
@@ -395,9 +416,36 @@ final class LifeStorage implements Durability {
     }
   }
 
-  private void stageRemovals(JournalEntry entry, PendingWrite write) throws IOException {
+  /** A checkpoint at the commit's position takes the place of a record. */
+  private void stageCheckpoint(QueuedChange change, CheckpointBatch changed) throws IOException {
+    change.replica().beginCheckpoint();
+    changed.put(
+        change.key(),
+        change.latest(),
+        sessionsOf(change.replica(), change.latest()),
+        null,
+        journal.next());
+    JournalEntry shipped = ordered.recordsFor(change.key());
+    if (shipped != null) {
+      Crdt<?> state = change.latest().transientState();
+      // A follower that gets a purge as a delta keeps a tombstone, until it purges that as a
+      // primary.
+      boolean isWhole = state.weight() <= MAX_SHIPPED_STATE;
+      shipped.addForPeers(
+          change.key(),
+          Encodable.of(
+              isWhole
+                  ? state
+                  : PagedState.changes(change.replica().durable().transientState(), state)),
+          isWhole);
+    }
+  }
+
+  /** Returns the unfinished changes to checkpoints, or null if there are none. */
+  private @Nullable CheckpointBatch stageRemovals(JournalEntry entry, PendingWrite write)
+      throws IOException {
     if (taken.dropped.isEmpty() && taken.discarded.isEmpty()) {
-      return;
+      return null;
     }
     CheckpointBatch removals = new CheckpointBatch(checkpoints, write.batch);
     for (CrdtHandle replica : taken.dropped) {
@@ -415,7 +463,7 @@ final class LifeStorage implements Durability {
       stageRemoval(key, entry);
       removals.remove(key);
     }
-    finish(removals, write);
+    return removals;
   }
 
   private void stageRemoval(CrdtKey key, JournalEntry entry) {
@@ -450,6 +498,7 @@ final class LifeStorage implements Durability {
 
   private void committed(long position) {
     for (CrdtHandle replica : taken.dropped) {
+      checkpointer.cancel(replica);
       if (dirty.contains(replica)) {
         dirty.remove(replica);
         if (replica.durable().weight() > QueuedChange.MAX_SMALL_WEIGHT) {
@@ -479,6 +528,12 @@ final class LifeStorage implements Durability {
   private void journaled(QueuedChange change, long position) {
     CrdtHandle replica = change.replica();
     Crdt<?> delta = change.delta();
+    if (change.needsCheckpoint()) {
+      checkpointer.cancel(replica);
+      dirty.remove(replica);
+      return;
+    }
+    checkpointer.unsavedPages.update(replica, change.latest());
     noteShrinking(change);
     // An expiry raises the number without a record.
     long lastEntry = change.wasLive() ? replica.number() : dirty.neededEntry(replica);
@@ -487,10 +542,12 @@ final class LifeStorage implements Durability {
     }
     if (delta == null) {
       dirty.journaledState(replica, position);
+    } else if (change.latest().isPaged()) {
+      dirty.journaledPagedDelta(replica, position);
     } else {
       dirty.journaledDelta(replica, position, delta, change.latest().weight());
     }
-    dirty.grew(replica, Math.toIntExact(change.latest().weight() - change.savedWeight()));
+    dirty.grew(replica, change.latest().weight() - change.savedWeight());
   }
 
   /** Has the space freed that a large state gives up. */

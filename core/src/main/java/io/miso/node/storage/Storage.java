@@ -18,6 +18,7 @@ import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.session.SessionsOnDisk;
 import io.miso.node.storage.format.Metadata;
 import io.miso.node.storage.journal.Journal;
+import io.miso.node.storage.pages.PageSweeper;
 import io.miso.node.storage.recovery.Recovery;
 import io.miso.node.storage.space.FunctionSizes;
 import io.miso.node.storage.store.DamageException;
@@ -145,6 +146,7 @@ public final class Storage implements AutoCloseable {
   private final List<Left> left = new ArrayList<>();
   private final StoredNode node;
   private final FunctionSizes sizes;
+  private final PageSweeper sweeper;
 
   /** Is its own lock. */
   private final StoreWriter writer;
@@ -262,6 +264,7 @@ public final class Storage implements AutoCloseable {
         before.getPositions());
     lives.add(life);
     this.sizes = life.sizes();
+    this.sweeper = new PageSweeper(life.checkpoints.pages);
     try {
       loadEarlierLives();
       var unused = read(() -> life.ordered.load(store(), before.getIncarnation()));
@@ -345,6 +348,13 @@ public final class Storage implements AutoCloseable {
 
   public FunctionSizes sizes() {
     return sizes;
+  }
+
+  /** Frees the space of unused pages. It takes as long as that needs, beside the commits. */
+  public void sweepPages(PageSweeper.Collector collector) {
+    synchronized (sweeper) {
+      sweeper.run(collector);
+    }
   }
 
   /** Sets the committer, and asks it for a first commit. */
@@ -714,8 +724,12 @@ public final class Storage implements AutoCloseable {
   /** Takes one short step that writes checkpoints or frees disk space. Returns true if another step may be due. */
   boolean maintain() throws IOException {
     boolean more = checkpoint(writer::maintain);
-    while (more && journal.isOverfull()) {
+    while (more && (journal.isOverfull() || present().checkpointer.unsavedPages.areOverfull())) {
       more = checkpoint(writer::maintain);
+    }
+    if (store() instanceof DiskStore && !closed && fault == null) {
+      // A node on a Disk may be simulated, and then has no thread for this.
+      sweepPages(garbageBytes -> false);
     }
     synchronized (writer) {
       return (!closed && backend.compaction().run()) || more;
@@ -772,6 +786,7 @@ public final class Storage implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
+    lives.forEach(life -> life.checkpoints.pages.close());
     store().close();
     backend.release().run();
   }

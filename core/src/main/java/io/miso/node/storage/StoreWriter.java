@@ -142,6 +142,10 @@ final class StoreWriter {
   boolean maintain() throws IOException {
     return repairing(() -> {
       for (LifeStorage life : lives) {
+        IOException lostPage = life.checkpoints.pages.damage();
+        if (lostPage != null) {
+          throw stop(lostPage.getMessage() + ". Start the node again to repair it");
+        }
         life.index.refillDamageExamples();
       }
       int dirty = dirtyReplicas();
@@ -294,9 +298,11 @@ final class StoreWriter {
     List<Repair> repairs =
         lives.stream().map(life -> new Repair(life.checkpoints, loss)).toList();
     if (loss.recentWrites() || !repairs.stream().allMatch(Repair::isLocal)) {
-      fatal = new IOException(
+      throw stop(
           "the data directory is damaged too widely to be repaired while the node runs; start the node again");
-      throw new UncheckedIOException(fatal);
+    }
+    if (lives.stream().anyMatch(life -> life.checkpoints.pages.isInUse(loss))) {
+      throw stop("a collection in use has damaged pages; start the node again to repair it");
     }
     finishWrite();
     for (Repair repair : repairs) {
@@ -316,5 +322,10 @@ final class StoreWriter {
     write(write);
     store.clearLoss();
     repairEpoch++;
+  }
+
+  private UncheckedIOException stop(String reason) {
+    fatal = new IOException(reason);
+    return new UncheckedIOException(fatal);
   }
 }

@@ -12,6 +12,7 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Watched;
 import io.miso.node.settings.ClientMemory;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -50,6 +51,36 @@ final class RelayedLogsTest {
     relay(log);
 
     assertThat(relay(append(log, SHOP, 1))).isGreaterThan(100_000);
+    assertThat(memory.bytes()).isZero();
+  }
+
+  @Test
+  void logThatExceedsAnAnswer_arrivesAsItsLastPage_untilItIsSmallAgain() {
+    AppendLog small = append(AppendLog.empty(), SHOP, 3);
+    relay(small);
+    AppendLog large = append(small, SHOP, 1_000);
+    Watched.Seen seen = new Watched.Seen(KEY, large);
+    AnswerWriter out = new AnswerWriter(0, 100_000);
+
+    RemotePages.encode(RemotePages.shortened(new Pages.Page(List.of(seen), true), out), sent, out);
+    Pages.Page page = RemotePages.decode(KEY.object(), out.build(), received);
+    received.keep(page);
+    WatchEventQueue queue = new WatchEventQueue(memory);
+    queue.add(page, false);
+
+    assertThat(Objects.requireNonNull(queue.poll()).value()).isEqualTo(seen.value());
+    relay(large.trim(SHOP, 1_000).state());
+  }
+
+  @Test
+  void watchOnThePrimary_isNotChargedForAllPages() {
+    AppendLog log = append(AppendLog.empty(), SHOP, 6_000);
+    WatchEventQueue queue = new WatchEventQueue(memory);
+
+    queue.add(new Pages.Page(List.of(new Watched.Seen(KEY, log)), true), true);
+
+    assertThat(memory.bytes()).isLessThan(log.weight());
+    queue.clear();
     assertThat(memory.bytes()).isZero();
   }
 

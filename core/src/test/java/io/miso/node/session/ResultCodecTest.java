@@ -29,9 +29,9 @@ final class ResultCodecTest {
 
     assertThat(all).hasExactlyElementsOfTypes(StepResult.class.getPermittedSubclasses());
     assertThat(all)
-        .filteredOn(
-            result -> ResultCodec.encode(result, CrdtType.GSET, Operation.getDefaultInstance())
-                .hasDone())
+        .filteredOn(result -> ResultCodec.encode(
+                ResultCodec.answer(result, CrdtType.GSET, Operation.getDefaultInstance()))
+            .hasDone())
         .containsExactly(StepResult.DONE);
   }
 

@@ -153,7 +153,7 @@ final class FormatTwoTest {
 
     assertThat(crashes).hasSizeGreaterThan(2);
     for (MemoryDisk crashed : crashes) {
-      assertThat(format(crashed)).isEqualTo(3);
+      assertThat(format(crashed)).isEqualTo(4);
       assertOpensWhole(crashed);
     }
   }
@@ -166,7 +166,7 @@ final class FormatTwoTest {
         .hasSize(4)
         .allSatisfy((key, state) -> assertThat(node.state(key)).isEqualTo(state));
     assertThat(from.notAsIndexed()).isEmpty();
-    assertThat(format(from)).isEqualTo(3);
+    assertThat(format(from)).isEqualTo(4);
     return node;
   }
 

@@ -197,13 +197,13 @@ final class MigrationTest {
     Batch batch = new Batch();
     new Metadata(
             Head.INITIAL,
-            NodeRecord.newBuilder().setFormat(4).build(),
+            NodeRecord.newBuilder().setFormat(5).build(),
             FunctionTable.getDefaultInstance())
         .write(null, batch);
     DiskStore.open(disk.mount()).write(batch);
 
     assertThatThrownBy(() -> new Storage(disk.mount(), true, TestNodes.id(1), 0))
-        .hasMessageContaining("newer release in format 4");
+        .hasMessageContaining("newer release in format 5");
   }
 
   private void assertHasAllStates(KeyValueStore store) throws IOException {

@@ -2,6 +2,7 @@ package io.miso.app.redisimport;
 
 import io.miso.app.connection.NodeConnection;
 import io.miso.app.export.RedisValue;
+import io.miso.app.export.SpooledRows;
 import io.miso.app.redisclient.Request;
 import io.miso.app.terminal.UserFailure;
 import io.miso.node.operation.ObjectKey;
@@ -11,7 +12,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +47,7 @@ public final class RedisValueReader implements Closeable {
    * Reads values. Keys that no longer exist are skipped.
    *
    * @param sketches those of the names that are HyperLogLogs, which the port shows as strings
+   * @param values must read the commands of a value before it returns
    * @param failures receives the name of each value that cannot be read exactly, and the rest of a sentence that says why
    */
   public void read(
@@ -73,7 +74,7 @@ public final class RedisValueReader implements Closeable {
     private final Set<String> sketches;
     private final Consumer<RedisValue> values;
     private final BiConsumer<String, String> failures;
-    private final Map<SourceKey, List<List<byte[]>>> unfinished = new HashMap<>();
+    private final Map<SourceKey, SpooledRows> unfinished = new HashMap<>();
 
     private Collector(
         Set<String> sketches, Consumer<RedisValue> values, BiConsumer<String, String> failures) {
@@ -92,7 +93,7 @@ public final class RedisValueReader implements Closeable {
       for (Request request : page) {
         key.isStarted = true;
         unfinished
-            .computeIfAbsent(key, absent -> new ArrayList<>())
+            .computeIfAbsent(key, absent -> new SpooledRows())
             .add(RedisValue.withoutKey(request.words()));
       }
     }
@@ -107,10 +108,14 @@ public final class RedisValueReader implements Closeable {
 
     @Override
     public void end(SourceKey key) {
-      List<List<byte[]>> commands = unfinished.remove(key);
-      if (commands == null || key.hasFailed) {
-        return;
+      try (SpooledRows commands = unfinished.remove(key)) {
+        if (commands != null && !key.hasFailed) {
+          deliver(key, commands);
+        }
       }
+    }
+
+    private void deliver(SourceKey key, List<List<byte[]>> commands) {
       String name = Key.of(key.name).name();
       // The key may have been replaced since it was listed.
       if (sketches.contains(name) && setsSketch(commands.get(0))) {

@@ -1,6 +1,7 @@
 package io.miso.app.transfer;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.miso.app.connection.ObjectNames;
@@ -14,6 +15,7 @@ import io.miso.grpc.node.v1.CollectionAddress;
 import io.miso.grpc.node.v1.CollectionServiceGrpc;
 import io.miso.grpc.node.v1.CollectionServiceGrpc.CollectionServiceBlockingStub;
 import io.miso.grpc.node.v1.MergeRegistersRequest;
+import io.miso.node.engine.types.ComputedList;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.TypeViews;
 import io.miso.sdk.CrdtEntry;
@@ -23,7 +25,11 @@ import io.miso.sdk.MisoException;
 import io.miso.sdk.StatefulObject;
 import io.miso.sdk.binding.CrdtKind;
 import io.miso.sdk.remote.session.ElementCodec;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,11 +55,16 @@ record CollectionAccess(ObjectNames names) {
 
   /** Reads a value in pages. Returns nothing if it no longer exists. */
   Optional<Reading> read(String name, CrdtKind kind) {
+    return read(name, kind, new ArrayList<>());
+  }
+
+  /** Like the method above. The result for a list or log is a view of {@code rows}, which must be empty at first. */
+  Optional<Reading> read(String name, CrdtKind kind, List<List<byte[]>> rows) {
     TypedPlace<String> place = new TypedPlace<>(names.object(), name, kind, name);
     try {
       // The time is read first, so that data which expires meanwhile does not look permanent.
       Optional<Instant> before = place.expiring().expiresAt();
-      Optional<Content> content = content(place);
+      Optional<Content> content = content(place, rows);
       Optional<Instant> after = place.expiring().expiresAt();
       Optional<Instant> time =
           after.isEmpty() && before.isPresent() && !exists(name) ? before : after;
@@ -70,15 +81,30 @@ record CollectionAccess(ObjectNames names) {
     return !names.find(Set.of(name)).isEmpty();
   }
 
-  private Optional<Content> content(TypedPlace<String> place) {
+  private Optional<Content> content(TypedPlace<String> place, List<List<byte[]>> rows) {
     return switch (place.kind().family()) {
       case SORTED_SET -> {
         Map<Element, Double> scores = new LinkedHashMap<>();
         place.sortedSet().scan().forEach(scored -> scores.put(scored.member(), scored.score()));
         yield scores.isEmpty() ? Optional.empty() : Optional.of(new Content.Scores(scores));
       }
-      case LIST -> ifAny(place.list().scan().stream().toList(), Content.Sequence::new);
-      case LOG -> ifAny(place.log(0).scan().stream().toList(), Content.Log::new);
+      case LIST -> {
+        place.list().scan().forEach(element -> rows.add(List.of(encode(element))));
+        yield ifAny(ComputedList.of(rows, row -> decode(row.get(0))), Content.Sequence::new);
+      }
+      case LOG -> {
+        place
+            .log(0)
+            .scan()
+            .forEach(entry -> rows.add(
+                List.of(entry.id().getBytes(StandardCharsets.UTF_8), encode(entry.element()))));
+        yield ifAny(
+            ComputedList.of(
+                rows,
+                row -> new LogEntry<>(
+                    new String(row.get(0), StandardCharsets.UTF_8), decode(row.get(1)))),
+            Content.Log::new);
+      }
       case HYPER_LOG_LOG -> {
         ByteString registers =
             ask(stub -> stub.getRegisters(address(place.key()))).getRegisters();
@@ -89,6 +115,21 @@ record CollectionAccess(ObjectNames names) {
       case COUNTER, FLAG, SET, REGISTER, MULTI_VALUE_REGISTER, MAP ->
         throw new IllegalArgumentException("not a collection: " + place.kind());
     };
+  }
+
+  private static byte[] encode(Element element) {
+    return ElementCodec.encode(element).toByteArray();
+  }
+
+  private static Element decode(byte[] bytes) {
+    CodedInputStream in = CodedInputStream.newInstance(bytes);
+    // The node has limited the nesting already.
+    in.setRecursionLimit(Integer.MAX_VALUE);
+    try {
+      return ElementCodec.decode(io.miso.grpc.session.v1.Value.parseFrom(in));
+    } catch (IOException e) {
+      throw new UncheckedIOException("a temporary file is damaged", e);
+    }
   }
 
   private static <T> Optional<Content> ifAny(List<T> items, Function<List<T>, Content> content) {

@@ -5,6 +5,7 @@ import io.miso.app.connection.ObjectNames;
 import io.miso.app.export.Content.ExportedCrdt;
 import io.miso.app.export.ExportWriter;
 import io.miso.app.export.RedisValue;
+import io.miso.app.export.SpooledRows;
 import io.miso.app.process.Stopwatch;
 import io.miso.app.redisimport.NodePort;
 import io.miso.app.terminal.FileError;
@@ -157,7 +158,9 @@ final class Exporter {
       if (CollectionAccess.isRedisValue(names.object(), entry)) {
         redis.add(entry);
       } else if (TypeViews.named(entry.type()).isPresent()) {
-        writeCollection(names, entry.name(), ValueLines.kind(entry.type()).orElseThrow());
+        try (SpooledRows rows = new SpooledRows()) {
+          writeCollection(names, entry.name(), ValueLines.kind(entry.type()).orElseThrow(), rows);
+        }
       } else {
         group.add(entry);
       }
@@ -179,10 +182,11 @@ final class Exporter {
     }
   }
 
-  private void writeCollection(ObjectNames names, String name, CrdtKind kind) throws IOException {
+  private void writeCollection(ObjectNames names, String name, CrdtKind kind, SpooledRows rows)
+      throws IOException {
     Optional<ObjectSnapshot.Reading> reading;
     try {
-      reading = new CollectionAccess(names).read(name, kind);
+      reading = new CollectionAccess(names).read(name, kind, rows);
     } catch (MisoException.Unavailable damaged) {
       if (!NodeConnection.answers(address)) {
         throw damaged;

@@ -84,6 +84,9 @@ final class ToolCommands {
       }
     }
     Crdt<?> value = call.db().find(call.key(2));
-    return value == null ? Reply.NULL : Reply.of(call.arg(2).length + HeapEstimate.of(value));
+    // Pages on disk count too: exports and other tools choose their page size by this number.
+    return value == null
+        ? Reply.NULL
+        : Reply.of(call.arg(2).length + Math.max(HeapEstimate.of(value), value.weight()));
   }
 }

@@ -1,5 +1,6 @@
 package io.miso.redis.command;
 
+import io.miso.crdt.DecodedSize;
 import io.miso.redis.resp.RedisException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -52,6 +53,7 @@ public final class Sampling {
    * @param elementAt is called once per distinct position, so repeated elements share their memory if it returns replies
    */
   public static <T> List<T> sample(long count, int size, IntFunction<T> elementAt) {
+    DecodedSize.requireCount((int) Math.min(Math.max(0, count), size));
     if (size == 0 || count >= size) {
       return IntStream.range(0, size).mapToObj(elementAt).toList();
     }

@@ -1,8 +1,10 @@
 package io.miso.redis.command;
 
 import io.miso.crdt.Crdt;
+import io.miso.crdt.DecodedSize;
 import io.miso.crdt.ScanPage;
 import io.miso.crdt.Value;
+import io.miso.crdt.page.PageLimits;
 import io.miso.redis.keyspace.Glob;
 import io.miso.redis.keyspace.RedisType;
 import io.miso.redis.keyspace.Values;
@@ -36,6 +38,8 @@ public record ScanOptions(
   public static final int SMALL_SIZE = 128;
 
   private static final int DEFAULT_COUNT = 10;
+
+  private static final long MAX_PAGE_BYTES = PageLimits.DECODED_BYTES / 4;
 
   /** A cursor omits these low bits of a position, so that clients can hold it in a double or a signed integer. */
   private static final int OMITTED_BITS = 12;
@@ -105,9 +109,22 @@ public record ScanOptions(
     }
   }
 
+  /** Returns true if a scan returns all of a collection at once. */
+  public static boolean isOnePage(Crdt<?> collection, int size) {
+    return size <= SMALL_SIZE && DecodedSize.fits(collection);
+  }
+
   /** Returns true if a key, field or member passes {@code MATCH}. */
   public boolean matches(byte[] name) {
     return pattern == null || pattern.matches(name);
+  }
+
+  /** Lowers the count, so that a page of a collection's average elements takes little of the heap. */
+  public ScanOptions limitedFor(Crdt<?> collection) {
+    long fitting =
+        MAX_PAGE_BYTES * collection.entryCount() / Math.max(1, DecodedSize.of(collection));
+    return new ScanOptions(
+        cursor, pattern, (int) Math.min(count, Math.max(1, fitting)), type, namesOnly);
   }
 
   /** Returns the page of a collection at the cursor. Its {@code next} is the client's next cursor. */
@@ -131,9 +148,11 @@ public record ScanOptions(
   public <T> Reply reply(
       ScanPage<T> page, Function<T, Value> name, @Nullable Function<T, Reply> value) {
     List<Reply> found = new ArrayList<>();
+    DecodedSize held = new DecodedSize();
     for (T element : page.elements()) {
       byte[] bytes = Values.bytes(name.apply(element));
       if (matches(bytes)) {
+        held.reserve(bytes.length);
         found.add(Reply.bulk(bytes));
         if (value != null && !namesOnly) {
           found.add(value.apply(element));

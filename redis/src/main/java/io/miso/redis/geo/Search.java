@@ -2,6 +2,7 @@ package io.miso.redis.geo;
 
 import static java.util.Objects.requireNonNull;
 
+import io.miso.crdt.DecodedSize;
 import io.miso.crdt.ScoredSet;
 import io.miso.crdt.ScoredSet.Scored;
 import io.miso.redis.command.Call;
@@ -41,10 +42,12 @@ final class Search {
     Point centre = requireNonNull(options.centre);
     Shape shape = requireNonNull(options.shape);
     List<Match> matches = new ArrayList<>();
+    DecodedSize held = new DecodedSize();
     for (GridCell cell : Neighbourhood.cells(centre, shape)) {
       for (Scored entry : membersIn(cell, options.set)) {
         Point point = GridCell.ofScore(entry.score()).centre();
         if (shape.contains(centre, point)) {
+          held.reserve(entry.member().weight());
           matches.add(new Match(entry, point, centre.distanceTo(point), shape.unit()));
           if (options.acceptsAny && matches.size() == options.count) {
             return matches;

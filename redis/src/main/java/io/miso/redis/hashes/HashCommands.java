@@ -6,7 +6,9 @@ import static io.miso.redis.command.Flag.FAST;
 import static io.miso.redis.command.KeySpec.FIRST;
 
 import io.miso.crdt.CountingMap.Entry;
+import io.miso.crdt.DecodedSize;
 import io.miso.crdt.Value;
+import io.miso.node.engine.types.ComputedList;
 import io.miso.redis.command.Call;
 import io.miso.redis.command.CommandTable;
 import io.miso.redis.command.EventClass;
@@ -16,6 +18,7 @@ import io.miso.redis.keyspace.Increments;
 import io.miso.redis.keyspace.Key;
 import io.miso.redis.keyspace.RedisType;
 import io.miso.redis.keyspace.Values;
+import io.miso.redis.resp.AlternatingReplies;
 import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
 import java.util.ArrayList;
@@ -162,18 +165,17 @@ public final class HashCommands {
   }
 
   private static Reply list(Call call, Function<Entry, Value> part) {
-    return new Reply.Array(
-        hash(call).entries().stream().map(part).map(Values::reply).toList());
+    // A view would keep the other halves of the entries in memory until a transaction ends.
+    List<Value> parts =
+        DecodedSize.copyOf(ComputedList.of(hash(call).entries(), part), Value::weight);
+    return new Reply.Array(ComputedList.of(parts, Values::reply));
   }
 
   private static Reply getAll(Call call) {
-    List<Entry> entries = hash(call).entries();
-    List<Reply> all = new ArrayList<>(2 * entries.size());
-    for (Entry entry : entries) {
-      all.add(Values.reply(entry.key()));
-      all.add(Values.reply(entry.value()));
-    }
-    return new Reply.Entries(all);
+    return new Reply.Entries(new AlternatingReplies<>(
+        hash(call).entries(),
+        entry -> Values.reply(entry.key()),
+        entry -> Values.reply(entry.value())));
   }
 
   private static Reply random(Call call) {

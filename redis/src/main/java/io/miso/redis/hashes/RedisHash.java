@@ -2,8 +2,10 @@ package io.miso.redis.hashes;
 
 import io.miso.crdt.CountingMap;
 import io.miso.crdt.CountingMap.Entry;
+import io.miso.crdt.DecodedSize;
 import io.miso.crdt.ScanPage;
 import io.miso.crdt.Value;
+import io.miso.node.engine.types.ComputedList;
 import io.miso.redis.command.ScanOptions;
 import io.miso.redis.keyspace.Database;
 import io.miso.redis.keyspace.Increments;
@@ -38,19 +40,24 @@ final class RedisHash implements HashValue {
 
   @Override
   public List<Entry> entries() {
-    return map.entries();
+    return DecodedSize.fits(map) ? map.entries() : new ComputedList<>(size(), map::entryAt);
   }
 
   @Override
   public IntFunction<Entry> positions() {
-    return map::entryAt;
+    DecodedSize held = new DecodedSize();
+    return index -> {
+      Entry entry = map.entryAt(index);
+      held.reserve(entry.key().weight() + entry.value().weight());
+      return entry;
+    };
   }
 
   @Override
   public ScanPage<Entry> scan(ScanOptions options) {
-    return size() <= ScanOptions.SMALL_SIZE
+    return ScanOptions.isOnePage(map, size())
         ? new ScanPage<>(entries(), 0)
-        : options.page(map::scan);
+        : options.limitedFor(map).page(map::scan);
   }
 
   @Override

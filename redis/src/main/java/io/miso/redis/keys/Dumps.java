@@ -4,6 +4,7 @@ import io.miso.crdt.AppendLog;
 import io.miso.crdt.CountingMap;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.ElementList;
+import io.miso.crdt.PagedState;
 import io.miso.crdt.ScoredSet;
 import io.miso.crdt.Value;
 import io.miso.redis.command.Call;
@@ -72,6 +73,7 @@ final class Dumps {
     if (state == null) {
       return Reply.NULL;
     }
+    PagedState.requireDecodable(state);
     WorkingMemory memory = call.workingMemory();
     return Reply.bulk(
         read(db, key, state, bytes -> memory.reserve(DUMP_COPIES, bytes)).encode());

@@ -5,6 +5,7 @@ import io.miso.crdt.CountingMap;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.ElementList;
 import io.miso.crdt.HyperLogLog;
+import io.miso.crdt.PagedState;
 import io.miso.crdt.ScoredSet;
 import io.miso.crdt.Value;
 import io.miso.redis.hashes.HashValue;
@@ -37,6 +38,8 @@ record Snapshot(int size, long expiryMs, BiConsumer<Database, Key> content) {
     if (state == null) {
       return null;
     }
+    // The delta of a copy has all elements.
+    PagedState.requireDecodable(state);
     long expiryMs = state.endMs();
     return switch (RedisType.of(state.type())) {
       case STRING -> new Snapshot(1, expiryMs, string(state));

@@ -4,10 +4,12 @@ import io.miso.crdt.Crdt;
 import io.miso.crdt.ElementList;
 import io.miso.crdt.ScoredSet;
 import io.miso.crdt.Value;
+import io.miso.node.engine.types.ComputedList;
 import io.miso.redis.command.Call;
 import io.miso.redis.command.CommandTable;
 import io.miso.redis.command.EventClass;
 import io.miso.redis.command.Flag;
+import io.miso.redis.command.IndexRange;
 import io.miso.redis.command.KeySpec;
 import io.miso.redis.keyspace.Database;
 import io.miso.redis.keyspace.Key;
@@ -23,7 +25,6 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** One execution of {@code SORT} or {@code SORT_RO}. */
@@ -145,7 +146,7 @@ final class Sort {
       return list.elements();
     }
     if (state instanceof ScoredSet set) {
-      return set.members().stream().map(ScoredSet.Scored::member).toList();
+      return ComputedList.of(set.members(), ScoredSet.Scored::member);
     }
     // A set has no order, but stored results and scripts must be deterministic.
     if (keepsOrder && (destination != null || call.isNested())) {
@@ -158,13 +159,12 @@ final class Sort {
   }
 
   private List<byte[]> slice(List<Value> source, int from, int until) {
-    return IntStream.range(from, until)
-        .mapToObj(index -> copy(source.get(isDescending ? source.size() - 1 - index : index)))
-        .toList();
+    return copies(new IndexRange(from, until)
+        .of(new IndexRange(0, source.size()).of(source, isDescending), false));
   }
 
   private List<byte[]> sorted(List<Value> source) {
-    List<byte[]> elements = source.stream().map(this::copy).toList();
+    List<byte[]> elements = copies(source);
     if (by != null) {
       db.prepare(by.keys(db, elements).toList());
     }
@@ -179,9 +179,13 @@ final class Sort {
         .toList();
   }
 
-  private byte[] copy(Value element) {
-    memory.reserve(1, element.weight());
-    return Values.bytes(element);
+  private List<byte[]> copies(List<Value> elements) {
+    List<byte[]> copies = new ArrayList<>();
+    for (Value element : elements) {
+      memory.reserve(1, element.weight());
+      copies.add(Values.bytes(element));
+    }
+    return copies;
   }
 
   private Item item(byte[] element) {

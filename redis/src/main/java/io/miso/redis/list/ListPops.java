@@ -1,5 +1,6 @@
 package io.miso.redis.list;
 
+import io.miso.crdt.DecodedSize;
 import io.miso.crdt.ElementList;
 import io.miso.crdt.Value;
 import io.miso.redis.command.Call;
@@ -88,6 +89,7 @@ final class ListPops {
   private static List<Value> take(Call call, Key key, boolean isLast, long count) {
     List<Value> elements = ListReads.elements(call, key);
     IndexRange range = IndexRange.atEnd(isLast, count, elements.size());
+    DecodedSize.requireCount(range.size());
     ListWrites.removeRange(call.db(), key, range);
     call.notifyRemoval(EventClass.LIST, isLast ? "rpop" : "lpop", key);
     call.poppedFromList(key, isLast, range.size());

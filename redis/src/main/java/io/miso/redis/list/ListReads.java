@@ -1,7 +1,9 @@
 package io.miso.redis.list;
 
+import io.miso.crdt.DecodedSize;
 import io.miso.crdt.ElementList;
 import io.miso.crdt.Value;
+import io.miso.node.engine.types.ComputedList;
 import io.miso.redis.command.Call;
 import io.miso.redis.command.IndexRange;
 import io.miso.redis.keyspace.Key;
@@ -21,7 +23,7 @@ final class ListReads {
   }
 
   static Reply array(List<Value> elements) {
-    return new Reply.Array(elements.stream().map(Values::reply).toList());
+    return new Reply.Array(ComputedList.of(elements, Values::reply));
   }
 
   static Reply length(Call call) {
@@ -96,6 +98,7 @@ final class ListReads {
       int index = rank < 0 ? size - 1 - step : step;
       if (Values.matches(elements.get(index), sought) && ++matches >= Math.abs(rank)) {
         found.add(index);
+        DecodedSize.requireCount(found.size());
       }
     }
     return found;

@@ -8,6 +8,9 @@ public final class ReplyWriter {
 
   private static final byte[] OK = bytes("+OK\r\n");
 
+  /** The size of a null in RESP3. */
+  private static final int MIN_REPLY_BYTES = 3;
+
   private final ByteQueue output;
   private int maxBytes;
   private boolean isResp3;
@@ -27,7 +30,13 @@ public final class ReplyWriter {
     int before = output.size();
     isResp3 = protocol == 3;
     isFull = false;
-    value(reply);
+    try {
+      value(reply);
+    } catch (RuntimeException e) {
+      // A reply can read stored pages on demand. The client must not get half of it.
+      output.truncate(before);
+      throw e;
+    }
     if (isFull || output.size() > maxBytes) {
       output.truncate(before);
       return false;
@@ -52,7 +61,7 @@ public final class ReplyWriter {
     } else if (reply instanceof Reply.Array array) {
       aggregate('*', array.elements());
     } else if (reply instanceof Reply.Several several) {
-      values(several.replies());
+      several.replies().stream().takeWhile(each -> hasRoom(0)).forEach(this::value);
     } else if (isResp3) {
       resp3(reply);
     } else {
@@ -114,6 +123,9 @@ public final class ReplyWriter {
   }
 
   private void values(List<? extends Reply> replies) {
+    if (!hasRoom((long) MIN_REPLY_BYTES * replies.size())) {
+      return;
+    }
     for (Reply reply : replies) {
       if (!hasRoom(0)) {
         return;
@@ -160,7 +172,7 @@ public final class ReplyWriter {
     output.add('\n');
   }
 
-  private boolean hasRoom(int count) {
+  private boolean hasRoom(long count) {
     isFull |= count > maxBytes - output.size();
     return !isFull;
   }

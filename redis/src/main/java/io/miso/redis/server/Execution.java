@@ -11,6 +11,7 @@ import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
@@ -294,10 +295,19 @@ final class Execution {
     }
     session.connection.holdFor(gate);
     session.connection.holdFor(writeGate);
-    session.reply(reply);
+    send(reply);
     if (hasWaited) {
       session.connection.askGates();
       session.connection.resume();
+    }
+  }
+
+  /** A reply can read stored pages on demand, which fails if one is damaged. */
+  private void send(Reply reply) {
+    try {
+      session.reply(reply);
+    } catch (RuntimeException e) {
+      session.reply(failure(new CompletionException(e)));
     }
   }
 

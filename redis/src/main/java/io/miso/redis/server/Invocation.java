@@ -1,5 +1,6 @@
 package io.miso.redis.server;
 
+import io.miso.crdt.TooLargeException;
 import io.miso.node.operation.ObjectKey;
 import io.miso.redis.command.Call;
 import io.miso.redis.command.Client;
@@ -103,6 +104,9 @@ final class Invocation implements Call {
       return reply;
     } catch (RedisException e) {
       return e.reply();
+    } catch (TooLargeException e) {
+      // The command may have written already.
+      throw DiscardedException.of(run.session.queue != null, String.valueOf(e.getMessage()));
     }
   }
 

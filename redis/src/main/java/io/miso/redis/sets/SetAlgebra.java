@@ -1,5 +1,6 @@
 package io.miso.redis.sets;
 
+import io.miso.crdt.DecodedSize;
 import io.miso.crdt.Value;
 import io.miso.redis.command.Call;
 import io.miso.redis.command.CommandTable;
@@ -61,8 +62,11 @@ final class SetAlgebra {
   }
 
   private static List<Value> compute(Call call, int firstKey, Operation operation) {
-    return SetValue.sortedIfSmallIntegerSet(
-        operation.apply(call.db(), call.keys(firstKey, call.size())).toList());
+    DecodedSize held = new DecodedSize();
+    return SetValue.sortedIfSmallIntegerSet(operation
+        .apply(call.db(), call.keys(firstKey, call.size()))
+        .map(held::hold)
+        .toList());
   }
 
   private static Reply store(Call call, Operation operation) {
@@ -119,14 +123,20 @@ final class SetAlgebra {
   private static Stream<Value> union(Database db, List<Key> keys) {
     // A client can choose members with equal hash codes, so this is no hash set.
     Set<Value> all = new TreeSet<>();
-    sets(db, keys).stream().flatMap(SetAlgebra::members).forEach(all::add);
+    DecodedSize held = new DecodedSize();
+    sets(db, keys).stream().flatMap(SetAlgebra::members).forEach(member -> {
+      if (all.add(member)) {
+        held.reserve(member.weight());
+      }
+    });
     return all.stream();
   }
 
   /** Visits the smaller side for each set, so the cost is about linear in the total size. */
   private static Stream<Value> difference(Database db, List<Key> keys) {
     Set<Value> rest = new TreeSet<>();
-    members(SetValue.of(db, keys.get(0))).forEach(rest::add);
+    DecodedSize held = new DecodedSize();
+    members(SetValue.of(db, keys.get(0))).map(held::hold).forEach(rest::add);
     for (SetValue other : sets(db, keys.subList(1, keys.size()))) {
       if (other.size() < rest.size()) {
         members(other).forEach(rest::remove);

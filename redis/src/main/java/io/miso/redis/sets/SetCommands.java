@@ -5,7 +5,9 @@ import static io.miso.redis.command.Flag.DENYOOM;
 import static io.miso.redis.command.Flag.FAST;
 import static io.miso.redis.command.KeySpec.FIRST;
 
+import io.miso.crdt.DecodedSize;
 import io.miso.crdt.Value;
+import io.miso.node.engine.types.ComputedList;
 import io.miso.redis.command.Call;
 import io.miso.redis.command.CommandTable;
 import io.miso.redis.command.EventClass;
@@ -17,7 +19,6 @@ import io.miso.redis.keyspace.RedisType;
 import io.miso.redis.keyspace.Values;
 import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
-import java.util.Collection;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -84,8 +85,8 @@ public final class SetCommands {
     return SetValue.of(call.db(), call.key(1));
   }
 
-  static Reply reply(Collection<Value> members) {
-    return new Reply.Members(members.stream().map(Values::reply).toList());
+  static Reply reply(List<Value> members) {
+    return new Reply.Members(ComputedList.of(members, Values::reply));
   }
 
   private static Reply containsEach(Call call) {
@@ -151,8 +152,9 @@ public final class SetCommands {
         ? 1
         : call.integer(2, 0, Long.MAX_VALUE, "ERR value is out of range, must be positive");
     SetValue set = set(call);
-    List<Value> chosen =
-        count >= set.size() ? set.members() : Sampling.sample(count, set.size(), set.positions());
+    List<Value> chosen = count >= set.size()
+        ? DecodedSize.copyOf(set.members(), Value::weight)
+        : Sampling.sample(count, set.size(), set.positions());
     chosen.forEach(set::removeStored);
     if (!chosen.isEmpty()) {
       notifyRemoval(call, "spop");

@@ -1,6 +1,7 @@
 package io.miso.redis.sets;
 
 import io.miso.crdt.Crdt;
+import io.miso.crdt.DecodedSize;
 import io.miso.crdt.GSet;
 import io.miso.crdt.ORSet;
 import io.miso.crdt.RWSet;
@@ -84,10 +85,10 @@ public final class SetValue {
     return state instanceof GSet set ? set.contains(element) : ((RWSet) state).contains(element);
   }
 
-  /** Returns the members as they are stored. As in Redis, a small set of integers is sorted, and another small set is in the order of addition. */
+  /** Returns a view of the members as they are stored. As in Redis, a small set of integers is sorted, and another small set is in the order of addition. */
   public List<Value> members() {
     return sortedIfSmallIntegerSet(
-        state instanceof ORSet set && size() <= ScanOptions.SMALL_SIZE
+        state instanceof ORSet set && ScanOptions.isOnePage(set, size())
             ? set.liveDots().values().stream().distinct().toList()
             : unordered());
   }
@@ -102,9 +103,9 @@ public final class SetValue {
 
   private List<Value> unordered() {
     if (state instanceof ORSet set) {
-      return set.elements();
+      return set.values();
     }
-    return state instanceof GSet set ? set.elements() : ((RWSet) state).elements();
+    return state instanceof GSet set ? set.values() : ((RWSet) state).values();
   }
 
   /** Returns true if Redis would store the set as a sorted array of integers. */
@@ -121,14 +122,16 @@ public final class SetValue {
     return Numbers.parseLong(Values.bytes(member));
   }
 
-  /** Returns the members by position, in any order. */
+  /** Returns the members by position, in any order. Each result counts towards a {@link DecodedSize}. */
   IntFunction<Value> positions() {
-    return state instanceof ORSet set ? set::elementAt : unordered()::get;
+    IntFunction<Value> members = state instanceof ORSet set ? set::elementAt : unordered()::get;
+    DecodedSize held = new DecodedSize();
+    return index -> held.hold(members.apply(index));
   }
 
   ScanPage<Value> scan(ScanOptions options) {
-    return state instanceof ORSet set && size() > ScanOptions.SMALL_SIZE && !isSmallIntegerSet()
-        ? options.page(set::scan)
+    return state instanceof ORSet set && !ScanOptions.isOnePage(set, size()) && !isSmallIntegerSet()
+        ? options.limitedFor(set).page(set::scan)
         : new ScanPage<>(members(), 0);
   }
 

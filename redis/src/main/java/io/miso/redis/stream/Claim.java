@@ -1,6 +1,7 @@
 package io.miso.redis.stream;
 
 import io.miso.crdt.AppendLog;
+import io.miso.crdt.DecodedSize;
 import io.miso.crdt.LogGroup;
 import io.miso.crdt.LogId;
 import io.miso.redis.command.Call;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One call of {@code XCLAIM} or {@code XAUTOCLAIM}. It collects its changes, and writes them at the end. */
@@ -32,7 +34,8 @@ final class Claim {
   private final long nowMs;
   private final long minIdleMs;
   private final Map<LogId, LogGroup.Pending> claimed = new LinkedHashMap<>();
-  private final List<AppendLog.Entry> entries = new ArrayList<>();
+  private final List<Supplier<Reply>> replies = new ArrayList<>();
+  private final DecodedSize held = new DecodedSize();
 
   /** The pending ids whose entries no longer exist. */
   private final Set<LogId> dropped = new LinkedHashSet<>();
@@ -171,7 +174,18 @@ final class Claim {
       long before = pending == null ? 1 : pending.deliveries();
       long after = deliveries >= 0 ? deliveries : before + (returnsIds ? 0 : 1);
       claimed.put(id, new LogGroup.Pending(id, consumer, deliveredMs, after));
-      entries.addAll(returnsIds ? StreamReplies.first(1, found) : found);
+      addReplies(id, found);
+    }
+  }
+
+  private void addReplies(LogId id, List<AppendLog.Entry> found) {
+    if (!returnsIds) {
+      for (AppendLog.Entry entry : found) {
+        held.reserve(entry.payload().weight());
+        replies.add(() -> StreamReplies.entry(entry));
+      }
+    } else if (!found.isEmpty()) {
+      replies.add(() -> StreamReplies.id(id));
     }
   }
 
@@ -196,8 +210,6 @@ final class Claim {
     }
     group.putPending(claimed.values());
     group.acknowledge(dropped);
-    return returnsIds
-        ? StreamReplies.each(entries, entry -> StreamReplies.id(entry.id()))
-        : StreamReplies.entries(entries);
+    return StreamReplies.each(replies, Supplier::get);
   }
 }

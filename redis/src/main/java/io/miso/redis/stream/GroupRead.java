@@ -1,6 +1,7 @@
 package io.miso.redis.stream;
 
 import io.miso.crdt.AppendLog;
+import io.miso.crdt.DecodedSize;
 import io.miso.crdt.LogGroup;
 import io.miso.crdt.LogId;
 import io.miso.redis.command.Call;
@@ -25,6 +26,7 @@ final class GroupRead {
   private final Polls polls;
   private final ReadOptions options;
   private final String consumer;
+  private final DecodedSize held = new DecodedSize();
 
   /** The maximum number of entries from each stream. */
   private final int count;
@@ -87,8 +89,12 @@ final class GroupRead {
   /** Delivers unread entries. Returns null if there are none. */
   private @Nullable Reply deliver(ConsumerGroup group) {
     LogGroup before = group.state();
-    List<AppendLog.Entry> entries =
-        before.unread(options.needsAck() ? Math.min(count, group.pendingCapacity()) : count);
+    List<AppendLog.Entry> entries = new ArrayList<>();
+    for (AppendLog.Entry entry :
+        before.unread(options.needsAck() ? Math.min(count, group.pendingCapacity()) : count)) {
+      held.reserve(entry.payload().weight());
+      entries.add(entry);
+    }
     if (entries.isEmpty()) {
       // A client that stays blocked has made no new request.
       if (!call.isUnblocking()) {
@@ -118,7 +124,10 @@ final class GroupRead {
     for (LogGroup.Pending each :
         StreamReplies.first(count, group.state().pendingOf(consumer, first, LogId.MAX))) {
       List<AppendLog.Entry> entries = log.entries(each.id(), each.id());
-      entries.forEach(entry -> replies.add(() -> StreamReplies.entry(entry)));
+      for (AppendLog.Entry entry : entries) {
+        held.reserve(entry.payload().weight());
+        replies.add(() -> StreamReplies.entry(entry));
+      }
       if (entries.isEmpty()) {
         replies.add(() -> Reply.array(StreamReplies.id(each.id()), Reply.NULL_ARRAY));
       } else {

@@ -6,6 +6,7 @@ import io.miso.redis.command.Call;
 import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** The command {@code XPENDING}. */
 final class PendingList {
@@ -40,11 +41,14 @@ final class PendingList {
         ? group.pendingOf(call.text(start + 3), first, last)
         : group.pending(first, last);
     long nowMs = call.db().nowMs();
-    List<LogGroup.Pending> selected = pending.stream()
-        .filter(each -> idleMs(each, nowMs) >= minIdleMs)
+    int[] selected = IntStream.range(0, pending.size())
+        .filter(index -> minIdleMs <= 0 || idleMs(pending.get(index), nowMs) >= minIdleMs)
         .limit(Math.max(0, count))
-        .toList();
-    return StreamReplies.each(selected, each -> details(each, idleMs(each, nowMs)));
+        .toArray();
+    return StreamReplies.generated(selected.length, index -> {
+      LogGroup.Pending each = pending.get(selected[index]);
+      return details(each, idleMs(each, nowMs));
+    });
   }
 
   /** Returns a pending entry with its idle time or its delivery time. */

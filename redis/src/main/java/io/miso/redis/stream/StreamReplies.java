@@ -3,14 +3,13 @@ package io.miso.redis.stream;
 import io.miso.crdt.AppendLog;
 import io.miso.crdt.ArrayValue;
 import io.miso.crdt.LogId;
+import io.miso.node.engine.types.ComputedList;
 import io.miso.redis.command.Call;
 import io.miso.redis.keyspace.Values;
 import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
-import java.util.AbstractList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 
@@ -44,17 +43,7 @@ final class StreamReplies {
 
   /** Like {@link #each}, for the elements at the indexes below a size. */
   static Reply generated(int size, IntFunction<Reply> element) {
-    return new Reply.Array(new AbstractList<Reply>() {
-      @Override
-      public Reply get(int index) {
-        return element.apply(Objects.checkIndex(index, size));
-      }
-
-      @Override
-      public int size() {
-        return size;
-      }
-    });
+    return new Reply.Array(new ComputedList<>(size, element));
   }
 
   /** Returns the first elements of a list; all of them if the count is 0. */

@@ -1,5 +1,6 @@
 package io.miso.redis.zset;
 
+import io.miso.crdt.DecodedSize;
 import io.miso.crdt.ScanPage;
 import io.miso.crdt.ScoredSet;
 import io.miso.crdt.ScoredSet.Scored;
@@ -65,8 +66,11 @@ final class MemberReads {
     long count = Sampling.count(call);
     boolean withScores = Sampling.hasOption(call, "withscores");
     List<Scored> members = SortedSets.at(call, 1).members();
-    List<Reply> chosen = Sampling.sample(
-            count, members.size(), index -> SortedSets.alternating(List.of(members.get(index))))
+    DecodedSize held = new DecodedSize();
+    List<Reply> chosen = Sampling.sample(count, members.size(), index -> {
+          Scored each = members.get(index);
+          return List.of(Values.reply(held.hold(each.member())), new Reply.Real(each.score()));
+        })
         .stream()
         .flatMap(pair -> pair.stream().limit(withScores ? 2 : 1))
         .toList();
@@ -76,9 +80,9 @@ final class MemberReads {
   static Reply scan(Call call) {
     ScanOptions options = ScanOptions.parse(call);
     ScoredSet set = SortedSets.at(call, 1);
-    ScanPage<Scored> page = set.size() <= ScanOptions.SMALL_SIZE
+    ScanPage<Scored> page = ScanOptions.isOnePage(set, set.size())
         ? new ScanPage<>(set.members(), 0)
-        : options.page(set::scan);
+        : options.limitedFor(set).page(set::scan);
     return options.reply(page, Scored::member, each -> Reply.text(Numbers.format(each.score())));
   }
 }

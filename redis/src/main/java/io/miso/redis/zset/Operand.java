@@ -4,6 +4,7 @@ import io.miso.crdt.Crdt;
 import io.miso.crdt.ScoredSet;
 import io.miso.crdt.ScoredSet.Scored;
 import io.miso.crdt.Value;
+import io.miso.node.engine.types.ComputedList;
 import io.miso.redis.keyspace.Database;
 import io.miso.redis.keyspace.Key;
 import io.miso.redis.keyspace.RedisType;
@@ -31,9 +32,7 @@ record Operand(
       SetValue set = SetValue.of(db, key);
       return new Operand(
           set.size(),
-          () -> set.members().stream()
-              .map(member -> new Scored(Values.normalized(member), 1))
-              .toList(),
+          () -> ComputedList.of(set.members(), member -> new Scored(Values.normalized(member), 1)),
           member -> set.contains(Values.bytes(member)) ? 1.0 : null,
           1);
     }

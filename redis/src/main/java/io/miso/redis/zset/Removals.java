@@ -1,5 +1,6 @@
 package io.miso.redis.zset;
 
+import io.miso.crdt.DecodedSize;
 import io.miso.crdt.ScoredSet;
 import io.miso.crdt.ScoredSet.Scored;
 import io.miso.crdt.Value;
@@ -73,7 +74,7 @@ final class Removals {
 
   private static List<Scored> take(Call call, Key key, boolean isMax, long count) {
     List<Scored> all = call.db().get(key, EMPTY).members();
-    List<Scored> members = IndexRange.atEnd(isMax, count, all.size()).of(all, isMax);
+    List<Scored> members = copyOf(IndexRange.atEnd(isMax, count, all.size()).of(all, isMax));
     removeAll(call, key, members, isMax ? "zpopmax" : "zpopmin");
     return members;
   }
@@ -86,12 +87,17 @@ final class Removals {
     if (members.size() == call.db().get(key, EMPTY).size()) {
       call.db().delete(key);
     } else {
-      members.forEach(each -> remove(call, key, each.member()));
+      // The delta grows with each member.
+      copyOf(members).forEach(each -> remove(call, key, each.member()));
     }
     call.notifyRemoval(EventClass.SORTED_SET, event, key);
   }
 
   private static ScoredSet remove(Call call, Key key, Value member) {
     return call.db().edit(key, EMPTY, (set, writer) -> set.remove(writer, member));
+  }
+
+  private static List<Scored> copyOf(List<Scored> members) {
+    return DecodedSize.copyOf(members, each -> each.member().weight());
   }
 }

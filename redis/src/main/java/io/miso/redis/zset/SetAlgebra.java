@@ -1,5 +1,6 @@
 package io.miso.redis.zset;
 
+import io.miso.crdt.DecodedSize;
 import io.miso.crdt.ScoredSet;
 import io.miso.crdt.ScoredSet.Scored;
 import io.miso.crdt.Value;
@@ -13,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.DoubleBinaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +39,7 @@ final class SetAlgebra {
   private final Call call;
   private final Operation operation;
   private final List<Operand> operands = new ArrayList<>();
+  private final DecodedSize held = new DecodedSize();
   private DoubleBinaryOperator aggregate = SetAlgebra::sum;
   private boolean withScores;
   private long limit;
@@ -76,7 +79,7 @@ final class SetAlgebra {
 
   static Reply countCommon(Call call) {
     return Reply.of(
-        new SetAlgebra(call, Operation.INTERSECTION, 1, true).result().size());
+        new SetAlgebra(call, Operation.INTERSECTION, 1, true).forEachCommon(each -> {}));
   }
 
   private void parseOptions(int start, boolean onlyCounts) {
@@ -140,8 +143,12 @@ final class SetAlgebra {
     Map<Value, Double> scores = new TreeMap<>();
     for (Operand operand : operands) {
       for (Scored each : operand.members().get()) {
+        int before = scores.size();
         scores.merge(
             each.member(), zeroIfNaN(each.score() * operand.weight()), aggregate::applyAsDouble);
+        if (scores.size() > before) {
+          held.reserve(each.member().weight());
+        }
       }
     }
     List<Scored> members = new ArrayList<>(scores.size());
@@ -151,16 +158,26 @@ final class SetAlgebra {
 
   private List<Scored> intersection() {
     List<Scored> members = new ArrayList<>();
+    forEachCommon(each -> {
+      held.reserve(each.member().weight());
+      members.add(each);
+    });
+    return members;
+  }
+
+  /** Visits the members that all operands have, up to the limit. Returns their number. */
+  private long forEachCommon(Consumer<Scored> visitor) {
+    long count = 0;
     for (Scored each : operands.get(0).members().get()) {
       Double score = scoreInAll(each);
       if (score != null) {
-        members.add(new Scored(each.member(), score));
-        if (members.size() == limit) {
+        visitor.accept(new Scored(each.member(), score));
+        if (++count == limit) {
           break;
         }
       }
     }
-    return members;
+    return count;
   }
 
   /** Returns the aggregated score of a member of the first operand, or null if another operand lacks the member. */
@@ -179,7 +196,7 @@ final class SetAlgebra {
 
   private List<Scored> difference() {
     Map<Value, Scored> rest = new TreeMap<>();
-    operands.get(0).members().get().forEach(each -> rest.put(each.member(), each));
+    operands.get(0).members().get().forEach(each -> rest.put(held.hold(each.member()), each));
     for (Operand other : operands.subList(1, operands.size())) {
       spend(Math.min(other.size(), rest.size()));
       if (other.size() < rest.size()) {

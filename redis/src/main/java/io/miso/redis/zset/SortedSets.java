@@ -1,16 +1,18 @@
 package io.miso.redis.zset;
 
+import io.miso.crdt.DecodedSize;
 import io.miso.crdt.ScoredSet;
 import io.miso.crdt.ScoredSet.Scored;
 import io.miso.crdt.Value;
+import io.miso.node.engine.types.ComputedList;
 import io.miso.node.engine.types.Edit;
 import io.miso.redis.command.Call;
 import io.miso.redis.command.EventClass;
 import io.miso.redis.keyspace.Database;
 import io.miso.redis.keyspace.Key;
 import io.miso.redis.keyspace.Values;
+import io.miso.redis.resp.AlternatingReplies;
 import io.miso.redis.resp.Reply;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Reads, stores and formats sorted sets for the sorted-set and geo commands. */
@@ -29,6 +31,7 @@ public final class SortedSets {
 
   /** Replaces the value of a key, whatever its type, raises the event, and returns the number of members. */
   public static Reply store(Call call, Key key, List<Scored> members, String event) {
+    DecodedSize.requireCount(members.size());
     boolean existed = call.db().delete(key);
     ScoredSet set = ScoredSet.empty();
     for (Scored each : members) {
@@ -50,17 +53,12 @@ public final class SortedSets {
   static Reply reply(List<Scored> members, boolean withScores) {
     return withScores
         ? new Reply.Pairs(alternating(members))
-        : new Reply.Array(
-            members.stream().map(each -> Values.reply(each.member())).toList());
+        : new Reply.Array(ComputedList.of(members, each -> Values.reply(each.member())));
   }
 
   /** Returns each member followed by its score. */
   static List<Reply> alternating(List<Scored> members) {
-    List<Reply> replies = new ArrayList<>(2 * members.size());
-    for (Scored each : members) {
-      replies.add(Values.reply(each.member()));
-      replies.add(new Reply.Real(each.score()));
-    }
-    return replies;
+    return new AlternatingReplies<>(
+        members, each -> Values.reply(each.member()), each -> new Reply.Real(each.score()));
   }
 }

@@ -1,8 +1,10 @@
 package io.miso.redis.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.miso.node.engine.types.ComputedList;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
@@ -58,5 +60,19 @@ final class ReplyWriterTest {
     assertThat(writer.write(new Reply.Array(Collections.nCopies(Integer.MAX_VALUE, Reply.ONE)), 2))
         .isFalse();
     assertThat(written()).isEqualTo("+OK|");
+  }
+
+  @Test
+  void arrayWithTooManyElements_readsNone_andOneThatFailsLeavesNoBytes() {
+    ByteQueue output = new ByteQueue();
+    ReplyWriter writer = new ReplyWriter(output, 1_000);
+    List<Reply> unreadable = new ComputedList<>(1_000, index -> {
+      throw new IllegalStateException("lost page");
+    });
+
+    assertThat(writer.write(new Reply.Array(unreadable), 2)).isFalse();
+    assertThatThrownBy(() -> writer.write(new Reply.Array(unreadable.subList(0, 1)), 2))
+        .hasMessage("lost page");
+    assertThat(output.size()).isZero();
   }
 }

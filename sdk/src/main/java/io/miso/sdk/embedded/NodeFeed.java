@@ -2,12 +2,13 @@ package io.miso.sdk.embedded;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
+import io.miso.crdt.DecodedSize;
 import io.miso.crdt.Field;
+import io.miso.crdt.Value;
 import io.miso.node.engine.watch.LargeMaps;
 import io.miso.node.engine.watch.LargeSets;
 import io.miso.node.operation.CrdtKey;
-import io.miso.node.operation.OperationResult;
-import io.miso.node.operation.Question;
+import io.miso.node.operation.TypeViews;
 import io.miso.node.operation.Watched;
 import io.miso.sdk.Element;
 import io.miso.sdk.MisoException;
@@ -19,6 +20,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The feed of a watch on an embedded node. It reads each state when the event is taken. */
@@ -83,9 +85,13 @@ final class NodeFeed implements Feed {
       followed.remove(key);
       return new Changed(crdt, null);
     }
-    return followed.contains(key) || LargeSets.isOne(state) || LargeMaps.isOne(state)
-        ? difference(key, crdt, seen.since().get())
-        : new Changed(crdt, Outcomes.value(OperationResult.of(key.type(), state, Question.WHOLE)));
+    boolean isLarge = followed.contains(key) || LargeSets.isOne(state) || LargeMaps.isOne(state);
+    // The reader's copy is in this heap too.
+    if (isLarge && !TypeViews.isCollection(key.type()) && DecodedSize.fits(state)) {
+      return difference(key, crdt, seen.since().get());
+    }
+    followed.remove(key);
+    return new Changed(crdt, Outcomes.value(seen.value()));
   }
 
   private Event difference(CrdtKey key, CrdtRef crdt, Watched.Since now) {
@@ -96,14 +102,18 @@ final class NodeFeed implements Feed {
       return new FieldsDiffer(crdt, isBeginning, changes(told, now.state()));
     }
     Map<Element, Boolean> changes = new LinkedHashMap<>();
-    LargeSets.difference(told, now.state())
-        .forEach((value, isIn) -> changes.put(Outcomes.element(value), isIn));
+    Set<Value> elements = new TreeSet<>();
+    LargeSets.forEachChanged(told, now.state(), elements::add);
+    elements.forEach(
+        value -> changes.put(Outcomes.element(value), LargeSets.contains(now.state(), value)));
     return new Differs(crdt, isBeginning, changes);
   }
 
   private static Map<Op.Field, @Nullable OpResult> changes(Crdt<?> before, Crdt<?> after) {
     Map<Op.Field, @Nullable OpResult> changes = new LinkedHashMap<>();
-    for (Field field : LargeMaps.difference(before, after)) {
+    Set<Field> fields = new TreeSet<>();
+    LargeMaps.forEachChanged(before, after, fields::add);
+    for (Field field : fields) {
       changes.put(
           Outcomes.field(field),
           LargeMaps.shows(after, field) ? Outcomes.value(LargeMaps.read(after, field)) : null);

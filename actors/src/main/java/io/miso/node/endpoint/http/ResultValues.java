@@ -5,6 +5,7 @@ import static io.miso.node.endpoint.http.JsonWriter.object;
 
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Value;
+import io.miso.node.engine.types.ComputedList;
 import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.OperationResult.Item;
 import io.miso.node.operation.Outcome;
@@ -73,7 +74,7 @@ final class ResultValues implements ResultVisitor<Object> {
 
   @Override
   public Object entries(List<OperationResult.Entry> entries) {
-    return entries.stream().map(ResultValues::entry).toList();
+    return ComputedList.of(entries, ResultValues::entry);
   }
 
   private static Object entry(OperationResult.Entry entry) {

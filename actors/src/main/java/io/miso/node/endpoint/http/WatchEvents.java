@@ -3,15 +3,13 @@ package io.miso.node.endpoint.http;
 import static io.miso.node.endpoint.http.JsonWriter.object;
 
 import akka.util.ByteString;
-import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.node.engine.watch.SentEntries;
 import io.miso.node.operation.OperationResult;
-import io.miso.node.operation.Question;
+import io.miso.node.operation.Watched;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** Encodes the server-sent events of a watch. */
 final class WatchEvents {
@@ -37,27 +35,25 @@ final class WatchEvents {
 
   /**
    * Returns the event for a CRDT's latest state. A value that cannot be sent is replaced by a problem, and the watch continues.
-   *
-   * @param state null if the CRDT has no content
    */
-  static ByteString change(String name, CrdtType type, @Nullable Crdt<?> state) {
+  static ByteString change(Watched.Seen seen) {
+    CrdtType type = seen.key().type();
     return change(
-        name,
+        seen.key().name(),
         type,
-        state != null,
-        () -> ResultValues.whole(
-            type, OperationResult.of(type, state == null ? type.empty() : state, Question.WHOLE)),
+        seen.state() != null,
+        () -> ResultValues.whole(type, seen.value()),
         () -> {});
   }
 
   /** Returns the event for a log's latest state, without the entries that earlier events had. */
-  static ByteString newEntries(String name, @Nullable Crdt<?> log, SentEntries sent) {
-    if (log == null) {
+  static ByteString newEntries(Watched.Seen seen, SentEntries sent) {
+    String name = seen.key().name();
+    if (seen.state() == null) {
       sent.forget(name);
-      return change(name, CrdtType.LOG, null);
+      return change(seen);
     }
-    SentEntries.News news = sent.next(
-        name, (OperationResult.Items) OperationResult.of(CrdtType.LOG, log, Question.WHOLE));
+    SentEntries.News news = sent.next(name, (OperationResult.Items) seen.value());
     return change(
         name,
         CrdtType.LOG,

@@ -12,6 +12,7 @@ import akka.util.ByteString;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.node.engine.watch.SentEntries;
+import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Watched;
 import io.miso.node.operation.WatchedNames;
 import io.miso.node.session.frame.Tellings;
@@ -142,7 +143,9 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
       } else if (!hasSentReady && active.isComplete()) {
         hasSentReady = true;
         unsent = !hasSentChange && names instanceof WatchedNames.One one
-            ? WatchEvents.change(one.name(), one.type(), null).concat(WatchEvents.READY)
+            ? WatchEvents.change(
+                    new Watched.Seen(new CrdtKey(request.object(), one.name(), one.type()), null))
+                .concat(WatchEvents.READY)
             : WatchEvents.READY;
       }
     }
@@ -151,10 +154,10 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
       Crdt<?> state = seen.state();
       CrdtType type = seen.key().type();
       if (sent != null && type == CrdtType.LOG) {
-        hold(WatchEvents.newEntries(seen.key().name(), state, sent));
+        hold(WatchEvents.newEntries(seen, sent));
         return;
       }
-      Supplier<ByteString> event = () -> WatchEvents.change(seen.key().name(), type, state);
+      Supplier<ByteString> event = () -> WatchEvents.change(seen);
       if (state == null || !Tellings.isLong(state, List.of())) {
         hold(event.get());
         return;

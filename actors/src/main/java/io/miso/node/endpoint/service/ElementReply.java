@@ -6,10 +6,12 @@ import com.google.protobuf.NullValue;
 import com.google.protobuf.Struct;
 import io.miso.crdt.ArrayValue;
 import io.miso.crdt.Crdt;
+import io.miso.crdt.DecodedSize;
 import io.miso.crdt.GSet;
 import io.miso.crdt.MVRegister;
 import io.miso.crdt.ORSet;
 import io.miso.crdt.ObjectValue;
+import io.miso.crdt.TooLargeException;
 import io.miso.crdt.Value;
 import io.miso.grpc.common.SetGenericType;
 import io.miso.grpc.common.SetOrRegisterValueResponse;
@@ -19,6 +21,7 @@ import io.miso.grpc.common.SetOrRegisterValueResponseStringValues;
 import io.miso.grpc.common.StatefulObjectBaseInformation;
 import io.miso.node.endpoint.call.Statuses;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.LimitException;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.Set;
@@ -52,6 +55,9 @@ final class ElementReply {
       Crdt<?> state,
       SetGenericType asked,
       String outcome) {
+    if (!DecodedSize.fits(state)) {
+      throw new LimitException(outcome + new TooLargeException().getMessage());
+    }
     Collection<Value> values = values(state);
     Set<Value.Kind> kinds = EnumSet.noneOf(Value.Kind.class);
     values.forEach(value -> kinds.add(value.kind()));

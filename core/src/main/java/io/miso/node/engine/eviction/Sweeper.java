@@ -36,8 +36,8 @@ public final class Sweeper implements Eviction {
   /** Per pass and function, this many evicted replicas are loaded to be handed over. */
   private static final int MAX_HANDED_OVER = 1_000;
 
-  /** A state with more entries is slow to load, so memory pressure evicts it only if it is idle, or other loads are waiting. */
-  private static final int MAX_QUICKLY_LOADED = 50_000;
+  /** A state with more heap is slow to load, and a paged one would lose its cache. Memory pressure evicts them only if they are idle, or other loads are waiting. */
+  private static final long MAX_QUICKLY_LOADED = 12 << 20;
 
   private final Shard shard;
   private final EngineScope scope;
@@ -284,7 +284,8 @@ public final class Sweeper implements Eviction {
       return;
     }
     boolean tight = scope.heap().isTight()
-        && (replica.published().entryCount() <= MAX_QUICKLY_LOADED
+        && ((replica.published().heapBytes() <= MAX_QUICKLY_LOADED
+                && !replica.published().isPaged())
             || !scope.heap().admitsLoads());
     long idleMs = tight ? 0 : idleAfterMs();
     long quietMs = shard.clock.steadyMillis() - replica.quietAtMs();

@@ -58,10 +58,6 @@ public final class HeapWatch implements Runnable {
   private final int percent;
   private final MemoryBudget budget;
   private final HeapShares shares = new HeapShares();
-  private long measuredLiveBytes;
-
-  /** The unbuilt indexes at the time of {@link #measuredLiveBytes}. */
-  private long unbuiltLiveBytes;
 
   private long left;
   private long leftMs;
@@ -139,7 +135,6 @@ public final class HeapWatch implements Runnable {
     room.emptying(left > 0 && nowMs - leftMs < LEAVING_MS);
   }
 
-  /** Unbuilt indexes count as used, because any read can allocate them at once. */
   private HeapUse use() {
     long used = 0;
     long live = 0;
@@ -154,11 +149,6 @@ public final class HeapWatch implements Runnable {
     long collections = collectors.stream()
         .mapToLong(GarbageCollectorMXBean::getCollectionCount)
         .sum();
-    long unbuilt = room.replicas().unbuiltIndexBytes();
-    if (live != measuredLiveBytes) {
-      measuredLiveBytes = live;
-      unbuiltLiveBytes = unbuilt;
-    }
-    return new HeapUse(used + unbuilt, live + unbuiltLiveBytes, most, collections);
+    return new HeapUse(used, live, most, collections);
   }
 }

@@ -2,6 +2,7 @@ package io.miso.node.engine.object;
 
 import static java.util.Objects.requireNonNull;
 
+import io.miso.crdt.PagedState;
 import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtHandle;
@@ -10,7 +11,6 @@ import io.miso.node.engine.table.Replication;
 import io.miso.node.engine.table.SavedCrdt;
 import io.miso.node.engine.table.StoredName;
 import io.miso.node.engine.table.StoredReplicas;
-import io.miso.node.engine.types.SortedIndexes;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.RestoreMode;
@@ -32,9 +32,6 @@ import org.jspecify.annotations.Nullable;
 public final class Backlog {
   /** The name that stands for the whole object in a fetch. */
   public static final String WHOLE_OBJECT = "";
-
-  /** A state of at most this weight is sorted on the event loop, by the first read that needs its order. */
-  private static final long MAX_SORTED_ON_LOOP = 256 * 1024;
 
   /** A packed state of at most this many bytes is decoded on the event loop. */
   private static final long MAX_DECODED_ON_LOOP = 16 * 1024;
@@ -325,7 +322,7 @@ public final class Backlog {
     return entry != null && entry.loaded;
   }
 
-  /** Like {@link #isOffHeap}, for a local request, which may also need the order of the state. */
+  /** Like {@link #isOffHeap}, for a local request, which may also need the indexes of the state. */
   public static boolean needsWorker(ObjectCore object, String name) {
     CrdtHandle replica = object.any(name);
     return replica == null ? isOffHeap(object, name) : isSlowToUse(replica.published());
@@ -339,10 +336,11 @@ public final class Backlog {
         : isSlowToUnpack(replica.published());
   }
 
-  /** Returns true if a worker has to decode or sort the state before a local request uses it. Later states inherit the sorting. */
+  /** Returns true if a worker has to decode or index the state before a local request uses it. Later states inherit the indexes. */
   public static boolean isSlowToUse(Published state) {
     return isSlowToUnpack(state)
-        || (state.weight() > MAX_SORTED_ON_LOOP && SortedIndexes.isMissing(state.state()));
+        || (state.weight() > CrdtHandle.MAX_INDEXED_BY_READER
+            && PagedState.needsIndex(state.state()));
   }
 
   private static boolean isSlowToUnpack(Published state) {
@@ -370,7 +368,7 @@ public final class Backlog {
 
   /** Runs on a worker. */
   private static Optional<Loaded> unpack(CrdtHandle replica) {
-    var unused = SortedIndexes.build(replica.published().state());
+    var unused = PagedState.indexed(replica.published().state());
     return Optional.of(new Loaded(0, StoredName.NONE));
   }
 
@@ -400,7 +398,7 @@ public final class Backlog {
     } else {
       entry.damaged = loaded.name();
     }
-    // A large state that came from disk still has to be sorted for local use.
+    // A large state that came from disk still has to be indexed for local use.
     entry.loaded = loaded.name().replicas().isEmpty() || !needsWorker(object, name);
   }
 

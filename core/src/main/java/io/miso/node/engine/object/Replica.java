@@ -153,7 +153,7 @@ public final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
       return;
     }
     if (before.version() > 0) {
-      object().replicas.function().heap.changed(this, before, next);
+      object().replicas.function().heap.changed(before, next);
     }
     if (!shard.largeJoins.isEmpty() && next.version() != before.version()) {
       shard.largeJoins.forEach(join -> join.published(this, delta));

@@ -38,7 +38,7 @@ final class Throttle {
 
   /** Returns false if no write has to wait. */
   boolean mayHold() {
-    return isStorageBehind() || heap.isFull();
+    return isStorageBehind() || heap.isFull() || shard.scope.durability().hasTooManyUnsavedPages();
   }
 
   boolean holds(ObjectCore object, String name) {
@@ -59,6 +59,11 @@ final class Throttle {
         && heap.isEmptying()
         && (replica == null || !replica.hasContent())) {
       return WAIT_FOR_HEAP_MS;
+    }
+    if (replica != null
+        && shard.scope.durability().hasTooManyUnsavedPages()
+        && replica.published().isPaged()) {
+      return WAIT_FOR_COMMIT_MS;
     }
     // A replica that is unsaved already needs no more memory for another small change.
     boolean mayNeedMemory = replica == null || replica.isSaved() || hasTooManyUnsavedBytes();

@@ -9,7 +9,6 @@ import io.miso.crdt.ReplicaId;
 import io.miso.crdt.TimedChange;
 import io.miso.node.engine.types.CounterRules;
 import io.miso.node.engine.types.Edit;
-import io.miso.node.engine.types.SortedIndexes;
 import io.miso.node.engine.types.UpdateRules;
 import io.miso.node.engine.types.Views;
 import io.miso.node.operation.CrdtKey;
@@ -257,9 +256,7 @@ public final class Changes {
     if (wrongType != null) {
       return inView(wrongType, view -> view.look(step), StepResult::of);
     }
-    return step == Step.Look.RIGHTS
-        ? rights()
-        : new StepResult.State(SortedIndexes.build(visible()));
+    return step == Step.Look.RIGHTS ? rights() : new StepResult.State(visible());
   }
 
   /** Returns the state before the renewal. A question that the type cannot answer renews nothing. */

@@ -2,6 +2,7 @@ package io.miso.node.engine.replica;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.Deadlines;
+import io.miso.crdt.PagedState;
 import io.miso.crdt.ReplicaId;
 import io.miso.node.codec.record.PackedState;
 import io.miso.node.codec.record.RecordBuffer;
@@ -16,8 +17,8 @@ final class DecodedVersion extends Published {
 
   private final byte flags;
   private final boolean isSmall;
-  private final int weight;
-  private final int entryCount;
+  private final long weight;
+  private final long heapBytes;
   private final long version;
   private final long joinedVersion;
   private final @Nullable ReplicaId replica;
@@ -52,9 +53,9 @@ final class DecodedVersion extends Published {
         | (!isLive && expires && visible.isEmptyWithDeadline() ? EMPTY_WITH_DEADLINE : 0));
     this.state = state;
     this.shown = expires ? visible : null;
-    this.weight = (int) Math.min(Integer.MAX_VALUE, state.weight());
+    this.weight = state.weight();
     this.isSmall = isSmall(state, weight);
-    this.entryCount = isSmall ? 0 : state.entryCount();
+    this.heapBytes = isSmall ? 0 : PagedState.heapBytes(state);
     this.asOfMs = asOfMs;
     this.nextMs = expires ? ExpiryTimer.nextMs(state, asOfMs) : Deadlines.NEVER;
     this.version = version;
@@ -67,9 +68,9 @@ final class DecodedVersion extends Published {
   DecodedVersion(Published other, Object state, int flags) {
     this.flags = (byte) flags;
     this.state = state;
-    this.weight = (int) other.weight();
+    this.weight = other.weight();
     this.isSmall = other.isSmall();
-    this.entryCount = other.entryCount();
+    this.heapBytes = other.heapBytes();
     this.asOfMs = other.asOfMs();
     this.nextMs = other.nextMs();
     this.version = other.version();
@@ -174,8 +175,8 @@ final class DecodedVersion extends Published {
   }
 
   @Override
-  public int entryCount() {
-    return entryCount;
+  public long heapBytes() {
+    return heapBytes;
   }
 
   @Override

@@ -6,7 +6,9 @@ import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
 import io.miso.crdt.ORMap;
+import io.miso.crdt.PagedState;
 import io.miso.crdt.ReplicaId;
+import io.miso.crdt.page.PageLimits;
 import io.miso.node.codec.record.Encodable;
 import java.util.EnumMap;
 import java.util.Map;
@@ -87,7 +89,9 @@ public abstract sealed class Published implements Encodable permits DecodedVersi
   }
 
   static boolean isSmall(Crdt<?> state, long weight) {
-    return weight <= MAX_RECORD_WEIGHT && !hasExpiringFields(state);
+    return weight <= MAX_RECORD_WEIGHT
+        && !hasExpiringFields(state)
+        && (weight <= PageLimits.PAGED_WEIGHT || !PagedState.appliesTo(state));
   }
 
   /** See {@link #isSmall(Crdt)}. */
@@ -178,10 +182,18 @@ public abstract sealed class Published implements Encodable permits DecodedVersi
   /** Returns true if the state was not used since the previous call. */
   public abstract boolean endsUse();
 
-  /** Returns the {@link Crdt#entryCount} of a large state, and 0 for a small one. */
-  public abstract int entryCount();
+  /** Returns the {@link PagedState#heapBytes} that a large state had when it was published, and 0 for a small one. */
+  public abstract long heapBytes();
 
-  /** Returns the {@link Crdt#weight} of the state, up to 2 GiB. */
+  /** Returns true if the state is stored in pages. Loading it then reads only their root. */
+  public final boolean isPaged() {
+    return weight() > PageLimits.PAGED_WEIGHT
+        && !isSmall()
+        && !isPacked()
+        && PagedState.appliesTo(transientState());
+  }
+
+  /** Returns the {@link Crdt#weight} of the state. */
   public abstract long weight();
 
   /** Returns the start of the period in which the visible part of a state with deadlines does not change. */

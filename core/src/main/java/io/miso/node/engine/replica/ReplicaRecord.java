@@ -265,7 +265,7 @@ public final class ReplicaRecord extends Published {
   public void pack() {}
 
   @Override
-  public int entryCount() {
+  public long heapBytes() {
     return 0;
   }
 

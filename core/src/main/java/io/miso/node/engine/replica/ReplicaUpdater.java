@@ -10,7 +10,6 @@ import io.miso.node.engine.debounce.ReplicationIntervals;
 import io.miso.node.engine.debounce.Versions;
 import io.miso.node.engine.heap.Shortage;
 import io.miso.node.engine.types.Recipients;
-import io.miso.node.engine.types.SortedIndexes;
 import io.miso.node.engine.types.UpdateRules;
 import io.miso.node.identity.Births;
 import io.miso.node.identity.NodeClock;
@@ -173,7 +172,7 @@ public final class ReplicaUpdater {
   public Outcome read() {
     Refused wrongType = target.refuseType();
     if (wrongType == null) {
-      return new Done(SortedIndexes.build(target.decoded().at(scope.clock().millis())));
+      return new Done(target.decoded().at(scope.clock().millis()));
     }
     Outcome viewed =
         target.onViewed(owner -> new Done(new ViewChanges(key().type(), owner, scope).visible()));
@@ -367,10 +366,10 @@ public final class ReplicaUpdater {
     }
   }
 
-  /** Queues the whole state for the peers, after a failure that may have lost a delta. */
+  /** Queues the whole state for the peers, after a failure that may have lost a delta. A paged state is left to the next audit. */
   public void resend() {
     Published latest = target.published();
-    if (latest.version() > 0) {
+    if (latest.version() > 0 && !latest.isPaged()) {
       target.publish(key, latest, null);
       target.replicate(latest.state(), Versions.upTo(latest.version()));
     }

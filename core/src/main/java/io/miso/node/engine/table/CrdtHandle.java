@@ -4,13 +4,13 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
+import io.miso.crdt.PagedState;
 import io.miso.crdt.Value;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.ReplicaRecord;
 import io.miso.node.engine.replica.SessionRecords;
 import io.miso.node.engine.table.ExpandedReplica.Extras;
 import io.miso.node.engine.tombstone.TombstoneRule;
-import io.miso.node.engine.types.SortedIndexes;
 import io.miso.node.engine.watch.Marks;
 import io.miso.node.engine.watch.Watchable;
 import io.miso.node.identity.NodeClock;
@@ -44,6 +44,9 @@ public class CrdtHandle extends CheckpointState implements Watchable, TombstoneR
   }
 
   record Detached(ObjectKey key, Durability durability) implements Owner {}
+
+  /** A heavier state is indexed by a worker before its first read. */
+  public static final long MAX_INDEXED_BY_READER = 64 * 1024;
 
   private final Owner owner;
 
@@ -239,7 +242,7 @@ public class CrdtHandle extends CheckpointState implements Watchable, TombstoneR
 
   private static @Nullable Crdt<?> readableState(Published version, NodeClock clock) {
     Crdt<?> state = version.expires() ? version.at(clock.millis()) : version.state();
-    return SortedIndexes.isMissing(state) ? null : state;
+    return PagedState.needsIndex(state) && version.weight() > MAX_INDEXED_BY_READER ? null : state;
   }
 
   /**
@@ -253,9 +256,7 @@ public class CrdtHandle extends CheckpointState implements Watchable, TombstoneR
 
   /** Like the method above, for a caller that has decoded the {@link #key}. */
   public void publish(CrdtKey key, Published latest, @Nullable Crdt<?> delta) {
-    if (isWatched() && SortedIndexes.appliesTo(type())) {
-      SortedIndexes.build(latest.shown());
-    }
+
     if (!store(key, latest, delta) || !durability().isStrict()) {
       notifyWatches();
     }
@@ -359,6 +360,7 @@ public class CrdtHandle extends CheckpointState implements Watchable, TombstoneR
   public final boolean mayPack() {
     Published latest = published();
     return !latest.isPacked()
+        && !latest.isPaged()
         && isDurable()
         && !isWatched()
         && latest.weight() <= StoredReplicas.MAX_BYTES;

@@ -86,13 +86,6 @@ public final class CrdtTable implements ReplicaHeap {
     return bytes;
   }
 
-  @Override
-  public long unbuiltIndexBytes() {
-    return functions.values().stream()
-        .mapToLong(function -> function.heap.unbuiltIndexBytes())
-        .sum();
-  }
-
   /** Returns the replica if it is in memory. It may be one that was only read. */
   public @Nullable CrdtHandle here(CrdtKey key) {
     FunctionReplicas function = functions.get(key.object().function());

@@ -67,6 +67,11 @@ public interface Durability extends HybridClock.HighWater {
     return 0;
   }
 
+  /** Returns true if changes to paged collections outrun their checkpoints. */
+  default boolean hasTooManyUnsavedPages() {
+    return false;
+  }
+
   /** Reports that a replica was dropped, and will not change again. */
   void dropped(CrdtHandle handle);
 

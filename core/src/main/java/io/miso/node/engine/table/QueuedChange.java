@@ -1,10 +1,8 @@
 package io.miso.node.engine.table;
 
-import static java.util.Objects.requireNonNull;
-
-import io.miso.crdt.CellBased;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.DeltaSeries;
+import io.miso.crdt.page.PageLimits;
 import io.miso.node.engine.debounce.Versions;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.operation.CrdtKey;
@@ -37,47 +35,27 @@ public final class QueuedChange {
   }
 
   /**
-   * @param deltas null for a large {@link CellBased} state, whose delta is derived from the states at less cost
-   * @param latest the state that the deltas lead to
+   *
    * @param earlier the large deltas that {@code deltas} does not include; the versions do
    */
   private record Collected(
-      @Nullable DeltaSeries deltas,
-      Versions versions,
-      Published latest,
-      @Nullable Collected earlier) {
-
-    static Collected of(Crdt<?> delta, long from, Published latest) {
-      return new Collected(
-          delta instanceof CellBased && !latest.isSmall() ? null : DeltaSeries.plus(null, delta),
-          new Versions(from, latest.version()),
-          latest,
-          null);
-    }
-
-    Collected and(Collected next) {
-      Versions both = versions.and(next.versions);
-      if (deltas == null || next.deltas == null) {
-        return new Collected(null, both, next.latest, null);
-      }
-      return Math.min(deltas.weight(), next.deltas.weight()) > MAX_JOINED_ON_LOOP
-          ? new Collected(next.deltas, both, next.latest, this)
-          : new Collected(DeltaSeries.plus(deltas, next.deltas.join()), both, next.latest, earlier);
+      DeltaSeries deltas, Versions versions, @Nullable Collected earlier) {
+    Collected plus(Crdt<?> delta, Versions next) {
+      return Math.min(deltas.weight(), delta.weight()) > MAX_JOINED_ON_LOOP
+          ? new Collected(DeltaSeries.plus(null, delta), versions.and(next), this)
+          : new Collected(DeltaSeries.plus(deltas, delta), versions.and(next), earlier);
     }
 
     boolean leadsFromTo(long fromVersion, long toVersion) {
       return versions.isKnown() && versions.from() <= fromVersion && versions.to() == toVersion;
     }
 
-    Crdt<?> joined(Published durable) {
-      if (deltas == null) {
-        return ((CellBased) latest.state()).changesSince(durable.transientState());
-      }
-      Crdt<?> all = deltas.join();
+    Crdt<?> joined() {
+      DeltaSeries all = deltas;
       for (Collected each = earlier; each != null; each = each.earlier) {
-        all = Crdt.join(requireNonNull(each.deltas).join(), all);
+        all = DeltaSeries.plus(all, each.deltas.join());
       }
-      return all;
+      return all.join();
     }
   }
 
@@ -87,7 +65,7 @@ public final class QueuedChange {
   // These describe the version that the changes replace, which is the durable one when their commit
   // begins. Reading them from the replica would cost the thread that commits several cache misses.
   private final long savedVersion;
-  private final int savedWeight;
+  private final long savedWeight;
   private final boolean wasLive;
 
   private Published latest;
@@ -95,6 +73,7 @@ public final class QueuedChange {
   private @Nullable Commit commit;
   private @Nullable Crdt<?> takenDelta;
   private boolean isNewVersion;
+  private boolean needsCheckpoint;
 
   QueuedChange(
       CrdtHandle replica,
@@ -105,7 +84,7 @@ public final class QueuedChange {
     this.replica = replica;
     this.key = key;
     this.savedVersion = previous.version();
-    this.savedWeight = Math.toIntExact(previous.weight());
+    this.savedWeight = previous.weight();
     this.wasLive = previous.isLive();
     this.latest = latest;
     add(delta, savedVersion, latest);
@@ -124,8 +103,10 @@ public final class QueuedChange {
   void add(@Nullable Crdt<?> delta, long from, Published next) {
     if (delta != null && savedWeight > MAX_WEIGHT_WITHOUT_DELTAS) {
       Collected before = collected;
-      Collected added = Collected.of(delta, from, next);
-      collected = before == null ? added : before.and(added);
+      Versions versions = new Versions(from, next.version());
+      collected = before == null
+          ? new Collected(DeltaSeries.plus(null, delta), versions, null)
+          : before.plus(delta, versions);
     }
     latest = next;
   }
@@ -170,25 +151,17 @@ public final class QueuedChange {
         && changes != null
         && (!latest.isSmall() || hasRecentState.test(replica))
         && changes.leadsFromTo(savedVersion, latest.version())) {
-      Crdt<?> joined = changes.joined(replica.durable());
+      Crdt<?> joined = changes.joined();
       long savedBytes = latest.weight() - joined.weight();
       takenDelta = savedBytes > Math.min(joined.weight(), MAX_REPEATED_WEIGHT) ? joined : null;
-    } else if (isNewVersion && Math.min(savedWeight, latest.weight()) > MAX_REPEATED_WEIGHT) {
-      takenDelta = derivedDelta(replica.durable().transientState(), latest.transientState());
+    } else {
+      needsCheckpoint = savedWeight > PageLimits.PAGED_WEIGHT && latest.isPaged();
     }
   }
 
-  /** A purge has no delta, but one that only removes cells is still a join. Returns null for any other. */
-  private static @Nullable Crdt<?> derivedDelta(Crdt<?> before, Crdt<?> after) {
-    if (!(after instanceof CellBased cells)
-        || !before.context().minus(after.context()).isEmpty()) {
-      return null;
-    }
-    Crdt<?> delta = cells.changesSince(before);
-    return delta.weight() < after.weight() / 2
-            && Crdt.join(before, delta).digest() == after.digest()
-        ? delta
-        : null;
+  /** Returns true if a paged state has changed without a delta, as in a purge. It may be too large for the journal. */
+  public boolean needsCheckpoint() {
+    return needsCheckpoint;
   }
 
   /** Returns the delta from the durable state to the {@link #latest}; null if the whole state is written. */

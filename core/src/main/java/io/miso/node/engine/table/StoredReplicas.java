@@ -53,7 +53,7 @@ public interface StoredReplicas {
   /** A state up to this weight is evicted on any heap. A larger one takes so long to unpack that its caller would notice. */
   long MAX_BYTES = 1 << 20;
 
-  /** A heavier state is evicted if its {@link HeapEstimate} is within this. Loading it then takes less than a second, and leaves room for other work. */
+  /** A heavier state without pages is evicted if its {@link HeapEstimate} is within this. Loading it then takes less than a second, and leaves room for other work. */
   long MAX_HEAP_BYTES = Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16);
 
   /** For a node without storage. */
@@ -93,11 +93,13 @@ public interface StoredReplicas {
   /** An object and the number of its indexed replicas with content; 0 if it has only tombstones. */
   record StoredObject(String objectId, int replicas) {}
 
-  /** Returns false for bounded counters, whose rights peers may ask for, for huge states, and for empty ones whose deadline is still to come. */
+  /** Returns false for bounded counters, whose rights peers may ask for, for huge states without pages, and for empty ones whose deadline is still to come. */
   static boolean isEvictable(CrdtType type, Published state) {
     return (state.isLive() || (state.isTombstone() && !state.isEmptyWithDeadline()))
         && type != CrdtType.BOUNDED_COUNTER
-        && (state.weight() <= MAX_BYTES || HeapEstimate.of(state) <= MAX_HEAP_BYTES);
+        && (state.weight() <= MAX_BYTES
+            || state.isPaged()
+            || HeapEstimate.of(state) <= MAX_HEAP_BYTES);
   }
 
   static int rangeOf(long keyHash) {

@@ -297,7 +297,7 @@ abstract class SetType<S extends Crdt<?>> implements DataType<S>, SetView<S> {
 
     @Override
     List<Value> elements(RWSet state) {
-      return state.values();
+      return VisibleKeys.of(state.remembered(), state.size(), state::contains);
     }
 
     @Override

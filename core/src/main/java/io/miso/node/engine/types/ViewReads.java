@@ -15,7 +15,6 @@ import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.Question;
 import io.miso.node.operation.StepResult;
-import java.util.AbstractList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,11 +33,12 @@ final class ViewReads {
 
   static OperationResult read(Crdt<?> state) {
     if (Views.isMap(state)) {
-      return new OperationResult.Entries(entries(state)
-          .map(entry -> new OperationResult.Entry(
-              new Field(entry.key(), CrdtType.LWW_REGISTER),
-              new OperationResult.Values(List.of(entry.value()))))
-          .toList());
+      CellBased map = (CellBased) state;
+      return new OperationResult.Entries(ComputedList.of(
+          VisibleKeys.of(map.storedKeys(), map.size(), key -> Views.get(state, key) != null),
+          key -> new OperationResult.Entry(
+              new Field(key, CrdtType.LWW_REGISTER),
+              new OperationResult.Values(List.of(Objects.requireNonNull(Views.get(state, key)))))));
     }
     if (!state.isLive()) {
       return new OperationResult.Values(List.of());
@@ -70,7 +70,10 @@ final class ViewReads {
   /** Returns a lazy list of the elements of a list or log, or null for another type. */
   static @Nullable List<Value> elements(Crdt<?> state) {
     if (state instanceof AppendLog log) {
-      return new LogEntries(log.entries());
+      return ComputedList.of(
+          log.entries(),
+          entry -> Value.object(
+              Map.of("id", Value.of(entry.id().toString()), "value", entry.payload())));
     }
     return state instanceof ElementList list ? list.elements() : null;
   }
@@ -103,25 +106,5 @@ final class ViewReads {
         new Pager<>(map.storedKeys(), Function.identity(), isPresent)
             .page((Question.Range) question);
     };
-  }
-
-  /** Shows each entry of a log as an object with its id and its payload. */
-  private static final class LogEntries extends AbstractList<Value> {
-    private final List<AppendLog.Entry> entries;
-
-    LogEntries(List<AppendLog.Entry> entries) {
-      this.entries = entries;
-    }
-
-    @Override
-    public Value get(int index) {
-      AppendLog.Entry entry = entries.get(index);
-      return Value.object(Map.of("id", Value.of(entry.id().toString()), "value", entry.payload()));
-    }
-
-    @Override
-    public int size() {
-      return entries.size();
-    }
   }
 }

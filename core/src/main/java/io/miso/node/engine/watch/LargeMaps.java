@@ -7,14 +7,12 @@ import io.miso.crdt.Field;
 import io.miso.crdt.ORMap;
 import io.miso.crdt.Value;
 import io.miso.node.engine.replica.Published;
+import io.miso.node.engine.types.ComputedList;
 import io.miso.node.engine.types.Views;
 import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Question;
-import java.util.AbstractList;
 import java.util.List;
-import java.util.NavigableSet;
-import java.util.RandomAccess;
-import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /** Maps that have too many fields to send whole after each change. Watchers receive the changed fields instead. */
 public final class LargeMaps {
@@ -34,10 +32,10 @@ public final class LargeMaps {
   public static List<Field> ordered(Crdt<?> state) {
     return state instanceof ORMap map
         ? map.heldFields()
-        : new RegisterFields(((CellBased) state).storedKeys());
+        : ComputedList.of(((CellBased) state).storedKeys(), LargeMaps::register);
   }
 
-  /** Returns true if a field of {@link #ordered} or {@link #difference} has content. */
+  /** Returns true if a field of {@link #ordered} or {@link #forEachChanged} has content. */
   public static boolean shows(Crdt<?> state, Field field) {
     return state instanceof ORMap map ? map.shows(field) : Views.get(state, field.key()) != null;
   }
@@ -47,49 +45,30 @@ public final class LargeMaps {
     return OperationResult.of(state, new Question(List.of(field), new Question.Whole()));
   }
 
-  /** Like {@link #difference(ORMap, ORMap)}, also for two states of a type that has the view of a map. */
-  public static NavigableSet<Field> difference(Crdt<?> before, Crdt<?> after) {
-    NavigableSet<Field> fields = new TreeSet<>();
+  /** Visits the fields that may differ between two states of a map, possibly several times. The time is proportional to their number. */
+  public static void forEachChanged(Crdt<?> before, Crdt<?> after, Consumer<Field> action) {
+    // A state that was decoded anew shares nothing with the earlier one.
+    boolean compares = Published.isSmall(after);
+    Consumer<Field> candidate = field -> {
+      if (!compares || !isUnchanged(before, after, field)) {
+        action.accept(field);
+      }
+    };
     if (after instanceof ORMap map) {
-      map.forEachChanged((ORMap) before, fields::add);
+      map.forEachChanged((ORMap) before, candidate);
     } else {
-      ((CellBased) after).forEachChangedKey((CellBased) before, key -> fields.add(register(key)));
+      ((CellBased) after)
+          .forEachChangedKey((CellBased) before, key -> candidate.accept(register(key)));
     }
-    if (Published.isSmall(after)) {
-      // A state that was decoded anew shares nothing with the earlier one.
-      fields.removeIf(field -> shows(before, field)
-          && shows(after, field)
-          && read(before, field).equals(read(after, field)));
-    }
-    return fields;
   }
 
-  /** Returns the fields that may differ between two states of a map, in time proportional to their number. */
-  public static NavigableSet<Field> difference(ORMap before, ORMap after) {
-    NavigableSet<Field> fields = new TreeSet<>();
-    after.forEachChanged(before, fields::add);
-    return fields;
+  private static boolean isUnchanged(Crdt<?> before, Crdt<?> after, Field field) {
+    return shows(before, field)
+        && shows(after, field)
+        && read(before, field).equals(read(after, field));
   }
 
   private static Field register(Value key) {
     return new Field(key, CrdtType.LWW_REGISTER);
-  }
-
-  private static final class RegisterFields extends AbstractList<Field> implements RandomAccess {
-    private final List<Value> keys;
-
-    RegisterFields(List<Value> keys) {
-      this.keys = keys;
-    }
-
-    @Override
-    public Field get(int index) {
-      return register(keys.get(index));
-    }
-
-    @Override
-    public int size() {
-      return keys.size();
-    }
   }
 }

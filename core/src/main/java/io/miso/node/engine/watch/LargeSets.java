@@ -6,8 +6,7 @@ import io.miso.node.engine.types.DataTypes;
 import io.miso.node.engine.types.SetView;
 import java.util.List;
 import java.util.Objects;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /** Sets that are too large to send whole after each change. Watchers receive their differences instead. */
 public final class LargeSets {
@@ -23,13 +22,9 @@ public final class LargeSets {
     return set != null && set.storedCount(state) > MOST_ELEMENTS;
   }
 
-  /** Returns the elements that may differ between two states of a set, and whether the second state contains each. */
-  public static SortedMap<Value, Boolean> difference(Crdt<?> before, Crdt<?> after) {
-    SetView<Crdt<?>> set = view(after);
-    SortedMap<Value, Boolean> elements = new TreeMap<>();
-    set.forEachChanged(
-        before, after, element -> elements.put(element, set.contains(after, element)));
-    return elements;
+  /** Visits the elements that may differ between two states of a set, possibly several times. */
+  public static void forEachChanged(Crdt<?> before, Crdt<?> after, Consumer<Value> action) {
+    view(after).forEachChanged(before, after, action);
   }
 
   /** Returns the {@link SetView#stored stored} elements of a set. */

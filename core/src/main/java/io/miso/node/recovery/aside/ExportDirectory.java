@@ -46,7 +46,7 @@ final class ExportDirectory {
       file = ExportFile.in(directory, self, lastFileMs);
     } while (Files.exists(file));
     ExportFile.write(file, states);
-    record(name(file), new Size(Files.size(file), states.size()));
+    record(name(file), measure(name(file)));
   }
 
   /** Finds the files, and counts the values of those that are new or have changed. */

@@ -4,6 +4,9 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.util.MinimalPrettyPrinter;
 import io.miso.crdt.Crdt;
+import io.miso.crdt.DecodedSize;
+import io.miso.crdt.PagedState;
+import io.miso.crdt.page.PageLimits;
 import io.miso.node.codec.StateCodec;
 import io.miso.node.identity.NodeId;
 import io.miso.node.inspection.ReadableValue;
@@ -30,7 +33,7 @@ import java.util.regex.Pattern;
 /**
  * Writes states as JSON lines, readable by people and programs. Each line has one CRDT's value, its
  * expiry times, and its state as a {@code CrdtState} of {@code state.proto}. Only the owner can
- * read the file, and it gets its final name once it is completely on disk.
+ * read the file, and it gets its final name once it is completely on disk. A large collection has several lines, which are numbered by {@code part}.
  */
 public final class ExportFile {
   private static final JsonFactory JSON = new JsonFactory();
@@ -40,6 +43,9 @@ public final class ExportFile {
       FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
 
   private static final Pattern NAME = Pattern.compile("miso-export-[0-9a-f]{32}-.*\\.jsonl");
+
+  /** A collection that takes more heap is written in parts, because encoding or restoring a line makes several copies. */
+  private static final long MAX_DECODED_BYTES = PageLimits.DECODED_BYTES / 8;
 
   private ExportFile() {}
 
@@ -60,7 +66,12 @@ public final class ExportFile {
    * @throws IOException if the directory cannot be created or the file cannot be written
    */
   public static void write(Path file, Map<CrdtKey, Crdt<?>> states) throws IOException {
-    replace(file, out -> lines(states, out));
+    write(file, states, MAX_DECODED_BYTES);
+  }
+
+  static void write(Path file, Map<CrdtKey, Crdt<?>> states, long maxDecodedBytes)
+      throws IOException {
+    replace(file, out -> lines(states, maxDecodedBytes, out));
   }
 
   /** Writes the bytes of a file. */
@@ -111,23 +122,45 @@ public final class ExportFile {
     }
   }
 
-  private static void lines(Map<CrdtKey, Crdt<?>> states, OutputStream out) throws IOException {
+  private static void lines(Map<CrdtKey, Crdt<?>> states, long maxDecodedBytes, OutputStream out)
+      throws IOException {
     try (JsonGenerator json = JSON.createGenerator(out)) {
       json.disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
       json.setPrettyPrinter(new MinimalPrettyPrinter("\n"));
       for (Map.Entry<CrdtKey, Crdt<?>> each : states.entrySet()) {
-        line(each.getKey(), each.getValue(), json);
+        value(each.getKey(), each.getValue(), maxDecodedBytes, json);
       }
       json.writeRaw('\n');
     }
   }
 
-  private static void line(CrdtKey key, Crdt<?> state, JsonGenerator json) throws IOException {
+  private static void value(CrdtKey key, Crdt<?> state, long maxDecodedBytes, JsonGenerator json)
+      throws IOException {
+    long parts = PagedState.appliesTo(state) ? DecodedSize.of(state) / maxDecodedBytes + 1 : 1;
+    if (parts == 1) {
+      line(key, state, 0, json);
+      return;
+    }
+    int part = 0;
+    for (var chunks = state.chunks(state.weight() / parts + 1); chunks.hasNext(); ) {
+      Crdt<?> chunk = chunks.next();
+      if (chunk.entryCount() > 0) {
+        line(key, chunk, ++part, json);
+      }
+    }
+  }
+
+  /** @param part 0 for a whole value */
+  private static void line(CrdtKey key, Crdt<?> state, int part, JsonGenerator json)
+      throws IOException {
     json.writeStartObject();
     json.writeStringField("function", key.object().function());
     json.writeStringField("object", key.object().objectId());
     json.writeStringField("name", key.name());
     json.writeStringField("type", key.type().label());
+    if (part > 0) {
+      json.writeNumberField("part", part);
+    }
     json.writeFieldName("value");
     ReadableValue.write(state, json);
     ReadableValue.writeExpiry(state.endMs(), json);

@@ -21,8 +21,9 @@ import java.util.Optional;
  * A decoded line of an {@link ExportFile}.
  *
  * @param preview the start of the readable value
+ * @param isPart true if the state is one chunk of a large collection
  */
-record ExportLine(CrdtKey key, Crdt<?> state, String preview) {
+record ExportLine(CrdtKey key, Crdt<?> state, String preview, boolean isPart) {
   private static final int PREVIEW_BYTES = 60;
   private static final List<String> ADDRESS = List.of("function", "object", "name");
   private static final JsonFactory JSON = JsonFactory.builder()
@@ -31,6 +32,12 @@ record ExportLine(CrdtKey key, Crdt<?> state, String preview) {
           .maxNameLength(Integer.MAX_VALUE)
           .build())
       .build();
+
+  /** Returns true if nothing is left to restore. A part without content can still have the resets or expiry times of another part's elements. */
+  boolean hasExpired(long nowMs) {
+    Crdt<?> visible = state.at(nowMs);
+    return isPart ? visible.entryCount() == 0 : !visible.isLive();
+  }
 
   /**
    * Returns a line if it is selected. Only then is its state decoded, which is the expensive part.
@@ -75,7 +82,8 @@ record ExportLine(CrdtKey key, Crdt<?> state, String preview) {
     return Optional.of(new ExportLine(
         new CrdtKey(object, required(members, "name"), state.type()),
         state,
-        required(members, "value")));
+        required(members, "value"),
+        members.containsKey("part")));
   }
 
   private static String preview(JsonParser json, byte[] line) throws IOException {

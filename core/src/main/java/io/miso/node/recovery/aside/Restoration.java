@@ -23,7 +23,7 @@ record Restoration(Crdt<?> copy, Crdt<?> delta) {
   /**
    * Computes the change.
    *
-   * @param value has content at the given time
+   * @param value has content at the given time, unless it is a part of a large collection
    * @param current the state under the value's key, including tombstones
    * @throws NotRestoredException if the change would erase other writes
    */
@@ -44,7 +44,11 @@ record Restoration(Crdt<?> copy, Crdt<?> delta) {
   /** Returns true if a state has the whole value, and no other write hides a part of it. */
   boolean isVisibleIn(Crdt<?> state, long nowMs) {
     Crdt<?> visible = state.at(nowMs);
-    return visible.isLive() && Precedence.shows(visible, copy.at(nowMs));
+    Crdt<?> restored = copy.at(nowMs);
+    // A part of a large collection may have only resets or expiry times.
+    return restored.isLive()
+        ? visible.isLive() && Precedence.shows(visible, restored)
+        : restored.entryCount() > 0 && Crdt.join(state, copy).digest() == state.digest();
   }
 
   /** Returns true if an earlier restoration used these ids, and the name was deleted afterwards. A value that was only overwritten must not count again. */

@@ -32,9 +32,11 @@ public record Restorer(
   private static final int MAX_ATTEMPTS = 16;
 
   /** Restores a value. Returns false if it has expired. Fails with a {@link NotRestoredException} if it must stay set aside. */
-  CompletionStage<Boolean> restore(CrdtKey key, Crdt<?> value) {
+  CompletionStage<Boolean> restore(ExportLine line) {
+    CrdtKey key = line.key();
+    Crdt<?> value = line.state();
     long nowMs = clock.millis();
-    if (!value.at(nowMs).isLive()) {
+    if (line.hasExpired(nowMs)) {
       return CompletableFuture.completedStage(false);
     }
     return read(key)

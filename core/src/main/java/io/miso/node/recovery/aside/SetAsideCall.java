@@ -96,7 +96,7 @@ record SetAsideCall(
   private CompletionStage<Result> restore(Result value) {
     ExportLine line = value.line();
     return restorer
-        .restore(line.key(), line.state())
+        .restore(line)
         .thenApply(isRestored -> new Result(value.number(), line, !isRestored, ""))
         .exceptionally(failure -> new Result(
             value.number(),

@@ -2,10 +2,9 @@ package io.miso.node.replication.outbox;
 
 import static java.util.Objects.requireNonNull;
 
-import io.miso.crdt.Crdt;
+import io.miso.crdt.DifferenceChunks;
 import io.miso.crdt.Summary;
 import io.miso.node.operation.CrdtKey;
-import io.miso.node.replication.log.Parts;
 import io.miso.node.replication.outbox.Outgoing.Item;
 import io.miso.node.replication.outbox.Outgoing.Question;
 import java.util.ArrayList;
@@ -176,11 +175,12 @@ public final class DueStates {
     if (transfer == null || snapshot == null) {
       return;
     }
-    Crdt<?> difference = snapshot.state().difference(summary);
-    if (difference.isEmpty()) {
+    DifferenceChunks difference =
+        DifferenceChunks.of(snapshot.state(), summary, bounds.batchBytes());
+    if (!difference.writes().hasNext()) {
       delivered(transfer.due);
     } else {
-      transfer.start(Parts.of(difference, summary.context(), bounds.batchBytes()));
+      transfer.start(difference);
     }
   }
 

@@ -1,7 +1,7 @@
 package io.miso.node.replication.outbox;
 
 import io.miso.crdt.Crdt;
-import io.miso.node.replication.log.Parts;
+import io.miso.crdt.DifferenceChunks;
 import io.miso.node.replication.outbox.Outgoing.Item;
 import java.util.Collections;
 import java.util.Iterator;
@@ -31,7 +31,7 @@ final class Transfer {
     return parts != null;
   }
 
-  void start(Parts difference) {
+  void start(DifferenceChunks difference) {
 
     parts = difference.writes();
     removals = difference.removals();

@@ -1,5 +1,6 @@
 package io.miso.node.session.frame;
 
+import io.miso.crdt.TooLargeException;
 import io.miso.node.operation.LimitException;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
@@ -41,7 +42,7 @@ public final class Failures {
     if (cause instanceof NotAllowedException) {
       return new Refused(Reason.NOT_ALLOWED, "", String.valueOf(cause.getMessage()));
     }
-    if (cause instanceof LimitException) {
+    if (cause instanceof LimitException || cause instanceof TooLargeException) {
       return new Refused(Reason.LIMIT, "", String.valueOf(cause.getMessage()));
     }
     log.error("internal error in a session operation", cause);

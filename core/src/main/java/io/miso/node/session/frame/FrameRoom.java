@@ -5,6 +5,8 @@ import io.miso.grpc.session.v1.Hello;
 import io.miso.grpc.session.v1.Refusal;
 import io.miso.grpc.session.v1.Response;
 import io.miso.grpc.session.v1.Result;
+import io.miso.node.engine.watch.LargeMaps;
+import io.miso.node.operation.OperationResult;
 import io.miso.node.settings.Limit;
 import io.miso.node.settings.LimitCounts;
 import java.util.ArrayList;
@@ -84,6 +86,23 @@ public final class FrameRoom {
     return keepsEntries;
   }
 
+  /** Encodes a result for one frame. A map with many fields is first measured in parts, because its messages take much more heap than its content. */
+  public Result encode(OperationResult result) {
+    if (result instanceof OperationResult.Entries map
+        && map.entries().size() > LargeMaps.MOST_FIELDS) {
+      long bytes = 0;
+      for (OperationResult.Entry entry : map.entries()) {
+        bytes += ResultCodec.encode(new OperationResult.Entries(List.of(entry)))
+            .getMap()
+            .getSerializedSize();
+      }
+      if (bytes > mostBytes) {
+        return Result.newBuilder().setRefusal(tooLarge(bytes)).build();
+      }
+    }
+    return ResultCodec.encode(result);
+  }
+
   /**
    * Returns the result, or a refusal if it is too large or nested too deeply.
    *
@@ -100,27 +119,28 @@ public final class FrameRoom {
   }
 
   /**
-   * Fits results into one frame, replacing the largest with refusals until the others fit.
+   * Fits results into one frame, replacing the largest with refusals until the others fit. It reads each result once, and keeps only those that fit.
    *
    * @param besides the bytes that accompany the results
    */
   public List<Result> fitting(List<Result> results, int besides) {
-    List<Result> fitting = new ArrayList<>(results);
-    fitting.replaceAll(result -> isTooDeep(result) ? tooDeep() : result);
+    List<Result> fitting = new ArrayList<>(results.size());
     long bytes = (long) FRAMING_BYTES + besides;
     PriorityQueue<Integer> largest = new PriorityQueue<>(
-        Comparator.comparingInt((Integer i) -> results.get(i).getSerializedSize())
+        Comparator.comparingInt((Integer i) -> fitting.get(i).getSerializedSize())
             .reversed());
-    for (int i = 0; i < results.size(); i++) {
-      bytes += results.get(i).getSerializedSize() + RESULT_BYTES;
-      largest.add(i);
-    }
-    while (bytes > mostBytes && !largest.isEmpty()) {
-      int place = largest.remove();
-      int before = results.get(place).getSerializedSize();
-      Result refused = Result.newBuilder().setRefusal(tooLarge(before)).build();
-      fitting.set(place, refused);
-      bytes += refused.getSerializedSize() - before;
+    for (Result result : results) {
+      Result next = isTooDeep(result) ? tooDeep() : result;
+      fitting.add(next);
+      largest.add(fitting.size() - 1);
+      bytes += next.getSerializedSize() + RESULT_BYTES;
+      while (bytes > mostBytes && !largest.isEmpty()) {
+        int place = largest.remove();
+        int before = fitting.get(place).getSerializedSize();
+        Result refused = Result.newBuilder().setRefusal(tooLarge(before)).build();
+        fitting.set(place, refused);
+        bytes += refused.getSerializedSize() - before;
+      }
     }
     return fitting;
   }
@@ -159,7 +179,7 @@ public final class FrameRoom {
         .build();
   }
 
-  private Refusal tooLarge(int bytes) {
+  private Refusal tooLarge(long bytes) {
     return Refusal.newBuilder()
         .setReason(Refusal.Reason.TOO_LARGE)
         .setMessage("response too large: " + bytes + " bytes, the frame limit is " + mostBytes + " "

@@ -31,15 +31,15 @@ public final class ResultCodec {
   private ResultCodec() {}
 
   /**
-   * Encodes the result of a step.
+   * Returns the result of a step as the client gets it.
    *
    * @param type the type that the client named
    * @param asked the client's operation, which selects the part of a state to return
    */
-  public static Result encode(StepResult result, CrdtType type, Operation asked) {
+  public static OperationResult answer(StepResult result, CrdtType type, Operation asked) {
     return result instanceof StepResult.State state
-        ? encode(OperationResult.of(type, state.state(), StepCodec.question(asked)))
-        : result.accept(ENCODER);
+        ? OperationResult.of(type, state.state(), StepCodec.question(asked))
+        : result;
   }
 
   public static Result refused(Outcome.Refused refused, boolean applied) {

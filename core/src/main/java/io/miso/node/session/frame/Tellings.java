@@ -3,6 +3,7 @@ package io.miso.node.session.frame;
 import io.miso.crdt.CellBased;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
+import io.miso.crdt.DecodedSize;
 import io.miso.crdt.Field;
 import io.miso.crdt.ORMap;
 import io.miso.crdt.Value;
@@ -10,6 +11,7 @@ import io.miso.grpc.session.v1.ArrayValue;
 import io.miso.grpc.session.v1.Entry;
 import io.miso.grpc.session.v1.MapContent;
 import io.miso.grpc.session.v1.Result;
+import io.miso.node.engine.types.TypeEvaluator;
 import io.miso.node.engine.watch.LargeMaps;
 import io.miso.node.engine.watch.LargeSets;
 import io.miso.node.operation.OperationResult;
@@ -49,7 +51,8 @@ public final class Tellings {
       }
       asked = asked instanceof ORMap map ? map.get(field) : asked;
     }
-    return LargeSets.isOne(asked)
+    return !DecodedSize.fits(asked)
+        || LargeSets.isOne(asked)
         || LargeMaps.isOne(asked)
         || ((asked instanceof ORMap || asked instanceof CellBased) && asked.weight() > HEAVY_BYTES);
   }
@@ -62,7 +65,7 @@ public final class Tellings {
   /** Reads a state in the background, and delivers the result in the stream's context. */
   public void read(CrdtType type, Crdt<?> state, Question question, Consumer<Telling> then) {
     beside(
-        () -> OperationResult.of(type, state, question),
+        () -> TypeEvaluator.readInParts(type, state, question),
         StepResult::of,
         result -> then.accept(new Telling(result)));
   }

@@ -7,6 +7,7 @@ import io.miso.crdt.Deadlines;
 import io.miso.node.codec.record.RecordBuffer;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.storage.format.Keys;
+import io.miso.node.storage.pages.PageRoot;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A replica as of one journal position. The checkpoints of all types under a name share one value.
  *
- * @param body the {@code ReplicaCodec} encoding; it includes the state unless that has parts
+ * @param body the {@code ReplicaCodec} encoding; it includes the state unless that has parts, and only its header if it has pages
  */
 public record Checkpoint(
     CrdtKey key, Status status, CatalogEntry entry, Parts parts, ByteString body) {
@@ -44,12 +45,28 @@ public record Checkpoint(
    * @param positions identify the parts; empty for a small state
    * @param deltaWeight the weight of all deltas
    * @param lastWeight the weight of the last delta
+   * @param pages replaces the parts of a large collection; otherwise null
    */
-  public record Parts(List<Long> positions, long deltaWeight, long lastWeight) {
+  public record Parts(
+      List<Long> positions,
+      long deltaWeight,
+      long lastWeight,
+      @Nullable PageRoot pages) {
     static final Parts NONE = new Parts(List.of(), 0, 0);
+
+    Parts(List<Long> positions, long deltaWeight, long lastWeight) {
+      this(positions, deltaWeight, lastWeight, null);
+    }
+
+    Parts(PageRoot pages) {
+      this(List.of(), 0, 0, pages);
+    }
   }
 
   private static final int USUAL_HEADER_BYTES = 32;
+
+  /** A flag beside the status. */
+  private static final int HAS_PAGES = 0x10;
 
   private static final List<Status> STATUSES =
       List.of(Status.INDEXED, Status.RESIDENT, Status.DAMAGED, Status.TOMBSTONE);
@@ -76,7 +93,8 @@ public record Checkpoint(
   public static boolean isPlain(List<Checkpoint> ofName) {
     return ofName.size() == 1
         && ofName.get(0).status == Status.INDEXED
-        && ofName.get(0).parts.positions().isEmpty();
+        && ofName.get(0).parts.positions().isEmpty()
+        && ofName.get(0).parts.pages() == null;
   }
 
   public boolean isIndexed() {
@@ -118,12 +136,9 @@ public record Checkpoint(
   static byte[] encode(List<Checkpoint> ofName) {
     RecordBuffer out = new RecordBuffer(USUAL_HEADER_BYTES + ofName.get(0).body.size());
     for (Checkpoint each : ofName) {
-      each.entry.writeTo(out.putByte(each.key.type().number()).putByte(each.status.code));
-      out.putVarint(each.parts.positions().size());
-      if (!each.parts.positions().isEmpty()) {
-        each.parts.positions().forEach(out::putVarint);
-        out.putVarint(each.parts.deltaWeight()).putVarint(each.parts.lastWeight());
-      }
+      int status = each.status.code | (each.parts.pages() == null ? 0 : HAS_PAGES);
+      each.entry.writeTo(out.putByte(each.key.type().number()).putByte(status));
+      writeParts(each.parts, out);
       out.putBytes(each.body);
     }
     return out.toArray();
@@ -133,14 +148,31 @@ public record Checkpoint(
     List<Checkpoint> ofName = new ArrayList<>(1);
     CodedInputStream in = CodedInputStream.newInstance(value);
     while (!in.isAtEnd()) {
+      CrdtKey key = new CrdtKey(name.object(), name.name(), CrdtType.ofNumber(in.readRawByte()));
+      int status = in.readRawByte();
       ofName.add(new Checkpoint(
-          new CrdtKey(name.object(), name.name(), CrdtType.ofNumber(in.readRawByte())),
-          STATUSES.get(in.readRawByte()),
+          key,
+          STATUSES.get(status & ~HAS_PAGES),
           CatalogEntry.read(in),
-          readParts(in),
+          (status & HAS_PAGES) == 0
+              ? readParts(in)
+              : new Parts(new PageRoot(in.readRawVarint64(), in.readBytes())),
           in.readBytes()));
     }
     return ofName;
+  }
+
+  private static void writeParts(Parts parts, RecordBuffer out) {
+    PageRoot pages = parts.pages();
+    if (pages != null) {
+      out.putVarint(pages.nextId()).putBytes(pages.links());
+      return;
+    }
+    out.putVarint(parts.positions().size());
+    if (!parts.positions().isEmpty()) {
+      parts.positions().forEach(out::putVarint);
+      out.putVarint(parts.deltaWeight()).putVarint(parts.lastWeight());
+    }
   }
 
   private static Parts readParts(CodedInputStream in) throws IOException {

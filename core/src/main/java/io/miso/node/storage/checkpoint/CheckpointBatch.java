@@ -2,6 +2,8 @@ package io.miso.node.storage.checkpoint;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.miso.crdt.Crdt;
+import io.miso.crdt.PagedState;
+import io.miso.node.codec.record.Encodable;
 import io.miso.node.codec.record.RecordBuffer;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.SessionRecords;
@@ -11,6 +13,8 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.storage.format.Keys;
 import io.miso.node.storage.format.ReplicaCodec;
 import io.miso.node.storage.format.Scans;
+import io.miso.node.storage.pages.PageRoot;
+import io.miso.node.storage.pages.StoredPages;
 import io.miso.node.storage.store.Batch;
 import io.miso.node.storage.store.KeyRange;
 import java.io.IOException;
@@ -27,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Adds checkpoints of one life to a batch, together with the changes to their index entries, counts
- * and totals. It reads the store, and may write chunks ahead, but changes no checkpoint until the batch is written.
+ * and totals. It reads the store, and may write chunks and pages ahead, but changes no checkpoint until the batch is written.
  */
 public final class CheckpointBatch {
   /** A heavier state is stored in parts. A delta is joined into the last part until that is as heavy. */
@@ -54,6 +58,7 @@ public final class CheckpointBatch {
   private final Map<ObjectKey, ObjectCount> countChanges = new LinkedHashMap<>();
   private final Map<String, FunctionTotals> totalsChanges = new LinkedHashMap<>();
   private final List<CrdtKey> repaired = new ArrayList<>();
+  private final List<Runnable> whenWritten = new ArrayList<>();
 
   /** The steps for one replica all use the same name. */
   private @Nullable OfName latest;
@@ -136,13 +141,17 @@ public final class CheckpointBatch {
       throws IOException {
     Crdt<?> state = published.transientState();
     Checkpoint before = find(key);
-    Checkpoint.Parts parts = putParts(key, before, state, delta, position);
+    PagedState paged = published.isPaged() ? PagedState.of(state) : null;
+    Checkpoint.Parts parts = paged == null
+        ? putParts(key, before, state, delta, position)
+        : putPages(key, before, paged);
+    Encodable inline = paged == null ? published : Encodable.of(paged.header());
 
     codec
         .restart()
         .write(
             body.clear(),
-            parts.positions().isEmpty() ? published : null,
+            parts.positions().isEmpty() ? inline : null,
             published.replica(),
             sessions);
 
@@ -188,11 +197,22 @@ public final class CheckpointBatch {
         totalsOf(object).addObjects(Integer.signum(after.live()) - Integer.signum(before.live()));
       }
     }
-    List<Runnable> actions = new ArrayList<>();
+    List<Runnable> actions = new ArrayList<>(whenWritten);
     for (Map.Entry<String, FunctionTotals> change : totalsChanges.entrySet()) {
       actions.add(checkpoints.totals.append(change.getKey(), change.getValue(), batch));
     }
     return () -> actions.forEach(Runnable::run);
+  }
+
+  private Checkpoint.Parts putPages(CrdtKey key, @Nullable Checkpoint before, PagedState state)
+      throws IOException {
+    if (before != null && before.parts().pages() == null) {
+      deleteParts(before);
+    }
+    StoredPages pages = checkpoints.pages.of(key);
+    PageRoot root = pages.save(state);
+    whenWritten.add(pages.stageUsage(state, batch));
+    return new Checkpoint.Parts(root);
   }
 
   /** Writes only the delta of a large state, until the deltas together are as heavy as the state. */
@@ -252,7 +272,10 @@ public final class CheckpointBatch {
     batch.put(checkpoints.keys.part(key, position), ReplicaCodec.encodePart(part));
   }
 
-  private void deleteParts(Checkpoint checkpoint) {
+  private void deleteParts(Checkpoint checkpoint) throws IOException {
+    if (checkpoint.parts().pages() != null) {
+      whenWritten.add(checkpoints.pages.of(checkpoint.key()).stageUsage(null, batch));
+    }
     for (long position : checkpoint.parts().positions()) {
       batch.delete(checkpoints.keys.part(checkpoint.key(), position));
     }

@@ -8,6 +8,8 @@ import io.miso.node.storage.format.Keys;
 import io.miso.node.storage.format.ReplicaCodec;
 import io.miso.node.storage.format.Scans;
 import io.miso.node.storage.format.StoredState;
+import io.miso.node.storage.pages.PageRoot;
+import io.miso.node.storage.pages.PageStore;
 import io.miso.node.storage.store.Batch;
 import io.miso.node.storage.store.DamageException;
 import io.miso.node.storage.store.KeyValueStore;
@@ -29,11 +31,18 @@ public final class Checkpoints {
   public final KeyValueStore store;
   public final Keys keys;
   public final TotalsLog totals;
+  public final PageStore pages;
 
   public Checkpoints(KeyValueStore store, long life) {
     this.store = store;
     this.keys = new Keys(life);
     this.totals = new TotalsLog(store, keys);
+    this.pages = new PageStore(store, keys, this::rootOf);
+  }
+
+  private @Nullable PageRoot rootOf(CrdtKey key) throws IOException {
+    Checkpoint checkpoint = find(key);
+    return checkpoint == null ? null : checkpoint.parts().pages();
   }
 
   /** Returns the checkpoints of all types under a name. */
@@ -63,6 +72,10 @@ public final class Checkpoints {
     for (long position : checkpoint.parts().positions()) {
       Crdt<?> part = part(checkpoint.key(), position);
       state = state == null ? part : Crdt.join(state, part);
+    }
+    PageRoot root = checkpoint.parts().pages();
+    if (root != null) {
+      state = pages.of(checkpoint.key()).open(Objects.requireNonNull(state), root);
     }
     return new StoredState(Objects.requireNonNull(state), body.writer(), body.sessions());
   }

@@ -13,7 +13,7 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * Stores a heavy state or delta as several parts, so that neither writing nor loading it needs its whole encoding in memory.
+ * Stores a heavy state or delta that has no pages, such as an ORMap, as several parts, so that neither writing nor loading it needs its whole encoding in memory.
  *
  * <p>The chunks are written ahead of the batch with their checkpoint. Until that batch, a marker lists the replica, and the next start deletes the chunks.
  *

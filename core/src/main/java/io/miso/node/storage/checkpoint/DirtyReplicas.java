@@ -36,7 +36,7 @@ public final class DirtyReplicas {
   private final Map<CrdtHandle, DeltaSeries> deltas = new HashMap<>();
 
   /** For each replica, by how much its weight exceeds that of its checkpoint. */
-  private int[] growth = new int[MIN_CAPACITY];
+  private long[] growth = new long[MIN_CAPACITY];
 
   /** The sums of {@link #growth} by function, unless they are 0. */
   private final Map<String, Long> functionGrowth = new ConcurrentHashMap<>();
@@ -108,13 +108,27 @@ public final class DirtyReplicas {
     addIfAbsent(replica, entry);
   }
 
+  /** Notes a journal record with a delta of a paged state, whose checkpoint needs no deltas. */
+  public void journaledPagedDelta(CrdtHandle replica, long entry) {
+    deltas.remove(replica);
+    addIfAbsent(replica, entry);
+  }
+
+  /** Notes a checkpoint that lacks the entries from one on, and by how much those have changed the weight. */
+  public void checkpointedUpTo(CrdtHandle replica, long firstLacking, long laterGrowth) {
+    long needed = Math.max(firstLacking, neededEntry(replica));
+    remove(replica);
+    addIfAbsent(replica, needed);
+    grew(replica, laterGrowth);
+  }
+
   /** Notes that the latest record of a dirty replica has changed its weight. */
-  public void grew(CrdtHandle replica, int bytes) {
+  public void grew(CrdtHandle replica, long bytes) {
     if (bytes != 0) {
       growth[replica.dirtyIndex()] += bytes;
       functionGrowth.merge(
           replica.objectKey().function(),
-          (long) bytes,
+          bytes,
           (sum, more) -> sum + more == 0 ? null : sum + more);
     }
   }
@@ -142,7 +156,7 @@ public final class DirtyReplicas {
     growth = Arrays.copyOf(growth, capacity);
   }
 
-  private void place(CrdtHandle replica, long neededEntry, int grown, int index) {
+  private void place(CrdtHandle replica, long neededEntry, long grown, int index) {
     growth[index] = grown;
     replicas.set(index, replica);
     neededEntries[index] = neededEntry;
@@ -204,7 +218,7 @@ public final class DirtyReplicas {
     }
     CrdtHandle[] before = replicas.subList(cursor, groupedUntil).toArray(new CrdtHandle[0]);
     long[] entries = Arrays.copyOfRange(neededEntries, cursor, groupedUntil);
-    int[] grown = Arrays.copyOfRange(growth, cursor, groupedUntil);
+    long[] grown = Arrays.copyOfRange(growth, cursor, groupedUntil);
     long[] order = new long[count];
     for (int i = 0; i < count; i++) {
       order[i] = (long) before[i].objectKey().objectId().hashCode() << Integer.SIZE | i;

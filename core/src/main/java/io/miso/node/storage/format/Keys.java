@@ -18,14 +18,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of storage formats 2 and 3. Each key starts with the byte of its family. The keys of replicas
+ * The keys of storage formats 2 to 4. Each key starts with the byte of its family. The keys of replicas
  * continue with the number of the node's life; an instance builds those of one life.
  *
  * <p>Strings are UTF-8. The last string of a key that is scanned in order has no length prefix.
  */
 public final class Keys {
 
-  /** The families of keys that belong to a life. The first two are primary data; the others can be rebuilt from them. */
+  /** The families of keys that belong to a life. STATE, PART and PAGE are primary data; the others can be rebuilt from them. */
   public enum Family {
     /** Function, object, name: the {@code Checkpoint}s of all types under the name. */
     STATE(0x10),
@@ -41,6 +41,12 @@ public final class Keys {
     DAMAGED(0x15),
     /** Replica: no value. Lists the replicas that may have chunks to which no checkpoint refers yet. */
     UNFINISHED(0x16),
+    /** Replica, id: one page of a collection. Format 4 adds this family and the next two. */
+    PAGE(0x17),
+    /** Replica: its {@code PageUsage}. */
+    PAGE_USAGE(0x18),
+    /** Replica: no value. Lists the replicas whose pages the next start has to verify. */
+    SUSPECT(0x19),
     /** Function, key hash, object, name, type: the {@code CatalogEntry} of an indexed replica with content. */
     DIGEST(0x20),
     /** Replica: the {@code CatalogEntry} of a replica that is loaded at startup. */
@@ -137,6 +143,7 @@ public final class Keys {
     return Stream.of(
             Family.STATE,
             Family.PART,
+            Family.PAGE,
             Family.OBJECT,
             Family.DIGEST,
             Family.RESIDENT,
@@ -206,6 +213,27 @@ public final class Keys {
 
   public KeyRange parts(CrdtKey key) {
     return KeyRange.prefix(put(start(Family.PART), key).toArray());
+  }
+
+  public KeyRange pages(CrdtKey key) {
+    return KeyRange.prefix(put(start(Family.PAGE), key).toArray());
+  }
+
+  /** Returns the key of a page, given the range of its replica. */
+  public static byte[] page(KeyRange pages, long id) {
+    byte[] prefix = pages.from();
+    return ByteBuffer.allocate(prefix.length + Long.BYTES)
+        .put(prefix)
+        .putLong(id)
+        .array();
+  }
+
+  public byte[] pageUsage(CrdtKey key) {
+    return put(start(Family.PAGE_USAGE), key).toArray();
+  }
+
+  public byte[] suspect(CrdtKey key) {
+    return put(start(Family.SUSPECT), key).toArray();
   }
 
   public byte[] object(ObjectKey object) {
@@ -285,7 +313,7 @@ public final class Keys {
         KeyRange.prefix(digestsAt(function, lastHash).toArray()).to());
   }
 
-  /** Returns the replica of a key of the families DAMAGED, UNFINISHED, RESIDENT, TOMBSTONE or DIGEST. */
+  /** Returns the replica of a key of the families DAMAGED, UNFINISHED, PAGE_USAGE, SUSPECT, RESIDENT, TOMBSTONE or DIGEST. */
   public static CrdtKey replicaOf(byte[] key) throws IOException {
     CodedInputStream in = afterLife(key);
     String function = in.readString();

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param node the default instance if the store is new
  */
 public record Metadata(Head head, NodeRecord node, FunctionTable functions) {
-  public static final int FORMAT = 3;
+  public static final int FORMAT = 4;
 
   /** Reads the newer copy of each record. */
   public static Metadata read(KeyValueStore store) throws IOException {

@@ -37,7 +37,9 @@ public final class JournalEntry {
     /** Is joined into the state. */
     DELTA(1),
     /** Removes the replica; the record has no body. */
-    REMOVAL(2);
+    REMOVAL(2),
+    /** The same commit has replaced the replica's checkpoint; the record has no body. Peers never get it. */
+    CHECKPOINT(3);
 
     private final int code;
 
@@ -60,7 +62,8 @@ public final class JournalEntry {
 
   private static final int KIND_BITS = 2;
   private static final int MAX_EXPECTED_BYTES = 1 << 20;
-  private static final List<Kind> KINDS = List.of(Kind.STATE, Kind.DELTA, Kind.REMOVAL);
+  private static final List<Kind> KINDS =
+      List.of(Kind.STATE, Kind.DELTA, Kind.REMOVAL, Kind.CHECKPOINT);
 
   private record SectionId(long life, String function) {}
 
@@ -108,6 +111,10 @@ public final class JournalEntry {
 
   public int deltas() {
     return deltas;
+  }
+
+  public void addCheckpoint(long life, CrdtKey key) {
+    begin(life, key, Kind.CHECKPOINT);
   }
 
   public void addRemoval(long life, CrdtKey key) {
@@ -251,7 +258,12 @@ public final class JournalEntry {
       CrdtKey key = new CrdtKey(
           objects.get(index), in.readString(), CrdtType.ofNumber(typeAndKind >>> KIND_BITS));
       visitor.record(
-          id.life(), key, kind, kind == Kind.REMOVAL ? null : codec.read(in, key.type(), shared));
+          id.life(),
+          key,
+          kind,
+          kind == Kind.REMOVAL || kind == Kind.CHECKPOINT
+              ? null
+              : codec.read(in, key.type(), shared));
     }
   }
 }

@@ -13,7 +13,9 @@ import io.miso.node.storage.format.StoredState;
 import io.miso.node.storage.journal.JournalEntry;
 import io.miso.node.storage.store.KeyValueStore;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +30,7 @@ public final class JournalReplay {
    * The result of applying a replica's records to its checkpoint.
    *
    * @param state null if the replica was removed
-   * @param delta the change to the checkpoint; null if the state replaces it
+   * @param delta the change to the checkpoint; null if the state replaces it, or if it is large
    * @param position of the last record
    */
   public record Outcome(
@@ -46,6 +48,8 @@ public final class JournalReplay {
       .thenComparingInt(key -> key.object().objectId().length())
       .thenComparing(key -> key.object().objectId())
       .thenComparing(CrdtKey::name);
+
+  private static final long GROUP_WEIGHT = 1 << 20;
 
   private final Map<Long, Map<CrdtKey, Change>> lives = new HashMap<>();
   private long nextEntry;
@@ -108,29 +112,54 @@ public final class JournalReplay {
     if (last == null || last.position() <= included) {
       return null;
     }
+    if (needsLostCheckpoint(last, included)) {
+      return null;
+    }
     if (last.body() == null) {
       return new Outcome(null, null, last.position());
     }
-    DeltaSeries changes = null;
+    Deque<ReplicaCodec.LazyState> oldestFirst = new ArrayDeque<>();
     boolean replaces = checkpoint == null;
     for (Change each = last; each != null && each.position() > included; each = each.previous()) {
       replaces |= each.kind() != JournalEntry.Kind.DELTA;
       if (each.body() != null) {
-        changes = DeltaSeries.plus(
-            changes, Objects.requireNonNull(each.body().state()).get());
+        oldestFirst.push(Objects.requireNonNull(each.body().state()));
       }
     }
-    Crdt<?> joined = Objects.requireNonNull(changes).join();
-    Crdt<?> state = joined;
+    Crdt<?> state = null;
     if (checkpoint != null && !replaces) {
       if (checkpoint.isDamaged()) {
         return null;
       }
-      state = Crdt.join(checkpoints.load(checkpoint).state(), state);
+      state = checkpoints.load(checkpoint).state();
+    }
+    Crdt<?> first = nextGroup(oldestFirst);
+    Crdt<?> delta = replaces || !oldestFirst.isEmpty() ? null : first;
+    state = state == null ? first : Crdt.join(state, first);
+    while (!oldestFirst.isEmpty()) {
+      state = Crdt.join(state, nextGroup(oldestFirst));
     }
     return new Outcome(
         new StoredState(state, last.body().writer(), last.body().sessions()),
-        replaces ? null : joined,
+        delta,
         last.position());
+  }
+
+  /** Returns true if the records continue a checkpoint that had changes of its own, and is gone. */
+  private static boolean needsLostCheckpoint(Change last, long included) {
+    Change first = last;
+    while (first.previous() != null) {
+      first = first.previous();
+    }
+    return first.kind() == JournalEntry.Kind.CHECKPOINT && first.position() > included;
+  }
+
+  /** Decodes and joins the next records, as many as fit into little memory. */
+  private static Crdt<?> nextGroup(Deque<ReplicaCodec.LazyState> records) throws IOException {
+    DeltaSeries group = DeltaSeries.plus(null, records.remove().get());
+    while (!records.isEmpty() && group.weight() < GROUP_WEIGHT) {
+      group = DeltaSeries.plus(group, records.remove().get());
+    }
+    return group.join();
   }
 }

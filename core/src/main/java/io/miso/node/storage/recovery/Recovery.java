@@ -17,6 +17,7 @@ import io.miso.node.storage.store.KeyRange;
 import io.miso.node.storage.store.KeyValueStore;
 import io.miso.node.storage.store.Loss;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -58,7 +59,11 @@ public final class Recovery {
    */
   public static Metadata run(KeyValueStore store, boolean restored, NodeId fresh)
       throws IOException {
-    return new Recovery(store, fresh).run(restored);
+    try {
+      return new Recovery(store, fresh).run(restored);
+    } catch (UncheckedIOException lostPage) {
+      throw lostPage.getCause();
+    }
   }
 
   private Metadata run(boolean restored) throws IOException {
@@ -130,7 +135,7 @@ public final class Recovery {
     return recovered;
   }
 
-  /** The records of format 2 are valid in format 3. This must precede the replay, whose tombstones an older release would misread. */
+  /** The records of formats 2 and 3 are still valid. This must precede the replay, whose checkpoints an older release would misread. */
   private Metadata upgrade(Metadata stored) throws IOException {
     NodeRecord node = stored.node().toBuilder().setFormat(Metadata.FORMAT).build();
     Metadata upgraded = new Metadata(stored.head(), node, stored.functions());

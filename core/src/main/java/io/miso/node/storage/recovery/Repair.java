@@ -11,15 +11,19 @@ import io.miso.node.storage.format.Keys;
 import io.miso.node.storage.format.Keys.Family;
 import io.miso.node.storage.format.Metadata;
 import io.miso.node.storage.format.Scans;
+import io.miso.node.storage.pages.PageRoot;
 import io.miso.node.storage.store.Batch;
 import io.miso.node.storage.store.KeyRange;
 import io.miso.node.storage.store.KeyValueStore;
 import io.miso.node.storage.store.Loss;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,6 +45,9 @@ public final class Repair {
   private static final List<Family> CATALOG =
       List.of(Family.DIGEST, Family.RESIDENT, Family.TOMBSTONE);
 
+  private static final Set<Family> NOT_REBUILT =
+      Set.of(Family.STATE, Family.PART, Family.PAGE, Family.PAGE_USAGE, Family.SUSPECT);
+
   private final Checkpoints checkpoints;
   private final KeyValueStore store;
   private final Keys keys;
@@ -50,6 +57,10 @@ public final class Repair {
   /** The names that {@link #batch} changes. */
   private final Map<Keys.Name, List<Checkpoint>> changedNames = new HashMap<>();
 
+  /** The replicas of which a reader could not read a page. */
+  private final Set<CrdtKey> suspects = new HashSet<>();
+
+  private final List<Runnable> whenWritten = new ArrayList<>();
   private Batch batch = new Batch();
   private int damaged;
   private long lastPosition;
@@ -73,7 +84,11 @@ public final class Repair {
 
   /** Repairs the life, and returns the latest journal position that a checkpoint includes, or 0 if it read none. */
   public long run() throws IOException {
-    if (!Metadata.isLost(store, loss) && Stream.of(Family.values()).noneMatch(this::isLost)) {
+    Scans.forEach(
+        store, keys.all(Family.SUSPECT), (marker, empty) -> suspects.add(Keys.replicaOf(marker)));
+    if (suspects.isEmpty()
+        && !Metadata.isLost(store, loss)
+        && Stream.of(Family.values()).noneMatch(this::isLost)) {
       return 0;
     }
     if (isLost(Family.STATE)) {
@@ -85,6 +100,7 @@ public final class Repair {
     flush();
     checkpoints.forEach(this::reindex);
     moveTo(null);
+    suspects.forEach(key -> batch.delete(keys.suspect(key)));
     flush();
     checkpoints.totals.invalidate();
     if (damaged > MAX_LOGGED) {
@@ -125,6 +141,9 @@ public final class Repair {
         .delete(keys.due(key, lost.dueMs()));
     batch.put(keys.digest(key), marker.entry().encode()).put(keys.damaged(key), NO_VALUE);
     Scans.forEach(store, keys.parts(key), (part, value) -> batch.delete(part));
+    if (!Scans.page(store, keys.pages(key), 1).entries().isEmpty()) {
+      whenWritten.add(checkpoints.pages.of(key).stageUsage(null, batch));
+    }
     replace(key, marker);
     if (++damaged <= MAX_LOGGED) {
       LOG.error("the stored state of {} is damaged; the node fetches it from a peer", key);
@@ -139,7 +158,7 @@ public final class Repair {
           family == Family.OBJECT || family == Family.DUE || family == Family.DAMAGED;
       if (family == Family.TOTALS || (isDerived && !local)) {
         batch.deleteRange(all);
-      } else if (family != Family.STATE && family != Family.PART) {
+      } else if (!NOT_REBUILT.contains(family)) {
         loss.ranges().stream()
             .filter(all::overlaps)
             .forEach(lost -> batch.deleteRange(all.intersection(lost)));
@@ -184,6 +203,11 @@ public final class Repair {
   }
 
   private boolean hasAllParts(Checkpoint checkpoint) throws IOException {
+    PageRoot root = checkpoint.parts().pages();
+    if (root != null
+        && (suspects.contains(checkpoint.key()) || loss.overlaps(keys.pages(checkpoint.key())))) {
+      return checkpoints.pages.of(checkpoint.key()).isIntact(root);
+    }
     for (long position : checkpoint.parts().positions()) {
       byte[] part = keys.part(checkpoint.key(), position);
       if (loss.covers(part) && store.get(part) == null) {
@@ -232,6 +256,8 @@ public final class Repair {
 
   private void flush() throws IOException {
     store.write(batch);
+    whenWritten.forEach(Runnable::run);
+    whenWritten.clear();
     batch = new Batch();
     changedNames.clear();
   }

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.ToLongFunction;
 
 /**
  * Measures the disk space of functions. The store's estimate is cheap, but includes overwritten and deleted data until a compaction. Near its quota, a function's
@@ -19,17 +18,21 @@ public final class FunctionSizes {
   /** Counting starts at this share of a quota, so that it has usually ended when the quota is reached. */
   private static final double COUNTED_SHARE = 0.75;
 
+  /** Returns by how much pending work changes a function's size: checkpoints of the journal, and sweeps of pages. */
+  public interface Growth {
+    long of(String function) throws IOException;
+  }
+
   private final KeyValueStore store;
   private final Keys keys;
-  private final ToLongFunction<String> journalGrowth;
+  private final Growth pendingGrowth;
   private final Map<String, LiveBytes> counted = new HashMap<>();
   private final Map<String, Long> bytes = new ConcurrentHashMap<>();
 
-  /** @param journalGrowth returns by how much the journal enlarges a function's checkpoints */
-  public FunctionSizes(KeyValueStore store, Keys keys, ToLongFunction<String> journalGrowth) {
+  public FunctionSizes(KeyValueStore store, Keys keys, Growth pendingGrowth) {
     this.store = store;
     this.keys = keys;
-    this.journalGrowth = journalGrowth;
+    this.pendingGrowth = pendingGrowth;
   }
 
   /** Returns the result of the latest measurement, or 0. */
@@ -44,7 +47,7 @@ public final class FunctionSizes {
 
   void measure(String function, long quotaBytes) throws IOException {
     List<KeyRange> ranges = keys.ofFunction(function);
-    long growth = journalGrowth.applyAsLong(function);
+    long growth = pendingGrowth.of(function);
     long estimate = Math.max(0, store.estimateBytes(ranges) + growth);
     if (estimate < COUNTED_SHARE * quotaBytes) {
       counted.remove(function);

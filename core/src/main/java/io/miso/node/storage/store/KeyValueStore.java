@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * A durable map whose keys are ordered as unsigned bytes. Keys are not empty; values may be. Neither the caller nor the store modifies an array
  * after passing it to the other.
  *
- * <p><b>Threads.</b> Any thread may read, take a snapshot or close at any time. One thread at a time calls {@link #write}, {@link #salvage} and {@link
+ * <p><b>Threads.</b> Any thread may read, write, take a snapshot or close at any time. One thread at a time calls {@link #salvage} and {@link
  * #clearLoss}. Only {@link #mayContain} and {@link #loss} never block. Interrupts do no harm. A closed store throws {@link IOException}.
  *
  * <p><b>Damage.</b> A call that meets damaged data throws {@link DamageException}; other keys stay readable. The caller then calls {@link

@@ -4,11 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.miso.crdt.CrdtType;
+import io.miso.crdt.PagedState;
 import io.miso.crdt.Value;
-import io.miso.node.engine.types.SortedIndexes;
 import io.miso.node.operation.OperationResult.Items;
 import io.miso.node.operation.Question;
-import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Update;
 import java.lang.management.ManagementFactory;
@@ -39,14 +38,12 @@ final class CollectionCostCoreTest {
   }
 
   @Test
-  void largeSortedSet_isNotReadOffTheEventLoop_untilItsSuccessorsInheritTheIndex() {
+  void largeSortedSet_keepsItsIndexes_whileAPeerChangesIt() {
     Leaderboard board = new Leaderboard(1_000);
-    assertThat(SortedIndexes.isMissing(board.reader.updater.state())).isTrue();
 
-    board.reader.perform(Step.Look.LOOK);
     board.change();
 
-    assertThat(SortedIndexes.isMissing(board.reader.updater.state())).isFalse();
+    assertThat(PagedState.needsIndex(board.reader.updater.state())).isFalse();
   }
 
   private static final class Leaderboard {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
-import io.miso.crdt.ElementList;
 import io.miso.crdt.Field;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.Value;
@@ -134,23 +133,6 @@ final class FullHeapCoreTest {
     assertThat(grows(register, new Update.RegisterAssign(Value.of("b")))).isFalse();
     assertThat(grows(map, in("x", new Update.CounterAdd(1)))).isFalse();
     assertThat(grows(map, new Update.MapRemove(Value.of("x")))).isFalse();
-  }
-
-  @Test
-  void indexesOfAReceivedList_countUntilAReadBuildsThem() {
-    ElementList written = ElementList.empty();
-    for (int i = 0; i < 10_000; i++) {
-      written = written.pushLast(THERE, i, A).state();
-    }
-    ElementList received = written.rebuilt(written.liveDots(), written.context());
-    CrdtKey key = new CrdtKey(ObjectKey.defaultOf("f"), "list", CrdtType.LIST);
-    FilledTable table = new FilledTable();
-    table.put(
-        FilledTable.replica(key, Durability.NONE, Published.of(received, true, 1, 0, HERE, 0)));
-
-    assertThat(table.table().unbuiltIndexBytes()).isGreaterThan(1_000_000);
-    assertThat(received.elements()).hasSize(10_000);
-    assertThat(table.table().unbuiltIndexBytes()).isZero();
   }
 
   /** Whether a copy grows by what another node did to the same state. */

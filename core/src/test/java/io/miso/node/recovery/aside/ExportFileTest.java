@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
+import io.miso.crdt.CountingMap;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.EWFlag;
@@ -15,12 +16,14 @@ import io.miso.crdt.ORSet;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.Value;
+import io.miso.grpc.node.v1.SetAsideRequest;
 import io.miso.grpc.replication.v1.CrdtState;
 import io.miso.node.TestNodes;
 import io.miso.node.codec.StateCodec;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -103,6 +106,34 @@ final class ExportFileTest {
     assertThatThrownBy(() -> ExportFile.write(file, Map.of())).isInstanceOf(IOException.class);
 
     assertThat(directory.toFile().list()).containsExactly(file.getFileName().toString());
+  }
+
+  @Test
+  void largeHash_isWrittenInParts_whichRestoreItsFieldsAndTheirExpiryTimes() throws Exception {
+    CountingMap hash = CountingMap.empty();
+    for (int field = 0; field < 40; field++) {
+      hash = hash.put(REPLICA, 1, Value.of(field), Value.of("x".repeat(30_000))).state();
+    }
+    hash = hash.expire(new ReplicaId(2, 1, 1), 5, Value.of(0), 100).state();
+    Path file = ExportFile.in(directory, TestNodes.id(7), 0);
+
+    ExportFile.write(file, Map.of(key("x", hash), hash), 20_000);
+
+    List<String> lines = Files.readAllLines(file);
+    assertThat(lines).hasSize(41);
+    Crdt<?> current = hash.delete().state();
+    for (String text : lines) {
+      ExportLine line = ExportLine.parse(
+              text.getBytes(StandardCharsets.UTF_8),
+              Selection.of(SetAsideRequest.getDefaultInstance()))
+          .orElseThrow();
+      assertThat(line.hasExpired(10)).isFalse();
+      Restoration restoration = Restoration.of(line.state(), current, 10);
+      current = Crdt.join(current, restoration.delta());
+      assertThat(restoration.isVisibleIn(current, 10)).isTrue();
+    }
+    assertThat(((CountingMap) current.at(10)).entries()).isEqualTo(hash.at(10).entries());
+    assertThat(((CountingMap) current.at(100)).size()).isEqualTo(39);
   }
 
   private List<String> written(Map<CrdtKey, Crdt<?>> states) throws IOException {

@@ -23,8 +23,12 @@ public final class ElementCodec {
     return value(PlainValues.of(element));
   }
 
-  /** @throws ProtocolFault if the value is not valid at the top level */
-  static Element decode(Value value) {
+  /**
+   * Decodes an element.
+   *
+   * @throws ProtocolFault if the value is not valid at the top level
+   */
+  public static Element decode(Value value) {
     Object plain = plain(value);
     if (plain == null) {
       throw new ProtocolFault("the node returned null as a top-level value");

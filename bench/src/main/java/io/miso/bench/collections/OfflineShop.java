@@ -1,0 +1,83 @@
+package io.miso.bench.collections;
+
+import io.miso.bench.comparison.Wait;
+import io.miso.bench.report.Report;
+import io.miso.bench.report.Table;
+import io.miso.node.settings.TriggerSpecs;
+import io.miso.sdk.CrdtLog;
+import io.miso.sdk.Element;
+import io.miso.sdk.ElementType;
+import io.miso.sdk.Miso;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+/** A shop records sales while its hub is down. The hub then starts, and its trigger delivers each sale. */
+final class OfflineShop {
+  private static final int APPENDS_IN_FLIGHT = 200;
+  private static final String TRIGGER =
+      "{sales {function = pos, objects = shop, batch = 100, existing = true, url = \"%s\"}}";
+
+  private final int sales;
+  private final Progress progress;
+
+  OfflineShop(int sales, Progress progress) {
+    this.sales = sales;
+    this.progress = progress;
+  }
+
+  void run() throws Exception {
+    try (SalesReceiver receiver = new SalesReceiver();
+        Node hub = new Node("hub");
+        Node shop = new Node("shop")) {
+      hub.set("MISO_TRIGGERS", TRIGGER.formatted(receiver.url()));
+      hub.set("MISO_TRIGGER_SECRET", TriggerSpecs.newSecret());
+      shop.set("MISO_SITE", "shop");
+      shop.set("MISO_UPLINKS", hub.address());
+      shop.start();
+      try (Bystander atShop = new Bystander(shop);
+          Miso till = shop.connect("pos")) {
+        sell(till.statefulObject("shop").getLog("sales", ElementType.BYTES), atShop);
+        hub.start();
+        try (Bystander atHub = new Bystander(hub)) {
+          awaitDelivery(receiver, atShop, atHub);
+          atHub.awaitWritesOf(atShop);
+          atShop.awaitWritesOf(atHub);
+          atShop.requireNoError();
+          atHub.requireNoError();
+        }
+      }
+      progress.print(
+          "all delivered; the peak is %.0f MB resident in the shop and %.0f MB in the hub"
+              .formatted(shop.peakMegabytes(), hub.peakMegabytes()));
+    }
+  }
+
+  private void sell(CrdtLog<Element.Bytes> log, Bystander atShop) throws InterruptedException {
+    for (int sold = 0; sold < sales; sold += APPENDS_IN_FLIGHT) {
+      progress.count("recorded", sold);
+      CompletableFuture.allOf(IntStream.range(sold, Math.min(sales, sold + APPENDS_IN_FLIGHT))
+              .mapToObj(number ->
+                  log.appendAsync(Element.of(Entries.entry(number))).toCompletableFuture())
+              .toArray(CompletableFuture<?>[]::new))
+          .join();
+      atShop.requireNoError();
+    }
+    Report.require("the number of sales in the shop", log.size(), sales);
+    progress.print(Table.text(sales) + " recorded");
+  }
+
+  /** Waits as long as the delivery advances. */
+  private void awaitDelivery(SalesReceiver receiver, Bystander atShop, Bystander atHub)
+      throws Exception {
+    for (int missing = 0; missing < sales; missing = receiver.firstMissing()) {
+      int next = missing;
+      Wait.until("sale " + next + " is delivered", Duration.ofSeconds(1), () -> {
+        atShop.requireNoError();
+        atHub.requireNoError();
+        progress.count("delivered", next);
+        return receiver.firstMissing() > next;
+      });
+    }
+  }
+}

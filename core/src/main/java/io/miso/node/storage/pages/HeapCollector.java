@@ -1,0 +1,31 @@
+package io.miso.node.storage.pages;
+
+import io.miso.node.identity.NodeClock;
+import java.util.function.BooleanSupplier;
+
+/** Requests a garbage collection to free disk space, as the JDK does for direct buffers. Its pause grows with the heap, and so must its gain. */
+public final class HeapCollector implements PageSweeper.Collector {
+  private static final long MIN_INTERVAL_MS = 5_000;
+
+  private final BooleanSupplier isSpaceShort;
+  private final NodeClock clock;
+  private long nextMs = Long.MIN_VALUE;
+
+  public HeapCollector(BooleanSupplier isSpaceShort, NodeClock clock) {
+    this.isSpaceShort = isSpaceShort;
+    this.clock = clock;
+  }
+
+  @Override
+  public boolean collectFor(long garbageBytes) {
+    Runtime jvm = Runtime.getRuntime();
+    boolean isWorthIt =
+        isSpaceShort.getAsBoolean() || garbageBytes > (jvm.totalMemory() - jvm.freeMemory()) / 2;
+    if (!isWorthIt || clock.steadyMillis() < nextMs) {
+      return false;
+    }
+    System.gc();
+    nextMs = clock.steadyMillis() + MIN_INTERVAL_MS;
+    return true;
+  }
+}

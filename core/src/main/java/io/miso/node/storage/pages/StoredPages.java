@@ -1,0 +1,208 @@
+package io.miso.node.storage.pages;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.miso.crdt.Crdt;
+import io.miso.crdt.PagedState;
+import io.miso.crdt.page.LostPageException;
+import io.miso.crdt.page.PageFile;
+import io.miso.crdt.page.PageMedium;
+import io.miso.crdt.page.PageTree;
+import io.miso.crdt.page.PageWriter;
+import io.miso.crdt.page.ReachablePages;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.NodeLeftException;
+import io.miso.node.storage.format.Keys;
+import io.miso.node.storage.store.Batch;
+import io.miso.node.storage.store.DamageException;
+import io.miso.node.storage.store.KeyRange;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.ref.Reference;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The pages of one collection in the store. They are written ahead of the checkpoint that refers to them, by any thread. Thread-safe.
+ *
+ * <p>Invariant: a page stays while the checkpoint or any state in this process can reach it. Locks are taken in this order: {@code rootLock}, the
+ * file's, this instance's.
+ */
+public final class StoredPages implements PageMedium {
+  private static final Logger LOG = LoggerFactory.getLogger(StoredPages.class);
+
+  final CrdtKey key;
+  final KeyRange range;
+  final PageFile file;
+  private final PageStore owner;
+
+  /** Keeps a checkpoint from being opened while a sweep looks for readers. */
+  private final Object rootLock = new Object();
+
+  /** Changes hold this instance's monitor. */
+  private volatile PageUsage usage;
+
+  StoredPages(PageStore owner, CrdtKey key, PageUsage usage) {
+    this.owner = owner;
+    this.key = key;
+    this.range = owner.keys.pages(key);
+    this.usage = usage;
+    this.file = new PageFile(this, PageStore.CACHE, usage.nextId());
+  }
+
+  PageUsage usage() {
+    return usage;
+  }
+
+  /** Starts to write the unsaved pages of a state. */
+  public PageWriter writer(PagedState state) {
+    return state.saveIn(file);
+  }
+
+  /** Writes the unsaved pages of a state, and returns the root for its checkpoint. */
+  public PageRoot save(PagedState state) throws IOException {
+    writer(state).finish();
+    return new PageRoot(usage.nextId(), UnsafeByteOperations.unsafeWrap(state.root(file)));
+  }
+
+  /**
+   * Adds the usage to a batch that replaces or removes the checkpoint. Returns the action that must run once it is written.
+   *
+   * @param state null if the checkpoint will have no pages
+   */
+  public Runnable stageUsage(@Nullable PagedState state, Batch batch) {
+    long liveBytes = state == null
+        ? 0
+        : state.trees().stream().mapToLong(PageTree::leafBytes).sum();
+    batch.put(owner.keys.pageUsage(key), withLive(liveBytes).encode());
+    return () -> {
+      synchronized (this) {
+        usage = withLive(liveBytes);
+      }
+      sweepIfNeeded();
+      // Until the batch is written, only this state protects the new pages.
+      Reference.reachabilityFence(state);
+    };
+  }
+
+  private PageUsage withLive(long liveBytes) {
+    PageUsage now = usage;
+    // The minimum of one byte has the pages of a lost record swept too.
+    return new PageUsage(
+        now.nextId(), Math.max(now.storedBytes(), Math.max(1, liveBytes)), liveBytes);
+  }
+
+  public void sweepIfNeeded() {
+    if (usage.needsSweep()) {
+      owner.unswept.add(this);
+    }
+  }
+
+  /**
+   * Returns the state of a checkpoint. It reads no page.
+   *
+   * @throws DamageException if the checkpoint has been replaced, so that its pages may be gone
+   */
+  public Crdt<?> open(Crdt<?> header, PageRoot root) throws IOException {
+    synchronized (rootLock) {
+      if (!root.equals(owner.roots.of(key))) {
+        throw new DamageException("the checkpoint of " + key + " was replaced", null);
+      }
+      return PagedState.open(header, root.links().toByteArray(), file);
+    }
+  }
+
+  /** Reads all pages of a checkpoint. Returns false if one is lost. */
+  public boolean isIntact(PageRoot root) throws IOException {
+    try {
+      for (PageTree tree : trees(root)) {
+        file.verify(tree);
+      }
+      return true;
+    } catch (LostPageException lost) {
+      LOG.warn("{} of {}", lost.getMessage(), key);
+      return false;
+    }
+  }
+
+  private List<PageTree> trees(PageRoot root) {
+    return PagedState.of(PagedState.open(key.type().empty(), root.links().toByteArray(), file))
+        .trees();
+  }
+
+  /** Starts the search for the pages that must stay. */
+  ReachablePages reachable() throws IOException {
+    synchronized (rootLock) {
+      // In this order, because the state of a new checkpoint may leave memory at any time.
+      ReachablePages reachable = file.reachable();
+      PageRoot root = owner.roots.of(key);
+      if (!owner.store.loss().isEmpty()) {
+        throw new IOException("the store is being repaired");
+      }
+      if (root != null) {
+        trees(root).forEach(reachable::add);
+      }
+      return reachable;
+    }
+  }
+
+  /** Ends a sweep that has kept some of the bytes that were stored at its start. */
+  synchronized void swept(PageUsage atStart, long keptBytes) throws IOException {
+    PageUsage next = new PageUsage(
+        usage.nextId(), usage.storedBytes() - atStart.storedBytes() + keptBytes, usage.liveBytes());
+    if (!next.equals(usage)) {
+      byte[] record = owner.keys.pageUsage(key);
+      owner.store.write(
+          next.storedBytes() == 0
+              ? new Batch().delete(record)
+              : new Batch().put(record, next.encode()));
+      usage = next;
+    }
+  }
+
+  @Override
+  public byte @Nullable [] read(long id) throws IOException {
+    return owner.store.get(Keys.page(range, id));
+  }
+
+  @Override
+  public synchronized void write(long firstId, List<byte[]> pages, long leafBytes)
+      throws IOException {
+    // A write that fails may still take effect.
+    usage =
+        new PageUsage(firstId + pages.size(), usage.storedBytes() + leafBytes, usage.liveBytes());
+    Batch batch = new Batch();
+    for (int i = 0; i < pages.size(); i++) {
+      batch.put(Keys.page(range, firstId + i), pages.get(i));
+    }
+    owner.store.write(batch.put(owner.keys.pageUsage(key), usage.encode()));
+  }
+
+  @Override
+  public RuntimeException unreadable(IOException cause) {
+    if (owner.isClosed) {
+      return new NodeLeftException();
+    }
+    DamageException damage =
+        new DamageException("cannot read a page of " + key + ": " + cause.getMessage(), cause);
+    try {
+      // The exception may stop the node, so the reader itself has to leave the marker.
+      owner.store.write(new Batch().put(owner.keys.suspect(key), new byte[0]));
+    } catch (IOException unwritable) {
+      damage.addSuppressed(unwritable);
+    }
+    owner.damaged(damage);
+    return new UncheckedIOException(damage.getMessage(), damage);
+  }
+
+  @Override
+  public void spilled() {
+    sweepIfNeeded();
+  }
+
+  @Override
+  public void spillFailed(IOException cause) {
+    LOG.warn("cannot save the pages of {} ({}); they stay in the heap", key, cause.getMessage());
+  }
+}

@@ -1,0 +1,66 @@
+package io.miso.node.storage.pages;
+
+import io.miso.crdt.page.ReachablePages;
+import io.miso.node.storage.format.Keys;
+import io.miso.node.storage.store.Batch;
+import io.miso.node.storage.store.KeyRange;
+import io.miso.node.storage.store.KeyValueStore;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** One garbage collection of a collection's pages: it marks the reachable ones, and deletes the gaps between them.  */
+final class Sweep {
+  /** A narrower gap is deleted page by page, because many range deletions slow down reads. */
+  private static final long MIN_RANGE_DELETION = 4_096;
+
+  private static final int BATCH_BYTES = 256 * 1024;
+
+  private final StoredPages pages;
+  private final KeyValueStore store;
+  private final PageUsage atStart;
+  private final ReachablePages reachable;
+  private long nextId;
+
+  Sweep(StoredPages pages, KeyValueStore store) throws IOException {
+    this.pages = pages;
+    this.store = store;
+    this.atStart = pages.usage();
+    this.reachable = pages.reachable();
+  }
+
+  void run() throws IOException {
+    reachable.complete();
+    if (atStart.liveBytes() > 0
+        && atStart.storedBytes() - reachable.leafBytes() < atStart.garbageBytes() / 4) {
+      return; // Old versions still hold most of the garbage.
+    }
+    while (nextId < reachable.endId()) {
+      Batch deletions = new Batch();
+      while (nextId < reachable.endId() && deletions.bytes() < BATCH_BYTES) {
+        long kept = reachable.nextReachable(nextId);
+        if (kept > nextId) {
+          deleteUntil(kept, deletions);
+        }
+        nextId = kept + 1;
+      }
+      if (!deletions.isEmpty()) {
+        store.write(deletions);
+      }
+    }
+    pages.swept(atStart, reachable.leafBytes());
+  }
+
+  /** Stages the deletion of a gap. Earlier sweeps have emptied most gaps, so it looks first. */
+  private void deleteUntil(long untilId, Batch deletions) throws IOException {
+    KeyRange gap = KeyRange.of(Keys.page(pages.range, nextId), Keys.page(pages.range, untilId));
+    boolean isWide = untilId - nextId >= MIN_RANGE_DELETION;
+    List<byte[]> found = new ArrayList<>();
+    store.scan(gap, (key, value) -> found.add(key) && !isWide);
+    if (isWide && !found.isEmpty()) {
+      deletions.deleteRange(gap);
+    } else {
+      found.forEach(deletions::delete);
+    }
+  }
+}

@@ -1,0 +1,134 @@
+package io.miso.crdt;
+
+import static java.util.Objects.requireNonNull;
+
+import io.miso.crdt.page.PageFile;
+import io.miso.crdt.page.PageLimits;
+import io.miso.crdt.page.PageTree;
+import io.miso.crdt.page.PageWriter;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A collection as storage sees it: its pages, their root, and the rest of the state. It is internal. */
+public final class PagedState {
+  /** The objects of one entry in a map, and its places in the indexes. */
+  private static final long MAP_ENTRY_BYTES = 220;
+
+  private final CausalCrdt<?, ?> state;
+  private final PagedTable<?> table;
+
+  private PagedState(CausalCrdt<?, ?> state, PagedTable<?> table) {
+    this.state = state;
+    this.table = table;
+  }
+
+  private static @Nullable LiveStore<?, ?> storeOf(Crdt<?> state) {
+    return ((CausalCrdt<?, ?>) state).store() instanceof LiveStore<?, ?> store ? store : null;
+  }
+
+  /** Returns true if a state is stored in pages, and so need not fit into the heap. */
+  public static boolean appliesTo(Crdt<?> state) {
+    LiveStore<?, ?> store = storeOf(state);
+    return store != null
+        && store.weight() > PageLimits.PAGED_WEIGHT
+        && (store.dots().needsPages() || store.dots() instanceof PagedTable);
+  }
+
+  /** Returns the pages of a state that was {@linkplain #open opened}, or to which they {@linkplain #appliesTo apply}. */
+  public static PagedState of(Crdt<?> state) {
+    return new PagedState(
+        (CausalCrdt<?, ?>) state, (PagedTable<?>) requireNonNull(storeOf(state)).indexed());
+  }
+
+  /** Returns true if the first query or change of a decoded state has to build its pages. */
+  public static boolean needsIndex(Crdt<?> state) {
+    LiveStore<?, ?> store = storeOf(state);
+    return store != null && store.dots().needsPages();
+  }
+
+  /** Builds the pages of a state if it needs them, and returns the state. */
+  public static Crdt<?> indexed(Crdt<?> state) {
+    LiveStore<?, ?> store = storeOf(state);
+    if (store != null) {
+      var unused = store.indexed();
+    }
+    return state;
+  }
+
+  /** Estimates the heap of any state's content, without its saved pages. */
+  public static long heapBytes(Crdt<?> state) {
+    LiveStore<?, ?> store = storeOf(state);
+    return store == null
+        ? state.weight() + MAP_ENTRY_BYTES * state.entryCount()
+        : store.dots().heapBytes() + state.context().weight();
+  }
+
+  /**
+   * Checks that a caller may hold all elements of any state.
+   *
+   * @throws TooLargeException if they would not fit into the heap
+   */
+  public static void requireDecodable(Crdt<?> state) {
+    LiveStore<?, ?> store = storeOf(state);
+    if (store != null) {
+      store.dots().requireDecodable();
+    }
+  }
+
+  /** Like {@link CellBased#changesSince}, also for sets. */
+  public static Crdt<?> changes(Crdt<?> earlier, Crdt<?> later) {
+    return changesAs(earlier, later);
+  }
+
+  @SuppressWarnings("unchecked") // only such types have pages
+  private static <S extends CausalCrdt<S, T>, T extends LiveStore<T, W>, W extends Write<W>>
+      Crdt<?> changesAs(Crdt<?> earlier, Crdt<?> later) {
+    S before = (S) earlier;
+    S after = (S) later;
+    RemovedDots removed = new RemovedDots(before.store().dots(), before.context());
+    List<Live<W>> added = new ArrayList<>();
+    after.store().dots().diff(before.store().dots(), live -> removed.add(live.dot()), added::add);
+    return after.withContent(
+        after.store().holding(added),
+        after.context().minus(before.context()).join(removed.toContext()));
+  }
+
+  /** Starts to save the pages. All versions of the collection may then spill into the file. */
+  public PageWriter saveIn(PageFile file) {
+    table.home.file = file;
+    return new PageWriter(file, trees());
+  }
+
+  public List<PageTree> trees() {
+    return table.trees.all();
+  }
+
+  /** Returns the state without its content. It is not a valid state: as one, it would be a deletion. */
+  public Crdt<?> header() {
+    return header(state);
+  }
+
+  private static <S extends CausalCrdt<S, T>, T extends Store<T>> S header(CausalCrdt<S, T> state) {
+    return state.withContent(state.emptyStore(), state.context());
+  }
+
+  /** Returns the totals of the content, and the links to its saved pages. */
+  public byte[] root(PageFile file) {
+    return table.encodeRoot(file);
+  }
+
+  /** Reverses {@link #header()} and {@link #root}. It reads no page. */
+  public static Crdt<?> open(Crdt<?> header, byte[] root, PageFile file) {
+    return openAs(header, root, file);
+  }
+
+  @SuppressWarnings("unchecked") // only such types have pages
+  private static <S extends CausalCrdt<S, T>, T extends LiveStore<T, W>, W extends Write<W>>
+      Crdt<?> openAs(Crdt<?> header, byte[] root, PageFile file) {
+    S empty = (S) header;
+    return empty.withContent(
+        empty.store().create(PagedTable.decodeRoot(empty.store().dots().layout, file, root)),
+        empty.context());
+  }
+}

@@ -1,0 +1,178 @@
+package io.miso.crdt;
+
+import static java.util.Objects.requireNonNull;
+
+import io.miso.crdt.page.ByteReader;
+import io.miso.crdt.page.ByteWriter;
+import io.miso.crdt.page.PageFile;
+import io.miso.crdt.page.PageTree;
+import io.miso.crdt.page.Row;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * The trees of a {@link PagedTable}. The indexes follow from the dots, and change together with them, one key at a time.
+ *
+ * @param hashes the rows of {@link HashOrder}. A short key follows its hash, so that overwriting it changes no row. A long one is named by its first dot.
+ */
+record TableTrees<W extends Write<W>>(
+    Layout<W> layout,
+    WriterTrees dots,
+    IndexTree keys,
+    IndexTree secondary,
+    PageTree hashes,
+    int visibleKeys) {
+  private static final int MAX_KEY_AFTER_HASH = 24;
+
+  /** No sort key starts with this byte. */
+  private static final byte BY_DOT = 0;
+
+  private static final byte[] PRESENT = {0};
+
+  /** The live dots of a key before or after a change, and whether readers see the key. */
+  record Version<W extends Write<W>>(List<Live<W>> lives, boolean isVisible) {}
+
+  static <W extends Write<W>> TableTrees<W> empty(Layout<W> layout) {
+    return new TableTrees<>(
+        layout, WriterTrees.EMPTY, IndexTree.EMPTY, IndexTree.EMPTY, IndexTree.EMPTY.tree(), 0);
+  }
+
+  List<PageTree> all() {
+    List<PageTree> all = new ArrayList<>(dots.trees());
+    Collections.addAll(all, keys.tree(), secondary.tree(), hashes);
+    return all;
+  }
+
+  long unsavedBytes() {
+    return dots.unsavedBytes()
+        + keys.tree().unsavedBytes()
+        + secondary.tree().unsavedBytes()
+        + hashes.unsavedBytes();
+  }
+
+  List<Live<W>> lives(Value key, byte[] sortKey) {
+    Row row = keys.candidate(sortKey);
+    if (row == null) {
+      return List.of();
+    }
+    List<Live<W>> lives = dots.lives(row.value());
+    return !keys.hasLongKeys() || lives.get(0).write().term().equals(key) ? lives : List.of();
+  }
+
+  byte[] wholeKey(Row row) {
+    return SortKeys.of(dots.<W>nextLive(row.value()).write().term());
+  }
+
+  byte[] wholeSecondaryKey(Row row) {
+    return layout.secondaryKeys(dots.lives(row.value())).stream()
+        .filter(key -> IndexTree.isPrefix(row, key))
+        .findAny()
+        .orElseThrow();
+  }
+
+  /** Returns the row in the key index that belongs to a row of {@link #hashes}. */
+  Row keyRow(Row hashRow) {
+    ByteReader in = hashRow.key();
+    in.readFixed(HashOrder.HASH_BYTES);
+    byte[] key = in.readRest();
+    if (key[0] == BY_DOT) {
+      key = SortKeys.of(dots.<W>nextLive(new ByteReader(Arrays.copyOfRange(key, 1, key.length)))
+          .write()
+          .term());
+    }
+    return requireNonNull(keys.candidate(key));
+  }
+
+  Version<W> version(List<Live<W>> lives, long timeMs) {
+    return new Version<>(lives, !lives.isEmpty() && layout.isVisible(lives, timeMs));
+  }
+
+  /** Updates the indexes for the change of one key, given the dots after it. */
+  TableTrees<W> with(WriterTrees newDots, byte[] sortKey, Version<W> before, Version<W> after) {
+    byte[] references = newDots.references(after.lives);
+    IndexTree newKeys = before.lives.isEmpty()
+        ? keys.insert(sortKey, references, this::wholeKey)
+        : after.lives.isEmpty() ? keys.remove(sortKey) : keys.replace(sortKey, references);
+    return new TableTrees<>(
+        layout,
+        newDots,
+        newKeys,
+        secondaryWith(before.lives, after.lives, references),
+        hashesWith(newDots, sortKey, before, after),
+        visibleKeys(before, after));
+  }
+
+  /** Like {@link #with}, for a key whose dots stay the same. */
+  TableTrees<W> withVisibility(byte[] sortKey, Version<W> before, Version<W> after) {
+    return new TableTrees<>(
+        layout,
+        dots,
+        keys,
+        secondary,
+        hashesWith(dots, sortKey, before, after),
+        visibleKeys(before, after));
+  }
+
+  private int visibleKeys(Version<W> before, Version<W> after) {
+    return visibleKeys + Boolean.compare(after.isVisible, before.isVisible);
+  }
+
+  /** The old dots suffice to extend a neighbour: a key has at most one long row in each section. */
+  private IndexTree secondaryWith(List<Live<W>> before, List<Live<W>> after, byte[] references) {
+    IndexTree index = secondary;
+    if (!before.isEmpty()) {
+      for (byte[] key : layout.secondaryKeys(before)) {
+        index = index.remove(key);
+      }
+    }
+    if (!after.isEmpty()) {
+      for (byte[] key : layout.secondaryKeys(after)) {
+        index = index.insert(key, references, this::wholeSecondaryKey);
+      }
+    }
+    return index;
+  }
+
+  private PageTree hashesWith(
+      WriterTrees newDots, byte[] sortKey, Version<W> before, Version<W> after) {
+    if (!layout.isScanned()
+        || (before.isVisible == after.isVisible && sortKey.length <= MAX_KEY_AFTER_HASH)) {
+      return hashes;
+    }
+    PageTree rest =
+        before.isVisible ? hashes.remove(hashKey(dots, sortKey, before.lives.get(0)), 0) : hashes;
+    return after.isVisible
+        ? rest.insert(hashKey(newDots, sortKey, after.lives.get(0)), PRESENT, 0)
+        : rest;
+  }
+
+  private static byte[] hashKey(WriterTrees dots, byte[] sortKey, Live<?> first) {
+    return sortKey.length <= MAX_KEY_AFTER_HASH
+        ? HashOrder.startKey(first.termHash(), sortKey.length).putBytes(sortKey).toArray()
+        : HashOrder.startKey(first.termHash(), Long.BYTES)
+            .putByte(BY_DOT)
+            .putBytes(dots.references(List.of(first)))
+            .toArray();
+  }
+
+  void writeRoots(PageFile file, ByteWriter out) {
+    dots.writeRoots(file, out);
+    keys.writeRoot(file, out);
+    secondary.writeRoot(file, out);
+    file.writeRoot(hashes, out);
+    out.putVarint(visibleKeys);
+  }
+
+  static <W extends Write<W>> TableTrees<W> readRoots(
+      Layout<W> layout, PageFile file, ByteReader in) {
+    return new TableTrees<>(
+        layout,
+        WriterTrees.readRoots(file, in),
+        IndexTree.readRoot(file, in),
+        IndexTree.readRoot(file, in),
+        file.readRoot(PageTree.Shape.INDEX, in),
+        in.readCount());
+  }
+}

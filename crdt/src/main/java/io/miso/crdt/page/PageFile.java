@@ -1,0 +1,164 @@
+package io.miso.crdt.page;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.lang.ref.Reference;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The saved pages of one collection, in all its versions. A page never changes, and no id is used twice while the file is open. The owner of the
+ * medium may delete the pages that are not {@linkplain #reachable reachable}. Thread-safe.
+ */
+public final class PageFile {
+  final PageMedium medium;
+
+  /** Held from the choice of ids until their pages are open. */
+  final Object writeLock = new Object();
+
+  final AtomicLong nextId;
+  final AtomicInteger saves = new AtomicInteger();
+  private final PageCache cache;
+  private final OpenPages open = new OpenPages();
+
+  /** After a failed spill, the next one waits for this many unsaved bytes. */
+  private volatile long spillBytes = PageLimits.SPILL_BYTES;
+
+  /** Opens a file whose pages all have ids below {@code nextId}. */
+  public PageFile(PageMedium medium, PageCache cache, long nextId) {
+    this.medium = medium;
+    this.cache = cache;
+    this.nextId = new AtomicLong(nextId);
+  }
+
+  /** Writes the link to a tree that is saved in this file. */
+  public void writeRoot(PageTree tree, ByteWriter out) {
+    out.putByte(tree.size() == 0 ? 0 : 1);
+    if (tree.size() > 0) {
+      requireNonNull(linkTo(tree.root), "the tree is not saved").writeTo(out);
+    }
+  }
+
+  /** Reverses {@link #writeRoot}. It reads no page. */
+  public PageTree readRoot(PageTree.Shape shape, ByteReader in) {
+    return in.readByte() == 0
+        ? PageTree.empty(shape)
+        : new PageTree(shape, open(PageLink.read(in)));
+  }
+
+  /** Returns null unless the page is saved in this file. */
+  @Nullable
+  PageLink linkTo(Page page) {
+    PageAddress address = page.address();
+    return address != null && equals(address.file)
+        ? PageLink.to(page, address.id, address.checksum)
+        : null;
+  }
+
+  private Page open(PageLink link) {
+    Page page = new Page(link.height(), link.count(), link.length(), link.sum(), link.leafBytes());
+    open.add(page, this, link.id(), link.checksum());
+    return page;
+  }
+
+  void saved(Page page, PageLink link, Object content) {
+    cache.admit(page, open.add(page, this, link.id(), link.checksum()), content);
+  }
+
+  /** Reads the content of an evicted page. */
+  Object load(Page page, PageAddress address) {
+    try {
+      byte[] stored = read(address.id, address.checksum);
+      Object content = page.height == 0 ? stored : openBranch(new ByteReader(stored));
+      cache.admit(page, address, content);
+      return content;
+    } catch (IOException e) {
+      throw medium.unreadable(e);
+    } finally {
+      // Until the children are open, only this page keeps them from being deleted.
+      Reference.reachabilityFence(page);
+    }
+  }
+
+  private Branch openBranch(ByteReader in) {
+    Page[] children = new Page[in.readCount()];
+    Arrays.setAll(children, i -> open(PageLink.read(in)));
+    return new Branch(in.readRest(), children);
+  }
+
+  byte[] read(long id, int checksum) throws IOException {
+    byte[] stored = medium.read(id);
+    if (stored == null || PageLink.checksum(stored) != checksum) {
+      throw new LostPageException(
+          "page " + id + (stored == null ? " is missing" : " has a wrong checksum"));
+    }
+    return stored;
+  }
+
+  /** Counts the completed saves. After each, other versions of the trees need a {@link PageTree#recount}. */
+  public int saves() {
+    return saves.get();
+  }
+
+  public boolean needsSpill(long unsavedBytes) {
+    return unsavedBytes > spillBytes;
+  }
+
+  /** Saves trees to free their heap. If that fails they stay in the heap, so that removals work on a full disk. */
+  public void spill(List<PageTree> trees) {
+    try {
+      new PageWriter(this, trees).finish();
+      spillBytes = PageLimits.SPILL_BYTES;
+      medium.spilled();
+    } catch (IOException e) {
+      spillBytes = trees.stream().mapToLong(PageTree::unsavedBytes).sum() + PageLimits.BATCH_BYTES;
+      medium.spillFailed(e);
+    }
+  }
+
+  /** Starts a search for the pages that any tree in this process can reach now. No other page can become reachable, except through {@link #readRoot}. */
+  public ReachablePages reachable() {
+    synchronized (writeLock) {
+      ReachablePages search = new ReachablePages(this, nextId.get());
+      open.forEach(search::add);
+      return search;
+    }
+  }
+
+  /** Frees the addresses of unreachable pages. Reads and writes do that too. */
+  public void tidy() {
+    open.forgetCollected();
+  }
+
+  /**
+   * Reads all pages of a saved tree from the medium.
+   *
+   * @throws LostPageException if one is missing or damaged
+   */
+  public void verify(PageTree tree) throws IOException {
+    if (tree.size() > 0) {
+      verify(requireNonNull(linkTo(tree.root)));
+    }
+  }
+
+  private void verify(PageLink link) throws IOException {
+    for (PageLink child : readChildren(link)) {
+      verify(child);
+    }
+  }
+
+  /** Reads a page without opening or caching anything. */
+  List<PageLink> readChildren(PageLink link) throws IOException {
+    ByteReader in = new ByteReader(read(link.id(), link.checksum()));
+    List<PageLink> children = new ArrayList<>();
+    for (int left = link.height() == 0 ? 0 : in.readCount(); left > 0; left--) {
+      children.add(PageLink.read(in));
+    }
+    return children;
+  }
+}

@@ -1,0 +1,145 @@
+package io.miso.crdt.page;
+
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An immutable sorted map of byte strings, as a copy-on-write B+ tree. Keys compare as unsigned bytes, and values are not empty. Each page has the
+ * count and the hash sum of its rows, so lookups, changes, ranks and range sums all take O(log n) time. Thread-safe.
+ *
+ * <p>If the tree was saved, any method may read its {@link PageFile}.
+ */
+public final class PageTree {
+  /**
+   * The properties that all versions of a tree share.
+   *
+   * @param hash returns a row's part of {@link #sum()}
+   */
+  public record Shape(int pageBytes, ToLongFunction<Row> hash) {
+    /** For a tree that needs no sums. */
+    public static final Shape INDEX = new Shape(PageLimits.PAGE_BYTES, row -> 0);
+
+    long sum(byte[] rows, int from, int until) {
+      long sum = 0;
+      for (int i = from; i < until; i++) {
+        sum += hash.applyAsLong(new Row(rows, i));
+      }
+      return sum;
+    }
+  }
+
+  private final Shape shape;
+  final Page root;
+
+  PageTree(Shape shape, Page root) {
+    this.shape = shape;
+    this.root = root;
+  }
+
+  public static PageTree empty(Shape shape) {
+    return new PageTree(shape, Page.EMPTY);
+  }
+
+  public int size() {
+    return root.count;
+  }
+
+  /** Returns the row with a key, or null. */
+  public @Nullable Row get(byte[] key) {
+    Page page = root;
+    while (page.height > 0) {
+      Branch branch = page.branch();
+      page = branch.children[branch.childWithKey(key)];
+    }
+    return page.find(key);
+  }
+
+  /** Returns the number of rows below a key. */
+  public int rank(byte[] key) {
+    int before = 0;
+    Page page = root;
+    while (page.height > 0) {
+      Branch branch = page.branch();
+      int child = branch.childWithKey(key);
+      before += branch.rowsBefore(child);
+      page = branch.children[child];
+    }
+    int found = Rows.search(page.rows(), key);
+    return before + (found < 0 ? ~found : found);
+  }
+
+  /** Returns a view of the rows in order. Reading a neighbour of the last row takes constant time. */
+  public List<Row> rows() {
+    return new RowList(root);
+  }
+
+  /** Adds a row with a key that the tree lacks. This usually reads no leaf. */
+  public PageTree insert(byte[] key, byte[] value, long hash) {
+    assert value.length > 0 : "a row needs a value";
+    return apply(new RowChange(shape, key, value, true, hash));
+  }
+
+  /** Replaces the value of an existing row, whose hash must stay the same. */
+  public PageTree replace(byte[] key, byte[] value) {
+    assert value.length > 0 : "a row needs a value";
+    return apply(new RowChange(shape, key, value, false, 0));
+  }
+
+  /** Removes an existing row. */
+  public PageTree remove(byte[] key, long hash) {
+    return apply(new RowChange(shape, key, Rows.NO_VALUE, false, -hash));
+  }
+
+  private PageTree apply(RowChange change) {
+    return new PageTree(shape, change.applyToRoot(root));
+  }
+
+  /** Returns the sum of all rows' hashes, which wraps on overflow. */
+  public long sum() {
+    return root.sum;
+  }
+
+  /** Returns the sum of the hashes from one rank up to, but not including, another. */
+  public long sum(int from, int until) {
+    return sum(root, from, until);
+  }
+
+  private long sum(Page page, int from, int until) {
+    if (until <= 0 || from >= page.count) {
+      return 0;
+    }
+    if (from <= 0 && until >= page.count) {
+      return page.sum;
+    }
+    if (page.height == 0) {
+      return shape.sum(page.rows(), Math.max(0, from), Math.min(page.count, until));
+    }
+    Branch branch = page.branch();
+    long sum = 0;
+    for (int i = 0; i < branch.children.length; i++) {
+      sum += sum(branch.children[i], from - branch.rowsBefore(i), until - branch.rowsBefore(i));
+    }
+    return sum;
+  }
+
+  /** Visits, in order, the rows that only one of two trees has. It skips the pages that they share. */
+  public void diff(PageTree earlier, Consumer<Row> removed, Consumer<Row> added) {
+    TreeDiff.run(earlier.root, root, removed, added);
+  }
+
+  /** Returns about the space that the tree needs in a file. */
+  public long leafBytes() {
+    return root.leafBytes;
+  }
+
+  /** Estimates the heap of the unsaved pages in constant time. After another version was saved, it is too high until a {@link #recount}. */
+  public long unsavedBytes() {
+    return root.unsavedBytes();
+  }
+
+  public void recount() {
+    root.recount();
+  }
+}

@@ -1,0 +1,78 @@
+package io.miso.crdt.page;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.BitSet;
+import java.util.Deque;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/** The marking phase of a {@link PageFile}'s garbage collection. It reads only branches. Not thread-safe. */
+public final class ReachablePages {
+
+  private static final int IDS_PER_BLOCK = 1_024;
+
+  private final PageFile file;
+  private final long endId;
+  private final NavigableMap<Long, BitSet> blocks = new TreeMap<>();
+  private final Deque<PageLink> unreadBranches = new ArrayDeque<>();
+  private long leafBytes;
+
+  ReachablePages(PageFile file, long endId) {
+    this.file = file;
+    this.endId = endId;
+  }
+
+  /** Also keeps the pages of a saved tree. */
+  public void add(PageTree tree) {
+    if (tree.size() > 0) {
+      add(requireNonNull(file.linkTo(tree.root)));
+    }
+  }
+
+  void add(PageLink link) {
+    BitSet block = blocks.computeIfAbsent(link.id() / IDS_PER_BLOCK, same -> new BitSet());
+    int bit = (int) (link.id() % IDS_PER_BLOCK);
+    if (block.get(bit)) {
+      return;
+    }
+    block.set(bit);
+    if (link.height() == 0) {
+      leafBytes += link.leafBytes();
+    } else {
+      unreadBranches.push(link);
+    }
+  }
+
+  /** Marks all descendants. Only then are the results valid. */
+  public void complete() throws IOException {
+    while (!unreadBranches.isEmpty()) {
+      file.readChildren(unreadBranches.pop()).forEach(this::add);
+    }
+  }
+
+  /** Returns the first id that was unused when the search began. */
+  public long endId() {
+    return endId;
+  }
+
+  /** Returns the lowest id of a reachable page from an id on, or {@link #endId}. */
+  public long nextReachable(long from) {
+    assert unreadBranches.isEmpty() : "the search is incomplete";
+    for (Map.Entry<Long, BitSet> block : blocks.tailMap(from / IDS_PER_BLOCK).entrySet()) {
+      long first = block.getKey() * IDS_PER_BLOCK;
+      int bit = block.getValue().nextSetBit((int) Math.max(0, from - first));
+      if (bit >= 0) {
+        return Math.min(endId, first + bit);
+      }
+    }
+    return endId;
+  }
+
+  public long leafBytes() {
+    return leafBytes;
+  }
+}

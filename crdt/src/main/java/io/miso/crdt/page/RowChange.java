@@ -1,0 +1,104 @@
+package io.miso.crdt.page;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.Arrays;
+
+/**
+ * The insertion, replacement or removal of one row. It copies the path to the row's leaf, and splits or merges the pages on it.
+ *
+ * @param value empty for a removal
+ * @param isNew true if the tree lacks the key
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+record RowChange(PageTree.Shape shape, byte[] key, byte[] value, boolean isNew, long sumChange) {
+  /** A patch is merged into its leaf at this fraction of a page. */
+  private static final int PATCHES_PER_PAGE = 12;
+
+  /** A page below this fraction of the limit is merged with a neighbour, if both fit into one. */
+  private static final int SPARSE_PER_PAGE = 3;
+
+  /** Keeps a tree shallow even if its separators are huge. */
+  private static final int MIN_CHILDREN = 2;
+
+  Page applyToRoot(Page root) {
+    Page changed = applyTo(root);
+    while (changed.height > 0 && changed.branch().children.length == 1) {
+      changed = changed.branch().children[0];
+    }
+    return isOverfull(changed) ? Page.of(split(changed)) : changed;
+  }
+
+  /** The result may be empty or overfull. */
+  private Page applyTo(Page page) {
+    if (page.height == 0) {
+      Row replaced =
+          isNew ? null : requireNonNull(page.find(key), "a tree lacks the row that is changed");
+      return page.withRow(key, value, replaced, sumChange, shape.pageBytes() / PATCHES_PER_PAGE);
+    }
+    Branch branch = page.branch();
+    int index = branch.childWithKey(key);
+    Page child = applyTo(branch.children[index]);
+    if (child.count == 0) {
+      return branch.children.length == 1 ? Page.EMPTY : Page.of(branch.without(index));
+    }
+    if (isOverfull(child)) {
+      return Page.of(branch.splice(index, index + 1, split(child)));
+    }
+    Page changed = page.withChild(branch, index, child);
+    return child.length < Math.min(branch.children[index].length, limit(child) / SPARSE_PER_PAGE)
+        ? mergeIfPossible(changed, index)
+        : changed;
+  }
+
+  private int limit(Page page) {
+    return page.height == 0 ? shape.pageBytes() : Math.max(shape.pageBytes(), Branch.MIN_LIMIT);
+  }
+
+  private boolean isOverfull(Page page) {
+    return page.length > limit(page)
+        && (page.height == 0 ? page.count > 1 : page.branch().children.length >= 2 * MIN_CHILDREN);
+  }
+
+  /** Returns the two parts of a page. After an append, the first part stays full. */
+  private Branch split(Page page) {
+    if (page.height == 0) {
+      return splitLeaf(page);
+    }
+    Branch branch = page.branch();
+    int size = branch.children.length;
+    int at = branch.childWithKey(key) == size - 1 ? size - MIN_CHILDREN : size / 2;
+    return new Branch(
+        branch.separatorBefore(at), Page.of(branch.slice(0, at)), Page.of(branch.slice(at, size)));
+  }
+
+  private Branch splitLeaf(Page leaf) {
+    byte[] rows = leaf.rows();
+    int at = Rows.search(rows, key) == leaf.count - 1 ? leaf.count - 1 : Rows.middle(rows);
+    byte[] above = Rows.key(rows, at).readRest();
+    byte[] separator =
+        Arrays.copyOf(above, Arrays.mismatch(Rows.key(rows, at - 1).readRest(), above) + 1);
+    long sumAbove = shape.sum(rows, at, leaf.count);
+    return new Branch(
+        Rows.of(separator, Rows.NO_VALUE),
+        Page.leaf(Rows.slice(rows, 0, at), leaf.sum - sumAbove),
+        Page.leaf(Rows.slice(rows, at, leaf.count), sumAbove));
+  }
+
+  private Page mergeIfPossible(Page parent, int sparseChild) {
+    Branch branch = parent.branch();
+    for (int i = Math.max(1, sparseChild);
+        i <= sparseChild + 1 && i < branch.children.length;
+        i++) {
+      Page left = branch.children[i - 1];
+      Page right = branch.children[i];
+      if (left.length + right.length <= limit(left)) {
+        Page both = left.height == 0
+            ? Page.leaf(Rows.concat(left.rows(), right.rows()), left.sum + right.sum)
+            : Page.of(left.branch().concat(branch.separatorBefore(i), right.branch()));
+        return Page.of(branch.splice(i - 1, i + 1, new Branch(Rows.NONE, both)));
+      }
+    }
+    return parent;
+  }
+}

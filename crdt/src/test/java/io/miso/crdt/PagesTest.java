@@ -1,0 +1,133 @@
+package io.miso.crdt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import io.miso.crdt.page.PageCache;
+import io.miso.crdt.page.PageFile;
+import io.miso.crdt.page.PageMedium;
+import io.miso.crdt.page.PageTree;
+import io.miso.crdt.page.ReachablePages;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Compares the layers of a paged collection with plain sorted collections. */
+class PagesTest {
+  private static final ReplicaId A = new ReplicaId(1, 1, 1);
+  private static final PageTree.Shape TINY = new PageTree.Shape(64, LiveCodec::sequence);
+
+  private static final class Medium implements PageMedium {
+    private final Map<Long, byte[]> pages = new HashMap<>();
+    private final PageFile file = new PageFile(this, new PageCache(1_024), 0);
+
+    @Override
+    public byte @Nullable [] read(long id) {
+      return pages.get(id);
+    }
+
+    @Override
+    public void write(long firstId, List<byte[]> written, long leafBytes) {
+      for (int i = 0; i < written.size(); i++) {
+        assertThat(pages.put(firstId + i, written.get(i))).isNull();
+      }
+    }
+
+    @Override
+    public RuntimeException unreadable(IOException cause) {
+      return new UncheckedIOException(cause);
+    }
+
+    /** Sweeps after each save. */
+    @Override
+    public void spilled() {
+      ReachablePages reachable = file.reachable();
+      assertThatCode(reachable::complete).doesNotThrowAnyException();
+      pages.keySet().removeIf(id -> reachable.nextReachable(id) != id);
+    }
+
+    @Override
+    public void spillFailed(IOException cause) {
+      throw new AssertionError(cause);
+    }
+  }
+
+  @Test
+  void everyVersionOfATree_keepsItsRows_throughSavesAndSweeps() {
+    Cases.forAll(getClass(), "everyVersionOfATree", random -> {
+      Medium medium = new Medium();
+      PageTree tree = PageTree.empty(TINY);
+      NavigableSet<Long> model = new TreeSet<>();
+      for (int round = 0; round < 8; round++) {
+        PageTree earlier = tree;
+        NavigableSet<Long> earlierModel = new TreeSet<>(model);
+        for (int step = 0; step < 60; step++) {
+          long key = random.nextInt(150);
+          if (model.remove(key)) {
+            tree = tree.remove(LiveCodec.key(key), key);
+          } else if (round < 5 && model.add(key)) {
+            tree = tree.insert(
+                LiveCodec.key(key), new byte[random.nextInt(200) == 0 ? 70_000 : 1], key);
+          }
+        }
+        medium.file.spill(List.of(random.nextBoolean() ? tree : earlier));
+        assertHas(tree, model, random.nextInt(150));
+        assertHas(earlier, earlierModel, random.nextInt(150));
+        tree.diff(
+            earlier,
+            row -> earlierModel.remove(LiveCodec.sequence(row)),
+            row -> earlierModel.add(LiveCodec.sequence(row)));
+        assertThat(earlierModel).isEqualTo(model);
+      }
+    });
+  }
+
+  private static void assertHas(PageTree tree, NavigableSet<Long> model, long key) {
+    Set<Long> below = model.headSet(key);
+    assertThat(tree.rows().stream().map(LiveCodec::sequence).toList())
+        .isEqualTo(List.copyOf(model));
+    assertThat(tree.get(LiveCodec.key(key)) != null).isEqualTo(model.contains(key));
+    assertThat(tree.rank(LiveCodec.key(key))).isEqualTo(below.size());
+    assertThat(tree.sum(0, below.size()))
+        .isEqualTo(below.stream().mapToLong(each -> each).sum());
+  }
+
+  @Test
+  void sortKeys_haveTheOrderOfTheirValues() {
+    Cases.forAll(getClass(), "sortKeys_haveTheOrderOfTheirValues", random -> {
+      for (int pair = 0; pair < 50; pair++) {
+        Value one = RandomValues.value(random);
+        Value other = RandomValues.value(random);
+        assertThat(Integer.signum(Arrays.compareUnsigned(SortKeys.of(one), SortKeys.of(other))))
+            .as("%s and %s", one, other)
+            .isEqualTo(Integer.signum(one.compareTo(other)));
+      }
+    });
+  }
+
+  @Test
+  void longMembersWithCommonPrefixes_keepTheirOrder() {
+    Cases.forAll(getClass(), "longMembersWithCommonPrefixes", random -> {
+      ScoredSet set = ScoredSet.empty();
+      NavigableSet<Value> model = new TreeSet<>();
+      for (int step = 0; step < 100; step++) {
+        Value member = Value.of("a".repeat(20 * random.nextInt(5))
+            + random.nextInt(6)
+            + "z".repeat(40 * random.nextInt(3)));
+        boolean isNew = !model.remove(member) && model.add(member);
+        set = (isNew ? set.put(A, step, member, 1) : set.remove(A, member)).state();
+        assertThat(set.rank(member)).isEqualTo(isNew ? model.headSet(member).size() : -1);
+      }
+      assertThat(set.storedKeys()).isEqualTo(List.copyOf(model));
+      assertThat(Set.copyOf(set.scan(0, 100).elements())).isEqualTo(Set.copyOf(set.members()));
+    });
+  }
+}
