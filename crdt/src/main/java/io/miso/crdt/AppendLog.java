@@ -38,6 +38,9 @@ public final class AppendLog extends CellCrdt<AppendLog> {
   /** An entry of the log. */
   public record Entry(LogId id, Value payload) {}
 
+  /** An append needs it twice. Threads that race store equal ids. */
+  private @Nullable LogId lastId;
+
   private AppendLog(Cells store, CausalContext context, Deadlines deadlines, WriteTimes times) {
     super(store, context, deadlines, times);
   }
@@ -86,6 +89,15 @@ public final class AppendLog extends CellCrdt<AppendLog> {
 
   /** Returns the highest id that was appended or {@linkplain #setCounters set}, even if its entry was removed; {@link LogId#MIN} if there is none. */
   public LogId lastId() {
+    LogId known = lastId;
+    if (known == null) {
+      known = findLastId();
+      lastId = known;
+    }
+    return known;
+  }
+
+  private LogId findLastId() {
     List<Row> rows = rows();
     LogId marked = mark(LAST_MARK);
     return rows.isEmpty()

@@ -94,22 +94,17 @@ final class FieldQueue {
     return later.hasNext() ? later.next().key() : Deadlines.NEVER;
   }
 
-  /** Returns the number of fields that are due by the given time. */
-  int countUntil(long timeMs) {
-    return timeMs < 0 ? 0 : all.count(0, timeMs);
-  }
-
   /** Returns the fields that are due by the given time. */
   List<Field> until(long timeMs) {
-    return timeMs < first() ? List.of() : between(Long.MIN_VALUE, timeMs, Integer.MAX_VALUE);
+    return timeMs < first() ? List.of() : between(Long.MIN_VALUE, timeMs);
   }
 
-  /** Returns about the first {@code max} fields that are due after one time, and by another. */
-  List<Field> between(long afterMs, long untilMs, int max) {
+  /** Returns the fields that are due after one time, and by another. */
+  List<Field> between(long afterMs, long untilMs) {
     List<Field> fields = new ArrayList<>();
-    for (Iterator<Slot> due = slots(afterMs, untilMs); due.hasNext() && fields.size() < max; ) {
+    for (Iterator<Slot> due = slots(afterMs, untilMs); due.hasNext(); ) {
       Iterator<Name> names = due.next().fields().iterator();
-      while (names.hasNext() && fields.size() < max) {
+      while (names.hasNext()) {
         Collisions.forEach(names.next(), each -> fields.add(each.name()));
       }
     }

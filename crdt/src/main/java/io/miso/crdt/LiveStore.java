@@ -141,6 +141,22 @@ abstract sealed class LiveStore<T extends LiveStore<T, W>, W extends Write<W>> e
     if (rest.isEmpty()) {
       return deleted();
     }
+    if (Collections.disjoint(replicas, table.replicas())) {
+      return self();
+    }
+    if (!(table instanceof PagedTable<W> paged)) {
+      return removeWriters(replicas, rest);
+    }
+    Remainder<W> known = paged.remainder;
+    PagedTable<W> source = paged.withoutRemainder();
+    T result = known != null && known.excluded().equals(replicas)
+        ? known.of(self())
+        : ((LiveStore<T, W>) create(source)).removeWriters(replicas, rest);
+    paged.remainder = new Remainder<>(source, Set.copyOf(replicas), result.dots(), size());
+    return result;
+  }
+
+  private T removeWriters(Set<ReplicaId> replicas, CausalContext rest) {
     List<DotRange> removed = table.replicas().stream()
         .filter(replicas::contains)
         .map(writer -> new DotRange(writer, 1, Long.MAX_VALUE))

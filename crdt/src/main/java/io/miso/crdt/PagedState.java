@@ -76,6 +76,19 @@ public final class PagedState {
     }
   }
 
+  /** Returns the delta that turns one state into another, or null if no join does. */
+  public static @Nullable Crdt<?> deltaBetween(Crdt<?> earlier, Crdt<?> later) {
+    if (!earlier.context().minus(later.context()).isEmpty()) {
+      return null;
+    }
+    Crdt<?> delta = changes(earlier, later);
+    Crdt<?> joined = Crdt.join(earlier, delta);
+    return joined.equals(later)
+            && joined.writeTimes().size() == later.writeTimes().size()
+        ? delta
+        : null;
+  }
+
   /** Like {@link CellBased#changesSince}, also for sets. */
   public static Crdt<?> changes(Crdt<?> earlier, Crdt<?> later) {
     return changesAs(earlier, later);
@@ -92,6 +105,31 @@ public final class PagedState {
     return after.withContent(
         after.store().holding(added),
         after.context().minus(before.context()).join(removed.toContext()));
+  }
+
+  /** Lets the visible part of a partly expired state spill into that state's file. */
+  public static void shareFile(Crdt<?> state, Crdt<?> visible) {
+    PagedTable<?> all = tableOf(state);
+    PagedTable<?> part = tableOf(visible);
+    PageFile file = all == null ? null : all.home.file;
+    if (file != null && part != null && part.home.file == null) {
+      part.home.file = file;
+    }
+  }
+
+  private static @Nullable PagedTable<?> tableOf(Crdt<?> state) {
+    LiveStore<?, ?> store = storeOf(state);
+    return store != null && store.dots() instanceof PagedTable<?> paged ? paged : null;
+  }
+
+  /** Returns those of the {@link #trees} from which the others follow. */
+  public List<PageTree> dotTrees() {
+    return table.trees.dots().trees();
+  }
+
+  /** Copies the content into new pages. It reads only the {@link #dotTrees}. */
+  public PagedState reindexed() {
+    return new PagedState(state, table.reindexed());
   }
 
   /** Starts to save the pages. All versions of the collection may then spill into the file. */

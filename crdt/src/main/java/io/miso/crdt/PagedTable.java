@@ -42,6 +42,10 @@ final class PagedTable<W extends Write<W>> extends LiveTable<W> {
   /** An operation usually looks one key up several times, before and after changing it. */
   private @Nullable Lookup<W> latest;
 
+  /** Later versions inherit it. Threads that race store valid ones. */
+  @Nullable
+  Remainder<W> remainder;
+
   private PagedTable(
       long timeMs, LiveTotals totals, TableTrees<W> trees, PageHome home, int countedSaves) {
     super(trees.layout(), timeMs, totals);
@@ -254,6 +258,8 @@ final class PagedTable<W extends Write<W>> extends LiveTable<W> {
         home,
         saves);
     next.remember(new Lookup<>(change.key, before.sortKey, after));
+    Remainder<W> inherited = remainder;
+    next.remainder = inherited == null ? null : inherited.afterChange();
     return next.spilledIfNeeded();
   }
 
@@ -267,7 +273,20 @@ final class PagedTable<W extends Write<W>> extends LiveTable<W> {
           found.sortKey, trees.version(found.lives, timeMs), trees.version(found.lives, otherMs));
       then = new PagedTable<>(otherMs, totals, changed, home, then.countedSaves).spilledIfNeeded();
     }
+    then.remainder = remainder;
     return then;
+  }
+
+  PagedTable<W> withoutRemainder() {
+    return new PagedTable<>(timeMs, LiveTotals.of(this), trees, home, countedSaves);
+  }
+
+  PagedTable<W> reindexed() {
+    PagedTable<W> copy = emptyPages();
+    for (Live<W> live : this) {
+      copy = copy.with(List.of(), List.of(live));
+    }
+    return copy;
   }
 
   /** Bounds the heap of one large change, and of changes that outrun the checkpoints. */

@@ -28,14 +28,19 @@ final class SortKeys {
   /** Makes the distance between a long and the nearest double positive. */
   private static final int ROUNDING_BIAS = 0x8000;
 
+  private static final int USUAL_ESCAPES = 16;
+
   private SortKeys() {}
 
   /** Returns the key for the canonical order. */
   static byte[] of(Value value) {
-    return write(
-            new ByteWriter(value instanceof Value.Text text ? text.value().length() + 2 : 48),
-            value)
-        .toArray();
+    return write(new ByteWriter(expectedBytes(value)), value).toArray();
+  }
+
+  private static int expectedBytes(Value value) {
+    return value instanceof Value.Text text
+        ? text.value().length() + 2
+        : (int) value.weight() + USUAL_ESCAPES;
   }
 
   static ByteWriter write(ByteWriter out, Value value) {
@@ -109,13 +114,14 @@ final class SortKeys {
   }
 
   private static ByteWriter writeEscaped(ByteWriter out, byte[] bytes) {
-    for (byte each : bytes) {
-      if (each == END || each == ESCAPE) {
-        out.putByte(ESCAPE);
+    int from = 0;
+    for (int i = 0; i < bytes.length; i++) {
+      if (bytes[i] == END || bytes[i] == ESCAPE) {
+        out.putBytes(bytes, from, i).putByte(ESCAPE);
+        from = i;
       }
-      out.putByte(each);
     }
-    return out.putByte(END);
+    return out.putBytes(bytes, from, bytes.length).putByte(END);
   }
 
   /** Reverses {@link #of} for strings and bytes. Returns null for other kinds, and for a truncated key. */

@@ -63,9 +63,10 @@ class CostTest {
     assertThat(allocated(() -> set.join(raised).rank(key))).isLessThan(10_000);
     assertThat(allocated(() -> set.put(A, 0, key, -1).state().members().get(0))).isLessThan(10_000);
     assertThat(allocated(() -> map.remove(B, key).state().size())).isLessThan(10_000);
+    // This splits a full page at each level.
     assertThat(allocated(
             () -> list.insert(B, 0, MANY, true, key).state().elements().get(MANY)))
-        .isLessThan(10_000);
+        .isLessThan(20_000);
     assertThat(allocated(() -> list.remove(B, 0, 1).state().size())).isLessThan(10_000);
   }
 

@@ -17,17 +17,19 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Compares the layers of a paged collection with plain sorted collections. */
 class PagesTest {
   private static final ReplicaId A = new ReplicaId(1, 1, 1);
-  private static final PageTree.Shape TINY = new PageTree.Shape(64, LiveCodec::sequence);
+  private static final ReplicaId B = new ReplicaId(2, 1, 1);
 
   private static final class Medium implements PageMedium {
     private final Map<Long, byte[]> pages = new HashMap<>();
     private final PageFile file = new PageFile(this, new PageCache(1_024), 0);
+    private long writtenBytes;
 
     @Override
     public byte @Nullable [] read(long id) {
@@ -35,9 +37,10 @@ class PagesTest {
     }
 
     @Override
-    public void write(long firstId, List<byte[]> written, long leafBytes) {
+    public void write(long firstId, List<byte[]> written, long storedBytes) {
       for (int i = 0; i < written.size(); i++) {
         assertThat(pages.put(firstId + i, written.get(i))).isNull();
+        writtenBytes += written.get(i).length;
       }
     }
 
@@ -64,7 +67,8 @@ class PagesTest {
   void everyVersionOfATree_keepsItsRows_throughSavesAndSweeps() {
     Cases.forAll(getClass(), "everyVersionOfATree", random -> {
       Medium medium = new Medium();
-      PageTree tree = PageTree.empty(TINY);
+      PageTree tree =
+          PageTree.empty(new PageTree.Shape(64 << random.nextInt(7), LiveCodec::sequence));
       NavigableSet<Long> model = new TreeSet<>();
       for (int round = 0; round < 8; round++) {
         PageTree earlier = tree;
@@ -75,7 +79,7 @@ class PagesTest {
             tree = tree.remove(LiveCodec.key(key), key);
           } else if (round < 5 && model.add(key)) {
             tree = tree.insert(
-                LiveCodec.key(key), new byte[random.nextInt(200) == 0 ? 70_000 : 1], key);
+                LiveCodec.key(key), new byte[random.nextInt(200) == 0 ? 70_000 : 8], key);
           }
         }
         medium.file.spill(List.of(random.nextBoolean() ? tree : earlier));
@@ -92,12 +96,72 @@ class PagesTest {
 
   private static void assertHas(PageTree tree, NavigableSet<Long> model, long key) {
     Set<Long> below = model.headSet(key);
+    // These come first, because reading all rows merges the patches.
+    assertThat(tree.rank(LiveCodec.key(key))).isEqualTo(below.size());
+    assertThat(IntStream.range(0, tree.size())
+            .mapToObj(rank -> LiveCodec.sequence(tree.rows().get(rank)))
+            .toList())
+        .isEqualTo(List.copyOf(model));
     assertThat(tree.rows().stream().map(LiveCodec::sequence).toList())
         .isEqualTo(List.copyOf(model));
     assertThat(tree.get(LiveCodec.key(key)) != null).isEqualTo(model.contains(key));
-    assertThat(tree.rank(LiveCodec.key(key))).isEqualTo(below.size());
     assertThat(tree.sum(0, below.size()))
         .isEqualTo(below.stream().mapToLong(each -> each).sum());
+  }
+
+  @Test
+  void scatteredChanges_areSavedAsPatches() {
+    Medium medium = new Medium();
+    PageTree tree = PageTree.empty(new PageTree.Shape(4_096, row -> 0));
+    for (int key = 0; key < 10_000; key++) {
+      tree = tree.insert(LiveCodec.key(key), new byte[30], 0);
+    }
+    medium.file.spill(List.of(tree));
+    long whole = medium.writtenBytes;
+
+    for (int key = 0; key < 10_000; key += 100) {
+      tree = tree.replace(LiveCodec.key(key), new byte[] {7});
+    }
+    medium.file.spill(List.of(tree));
+
+    assertThat(medium.writtenBytes - whole).isLessThan(whole / 20);
+    assertThat(tree.rows())
+        .hasSize(10_000)
+        .filteredOn(row -> row.value().readByte() == 7)
+        .hasSize(100);
+  }
+
+  @Test
+  void stateWithoutAWriter_followsTheChangesOfTheState() {
+    Cases.forAll(getClass(), "stateWithoutAWriter", random -> {
+      ORSet set = ORSet.empty();
+      for (int step = 0; step < 120; step++) {
+        Value member = Value.of(random.nextInt(60) + "x".repeat(80));
+        set = (random.nextInt(5) == 0
+                ? set.remove(member)
+                : set.add(random.nextBoolean() ? A : B, member))
+            .state();
+        if (random.nextInt(4) == 0) {
+          Map<Dot, Value> expected = new HashMap<>(set.liveDots());
+          expected.keySet().removeIf(dot -> dot.replica().equals(A));
+          assertThat(set.without(Set.of(A)).liveDots()).isEqualTo(expected);
+        }
+      }
+    });
+  }
+
+  @Test
+  void purgeOfFields_isADelta_butThatOfAWriterIsNot() {
+    CountingMap hash = CountingMap.empty();
+    for (int i = 0; i < 200; i++) {
+      hash = hash.put(i % 2 == 0 ? A : B, i, Value.of(i), Value.of("value")).state();
+    }
+    hash = hash.expire(A, 0, Value.of(7), 1_000).state();
+    CountingMap purged = hash.cleared(2_000);
+
+    assertThat(hash.join((CountingMap) PagedState.deltaBetween(hash, purged)).size())
+        .isEqualTo(199);
+    assertThat((Object) PagedState.deltaBetween(hash, hash.without(Set.of(B)))).isNull();
   }
 
   @Test

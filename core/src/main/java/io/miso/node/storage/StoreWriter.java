@@ -146,6 +146,7 @@ final class StoreWriter {
         if (lostPage != null) {
           throw stop(lostPage.getMessage() + ". Start the node again to repair it");
         }
+        life.checkpoints.pages.requireSoundStore();
         life.index.refillDamageExamples();
       }
       int dirty = dirtyReplicas();

@@ -2,6 +2,8 @@ package io.miso.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miso.crdt.CrdtType;
+import io.miso.crdt.Field;
 import io.miso.crdt.Value;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.operation.CrdtKey;
@@ -18,9 +20,9 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** A large collection is stored in parts of bounded size. */
+/** A large map is stored in parts of bounded size. */
 final class ChunkedCheckpointCoreTest {
-  private static final CrdtKey SET = NodeOnStorage.set("large");
+  private static final CrdtKey MAP = new CrdtKey(NodeOnStorage.OBJECT, "large", CrdtType.OR_MAP);
 
   private final MemoryDisk disk = new MemoryDisk();
 
@@ -29,13 +31,13 @@ final class ChunkedCheckpointCoreTest {
     NodeOnStorage node = new NodeOnStorage(disk.mount());
     grow(node, "a", 80);
     grow(node, "b", 30);
-    node.update(SET, new Update.SetRemove(Value.of(prefix("a") + 3)));
+    node.update(MAP, new Update.MapRemove(Value.of("a3")));
     grow(node, "c", 1);
 
     assertThat(partSizes(node))
         .hasSizeGreaterThan(5)
         .allMatch(size -> size <= ChunkWriter.CHUNK_WEIGHT);
-    assertThat((Object) new NodeOnStorage(disk.mount()).state(SET)).isEqualTo(node.state(SET));
+    assertThat((Object) new NodeOnStorage(disk.mount()).state(MAP)).isEqualTo(node.state(MAP));
   }
 
   @Test
@@ -44,14 +46,14 @@ final class ChunkedCheckpointCoreTest {
     grow(node, "a", 50);
     List<Integer> before = partSizes(node);
 
-    CrdtHandle replica = Objects.requireNonNull(node.objects.table().here(SET));
+    CrdtHandle replica = Objects.requireNonNull(node.objects.table().here(MAP));
     new CheckpointBatch(checkpoints(node), new Batch())
-        .put(SET, replica.durable(), List.of(), null, replica.number());
+        .put(MAP, replica.durable(), List.of(), null, replica.number());
     assertThat(partSizes(node)).hasSize(2 * before.size());
 
     NodeOnStorage restarted = new NodeOnStorage(disk.mount());
     assertThat(partSizes(restarted)).isEqualTo(before);
-    assertThat((Object) restarted.state(SET)).isEqualTo(node.state(SET));
+    assertThat((Object) restarted.state(MAP)).isEqualTo(node.state(MAP));
   }
 
   @Test
@@ -59,18 +61,20 @@ final class ChunkedCheckpointCoreTest {
     NodeOnStorage node = new NodeOnStorage(disk.mount());
     grow(node, "a", 50);
 
-    node.update(SET, new Update.Delete());
+    node.update(MAP, new Update.Delete());
     node.storage.commit();
 
     assertThat(partSizes(node)).isEmpty();
   }
 
-  private static String prefix(String letter) {
-    return letter.repeat(50_000);
-  }
-
   private static void grow(NodeOnStorage node, String letter, int count) throws IOException {
-    node.addElements(SET, prefix(letter), count);
+    for (int i = 0; i < count; i++) {
+      node.update(
+          MAP,
+          new Update.MapUpdate(
+              new Field(Value.of(letter + i), CrdtType.OR_SET),
+              new Update.SetAdd(Value.of(letter.repeat(50_000)))));
+    }
     node.storage.commit();
     node.storage.drain(() -> true);
   }

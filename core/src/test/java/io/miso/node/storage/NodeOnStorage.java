@@ -107,11 +107,16 @@ final class NodeOnStorage {
     storage.commit();
     while (timers.element().atMs() <= endMs) {
       Timer next = timers.remove();
-      nowMs = next.atMs();
+      nowMs = Math.max(nowMs, next.atMs());
       next.action().run();
       storage.commit();
     }
     nowMs = endMs;
+  }
+
+  /** Advances the clock without running timers. */
+  void skip(long ms) {
+    nowMs += ms;
   }
 
   /** Waits until every replica that can be evicted is. */

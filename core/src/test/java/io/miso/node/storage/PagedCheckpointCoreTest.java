@@ -3,6 +3,7 @@ package io.miso.node.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.miso.crdt.Deadlines;
 import io.miso.crdt.ORSet;
 import io.miso.crdt.Value;
 import io.miso.node.operation.CrdtKey;
@@ -57,6 +58,36 @@ final class PagedCheckpointCoreTest {
 
     assertThatThrownBy(((ORSet) node.state(SET))::elements).hasMessageContaining("is missing");
     assertThat(new NodeOnStorage(disk.mount()).storage.damage().examples()).containsExactly(SET);
+  }
+
+  @Test
+  void lostIndexPage_isRebuiltByTheNextStart() throws IOException {
+    Set<Value> expected = Set.copyOf(((ORSet) filled().state(SET)).elements());
+    NodeOnStorage node = new NodeOnStorage(disk.mount());
+    List<byte[]> pages = pages(node);
+    node.storage.store().write(new Batch().delete(pages.get(pages.size() - 1)));
+    assertThatThrownBy(() -> ((ORSet) node.state(SET)).scan(0, 1))
+        .hasMessageContaining("is missing");
+
+    NodeOnStorage restarted = new NodeOnStorage(disk.mount());
+
+    assertThat(restarted.storage.damage().replicas()).isZero();
+    assertThat(Set.copyOf(((ORSet) restarted.state(SET)).scan(0, 2_000).elements()))
+        .isEqualTo(expected);
+  }
+
+  @Test
+  void purgeOfALargeSet_andLaterChanges_surviveACrash() throws IOException {
+    NodeOnStorage node = filled();
+    node.update(SET, new Update.Expire(1, true));
+    node.pass(1_000);
+    node.addElements(SET, "y".repeat(50_000), 30);
+    node.skip(Deadlines.RETENTION_MS);
+    node.pass(1_000);
+    node.addElements(SET, "late", 1);
+    node.storage.commit();
+
+    assertThat(((ORSet) new NodeOnStorage(disk.mount()).state(SET)).elements()).hasSize(31);
   }
 
   private NodeOnStorage filled() throws IOException {

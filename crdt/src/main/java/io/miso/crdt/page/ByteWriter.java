@@ -18,9 +18,13 @@ public final class ByteWriter {
   }
 
   public ByteWriter putBytes(byte[] source) {
-    reserve(source.length);
-    System.arraycopy(source, 0, bytes, size, source.length);
-    size += source.length;
+    return putBytes(source, 0, source.length);
+  }
+
+  public ByteWriter putBytes(byte[] source, int from, int until) {
+    reserve(until - from);
+    System.arraycopy(source, from, bytes, size, until - from);
+    size += until - from;
     return this;
   }
 

@@ -10,9 +10,9 @@ final class OpenPages {
   private @Nullable PageAddress first;
 
   /** Gives a page its address. */
-  synchronized PageAddress add(Page page, PageFile file, long id, int checksum) {
+  synchronized PageAddress add(Page page, PageFile file, PageLink link) {
     forgetCollected();
-    PageAddress address = new PageAddress(page, file, id, checksum, collected);
+    PageAddress address = new PageAddress(page, file, link, collected);
     address.next = first;
     if (first != null) {
       first.previous = address;
@@ -42,7 +42,7 @@ final class OpenPages {
     for (PageAddress address = first; address != null; address = address.next) {
       Page page = address.get();
       if (page != null) {
-        action.accept(PageLink.to(page, address.id, address.checksum));
+        action.accept(address.linkTo(page));
       }
     }
   }

@@ -11,14 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class Page {
   private static final int ARRAY_HEAP_BYTES = 16;
 
-  /** A {@link Patched} with its array and its base. */
-  private static final int PATCH_HEAP_BYTES = 96;
-
   static final Page EMPTY = leaf(Rows.NONE, 0);
-
-  /** A leaf as its difference from another, which need not be in memory. A write then neither copies nor retains a whole leaf. */
-  @SuppressWarnings("ArrayRecordComponent") // never compared
-  private record Patched(Page base, byte[] patch) {}
 
   /** 0 for a leaf. */
   final byte height;
@@ -31,8 +24,8 @@ final class Page {
   /** The sum of the rows' hashes. */
   final long sum;
 
-  /** The total length of the leaves. */
-  final long leafBytes;
+  /** The total length of this page and its descendants. */
+  final long storedBytes;
 
   /** Set by readers, and cleared by the cache. A lost update only evicts the page early. */
   boolean wasUsed;
@@ -40,18 +33,18 @@ final class Page {
   /** See {@link #unsavedBytes}. Threads that race store valid estimates. */
   private long unsavedBytes;
 
-  /** The {@link Rows} of a leaf, a {@link Patched} leaf, or a {@link Branch}. It is null only if there is an address. */
+  /** The {@link Rows} of a leaf, a {@link PatchedLeaf}, or a {@link Branch}. It is null only if there is an address. */
   private volatile @Nullable Object content;
 
   private volatile @Nullable PageAddress address;
 
   /** Creates a page that still needs content or an address. */
-  Page(int height, int count, int length, long sum, long leafBytes) {
+  Page(int height, int count, int length, long sum, long storedBytes) {
     this.height = (byte) height;
     this.count = count;
     this.length = length;
     this.sum = sum;
-    this.leafBytes = leafBytes;
+    this.storedBytes = storedBytes;
   }
 
   private Page holding(Object unsaved, long heapBytes) {
@@ -67,11 +60,11 @@ final class Page {
 
   static Page of(Branch branch) {
     long sum = 0;
-    long leafBytes = 0;
+    long storedBytes = branch.length();
     long unsaved = branch.heapBytes();
     for (Page child : branch.children) {
       sum += child.sum;
-      leafBytes += child.leafBytes;
+      storedBytes += child.storedBytes;
       unsaved += child.unsavedBytes();
     }
     return new Page(
@@ -79,7 +72,7 @@ final class Page {
             branch.rowsBefore(branch.children.length),
             branch.length(),
             sum,
-            leafBytes)
+            storedBytes)
         .holding(branch, unsaved);
   }
 
@@ -93,7 +86,7 @@ final class Page {
             count - old.count + child.count,
             length,
             sum - old.sum + child.sum,
-            leafBytes - old.leafBytes + child.leafBytes)
+            storedBytes - old.storedBytes + child.storedBytes)
         .holding(branch.with(index, child), unsaved);
   }
 
@@ -110,45 +103,63 @@ final class Page {
         + (value.length == 0 ? 0 : Rows.length(key.length, value.length))
         - (replaced == null ? 0 : Rows.length(key.length, replaced.value().remaining()));
     Page changed = new Page(0, newCount, newLength, sum + sumChange, newLength);
-    Patched next = content instanceof Patched earlier
-        ? new Patched(earlier.base, Rows.with(earlier.patch, key, value))
-        : new Patched(this, Rows.of(key, value));
+    PatchedLeaf earlier = patched();
+    PatchedLeaf next = earlier != null
+        ? earlier.with(key, value, replaced == null)
+        : PatchedLeaf.of(this, key, value, replaced == null);
     // A base that is mostly removed rows must not stay in memory.
-    if (next.patch.length > maxPatchBytes || next.base.length > 2L * newLength) {
+    if (next.patch().length > maxPatchBytes
+        || next.isFull()
+        || next.base().length > 2L * newLength) {
       byte[] rows = changed.merge(next);
       return changed.holding(rows, heapBytes(rows));
     }
-    return changed.holding(next, unsavedBytes(next));
+    return changed.holding(next, next.unsavedBytes());
   }
 
-  private byte[] merge(Patched patched) {
-    return Rows.patched(patched.base.rows(), patched.patch, count, length);
+  /** Returns null unless this is a patched leaf. It reads no other kind of page. */
+  @Nullable
+  PatchedLeaf patched() {
+    Object present = content;
+    if (present == null && requireNonNull(address).patchBytes > 0) {
+      present = content();
+    }
+    return present instanceof PatchedLeaf patched ? patched : null;
+  }
+
+  private byte[] merge(PatchedLeaf patched) {
+    return Rows.patched(patched.base().rows(), patched.patch(), count, length);
   }
 
   /** Returns the row with a key in this leaf, or null. */
   @Nullable
   Row find(byte[] key) {
-    if (content instanceof Patched patched) {
-      int found = Rows.search(patched.patch, key);
-      if (found < 0) {
-        return patched.base.find(key);
-      }
-      return Rows.isRemoval(patched.patch, found) ? null : new Row(patched.patch, found);
+    Object present = content();
+    if (present instanceof PatchedLeaf patched) {
+      return patched.find(key);
     }
-    byte[] rows = rows();
+    byte[] rows = (byte[]) present;
     int found = Rows.search(rows, key);
     return found < 0 ? null : new Row(rows, found);
+  }
+
+  /** Returns the number of this leaf's rows below a key. */
+  int rank(byte[] key) {
+    Object present = content();
+    return present instanceof PatchedLeaf patched
+        ? patched.rank(key)
+        : Rows.rank((byte[]) present, key);
   }
 
   /** Returns the rows of this leaf. */
   byte[] rows() {
     Object present = content();
-    if (!(present instanceof Patched patched)) {
+    if (!(present instanceof PatchedLeaf patched)) {
       return (byte[]) present;
     }
     byte[] rows = merge(patched);
     // If the base can be evicted, keeping the result would let a scan fill the heap.
-    if (patched.base.address == null) {
+    if (patched.base().address == null) {
       keepUnlessSaved(rows);
     }
     return rows;
@@ -206,10 +217,6 @@ final class Page {
     return address == null ? unsavedBytes : 0;
   }
 
-  private static long unsavedBytes(Patched leaf) {
-    return PATCH_HEAP_BYTES + leaf.patch.length + leaf.base.unsavedBytes();
-  }
-
   /** Corrects and returns {@link #unsavedBytes}, in time proportional to the unsaved pages. */
   long recount() {
     Object present = address == null ? content : null;
@@ -219,16 +226,19 @@ final class Page {
         bytes += child.recount();
       }
       unsavedBytes = bytes;
-    } else if (present instanceof Patched patched) {
-      unsavedBytes = unsavedBytes(patched);
+    } else if (present instanceof PatchedLeaf patched) {
+      unsavedBytes = patched.unsavedBytes();
     }
     return unsavedBytes();
   }
 
-  /** Estimates the heap of a branch or of rows. */
+  /** Estimates the heap of any kind of content. */
   static int heapBytes(Object content) {
+    if (content instanceof byte[] rows) {
+      return ARRAY_HEAP_BYTES + rows.length;
+    }
     return content instanceof Branch branch
         ? branch.heapBytes()
-        : ARRAY_HEAP_BYTES + ((byte[]) content).length;
+        : ((PatchedLeaf) content).heapBytes();
   }
 }

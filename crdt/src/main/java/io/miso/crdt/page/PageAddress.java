@@ -14,6 +14,9 @@ final class PageAddress extends WeakReference<Page> {
   /** The CRC-32C of the stored bytes. It also reveals an outdated page that a salvage has brought back. */
   final int checksum;
 
+  /** See {@link PageLink#patchBytes}. */
+  final int patchBytes;
+
   // The neighbours in the file's OpenPages, whose lock guards them.
   @Nullable
   PageAddress previous;
@@ -27,10 +30,15 @@ final class PageAddress extends WeakReference<Page> {
   /** The cache's count of admissions when it last admitted the page; 0 if it never has. */
   int admission;
 
-  PageAddress(Page page, PageFile file, long id, int checksum, ReferenceQueue<Page> collected) {
+  PageAddress(Page page, PageFile file, PageLink link, ReferenceQueue<Page> collected) {
     super(page, collected);
     this.file = file;
-    this.id = id;
-    this.checksum = checksum;
+    this.id = link.id();
+    this.checksum = link.checksum();
+    this.patchBytes = link.patchBytes();
+  }
+
+  PageLink linkTo(Page page) {
+    return PageLink.to(page, id, checksum, patchBytes);
   }
 }

@@ -3,6 +3,7 @@ package io.miso.crdt.page;
 import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.ref.Reference;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -55,26 +56,27 @@ public final class PageFile {
   @Nullable
   PageLink linkTo(Page page) {
     PageAddress address = page.address();
-    return address != null && equals(address.file)
-        ? PageLink.to(page, address.id, address.checksum)
-        : null;
+    return address != null && equals(address.file) ? address.linkTo(page) : null;
   }
 
   private Page open(PageLink link) {
-    Page page = new Page(link.height(), link.count(), link.length(), link.sum(), link.leafBytes());
-    open.add(page, this, link.id(), link.checksum());
+    Page page =
+        new Page(link.height(), link.count(), link.length(), link.sum(), link.storedBytes());
+    open.add(page, this, link);
     return page;
   }
 
   void saved(Page page, PageLink link, Object content) {
-    cache.admit(page, open.add(page, this, link.id(), link.checksum()), content);
+    cache.admit(page, open.add(page, this, link), content);
   }
 
   /** Reads the content of an evicted page. */
   Object load(Page page, PageAddress address) {
     try {
       byte[] stored = read(address.id, address.checksum);
-      Object content = page.height == 0 ? stored : openBranch(new ByteReader(stored));
+      Object content = page.height == 0 && address.patchBytes == 0
+          ? stored
+          : openChildren(page, new ByteReader(stored));
       cache.admit(page, address, content);
       return content;
     } catch (IOException e) {
@@ -85,10 +87,12 @@ public final class PageFile {
     }
   }
 
-  private Branch openBranch(ByteReader in) {
+  private Object openChildren(Page parent, ByteReader in) {
     Page[] children = new Page[in.readCount()];
     Arrays.setAll(children, i -> open(PageLink.read(in)));
-    return new Branch(in.readRest(), children);
+    return parent.height == 0
+        ? PatchedLeaf.decode(children[0], in)
+        : new Branch(in.readRest(), children);
   }
 
   byte[] read(long id, int checksum) throws IOException {
@@ -109,14 +113,23 @@ public final class PageFile {
     return unsavedBytes > spillBytes;
   }
 
-  /** Saves trees to free their heap. If that fails they stay in the heap, so that removals work on a full disk. */
+  /**
+   * Saves trees to free their heap. If that fails they stay in the heap, so that removals work on a full disk.
+   *
+   * @throws UncheckedIOException if the heap has no room for them either
+   */
   public void spill(List<PageTree> trees) {
     try {
       new PageWriter(this, trees).finish();
       spillBytes = PageLimits.SPILL_BYTES;
       medium.spilled();
     } catch (IOException e) {
-      spillBytes = trees.stream().mapToLong(PageTree::unsavedBytes).sum() + PageLimits.BATCH_BYTES;
+      long unsaved = trees.stream().mapToLong(PageTree::unsavedBytes).sum();
+      if (unsaved > PageLimits.MAX_UNSAVED_BYTES) {
+        throw new UncheckedIOException(
+            "the change fits neither into the heap nor onto the disk: " + e.getMessage(), e);
+      }
+      spillBytes = unsaved + PageLimits.BATCH_BYTES;
       medium.spillFailed(e);
     }
   }
@@ -156,7 +169,7 @@ public final class PageFile {
   List<PageLink> readChildren(PageLink link) throws IOException {
     ByteReader in = new ByteReader(read(link.id(), link.checksum()));
     List<PageLink> children = new ArrayList<>();
-    for (int left = link.height() == 0 ? 0 : in.readCount(); left > 0; left--) {
+    for (int left = link.hasChildren() ? in.readCount() : 0; left > 0; left--) {
       children.add(PageLink.read(in));
     }
     return children;

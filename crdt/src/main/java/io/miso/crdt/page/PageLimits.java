@@ -6,7 +6,7 @@ public final class PageLimits {
   private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
   /** A longer page is split. */
-  public static final int PAGE_BYTES = TINY ? 64 : 4_096;
+  public static final int PAGE_BYTES = TINY ? 192 : 4_096;
 
   /** A collection needs no pages up to this many live dots, or up to {@link #LISTED_WEIGHT}. */
   public static final int LISTED_DOTS = TINY ? 1 : 16;
@@ -28,6 +28,9 @@ public final class PageLimits {
 
   /** If one collection's unsaved pages take more heap, the thread that changes it saves them. */
   public static final long SPILL_BYTES = TINY ? 16_384 : 2 * UNSAVED_BYTES;
+
+  /** If saving fails, a change that needs more heap for unsaved pages fails too. */
+  static final long MAX_UNSAVED_BYTES = HEAP_BYTES / 3;
 
   /** The size of one write of pages. */
   public static final int BATCH_BYTES = TINY ? 512 : 2 << 20;

@@ -12,9 +12,9 @@ public interface PageMedium {
   /**
    * Writes pages with consecutive ids.
    *
-   * @param leafBytes their part of {@link PageTree#leafBytes}
+   * @param storedBytes their part of {@link PageTree#storedBytes}
    */
-  void write(long firstId, List<byte[]> pages, long leafBytes) throws IOException;
+  void write(long firstId, List<byte[]> pages, long storedBytes) throws IOException;
 
   /** Reports that a reader has met a missing, damaged or unreadable page. Returns the exception for that reader. */
   RuntimeException unreadable(IOException cause);

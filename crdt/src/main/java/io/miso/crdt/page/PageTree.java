@@ -66,8 +66,7 @@ public final class PageTree {
       before += branch.rowsBefore(child);
       page = branch.children[child];
     }
-    int found = Rows.search(page.rows(), key);
-    return before + (found < 0 ? ~found : found);
+    return before + page.rank(key);
   }
 
   /** Returns a view of the rows in order. Reading a neighbour of the last row takes constant time. */
@@ -130,8 +129,8 @@ public final class PageTree {
   }
 
   /** Returns about the space that the tree needs in a file. */
-  public long leafBytes() {
-    return root.leafBytes;
+  public long storedBytes() {
+    return root.storedBytes;
   }
 
   /** Estimates the heap of the unsaved pages in constant time. After another version was saved, it is too high until a {@link #recount}. */

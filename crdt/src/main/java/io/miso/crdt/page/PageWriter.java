@@ -19,7 +19,11 @@ public final class PageWriter {
   /** A page on the path of the walk. It holds its branch, which may otherwise be evicted if it comes from another file. */
   private record Visit(Page page, @Nullable Branch branch, Iterator<Page> children) {}
 
-  private record Staged(PageLink link, Object content) {}
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Staged(PageLink link, Object content, byte[] stored) {}
+
+  /** A patch and its base may exceed the merged leaf by this fraction. It must stay below the share of garbage that starts a sweep. */
+  private static final int SURPLUS_PARTS = 3;
 
   private final PageFile file;
   private final Iterator<PageTree> trees;
@@ -44,15 +48,16 @@ public final class PageWriter {
     synchronized (file.writeLock) {
       long firstId = file.nextId.get();
       List<byte[]> batch = new ArrayList<>();
-      long leafBytes = 0;
-      for (long bytes = 0; bytes < PageLimits.BATCH_BYTES && findNext(); ) {
+      long storedBytes = 0;
+      while (storedBytes < PageLimits.BATCH_BYTES && findNext()) {
         Visit visit = path.pop();
-        batch.add(stage(visit));
-        bytes += visit.page.length;
-        leafBytes += visit.branch == null ? visit.page.leafBytes : 0;
+        Staged next = stage(visit);
+        staged.put(visit.page, next);
+        batch.add(next.stored);
+        storedBytes += next.link.ownBytes();
       }
       if (!batch.isEmpty()) {
-        file.medium.write(firstId, batch, leafBytes);
+        file.medium.write(firstId, batch, storedBytes);
       }
       staged.forEach((page, each) -> file.saved(page, each.link, each.content));
       staged.clear();
@@ -99,21 +104,37 @@ public final class PageWriter {
     return pending == null ? saved : pending.link;
   }
 
-  private byte[] stage(Visit visit) {
-    byte[] stored = visit.branch == null ? visit.page.rows() : encode(visit.branch);
-    PageLink link =
-        PageLink.to(visit.page, file.nextId.getAndIncrement(), PageLink.checksum(stored));
-    staged.put(visit.page, new Staged(link, visit.branch == null ? stored : visit.branch));
-    return stored;
+  private Staged stage(Visit visit) {
+    Page page = visit.page;
+    if (visit.branch != null) {
+      return stage(page, visit.branch, encode(visit.branch.separators, visit.branch.children));
+    }
+    PatchedLeaf leaf = page.patched();
+    PageLink base = leaf == null ? null : file.linkTo(leaf.base());
+    if (leaf != null && base != null) {
+      byte[] patch = leaf.encode(base);
+      if (leaf.base().length + patch.length - page.length <= page.length / SURPLUS_PARTS) {
+        return stage(page, leaf, patch);
+      }
+    }
+    byte[] rows = page.rows();
+    return stage(page, rows, rows);
   }
 
-  private byte[] encode(Branch branch) {
-    ByteWriter out = new ByteWriter(
-            PageLink.USUAL_BYTES * branch.children.length + branch.separators.length)
-        .putVarint(branch.children.length);
-    for (Page child : branch.children) {
-      requireNonNull(linkTo(child), "a branch is saved before its child").writeTo(out);
+  private Staged stage(Page page, Object content, byte[] stored) {
+    int patchBytes = content instanceof PatchedLeaf ? stored.length : 0;
+    return new Staged(
+        PageLink.to(page, file.nextId.getAndIncrement(), PageLink.checksum(stored), patchBytes),
+        content,
+        stored);
+  }
+
+  private byte[] encode(byte[] rows, Page... children) {
+    ByteWriter out = new ByteWriter(PageLink.USUAL_BYTES * children.length + rows.length)
+        .putVarint(children.length);
+    for (Page child : children) {
+      requireNonNull(linkTo(child), "a page is saved before its child").writeTo(out);
     }
-    return out.putBytes(branch.separators).toArray();
+    return out.putBytes(rows).toArray();
   }
 }

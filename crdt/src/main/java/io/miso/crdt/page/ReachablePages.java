@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** The marking phase of a {@link PageFile}'s garbage collection. It reads only branches. Not thread-safe. */
+/** The marking phase of a {@link PageFile}'s garbage collection. It reads only branches and patches. Not thread-safe. */
 public final class ReachablePages {
 
   private static final int IDS_PER_BLOCK = 1_024;
@@ -18,8 +18,8 @@ public final class ReachablePages {
   private final PageFile file;
   private final long endId;
   private final NavigableMap<Long, BitSet> blocks = new TreeMap<>();
-  private final Deque<PageLink> unreadBranches = new ArrayDeque<>();
-  private long leafBytes;
+  private final Deque<PageLink> unreadParents = new ArrayDeque<>();
+  private long storedBytes;
 
   ReachablePages(PageFile file, long endId) {
     this.file = file;
@@ -40,17 +40,16 @@ public final class ReachablePages {
       return;
     }
     block.set(bit);
-    if (link.height() == 0) {
-      leafBytes += link.leafBytes();
-    } else {
-      unreadBranches.push(link);
+    storedBytes += link.ownBytes();
+    if (link.hasChildren()) {
+      unreadParents.push(link);
     }
   }
 
   /** Marks all descendants. Only then are the results valid. */
   public void complete() throws IOException {
-    while (!unreadBranches.isEmpty()) {
-      file.readChildren(unreadBranches.pop()).forEach(this::add);
+    while (!unreadParents.isEmpty()) {
+      file.readChildren(unreadParents.pop()).forEach(this::add);
     }
   }
 
@@ -61,7 +60,7 @@ public final class ReachablePages {
 
   /** Returns the lowest id of a reachable page from an id on, or {@link #endId}. */
   public long nextReachable(long from) {
-    assert unreadBranches.isEmpty() : "the search is incomplete";
+    assert unreadParents.isEmpty() : "the search is incomplete";
     for (Map.Entry<Long, BitSet> block : blocks.tailMap(from / IDS_PER_BLOCK).entrySet()) {
       long first = block.getKey() * IDS_PER_BLOCK;
       int bit = block.getValue().nextSetBit((int) Math.max(0, from - first));
@@ -72,7 +71,7 @@ public final class ReachablePages {
     return endId;
   }
 
-  public long leafBytes() {
-    return leafBytes;
+  public long storedBytes() {
+    return storedBytes;
   }
 }

@@ -7,8 +7,34 @@ import org.jspecify.annotations.Nullable;
 
 /** The rows of a tree by rank. It remembers the last leaf that it has read. Thread-safe. */
 final class RowList extends AbstractList<Row> implements RandomAccess {
-  @SuppressWarnings("ArrayRecordComponent") // never compared
-  private record Leaf(byte[] rows, int from, int until) {}
+  /** Merging a patch costs as much as finding about this many rows without that. */
+  private static final int READS_BEFORE_MERGE = 3;
+
+  /** Threads that race only repeat work. */
+  private static final class Leaf {
+    private final Page page;
+    private final int from;
+    private volatile byte @Nullable [] rows;
+    private int reads;
+
+    private Leaf(Page page, int from) {
+      this.page = page;
+      this.from = from;
+    }
+
+    private Row row(int index) {
+      byte[] known = rows;
+      if (known == null) {
+        PatchedLeaf patched = reads++ < READS_BEFORE_MERGE ? page.patched() : null;
+        if (patched != null) {
+          return patched.row(index);
+        }
+        known = page.rows();
+        rows = known;
+      }
+      return new Row(known, index);
+    }
+  }
 
   private final Page root;
   private @Nullable Leaf last;
@@ -25,11 +51,11 @@ final class RowList extends AbstractList<Row> implements RandomAccess {
   @Override
   public Row get(int rank) {
     Leaf leaf = last;
-    if (leaf == null || rank < leaf.from || rank >= leaf.until) {
+    if (leaf == null || rank < leaf.from || rank >= leaf.from + leaf.page.count) {
       leaf = leafWith(Objects.checkIndex(rank, root.count));
       last = leaf;
     }
-    return new Row(leaf.rows, rank - leaf.from);
+    return leaf.row(rank - leaf.from);
   }
 
   private Leaf leafWith(int rank) {
@@ -41,6 +67,6 @@ final class RowList extends AbstractList<Row> implements RandomAccess {
       before += branch.rowsBefore(child);
       page = branch.children[child];
     }
-    return new Leaf(page.rows(), before, before + page.count);
+    return new Leaf(page, before);
   }
 }

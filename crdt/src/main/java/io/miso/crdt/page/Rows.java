@@ -90,40 +90,60 @@ final class Rows {
     return search(rows, 0, key, 0, key.length);
   }
 
+  /** Searches for the key of a row in another array. */
+  static int search(byte[] rows, int firstIndex, byte[] others, int otherIndex) {
+    int offset = offset(others, otherIndex);
+    return search(rows, firstIndex, others, keyStart(others, offset), keyEnd(others, offset));
+  }
+
   private static int search(byte[] rows, int firstIndex, byte[] key, int from, int until) {
     int low = firstIndex;
     int high = size(rows) - 1;
-    while (low <= high) {
-      int middle = (low + high) >>> 1;
-      int order = compare(rows, middle, key, from, until);
+    // The rows between two others have the bytes that both share with the key.
+    int sharedBelow = 0;
+    int sharedAbove = 0;
+    // The last row comes first, because new dots and log entries follow it.
+    for (int middle = high; low <= high; middle = (low + high) >>> 1) {
+      int order = compare(rows, middle, key, from, until, Math.min(sharedBelow, sharedAbove));
       if (order == 0) {
         return middle;
       }
       if (order < 0) {
         low = middle + 1;
+        sharedBelow = -order - 1;
       } else {
         high = middle - 1;
+        sharedAbove = order - 1;
       }
     }
     return ~low;
   }
 
-  private static int compare(byte[] rows, int index, byte[] key, int from, int until) {
+  /** Returns the number of rows below a key. */
+  static int rank(byte[] rows, byte[] key) {
+    int found = search(rows, key);
+    return found < 0 ? ~found : found;
+  }
+
+  /** Compares a row's key with another. Unless they are equal, the magnitude is one more than the length of their common prefix. */
+  private static int compare(
+      byte[] rows, int index, byte[] key, int from, int until, int equalBytes) {
     int offset = offset(rows, index);
     int start = keyStart(rows, offset);
     int length = keyLength(rows, offset);
-    // Keys are too short to pay for the range checks of Arrays.compareUnsigned.
-    for (int i = 0, common = Math.min(length, until - from); i < common; i++) {
+    int common = Math.min(length, until - from);
+    // Keys are too short to pay for the range checks of Arrays.mismatch.
+    for (int i = equalBytes; i < common; i++) {
       if (rows[start + i] != key[from + i]) {
-        return (rows[start + i] & 0xff) - (key[from + i] & 0xff);
+        return (rows[start + i] & 0xff) < (key[from + i] & 0xff) ? -i - 1 : i + 1;
       }
     }
-    return length - (until - from);
+    return Integer.signum(length - (until - from)) * (common + 1);
   }
 
   static int compareKeys(byte[] rows, int index, byte[] others, int otherIndex) {
     int offset = offset(others, otherIndex);
-    return compare(rows, index, others, keyStart(others, offset), keyEnd(others, offset));
+    return compare(rows, index, others, keyStart(others, offset), keyEnd(others, offset), 0);
   }
 
   static boolean areEqual(byte[] rows, int index, byte[] others, int otherIndex) {
@@ -171,21 +191,12 @@ final class Rows {
     return start(rows, until) - start(rows, from);
   }
 
-  /** Adds a row, or replaces the one with its key. */
-  static byte[] with(byte[] rows, byte[] key, byte[] value) {
-    int found = search(rows, key);
-    return found < 0
-        ? splice(rows, ~found, ~found, of(key, value))
-        : splice(rows, found, found + 1, of(key, value));
-  }
-
   /** Applies a patch, given the size and {@link #length(byte[])} of the result. */
   static byte[] patched(byte[] rows, byte[] patch, int size, int length) {
     Builder result = new Builder(size, length - NARROW * size);
     int next = 0;
     for (int i = 0; i < size(patch); i++) {
-      int offset = offset(patch, i);
-      int found = search(rows, next, patch, keyStart(patch, offset), keyEnd(patch, offset));
+      int found = search(rows, next, patch, i);
       result.copy(rows, next, found < 0 ? ~found : found);
       next = found < 0 ? ~found : found + 1;
       if (!isRemoval(patch, i)) {

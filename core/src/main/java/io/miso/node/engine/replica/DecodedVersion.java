@@ -56,6 +56,9 @@ final class DecodedVersion extends Published {
     this.weight = state.weight();
     this.isSmall = isSmall(state, weight);
     this.heapBytes = isSmall ? 0 : PagedState.heapBytes(state);
+    if (expires && !isSmall) {
+      PagedState.shareFile(state, visible);
+    }
     this.asOfMs = asOfMs;
     this.nextMs = expires ? ExpiryTimer.nextMs(state, asOfMs) : Deadlines.NEVER;
     this.version = version;

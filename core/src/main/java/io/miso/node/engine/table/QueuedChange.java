@@ -2,6 +2,7 @@ package io.miso.node.engine.table;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.DeltaSeries;
+import io.miso.crdt.PagedState;
 import io.miso.crdt.page.PageLimits;
 import io.miso.node.engine.debounce.Versions;
 import io.miso.node.engine.replica.Published;
@@ -154,12 +155,14 @@ public final class QueuedChange {
       Crdt<?> joined = changes.joined();
       long savedBytes = latest.weight() - joined.weight();
       takenDelta = savedBytes > Math.min(joined.weight(), MAX_REPEATED_WEIGHT) ? joined : null;
-    } else {
-      needsCheckpoint = savedWeight > PageLimits.PAGED_WEIGHT && latest.isPaged();
+    } else if (isNewVersion && savedWeight > PageLimits.PAGED_WEIGHT && latest.isPaged()) {
+      takenDelta =
+          PagedState.deltaBetween(replica.durable().transientState(), latest.transientState());
+      needsCheckpoint = takenDelta == null;
     }
   }
 
-  /** Returns true if a paged state has changed without a delta, as in a purge. It may be too large for the journal. */
+  /** Returns true if a paged state has changed in a way that no delta describes, as in the purge of a writer. It may be too large for the journal. */
   public boolean needsCheckpoint() {
     return needsCheckpoint;
   }

@@ -58,7 +58,7 @@ public record Checkpoint(
       this(positions, deltaWeight, lastWeight, null);
     }
 
-    Parts(PageRoot pages) {
+    public Parts(PageRoot pages) {
       this(List.of(), 0, 0, pages);
     }
   }

@@ -5,6 +5,7 @@ import io.miso.crdt.page.PageCache;
 import io.miso.crdt.page.PageLimits;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.storage.format.Keys;
+import io.miso.node.storage.store.DamageException;
 import io.miso.node.storage.store.KeyValueStore;
 import io.miso.node.storage.store.Loss;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** The pages of one life's collections. Thread-safe. */
@@ -40,7 +42,8 @@ public final class PageStore {
   @GuardedBy("this")
   private final Map<CrdtKey, WeakReference<StoredPages>> open = new HashMap<>();
 
-  private volatile Runnable onDamage = () -> {};
+  final AtomicReference<@Nullable DamageException> storeDamage = new AtomicReference<>();
+  volatile Runnable onDamage = () -> {};
   private volatile @Nullable IOException damage;
   volatile boolean isClosed;
 
@@ -109,6 +112,14 @@ public final class PageStore {
   /** Returns why a state in memory could not read a page, or null if that has not happened. */
   public @Nullable IOException damage() {
     return damage;
+  }
+
+  /** Throws, once, if a sweep has found that the store needs a salvage. */
+  public void requireSoundStore() throws DamageException {
+    DamageException found = storeDamage.getAndSet(null);
+    if (found != null) {
+      throw found;
+    }
   }
 
   void damaged(IOException cause) {

@@ -2,6 +2,7 @@ package io.miso.node.storage.pages;
 
 import io.miso.node.storage.format.Keys;
 import io.miso.node.storage.format.Scans;
+import io.miso.node.storage.store.DamageException;
 import io.miso.node.storage.store.KeyRange;
 import java.io.IOException;
 import java.time.Duration;
@@ -90,6 +91,9 @@ public final class PageSweeper {
   private void attempt(Task task) {
     try {
       task.run();
+    } catch (DamageException e) {
+      pages.storeDamage.set(e);
+      pages.onDamage.run();
     } catch (IOException e) {
       if (!pages.isClosed) {
         LOG.warn("cannot free unused pages ({}); retrying later", e.getMessage());

@@ -4,7 +4,7 @@ import io.miso.crdt.page.ByteReader;
 import io.miso.crdt.page.ByteWriter;
 
 /**
- * The space of one collection's pages, in the bytes of their leaves. If this record is lost or outdated, only a sweep comes late.
+ * The estimated space of one collection's pages. If this record is lost or outdated, only a sweep comes late.
  *
  * @param nextId above the ids of all written pages
  * @param liveBytes the part of the stored bytes that the checkpoint needs

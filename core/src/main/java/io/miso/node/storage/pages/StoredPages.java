@@ -74,7 +74,7 @@ public final class StoredPages implements PageMedium {
   public Runnable stageUsage(@Nullable PagedState state, Batch batch) {
     long liveBytes = state == null
         ? 0
-        : state.trees().stream().mapToLong(PageTree::leafBytes).sum();
+        : state.trees().stream().mapToLong(PageTree::storedBytes).sum();
     batch.put(owner.keys.pageUsage(key), withLive(liveBytes).encode());
     return () -> {
       synchronized (this) {
@@ -115,20 +115,41 @@ public final class StoredPages implements PageMedium {
 
   /** Reads all pages of a checkpoint. Returns false if one is lost. */
   public boolean isIntact(PageRoot root) throws IOException {
+    return areIntact(content(root).trees());
+  }
+
+  /** Rebuilds the indexes of a checkpoint. Returns null if any other page is lost. */
+  public @Nullable PagedState reindex(PageRoot root) throws IOException {
+    PagedState content = content(root);
+    if (!areIntact(content.dotTrees())) {
+      return null;
+    }
+    LOG.warn("rebuilding the indexes of {}; no data is lost", key);
+    return content.reindexed();
+  }
+
+  private boolean areIntact(List<PageTree> trees) throws IOException {
     try {
-      for (PageTree tree : trees(root)) {
+      for (PageTree tree : trees) {
         file.verify(tree);
       }
       return true;
     } catch (LostPageException lost) {
-      LOG.warn("{} of {}", lost.getMessage(), key);
+      LOG.warn("cannot read {}: {}", key, lost.getMessage());
       return false;
     }
   }
 
-  private List<PageTree> trees(PageRoot root) {
-    return PagedState.of(PagedState.open(key.type().empty(), root.links().toByteArray(), file))
-        .trees();
+  /** Reports a page that a sweep has missed, unless only an old version needs it. */
+  void reportIfNeeded(LostPageException lost) throws IOException {
+    PageRoot root = owner.roots.of(key);
+    if (root != null && !isIntact(root)) {
+      report(lost);
+    }
+  }
+
+  private PagedState content(PageRoot root) {
+    return PagedState.of(PagedState.open(key.type().empty(), root.links().toByteArray(), file));
   }
 
   /** Starts the search for the pages that must stay. */
@@ -141,7 +162,7 @@ public final class StoredPages implements PageMedium {
         throw new IOException("the store is being repaired");
       }
       if (root != null) {
-        trees(root).forEach(reachable::add);
+        content(root).trees().forEach(reachable::add);
       }
       return reachable;
     }
@@ -167,11 +188,11 @@ public final class StoredPages implements PageMedium {
   }
 
   @Override
-  public synchronized void write(long firstId, List<byte[]> pages, long leafBytes)
+  public synchronized void write(long firstId, List<byte[]> pages, long storedBytes)
       throws IOException {
     // A write that fails may still take effect.
     usage =
-        new PageUsage(firstId + pages.size(), usage.storedBytes() + leafBytes, usage.liveBytes());
+        new PageUsage(firstId + pages.size(), usage.storedBytes() + storedBytes, usage.liveBytes());
     Batch batch = new Batch();
     for (int i = 0; i < pages.size(); i++) {
       batch.put(Keys.page(range, firstId + i), pages.get(i));
@@ -184,6 +205,11 @@ public final class StoredPages implements PageMedium {
     if (owner.isClosed) {
       return new NodeLeftException();
     }
+    DamageException damage = report(cause);
+    return new UncheckedIOException(damage.getMessage(), damage);
+  }
+
+  private DamageException report(IOException cause) {
     DamageException damage =
         new DamageException("cannot read a page of " + key + ": " + cause.getMessage(), cause);
     try {
@@ -193,7 +219,7 @@ public final class StoredPages implements PageMedium {
       damage.addSuppressed(unwritable);
     }
     owner.damaged(damage);
-    return new UncheckedIOException(damage.getMessage(), damage);
+    return damage;
   }
 
   @Override

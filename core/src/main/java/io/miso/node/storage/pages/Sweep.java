@@ -1,5 +1,6 @@
 package io.miso.node.storage.pages;
 
+import io.miso.crdt.page.LostPageException;
 import io.miso.crdt.page.ReachablePages;
 import io.miso.node.storage.format.Keys;
 import io.miso.node.storage.store.Batch;
@@ -30,9 +31,14 @@ final class Sweep {
   }
 
   void run() throws IOException {
-    reachable.complete();
+    try {
+      reachable.complete();
+    } catch (LostPageException lost) {
+      pages.reportIfNeeded(lost);
+      throw lost;
+    }
     if (atStart.liveBytes() > 0
-        && atStart.storedBytes() - reachable.leafBytes() < atStart.garbageBytes() / 4) {
+        && atStart.storedBytes() - reachable.storedBytes() < atStart.garbageBytes() / 4) {
       return; // Old versions still hold most of the garbage.
     }
     while (nextId < reachable.endId()) {
@@ -48,7 +54,7 @@ final class Sweep {
         store.write(deletions);
       }
     }
-    pages.swept(atStart, reachable.leafBytes());
+    pages.swept(atStart, reachable.storedBytes());
   }
 
   /** Stages the deletion of a gap. Earlier sweeps have emptied most gaps, so it looks first. */

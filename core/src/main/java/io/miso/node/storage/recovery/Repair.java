@@ -1,5 +1,6 @@
 package io.miso.node.storage.recovery;
 
+import io.miso.crdt.PagedState;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.storage.checkpoint.CatalogEntry;
@@ -12,6 +13,7 @@ import io.miso.node.storage.format.Keys.Family;
 import io.miso.node.storage.format.Metadata;
 import io.miso.node.storage.format.Scans;
 import io.miso.node.storage.pages.PageRoot;
+import io.miso.node.storage.pages.StoredPages;
 import io.miso.node.storage.store.Batch;
 import io.miso.node.storage.store.KeyRange;
 import io.miso.node.storage.store.KeyValueStore;
@@ -173,8 +175,9 @@ public final class Repair {
       replace(key, null);
       return;
     }
+    Checkpoint intact = hasAllParts(found) ? withIntactPages(found) : null;
     Checkpoint checkpoint =
-        hasAllParts(found) ? found : markDamaged(key, found.entry(), found.isTombstone());
+        intact != null ? intact : markDamaged(key, found.entry(), found.isTombstone());
     lastPosition = Math.max(lastPosition, checkpoint.entry().position());
     byte[] catalogKey = checkpoints.catalogKey(checkpoint);
     if (!local || loss.covers(catalogKey)) {
@@ -202,12 +205,33 @@ public final class Repair {
     return true;
   }
 
-  private boolean hasAllParts(Checkpoint checkpoint) throws IOException {
-    PageRoot root = checkpoint.parts().pages();
-    if (root != null
-        && (suspects.contains(checkpoint.key()) || loss.overlaps(keys.pages(checkpoint.key())))) {
-      return checkpoints.pages.of(checkpoint.key()).isIntact(root);
+  /** Returns the checkpoint, with new indexes if it needs them, or null if it has lost content. */
+  private @Nullable Checkpoint withIntactPages(Checkpoint found) throws IOException {
+    CrdtKey key = found.key();
+    PageRoot root = found.parts().pages();
+    if (root == null || !(suspects.contains(key) || loss.overlaps(keys.pages(key)))) {
+      return found;
     }
+    StoredPages pages = checkpoints.pages.of(key);
+    if (pages.isIntact(root)) {
+      return found;
+    }
+    PagedState rebuilt = pages.reindex(root);
+    if (rebuilt == null) {
+      return null;
+    }
+    Checkpoint repaired = new Checkpoint(
+        key,
+        found.status(),
+        found.entry(),
+        new Checkpoint.Parts(pages.save(rebuilt)),
+        found.body());
+    whenWritten.add(pages.stageUsage(rebuilt, batch));
+    replace(key, repaired);
+    return repaired;
+  }
+
+  private boolean hasAllParts(Checkpoint checkpoint) throws IOException {
     for (long position : checkpoint.parts().positions()) {
       byte[] part = keys.part(checkpoint.key(), position);
       if (loss.covers(part) && store.get(part) == null) {

@@ -31,30 +31,36 @@ final class LargeValuesCoreTest {
     long large = table.heapBytes();
     assertThat(large)
         .isEqualTo(HeapEstimate.of(scores(1_000)) + BOARD.name().length())
-        .isGreaterThan(200_000);
+        .isBetween(scores(1_000).weight(), 200_000L);
 
     node.evict(BOARD);
     assertThat(table.heapBytes()).isZero();
 
     node.join(BOARD, scores(10));
+    long loaded = table.heapBytes();
+    assertThat(loaded)
+        .isEqualTo(
+            HeapEstimate.of(node.replica(BOARD).published()) + BOARD.name().length())
+        .isGreaterThanOrEqualTo(large);
     node.increment(small);
-    assertThat(table.heapBytes() - large).isBetween(100L, 200L);
+    assertThat(table.heapBytes() - loaded).isBetween(100L, 200L);
 
     node.apply(small, new Update.Delete());
     node.commit();
     node.time.passes(1_000);
     node.commit();
-    assertThat(table.heapBytes()).isEqualTo(large);
+    assertThat(table.heapBytes()).isEqualTo(loaded);
   }
 
   @Test
   void largeSortedSet_isSortedForItsFirstLocalUse_andStaysSorted() {
     TestEngine node = new TestEngine("");
-    node.join(BOARD, scores(10_000));
-    node.join(BOARD, late(1));
+    ScoredSet sent = scores(10_000);
+    node.join(BOARD, sent.rebuilt(sent.liveDots(), sent.context()));
     assertThat(board(node).isSorted()).as("only peers have used it").isFalse();
 
     node.apply(BOARD, new Update.Expire(100_000, true));
+    node.join(BOARD, late(1));
     node.join(BOARD, late(2));
 
     assertThat(board(node).size()).isEqualTo(10_002);
