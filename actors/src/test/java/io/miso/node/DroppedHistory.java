@@ -7,6 +7,7 @@ import io.miso.crdt.EWFlag;
 import io.miso.crdt.GSet;
 import io.miso.crdt.MVRegister;
 import io.miso.crdt.ORSet;
+import io.miso.node.codec.record.PackedState;
 import io.miso.node.operation.CrdtKey;
 import java.util.HashMap;
 import java.util.List;
@@ -19,7 +20,9 @@ final class DroppedHistory {
 
   /** Notes a node's state after an update. */
   void add(CrdtKey key, Crdt<?> state) {
-    for (Crdt<?> each : List.of(state, joined.merge(key, state, Crdt::join))) {
+    // The pages of a state do not outlive its node.
+    Crdt<?> copy = PackedState.of(state).decode();
+    for (Crdt<?> each : List.of(state, joined.merge(key, copy, Crdt::join))) {
       if (!each.isLive()) {
         tombstones.merge(key, each.context(), CausalContext::join);
       }

@@ -100,7 +100,7 @@ final class FieldQueue {
   }
 
   /** Returns the fields that are due after one time, and by another. */
-  List<Field> between(long afterMs, long untilMs) {
+  private List<Field> between(long afterMs, long untilMs) {
     List<Field> fields = new ArrayList<>();
     for (Iterator<Slot> due = slots(afterMs, untilMs); due.hasNext(); ) {
       Iterator<Name> names = due.next().fields().iterator();

@@ -151,24 +151,10 @@ final class Page {
         : Rows.rank((byte[]) present, key);
   }
 
-  /** Returns the rows of this leaf. */
+  /** Returns the rows of this leaf. It does not keep a merged patch, because a scan would then fill the heap. */
   byte[] rows() {
     Object present = content();
-    if (!(present instanceof PatchedLeaf patched)) {
-      return (byte[]) present;
-    }
-    byte[] rows = merge(patched);
-    // If the base can be evicted, keeping the result would let a scan fill the heap.
-    if (patched.base().address == null) {
-      keepUnlessSaved(rows);
-    }
-    return rows;
-  }
-
-  private synchronized void keepUnlessSaved(byte[] rows) {
-    if (address == null) {
-      content = rows;
-    }
+    return present instanceof PatchedLeaf patched ? merge(patched) : (byte[]) present;
   }
 
   Branch branch() {
@@ -193,7 +179,7 @@ final class Page {
     return address;
   }
 
-  synchronized void setAddress(PageAddress saved) {
+  void setAddress(PageAddress saved) {
     address = saved;
   }
 

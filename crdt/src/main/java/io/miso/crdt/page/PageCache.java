@@ -43,8 +43,9 @@ public final class PageCache {
     address.cachedBytes = Page.heapBytes(content);
     page.wasUsed = false;
     page.setCached(content);
-    (page.height > 0 || isHot || resident.makesRoom(address.cachedBytes) ? resident : passing)
-        .add(address);
+    // A branch or a patch saves a read as a leaf does, for more readers or for less heap.
+    boolean isLeaf = content instanceof byte[];
+    (!isLeaf || isHot || resident.makesRoom(address.cachedBytes) ? resident : passing).add(address);
   }
 
   /** A queue of cached pages, the oldest first. */
