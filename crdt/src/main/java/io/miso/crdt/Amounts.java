@@ -58,6 +58,12 @@ public final class Amounts {
   }
 
   static Value subtract(Value one, Value other) {
+    if (one instanceof Value.Whole left && other instanceof Value.Whole right) {
+      long difference = left.value() - right.value();
+      if (((left.value() ^ right.value()) & (left.value() ^ difference)) >= 0) {
+        return Value.of(difference);
+      }
+    }
     return of(exact(one).subtract(exact(other)));
   }
 

@@ -2,7 +2,6 @@ package io.miso.crdt;
 
 import io.miso.crdt.page.ByteReader;
 import io.miso.crdt.page.ByteWriter;
-import java.math.BigDecimal;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -134,7 +133,7 @@ public final class ScoredSet extends CellCrdt<ScoredSet> {
     if (!Double.isFinite(sum)) {
       return put(replica, clock, member, sum);
     }
-    Value exact = Amounts.of(new BigDecimal(sum).subtract(Amounts.exact(before)));
+    Value exact = Amounts.subtract(Value.of(sum), before);
     return incrementKey(replica, WriteTimes.UNKNOWN, member, exact);
   }
 

@@ -26,7 +26,7 @@ record RowChange(PageTree.Shape shape, byte[] key, byte[] value, boolean isNew, 
     while (changed.height > 0 && changed.branch().children.length == 1) {
       changed = changed.branch().children[0];
     }
-    return isOverfull(changed) ? Page.of(split(changed)) : changed;
+    return isOverfull(changed) ? Page.of(split(root, changed)) : changed;
   }
 
   /** The result may be empty or overfull. */
@@ -43,7 +43,7 @@ record RowChange(PageTree.Shape shape, byte[] key, byte[] value, boolean isNew, 
       return branch.children.length == 1 ? Page.EMPTY : Page.of(branch.without(index));
     }
     if (isOverfull(child)) {
-      return Page.of(branch.splice(index, index + 1, split(child)));
+      return Page.of(branch.splice(index, index + 1, split(branch.children[index], child)));
     }
     Page changed = page.withChild(branch, index, child);
     return child.length < Math.min(branch.children[index].length, limit(child) / SPARSE_PER_PAGE)
@@ -61,9 +61,11 @@ record RowChange(PageTree.Shape shape, byte[] key, byte[] value, boolean isNew, 
   }
 
   /** Returns the two parts of a page. After an append, the first part stays full. */
-  private Branch split(Page page) {
+  private Branch split(Page before, Page page) {
     if (page.height == 0) {
-      return splitLeaf(page);
+      return isNew && before.height == 0 && before.rank(key) == before.count
+          ? append(before)
+          : halve(page);
     }
     Branch branch = page.branch();
     int size = branch.children.length;
@@ -72,17 +74,26 @@ record RowChange(PageTree.Shape shape, byte[] key, byte[] value, boolean isNew, 
         branch.separatorBefore(at), Page.of(branch.slice(0, at)), Page.of(branch.slice(at, size)));
   }
 
-  private Branch splitLeaf(Page leaf) {
+  private Branch append(Page full) {
+    return new Branch(
+        separator(new RowList(full).get(full.count - 1), key),
+        full,
+        Page.leaf(Rows.of(key, value), sumChange));
+  }
+
+  private Branch halve(Page leaf) {
     byte[] rows = leaf.rows();
-    int at = Rows.search(rows, key) == leaf.count - 1 ? leaf.count - 1 : Rows.middle(rows);
-    byte[] above = Rows.key(rows, at).readRest();
-    byte[] separator =
-        Arrays.copyOf(above, Arrays.mismatch(Rows.key(rows, at - 1).readRest(), above) + 1);
+    int at = Rows.middle(rows);
     long sumAbove = shape.sum(rows, at, leaf.count);
     return new Branch(
-        Rows.of(separator, Rows.NO_VALUE),
+        separator(new Row(rows, at - 1), Rows.key(rows, at).readRest()),
         Page.leaf(Rows.slice(rows, 0, at), leaf.sum - sumAbove),
         Page.leaf(Rows.slice(rows, at, leaf.count), sumAbove));
+  }
+
+  private static byte[] separator(Row below, byte[] above) {
+    return Rows.of(
+        Arrays.copyOf(above, Arrays.mismatch(below.key().readRest(), above) + 1), Rows.NO_VALUE);
   }
 
   private Page mergeIfPossible(Page parent, int sparseChild) {

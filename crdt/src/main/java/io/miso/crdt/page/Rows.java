@@ -14,6 +14,7 @@ import java.util.Arrays;
 final class Rows {
   private static final int NARROW = 2;
   private static final int WIDE = 4;
+  private static final int SMALL_BYTES = 1_024;
 
   static final byte[] NONE = {NARROW};
   static final byte[] NO_VALUE = {};
@@ -103,7 +104,9 @@ final class Rows {
     int sharedBelow = 0;
     int sharedAbove = 0;
     // The last row comes first, because new dots and log entries follow it.
-    for (int middle = high; low <= high; middle = (low + high) >>> 1) {
+    // In a large array, that would cost other keys a cache miss.
+    int first = rows.length <= SMALL_BYTES ? high : (low + high) >>> 1;
+    for (int middle = first; low <= high; middle = (low + high) >>> 1) {
       int order = compare(rows, middle, key, from, until, Math.min(sharedBelow, sharedAbove));
       if (order == 0) {
         return middle;
