@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -88,10 +89,10 @@ abstract sealed class LiveTable<W extends Write<W>> implements DotMap<Live<W>>
   /** Visits the live dots that only one of two tables has, each side in dot order. */
   void diff(LiveTable<W> earlier, Consumer<Live<W>> removed, Consumer<Live<W>> added) {
     DotComparison.align(earlier.iterator(), iterator(), (before, after) -> {
-      if (before != null && !before.equals(after)) {
+      if (before != null && !Objects.equals(before, after)) {
         removed.accept(before);
       }
-      if (after != null && !after.equals(before)) {
+      if (after != null && !Objects.equals(before, after)) {
         added.accept(after);
       }
     });

@@ -116,7 +116,7 @@ record TableTrees<W extends Write<W>>(
   }
 
   private int visibleKeys(Version<W> before, Version<W> after) {
-    return visibleKeys + Boolean.compare(after.isVisible, before.isVisible);
+    return visibleKeys + (after.isVisible ? 1 : 0) - (before.isVisible ? 1 : 0);
   }
 
   /** The old dots suffice to extend a neighbour: a key has at most one long row in each section. */

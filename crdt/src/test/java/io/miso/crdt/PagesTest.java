@@ -1,5 +1,6 @@
 package io.miso.crdt;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
@@ -159,7 +160,8 @@ class PagesTest {
     hash = hash.expire(A, 0, Value.of(7), 1_000).state();
     CountingMap purged = hash.cleared(2_000);
 
-    assertThat(hash.join((CountingMap) PagedState.deltaBetween(hash, purged)).size())
+    assertThat(hash.join((CountingMap) requireNonNull(PagedState.deltaBetween(hash, purged)))
+            .size())
         .isEqualTo(199);
     assertThat((Object) PagedState.deltaBetween(hash, hash.without(Set.of(B)))).isNull();
   }

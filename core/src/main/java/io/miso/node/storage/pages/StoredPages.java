@@ -77,12 +77,15 @@ public final class StoredPages implements PageMedium {
         : state.trees().stream().mapToLong(PageTree::storedBytes).sum();
     batch.put(owner.keys.pageUsage(key), withLive(liveBytes).encode());
     return () -> {
-      synchronized (this) {
-        usage = withLive(liveBytes);
+      try {
+        synchronized (this) {
+          usage = withLive(liveBytes);
+        }
+        sweepIfNeeded();
+      } finally {
+        // Until the batch is written, only this state protects the new pages.
+        Reference.reachabilityFence(state);
       }
-      sweepIfNeeded();
-      // Until the batch is written, only this state protects the new pages.
-      Reference.reachabilityFence(state);
     };
   }
 
