@@ -7,7 +7,11 @@
  * reordered or duplicated and need no causal delivery. Replicas are equal once they have joined the
  * same deltas.
  *
- * <p>This package uses no clock, lock, disk or network. Its only randomness is a per-process secret
+ * <p>A large collection is a tree of {@linkplain io.miso.crdt.page pages}. If a node has saved them, any method
+ * of the state may read its store on the calling thread. A method that copies all elements throws a
+ * {@link io.miso.crdt.TooLargeException} if they do not fit into the heap.
+ *
+ * <p>This package uses no clock or network. Its only randomness is a per-process secret
  * that prevents clients from choosing values that collide in a hash index.
  *
  * <p>Sources: P. S. Almeida, A. Shoker, C. Baquero, "Delta State Replicated Data Types", JPDC 111

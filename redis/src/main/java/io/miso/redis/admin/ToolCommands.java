@@ -68,7 +68,7 @@ final class ToolCommands {
             -3,
             KeySpec.range(2, 2, 1),
             ToolCommands::memoryUsage,
-            "Estimates the heap that a key takes while it is in memory, with its value and metadata.");
+            "Estimates the heap that a key takes while it is in memory, with its value and metadata. For a large collection, it includes the pages on disk.");
   }
 
   private static Reply time(Call call) {
