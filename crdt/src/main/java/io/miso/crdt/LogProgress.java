@@ -30,6 +30,9 @@ public record LogProgress(
   /** Up to this many writers stay although the log lacks them, because the replica may only be behind. */
   private static final int MAX_UNKNOWN_WRITERS = 64;
 
+  /** A removal decodes its entries, so it ends with the one that reaches this weight. */
+  private static final long MAX_CONSUMED_WEIGHT = 2 << 20;
+
   /**
    * The appends of one writer that were read or found missing.
    *
@@ -270,19 +273,21 @@ public record LogProgress(
     return !entries(log, passed.minus(kept), 1).isEmpty();
   }
 
-  /** Removes entries that were read and are not kept. */
+  /** Removes entries that were read and are not kept: at most {@code max}, and fewer if they are heavy. */
   public Mutation<AppendLog> consume(AppendLog log, ReplicaId replica, int max) {
     return log.removeCells(replica, entries(log, passed.minus(kept), max));
   }
 
   private static List<Live<Cell>> entries(AppendLog log, CausalContext dots, int max) {
     List<Live<Cell>> entries = new ArrayList<>();
+    long weight = 0;
     for (DotRange range : dots.ranges()) {
       for (var cells = log.store().dots().within(range);
-          entries.size() < max && cells.hasNext(); ) {
+          entries.size() < max && weight < MAX_CONSUMED_WEIGHT && cells.hasNext(); ) {
         Live<Cell> cell = cells.next();
         if (AppendLog.isEntry(cell)) {
           entries.add(cell);
+          weight += cell.weight();
         }
       }
     }

@@ -11,6 +11,20 @@ import java.util.function.UnaryOperator;
 public final class Reissue {
   private Reissue() {}
 
+  /** Returns true if two states have different writes under one dot. The time is proportional to the size of the first. Counters and maps are not compared. */
+  public static boolean collides(Crdt<?> state, Crdt<?> current) {
+    if (((CausalCrdt<?, ?>) state).store() instanceof LiveStore<?, ?> own
+        && ((CausalCrdt<?, ?>) current).store() instanceof LiveStore<?, ?> others) {
+      for (Live<?> live : own.dots()) {
+        Live<?> other = others.dots().get(live.dot());
+        if (other != null && !other.write().equals(live.write())) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
   /** Forgets the replicas whose writes were all removed. Under other ids, those removals could hit writes that were reissued earlier. */
   public static Crdt<?> withoutRemovedReplicas(Crdt<?> state) {
     CausalCrdt<?, ?> causal = (CausalCrdt<?, ?>) state;

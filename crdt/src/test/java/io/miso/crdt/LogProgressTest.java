@@ -75,6 +75,20 @@ final class LogProgressTest {
   }
 
   @Test
+  void consuming_takesFewHeavyEntriesAtOnce() {
+    Value heavy = Value.of(new byte[1 << 20]);
+    for (int id = 1; id <= 3; id++) {
+      log = log.append(SHOP, new LogId(id, 0), heavy).state();
+    }
+    progress = progress.read(log, 9, Long.MAX_VALUE, Set.of()).next();
+
+    AppendLog rest = progress.consume(log, HUB, 9).state();
+
+    assertThat(rest.size()).isEqualTo(1);
+    assertThat(progress.canConsume(rest)).isTrue();
+  }
+
+  @Test
   void inAnyOrderOfArrival_eachEntryIsReadOnceInOrder_orCounted() {
     Random random = new Random(1);
     AppendLog replica = AppendLog.empty();

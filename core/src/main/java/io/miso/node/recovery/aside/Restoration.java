@@ -2,14 +2,10 @@ package io.miso.node.recovery.aside;
 
 import io.miso.crdt.CellBased;
 import io.miso.crdt.Crdt;
-import io.miso.crdt.Dot;
-import io.miso.crdt.Dotted;
 import io.miso.crdt.Precedence;
 import io.miso.crdt.Reissue;
 import io.miso.crdt.ReplicaId;
 import java.util.Collections;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Set;
 
 /**
@@ -74,15 +70,9 @@ record Restoration(Crdt<?> copy, Crdt<?> delta) {
     if (Collections.disjoint(original.writers(), visible.writers())) {
       return;
     }
-    if (original instanceof Dotted<?> old && visible instanceof Dotted<?> present) {
-      Map<Dot, Object> writes = new HashMap<>();
-      old.forEachLive(writes::put);
-      present.forEachLive((dot, write) -> {
-        if (!writes.getOrDefault(dot, write).equals(write)) {
-          throw new NotRestoredException(
-              "the present value has other writes under the same replica ids, which a merge would erase. Copy and delete the present value, and restore again");
-        }
-      });
+    if (Reissue.collides(original, visible)) {
+      throw new NotRestoredException(
+          "the present value has other writes under the same replica ids, which a merge would erase. Copy and delete the present value, and restore again");
     }
   }
 }
