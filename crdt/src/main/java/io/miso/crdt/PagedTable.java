@@ -3,7 +3,6 @@ package io.miso.crdt;
 import io.miso.crdt.page.ByteReader;
 import io.miso.crdt.page.ByteWriter;
 import io.miso.crdt.page.PageFile;
-import io.miso.crdt.page.PageLimits;
 import io.miso.crdt.page.PageTree;
 import io.miso.crdt.page.Row;
 import java.util.ArrayList;
@@ -310,9 +309,7 @@ final class PagedTable<W extends Write<W>> extends LiveTable<W> {
 
   @Override
   void requireDecodable() {
-    if (DecodedSize.of(size(), weight) > PageLimits.DECODED_BYTES) {
-      throw new TooLargeException();
-    }
+    DecodedSize.require(size(), weight);
   }
 
   /** Encodes everything but the pages, which must be saved in the file. */

@@ -142,6 +142,13 @@ public final class ScoredSet extends CellCrdt<ScoredSet> {
     return edit(replica).remove(member).finish();
   }
 
+  /** Like {@link #remove}, for several distinct members in one delta. */
+  public Mutation<ScoredSet> removeAll(ReplicaId replica, List<Value> members) {
+    CellEdit<ScoredSet> edit = edit(replica);
+    members.forEach(edit::remove);
+    return edit.finish();
+  }
+
   @Override
   boolean accepts(Cell cell) {
     if (cell.kind() != Cell.Kind.ASSIGNMENT) {

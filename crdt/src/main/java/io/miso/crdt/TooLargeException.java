@@ -1,7 +1,5 @@
 package io.miso.crdt;
 
-import io.miso.crdt.page.PageLimits;
-
 /** An operation would need more of a stored collection in the heap at once than fits. It has changed nothing. */
 public final class TooLargeException extends RuntimeException {
   private static final long serialVersionUID = 1;
@@ -9,8 +7,6 @@ public final class TooLargeException extends RuntimeException {
   /** Creates the exception with its advice for the caller. */
   public TooLargeException() {
     super(
-        "the operation needs too many elements of this collection at once, which would take more than "
-            + (PageLimits.DECODED_BYTES >> 20)
-            + " MB of heap; use a scan or smaller ranges, or raise -Xmx");
+        "the operation needs too many elements of this collection at once for the node's heap; use a scan or smaller ranges, or raise -Xmx");
   }
 }

@@ -6,7 +6,6 @@ import static io.miso.redis.command.Flag.FAST;
 import static io.miso.redis.command.KeySpec.FIRST;
 
 import io.miso.crdt.CountingMap.Entry;
-import io.miso.crdt.DecodedSize;
 import io.miso.crdt.Value;
 import io.miso.node.engine.types.ComputedList;
 import io.miso.redis.command.Call;
@@ -165,10 +164,11 @@ public final class HashCommands {
   }
 
   private static Reply list(Call call, Function<Entry, Value> part) {
-    // A view would keep the other halves of the entries in memory until a transaction ends.
-    List<Value> parts =
-        DecodedSize.copyOf(ComputedList.of(hash(call).entries(), part), Value::weight);
-    return new Reply.Array(ComputedList.of(parts, Values::reply));
+    List<Entry> entries = hash(call).entries();
+    List<Value> parts = ComputedList.of(entries, part);
+    // A view of copied entries would keep their other halves in memory until a transaction ends.
+    return new Reply.Array(ComputedList.of(
+        entries instanceof ComputedList ? parts : List.copyOf(parts), Values::reply));
   }
 
   private static Reply getAll(Call call) {

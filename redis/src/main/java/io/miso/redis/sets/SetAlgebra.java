@@ -135,7 +135,7 @@ final class SetAlgebra {
   /** Visits the smaller side for each set, so the cost is about linear in the total size. */
   private static Stream<Value> difference(Database db, List<Key> keys) {
     Set<Value> rest = new TreeSet<>();
-    DecodedSize held = new DecodedSize();
+    DecodedSize held = DecodedSize.ofObjects();
     members(SetValue.of(db, keys.get(0))).map(held::hold).forEach(rest::add);
     for (SetValue other : sets(db, keys.subList(1, keys.size()))) {
       if (other.size() < rest.size()) {

@@ -4,6 +4,8 @@ import io.miso.crdt.DecodedSize;
 import io.miso.crdt.ScoredSet;
 import io.miso.crdt.ScoredSet.Scored;
 import io.miso.crdt.Value;
+import io.miso.crdt.page.PageLimits;
+import io.miso.node.engine.types.ComputedList;
 import io.miso.redis.command.Call;
 import io.miso.redis.command.EventClass;
 import io.miso.redis.command.IndexRange;
@@ -12,6 +14,8 @@ import io.miso.redis.keyspace.Key;
 import io.miso.redis.keyspace.Values;
 import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 
 /** Executes the commands that remove or pop members of a sorted set. */
@@ -67,9 +71,9 @@ final class Removals {
   }
 
   private static Reply takeAsNestedPairs(Call call, Key key, boolean isMax, long count) {
-    return new Reply.Array(take(call, key, isMax, count).stream()
-        .map(each -> Reply.array(Values.reply(each.member()), new Reply.Real(each.score())))
-        .toList());
+    return new Reply.Array(ComputedList.of(
+        take(call, key, isMax, count),
+        each -> Reply.array(Values.reply(each.member()), new Reply.Real(each.score()))));
   }
 
   private static List<Scored> take(Call call, Key key, boolean isMax, long count) {
@@ -87,10 +91,26 @@ final class Removals {
     if (members.size() == call.db().get(key, EMPTY).size()) {
       call.db().delete(key);
     } else {
-      // The delta grows with each member.
-      copyOf(members).forEach(each -> remove(call, key, each.member()));
+      removeInSlices(call, key, members);
     }
     call.notifyRemoval(EventClass.SORTED_SET, event, key);
+  }
+
+  /** Holds only one slice of the members at a time. The delta still grows with their number. */
+  private static void removeInSlices(Call call, Key key, List<Scored> members) {
+    DecodedSize.requireCount(members.size());
+    for (Iterator<Scored> rest = members.iterator(); rest.hasNext(); ) {
+      List<Value> slice = new ArrayList<>();
+      long weight = 0;
+      while (rest.hasNext()
+          && slice.size() < PageLimits.STEP_DOTS
+          && weight < PageLimits.BATCH_BYTES) {
+        Value member = rest.next().member();
+        slice.add(member);
+        weight += member.weight();
+      }
+      call.db().edit(key, EMPTY, (set, writer) -> set.removeAll(writer, slice));
+    }
   }
 
   private static ScoredSet remove(Call call, Key key, Value member) {

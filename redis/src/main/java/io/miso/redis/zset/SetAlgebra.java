@@ -196,7 +196,8 @@ final class SetAlgebra {
 
   private List<Scored> difference() {
     Map<Value, Scored> rest = new TreeMap<>();
-    operands.get(0).members().get().forEach(each -> rest.put(held.hold(each.member()), each));
+    DecodedSize first = DecodedSize.ofObjects();
+    operands.get(0).members().get().forEach(each -> rest.put(first.hold(each.member()), each));
     for (Operand other : operands.subList(1, operands.size())) {
       spend(Math.min(other.size(), rest.size()));
       if (other.size() < rest.size()) {
@@ -205,6 +206,7 @@ final class SetAlgebra {
         rest.keySet().removeIf(other::contains);
       }
     }
+    rest.keySet().forEach(held::hold);
     return new ArrayList<>(rest.values());
   }
 

@@ -121,7 +121,7 @@ final class InfoCommandTest {
     assertThat(Long.parseLong(client.call("MEMORY USAGE k SAMPLES 0"))).isBetween(1000L, 2000L);
     client.call("SADD members "
         + IntStream.range(0, 100).mapToObj(i -> "member:" + i).collect(Collectors.joining(" ")));
-    assertThat(Long.parseLong(client.call("MEMORY USAGE members"))).isBetween(20_000L, 30_000L);
+    assertThat(Long.parseLong(client.call("MEMORY USAGE members"))).isBetween(4_000L, 15_000L);
     assertThat(client.call("MEMORY USAGE nothing")).isEqualTo("nil");
     assertThat(client.call("MEMORY USAGE k SAMPLES")).isEqualTo("ERR syntax error");
   }

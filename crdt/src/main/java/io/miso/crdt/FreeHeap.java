@@ -1,0 +1,24 @@
+package io.miso.crdt;
+
+/** Measures whether the heap can take an unusually large operation. */
+final class FreeHeap {
+  /** Stays free for the other threads. */
+  private static final long MARGIN_BYTES = Runtime.getRuntime().maxMemory() / 6;
+
+  private FreeHeap() {}
+
+  /** Throws a {@link TooLargeException} unless so many bytes are free. Garbage is collected before it can cause a refusal. */
+  static void require(long bytes) {
+    long maxUsedBytes = Runtime.getRuntime().maxMemory() - MARGIN_BYTES - bytes;
+    if (maxUsedBytes > 0 && usedBytes() > maxUsedBytes) {
+      System.gc();
+    }
+    if (usedBytes() > maxUsedBytes) {
+      throw new TooLargeException();
+    }
+  }
+
+  private static long usedBytes() {
+    return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+  }
+}
