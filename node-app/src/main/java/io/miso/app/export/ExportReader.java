@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * Reads the files that {@link ExportWriter} writes, and those that a node writes to
  * {@code MISO_EXPORT_DIR}. It tolerates changes by editors: UTF-8 or UTF-16 with or without a
  * byte-order mark, and other line endings, white space and member order. It keeps one CRDT in
- * memory at a time.
+ * memory at a time, and the items of
+ * long lines in a temporary file, where they stay readable until the reader is closed.
  */
 public final class ExportReader implements AutoCloseable {
   private static final JsonFactory JSON = JsonFactory.builder()
@@ -44,6 +45,10 @@ public final class ExportReader implements AutoCloseable {
    */
   private static final int DIGITS_OF_A_DOUBLE = 17;
 
+  private static final long MAX_HELD_BYTES = 4 << 20;
+
+  private final SpooledRows spool = new SpooledRows();
+  private final long maxHeldBytes;
   private final LimitedInput input;
   private final JsonParser json;
   private boolean hasFirstLine;
@@ -61,6 +66,12 @@ public final class ExportReader implements AutoCloseable {
    * @param longest the maximum length of a line in bytes
    */
   public ExportReader(InputStream in, long longest) throws IOException {
+    this(in, longest, MAX_HELD_BYTES);
+  }
+
+  /** @param maxHeldBytes the items of a longer line are spooled */
+  ExportReader(InputStream in, long longest, long maxHeldBytes) throws IOException {
+    this.maxHeldBytes = maxHeldBytes;
     input = new LimitedInput(in, longest);
     json = JSON.createParser(input);
   }
@@ -90,7 +101,7 @@ public final class ExportReader implements AutoCloseable {
         if (token != JsonToken.START_OBJECT) {
           throw new Malformed(line, "expected a JSON object such as {\"function\":...}");
         }
-        Map<String, @Nullable Object> members = members(line, LineReading.STATE);
+        Map<String, @Nullable Object> members = members(line, true);
         input.nextLine();
         isEmpty = false;
         if (!members.containsKey("format")) {
@@ -166,16 +177,17 @@ public final class ExportReader implements AutoCloseable {
     }
   }
 
-  /** Reads the members of the current object, except the skipped one. */
-  private Map<String, @Nullable Object> members(long line, @Nullable String skipped)
-      throws IOException {
+  /** Reads the members of the current object, except the state of a line. */
+  private Map<String, @Nullable Object> members(long line, boolean isLine) throws IOException {
     Map<String, @Nullable Object> members = new LinkedHashMap<>();
     while (json.nextToken() != JsonToken.END_OBJECT) {
       String name = json.currentName();
       json.nextToken();
-      if (name.equals(skipped)) {
+      if (isLine && name.equals(LineReading.STATE)) {
         json.skipChildren(); // in a node's export; as large as the value
         hasStates = true;
+      } else if (isLine && json.currentToken() == JsonToken.START_ARRAY) {
+        members.put(name, items(line));
       } else {
         members.put(name, value(line));
       }
@@ -183,12 +195,25 @@ public final class ExportReader implements AutoCloseable {
     return members;
   }
 
+  private List<@Nullable Object> items(long line) throws IOException {
+    List<@Nullable Object> held = new ArrayList<>();
+    int start = spool.size();
+    while (json.nextToken() != JsonToken.END_ARRAY) {
+      held.add(value(line));
+      if (input.lineBytes() > maxHeldBytes) {
+        held.forEach(item -> spool.add(JsonRows.encode(item)));
+        held.clear();
+      }
+    }
+    return spool.size() == start ? held : new SpooledArray(spool, start);
+  }
+
   /**
    * Reads the current value as a map, list, string, {@code Long}, {@code Double}, boolean or null.
    */
   private @Nullable Object value(long line) throws IOException {
     return switch (json.currentToken()) {
-      case START_OBJECT -> members(line, null);
+      case START_OBJECT -> members(line, false);
       case START_ARRAY -> {
         List<@Nullable Object> items = new ArrayList<>();
         while (json.nextToken() != JsonToken.END_ARRAY) {
@@ -240,6 +265,8 @@ public final class ExportReader implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    json.close();
+    try (spool) {
+      json.close();
+    }
   }
 }

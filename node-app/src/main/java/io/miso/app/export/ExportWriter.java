@@ -16,6 +16,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -132,7 +133,7 @@ public final class ExportWriter implements AutoCloseable {
     } else if (content instanceof Content.Flag flag) {
       json.writeBoolean(flag.on());
     } else if (content instanceof Content.Elements elements) {
-      value(List.copyOf(elements.all()));
+      value(elements.all());
     } else if (content instanceof Content.Sequence sequence) {
       value(sequence.all());
     } else if (content instanceof Content.Scores scores) {
@@ -214,7 +215,7 @@ public final class ExportWriter implements AutoCloseable {
       real(real);
     } else if (value instanceof Boolean truth) {
       json.writeBoolean(truth);
-    } else if (value instanceof List<?> items) {
+    } else if (value instanceof Collection<?> items) {
       json.writeStartArray();
       for (Object item : items) {
         value(item);

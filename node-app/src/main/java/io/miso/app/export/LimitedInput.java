@@ -25,6 +25,11 @@ final class LimitedInput extends FilterInputStream {
     return isAtEnd;
   }
 
+  /** Returns about how many bytes of the line have been read. */
+  long lineBytes() {
+    return read;
+  }
+
   boolean isExceeded() {
     return read > longest;
   }

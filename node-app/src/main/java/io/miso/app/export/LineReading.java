@@ -5,6 +5,7 @@ import io.miso.app.export.LineReading.Malformed;
 import io.miso.app.value.ElementWord;
 import io.miso.app.value.TimeText;
 import io.miso.app.value.ValueLines;
+import io.miso.node.engine.types.ComputedList;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.TypeViews;
 import io.miso.sdk.Element;
@@ -14,6 +15,7 @@ import io.miso.sdk.Names;
 import io.miso.sdk.binding.CrdtKind;
 import io.miso.sdk.binding.CrdtKind.Trait;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -25,9 +27,11 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Interprets the JSON of one line. */
@@ -43,6 +47,10 @@ final class LineReading {
     Malformed(Malformed cause, String advice) {
       super(cause.getMessage() + ". " + advice, cause);
     }
+  }
+
+  private interface ItemReading<T> {
+    T read(@Nullable Object item, int index) throws Malformed;
   }
 
   static final String STATE = "state";
@@ -98,10 +106,9 @@ final class LineReading {
     if (!object.isDatabase()) {
       throw new Malformed(line, "the object of a Redis value must be one of db0 to db15");
     }
-    List<List<byte[]>> commands = new ArrayList<>();
-    for (Object command : list(present(members, "value"), TOP)) {
-      commands.add(command(command, TOP + "[" + commands.size() + "]"));
-    }
+    List<List<byte[]>> commands = each(
+        list(present(members, "value"), TOP),
+        (item, index) -> command(item, TOP + "[" + index + "]"));
     if (commands.isEmpty()) {
       throw new Malformed(line, "value of a Redis value must have at least one command");
     }
@@ -239,66 +246,99 @@ final class LineReading {
         }
         yield new Content.Flag(on);
       }
-      case SET, MULTI_VALUE_REGISTER -> {
-        Set<Element> elements = new LinkedHashSet<>();
-        for (Object item : list(value, where)) {
-          elements.add(element(item, where));
-        }
-        yield new Content.Elements(elements);
-      }
+      case SET, MULTI_VALUE_REGISTER -> elements(list(value, where), where);
       case REGISTER ->
         new Content.One(value == null ? Optional.empty() : Optional.of(element(value, where)));
       case MAP -> entries(list(value, where), where);
       case SORTED_SET -> scores(list(value, where), where);
-      case LIST -> {
-        List<Element> elements = new ArrayList<>();
-        for (Object item : list(value, where)) {
-          elements.add(element(item, where));
-        }
-        yield new Content.Sequence(elements);
-      }
+      case LIST ->
+        new Content.Sequence(each(list(value, where), (item, index) -> element(item, where)));
       case LOG -> log(list(value, where), where);
       case HYPER_LOG_LOG -> sketch(value, where);
     };
   }
 
-  private Content.Scores scores(List<?> items, String where) throws Malformed {
-    Map<Element, Double> scores = new LinkedHashMap<>();
-    for (Object item : items) {
-      String place = where + "[" + scores.size() + "]";
-      Map<String, @Nullable Object> scored = pair(item, place, "member", "score");
-      Element member = element(scored.get("member"), place + ".member");
-      if (member.kind() != Element.Kind.STRING && member.kind() != Element.Kind.BYTES) {
-        throw new Malformed(line, place + ".member must be a string or {\"base64\":...}");
-      }
-      if (!(exact(scored.get("score"), place + ".score") instanceof Number score)
-          || Double.isNaN(score.doubleValue())) {
-        throw new Malformed(line, place + ".score must be a number");
-      }
-      if (scores.put(member, score.doubleValue()) != null) {
-        throw new Malformed(line, place + " has the same member as an earlier entry");
+  /** Reads and checks all items. For spooled ones, the result is a view that reads them again. */
+  private static <T> List<T> each(List<?> items, ItemReading<T> reading) throws Malformed {
+    boolean isSpooled = items instanceof SpooledArray;
+    List<T> held = new ArrayList<>();
+    for (int i = 0; i < items.size(); i++) {
+      T item = reading.read(items.get(i), i);
+      if (!isSpooled) {
+        held.add(item);
       }
     }
-    return new Content.Scores(scores);
+    if (!isSpooled) {
+      return held;
+    }
+    return new ComputedList<>(items.size(), index -> {
+      try {
+        return reading.read(items.get(index), index);
+      } catch (Malformed e) {
+        throw new UncheckedIOException("a temporary file is damaged", e);
+      }
+    });
+  }
+
+  private Content.Elements elements(List<?> items, String where) throws Malformed {
+    List<Element> all = each(items, (item, index) -> element(item, where));
+    if (!(items instanceof SpooledArray)) {
+      return new Content.Elements(new LinkedHashSet<>(all));
+    }
+    SeenNames seen = new SeenNames();
+    int[] distinct =
+        IntStream.range(0, all.size()).filter(index -> seen.add(all.get(index))).toArray();
+    return new Content.Elements(
+        new SetView<>(new ComputedList<>(distinct.length, index -> all.get(distinct[index]))));
+  }
+
+  private Content.Scores scores(List<?> items, String where) throws Malformed {
+    List<Map.Entry<Element, Double>> scores =
+        each(items, (item, index) -> scored(item, where + "[" + index + "]"));
+    SeenNames seen = new SeenNames();
+    for (int i = 0; i < scores.size(); i++) {
+      if (!seen.add(scores.get(i).getKey())) {
+        throw new Malformed(line, where + "[" + i + "] has the same member as an earlier entry");
+      }
+    }
+    return new Content.Scores(new MapView<>(scores));
+  }
+
+  private Map.Entry<Element, Double> scored(@Nullable Object item, String place) throws Malformed {
+    Map<String, @Nullable Object> scored = pair(item, place, "member", "score");
+    Element member = element(scored.get("member"), place + ".member");
+    if (member.kind() != Element.Kind.STRING && member.kind() != Element.Kind.BYTES) {
+      throw new Malformed(line, place + ".member must be a string or {\"base64\":...}");
+    }
+    if (!(exact(scored.get("score"), place + ".score") instanceof Number score)
+        || Double.isNaN(score.doubleValue())) {
+      throw new Malformed(line, place + ".score must be a number");
+    }
+    return Map.entry(member, score.doubleValue());
   }
 
   private Content.Log log(List<?> items, String where) throws Malformed {
-    List<LogEntry<Element>> entries = new ArrayList<>();
+    List<LogEntry<Element>> entries =
+        each(items, (item, index) -> logEntry(item, where + "[" + index + "]"));
     EntryId last = EntryId.MIN;
-    for (Object item : items) {
-      String place = where + "[" + entries.size() + "]";
-      Map<String, @Nullable Object> entry = pair(item, place, "id", "element");
-      EntryId id = entry.get("id") instanceof String text ? EntryId.parse(text) : null;
-      if (id == null || !id.isAfter(EntryId.MIN)) {
-        throw new Malformed(line, place + ".id must be an id such as \"1700000000000-0\"");
-      }
+    for (int i = 0; i < entries.size(); i++) {
+      EntryId id = Objects.requireNonNull(EntryId.parse(entries.get(i).id()));
       if (last.isAfter(id)) {
-        throw new Malformed(line, place + ".id must not be below the previous id, " + last);
+        throw new Malformed(
+            line, where + "[" + i + "].id must not be below the previous id, " + last);
       }
-      entries.add(new LogEntry<>(id.toString(), element(entry.get("element"), place + ".element")));
       last = id;
     }
     return new Content.Log(entries);
+  }
+
+  private LogEntry<Element> logEntry(@Nullable Object item, String place) throws Malformed {
+    Map<String, @Nullable Object> entry = pair(item, place, "id", "element");
+    EntryId id = entry.get("id") instanceof String text ? EntryId.parse(text) : null;
+    if (id == null || !id.isAfter(EntryId.MIN)) {
+      throw new Malformed(line, place + ".id must be an id such as \"1700000000000-0\"");
+    }
+    return new LogEntry<>(id.toString(), element(entry.get("element"), place + ".element"));
   }
 
   private Content.Sketch sketch(@Nullable Object value, String where) throws Malformed {

@@ -1,6 +1,7 @@
 package io.miso.app.redisimport;
 
 import io.miso.app.export.RedisValue;
+import io.miso.app.export.SeenNames;
 import io.miso.app.redisclient.Replies.UnexpectedReplyException;
 import io.miso.app.redisclient.Request;
 import io.miso.redis.keyspace.RedisType;

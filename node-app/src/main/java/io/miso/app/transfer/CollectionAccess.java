@@ -7,6 +7,9 @@ import io.grpc.StatusRuntimeException;
 import io.miso.app.connection.ObjectNames;
 import io.miso.app.export.Content;
 import io.miso.app.export.Expiry;
+import io.miso.app.export.MapView;
+import io.miso.app.export.SeenNames;
+import io.miso.app.export.SetView;
 import io.miso.app.transfer.ObjectSnapshot.Reading;
 import io.miso.app.value.TypedPlace;
 import io.miso.app.value.ValueLines;
@@ -27,10 +30,10 @@ import io.miso.sdk.binding.CrdtKind;
 import io.miso.sdk.remote.session.ElementCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,6 +49,12 @@ record CollectionAccess(ObjectNames names) {
       Status.Code.FAILED_PRECONDITION,
       Status.Code.RESOURCE_EXHAUSTED);
 
+  /** So many elements tell the average size of a set's elements. */
+  private static final int SAMPLE = 100;
+
+  /** The heap of an element's message and objects, without its content. */
+  private static final long ELEMENT_BYTES = 200;
+
   /** Returns true if a value is exported through the Redis port, which also keeps the consumer groups of a stream. */
   static boolean isRedisValue(StatefulObject object, CrdtEntry entry) {
     return TypeViews.named(entry.type()).isPresent()
@@ -58,7 +67,7 @@ record CollectionAccess(ObjectNames names) {
     return read(name, kind, new ArrayList<>());
   }
 
-  /** Like the method above. The result for a list or log is a view of {@code rows}, which must be empty at first. */
+  /** Like the method above. The result for a sorted set, list or log is a view of {@code rows}, which must be empty at first. */
   Optional<Reading> read(String name, CrdtKind kind, List<List<byte[]>> rows) {
     TypedPlace<String> place = new TypedPlace<>(names.object(), name, kind, name);
     try {
@@ -77,6 +86,21 @@ record CollectionAccess(ObjectNames names) {
     }
   }
 
+  /** Appends a set to {@code rows}, and returns a view of them. Returns nothing for a set that fits into a heap, which can be read as a snapshot instead. */
+  Optional<Content> scanIfLarger(
+      String name, CrdtKind kind, long heapBytes, List<List<byte[]>> rows) {
+    var set = new TypedPlace<>(names.object(), name, kind, name).set();
+    double average =
+        set.scan().limit(SAMPLE).stream().mapToLong(Weight::of).average().orElse(0);
+    if (set.size() * (average + ELEMENT_BYTES) <= heapBytes) {
+      return Optional.empty();
+    }
+    int start = rows.size();
+    set.scan().forEach(element -> rows.add(List.of(encode(element))));
+    return Optional.of(new Content.Elements(new SetView<>(new ComputedList<>(
+        rows.size() - start, index -> decode(rows.get(start + index).get(0))))));
+  }
+
   private boolean exists(String name) {
     return !names.find(Set.of(name)).isEmpty();
   }
@@ -84,9 +108,21 @@ record CollectionAccess(ObjectNames names) {
   private Optional<Content> content(TypedPlace<String> place, List<List<byte[]>> rows) {
     return switch (place.kind().family()) {
       case SORTED_SET -> {
-        Map<Element, Double> scores = new LinkedHashMap<>();
-        place.sortedSet().scan().forEach(scored -> scores.put(scored.member(), scored.score()));
-        yield scores.isEmpty() ? Optional.empty() : Optional.of(new Content.Scores(scores));
+        // A scan repeats a member whose score rises meanwhile.
+        SeenNames seen = new SeenNames();
+        for (var scored : place.sortedSet().scan()) {
+          byte[] member = encode(scored.member());
+          if (seen.add(member)) {
+            rows.add(List.of(
+                member,
+                ByteBuffer.allocate(Double.BYTES).putDouble(scored.score()).array()));
+          }
+        }
+        yield ifAny(
+            ComputedList.of(
+                rows,
+                row -> Map.entry(decode(row.get(0)), ByteBuffer.wrap(row.get(1)).getDouble())),
+            scores -> new Content.Scores(new MapView<>(scores)));
       }
       case LIST -> {
         place.list().scan().forEach(element -> rows.add(List.of(encode(element))));

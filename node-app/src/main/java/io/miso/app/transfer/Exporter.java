@@ -40,6 +40,10 @@ final class Exporter {
   /** The timeout of one response, which may be a set of a million elements. */
   private static final Duration CALL_LIMIT = Duration.ofMinutes(1);
 
+  /** A set that would take more heap is read in pages. One response could also exceed its timeout. */
+  private static final long MAX_SET_BYTES =
+      Math.min(1L << 30, Runtime.getRuntime().maxMemory() / 2);
+
   private final Address address;
   private final NodeConnection node;
   private final NodeInventory inventory;
@@ -239,7 +243,13 @@ final class Exporter {
         unknown -> leaveOut(
             object, unknown.name(), "this release does not know the type " + unknown.type()));
     long before = alone;
-    ObjectSnapshot.read(names, kinds, (name, kind, reading) -> write(object, name, kind, reading));
+    try (SpooledRows rows = new SpooledRows()) {
+      ObjectSnapshot.read(
+          names,
+          kinds,
+          (name, kind) -> new CollectionAccess(names).scanIfLarger(name, kind, MAX_SET_BYTES, rows),
+          (name, kind, reading) -> write(object, name, kind, reading));
+    }
     if (alone > before) {
       progress.note("object '" + object.id() + "' of '" + object.function()
           + "' is too large for one snapshot: " + Plural.of(alone - before, "large CRDT")

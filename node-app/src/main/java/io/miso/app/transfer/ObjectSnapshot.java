@@ -37,7 +37,6 @@ final class ObjectSnapshot {
   private static final Set<Content> BLANK = Set.of(
       new Content.Count(0),
       new Content.Flag(false),
-      new Content.Elements(Set.of()),
       new Content.One(Optional.empty()),
       new Content.Entries(Map.of()));
 
@@ -71,6 +70,13 @@ final class ObjectSnapshot {
     return kinds;
   }
 
+  /** Reads a set that exceeds a batch in pages, or returns nothing to have it read whole. */
+  interface SetScanner {
+    SetScanner NONE = (name, kind) -> Optional.empty();
+
+    Optional<Content> scan(String name, CrdtKind kind);
+  }
+
   /** Receives the results, one CRDT at a time. */
   interface Receiver {
     void take(String name, CrdtKind kind, Reading reading) throws IOException;
@@ -79,14 +85,22 @@ final class ObjectSnapshot {
   /** Like {@link #read(ExpiryLookup, Map, Receiver)}, and also finds the bounded counters that spread continuously. */
   static void read(ObjectNames names, Map<String, CrdtKind> kinds, Receiver receiver)
       throws IOException {
+    read(names, kinds, SetScanner.NONE, receiver);
+  }
+
+  static void read(
+      ObjectNames names, Map<String, CrdtKind> kinds, SetScanner sets, Receiver receiver)
+      throws IOException {
     Map<String, CrdtKind> bounded = new HashMap<>(kinds);
     bounded.values().removeIf(kind -> kind != CrdtKind.BOUNDED_COUNTER);
     Set<String> spreading = names.spreading(bounded.keySet());
     read(
         new ExpiryLookup(names),
         kinds,
+        sets,
         (name, kind, reading) ->
-            receiver.take(name, kind, spreading.contains(name) ? asSpreading(reading) : reading));
+            receiver.take(name, kind, spreading.contains(name) ? asSpreading(reading) : reading),
+        true);
   }
 
   private static Reading asSpreading(Reading reading) {
@@ -104,11 +118,15 @@ final class ObjectSnapshot {
    */
   static void read(ExpiryLookup lookup, Map<String, CrdtKind> kinds, Receiver receiver)
       throws IOException {
-    read(lookup, kinds, receiver, true);
+    read(lookup, kinds, SetScanner.NONE, receiver, true);
   }
 
   private static void read(
-      ExpiryLookup lookup, Map<String, CrdtKind> kinds, Receiver receiver, boolean mayRepeat)
+      ExpiryLookup lookup,
+      Map<String, CrdtKind> kinds,
+      SetScanner sets,
+      Receiver receiver,
+      boolean mayRepeat)
       throws IOException {
     StatefulObject object = lookup.object();
     Map<String, Map<Content.Field, Optional<Instant>>> fieldsBefore = fieldTimes(lookup, kinds);
@@ -118,7 +136,7 @@ final class ObjectSnapshot {
     for (Map.Entry<String, CompletionStage<Content>> each : contents.entrySet()) {
       String name = each.getKey();
       CrdtKind kind = Objects.requireNonNull(kinds.get(name));
-      Reading reading = reading(object, name, kind, each.getValue());
+      Reading reading = reading(object, name, kind, sets, each.getValue());
       if (!(reading instanceof Reading.Shown shown)) {
         receiver.take(name, kind, reading);
         continue;
@@ -138,7 +156,7 @@ final class ObjectSnapshot {
       if (mayRepeat
           && (crdts.mayBeRecreated(name, now)
               || keys.stream().anyMatch(field -> fields.mayBeRecreated(field, now)))) {
-        read(lookup, Map.of(name, kind), receiver, false);
+        read(lookup, Map.of(name, kind), sets, receiver, false);
       } else {
         receiver.take(name, kind, withExpiry(shown, crdts.time(name), fields));
       }
@@ -151,7 +169,8 @@ final class ObjectSnapshot {
     maps.values().removeIf(kind -> kind != CrdtKind.OR_MAP);
     Map<String, Map<Content.Field, Optional<Instant>>> times = new HashMap<>();
     readTogether(lookup.object(), maps).forEach((name, content) -> {
-      if (reading(lookup.object(), name, CrdtKind.OR_MAP, content) instanceof Reading.Shown shown
+      if (reading(lookup.object(), name, CrdtKind.OR_MAP, SetScanner.NONE, content)
+              instanceof Reading.Shown shown
           && shown.content() instanceof Content.Entries entries) {
         times.put(name, lookup.ofFields(name, entries.all().keySet()));
       }
@@ -174,7 +193,7 @@ final class ObjectSnapshot {
 
   /** Returns whether an expired or deleted CRDT would read the same. */
   static boolean isBlank(Content content) {
-    return BLANK.contains(content);
+    return content instanceof Content.Elements set ? set.all().isEmpty() : BLANK.contains(content);
   }
 
   /** Reads the values in one batch. A value that does not fit the response fails with {@code LimitExceeded}. */
@@ -190,19 +209,28 @@ final class ObjectSnapshot {
   }
 
   private static Reading reading(
-      StatefulObject object, String name, CrdtKind kind, CompletionStage<Content> told) {
+      StatefulObject object,
+      String name,
+      CrdtKind kind,
+      SetScanner sets,
+      CompletionStage<Content> told) {
     try {
       return new Reading.Shown(TypedPlace.awaited(told), Expiry.UNKNOWN, false);
     } catch (MisoException.LimitExceeded tooLargeForTheBatch) {
-      return alone(object, name, kind);
+      return alone(object, name, kind, sets);
     } catch (MisoException.OutOfRange | MisoException.WrongType e) {
       return new Reading.Untold(String.valueOf(e.getMessage()));
     }
   }
 
-  private static Reading alone(ObjectCrdts object, String name, CrdtKind kind) {
+  private static Reading alone(ObjectCrdts object, String name, CrdtKind kind, SetScanner sets) {
     try {
-      return new Reading.Shown(TypedPlace.awaited(asked(object, name, kind)), Expiry.UNKNOWN, true);
+      Optional<Content> scanned =
+          kind.family() == CrdtKind.Family.SET ? sets.scan(name, kind) : Optional.empty();
+      return new Reading.Shown(
+          scanned.orElseGet(() -> TypedPlace.awaited(asked(object, name, kind))),
+          Expiry.UNKNOWN,
+          true);
     } catch (MisoException.OutOfRange | MisoException.WrongType | MisoException.LimitExceeded e) {
       return new Reading.Untold(String.valueOf(e.getMessage()));
     }

@@ -1,5 +1,7 @@
-package io.miso.app.redisimport;
+package io.miso.app.export;
 
+import io.miso.sdk.Element;
+import io.miso.sdk.remote.session.ElementCodec;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -7,14 +9,14 @@ import java.util.HashSet;
 import java.util.Set;
 
 /** The members or fields of one key. Each takes about 80 bytes, whatever its length. */
-final class SeenNames {
+public final class SeenNames {
 
   private record Digest(long high, long low) {}
 
   private final Set<Digest> digests = new HashSet<>();
   private final MessageDigest hash;
 
-  SeenNames() {
+  public SeenNames() {
     try {
       hash = MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
@@ -23,8 +25,13 @@ final class SeenNames {
   }
 
   /** Adds a name. Returns false if it was added before. */
-  boolean add(byte[] name) {
+  public boolean add(byte[] name) {
     ByteBuffer digest = ByteBuffer.wrap(hash.digest(name));
     return digests.add(new Digest(digest.getLong(), digest.getLong()));
+  }
+
+  /** Like {@link #add(byte[])}. */
+  public boolean add(Element member) {
+    return add(ElementCodec.encode(member).toByteArray());
   }
 }
