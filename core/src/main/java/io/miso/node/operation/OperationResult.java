@@ -76,7 +76,8 @@ public sealed interface OperationResult
 
   /**
    * Answers a question for a caller that asked for the given type, which is the state's type or one of its {@linkplain TypeViews views}. The result is
-   * {@link StepResult.Refused} if the type does not support the question, if a whole set or map would not fit into the heap, or if a counter does not fit in 64 bits.
+   * {@link StepResult.Refused} if the type does not support the question, or if a counter does not fit in 64 bits.
+   * The whole value of a large set or hash is a view, which reads its elements on demand.
    */
   static OperationResult of(CrdtType type, Crdt<?> state, Question question) {
     return InstalledTypes.EVALUATOR.read(type, state, question);

@@ -1,6 +1,8 @@
 package io.miso.node.operation;
 
 import io.miso.crdt.Crdt;
+import java.util.AbstractList;
+import java.util.List;
 
 /** Converts results to {@link Reading}s. */
 public final class Readings {
@@ -37,11 +39,25 @@ public final class Readings {
       return new Reading.Range(range.values(), range.next());
     }
     if (result instanceof OperationResult.Entries map) {
-      return new Reading.Entries(map.entries().stream()
-          .map(entry -> new Reading.Entry(entry.field(), convert(entry.value())))
-          .toList());
+      return new Reading.Entries(convert(map.entries()));
     }
     throw new IllegalArgumentException(
         "a Reading cannot express this result; use OperationResult: " + result);
+  }
+
+  /** Returns a view, because a hash can be larger than the heap. */
+  private static List<Reading.Entry> convert(List<OperationResult.Entry> entries) {
+    return new AbstractList<>() {
+      @Override
+      public Reading.Entry get(int index) {
+        OperationResult.Entry entry = entries.get(index);
+        return new Reading.Entry(entry.field(), convert(entry.value()));
+      }
+
+      @Override
+      public int size() {
+        return entries.size();
+      }
+    };
   }
 }

@@ -16,31 +16,14 @@ public interface Watched extends AutoCloseable {
    *
    * @param state null if the CRDT has no content
    * @param since supplies the states for computing the changes since its previous call
-   * @param page null unless the CRDT is a sorted set, list or log that is too large to relay from its primary. The state is then empty, and this is the {@link #value}.
    */
-  record Seen(
-      CrdtKey key,
-      @Nullable Crdt<?> state,
-      Supplier<Since> since,
-      OperationResult.@Nullable Items page) {
-    /** Creates an event with the whole state. */
-    public Seen(CrdtKey key, @Nullable Crdt<?> state, Supplier<Since> since) {
-      this(key, state, since, null);
-    }
+  record Seen(CrdtKey key, @Nullable Crdt<?> state, Supplier<Since> since) {
 
     /**
      * Creates an event without a previous state, so a reader that follows changes starts afresh.
      */
     public Seen(CrdtKey key, @Nullable Crdt<?> state) {
       this(key, state, () -> new Since(null, state == null ? key.type().empty() : state));
-    }
-
-    /** Returns the value that a watcher gets, which is that of the empty state if the CRDT has no content. */
-    public OperationResult value() {
-      return page != null
-          ? page
-          : OperationResult.of(
-              key.type(), state == null ? key.type().empty() : state, Question.WHOLE);
     }
   }
 

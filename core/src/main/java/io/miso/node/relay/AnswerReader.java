@@ -7,6 +7,7 @@ import io.miso.grpc.replication.v1.CallResult;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.codec.StateCodec;
 import io.miso.node.codec.parts.ValueCodec;
+import io.miso.node.engine.read.DifferencePart;
 import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.StepResult;
 import java.util.List;
@@ -21,7 +22,7 @@ final class AnswerReader {
         .toList();
   }
 
-  private static StepResult ofStep(CallResult encoded) {
+  static StepResult ofStep(CallResult encoded) {
     OperationResult result = decode(encoded);
     if (encoded.getIsAnswer()) {
       return new StepResult.Answer(result);
@@ -45,11 +46,7 @@ final class AnswerReader {
       case RANGE ->
         new OperationResult.Range(
             values(result), result.hasNext() ? ValueCodec.decode(result.getNext()) : null);
-      case ENTRIES ->
-        new OperationResult.Entries(result.getEntriesList().stream()
-            .map(entry ->
-                new OperationResult.Entry(PartCodec.decode(entry.getField()), decode(entry)))
-            .toList());
+      case ENTRIES -> new OperationResult.Entries(entries(result));
       case ITEMS ->
         new OperationResult.Items(
             result.getItemsList().stream().map(PartCodec::decode).toList(), result.getFlag(), (int)
@@ -58,9 +55,25 @@ final class AnswerReader {
         new StepResult.Refused(
             PartCodec.decode(result.getRefusal()), result.getRefusal().getApplied());
       case STATE -> new StepResult.State(state(result));
+      case DIFFERENCE -> throw new IllegalArgumentException("only a watch has differences");
       case KIND_UNSPECIFIED, UNRECOGNIZED ->
         throw new IllegalArgumentException("unknown kind of result");
     };
+  }
+
+  static DifferencePart difference(CallResult result) {
+    return new DifferencePart(
+        result.getIsBeginning(),
+        values(result),
+        result.getRemovedList().stream().map(ValueCodec::decode).toList(),
+        entries(result),
+        result.getIsUnfinished());
+  }
+
+  private static List<OperationResult.Entry> entries(CallResult result) {
+    return result.getEntriesList().stream()
+        .map(entry -> new OperationResult.Entry(PartCodec.decode(entry.getField()), decode(entry)))
+        .toList();
   }
 
   private static List<Value> values(CallResult result) {

@@ -1,15 +1,14 @@
 package io.miso.node.relay;
 
 import com.google.protobuf.MessageLite;
-import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
-import io.miso.crdt.DecodedSize;
 import io.miso.crdt.Value;
 import io.miso.grpc.replication.v1.CallAnswer;
 import io.miso.grpc.replication.v1.CallResult;
 import io.miso.grpc.replication.v1.CallResult.Kind;
 import io.miso.node.codec.StateCodec;
 import io.miso.node.codec.parts.ValueCodec;
+import io.miso.node.engine.read.Reads;
 import io.miso.node.operation.LimitException;
 import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.OperationResult.Item;
@@ -36,6 +35,20 @@ final class AnswerWriter implements ResultVisitor<CallResult.Builder> {
     this.maxBytes = maxBytes;
   }
 
+  long maxBytes() {
+    return maxBytes;
+  }
+
+  boolean hasRoomFor(long more) {
+    return Math.max(bytes, answer.build().getSerializedSize()) + more <= maxBytes;
+  }
+
+  /** Discards all that was added. */
+  void clear() {
+    answer.clear();
+    bytes = 0;
+  }
+
   CallAnswer build() {
     CallAnswer built = answer.build();
     check(built.getSerializedSize());
@@ -48,15 +61,14 @@ final class AnswerWriter implements ResultVisitor<CallResult.Builder> {
         ? ask.question()
         : step instanceof Step.Renew renew ? renew.question() : null;
     if (question != null && result instanceof StepResult.State read) {
-      addAnswer(OperationResult.of(type, read.state(), question));
+      addAnswer(Reads.answer(type, read, question));
     } else {
       add(result);
     }
   }
 
-  /** Returns true if a state leaves enough of the answer free for others, and for its encoding. */
-  boolean hasRoomFor(Crdt<?> state) {
-    return state.weight() <= maxBytes / 2 && DecodedSize.fits(state);
+  void addDifference(CallResult part) {
+    answer.addResults(charged(part));
   }
 
   void addAnswer(OperationResult result) {

@@ -24,17 +24,17 @@ final class GuestCalls {
   /** An answer of this size is sent even while memory is short. */
   private static final long SMALL_ANSWER_BYTES = 1 << 10;
 
-  private record GuestWatch(LocalPages pages, RelayedLogs sent) {
+  private record GuestWatch(LocalPages pages, PageEncoder encoder) {
     void next(boolean peerHasLogs) {
       if (!peerHasLogs) {
-        sent.clear();
+        encoder.forgetLogs();
       }
-      pages.next();
+      pages.next(encoder.isBehind());
     }
 
     void close() {
       pages.close();
-      sent.clear();
+      encoder.close();
     }
   }
 
@@ -113,20 +113,12 @@ final class GuestCalls {
       return;
     }
     long maxBytes = call.getMaxAnswerBytes();
-    RelayedLogs sent = new RelayedLogs(core.router.memory);
+    PageEncoder encoder = new PageEncoder(core.router.memory, call.getAcceptsExcerpts());
     LocalPages pages = new LocalPages(
         core, route, object, RemotePages.names(object, call), null, new Pages.Reader() {
           @Override
           public void page(Pages.Page page) {
-            send(
-                number,
-                encode(
-                    maxBytes,
-                    false,
-                    out -> RemotePages.encode(
-                        call.getAcceptsItems() ? RemotePages.shortened(page, out) : page,
-                        sent,
-                        out)));
+            send(number, encode(maxBytes, false, out -> encoder.encode(page, out)));
           }
 
           @Override
@@ -135,7 +127,7 @@ final class GuestCalls {
             send(number, CallFailures.encode(cause));
           }
         });
-    watches.put(number, new GuestWatch(pages, sent));
+    watches.put(number, new GuestWatch(pages, encoder));
   }
 
   private CallAnswer encode(long maxBytes, boolean hasWritten, Consumer<AnswerWriter> content) {

@@ -1,5 +1,6 @@
 package io.miso.node.relay;
 
+import io.miso.node.engine.read.WatchEvent;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.RestoreMode;
 import io.miso.node.operation.Watched;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads a watch's states from this node's engine, and holds each page at the gate. */
 final class LocalPages implements Pages {
   private static final int MAX_EVENTS = 256;
-  private static final long FULL_BYTES = 64 << 10;
+  static final long FULL_BYTES = 64 << 10;
 
   private final RouterCore core;
   private final Route route;
@@ -20,6 +21,7 @@ final class LocalPages implements Pages {
   private final Reader reader;
   private final Watched watched;
   private boolean isDue = true;
+  private boolean allowsEmpty;
   private boolean wasComplete;
   private boolean isClosed;
 
@@ -39,6 +41,12 @@ final class LocalPages implements Pages {
 
   @Override
   public void next() {
+    next(false);
+  }
+
+  /** @param allowsEmpty true to deliver the page even if nothing has changed */
+  void next(boolean allowsEmpty) {
+    this.allowsEmpty = allowsEmpty;
     isDue = true;
     poll();
   }
@@ -53,7 +61,7 @@ final class LocalPages implements Pages {
     if (failure != null) {
       isDue = false;
       reader.failed(CallFailures.cause(failure));
-    } else if (!page.events().isEmpty() || page.isComplete() != wasComplete) {
+    } else if (allowsEmpty || !page.events().isEmpty() || page.isComplete() != wasComplete) {
       isDue = false;
       wasComplete = page.isComplete();
       core.whenReadable(function, route, isValid -> deliver(page, isValid));
@@ -61,14 +69,14 @@ final class LocalPages implements Pages {
   }
 
   private Page take() {
-    List<Watched.Seen> events = new ArrayList<>();
+    List<WatchEvent> events = new ArrayList<>();
     long bytes = 0;
     while (events.size() < MAX_EVENTS && bytes < FULL_BYTES) {
       Watched.Seen seen = watched.take();
       if (seen == null) {
         break;
       }
-      events.add(seen);
+      events.add(WatchEvent.of(seen));
       bytes += seen.state() == null ? 0 : seen.state().weight();
     }
     return new Page(events, watched.isComplete());

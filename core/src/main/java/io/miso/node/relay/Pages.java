@@ -1,12 +1,12 @@
 package io.miso.node.relay;
 
-import io.miso.node.operation.Watched;
+import io.miso.node.engine.read.WatchEvent;
 import java.util.List;
 
 /** The events of a watch on one primary. It delivers its first page unasked, and each further one on demand, so a slow reader skips to the latest states. */
 interface Pages {
   /** A page is complete if all CRDTs that existed at the start have been reported */
-  record Page(List<Watched.Seen> events, boolean isComplete) {}
+  record Page(List<WatchEvent> events, boolean isComplete) {}
 
   /** Gets one call for each page that is due. */
   interface Reader {

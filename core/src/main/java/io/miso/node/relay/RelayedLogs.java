@@ -3,8 +3,8 @@ package io.miso.node.relay;
 import io.miso.crdt.AppendLog;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.DecodedSize;
+import io.miso.node.engine.read.WatchEvent;
 import io.miso.node.operation.CrdtKey;
-import io.miso.node.operation.Watched;
 import io.miso.node.settings.ClientMemory;
 import java.util.HashMap;
 import java.util.List;
@@ -28,7 +28,7 @@ final class RelayedLogs {
 
   /** Returns the delta from the kept state, or null if only the whole state describes the change, as after an expiry. */
   @Nullable
-  AppendLog deltaTo(Watched.Seen seen) {
+  AppendLog deltaTo(WatchEvent seen) {
     AppendLog before = logs.get(seen.key());
     if (before == null || !(seen.state() instanceof AppendLog log) || !DecodedSize.fits(log)) {
       return null;
@@ -52,7 +52,7 @@ final class RelayedLogs {
 
   /** Keeps the logs of a page. If there is no memory for them, forgets all logs and returns false. */
   boolean keep(Pages.Page page) {
-    for (Watched.Seen seen : page.events()) {
+    for (WatchEvent seen : page.events()) {
       forget(seen.key());
       if (seen.state() instanceof AppendLog log) {
         long bytes = bytes(seen.key(), log);

@@ -2,14 +2,14 @@ package io.miso.node.relay;
 
 import io.miso.crdt.Crdt;
 import io.miso.grpc.replication.v1.CallAnswer;
+import io.miso.grpc.replication.v1.CallResult;
 import io.miso.grpc.replication.v1.RelayedCall;
+import io.miso.node.engine.read.WatchEvent;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.StepResult;
-import io.miso.node.operation.TypeViews;
 import io.miso.node.operation.UnavailableException;
-import io.miso.node.operation.Watched;
 import io.miso.node.operation.WatchedNames;
 import io.miso.node.primary.PeerLink;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ final class RemotePages implements Pages {
     this.reader = reader;
     this.logs = new RelayedLogs(router.memory);
     RelayedCall.Builder call =
-        primary.newCall(RelayedCall.Kind.WATCH, object).setAcceptsItems(true);
+        primary.newCall(RelayedCall.Kind.WATCH, object).setAcceptsExcerpts(true);
     if (names instanceof WatchedNames.One one) {
       call.addAllKeys(PartCodec.encode(List.of(new CrdtKey(object, one.name(), one.type()))));
     } else if (names instanceof WatchedNames.Prefix prefix) {
@@ -52,60 +52,28 @@ final class RemotePages implements Pages {
     return new WatchedNames.One(key.name(), key.type());
   }
 
-  /** Replaces each large sorted set, list or log with the items that its watchers get. */
-  static Page shortened(Page page, AnswerWriter out) {
-    return new Page(
-        page.events().stream()
-            .map(seen -> seen.state() != null
-                    && !out.hasRoomFor(seen.state())
-                    && TypeViews.isCollection(seen.key().type())
-                    && seen.value() instanceof OperationResult.Items items
-                ? withItems(seen.key(), items)
-                : seen)
-            .toList(),
-        page.isComplete());
-  }
-
-  private static Watched.Seen withItems(CrdtKey key, OperationResult.Items items) {
-    Crdt<?> empty = key.type().empty();
-    return new Watched.Seen(key, empty, () -> new Watched.Since(null, empty), items);
-  }
-
-  static void encode(Page page, RelayedLogs sent, AnswerWriter out) {
-    out.answer
-        .setIsComplete(page.isComplete())
-        .addAllKeys(
-            PartCodec.encode(page.events().stream().map(Watched.Seen::key).toList()));
-    for (Watched.Seen seen : page.events()) {
-      if (seen.page() != null) {
-        out.addAnswer(seen.page());
-        continue;
-      }
-      Crdt<?> delta = sent.deltaTo(seen);
-      Crdt<?> state = delta == null ? seen.state() : delta;
-      out.add(state == null ? StepResult.DONE : new StepResult.State(state));
-      out.answer.getResultsBuilder(out.answer.getResultsCount() - 1).setIsDelta(delta != null);
-    }
-    sent.keep(page);
-  }
-
   static Page decode(ObjectKey object, CallAnswer answer, RelayedLogs received) {
     List<CrdtKey> keys = PartCodec.decode(object, answer.getKeysList());
-    List<StepResult> states = AnswerReader.results(answer, keys.size());
-    List<Watched.Seen> events = new ArrayList<>();
+    List<CallResult> results = PartCodec.exactly(keys.size(), answer.getResultsList());
+    List<WatchEvent> events = new ArrayList<>();
     for (int i = 0; i < keys.size(); i++) {
-      if (states.get(i) instanceof StepResult.Answer read
-          && read.result() instanceof OperationResult.Items items) {
-        events.add(withItems(keys.get(i), items));
-        continue;
-      }
-      Crdt<?> state = states.get(i) instanceof StepResult.State read ? read.state() : null;
-      if (state != null && answer.getResults(i).getIsDelta()) {
-        state = received.join(keys.get(i), state);
-      }
-      events.add(new Watched.Seen(keys.get(i), state));
+      events.add(event(keys.get(i), results.get(i), received));
     }
     return new Page(events, answer.getIsComplete());
+  }
+
+  private static WatchEvent event(CrdtKey key, CallResult encoded, RelayedLogs received) {
+    if (encoded.getKind() == CallResult.Kind.DIFFERENCE) {
+      return WatchEvent.ofPart(key, AnswerReader.difference(encoded));
+    }
+    StepResult result = AnswerReader.ofStep(encoded);
+    if (result instanceof StepResult.Answer read
+        && read.result() instanceof OperationResult.Items items) {
+      return WatchEvent.ofPage(key, items);
+    }
+    Crdt<?> state = result instanceof StepResult.State read ? read.state() : null;
+    return WatchEvent.ofState(
+        key, state != null && encoded.getIsDelta() ? received.join(key, state) : state);
   }
 
   private void answered(CallAnswer answer) {

@@ -1,5 +1,7 @@
 package io.miso.node.relay;
 
+import io.miso.node.engine.read.EventSource;
+import io.miso.node.engine.read.WatchEvent;
 import io.miso.node.operation.LimitException;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.RestoreMode;
@@ -12,7 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** A watch of a function with failover. It follows the primary, and waits while there is none. The methods of {@link Watched} belong to the reader, and the others to the actor. */
-final class RoutedWatch implements Watched {
+final class RoutedWatch implements EventSource {
   private static final Duration RETRY = Duration.ofMillis(200);
 
   private final Router router;
@@ -47,8 +49,20 @@ final class RoutedWatch implements Watched {
 
   @Override
   public @Nullable Seen take() {
+    WatchEvent event = takeEvent();
+    if (event != null && event.isExcerpt()) {
+      failure = new LimitException(WatchEvent.TOO_LARGE);
+      events.clear();
+      close();
+      return null;
+    }
+    return event == null ? null : event.seen();
+  }
+
+  @Override
+  public @Nullable WatchEvent takeEvent() {
     boolean hadPage = isUnread.get();
-    Seen seen = events.poll();
+    WatchEvent seen = events.poll();
     if (seen == null && hadPage) {
       isUnread.set(false);
       router.core.tell(this::pageRead);

@@ -3,8 +3,7 @@ package io.miso.node.relay;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.PagedState;
 import io.miso.crdt.page.PageLimits;
-import io.miso.node.engine.watch.LargeMaps;
-import io.miso.node.engine.watch.LargeSets;
+import io.miso.node.engine.read.WatchEvent;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Watched;
 import io.miso.node.settings.ClientMemory;
@@ -13,7 +12,6 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The events that a {@link RoutedWatch} has for its reader, and what the reader has been told. Thread-safe. */
@@ -50,7 +48,7 @@ final class WatchEventQueue {
     }
   }
 
-  private record Queued(Watched.Seen seen, long bytes) {}
+  private record Queued(WatchEvent seen, long bytes) {}
 
   private final ClientMemory.Account memory;
   private final Map<CrdtKey, Reported> reported = new LinkedHashMap<>();
@@ -78,36 +76,38 @@ final class WatchEventQueue {
           .filter(entry -> entry.getValue().source != source)
           .map(Map.Entry::getKey)
           .toList()
-          .forEach(key -> add(new Watched.Seen(key, null), 0));
+          .forEach(key -> add(WatchEvent.ofState(key, null), 0));
     }
   }
 
-  private void add(Watched.Seen seen, long weight) {
+  private void add(WatchEvent seen, long weight) {
     CrdtKey key = seen.key();
     Crdt<?> state = seen.state();
     Reported known = Objects.requireNonNullElseGet(reported.remove(key), Reported::new);
     charge(-known.bytes);
     charge(weight);
-    if (state == null) {
-      events.add(new Queued(new Watched.Seen(key, null), weight));
+    if (!seen.exists()) {
+      events.add(new Queued(WatchEvent.ofState(key, null), weight));
       return;
     }
-    if (known.versions != null && known.versions.latest.type() == state.type()) {
+    if (state == null) {
+      known.versions = null;
+    } else if (known.versions != null && known.versions.latest.type() == state.type()) {
       known.versions.set(state);
     } else {
-      known.versions =
-          LargeSets.isOne(state) || LargeMaps.isOne(state) ? new Versions(state) : null;
+      known.versions = seen.needsDifferences() ? new Versions(state) : null;
     }
     known.source = source;
     known.bytes = KEY_BYTES + key.name().length() + (known.versions == null ? 0 : weight);
     charge(known.bytes);
     reported.put(key, known);
-    Supplier<Watched.Since> since =
-        known.versions == null ? () -> new Watched.Since(null, state) : known.versions::since;
-    events.add(new Queued(new Watched.Seen(key, state, since, seen.page()), weight));
+    Watched.Seen confirmed = known.versions == null
+        ? new Watched.Seen(key, state)
+        : new Watched.Seen(key, state, known.versions::since);
+    events.add(new Queued(new WatchEvent(confirmed, seen.page(), seen.part()), weight));
   }
 
-  synchronized Watched.@Nullable Seen poll() {
+  synchronized @Nullable WatchEvent poll() {
     Queued next = events.poll();
     if (next == null) {
       return null;
@@ -129,7 +129,10 @@ final class WatchEventQueue {
   }
 
   /** The pages of a local state count towards the engine's memory, if they are in the heap at all. */
-  private static long weight(Watched.Seen seen, boolean isLocal) {
+  private static long weight(WatchEvent seen, boolean isLocal) {
+    if (seen.part() != null) {
+      return seen.part().weight();
+    }
     if (seen.page() != null) {
       return seen.page().items().stream()
           .mapToLong(item -> item.element().weight() + item.id().length())

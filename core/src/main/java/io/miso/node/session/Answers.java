@@ -8,6 +8,7 @@ import io.miso.grpc.session.v1.Operation;
 import io.miso.grpc.session.v1.Result;
 import io.miso.grpc.session.v1.Results;
 import io.miso.grpc.session.v1.ServerFrame;
+import io.miso.node.engine.read.Reads;
 import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.Question;
@@ -283,17 +284,15 @@ public final class Answers {
     Operation asked = asked(group.group, group.told);
     CrdtType type = Objects.requireNonNull(group.type);
     if (!room.takesParts()) {
-      return room.fitting(room.encode(ResultCodec.answer(result, type, asked)), 0);
+      return room.fitting(room.encode(result, type, asked), 0);
     }
     Question question = StepCodec.question(asked);
-    boolean isOfAll =
-        question.what() instanceof Question.Whole || question.what() instanceof Question.Range;
-    if (isOfAll && Tellings.isLong(type, state.state(), question.path())) {
+    if (Reads.isSlow(type, state.state(), question)) {
       group.isInParts = true;
-      tellings.read(type, state.state(), question, telling -> group.telling = telling);
+      tellings.read(() -> Reads.answer(type, state, question), telling -> group.telling = telling);
       return null;
     }
-    return wholeOrInParts(group, OperationResult.of(type, state.state(), question));
+    return wholeOrInParts(group, Reads.answer(type, state, question));
   }
 
   private static @Nullable Result wholeOrInParts(Answered group, OperationResult result) {

@@ -155,8 +155,8 @@ final class BatchRequest {
       StepResult result = applied.results().get(i);
       return small && StepResult.isOfRead(result)
           ? READ_AGAIN
-          : asApplied(room.encode(ResultCodec.answer(
-              result, steps.get(i).key().type(), batch.getOperations(i).getOperation())));
+          : asApplied(room.encode(
+              result, steps.get(i).key().type(), batch.getOperations(i).getOperation()));
     });
   }
 

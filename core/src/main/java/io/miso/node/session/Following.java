@@ -4,9 +4,10 @@ import io.miso.crdt.CrdtType;
 import io.miso.grpc.session.v1.Change;
 import io.miso.grpc.session.v1.Difference;
 import io.miso.grpc.session.v1.Result;
+import io.miso.node.engine.read.DifferenceCursor;
 import io.miso.node.operation.Outcome.Refused;
-import io.miso.node.operation.TypeViews;
 import io.miso.node.operation.Watched.Since;
+import io.miso.node.session.frame.FrameRoom;
 import io.miso.node.session.frame.ResultCodec;
 import io.miso.node.session.frame.Tellings;
 import java.util.ArrayDeque;
@@ -16,7 +17,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Sends a large set or map to a watching client as {@link Differences}, which are computed off the
+ * Sends a large set or map to a watching client as differences, which are computed off the
  * stream's thread. Only a large map field is split into parts at write time. The map keeps its turn
  * until that field is sent completely, so at most one such value is retained for a slow client.
  */
@@ -32,7 +33,9 @@ final class Following {
   private final Supplier<Since> since;
 
   /** Owned by the background task while one runs, and otherwise by the stream. */
-  private final Differences<?> differences;
+  private final DifferenceCursor<?> differences;
+
+  private DifferenceEncoder encoder = new DifferenceEncoder(FrameRoom.FULL_BYTES);
 
   private final Deque<Change> made = new ArrayDeque<>();
   private boolean isMaking;
@@ -55,8 +58,7 @@ final class Following {
     this.of = of;
     this.nothing = of.toBuilder().setDifference(Difference.getDefaultInstance()).build();
     this.since = since;
-    this.differences =
-        TypeViews.listed(type) == CrdtType.OR_MAP ? new MapDifferences() : new SetDifferences();
+    this.differences = DifferenceCursor.of(type);
   }
 
   /** Returns the type of the followed states. */
@@ -93,12 +95,12 @@ final class Following {
 
   /** Returns true if {@link #take} has a change to return. */
   boolean hasMore() {
-    return !made.isEmpty() || (!isOver && !isMaking && differences.isInsideField());
+    return !made.isEmpty() || (!isOver && !isMaking && encoder.isInsideField());
   }
 
   /** Removes and returns the next change to send. */
   Change take() {
-    Change next = made.isEmpty() ? change(differences.restOfField()) : made.remove();
+    Change next = made.isEmpty() ? restOfField() : made.remove();
     isFinished = !next.getUnfinished();
     isToldOnce |= isFinished;
     return next;
@@ -112,6 +114,7 @@ final class Following {
 
   private Change untold(Refused why) {
     differences.reset();
+    encoder = new DifferenceEncoder(FrameRoom.FULL_BYTES);
     return of.toBuilder()
         .setValue(Result.newBuilder().setRefusal(ResultCodec.refusal(why)))
         .build();
@@ -119,13 +122,21 @@ final class Following {
 
   /** Computes several parts at once, because each handover costs a turn of the stream. */
   private List<Change> some(Since now) {
-    List<Change> changes = new ArrayList<>(List.of(change(differences.next(now))));
-    while (differences.isUnfinished()
-        && !differences.isInsideField()
-        && changes.size() < MOST_MADE) {
-      changes.add(change(differences.next(new Since(now.state(), now.state()))));
+    List<Change> changes = new ArrayList<>(List.of(next(now)));
+    while (differences.isUnfinished() && !encoder.isInsideField() && changes.size() < MOST_MADE) {
+      changes.add(next(new Since(now.state(), now.state())));
     }
     return changes;
+  }
+
+  private Change next(Since now) {
+    differences.next(now, encoder);
+    return change(encoder.take());
+  }
+
+  private Change restOfField() {
+    encoder.continueField();
+    return change(encoder.take());
   }
 
   private Change change(Difference told) {

@@ -5,11 +5,10 @@ import io.miso.crdt.CrdtType;
 import io.miso.grpc.session.v1.Change;
 import io.miso.grpc.session.v1.Changes;
 import io.miso.grpc.session.v1.Done;
-import io.miso.grpc.session.v1.Read;
 import io.miso.grpc.session.v1.Result;
 import io.miso.grpc.session.v1.Watch;
-import io.miso.node.engine.watch.LargeMaps;
-import io.miso.node.engine.watch.LargeSets;
+import io.miso.node.engine.read.DifferencePart;
+import io.miso.node.engine.read.WatchEvent;
 import io.miso.node.engine.watch.SentEntries;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.NodeOperations;
@@ -17,10 +16,7 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
-import io.miso.node.operation.Question;
-import io.miso.node.operation.TypeViews;
 import io.miso.node.operation.Watched;
-import io.miso.node.operation.Watched.Seen;
 import io.miso.node.operation.WatchedNames;
 import io.miso.node.security.NotAllowedException;
 import io.miso.node.session.frame.Failures;
@@ -52,8 +48,6 @@ import org.jspecify.annotations.Nullable;
 final class SessionWatches {
   private static final Result DONE =
       Result.newBuilder().setDone(Done.getDefaultInstance()).build();
-
-  private static final Question WHOLE = StepCodec.question(Read.getDefaultInstance());
 
   private static final class Open {
     private final long number;
@@ -287,31 +281,39 @@ final class SessionWatches {
     if (difference != null) {
       return difference;
     }
-    @Nullable Seen seen = from.watched.take();
-    while (seen != null && isFollowed(from, seen)) {
-      seen = from.watched.take();
+    @Nullable WatchEvent seen = WatchEvent.take(from.watched);
+    while (seen != null
+        && (isFollowed(from, seen) || (seen.isUnfinished() && !takesDifferences(seen.key())))) {
+      seen = WatchEvent.take(from.watched);
     }
     if (seen == null) {
       return null;
     }
     Change change = change(seen.key());
     CrdtType type = seen.key().type();
-    Crdt<?> state = seen.state();
+    DifferencePart part = seen.part();
+    if (part != null && takesDifferences(seen.key())) {
+      return change.toBuilder()
+          .setDifference(DifferenceEncoder.encode(part))
+          .setUnfinished(part.isUnfinished())
+          .build();
+    }
     if (type == CrdtType.LOG && room.takesParts() && room.keepsEntries()) {
       return newEntries(from.sent, change, seen);
     }
-    if (state != null && room.takesParts()) {
-      return begin(from, change, seen, state);
+    if (seen.exists() && room.takesParts()) {
+      return begin(from, change, seen);
     }
     int besides = change.getSerializedSize() + FrameRoom.FRAMING_BYTES;
     return change.toBuilder()
-        .setValue(room.fitting(state == null ? DONE : room.encode(seen.value()), besides))
+        .setValue(
+            room.fitting(seen.exists() ? room.encode(seen.value(), seen.isSlow()) : DONE, besides))
         .build();
   }
 
-  private static Change newEntries(SentEntries sent, Change change, Seen seen) {
+  private static Change newEntries(SentEntries sent, Change change, WatchEvent seen) {
     Change.Builder news = change.toBuilder();
-    if (seen.state() == null) {
+    if (!seen.exists()) {
       sent.forget(change.getName());
       return news.setValue(DONE).build();
     }
@@ -333,7 +335,7 @@ final class SessionWatches {
    * Returns true if the CRDT is sent as differences instead of values. Differences are computed
    * asynchronously.
    */
-  private boolean isFollowed(Open from, Seen seen) {
+  private boolean isFollowed(Open from, WatchEvent seen) {
     CrdtKey key = seen.key();
     @Nullable Crdt<?> state = seen.state();
     @Nullable Following large = from.followed.get(key);
@@ -344,26 +346,24 @@ final class SessionWatches {
       large = null;
     }
     if (large == null) {
-      if (state == null || TypeViews.isCollection(key.type()) || !isToldByDifferences(state)) {
+      if (state == null || !seen.needsDifferences() || !takesDifferences(key)) {
         return false;
       }
-      large = new Following(from.number, state.type(), change(key), seen.since());
+      large = new Following(from.number, state.type(), change(key), seen.seen().since());
       from.followed.put(key, large);
     }
     followings.changed(large);
     return true;
   }
 
-  private boolean isToldByDifferences(Crdt<?> state) {
-    return (room.takesDifferences() && LargeSets.isOne(state))
-        || (room.takesMapDifferences() && LargeMaps.isOne(state));
+  private boolean takesDifferences(CrdtKey key) {
+    return key.type() == CrdtType.OR_MAP ? room.takesMapDifferences() : room.takesDifferences();
   }
 
-  private @Nullable Change begin(Open from, Change change, Seen seen, Crdt<?> state) {
-    CrdtType type = seen.key().type();
+  private @Nullable Change begin(Open from, Change change, WatchEvent seen) {
     from.begun = change;
-    if (Tellings.isLong(type, state, WHOLE.path())) {
-      tellings.read(type, state, WHOLE, telling -> {
+    if (seen.isSlow()) {
+      tellings.read(seen::value, telling -> {
         from.telling = telling;
         ready.add(from.number); // harmless if the watch has ended meanwhile
       });

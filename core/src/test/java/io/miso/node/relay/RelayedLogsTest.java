@@ -7,9 +7,9 @@ import io.miso.crdt.CrdtType;
 import io.miso.crdt.LogId;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.Value;
+import io.miso.node.engine.read.WatchEvent;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
-import io.miso.node.operation.Watched;
 import io.miso.node.settings.ClientMemory;
 import java.util.List;
 import java.util.Objects;
@@ -22,7 +22,7 @@ final class RelayedLogsTest {
   private static final ReplicaId SHOP = new ReplicaId(1, 1, 1);
 
   private final ClientMemory.Account memory = new ClientMemory().open(400_000);
-  private final RelayedLogs sent = new RelayedLogs(memory);
+  private final PageEncoder sent = new PageEncoder(memory, true);
   private final RelayedLogs received = new RelayedLogs(memory);
 
   @Test
@@ -59,10 +59,10 @@ final class RelayedLogsTest {
     AppendLog small = append(AppendLog.empty(), SHOP, 3);
     relay(small);
     AppendLog large = append(small, SHOP, 1_000);
-    Watched.Seen seen = new Watched.Seen(KEY, large);
+    WatchEvent seen = WatchEvent.ofState(KEY, large);
     AnswerWriter out = new AnswerWriter(0, 100_000);
 
-    RemotePages.encode(RemotePages.shortened(new Pages.Page(List.of(seen), true), out), sent, out);
+    sent.encode(new Pages.Page(List.of(seen), true), out);
     Pages.Page page = RemotePages.decode(KEY.object(), out.build(), received);
     received.keep(page);
     WatchEventQueue queue = new WatchEventQueue(memory);
@@ -77,7 +77,7 @@ final class RelayedLogsTest {
     AppendLog log = append(AppendLog.empty(), SHOP, 6_000);
     WatchEventQueue queue = new WatchEventQueue(memory);
 
-    queue.add(new Pages.Page(List.of(new Watched.Seen(KEY, log)), true), true);
+    queue.add(new Pages.Page(List.of(WatchEvent.ofState(KEY, log)), true), true);
 
     assertThat(memory.bytes()).isLessThan(log.weight());
     queue.clear();
@@ -87,7 +87,7 @@ final class RelayedLogsTest {
   /** Checks that the state arrives, and returns the size of the answer. */
   private int relay(@Nullable AppendLog log) {
     AnswerWriter out = new AnswerWriter(0, 1 << 20);
-    RemotePages.encode(new Pages.Page(List.of(new Watched.Seen(KEY, log)), true), sent, out);
+    sent.encode(new Pages.Page(List.of(WatchEvent.ofState(KEY, log)), true), out);
     Pages.Page page = RemotePages.decode(KEY.object(), out.build(), received);
     received.keep(page);
     assertThat(page.events().get(0).state()).isEqualTo(log);

@@ -9,7 +9,7 @@ import io.miso.crdt.ORSet;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.Value;
-import io.miso.node.session.frame.Tellings;
+import io.miso.node.engine.read.Reads;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -24,15 +24,15 @@ final class LongReadsCoreTest {
     ORMap map = ORMap.empty()
         .update(COUNTER.key(), PNCounter.empty(), counter -> counter.add(REPLICA, 1))
         .state();
-    assertThat(Tellings.isLong(map, List.of())).isFalse();
+    assertThat(Reads.isLarge(map, List.of())).isFalse();
     for (int i = 0; i < 20_000; i++) {
       Value element = Value.of("element " + i);
       map =
           map.update(SET.key(), ORSet.empty(), set -> set.add(REPLICA, element)).state();
     }
 
-    assertThat(Tellings.isLong(map, List.of(SET))).isTrue();
-    assertThat(Tellings.isLong(map, List.of())).isTrue();
-    assertThat(Tellings.isLong(map, List.of(COUNTER))).isFalse();
+    assertThat(Reads.isLarge(map, List.of(SET))).isTrue();
+    assertThat(Reads.isLarge(map, List.of())).isTrue();
+    assertThat(Reads.isLarge(map, List.of(COUNTER))).isFalse();
   }
 }

@@ -3,9 +3,10 @@ package io.miso.node.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.CrdtType;
-import io.miso.grpc.session.v1.Operation;
+import io.miso.node.engine.read.Reads;
 import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Outcome;
+import io.miso.node.operation.Question;
 import io.miso.node.operation.StepResult;
 import io.miso.node.session.frame.ResultCodec;
 import java.util.List;
@@ -29,9 +30,9 @@ final class ResultCodecTest {
 
     assertThat(all).hasExactlyElementsOfTypes(StepResult.class.getPermittedSubclasses());
     assertThat(all)
-        .filteredOn(result -> ResultCodec.encode(
-                ResultCodec.answer(result, CrdtType.GSET, Operation.getDefaultInstance()))
-            .hasDone())
+        .filteredOn(
+            result -> ResultCodec.encode(Reads.answer(CrdtType.GSET, result, Question.WHOLE))
+                .hasDone())
         .containsExactly(StepResult.DONE);
   }
 

@@ -2,34 +2,33 @@ package io.miso.sdk.embedded;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
-import io.miso.crdt.DecodedSize;
-import io.miso.crdt.Field;
-import io.miso.crdt.Value;
-import io.miso.node.engine.watch.LargeMaps;
-import io.miso.node.engine.watch.LargeSets;
+import io.miso.crdt.TooLargeException;
+import io.miso.node.engine.read.DifferenceCursor;
+import io.miso.node.engine.read.DifferencePart;
+import io.miso.node.engine.read.WatchEvent;
 import io.miso.node.operation.CrdtKey;
-import io.miso.node.operation.TypeViews;
 import io.miso.node.operation.Watched;
-import io.miso.sdk.Element;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.binding.CrdtRef;
 import io.miso.sdk.binding.Feed;
-import io.miso.sdk.binding.Op;
-import io.miso.sdk.binding.OpResult;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The feed of a watch on an embedded node. It reads each state when the event is taken. */
 final class NodeFeed implements Feed {
 
+  private record Followed(CrdtType type, DifferenceCursor<?> cursor) {}
+
   private final Watched watched;
 
   /** The large sets and maps whose content the reader already has. */
-  private final Set<CrdtKey> followed = new HashSet<>();
+  private final Map<CrdtKey, Followed> followed = new HashMap<>();
+
+  /** The differences of which the primary has sent only some parts. */
+  private final Map<CrdtKey, FeedDifference> unfinished = new HashMap<>();
+
+  private @Nullable Ended ended;
 
   private boolean isComplete;
 
@@ -52,12 +51,19 @@ final class NodeFeed implements Feed {
 
   @Override
   public @Nullable Event next() {
+    if (ended != null) {
+      return ended;
+    }
     if (becameComplete()) {
       return Complete.COMPLETE;
     }
-    Watched.Seen seen = watched.take();
-    if (seen != null) {
-      return changed(seen);
+    for (WatchEvent taken = WatchEvent.take(watched);
+        taken != null;
+        taken = WatchEvent.take(watched)) {
+      Event event = changed(taken);
+      if (event != null) {
+        return event;
+      }
     }
     if (becameComplete()) { // completed while take() skipped entries with no event
       return Complete.COMPLETE;
@@ -77,47 +83,56 @@ final class NodeFeed implements Feed {
     return isComplete && !before;
   }
 
-  private Event changed(Watched.Seen seen) {
-    CrdtKey key = seen.key();
+  /** Returns null if the change has further parts. */
+  private @Nullable Event changed(WatchEvent event) {
+    CrdtKey key = event.key();
     CrdtRef crdt = new CrdtRef(key.object().objectId(), key.name(), NodeUpdates.kind(key.type()));
-    Crdt<?> state = seen.state();
-    if (state == null) {
-      followed.remove(key);
-      return new Changed(crdt, null);
+    Followed known = followed.remove(key);
+    FeedDifference begun = unfinished.remove(key);
+    DifferencePart part = event.part();
+    if (part != null) {
+      return collect(key, crdt, part, begun == null ? new FeedDifference() : begun);
     }
-    boolean isLarge = followed.contains(key) || LargeSets.isOne(state) || LargeMaps.isOne(state);
-    // The reader's copy is in this heap too.
-    if (isLarge && !TypeViews.isCollection(key.type()) && DecodedSize.fits(state)) {
-      return difference(key, crdt, seen.since().get());
+    Crdt<?> state = event.state();
+    if (state != null && known != null && known.type() == state.type()) {
+      return follow(event, crdt, known);
     }
-    followed.remove(key);
-    return new Changed(crdt, Outcomes.value(seen.value()));
+    if (state != null && event.needsDifferences()) {
+      return follow(event, crdt, new Followed(state.type(), DifferenceCursor.of(state.type())));
+    }
+    return new Changed(crdt, event.exists() ? Outcomes.value(event.value()) : null);
   }
 
-  private Event difference(CrdtKey key, CrdtRef crdt, Watched.Since now) {
-    Crdt<?> before = now.before();
-    boolean isBeginning = followed.add(key) || before == null;
-    Crdt<?> told = isBeginning || before == null ? now.state().type().empty() : before;
-    if (key.type() == CrdtType.OR_MAP) {
-      return new FieldsDiffer(crdt, isBeginning, changes(told, now.state()));
+  private Event follow(WatchEvent event, CrdtRef crdt, Followed large) {
+    FeedDifference difference = new FeedDifference();
+    try {
+      large.cursor().next(event.seen().since().get(), difference);
+    } catch (TooLargeException e) {
+      return end(e);
     }
-    Map<Element, Boolean> changes = new LinkedHashMap<>();
-    Set<Value> elements = new TreeSet<>();
-    LargeSets.forEachChanged(told, now.state(), elements::add);
-    elements.forEach(
-        value -> changes.put(Outcomes.element(value), LargeSets.contains(now.state(), value)));
-    return new Differs(crdt, isBeginning, changes);
+    followed.put(event.key(), large);
+    return difference.toEvent(crdt);
   }
 
-  private static Map<Op.Field, @Nullable OpResult> changes(Crdt<?> before, Crdt<?> after) {
-    Map<Op.Field, @Nullable OpResult> changes = new LinkedHashMap<>();
-    Set<Field> fields = new TreeSet<>();
-    LargeMaps.forEachChanged(before, after, fields::add);
-    for (Field field : fields) {
-      changes.put(
-          Outcomes.field(field),
-          LargeMaps.shows(after, field) ? Outcomes.value(LargeMaps.read(after, field)) : null);
+  private @Nullable Event collect(
+      CrdtKey key, CrdtRef crdt, DifferencePart part, FeedDifference difference) {
+    try {
+      part.writeTo(difference);
+    } catch (TooLargeException e) {
+      return end(e);
     }
-    return changes;
+    if (part.isUnfinished()) {
+      unfinished.put(key, difference);
+      return null;
+    }
+    return difference.toEvent(crdt);
+  }
+
+  /** The reader's copy is in this heap too, and each further change would fill the heap again. */
+  private Event end(TooLargeException cause) {
+    watched.close();
+    unfinished.clear();
+    ended = new Ended(Outcomes.tooLarge(cause));
+    return ended;
   }
 }

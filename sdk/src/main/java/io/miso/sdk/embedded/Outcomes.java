@@ -2,9 +2,12 @@ package io.miso.sdk.embedded;
 
 import io.miso.crdt.ArrayValue;
 import io.miso.crdt.ByteValue;
+import io.miso.crdt.DecodedSize;
 import io.miso.crdt.Field;
 import io.miso.crdt.ObjectValue;
+import io.miso.crdt.TooLargeException;
 import io.miso.crdt.Value;
+import io.miso.node.engine.read.Reads;
 import io.miso.node.engine.types.NameFields;
 import io.miso.node.operation.BatchOutcome;
 import io.miso.node.operation.OperationResult;
@@ -63,8 +66,8 @@ final class Outcomes {
   static OpResult answer(Binding.Part part, StepResult result) {
     Op op = part.op() instanceof Op.ReadAndRenew renewal ? renewal.read() : part.op();
     if (result instanceof StepResult.State looked && op instanceof Op.Read read) {
-      return value(OperationResult.of(
-          NodeUpdates.type(part.crdt().kind()), looked.state(), NodeUpdates.question(read)));
+      return value(
+          Reads.answer(NodeUpdates.type(part.crdt().kind()), looked, NodeUpdates.question(read)));
     }
     if (result instanceof StepResult.State && op instanceof Op.ReadRights) {
       return new OpResult.Count(0); // the counter was never written
@@ -79,11 +82,24 @@ final class Outcomes {
 
   /** Translates a result. An error becomes {@link OpResult.Refused}. */
   static OpResult value(OperationResult result) {
-    return result.accept(TRANSLATOR);
+    try {
+      return result.accept(TRANSLATOR);
+    } catch (TooLargeException e) {
+      return new OpResult.Refused(tooLarge(e));
+    }
   }
 
-  private static OpResult.Entry entry(OperationResult.Entry entry) {
-    return new OpResult.Entry(field(entry.field()), value(entry.value()));
+  static MisoException tooLarge(TooLargeException cause) {
+    return new MisoException.LimitExceeded(String.valueOf(cause.getMessage()), cause);
+  }
+
+  /** Translates the value of a field, and counts the field towards the heap of a larger result. */
+  static OpResult fieldValue(Field field, OperationResult value, DecodedSize held) {
+    held.reserve(field.key().weight());
+    if (value instanceof OperationResult.Values register && register.values().size() == 1) {
+      held.reserve(register.values().get(0).weight());
+    }
+    return value.accept(TRANSLATOR);
   }
 
   static Op.Field field(Field field) {
@@ -108,9 +124,12 @@ final class Outcomes {
 
   /** A stream would cost more than the rest of a register's read. */
   private static List<Element> elements(List<Value> values) {
-    return values.size() == 1
-        ? Collections.singletonList(element(values.get(0)))
-        : values.stream().map(Outcomes::element).toList();
+    if (values.size() == 1) {
+      return Collections.singletonList(element(values.get(0)));
+    }
+    DecodedSize.requireCount(values.size());
+    DecodedSize held = DecodedSize.ofObjects();
+    return values.stream().map(value -> element(held.hold(value))).toList();
   }
 
   static Element element(Value value) {
@@ -167,7 +186,12 @@ final class Outcomes {
 
     @Override
     public OpResult entries(List<OperationResult.Entry> entries) {
-      return new OpResult.Entries(entries.stream().map(Outcomes::entry).toList());
+      DecodedSize.requireCount(entries.size());
+      DecodedSize held = DecodedSize.ofObjects();
+      return new OpResult.Entries(entries.stream()
+          .map(entry -> new OpResult.Entry(
+              field(entry.field()), fieldValue(entry.field(), entry.value(), held)))
+          .toList());
     }
 
     @Override

@@ -4,12 +4,12 @@ import io.miso.crdt.CrdtType;
 import io.miso.crdt.Field;
 import io.miso.crdt.Value;
 import io.miso.node.endpoint.http.CrdtOperation.Plan;
+import io.miso.node.engine.read.Reads;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Question;
 import io.miso.node.operation.StepResult;
-import io.miso.node.session.frame.Tellings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +47,7 @@ record CrdtCall(
   boolean isSlowToEncode(StepResult result) {
     Question question = plan.question();
     return result instanceof StepResult.State read
-        ? Tellings.isLong(read.state(), question.path())
+        ? Reads.isLarge(read.state(), question.path())
         : StepResult.isOfRead(result);
   }
 
@@ -57,9 +57,7 @@ record CrdtCall(
    * @throws Problem if the node refused the operation, or has no result for it
    */
   Map<String, Object> encode(StepResult step, long nowMs) {
-    OperationResult result = step instanceof StepResult.State read
-        ? OperationResult.of(key.type(), read.state(), plan.question())
-        : step instanceof StepResult.Answer answer ? answer.result() : step;
+    OperationResult result = Reads.answer(key.type(), step, plan.question());
     if (result instanceof StepResult.Refused refused) {
       boolean hasRenewed = operation.isWrite() && StepResult.isOfRead(step);
       throw Problem.of(refused.refused(), refused.applied() || hasRenewed);

@@ -4,9 +4,9 @@ import static io.miso.node.endpoint.http.JsonWriter.object;
 
 import akka.util.ByteString;
 import io.miso.crdt.CrdtType;
+import io.miso.node.engine.read.WatchEvent;
 import io.miso.node.engine.watch.SentEntries;
 import io.miso.node.operation.OperationResult;
-import io.miso.node.operation.Watched;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -36,20 +36,25 @@ final class WatchEvents {
   /**
    * Returns the event for a CRDT's latest state. A value that cannot be sent is replaced by a problem, and the watch continues.
    */
-  static ByteString change(Watched.Seen seen) {
+  static ByteString change(WatchEvent seen) {
     CrdtType type = seen.key().type();
     return change(
         seen.key().name(),
         type,
-        seen.state() != null,
-        () -> ResultValues.whole(type, seen.value()),
+        seen.exists(),
+        () -> {
+          if (seen.part() != null) {
+            throw tooLarge();
+          }
+          return ResultValues.whole(type, seen.value());
+        },
         () -> {});
   }
 
   /** Returns the event for a log's latest state, without the entries that earlier events had. */
-  static ByteString newEntries(Watched.Seen seen, SentEntries sent) {
+  static ByteString newEntries(WatchEvent seen, SentEntries sent) {
     String name = seen.key().name();
-    if (seen.state() == null) {
+    if (!seen.exists()) {
       sent.forget(name);
       return change(seen);
     }

@@ -11,11 +11,12 @@ import akka.stream.stage.TimerGraphStageLogic;
 import akka.util.ByteString;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
+import io.miso.node.engine.read.Reads;
+import io.miso.node.engine.read.WatchEvent;
 import io.miso.node.engine.watch.SentEntries;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Watched;
 import io.miso.node.operation.WatchedNames;
-import io.miso.node.session.frame.Tellings;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -133,7 +134,8 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
     }
 
     private void takeNext(Watched active) {
-      Watched.Seen seen = hasSentReady || !active.isComplete() ? active.take() : null;
+      WatchEvent seen =
+          hasSentReady || !active.isComplete() ? WatchEvent.takeFinished(active) : null;
       Throwable failure = active.failure();
       if (seen != null) {
         hasSentChange = true;
@@ -144,13 +146,13 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
         hasSentReady = true;
         unsent = !hasSentChange && names instanceof WatchedNames.One one
             ? WatchEvents.change(
-                    new Watched.Seen(new CrdtKey(request.object(), one.name(), one.type()), null))
+                    WatchEvent.ofState(new CrdtKey(request.object(), one.name(), one.type()), null))
                 .concat(WatchEvents.READY)
             : WatchEvents.READY;
       }
     }
 
-    private void encode(Watched.Seen seen) {
+    private void encode(WatchEvent seen) {
       Crdt<?> state = seen.state();
       CrdtType type = seen.key().type();
       if (sent != null && type == CrdtType.LOG) {
@@ -158,7 +160,7 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
         return;
       }
       Supplier<ByteString> event = () -> WatchEvents.change(seen);
-      if (state == null || !Tellings.isLong(state, List.of())) {
+      if (state == null || !Reads.isLarge(state, List.of())) {
         hold(event.get());
         return;
       }

@@ -24,6 +24,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.LimitException;
 import java.util.Collection;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -55,10 +56,7 @@ final class ElementReply {
       Crdt<?> state,
       SetGenericType asked,
       String outcome) {
-    if (!DecodedSize.fits(state)) {
-      throw new LimitException(outcome + new TooLargeException().getMessage());
-    }
-    Collection<Value> values = values(state);
+    Collection<Value> values = DecodedSize.fits(state) ? values(state) : copyOf(state, outcome);
     Set<Value.Kind> kinds = EnumSet.noneOf(Value.Kind.class);
     values.forEach(value -> kinds.add(value.kind()));
     SetGenericType type = kinds.isEmpty() ? asked : type(kinds);
@@ -75,7 +73,15 @@ final class ElementReply {
     return reply.build();
   }
 
-  private static Collection<Value> values(Crdt<?> state) {
+  private static List<Value> copyOf(Crdt<?> state, String outcome) {
+    try {
+      return DecodedSize.copyOf(values(state), Value::weight);
+    } catch (TooLargeException e) {
+      throw new LimitException(outcome + e.getMessage());
+    }
+  }
+
+  private static List<Value> values(Crdt<?> state) {
     if (state instanceof ORSet set) {
       return set.values();
     }

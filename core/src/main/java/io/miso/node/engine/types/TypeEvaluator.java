@@ -3,7 +3,6 @@ package io.miso.node.engine.types;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
-import io.miso.crdt.DecodedSize;
 import io.miso.crdt.Field;
 import io.miso.crdt.TooLargeException;
 import io.miso.node.operation.Evaluator;
@@ -20,25 +19,11 @@ public final class TypeEvaluator implements Evaluator {
 
   @Override
   public OperationResult read(CrdtType requested, Crdt<?> state, Question question) {
-    boolean hasAllElements = question.what() instanceof Question.Whole
-        && question.path().isEmpty()
-        && !TypeViews.isCollection(requested);
-    return hasAllElements && !DecodedSize.fits(state)
-        ? refusal(new TooLargeException())
-        : readInParts(requested, state, question);
-  }
-
-  /** Like {@link #read}, for a caller that holds only a part of the result at a time. The result's lists are views that can be larger than the heap. */
-  public static OperationResult readInParts(CrdtType requested, Crdt<?> state, Question question) {
     try {
       return answer(requested, state, question);
     } catch (TooLargeException e) {
-      return refusal(e);
+      return StepResult.of(new Refused(Reason.LIMIT, "", String.valueOf(e.getMessage())));
     }
-  }
-
-  private static OperationResult refusal(TooLargeException cause) {
-    return StepResult.of(new Refused(Reason.LIMIT, "", String.valueOf(cause.getMessage())));
   }
 
   private static OperationResult answer(CrdtType requested, Crdt<?> state, Question question) {

@@ -16,6 +16,10 @@ public final class LargeSets {
 
   private LargeSets() {}
 
+  public static boolean isSet(Crdt<?> state) {
+    return DataTypes.of(state).asSet() != null;
+  }
+
   /** Returns true if the state is a large set. */
   public static boolean isOne(Crdt<?> state) {
     SetView<Crdt<?>> set = DataTypes.of(state).asSet();

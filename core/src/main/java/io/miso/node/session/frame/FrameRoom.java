@@ -1,18 +1,23 @@
 package io.miso.node.session.frame;
 
+import io.miso.crdt.CrdtType;
 import io.miso.grpc.session.v1.Delivered;
 import io.miso.grpc.session.v1.Hello;
+import io.miso.grpc.session.v1.Operation;
 import io.miso.grpc.session.v1.Refusal;
 import io.miso.grpc.session.v1.Response;
 import io.miso.grpc.session.v1.Result;
-import io.miso.node.engine.watch.LargeMaps;
+import io.miso.node.engine.read.Reads;
 import io.miso.node.operation.OperationResult;
+import io.miso.node.operation.Question;
+import io.miso.node.operation.StepResult;
 import io.miso.node.settings.Limit;
 import io.miso.node.settings.LimitCounts;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.function.ToIntFunction;
 
 /**
  * The size limit of a frame, and the capabilities of the client. Not thread-safe: confined like its
@@ -86,21 +91,49 @@ public final class FrameRoom {
     return keepsEntries;
   }
 
-  /** Encodes a result for one frame. A map with many fields is first measured in parts, because its messages take much more heap than its content. */
-  public Result encode(OperationResult result) {
-    if (result instanceof OperationResult.Entries map
-        && map.entries().size() > LargeMaps.MOST_FIELDS) {
-      long bytes = 0;
-      for (OperationResult.Entry entry : map.entries()) {
-        bytes += ResultCodec.encode(new OperationResult.Entries(List.of(entry)))
-            .getMap()
-            .getSerializedSize();
-      }
+  /**
+   * Encodes the result of a step for one frame.
+   *
+   * @param type the type that the client named
+   * @param asked the client's operation, which selects the part of a state to return
+   */
+  public Result encode(StepResult result, CrdtType type, Operation asked) {
+    if (!(result instanceof StepResult.State read)) {
+      return ResultCodec.encode(result);
+    }
+    Question question = StepCodec.question(asked);
+    return encode(Reads.answer(type, read, question), Reads.isSlow(type, read.state(), question));
+  }
+
+  /** Encodes a result for one frame. A large one is first measured, because its messages may not fit into the heap. */
+  public Result encode(OperationResult result, boolean isLarge) {
+    long bytes = 0;
+    if (isLarge && result instanceof OperationResult.Values set) {
+      bytes = measure(set.values(), value -> Values.encode(value).getSerializedSize());
+    } else if (isLarge && result instanceof OperationResult.Entries map) {
+      bytes = measure(
+          map.entries(),
+          entry -> ResultCodec.encode(new OperationResult.Entries(List.of(entry)))
+              .getMap()
+              .getSerializedSize());
+    }
+    return bytes > mostBytes
+        ? Result.newBuilder().setRefusal(tooLarge(bytes)).build()
+        : ResultCodec.encode(result);
+  }
+
+  /** Adds up the sizes of items. Once they exceed a frame, it estimates the rest from their average. */
+  private <T> long measure(List<T> items, ToIntFunction<T> size) {
+    long bytes = 0;
+    int count = 0;
+    for (T item : items) {
+      bytes += size.applyAsInt(item);
+      count++;
       if (bytes > mostBytes) {
-        return Result.newBuilder().setRefusal(tooLarge(bytes)).build();
+        return bytes * items.size() / count;
       }
     }
-    return ResultCodec.encode(result);
+    return bytes;
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.miso.node.session.frame;
 
-import io.miso.crdt.CrdtType;
 import io.miso.crdt.Value;
 import io.miso.grpc.session.v1.Done;
 import io.miso.grpc.session.v1.Entry;
@@ -8,7 +7,6 @@ import io.miso.grpc.session.v1.Field;
 import io.miso.grpc.session.v1.Item;
 import io.miso.grpc.session.v1.Items;
 import io.miso.grpc.session.v1.MapContent;
-import io.miso.grpc.session.v1.Operation;
 import io.miso.grpc.session.v1.RangeContent;
 import io.miso.grpc.session.v1.Refusal;
 import io.miso.grpc.session.v1.Refusal.Reason;
@@ -17,7 +15,6 @@ import io.miso.node.engine.types.NameFields;
 import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.ResultVisitor;
-import io.miso.node.operation.StepResult;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -29,18 +26,6 @@ public final class ResultCodec {
   private static final Encoder ENCODER = new Encoder();
 
   private ResultCodec() {}
-
-  /**
-   * Returns the result of a step as the client gets it.
-   *
-   * @param type the type that the client named
-   * @param asked the client's operation, which selects the part of a state to return
-   */
-  public static OperationResult answer(StepResult result, CrdtType type, Operation asked) {
-    return result instanceof StepResult.State state
-        ? OperationResult.of(type, state.state(), StepCodec.question(asked))
-        : result;
-  }
 
   public static Result refused(Outcome.Refused refused, boolean applied) {
     return Result.newBuilder().setRefusal(refusal(refused).setApplied(applied)).build();

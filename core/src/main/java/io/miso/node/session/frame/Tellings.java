@@ -1,24 +1,13 @@
 package io.miso.node.session.frame;
 
-import io.miso.crdt.CellBased;
-import io.miso.crdt.Crdt;
-import io.miso.crdt.CrdtType;
-import io.miso.crdt.DecodedSize;
-import io.miso.crdt.Field;
-import io.miso.crdt.ORMap;
 import io.miso.crdt.Value;
 import io.miso.grpc.session.v1.ArrayValue;
 import io.miso.grpc.session.v1.Entry;
 import io.miso.grpc.session.v1.MapContent;
 import io.miso.grpc.session.v1.Result;
-import io.miso.node.engine.types.TypeEvaluator;
-import io.miso.node.engine.watch.LargeMaps;
-import io.miso.node.engine.watch.LargeSets;
 import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Outcome.Refused;
-import io.miso.node.operation.Question;
 import io.miso.node.operation.StepResult;
-import io.miso.node.operation.TypeViews;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -32,9 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Tellings {
 
-  /** A map above this weight may contain a large set, however few fields it has. */
-  private static final long HEAVY_BYTES = 256 << 10;
-
   private final Consumer<Runnable> inStream;
 
   /** @param inStream runs a task in the stream's context; callable from any thread */
@@ -42,32 +28,9 @@ public final class Tellings {
     this.inStream = inStream;
   }
 
-  /** Returns true if reading the whole value at the path would block the stream for too long. */
-  public static boolean isLong(Crdt<?> state, List<Field> path) {
-    Crdt<?> asked = state;
-    for (Field field : path) {
-      if (asked instanceof CellBased) {
-        return false;
-      }
-      asked = asked instanceof ORMap map ? map.get(field) : asked;
-    }
-    return !DecodedSize.fits(asked)
-        || LargeSets.isOne(asked)
-        || LargeMaps.isOne(asked)
-        || ((asked instanceof ORMap || asked instanceof CellBased) && asked.weight() > HEAVY_BYTES);
-  }
-
-  /** Like {@link #isLong(Crdt, List)}, for a client that named a type. The whole value of a collection is one page. */
-  public static boolean isLong(CrdtType type, Crdt<?> state, List<Field> path) {
-    return !TypeViews.isCollection(type) && isLong(state, path);
-  }
-
   /** Reads a state in the background, and delivers the result in the stream's context. */
-  public void read(CrdtType type, Crdt<?> state, Question question, Consumer<Telling> then) {
-    beside(
-        () -> TypeEvaluator.readInParts(type, state, question),
-        StepResult::of,
-        result -> then.accept(new Telling(result)));
+  public void read(Supplier<OperationResult> answer, Consumer<Telling> then) {
+    beside(answer, StepResult::of, result -> then.accept(new Telling(result)));
   }
 
   /**

@@ -1,11 +1,11 @@
-package io.miso.node.session;
+package io.miso.node.engine.read;
 
 import io.miso.crdt.Crdt;
+import io.miso.crdt.CrdtType;
 import io.miso.crdt.TooLargeException;
 import io.miso.crdt.page.PageLimits;
-import io.miso.grpc.session.v1.Difference;
+import io.miso.node.operation.TypeViews;
 import io.miso.node.operation.Watched.Since;
-import io.miso.node.session.frame.FrameRoom;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableSet;
@@ -18,21 +18,17 @@ import org.jspecify.annotations.Nullable;
  * then the changes. It always reads the latest state, so a slow client retains no old state. An
  * item that changes after it was sent is sent again.
  *
- * <p>Used by one thread at a time. Slow work, such as sorting a large set, runs off the stream's
- * thread.
+ * <p>Used by one thread at a time.
  *
  * @param <N> the sorted items: the elements of a set, or the fields of a map
  */
-abstract class Differences<N extends Comparable<? super N>> {
+public abstract class DifferenceCursor<N extends Comparable<? super N>> {
 
   /** With more pending changes than this, the whole contents are sent again. */
   private static final int MOST_CHANGED = 20_000;
 
   /** The same for their weight. */
   private static final long MAX_CHANGED_WEIGHT = PageLimits.DECODED_BYTES / 8;
-
-  /** The encoding overhead of an element or field. */
-  static final int ITEM_BYTES = 6;
 
   private final NavigableSet<N> changed = new TreeSet<>();
   private long changedWeight;
@@ -46,7 +42,12 @@ abstract class Differences<N extends Comparable<? super N>> {
    */
   private @Nullable N rest;
 
-  private int bytes;
+  DifferenceCursor() {}
+
+  /** Returns a cursor for the states of a type, which has produced nothing yet. */
+  public static DifferenceCursor<?> of(CrdtType type) {
+    return TypeViews.listed(type) == CrdtType.OR_MAP ? new MapCursor() : new SetCursor();
+  }
 
   /** Visits the items that may differ between two states. */
   abstract void forEachChanged(Crdt<?> before, Crdt<?> after, Consumer<N> action);
@@ -59,39 +60,25 @@ abstract class Differences<N extends Comparable<? super N>> {
   /** Returns true if the item is visible to readers. */
   abstract boolean shows(Crdt<?> state, N name);
 
-  /** Adds the item's current value if {@link #hasRoom} allows it; otherwise returns false. */
-  abstract boolean add(Difference.Builder told, Crdt<?> state, N name);
+  /** Adds the item's current value if the sink has room; otherwise returns false. */
+  abstract boolean add(DifferenceSink sink, Crdt<?> state, N name);
 
-  /**
-   * Returns true if the previous part ended inside a field, which {@link #restOfField} continues.
-   */
-  boolean isInsideField() {
-    return false;
-  }
-
-  /** Returns the next part of the unfinished field. */
-  Difference restOfField() {
-    return Difference.getDefaultInstance();
-  }
-
-  /** Returns the next part of the data that the client lacks. It may be empty. */
-  Difference next(Since now) {
-    Difference.Builder told = Difference.newBuilder();
+  /** Passes on what the client lacks, until the sink is full. */
+  public void next(Since now, DifferenceSink sink) {
     Crdt<?> before = now.before();
-    bytes = 0;
+
     if (!isBegun || before == null || !collectChanges(before, now.state())) {
       begin();
-      told.setBeginning(true);
+      sink.begin();
     }
-    while (!changed.isEmpty() && add(told, now.state(), changed.first())) {
+    while (!changed.isEmpty() && add(sink, now.state(), changed.first())) {
       changedWeight -= weight(changed.first());
       changed.pollFirst();
     }
     if (changed.isEmpty() && !isAllTold) {
-      rest = addInOrder(told, now.state());
+      rest = addInOrder(sink, now.state());
       isAllTold = rest == null;
     }
-    return told.build();
   }
 
   /** Adds to the pending changes. Returns false as soon as there are too many. */
@@ -114,7 +101,7 @@ abstract class Differences<N extends Comparable<? super N>> {
   }
 
   /** Returns true if there is more to send for the last state examined. */
-  boolean isUnfinished() {
+  public boolean isUnfinished() {
     return !isAllTold || !changed.isEmpty();
   }
 
@@ -127,7 +114,7 @@ abstract class Differences<N extends Comparable<? super N>> {
   }
 
   /** Makes the next part start from the beginning, because the client has lost the earlier ones. */
-  void reset() {
+  public void reset() {
     isBegun = false;
   }
 
@@ -136,26 +123,14 @@ abstract class Differences<N extends Comparable<? super N>> {
   }
 
   /** Continues the ordered scan. Returns the first item that did not fit, or null at the end. */
-  private @Nullable N addInOrder(Difference.Builder told, Crdt<?> state) {
+  private @Nullable N addInOrder(DifferenceSink sink, Crdt<?> state) {
     List<N> all = ordered(state);
     int place = rest == null ? 0 : Collections.binarySearch(all, rest);
     for (N next : all.subList(place < 0 ? -place - 1 : place, all.size())) {
-      if (shows(state, next) && !add(told, state, next)) {
+      if (shows(state, next) && !add(sink, state, next)) {
         return next;
       }
     }
     return null;
-  }
-
-  /**
-   * Reserves bytes in this part, and returns false if they do not fit. An item larger than a part
-   * gets a part of its own.
-   */
-  final boolean hasRoom(int more) {
-    if (bytes > 0 && bytes + more > FrameRoom.FULL_BYTES) {
-      return false;
-    }
-    bytes += more;
-    return true;
   }
 }

@@ -1,15 +1,13 @@
-package io.miso.node.session;
+package io.miso.node.engine.read;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.Value;
-import io.miso.grpc.session.v1.Difference;
 import io.miso.node.engine.watch.LargeSets;
-import io.miso.node.session.frame.Values;
 import java.util.List;
 import java.util.function.Consumer;
 
 /** The differences of a large set. */
-final class SetDifferences extends Differences<Value> {
+final class SetCursor extends DifferenceCursor<Value> {
 
   @Override
   void forEachChanged(Crdt<?> before, Crdt<?> after, Consumer<Value> action) {
@@ -32,16 +30,7 @@ final class SetDifferences extends Differences<Value> {
   }
 
   @Override
-  boolean add(Difference.Builder told, Crdt<?> state, Value element) {
-    io.miso.grpc.session.v1.Value encoded = Values.encode(element);
-    if (!hasRoom(encoded.getSerializedSize() + ITEM_BYTES)) {
-      return false;
-    }
-    if (shows(state, element)) {
-      told.addAdded(encoded);
-    } else {
-      told.addRemoved(encoded);
-    }
-    return true;
+  boolean add(DifferenceSink sink, Crdt<?> state, Value element) {
+    return sink.element(element, shows(state, element));
   }
 }
