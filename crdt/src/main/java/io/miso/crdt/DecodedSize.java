@@ -83,18 +83,20 @@ public final class DecodedSize {
   public void reserve(long weight) {
     bytes += of(1, weight);
     elements++;
-    if (bytes > allowedBytes) {
-      extend();
+    if (bytes > PageLimits.DECODED_BYTES) {
+      requireRoom();
     }
   }
 
-  private void extend() {
+  private void requireRoom() {
     long encodedBytes = isEncoded ? bytes - LIVE_BYTES * elements : 0;
     if (encodedBytes > PageLimits.DECODED_BYTES) {
       throw new TooLargeException();
     }
-    FreeHeap.require(LATER_BYTES * elements + REPLY_COPIES * encodedBytes);
-    allowedBytes = bytes + STEP_BYTES;
+    if (bytes > allowedBytes) {
+      FreeHeap.require(LATER_BYTES * elements + REPLY_COPIES * encodedBytes);
+      allowedBytes = bytes + STEP_BYTES;
+    }
   }
 
   /** Like {@link #reserve}, and returns the element. */
