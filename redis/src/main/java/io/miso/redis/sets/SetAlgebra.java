@@ -136,7 +136,9 @@ final class SetAlgebra {
   private static Stream<Value> difference(Database db, List<Key> keys) {
     Set<Value> rest = new TreeSet<>();
     DecodedSize held = DecodedSize.ofObjects();
-    members(SetValue.of(db, keys.get(0))).map(held::hold).forEach(rest::add);
+    SetValue first = SetValue.of(db, keys.get(0));
+    DecodedSize.requireCount(first.size());
+    members(first).map(held::hold).forEach(rest::add);
     for (SetValue other : sets(db, keys.subList(1, keys.size()))) {
       if (other.size() < rest.size()) {
         members(other).forEach(rest::remove);

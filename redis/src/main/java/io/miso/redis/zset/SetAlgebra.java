@@ -196,6 +196,7 @@ final class SetAlgebra {
 
   private List<Scored> difference() {
     Map<Value, Scored> rest = new TreeMap<>();
+    DecodedSize.requireCount(operands.get(0).size());
     DecodedSize first = DecodedSize.ofObjects();
     operands.get(0).members().get().forEach(each -> rest.put(first.hold(each.member()), each));
     for (Operand other : operands.subList(1, operands.size())) {
