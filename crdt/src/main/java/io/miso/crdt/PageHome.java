@@ -12,4 +12,12 @@ final class PageHome {
     PageFile known = file;
     return known == null ? 0 : known.saves();
   }
+
+  /** Takes the file of another table of the same collection, unless this has one. */
+  void adoptFileOf(PageHome other) {
+    PageFile theirs = other.file;
+    if (theirs != null && file == null) {
+      file = theirs;
+    }
+  }
 }

@@ -111,9 +111,8 @@ public final class PagedState {
   public static void shareFile(Crdt<?> state, Crdt<?> visible) {
     PagedTable<?> all = tableOf(state);
     PagedTable<?> part = tableOf(visible);
-    PageFile file = all == null ? null : all.home.file;
-    if (file != null && part != null && part.home.file == null) {
-      part.home.file = file;
+    if (all != null && part != null) {
+      part.home.adoptFileOf(all.home);
     }
   }
 

@@ -1,6 +1,11 @@
 package io.miso.crdt;
 
+import static java.util.Objects.requireNonNull;
+
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,9 +29,28 @@ record Remainder<W extends Write<W>>(
     StoreEdit<T, W> edit = new StoreEdit<>(later.create(rest));
     // Two passes, because one step must not have a dot twice.
     later.dots().diff(source, unlessExcluded(edit::remove), added -> {});
-    edit.apply();
-    later.dots().diff(source, removed -> {}, unlessExcluded(edit::add));
-    return edit.apply();
+    T kept = edit.apply();
+    AtomicReference<PagedTable<W>> grown = new AtomicReference<>(spillable(kept.dots()));
+    later
+        .dots()
+        .diff(
+            source,
+            removed -> {},
+            unlessExcluded(
+                live -> grown.updateAndGet(table -> table.with(List.of(), List.of(live)))));
+    PagedTable<W> result = requireNonNull(grown.get());
+    return result.size() == 0 ? kept : later.create(result);
+  }
+
+  /** The additions may exceed the heap, so their table needs the source's file. */
+  private PagedTable<W> spillable(LiveTable<W> table) {
+    if (table instanceof PagedTable<W> paged) {
+      paged.home.adoptFileOf(source.home);
+      return paged;
+    }
+    List<Live<W>> lives = new ArrayList<>();
+    table.forEach(lives::add);
+    return source.emptyPages().with(List.of(), lives);
   }
 
   private Consumer<Live<W>> unlessExcluded(Consumer<Live<W>> action) {

@@ -55,7 +55,10 @@ final class DecodedVersion extends Published {
     this.shown = expires ? visible : null;
     this.weight = state.weight();
     this.isSmall = isSmall(state, weight);
-    this.heapBytes = isSmall ? 0 : PagedState.heapBytes(state);
+    this.heapBytes = isSmall
+        ? 0
+        : PagedState.heapBytes(state)
+            + (visible.entryCount() == state.entryCount() ? 0 : PagedState.heapBytes(visible));
     if (expires && !isSmall) {
       PagedState.shareFile(state, visible);
     }
