@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 import json
 import random
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, make_dataclass
 from datetime import date, datetime, time, timedelta, timezone
 from decimal import Decimal
 from enum import Enum
@@ -313,6 +313,46 @@ def test_scans_order_times_with_offsets_by_time(node):
     for bounds, selected in (({}, values), ({"from_": values[1], "until": values[3]}, values[1:3])):
         assert list(scan(**bounds, limit=2)) == selected[:2]
         assert list(scan(**bounds, limit=2, reverse=True)) == selected[::-1][:2]
+
+
+@pytest.mark.parametrize("stored", ["2027-03-02T16:45+11:45", "2027-03-01T18:00-11:00"])
+def test_one_time_with_an_offset_among_times_in_utc_is_found_and_sorted(
+    node: miso.Miso, stored: str
+) -> None:
+    node.stateful_object().g_set("set").add(stored)
+    times = node.stateful_object().g_set("set", datetime)
+    values = [datetime(2027, 3, 2, hour, tzinfo=timezone.utc) for hour in range(12)]
+    for each in values:
+        times.add(each)
+    for first, end, selected in ((None, None, values), (values[4], values[7], values[4:7])):
+        assert list(times.scan(from_=first, until=end, limit=7)) == selected[:7]
+        assert list(times.scan(from_=first, until=end, limit=7, reverse=True)) == selected[::-1][:7]
+
+
+def test_an_unread_element_with_some_of_many_defaults_gets_no_duplicate(node: miso.Miso) -> None:
+    shop, stored = node.stateful_object(), {"id": "a", "f1": 0, "f30": 0, "f68": 0}
+    shop.or_set("set").add(stored)
+    shop.or_map("map").pn_counter(stored).add(5)
+    of: type = make_dataclass("Wide", [("id", str), *((f"f{i}", int, 0) for i in range(80))])
+    wide = of("a")
+    shop.or_set("set", of).add(wide)
+    assert (shop.or_set("set", of).add_if_absent(wide), shop.or_set("set").size()) == (False, 1)
+    shop.or_set("set", of).remove(wide)
+    assert shop.or_set("set").size() == 0
+    assert shop.or_map("map", of).pn_counter(wide).add() == 6
+    with shop.or_map("map", of).pn_counter(wide).watch() as values:
+        assert next(values) == 6
+        shop.or_map("map", of).remove(wide)
+        assert values.next(10) == 0
+
+
+def test_an_addition_needs_no_lookup_so_it_sees_a_form_from_the_same_batch(node: miso.Miso) -> None:
+    shop = node.stateful_object()
+    assert shop.g_set("set").size() == 0
+    with shop.batch() as batch:
+        batch.g_set("set").add({"at": 77})
+        batch.g_set("set", Job).add(Job(datetime.fromtimestamp(77, timezone.utc)))
+    assert shop.g_set("set").size() == 1
 
 
 def test_a_max_register_compares_a_time_with_an_offset_by_time(node):

@@ -34,12 +34,12 @@ abstract class Holder<E, V> extends Placed<V> {
 export class GSet<E> extends Holder<E, E[]> {
   /** Adds an element. Does nothing if the set already contains it. */
   add(element: E): Promise<void> {
-    return this.place.changeElement(() => formsOf(this.type, element), (value) => ({ $case: "addElement", value }), requireDone);
+    return this.place.addElement(() => formsOf(this.type, element), "addElement", requireDone);
   }
 
   /** Adds an element, and returns true if this node did not have it. Concurrent calls on different nodes can both return true. */
   addIfAbsent(element: E): Promise<boolean> {
-    return this.place.changeElement(() => formsOf(this.type, element), (value) => ({ $case: "addNewElement", value }), flagOf);
+    return this.place.addElement(() => formsOf(this.type, element), "addNewElement", flagOf);
   }
 
   /** Returns whether the set contains the element on this node. */

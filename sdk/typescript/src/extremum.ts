@@ -1,15 +1,16 @@
 import { type Value, fromWire, toWire } from "./element";
-import type { EvolvingType, Forms } from "./forms";
+import type { EvolvingType } from "./forms";
 import type { Value as WireValue } from "./generated/miso/session/v1/session";
 import { compare } from "./order";
 import { inFormOf, replaced, sortKey } from "./time-fields";
+import type { FormList } from "./variants";
 
 /**
  * Returns the form to assign to a max or min register, so that it wins against the stored element exactly if its value should.
  *
  * @param sign 1 for a max register, -1 for a min register
  */
-export function extremumForm<E>(type: EvolvingType<E>, forms: Forms, stored: WireValue | undefined, sign: number): WireValue {
+export function extremumForm<E>(type: EvolvingType<E>, forms: FormList, stored: WireValue | undefined, sign: number): WireValue {
   const current = stored && type.reread(stored);
   if (!stored || !current) {
     return forms[0];

@@ -1,18 +1,16 @@
-import { DefaultMembers, without } from "./default-members";
+import { DefaultMembers, verified } from "./default-members";
 import { type ElementType, type Value, fromWire, toWire, toWireWith } from "./element";
 import { InvalidRequest, WrongType } from "./errors";
 import type { Value as WireValue } from "./generated/miso/session/v1/session";
 import { SeenForms, identityOf } from "./seen-forms";
 import { type TimeField, timeFields } from "./time-fields";
-import { CURRENT, MILLISECONDS, SECONDS } from "./times";
-
-/** The distinct forms in which a value may be stored. The first is the current one. See ADR 0054. */
-export type Forms = [WireValue, ...WireValue[]];
+import { CURRENT, MAX_SECONDS, MILLISECONDS, SECONDS } from "./times";
+import { Forms, Part, Variant, distinct } from "./variants";
 
 /** Shared by all types, because programs often create a new schema for each call. */
 const seen = new SeenForms();
 
-/** An element type that reads several stored forms as one value, and can list these forms. */
+/** An element type that reads several stored forms as one value, and can describe these forms. */
 export class EvolvingType<E> implements ElementType<E> {
   private readonly defaults = new DefaultMembers((form) => this.reread(form));
 
@@ -42,17 +40,16 @@ export class EvolvingType<E> implements ElementType<E> {
 
   forms(value: E): Forms {
     const encoded = this.encode(value);
-    const current = toWire(encoded);
+    const { current, hasTimes } = currentForm(encoded);
     const identity = identityOf(current);
-    const timed = [current, toWireWith(encoded, MILLISECONDS), toWireWith(encoded, SECONDS)];
-    const older = this.defaults.omissions(current).flatMap((paths) => timed.map((form) => without(form, (path) => paths.includes(path))));
-    const withoutNulls = timed.map((form) => without(form, (_path, member) => member.kind?.$case === "null"));
-    const candidates = new Map([...older, ...withoutNulls, ...seen.of(identity)].map((form) => [identityOf(form), form]));
-    // The source needs no check, and would fail it if a missing field has a default such as the current time.
-    const certain: Forms = [current, ...seen.sourceOf(value, identity)];
-    certain.forEach((form) => candidates.delete(identityOf(form)));
     const isSameValue = (form: WireValue): boolean => this.identityIfValid(() => this.codec.decode(fromWire(form))) === identity;
-    return [...certain, ...[...candidates.values()].filter(isSameValue)];
+    const root = new Part(current);
+    this.defaults.optional(root, isSameValue).forEach((member) => (member.bits |= Variant.optional));
+    if (hasTimes) {
+      markTimes(root, toWireWith(encoded, SECONDS), isSameValue);
+    }
+    // The source needs no check, and would fail it if a missing field has a default such as the current time.
+    return new Forms(distinct([current, ...seen.sourceOf(value, identity), ...[...seen.of(identity)].filter(isSameValue)]), root);
   }
 
   /** Returns the current form of a stored element, or `undefined` if the element has another type. */
@@ -76,12 +73,33 @@ export function formsOf<E>(type: ElementType<E>, value: E): Forms {
     return type.forms(value);
   }
   const encoded = type.encode(value);
+  const { current, hasTimes } = currentForm(encoded);
+  return new Forms(hasTimes ? [current, toWireWith(encoded, MILLISECONDS)] : [current]);
+}
+
+function currentForm(encoded: Value): { current: WireValue; hasTimes: boolean } {
   let times = 0;
   const current = toWireWith(encoded, (time) => {
     times++;
     return CURRENT(time);
   });
-  return times > 0 ? [current, toWireWith(encoded, MILLISECONDS)] : [current];
+  return { current, hasTimes: times > 0 };
+}
+
+/** Sets the bits of the times. A number is no form of a time in a field that also takes numbers. */
+function markTimes(root: Part, inSeconds: WireValue, isSameValue: (form: WireValue) => boolean): void {
+  const numbered = new Part(inSeconds).all();
+  const times: Part[] = [];
+  for (const [i, part] of root.all().entries()) {
+    if (part.value.kind?.$case !== numbered[i]?.value.kind?.$case) {
+      part.seconds = numbered[i]?.value;
+      part.bits |= Variant.anyOffset;
+      times.push(part);
+    }
+  }
+  for (const time of verified(times, (some) => isSameValue(root.assemble(() => false, (part) => (some.has(part) ? part.seconds : undefined))))) {
+    time.bits |= Variant.seconds | (Math.abs(Number(time.seconds?.kind?.value)) * 1000 >= MAX_SECONDS ? Variant.milliseconds : 0);
+  }
 }
 
 function ifValid<T>(convert: () => T): T | undefined {

@@ -1,7 +1,7 @@
-import type { Forms } from "./forms";
 import { CrdtType, type Field, type Value as WireValue } from "./generated/miso/session/v1/session";
-import { flagOf, itemsOf } from "./reading";
+import { elementsOf, flagOf, itemsOf } from "./reading";
 import type { CrdtRef } from "./types";
+import { type FormList, type Forms, distinct } from "./variants";
 import type { Direct } from "./way";
 
 /** A field of a map, whose key is stored in one of these forms. */
@@ -24,9 +24,9 @@ export async function resolvePath(direct: Direct, root: CrdtRef, steps: readonly
  * Returns the forms that a set, sorted set or map has, followed by the current form if it lacks that. A call that is still queued
  * may add the current form.
  */
-export async function storedForms(direct: Direct, root: CrdtRef, path: Field[], forms: Forms): Promise<Forms> {
-  if (forms.length === 1) {
-    return forms;
+export async function storedForms(direct: Direct, root: CrdtRef, path: Field[], forms: Forms): Promise<FormList> {
+  if (forms.isSingle) {
+    return forms.known;
   }
   const has = (form: WireValue): Promise<boolean> =>
     root.type === CrdtType.SORTED_SET
@@ -36,6 +36,20 @@ export async function storedForms(direct: Direct, root: CrdtRef, path: Field[], 
           (result) => itemsOf(result).items.length > 0,
         )
       : direct.send(root, { $case: "read", value: { path, what: { $case: "contains", value: form } } }, flagOf);
-  const isStored = await Promise.all(forms.map(has));
-  return [...new Set([...forms.filter((_form, i) => isStored[i]), forms[0]])] as Forms;
+  const present = async (some: WireValue[]): Promise<WireValue[]> => {
+    const isStored = await Promise.all(some.map(has));
+    return some.filter((_form, i) => isStored[i]);
+  };
+  const { current, known, variants } = forms;
+  if (!variants) {
+    return distinct([...(await present(known)), current]);
+  }
+  const [found, others] = await Promise.all([
+    // A node of release 0.5 ignores the variants, and returns a flag.
+    direct.send(root, { $case: "read", value: { path, what: { $case: "contains", value: current }, variants } }, (result) =>
+      result.kind?.$case === "flag" ? undefined : elementsOf(result),
+    ),
+    present(known.slice(1)),
+  ]);
+  return distinct([...(found ?? (await present(forms.likely()))), ...others, current]);
 }

@@ -2,13 +2,14 @@ import { inspect } from "node:util";
 import { type ElementType, type Value, fromWire, toWire, untyped } from "./element";
 import { WrongType } from "./errors";
 import { extremumForm } from "./extremum";
-import { EvolvingType, type Forms } from "./forms";
+import { EvolvingType } from "./forms";
 import { CrdtType, type Expire, type Field, type Read, type Result, type Value as WireValue } from "./generated/miso/session/v1/session";
 import { lasting } from "./lasting";
 import { type Step, resolvePath, storedForms } from "./lookup";
 import { absent, countOf, elementsOf, requireDone } from "./reading";
 import { type CrdtRef, typeName } from "./types";
 import type { Told } from "./told";
+import type { FormList, Forms } from "./variants";
 import { ContentLens, type ContentReader, type Lens, ValueLens, type Watch } from "./watch";
 import { type Doing, type Reader, type Way, operationOf } from "./way";
 
@@ -71,6 +72,19 @@ export class Place {
     return this.withStored(forms, (path, [form]) => [this.inMaps(path, make(form))], read);
   }
 
+  /** Adds to a set. If possible, the node finds the stored form as part of the write. */
+  addElement<T>(prepare: () => Forms, $case: "addElement" | "addNewElement", read: Reader<T>): Promise<T> {
+    try {
+      const forms = prepare();
+      const { current, known, variants } = forms;
+      return variants && known.length === 1 && this.way.direct.session.findsVariants
+        ? this.change(() => ({ $case, value: current, variants }), read)
+        : this.changeElement(() => forms, (value) => ({ $case, value }), read);
+    } catch (invalid) {
+      return this.way.reject(invalid);
+    }
+  }
+
   /** Removes all stored forms of an element or key. */
   remove<T>(forms: () => Forms, $case: "removeElement" | "removeKey", read: Reader<T>): Promise<T> {
     return this.withStored(forms, (path, stored) => stored.map((value) => this.inMaps(path, { $case, value })), read);
@@ -90,12 +104,12 @@ export class Place {
     }
     try {
       const forms = type.forms(value);
-      if (forms.length === 1) {
-        return this.apply(() => ({ $case: "assign", value: forms[0] }));
+      if (forms.isSingle) {
+        return this.apply(() => ({ $case: "assign", value: forms.current }));
       }
       const plan = resolvePath(way.direct, root, this.path).then(async (path) => {
         const [stored] = await way.direct.send(root, { $case: "read", value: { path, what: undefined } }, elementsOf);
-        return [this.inMaps(path, { $case: "assign", value: extremumForm(type, forms, stored, sign) })];
+        return [this.inMaps(path, { $case: "assign", value: extremumForm(type, forms.likely(), stored, sign) })];
       });
       return way.performPlan(root, plan, requireDone);
     } catch (invalid) {
@@ -225,13 +239,13 @@ export class Place {
       : way.performPlan(root, resolvePath(way.direct, root, this.path).then((path) => [make(path, argument)]), read);
   }
 
-  private withStored<T>(prepare: () => Forms, make: (path: Field[], stored: Forms) => Doing[], read: Reader<T>): Promise<T> {
+  private withStored<T>(prepare: () => Forms, make: (path: Field[], stored: FormList) => Doing[], read: Reader<T>): Promise<T> {
     const { way, root } = this;
     try {
       const forms = prepare();
       const certain = this.certainPath();
-      if (certain && forms.length === 1) {
-        return way.perform(root, make(certain, forms)[0]!, read);
+      if (certain && forms.isSingle) {
+        return way.perform(root, make(certain, forms.known)[0]!, read);
       }
       const plan = resolvePath(way.direct, root, this.path).then(async (path) => make(path, await storedForms(way.direct, root, path, forms)));
       return way.performPlan(root, plan, read);
@@ -242,13 +256,13 @@ export class Place {
 
   /** Returns the path, unless one of its keys has several forms. */
   private certainPath(): Field[] | undefined {
-    return this.path.every(({ keys }) => keys.length === 1) ? this.path.map(({ keys, type }) => ({ key: keys[0], type })) : undefined;
+    return this.path.every(({ keys }) => keys.isSingle) ? this.path.map(({ keys, type }) => ({ key: keys.current, type })) : undefined;
   }
 
   /** For messages: `ORSet 'name'`, with the keys that lead into it. */
   toString(): string {
     const type = typeName(this.type);
-    return [`${type} '${this.root.name}'`, ...this.path.map(({ keys }) => inspect(fromWire(keys[0])))].join(" / ");
+    return [`${type} '${this.root.name}'`, ...this.path.map(({ keys }) => inspect(fromWire(keys.current)))].join(" / ");
   }
 }
 

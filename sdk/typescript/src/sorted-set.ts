@@ -1,11 +1,12 @@
 import { fromWire } from "./element";
 import { InvalidRequest } from "./errors";
-import { type Forms, formsOf } from "./forms";
+import { formsOf } from "./forms";
 import type { Item, Result, Value as WireValue } from "./generated/miso/session/v1/session";
 import { Sliced, sliceOf } from "./items";
 import { describe } from "./names";
 import { type ScoredMember, elementsOf, flagOf, itemsOf, unexpected } from "./reading";
 import type { ScanOrder } from "./scan";
+import { Forms } from "./variants";
 
 /** Restricts a scan of a sorted set. By default a scan returns all members, from the lowest score to the highest. */
 export interface ScoreRange extends ScanOrder {
@@ -107,11 +108,11 @@ export class SortedSet<M> extends Sliced<M, ScoredMember<M>> {
   }
 
   private forms(member: M): Forms {
-    const [current, ...others] = formsOf(this.type, member);
+    const [current, ...others] = formsOf(this.type, member).likely();
     if (!canBeMember(current)) {
       throw new InvalidRequest("member", `member: must be a string or a Uint8Array, not ${describe(fromWire(current))}`);
     }
-    return [current, ...others.filter(canBeMember)];
+    return new Forms([current, ...others.filter(canBeMember)]);
   }
 }
 

@@ -33,9 +33,9 @@ export function sortable(ms: number): string {
   return ms < YEAR_0 ? MIN_TEXT : ms < YEAR_10000 ? CURRENT(new Date(ms)) : MAX_TEXT;
 }
 
-/** Returns true if a time is stored in local time, as Java stores an `OffsetDateTime`. */
-export function isLocal({ stored }: TimeField): boolean {
-  return typeof stored === "string" && /T[\d:.]+[+-](?!00:?00)/.test(stored);
+/** Returns true if a time is a string that does not sort by time: with an offset, or without a fraction. */
+export function isDisplaced({ stored }: TimeField): boolean {
+  return typeof stored === "string" && /^\d{4}-\d\d-\d\dT\d\d:\d\d(?!:\d\d\.\d{3,9}Z)/.test(stored);
 }
 
 /** Returns the element with its times in a form that sorts by time. */

@@ -3,11 +3,13 @@ import type { EvolvingType } from "./forms";
 import type { Range, Value as WireValue } from "./generated/miso/session/v1/session";
 import { requireCount } from "./names";
 import { compare } from "./order";
-import { MAX_TEXT, MIN_TEXT, type TimeField, isLocal, replaced, sortKey, sortable } from "./time-fields";
+import { MAX_TEXT, MIN_TEXT, type TimeField, isDisplaced, replaced, sortKey, sortable } from "./time-fields";
 import { MAX_SECONDS } from "./times";
 
 /** How far a local time can sort from its time: the largest offset, and a minute for omitted seconds. */
 const MAX_DISPLACEMENT_MS = (18 * 60 + 1) * 60_000;
+
+const MILLISECOND_LENGTH = "2027-01-02T08:00:00.000".length;
 
 /** One page of a range. */
 export interface RangePage {
@@ -20,6 +22,8 @@ export interface RangePage {
 interface Interval {
   readonly from?: Value | undefined;
   readonly until?: Value | undefined;
+  /** Set in the second pass. */
+  readonly displacedTimes?: true;
 }
 
 interface Loaded {
@@ -28,7 +32,7 @@ interface Loaded {
   readonly firstTime: TimeField | undefined;
 }
 
-/** Invariant: unread intervals are disjoint, and no element of an interval precedes its key. */
+/** Invariant: the unread intervals of a pass are disjoint, and no element of an interval precedes its key. */
 interface Unread {
   readonly key: Value;
   readonly interval: Interval;
@@ -36,7 +40,7 @@ interface Unread {
 
 /**
  * Scans elements that may contain times. Nodes sort a time that is stored as a number before all strings, so this splits the range
- * between the two forms, and merges the pages. If it finds a local time, it also reads the elements that an offset can displace. See ADR 0054.
+ * between the two forms, and merges the pages. A second pass reads the elements whose first time is displaced. See ADR 0054.
  */
 export async function* inTimeOrder<E>(
   type: EvolvingType<E>,
@@ -52,30 +56,32 @@ export async function* inTimeOrder<E>(
   const direction = range.reverse ? -1 : 1;
   let queue: (Loaded | Unread)[] = []; // the next one is last
   let loadedCount = 0;
-  let displacementMs = 0;
+  // A scan that meets no time does not need the second pass.
+  let hasTimes = Boolean(first?.firstTime ?? end?.firstTime);
+  let secondPass: Interval | undefined = { from: widened(first, -MAX_DISPLACEMENT_MS), until: widened(end, MAX_DISPLACEMENT_MS), displacedTimes: true };
 
-  async function readPage(interval: Interval, isSample = false): Promise<void> {
+  async function readPage(interval: Interval): Promise<void> {
     if (interval.from !== undefined && interval.until !== undefined && compare(interval.from, interval.until) >= 0) {
       return;
     }
     const [from, until] = [interval.from, interval.until].map((each) => (each === undefined ? undefined : toWire(each)));
     // One further element usually settles the order. If it does not, the pages grow.
-    const limit = isSample ? 1 : range.limit && requireCount("limit", loadedCount + range.limit + 1);
-    const { elements, next } = await fetch({ ...range, from, until, limit });
+    const limit = range.limit && requireCount("limit", loadedCount + range.limit + 1);
+    const { elements, next } = await fetch({ ...range, from, until, limit, displacedTimes: interval.displacedTimes });
     const loaded = elements.map(load);
-    if (loaded.some(({ firstTime }) => firstTime && isLocal(firstTime))) {
-      displacementMs = MAX_DISPLACEMENT_MS;
-    }
-    if (isSample) {
-      return;
-    }
+    const own = loaded.filter(({ firstTime }) => Boolean(firstTime && isDisplaced(firstTime)) === Boolean(interval.displacedTimes));
+    hasTimes ||= loaded.some(({ firstTime }) => firstTime);
     loadedCount += loaded.length;
-    const rest = next ? split((range.reverse ? below : above)(interval, fromWire(next)), loaded.at(-1)!, range.reverse, displacementMs) : [];
-    queue = [...rest, ...loaded.filter(isSelected).reverse(), ...queue].sort((one, other) => direction * compare(other.key, one.key));
+    const rest = next ? split((range.reverse ? below : above)(interval, fromWire(next)), loaded.at(-1)!, range.reverse) : [];
+    queue = [...rest, ...own.filter(isSelected).reverse(), ...queue].sort((one, other) => direction * compare(other.key, one.key));
+    if (hasTimes && secondPass) {
+      const whole = secondPass;
+      secondPass = undefined;
+      await readPage(whole);
+    }
   }
 
-  await Promise.all([first, end].flatMap(around).map((interval) => readPage(interval, true)));
-  for (const interval of startingAt(first, displacementMs).flatMap((each) => endingAt(each, end, displacementMs))) {
+  for (const interval of startingAt(first).flatMap((each) => endingAt(each, end))) {
     await readPage(interval);
   }
   let remaining = range.limit || Infinity;
@@ -89,17 +95,12 @@ export async function* inTimeOrder<E>(
   }
 }
 
-/** Returns the interval in which an offset can put an element on the wrong side of a bound. */
-function around(limit: Loaded | undefined): Interval[] {
-  if (!limit?.firstTime) {
-    return [];
-  }
-  const { ms } = limit.firstTime;
-  return [{ from: bound(limit, sortable(ms - MAX_DISPLACEMENT_MS)), until: bound(limit, sortable(ms + MAX_DISPLACEMENT_MS)) }];
+function widened(limit: Loaded | undefined, ms: number): Value | undefined {
+  return limit?.firstTime ? bound(limit, sortable(limit.firstTime.ms + ms)) : limit?.stored;
 }
 
 /** Returns the intervals that can hold the elements from a bound on: in seconds, in milliseconds, and as strings. */
-function startingAt(first: Loaded | undefined, displacementMs: number): Interval[] {
+function startingAt(first: Loaded | undefined): Interval[] {
   if (!first?.firstTime) {
     return [{ from: first?.stored }];
   }
@@ -107,12 +108,12 @@ function startingAt(first: Loaded | undefined, displacementMs: number): Interval
   return [
     { from: bound(first, Math.min(ms / 1000, ms)), until: bound(first, MAX_SECONDS) },
     { from: bound(first, Math.max(ms, MAX_SECONDS)), until: bound(first, MIN_TEXT) },
-    { from: bound(first, sortable(ms - displacementMs)) },
+    { from: bound(first, sortable(ms)) },
   ];
 }
 
 /** Returns the parts of an interval that can hold the elements before a bound. */
-function endingAt(all: Interval, end: Loaded | undefined, displacementMs: number): Interval[] {
+function endingAt(all: Interval, end: Loaded | undefined): Interval[] {
   if (!end?.firstTime) {
     return [end ? below(all, end.stored) : all];
   }
@@ -120,24 +121,32 @@ function endingAt(all: Interval, end: Loaded | undefined, displacementMs: number
   return [
     below(all, bound(end, Math.min(ms / 1000, MAX_SECONDS))),
     below(above(all, bound(end, MAX_SECONDS)), bound(end, ms)),
-    below(above(all, bound(end, MIN_TEXT)), bound(end, sortable(ms + displacementMs))),
+    below(above(all, bound(end, MIN_TEXT)), bound(end, sortable(ms))),
   ];
 }
 
 /** Splits the rest of an interval where the first time of the last element changes its form. */
-function split(rest: Interval, last: Loaded, reverse: boolean, displacementMs: number): Unread[] {
+function split(rest: Interval, last: Loaded, reverse: boolean): Unread[] {
   if (!last.firstTime) {
     return [{ key: last.key, interval: rest }];
   }
   const isText = typeof last.firstTime.stored === "string";
-  // The last element and an unread one can be displaced in opposite directions.
-  const marginMs = isText ? 2 * displacementMs : 0;
-  const reached = bound(last, sortable(last.firstTime.ms + (reverse ? 1 + marginMs : -marginMs)));
+  const reached = bound(last, reachedTime(last.firstTime, rest, reverse));
   const start = bound(last, reverse ? MAX_TEXT : MIN_TEXT);
   return [
     { key: isText ? start : reached, interval: below(rest, bound(last, MIN_TEXT)) },
     { key: isText ? reached : start, interval: above(rest, bound(last, MIN_TEXT)) },
   ];
+}
+
+/** Returns a time that no unread time of a pass precedes, among those in the form of the last one. */
+function reachedTime(last: TimeField, { displacedTimes }: Interval, reverse: boolean): string {
+  if (isDisplaced(last) && !displacedTimes) {
+    return String(last.stored).slice(0, MILLISECOND_LENGTH) + (reverse ? "~" : "");
+  }
+  // The last element and an unread one can be displaced in opposite directions.
+  const marginMs = displacedTimes ? (isDisplaced(last) ? 2 : 1) * MAX_DISPLACEMENT_MS : 0;
+  return sortable(last.ms + (reverse ? 1 + marginMs : -marginMs));
 }
 
 function bound({ stored, firstTime }: Loaded, time: Value): Value {

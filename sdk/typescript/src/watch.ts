@@ -176,7 +176,8 @@ function inside(value: Result | undefined, path: readonly Step[]): Result | unde
 
 /** Returns the entry under the first form of the key that has one. */
 function entryAt(entries: Entry[], { keys, type }: Step): Entry | undefined {
-  return keys.flatMap((key) => entries.find(({ field }) => isDeepStrictEqual(field, { key, type })) ?? [])[0];
+  const [known] = keys.known.flatMap((key) => entries.find(({ field }) => isDeepStrictEqual(field, { key, type })) ?? []);
+  return known ?? entries.find(({ field }) => field?.type === type && field.key && keys.isVariant(field.key));
 }
 
 /** Tells of the one field of a large map that somebody watches, where it is among what changed. */

@@ -11,7 +11,7 @@ import type { CrdtRef } from "./types";
 import { type Lens, Watch } from "./watch";
 
 /** What is done to a CRDT: an amount to add to a counter, or any other operation. */
-export type Doing = number | bigint | NonNullable<Operation["kind"]>;
+export type Doing = number | bigint | (NonNullable<Operation["kind"]> & Pick<Operation, "variants">);
 
 /** Makes an answer of what the node says, or throws. */
 export type Reader<T> = (result: Result) => T;
@@ -40,7 +40,7 @@ export async function performInOrder<T>(way: Way, crdt: CrdtRef, plan: Promise<D
 
 export function operationOf(doing: Doing): Operation {
   const kind: Operation["kind"] = typeof doing === "object" ? doing : { $case: "add", value: BigInt(doing) };
-  return { kind, delivery: undefined };
+  return { kind, delivery: undefined, variants: typeof doing === "object" ? doing.variants : undefined };
 }
 
 const LOOKS: ReadonlySet<string> = new Set(["read", "readRights", "readEnd"]);

@@ -191,6 +191,45 @@ test("scans order times with offsets by time", async () => {
   }
 });
 
+test("one time with an offset among times in UTC is found and sorted", async () => {
+  const values = Array.from({ length: 12 }, (_, hour) => new Date(Date.UTC(2027, 2, 2, hour)));
+  for (const stored of ["2027-03-02T16:45+11:45", "2027-03-01T18:00-11:00"]) {
+    await miso.statefulObject("mixed").getGSet(stored).add(stored);
+    const set = miso.statefulObject("mixed").getGSet(stored, elements.date);
+    await Promise.all(values.map((each) => set.add(each)));
+    for (const [from, until, reverse] of [[-1, 99, false], [-1, 99, true], [4, 7, false], [4, 7, true]] as const) {
+      const [found, selected] = [[] as Date[], values.slice(Math.max(0, from), until)];
+      for await (const each of set.scan({ from: values[from], until: values[until], reverse, limit: 7 })) {
+        found.push(each);
+      }
+      assert.deepEqual(found, (reverse ? selected.reverse() : selected).slice(0, 7));
+    }
+  }
+});
+
+test("an unread element with some of many default members gets no duplicate", async () => {
+  const object = miso.statefulObject("wide");
+  const stored = { id: "a", f1: 0, f30: 0, f68: 0 };
+  await Promise.all([object.getORSet<unknown>("set").add(stored), object.getORMap<unknown>("map").getPNCounter(stored).add(5)]);
+  const schema = z.object({ id: z.string(), ...Object.fromEntries(Array.from({ length: 80 }, (_, i) => [`f${i}`, z.number().default(0)])) });
+  const [set, wide] = [object.getORSet("set", schema), schema.parse({ id: "a" })];
+  assert.deepEqual(await Promise.all([set.add(wide), set.addIfAbsent(wide), set.size()]), [undefined, false, 1]);
+  await set.remove(wide);
+  assert.equal(await set.size(), 0);
+  const counter = object.getORMap("map", schema).getPNCounter(wide);
+  assert.equal(await counter.add(1), 6);
+  const watch = counter.watch();
+  assert.equal((await watch.next()).value, 6);
+  watch.close();
+});
+
+test("an addition needs no lookup, so it sees an older form from the same batch", async () => {
+  const added = await miso
+    .statefulObject("atomic")
+    .batch((batch) => [batch.getGSet<number>("set").addIfAbsent(77), batch.getGSet("set", elements.date).addIfAbsent(new Date(77_000))]);
+  assert.deepEqual(added, [true, false]);
+});
+
 test("a max register compares a time with an offset by time", async () => {
   const object = miso.statefulObject("offset");
   await object.getMaxRegister<string>("max").assign("2027-01-02T12:00+05:00");

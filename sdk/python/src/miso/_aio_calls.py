@@ -108,6 +108,10 @@ class _Direct(_Way):
     def direct(self) -> _Direct:
         return self
 
+    @property
+    def finds_variants(self) -> bool:
+        return self.session.connection().finds_variants
+
     def send(self, ask: Ask[Any]) -> asyncio.Future[Any]:
         return self.session.connection().send(ask)
 

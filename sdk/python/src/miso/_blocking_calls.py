@@ -116,6 +116,10 @@ class _Direct:
     def direct(self) -> _Direct:
         return self
 
+    @property
+    def finds_variants(self) -> bool:
+        return self.session.worker().engine.finds_variants
+
     def ask(self, ask: Ask[T]) -> T:
         if ask.is_planned:
             return plans.perform(self, ask)

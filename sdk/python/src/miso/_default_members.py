@@ -2,19 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Container, Hashable
-from itertools import combinations, islice
+from collections.abc import Callable, Hashable
 from typing import Any
 
 from ._comparison import identity
+from ._variants import Part, Path, by_path
 
-_MAX_MEMBERS = 64
-_MAX_OMISSIONS = 16
-_MAX_COMBINED = 4
+#: Bounds the members that are decoded one by one, because an element can contain a large dict.
+_MAX_PROBED = 64
 _MAX_CACHED = 1_000
-
-#: The names that lead to a member. It has no list indexes, because one version wrote all items.
-_Path = tuple[str, ...]
 
 
 class DefaultMembers:
@@ -26,53 +22,46 @@ class DefaultMembers:
         #: Empty for a required member. A stale entry can only hide an omission.
         self._defaults: dict[Hashable, set[Hashable]] = {}
 
-    def omissions(self, plain: Any) -> list[tuple[_Path, ...]]:
-        """Returns sets of members without which the element has the same value."""
-        members = islice(_members(plain).items(), _MAX_MEMBERS)
-        optional = tuple(path for path, values in members if values == self._default(plain, path))
-        count = len(optional)
-        sizes = (count, 1) if count > _MAX_COMBINED else range(1, count + 1)
-        subsets = (paths for size in sizes for paths in combinations(optional, size))
-        key = identity(plain)
-        return [
-            paths
-            for paths in islice(subsets, _MAX_OMISSIONS - 1)
-            if identity(self._reread(without(plain, paths))) == key
-        ]
-
-    def _default(self, plain: Any, path: _Path) -> set[Hashable]:
+    def optional(self, root: Part, is_same: Callable[[Any], bool]) -> list[Part]:
+        """Returns the members without which an element has the same value."""
         # The top-level names distinguish the choices of a union.
-        key = path, tuple(islice(plain, _MAX_MEMBERS)) if isinstance(plain, dict) else ()
-        values = self._defaults.get(key)
+        record = frozenset([part.path for part in root.inner[:_MAX_PROBED]])
+        probed: set[Path] = set()
+
+        def has_default(member: Part) -> bool:
+            if len(probed) < _MAX_PROBED:
+                probed.add(member.path)
+            if member.value is None or member.path not in probed:
+                return not member.assemble()
+            default = self._default(root, record, member.path)
+            return bool(default) and identity(member.assemble()) in default
+
+        optional: list[Part] = []
+        level = root.inner
+        while level:  # depth by depth, because an omitted member hides those within it
+            candidates = [part for part in level if part.is_member and has_default(part)]
+            optional += verified(candidates, lambda some: is_same(root.assemble(some)))
+            level = [inner for part in level for inner in part.inner]
+        return optional
+
+    def _default(self, root: Part, record: Hashable, path: Path) -> set[Hashable]:
+        values = self._defaults.get((record, path))
         if values is None:
-            try:
-                values = _members(self._reread(without(plain, [path]))).get(path, set())
-            except Exception:  # a user's class may refuse the guess with any exception
-                values = set()
+            completed = Part(self._reread(root.assemble(_members_at(root, path))))
+            values = {identity(member.assemble()) for member in _members_at(completed, path)}
             if len(self._defaults) >= _MAX_CACHED:
                 self._defaults.clear()
-            self._defaults[key] = values
+            self._defaults[record, path] = values
         return values
 
 
-def without(plain: Any, omitted: Container[_Path], path: _Path = ()) -> Any:
-    if isinstance(plain, list):
-        return [without(item, omitted, path) for item in plain]
-    if isinstance(plain, dict):
-        kept = (name for name in plain if (*path, name) not in omitted)
-        return {name: without(plain[name], omitted, (*path, name)) for name in kept}
-    return plain
+def verified(candidates: list[Part], can_vary: Callable[[set[Part]], bool]) -> list[Part]:
+    """Tests the candidates together, which usually succeeds, and otherwise path by path."""
+    if not candidates or can_vary(set(candidates)):
+        return candidates
+    groups = by_path(candidates)[:_MAX_PROBED]
+    return [part for group in groups if can_vary(set(group)) for part in group]
 
 
-def _members(plain: Any) -> dict[_Path, set[Hashable]]:
-    """Returns the identities of the values at each path, outermost members first."""
-    found: dict[_Path, set[Hashable]] = {}
-    parts: list[tuple[_Path, Any]] = [((), plain)]
-    for path, part in parts:
-        if isinstance(part, list):
-            parts.extend((path, item) for item in part)
-        elif isinstance(part, dict):
-            for name, member in part.items():
-                found.setdefault((*path, name), set()).add(identity(member))
-                parts.append(((*path, name), member))
-    return found
+def _members_at(root: Part, path: Path) -> set[Part]:
+    return {part for part in root.flat() if part.is_member and part.path == path}

@@ -100,6 +100,10 @@ class Engine:
         self.failure = "no response"
 
     @property
+    def finds_variants(self) -> bool:
+        return self._session.finds_variants
+
+    @property
     def has_stream(self) -> bool:
         """Whether the connection is wanted."""
         return self._stream is not None

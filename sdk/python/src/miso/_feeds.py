@@ -16,7 +16,6 @@ from ._core.differences import (
     Told,
     ToldMap,
     ToldSet,
-    field_key,
 )
 from ._core.rules import checked
 from ._core.watches import Watching
@@ -243,11 +242,13 @@ class _PlaceFeed(Feed[T]):
         super().__init__(ready, complete)
         self._of = of
         self._place = place
+        #: The form of the outermost field that was last reported. Its removal has no entry.
+        self._key: Hashable = None
 
     def _difference(self, _change: wire.Change, differences: Differences) -> T | Mark:
         """Of a large map that this is in: nobody is told of its other fields."""
-        keys = [field_key(form) for form in self._place.fields()[0]]
-        key = next((each for each in keys if each in differences.fields), keys[0])
+        keys = self._place.field_keys(0, filter(None, differences.fields.values()))
+        key = self._key = next((each for each in keys if each in differences.fields), self._key)
         if not differences.is_beginning and key not in differences.fields:
             return Mark.NOTHING
         entry = differences.fields.get(key)

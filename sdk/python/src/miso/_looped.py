@@ -129,6 +129,10 @@ class Connection:
         _finish_stranded()
         _process.opened(self)
 
+    @property
+    def finds_variants(self) -> bool:
+        return self._engine.finds_variants
+
     def is_inherited(self) -> bool:
         """Returns whether the connection belongs to the process from which this one was forked."""
         return self.pid != os.getpid()

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import copy
 import re
-from collections.abc import Callable, Container, Generator, Hashable, Iterable
+from collections.abc import Callable, Container, Generator, Hashable, Iterable, Iterator
 from datetime import datetime, timedelta
 from functools import partial
 from typing import Any, Generic, NamedTuple, TypeVar
@@ -19,6 +19,7 @@ from ._extremum import extremum_form
 from ._items import list_element, log_entry, page_reader, scored_member
 from ._numpy import native
 from ._settings import named
+from ._variants import Forms, distinct
 from ._wire import session_pb2 as wire
 from .elements import (
     ANY,
@@ -51,7 +52,7 @@ _COUNT, _FLAG, _DONE, _VALUES = ("count",), ("flag",), ("done",), ("values",)
 _ADD_ELEMENT, _REMOVE_ELEMENT, _ASSIGN = b"\x1a", b"\x22", b"\x2a"
 _UPDATE_FIELD, _REMOVE_KEY, _EXPIRE = b"\x3a", b"\x42", b"\x62"
 _ADD_NEW_ELEMENT, _ASSIGN_IF_ABSENT, _RENEWING = b"\x82\x01", b"\x8a\x01", b"\x92\x01"
-_PUSH = b"\xb2\x01"
+_PUSH, _VARIANTS = b"\xb2\x01", b"\xca\x01"
 
 _READ_WHOLE = wire.Operation(read=wire.Read()).SerializeToString()
 _READ_RIGHTS = wire.Operation(read_rights=wire.ReadRights()).SerializeToString()
@@ -147,13 +148,17 @@ class Planned(Ask[T]):
     It is never sent itself. Its result is that of its first step.
     """
 
-    __slots__ = ("_failure", "_plan", "_value", "adjustments", "prelude", "steps")
+    __slots__ = ("_failure", "_plan", "_shortcut", "_value", "adjustments", "prelude", "steps")
 
     is_planned = True
 
-    def __init__(self, crdt: Crdt, plan: Plan[list[Ask[T]]]) -> None:
+    def __init__(
+        self, crdt: Crdt, plan: Plan[list[Ask[T]]], shortcut: Ask[T] | None = None
+    ) -> None:
         super().__init__(crdt, itself, ())
         self._plan: Plan[list[Ask[T]]] | None = plan
+        #: Replaces the plan if the node finds variants itself.
+        self._shortcut = shortcut
         self._value: list[T] = []
         self._failure: Exception | None = None
         self.steps: list[Ask[Any]] = []
@@ -162,23 +167,29 @@ class Planned(Ask[T]):
         #: Applied to each step, for example to add a TTL.
         self.adjustments: list[Callable[[Ask[Any]], None]] = []
 
-    def next_lookups(self) -> list[Ask[Any]]:
+    def next_lookups(self, finds_variants: bool) -> list[Ask[Any]]:
         """Returns no lookups once the steps are known, or a lookup has failed."""
         if self._plan is None:
             return []
-        try:
-            return next(self._plan)
-        except MisoError as error:
-            self.told = error
-        except StopIteration as end:
-            self.steps = end.value
-            self.read = self.steps[0].read
-            for step in self.steps:
-                step.read = itself
-                for adjust in self.adjustments:
-                    adjust(step)
+        if finds_variants and self._shortcut is not None:
+            self._take([self._shortcut])
+        else:
+            try:
+                return next(self._plan)
+            except MisoError as error:
+                self.told = error
+            except StopIteration as end:
+                self._take(end.value)
         self._plan = None
         return []
+
+    def _take(self, steps: list[Ask[T]]) -> None:
+        self.steps = steps
+        self.read = steps[0].read
+        for step in self.steps:
+            step.read = itself
+            for adjust in self.adjustments:
+                adjust(step)
 
     def decode(self) -> Ask[Any] | None:
         """Decodes the result; returns the operation that puts an undecodable element back."""
@@ -369,32 +380,54 @@ class Place:
 
     def field(self, key: Plain, kind: Kind, of: ElementType[Any] = ANY) -> Place:
         """Returns the place of a CRDT under an encoded key of this map."""
-        forms = of._forms(key)
         path = (*self.path, wire.Field(key=encode(key), type=kind.type))
-        if len(forms) == 1 and self.__class__ is Place:
+        forms = of._forms(key)
+        if forms is None and self.__class__ is Place:
             return Place(self.crdt, kind, path, self.renewal)
-        return _UnresolvedPlace(self, _snapshots(forms), kind, path)
+        return _UnresolvedPlace(self, forms, kind, path)
 
-    def fields(self) -> list[list[wire.Field]]:
-        """Returns the forms that each level of the path may have."""
-        return [[field] for field in self.path]
+    def key_forms(self) -> list[Forms | None]:
+        """Returns the forms of each key of the path; None for a key with only one."""
+        return [None] * len(self.path)
+
+    def field_keys(self, level: int, entries: Iterable[wire.Entry]) -> Iterator[Hashable]:
+        """Yields the known forms of a field of the path, and then its variants among entries."""
+        field, forms = self.path[level], self.key_forms()[level]
+        yield field_key(field)
+        if forms is not None:
+            for form in forms.read:
+                yield field_key(wire.Field(key=encode(form), type=field.type))
+            for entry in entries:
+                if entry.field.type == field.type and forms.root.matches(decode(entry.field.key)):
+                    yield field_key(entry.field)
 
     def resolve(self) -> Plan[Place]:
         """Finds this place with each key in its stored form."""
         yield from ()
         return self
 
-    def stored(self, forms: list[Plain]) -> Plan[list[Plain]]:
+    def stored(self, forms: Forms) -> Plan[list[Plain]]:
         """Finds the forms that this collection has, followed by the current one if it lacks that.
 
         An earlier operation of a batch or pipeline may add the current form.
         """
-        if len(forms) == 1:
-            return forms
+        current = forms.root.assemble()
+        if self.kind is SORTED_SET or not forms.variants:
+            found = yield from self._present(forms.likely())
+            return distinct([*found, current])
+        read = wire.Read(contains=encode(current), variants=forms.variants)
+        search: Ask[wire.Result] = self._read(read, itself, _VALUES + _FLAG)
+        found = yield from self._present(forms.read, search)
+        if search.result().HasField("flag"):  # a node of release 0.5 ignores the variants
+            found = yield from self._present(forms.likely())
+        return distinct([*map(decode, search.result().values.elements), *found, current])
+
+    def _present(self, forms: list[Plain], *other_lookups: Ask[Any]) -> Plan[list[Plain]]:
+        if self.kind is SORTED_SET:
+            forms = [form for form in forms if isinstance(form, (str, bytes))]
         lookups = [self.contains(form) for form in forms]
-        yield lookups
-        found = [form for form, lookup in zip(forms, lookups, strict=True) if lookup.result()]
-        return found if lookups[0].result() else [*found, forms[0]]
+        yield [*other_lookups, *lookups]
+        return [form for form, lookup in zip(forms, lookups, strict=True) if lookup.result()]
 
     def planned(self, make: Callable[[Place], Ask[T]]) -> Planned[T]:
         """Returns a call whose operation is made for the resolved place."""
@@ -415,18 +448,24 @@ class Place:
         """Returns an operation on an encoded element or key, in the form in which it is stored."""
         ask = make(self, element)  # also validates the arguments
         forms = of._forms(element)
-        if self.kind is SORTED_SET:
-            forms = [form for form in forms if isinstance(form, str)]
-        if len(forms) <= 1:
-            return ask
-        forms = _snapshots(forms)
+        return ask if forms is None else Planned(self.crdt, self._plan(make, forms, every_form))
 
-        def plan() -> Plan[list[Ask[T]]]:
-            place = yield from self.resolve()
-            found = yield from place.stored(forms)
-            return [make(place, form) for form in (found if every_form else found[:1])]
+    def adding(self, make: Callable[..., Ask[T]], of: ElementType[Any], value: Any) -> Ask[T]:
+        """Returns an addition to a set. If possible, the node finds the stored form itself."""
+        element = of._for_write(value)
+        forms = of._forms(element)
+        if forms is None:
+            return make(self, element)
+        ask = make(self, element, delimited(_VARIANTS, forms.variants.encode()))
+        shortcut = None if forms.read or ask.is_planned else ask
+        return Planned(self.crdt, self._plan(make, forms, every_form=False), shortcut)
 
-        return Planned(self.crdt, plan())
+    def _plan(
+        self, make: Callable[[Place, Plain], Ask[T]], forms: Forms, every_form: bool
+    ) -> Plan[list[Ask[T]]]:
+        place = yield from self.resolve()
+        found = yield from place.stored(forms)
+        return [make(place, form) for form in (found if every_form else found[:1])]
 
     def lasting(self, end: bytes) -> Place:
         """This map, of which each field that is changed is over at an end."""
@@ -469,11 +508,15 @@ class Place:
     def rights(self) -> Ask[int]:
         return Ask(self.crdt, read_count, _COUNT, operation=_READ_RIGHTS, changes=False)
 
-    def add_element(self, element: Plain) -> Ask[None]:
-        return self._change(delimited(_ADD_ELEMENT, serialize(element)), _read_nothing, _DONE)
+    def add_element(self, element: Plain, variants: bytes = b"") -> Ask[None]:
+        return self._change(
+            delimited(_ADD_ELEMENT, serialize(element)) + variants, _read_nothing, _DONE
+        )
 
-    def add_if_absent(self, element: Plain) -> Ask[bool]:
-        return self.write(delimited(_ADD_NEW_ELEMENT, serialize(element)), read_flag, _FLAG)
+    def add_if_absent(self, element: Plain, variants: bytes = b"") -> Ask[bool]:
+        return self.write(
+            delimited(_ADD_NEW_ELEMENT, serialize(element)) + variants, read_flag, _FLAG
+        )
 
     def pop(self, of: ElementType[E], *, last: bool = False) -> Ask[E | None]:
         """Removes an element of a set or a list."""
@@ -533,15 +576,15 @@ class Place:
     def assign(self, value: Plain, of: ElementType[Any] = ANY) -> Ask[None]:
         """Assigns a register. A max or min register is read first if it may hold another form."""
         is_max = self.kind is MAX_REGISTER
-        if not (is_max or self.kind is MIN_REGISTER) or len(forms := of._forms(value)) == 1:
+        if not (is_max or self.kind is MIN_REGISTER) or (forms := of._forms(value)) is None:
             return self._change(delimited(_ASSIGN, serialize(value)), _read_nothing, _DONE)
-        forms = _snapshots(forms)
+        likely = forms.likely()
 
         def plan() -> Plan[list[Ask[None]]]:
             place = yield from self.resolve()
             stored = place.value(partial(_single, of=ANY))
             yield [stored]
-            return [place.assign(extremum_form(of, forms, stored.result(), is_max=is_max))]
+            return [place.assign(extremum_form(of, likely, stored.result(), is_max=is_max))]
 
         return Planned(self.crdt, plan())
 
@@ -624,11 +667,11 @@ class Place:
     def told(self, change: wire.Change) -> wire.Result:
         """The value here, from a change that tells all of the CRDT."""
         value = change.value
-        for forms in self.fields():
+        for level in range(len(self.path)):
             if not value.HasField("map"):
                 return value
-            keys = map(field_key, forms)  # equal keys can have different encodings: 5 and 5.0
             entries = value.map.entries
+            keys = self.field_keys(level, entries)  # equal keys can differ in encoding: 5 and 5.0
             inside = (
                 each.value for key in keys for each in entries if field_key(each.field) == key
             )
@@ -675,18 +718,19 @@ class _UnresolvedPlace(Place):
     __slots__ = ("_forms", "_map")
 
     def __init__(
-        self, map_: Place, forms: list[Plain], kind: Kind, path: tuple[wire.Field, ...]
+        self, map_: Place, forms: Forms | None, kind: Kind, path: tuple[wire.Field, ...]
     ) -> None:
         super().__init__(map_.crdt, kind, path, map_.renewal)
         self._map = map_
         self._forms = forms
 
-    def fields(self) -> list[list[wire.Field]]:
-        forms = [wire.Field(key=encode(form), type=self.kind.type) for form in self._forms]
-        return [*self._map.fields(), forms]
+    def key_forms(self) -> list[Forms | None]:
+        return [*self._map.key_forms(), self._forms]
 
     def resolve(self) -> Plan[Place]:
         map_ = yield from self._map.resolve()
+        if self._forms is None:
+            return Place(self.crdt, self.kind, (*map_.path, self.path[-1]), self.renewal)
         found = yield from map_.stored(self._forms)
         return Place(self.crdt, self.kind, map_.field(found[0], self.kind).path, self.renewal)
 
@@ -697,11 +741,6 @@ class _UnresolvedPlace(Place):
     query = _once_resolved(Place.query)
     renew = _once_resolved(Place.renew)
     write = _once_resolved(Place.write)
-
-
-def _snapshots(forms: list[Plain]) -> list[Plain]:
-    """Copies the forms, because the caller may change its value before they are sent."""
-    return [decode(encode(form)) for form in forms]
 
 
 def _amount(field: str, amount: int, *, is_signed: bool = False) -> int:

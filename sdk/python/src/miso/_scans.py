@@ -52,9 +52,10 @@ def scan_of(
         reverse=checked_reverse(reverse),
         limit=0 if limit is None else checked_count("limit", limit),
     )
-    bounds = Interval(
-        *(None if each is None else decode(encode(of.encode(each))) for each in (from_, until))
+    first, end = (
+        None if each is None else decode(encode(of.encode(each))) for each in (from_, until)
     )
+    bounds = Interval(first, end)
     _restrict(range_, bounds)
     return _TimeScan(place, of, range_, bounds) if of._is_evolving else _Scan(place, of, range_)
 
@@ -62,7 +63,10 @@ def scan_of(
 def _restrict(range_: wire.Range, bounds: Interval) -> None:
     range_.ClearField("from")
     range_.ClearField("until")
-    for name, bound in zip(("from", "until"), bounds, strict=True):
+    range_.ClearField("displaced_times")
+    if bounds.of_displaced:
+        range_.displaced_times = True
+    for name, bound in zip(("from", "until"), (bounds.first, bounds.end), strict=True):
         if bound is not None:
             getattr(range_, name).CopyFrom(encode(bound))
 
@@ -132,7 +136,7 @@ class _TimeScan(_Scan[E]):
         if not self._order.wanted:
             return None
         _restrict(self._range, self._order.wanted[-1])
-        self._range.limit = 1 if self._order.is_sampling else self._page_limit
+        self._range.limit = self._page_limit
         return super().next()
 
     def _part(self, told: wire.Result) -> Iterator[E]:

@@ -14,7 +14,7 @@ from ._scalars import EPOCH, MAX_SECONDS, TimeText, read_datetime
 MIN_TEXT, MAX_TEXT = "", ":"
 
 _MILLISECOND = timedelta(milliseconds=1)
-_OFFSET = re.compile(r"T[\d:.]+[+-](?!00:?00)")
+_DISPLACED = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d(?!:\d\d\.\d{3,9}Z)", re.ASCII)
 
 #: Member names and list indexes, outermost first.
 Path = tuple[Any, ...]
@@ -31,9 +31,9 @@ class TimeField(NamedTuple):
         return (read_datetime(self.text) - EPOCH) // _MILLISECOND
 
     @property
-    def is_local(self) -> bool:
-        """True if it is stored in local time, as Java stores an ``OffsetDateTime``."""
-        return isinstance(self.stored, str) and _OFFSET.search(self.stored) is not None
+    def is_displaced(self) -> bool:
+        """True if its text does not sort by time: it has an offset, or no fraction."""
+        return isinstance(self.stored, str) and _DISPLACED.match(self.stored) is not None
 
     def in_form_of(self, other: TimeField) -> str | float:
         """Returns this time as a number in the other's unit, or as a string with its offset."""

@@ -58,14 +58,10 @@ class BatchSet(_Gathered):
     __slots__ = ()
 
     def add(self, element: Any) -> Outcome[None]:
-        return self._gathering.add(
-            self._place.with_element(Place.add_element, self._of, self._of._for_write(element))
-        )
+        return self._gathering.add(self._place.adding(Place.add_element, self._of, element))
 
     def add_if_absent(self, element: Any) -> Outcome[bool]:
-        return self._gathering.add(
-            self._place.with_element(Place.add_if_absent, self._of, self._of._for_write(element))
-        )
+        return self._gathering.add(self._place.adding(Place.add_if_absent, self._of, element))
 
     def pop(self) -> Outcome[Any]:
         """Removes an element. A GSet rejects this operation."""

@@ -13,11 +13,12 @@ from ._comparison import identity as identity
 from ._comparison import order as order
 from ._converters import KINDS, Mismatch, converters_of, is_model, itself
 from ._core.encoding import VARINTS
-from ._default_members import DefaultMembers, without
+from ._default_members import DefaultMembers, verified
 from ._numpy import native
 from ._readonly import ReadOnlyList
-from ._scalars import as_older_java, as_older_typescript
+from ._scalars import TimeText, as_older_java
 from ._seen_forms import SeenForms
+from ._variants import ANY_OFFSET, MILLISECONDS, OPTIONAL, SECONDS, Forms, Part
 from ._wire import session_pb2 as wire
 from .errors import InvalidRequest, WrongType
 
@@ -59,9 +60,13 @@ class ElementType(Generic[E]):
         """Encodes a value that is about to be stored."""
         return self.encode(value)
 
-    def _forms(self, plain: Plain) -> list[Plain]:
-        """Returns an encoded value, followed by the other forms in which it may be stored."""
-        return [plain]
+    def _forms(self, _plain: Plain, /) -> Forms | None:
+        """Returns the forms in which an encoded value may be stored, or None if it has only one."""
+        return None
+
+    def _identities(self, plain: Plain) -> list[Hashable]:
+        """Returns the identities of an encoded value, and of the forms from which it was read."""
+        return [identity(plain)]
 
     def _reread(self, plain: Plain) -> Plain:
         """Returns the current form of a stored element, or None if it has another type."""
@@ -98,7 +103,7 @@ class _DerivedType(ElementType[Any]):
         self._to_plain, self._from_plain = converters_of(of)
         self._is_builtin = of in KINDS
         self._is_evolving = not self._is_builtin
-        self._defaults = DefaultMembers(self._reread)
+        self._defaults = DefaultMembers(self._reread_guess)
         self._seen = SeenForms()
 
     def __reduce__(self) -> tuple[Any, ...]:
@@ -125,28 +130,33 @@ class _DerivedType(ElementType[Any]):
             held.append(self._seen.add(value, key, form_key, copy.deepcopy(plain)))
         return value
 
-    def _forms(self, plain: Plain) -> list[Plain]:
+    def _forms(self, plain: Plain, /) -> Forms | None:
         if self._is_builtin:
-            return [plain]
-        key = identity(plain)
-        forms = {key: plain}
-        for text in (as_older_java, as_older_typescript):
-            self._add_guess(forms, key, _rewritten(plain, text, keeps_none=True))
-        omissions = self._defaults.omissions(plain)
-        for complete in list(forms.values()):
-            for form in (without(complete, paths) for paths in omissions):
-                forms[identity(form)] = form
-            self._add_guess(forms, key, _rewritten(complete, itself, keeps_none=False))
-        return list((forms | self._seen.of(key)).values())
+            return None
+        key, root = identity(plain), Part(plain)
 
-    def _add_guess(self, forms: dict[Hashable, Plain], key: Hashable, form: Plain) -> None:
-        """Rejects a form that means another value, as if a str only looks like a time."""
-        if identity(form) not in forms and identity(self._reread(form)) == key:
-            forms[identity(form)] = form
+        def is_same(form: Plain) -> bool:
+            return identity(self._reread_guess(form)) == key
+
+        for member in self._defaults.optional(root, is_same):
+            member.bits = OPTIONAL
+        _mark_times(root, is_same)
+        forms = Forms(root, list(self._seen.of(key).values()))
+        return forms if forms.variants or forms.read else None
+
+    def _identities(self, plain: Plain) -> list[Hashable]:
+        key = identity(plain)
+        return [key] if self._is_builtin else [key, *self._seen.of(key)]
+
+    def _reread_guess(self, guess: Plain) -> Plain:
+        try:
+            return self._to_plain(self._from_plain(guess))
+        except Exception:  # a user's class may refuse a guess with any exception
+            return None
 
     def _reread(self, plain: Plain) -> Plain:
         try:
-            copied = _rewritten(plain, itself, keeps_none=True)  # a class may change its arguments
+            copied = _copied(plain)  # a class may change its arguments
             return self._to_plain(self._from_plain(copied))
         except (Mismatch, *DECODE_ERRORS):
             return None
@@ -180,16 +190,28 @@ class _DerivedType(ElementType[Any]):
         return plain
 
 
-def _rewritten(plain: Plain, text: Callable[[str], Plain], keeps_none: bool) -> Plain:
+def _mark_times(root: Part, is_same: Callable[[Plain], bool]) -> None:
+    """Sets the bits of the times. A number is no form of a time in a field that takes numbers."""
+
+    def can_be_numbers(some: set[Part]) -> bool:
+        return is_same(
+            root.assemble((), lambda p: as_older_java(p.value) if p in some else p.value)
+        )
+
+    times = [part for part in root.flat() if isinstance(part.value, TimeText)]
+    for time in times:
+        time.bits |= ANY_OFFSET
+    for time in verified(times, can_be_numbers):
+        # The milliseconds of an earlier time could be read as seconds.
+        time.bits |= SECONDS | (MILLISECONDS if time.value > "1974" else 0)
+
+
+def _copied(plain: Plain) -> Plain:
     if isinstance(plain, list):
-        return [_rewritten(item, text, keeps_none) for item in plain]
+        return [_copied(item) for item in plain]
     if isinstance(plain, dict):
-        return {
-            name: _rewritten(member, text, keeps_none)
-            for name, member in plain.items()
-            if keeps_none or member is not None
-        }
-    return text(plain) if isinstance(plain, str) else plain
+        return {name: _copied(member) for name, member in plain.items()}
+    return plain
 
 
 def _as_stored(plain: Plain) -> Plain:
@@ -362,9 +384,11 @@ class Elements(ReadOnlyList[E], Set[E]):
     def __contains__(self, element: object) -> bool:
         try:
             plain = self._type.encode(element)  # type: ignore[arg-type]
-            return identity(plain) in self._items or any(
-                identity(form) in self._items for form in self._type._forms(plain)
-            )
+            if any(key in self._items for key in self._type._identities(plain)):
+                return True
+            # Decoding stops at an element of another type, so the later forms are unknown.
+            forms = None if self._is_decoded else self._type._forms(plain)
+            return forms is not None and any(map(forms.root.matches, self._items.values()))
         except (InvalidRequest, TypeError):
             return False
 

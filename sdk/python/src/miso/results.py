@@ -132,8 +132,8 @@ class MapValue(Mapping[K, Any], ReadOnlyDict[K, Any]):  # type: ignore[misc, met
 
     def under(self, key: K) -> Mapping[str, Any]:
         """Returns the values under a key by type name, such as ``{"PNCounter": 3}``."""
-        for form in self._of._forms(self._of.encode(key)):
-            if entry := self._entries.get(identity(form)):
+        for form in self._of._identities(self._of.encode(key)):
+            if entry := self._entries.get(form):
                 return entry[1]
         return {}
 

@@ -56,6 +56,8 @@ export class SessionCore {
   private limits: Limits | undefined;
   /** The revision of the node in the latest welcome. */
   private revision = LATEST_REVISION;
+  /** True if the latest welcome announced `Operation.variants`. */
+  findsVariants: boolean = false;
   private isTurnOfRequests = false;
   private isMoving = false;
   private hasLeft = false;
@@ -292,7 +294,7 @@ export class SessionCore {
     return encodeFrame({ $case: "farewell", value: {} });
   }
 
-  private welcome({ token, resumed, limits, sequence, revision }: Welcome, now: number): void {
+  private welcome({ token, resumed, limits, sequence, revision, variants }: Welcome, now: number): void {
     const told = limitsFrom(limits);
     if (token.length === 0 || (resumed && this.token.length === 0)) {
       throw new ProtocolFault("the handshake does not identify a session");
@@ -314,6 +316,7 @@ export class SessionCore {
     this.token = token.slice();
     this.limits = told;
     this.revision = revision;
+    this.findsVariants = variants === true;
     this.link.welcomed();
     this.dropUnsupported();
     this.window.open(Math.min(told.unanswered, this.options.unanswered));

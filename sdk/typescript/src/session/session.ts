@@ -61,6 +61,10 @@ export class Session implements ConnectionOwner {
     this.step();
   }
 
+  get findsVariants(): boolean {
+    return this.core.findsVariants;
+  }
+
   /** Resolves with the first welcome. */
   connected(): Promise<void> {
     return new Promise((resolve, reject) => {

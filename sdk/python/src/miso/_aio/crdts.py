@@ -125,18 +125,14 @@ class GSet(_Typed[E, Elements[E]]):
 
     async def add(self, element: E) -> None:
         """Adds an element."""
-        await self._way.ask(
-            self._place.with_element(Place.add_element, self._of, self._of._for_write(element))
-        )
+        await self._way.ask(self._place.adding(Place.add_element, self._of, element))
 
     async def add_if_absent(self, element: E) -> bool:
         """Adds an element; returns whether it was new on this node.
 
         Concurrent calls on different nodes can both return True.
         """
-        return await self._way.ask(
-            self._place.with_element(Place.add_if_absent, self._of, self._of._for_write(element))
-        )
+        return await self._way.ask(self._place.adding(Place.add_if_absent, self._of, element))
 
     async def contains(self, element: E) -> bool:
         """Returns whether the set contains the element, without reading the whole set."""

@@ -53,8 +53,8 @@ async def look_up(direct: _Direct, calls: Sequence[Planned[Any]]) -> MisoError |
 
 async def _plan(direct: _Direct, calls: Sequence[Planned[Any]]) -> MisoError | None:
     """Determines the steps of the calls. Returns the first error, which also fails its call."""
-    first_error = None
-    while lookups := [lookup for call in calls for lookup in call.next_lookups()]:
+    first_error, finds_variants = None, direct.finds_variants
+    while lookups := [each for call in calls for each in call.next_lookups(finds_variants)]:
         error = await direct.execute(lookups)
         first_error = first_error or error
     return first_error

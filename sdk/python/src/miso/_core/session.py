@@ -52,6 +52,8 @@ class Session:
         self._limits = wire.Limits()
         #: The revision of the node in the latest welcome.
         self._revision = LATEST_REVISION
+        #: Whether the latest welcome announced ``Operation.variants``.
+        self.finds_variants = False
         self._is_turn_of_questions = False
         self._is_leaving = False
         self._leaves_at_once = False
@@ -305,6 +307,7 @@ class Session:
         self._token = welcome.token
         self._limits = limits
         self._revision = welcome.revision
+        self.finds_variants = welcome.variants
         if self._revision < LATEST_REVISION:
             self._operations.add(self._supported(self._operations.take_unsent()))
             self._questions.drop_unsupported(self._revision)

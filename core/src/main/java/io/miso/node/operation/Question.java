@@ -62,8 +62,12 @@ public record Question(List<Field> path, What what) {
     Kind kind();
   }
 
-  /** Reads whether the element or key is present. */
-  public record Contains(Value value) implements OfCollection {
+  /** Reads whether the element or key is present. With variants, a set or map returns the stored forms instead, the given one first. */
+  public record Contains(Value value, Variants variants) implements OfCollection {
+    public Contains(Value value) {
+      this(value, Variants.NONE);
+    }
+
     @Override
     public Kind kind() {
       return Kind.CONTAINS;
@@ -87,6 +91,7 @@ public record Question(List<Field> path, What what) {
    * @param weight the page's maximum size in bytes, unless a single element is larger
    * @param reverse true for descending order; the next page then has {@link OperationResult.Range#next} as {@code until}
    * @param limit the maximum number of elements in the page; 0 for no limit
+   * @param displacedTimes true if the page may skip the elements whose times all sort by time
    */
   public record Range(
       @Nullable Value from,
@@ -94,8 +99,20 @@ public record Question(List<Field> path, What what) {
       String prefix,
       long weight,
       boolean reverse,
-      int limit)
+      int limit,
+      boolean displacedTimes)
       implements OfCollection {
+
+    /** Selects all elements of a range. */
+    public Range(
+        @Nullable Value from,
+        @Nullable Value until,
+        String prefix,
+        long weight,
+        boolean reverse,
+        int limit) {
+      this(from, until, prefix, weight, reverse, limit, false);
+    }
 
     /** Selects an ascending range without a limit. */
     public Range(@Nullable Value from, @Nullable Value until, String prefix, long weight) {

@@ -160,15 +160,16 @@ public sealed interface Update
    * Adds to a GSet, ORSet, RWSet or HyperLogLog.
    *
    * @param oneKind whether to refuse the element if the set holds elements of another kind
+   * @param variants if a set has the element in one of these, that form is added instead
    */
-  record SetAdd(Value element, boolean oneKind) implements OfSet {
+  record SetAdd(Value element, boolean oneKind, Variants variants) implements OfSet {
     public SetAdd(Value element) {
-      this(element, false);
+      this(element, false, Variants.NONE);
     }
 
     /** Returns an addition for a legacy client, whose responses can carry only one kind of element. */
     public static SetAdd ofOneKind(Value element) {
-      return new SetAdd(element, true);
+      return new SetAdd(element, true, Variants.NONE);
     }
 
     @Override
@@ -178,7 +179,11 @@ public sealed interface Update
   }
 
   /** Adds to a GSet, ORSet or RWSet. Returns true if this node did not have the element. */
-  record SetAddNew(Value element) implements OfSet {
+  record SetAddNew(Value element, Variants variants) implements OfSet {
+    public SetAddNew(Value element) {
+      this(element, Variants.NONE);
+    }
+
     @Override
     public Kind kind() {
       return Kind.ADD_NEW;

@@ -1,11 +1,13 @@
 package io.miso.node.relay;
 
+import io.miso.crdt.Value;
 import io.miso.grpc.replication.v1.CallQuestion;
 import io.miso.grpc.replication.v1.CallQuestion.Kind;
 import io.miso.grpc.replication.v1.CallStep;
 import io.miso.node.codec.parts.ValueCodec;
 import io.miso.node.operation.Question;
 import io.miso.node.operation.Step;
+import io.miso.node.operation.Variants;
 import java.util.Optional;
 
 /** Encodes the steps of relayed calls, with their questions. */
@@ -37,7 +39,10 @@ final class CallStepCodec {
     } else if (what instanceof Question.Count) {
       return encoded.setKind(Kind.COUNT);
     } else if (what instanceof Question.Contains contains) {
-      return encoded.setKind(Kind.CONTAINS).setValue(ValueCodec.encode(contains.value()));
+      return encoded
+          .setKind(Kind.CONTAINS)
+          .setValue(ValueCodec.encode(contains.value()))
+          .setVariants(contains.variants().digits());
     } else if (what instanceof Question.Member member) {
       return encoded
           .setKind(Kind.MEMBER)
@@ -51,7 +56,8 @@ final class CallStepCodec {
           .setPrefix(range.prefix())
           .setWeight(range.weight())
           .setReverse(range.reverse())
-          .setLimit(range.limit());
+          .setLimit(range.limit())
+          .setDisplacedTimes(range.displacedTimes());
     }
     Question.Slice slice = (Question.Slice) what;
     Optional.ofNullable(slice.after()).ifPresent(item -> encoded.setAfter(PartCodec.encode(item)));
@@ -87,7 +93,10 @@ final class CallStepCodec {
       case WHOLE -> new Question.Whole();
       case END -> new Question.End();
       case COUNT -> new Question.Count();
-      case CONTAINS -> new Question.Contains(ValueCodec.decode(asked.getValue()));
+      case CONTAINS -> {
+        Value element = ValueCodec.decode(asked.getValue());
+        yield new Question.Contains(element, Variants.of(element, asked.getVariants()));
+      }
       case MEMBER -> new Question.Member(ValueCodec.decode(asked.getValue()), asked.getReverse());
       case RANGE ->
         new Question.Range(
@@ -96,7 +105,8 @@ final class CallStepCodec {
             asked.getPrefix(),
             asked.getWeight(),
             asked.getReverse(),
-            asked.getLimit());
+            asked.getLimit(),
+            asked.getDisplacedTimes());
       case SLICE ->
         new Question.Slice(
             asked.getReverse(),

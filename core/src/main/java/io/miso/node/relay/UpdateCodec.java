@@ -8,6 +8,7 @@ import io.miso.grpc.replication.v1.CallUpdate.Kind;
 import io.miso.node.codec.parts.ValueCodec;
 import io.miso.node.operation.OperationResult.Item;
 import io.miso.node.operation.Update;
+import io.miso.node.operation.Variants;
 
 /** Encodes the updates of relayed calls. */
 final class UpdateCodec {
@@ -42,9 +43,11 @@ final class UpdateCodec {
 
   private static CallUpdate.Builder ofCollection(Update update) {
     if (update instanceof Update.SetAdd add) {
-      return of(Kind.SET_ADD, add.element()).setFlag(add.oneKind());
+      return of(Kind.SET_ADD, add.element())
+          .setFlag(add.oneKind())
+          .setText(add.variants().digits());
     } else if (update instanceof Update.SetAddNew add) {
-      return of(Kind.SET_ADD_NEW, add.element());
+      return of(Kind.SET_ADD_NEW, add.element()).setText(add.variants().digits());
     } else if (update instanceof Update.SetRemove remove) {
       return of(Kind.SET_REMOVE, remove.element());
     } else if (update instanceof Update.MapUpdate inField) {
@@ -93,8 +96,14 @@ final class UpdateCodec {
       case RIGHTS_TRANSFER_BY_NAME ->
         new Update.RightsTransferByName(update.getText(), update.getNumber());
       case SPREAD -> new Update.Spread(Update.Spread.Mode.valueOf(update.getText()));
-      case SET_ADD -> new Update.SetAdd(value(update), update.getFlag());
-      case SET_ADD_NEW -> new Update.SetAddNew(value(update));
+      case SET_ADD -> {
+        Value element = value(update);
+        yield new Update.SetAdd(element, update.getFlag(), Variants.of(element, update.getText()));
+      }
+      case SET_ADD_NEW -> {
+        Value element = value(update);
+        yield new Update.SetAddNew(element, Variants.of(element, update.getText()));
+      }
       case SET_REMOVE -> new Update.SetRemove(value(update));
       case REGISTER_ASSIGN -> new Update.RegisterAssign(value(update));
       case REGISTER_ASSIGN_IF_ABSENT -> new Update.RegisterAssignIfAbsent(value(update));

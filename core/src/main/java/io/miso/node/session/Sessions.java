@@ -228,6 +228,7 @@ public final class Sessions {
                 .setAddress(address))
             .setLimits(limits)
             .setRevision(StepCodec.REVISION)
+            .setVariants(true)
             .build());
   }
 

@@ -15,6 +15,7 @@ import io.miso.node.operation.Question;
 import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Update;
+import io.miso.node.operation.Variants;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -45,7 +46,9 @@ final class CallCodecsTest {
         new Update.RightsTransfer(new NodeId(-1, 2), 3),
         new Update.RightsTransferByName("b", 4),
         new Update.Spread(Update.Spread.Mode.STOP),
-        new Update.SetAdd(ONE, true),
+        Update.SetAdd.ofOneKind(ONE),
+        new Update.SetAdd(ONE, false, new Variants("2")),
+        new Update.SetAddNew(ONE, new Variants("2")),
         new Update.SetAddNew(ONE),
         new Update.SetRemove(ONE),
         new Update.RegisterAssign(ONE),
@@ -77,6 +80,8 @@ final class CallCodecsTest {
         new Question.End(),
         new Question.Count(),
         new Question.Contains(ONE),
+        new Question.Contains(ONE, new Variants("2")),
+        new Question.Range(ONE, TWO, "", 9, false, 0, true),
         new Question.Member(ONE, true),
         new Question.Range(null, null, "", 1),
         new Question.Range(ONE, TWO, "p", 9, true, 3),

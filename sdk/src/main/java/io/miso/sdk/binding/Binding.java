@@ -27,6 +27,11 @@ public interface Binding {
   /** Returns the Unix time in milliseconds, by the clock that is closest to the node's. */
   long nowMs();
 
+  /** Returns true if the node is known to search the {@link Forms#variants} of an element that it adds. */
+  default boolean findsVariants() {
+    return false;
+  }
+
   /** Announces that the calling thread will wait for its next call with a timed {@code get}, so that a binding can skip a thread hand-off. */
   default void expectBlockingCall() {}
 

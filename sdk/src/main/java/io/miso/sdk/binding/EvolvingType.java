@@ -1,6 +1,5 @@
 package io.miso.sdk.binding;
 
-import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
 import java.util.List;
 
@@ -9,16 +8,16 @@ import java.util.List;
  */
 public interface EvolvingType<E> extends ElementType<E> {
 
-  /** Returns the distinct forms in which a value may be stored. The first is the result of {@link #encode}. */
-  List<Element> forms(E value);
+  /** Returns the forms in which a value may be stored. The current one is the result of {@link #encode}. */
+  Forms forms(E value);
 
   /** Returns the points in time within a value, in the order in which nodes compare its parts. */
   List<TimeField> times(E value);
 
   /** Returns the forms of a value of any element type. */
-  static <E> List<Element> formsOf(ElementType<E> type, E value) {
+  static <E> Forms formsOf(ElementType<E> type, E value) {
     return type instanceof EvolvingType<E> evolving
         ? evolving.forms(value)
-        : List.of(type.encode(value));
+        : Forms.of(type.encode(value));
   }
 }

@@ -102,8 +102,12 @@ public sealed interface Op {
     }
   }
 
-  /** Adds to a set of any kind, or to a HyperLogLog. */
-  record AddElement(Element element) implements Op {
+  /** Adds to a set of any kind, or to a HyperLogLog. A set prefers a form that it has among the {@link Forms#variants}. */
+  record AddElement(Element element, String variants) implements Op {
+    public AddElement(Element element) {
+      this(element, "");
+    }
+
     @Override
     public Kind kind() {
       return Kind.ADD_ELEMENT;
@@ -213,7 +217,11 @@ public sealed interface Op {
   }
 
   /** Adds to a set. The result is a flag: whether the element was new. */
-  record AddNewElement(Element element) implements Op {
+  record AddNewElement(Element element, String variants) implements Op {
+    public AddNewElement(Element element) {
+      this(element, "");
+    }
+
     @Override
     public Kind kind() {
       return Kind.ADD_NEW_ELEMENT;
@@ -326,8 +334,12 @@ public sealed interface Op {
       }
     }
 
-    /** Tests whether a set contains the element, or a map the key. The result is a flag. */
-    record Contains(Element element) implements What {
+    /** Tests whether a set contains the element, or a map the key. The result is a flag, or the stored forms if the node searched {@link Forms#variants}. */
+    record Contains(Element element, String variants) implements What {
+      public Contains(Element element) {
+        this(element, "");
+      }
+
       @Override
       public Kind kind() {
         return Kind.CONTAINS;
@@ -398,9 +410,15 @@ public sealed interface Op {
      * @param until the exclusive upper bound, or null for none
      * @param prefix matches only strings with this prefix; empty matches all elements
      * @param limit the maximum number of elements; 0 for no limit
+     * @param displacedTimes true if the node may skip the elements without a {@linkplain TimeField#isDisplacedIn displaced time}
      */
     record Range(
-        @Nullable Element from, @Nullable Element until, String prefix, boolean reverse, int limit)
+        @Nullable Element from,
+        @Nullable Element until,
+        String prefix,
+        boolean reverse,
+        int limit,
+        boolean displacedTimes)
         implements What {
       @Override
       public Kind kind() {
@@ -409,6 +427,16 @@ public sealed interface Op {
 
       public Range {
         Names.requireWellFormed("prefix", prefix);
+      }
+
+      /** Creates a range that skips no element. */
+      public Range(
+          @Nullable Element from,
+          @Nullable Element until,
+          String prefix,
+          boolean reverse,
+          int limit) {
+        this(from, until, prefix, reverse, limit, false);
       }
 
       /** Creates an ascending range without a limit. */

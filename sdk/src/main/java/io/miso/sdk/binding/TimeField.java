@@ -21,7 +21,7 @@ public record TimeField(ElementPath path, Instant instant, Kind kind) {
     INSTANT,
     /** A number counts milliseconds. */
     DATE,
-    /** A number counts seconds, and a string may have a local time and an offset. */
+    /** A number counts seconds, and the offset or zone is part of the value. */
     ZONED
   }
 
@@ -35,6 +35,8 @@ public record TimeField(ElementPath path, Instant instant, Kind kind) {
   private static final Instant YEAR_10000 = Instant.parse("+10000-01-01T00:00:00Z");
   private static final DateTimeFormatter LOCAL_WITH_OFFSET =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSSSSSXXXXX", Locale.ROOT);
+  private static final Pattern DISPLACED =
+      Pattern.compile("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d(?!:\\d\\d\\.\\d{3,9}Z)");
   private static final Pattern OFFSET = Pattern.compile("T[\\d:.]+(Z|[+-][\\d:]+)");
 
   /** Returns the element with these times in a form that sorts by time. */
@@ -86,9 +88,9 @@ public record TimeField(ElementPath path, Instant instant, Kind kind) {
     }
   }
 
-  /** Returns how far a string can sort from its time: the largest offset, and a minute for omitted seconds. */
-  public long maxDisplacementMs() {
-    return kind == Kind.ZONED ? (ZoneOffset.MAX.getTotalSeconds() + 60) * 1000L : 0;
+  /** Returns true if an element has this time as a string that does not sort by time: with an offset, or without a fraction. */
+  public boolean isDisplacedIn(Element stored) {
+    return path.in(stored) instanceof String text && DISPLACED.matcher(text).lookingAt();
   }
 
   private boolean hasFourDigitYear() {

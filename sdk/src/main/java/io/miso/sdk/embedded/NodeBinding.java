@@ -92,6 +92,11 @@ final class NodeBinding implements Binding {
   }
 
   @Override
+  public boolean findsVariants() {
+    return true;
+  }
+
+  @Override
   public long nowMs() {
     return host.nowMs();
   }

@@ -8,6 +8,7 @@ import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Question;
 import io.miso.node.operation.Step;
 import io.miso.node.operation.Update;
+import io.miso.node.operation.Variants;
 import io.miso.sdk.Element;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.binding.CrdtKind;
@@ -54,7 +55,11 @@ final class NodeUpdates {
         read.path().stream().map(NodeUpdates::field).toList(),
         switch (what.kind()) {
           case WHOLE -> WHOLE;
-          case CONTAINS -> new Question.Contains(value(((Op.What.Contains) what).element()));
+          case CONTAINS -> {
+            Value element = value(((Op.What.Contains) what).element());
+            yield new Question.Contains(
+                element, Variants.of(element, ((Op.What.Contains) what).variants()));
+          }
           case EXPIRY -> new Question.End();
           case COUNT -> COUNT;
           case RANGE -> range((Op.What.Range) what);
@@ -73,7 +78,8 @@ final class NodeUpdates {
         range.prefix(),
         RANGE_WEIGHT,
         range.reverse(),
-        range.limit());
+        range.limit(),
+        range.displacedTimes());
   }
 
   private static Question.Slice slice(Op.What.Slice slice) {
@@ -108,7 +114,11 @@ final class NodeUpdates {
         long amount = ((Op.Add) op).amount();
         yield amount < 0 ? new Update.CounterSubtract(-amount) : new Update.CounterAdd(amount);
       }
-      case ADD_ELEMENT -> new Update.SetAdd(value(((Op.AddElement) op).element()));
+      case ADD_ELEMENT -> {
+        Value element = value(((Op.AddElement) op).element());
+        yield new Update.SetAdd(
+            element, false, Variants.of(element, ((Op.AddElement) op).variants()));
+      }
       case REMOVE_ELEMENT -> new Update.SetRemove(value(((Op.RemoveElement) op).element()));
       case ASSIGN -> new Update.RegisterAssign(value(((Op.Assign) op).value()));
       case ENABLE -> new Update.FlagAssign(((Op.Enable) op).enabled());
@@ -127,7 +137,11 @@ final class NodeUpdates {
         Op.Lasting lasting = (Op.Lasting) op;
         yield new Update.Lasting(update(lasting.op()), end(lasting.end()));
       }
-      case ADD_NEW_ELEMENT -> new Update.SetAddNew(value(((Op.AddNewElement) op).element()));
+      case ADD_NEW_ELEMENT -> {
+        Value element = value(((Op.AddNewElement) op).element());
+        yield new Update.SetAddNew(
+            element, Variants.of(element, ((Op.AddNewElement) op).variants()));
+      }
       case ASSIGN_IF_ABSENT ->
         new Update.RegisterAssignIfAbsent(value(((Op.AssignIfAbsent) op).value()));
       case POP -> new Update.Pop(((Op.Pop) op).last());

@@ -1,117 +1,107 @@
 package io.miso.sdk.jackson;
 
 import io.miso.sdk.Element;
-import io.miso.sdk.binding.ElementPath;
-import io.miso.sdk.binding.PlainValues;
+import io.miso.sdk.binding.ElementPart;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
-/**
- * Finds the members that an older version of a record may lack: those that have the value which the class gives a missing member. A member is named by its path without array indexes, because one version wrote all items.
- */
+/** Finds the members that an older version of a record may lack: those that have the value which the class gives a missing member. */
 final class DefaultMembers {
 
-  private static final int MAX_MEMBERS = 64;
-  private static final int MAX_OMISSIONS = 16;
-  private static final int MAX_COMBINED = 4;
+  /** Bounds the members that are decoded one by one, because an element can contain a large map. */
+  private static final int MAX_PROBED = 64;
+
   private static final int MAX_CACHED = 1_000;
+  private static final Set<Object> USUAL_DEFAULTS = Set.of(0L, false, "", List.of(), Map.of());
 
   /** Empty for a required member. A stale entry can only hide an omission, because each is verified. */
-  private final Map<Member, Set<@Nullable Object>> defaults = new ConcurrentHashMap<>();
+  private final Map<Member, Optional<Object>> defaults = new ConcurrentHashMap<>();
 
   /** @param record the top-level names, which distinguish the subclasses of a type */
-  private record Member(Set<String> record, ElementPath path) {}
+  private record Member(String record, String path) {}
 
   /**
-   * Returns sets of members without which the element has the same value. The first set is empty.
+   * Returns the members without which an element has the same value.
    *
    * @param reread decodes and encodes an element; returns nothing if the class refuses it
    */
-  List<Set<ElementPath>> omissions(Element encoding, Function<Element, Optional<Element>> reread) {
-    Map<ElementPath, Set<@Nullable Object>> members = membersOf(encoding);
-    Set<String> record =
-        encoding instanceof Element.Json json ? Set.copyOf(json.members().keySet()) : Set.of();
-    List<ElementPath> optional = members.keySet().stream()
-        .sorted(Comparator.comparingInt(path -> path.steps().size()))
-        .limit(MAX_MEMBERS)
-        .filter(
-            path -> defaultOf(new Member(record, path), encoding, reread).equals(members.get(path)))
-        .toList();
-    return subsets(optional).stream()
-        .limit(MAX_OMISSIONS)
-        .filter(paths ->
-            paths.isEmpty() || reread.apply(without(encoding, paths)).equals(Optional.of(encoding)))
+  List<ElementPart> optional(
+      Element encoding, List<ElementPart> parts, Function<Element, Optional<Element>> reread) {
+    Function<Predicate<ElementPart>, Optional<Element>> without =
+        omits -> reread.apply(ElementPart.assemble(parts, omits, (part, text) -> text));
+    String record =
+        encoding instanceof Element.Json json ? String.join(",", json.members().keySet()) : "";
+    List<ElementPart> members = new ArrayList<>(parts);
+    members.removeIf(part -> !part.isMember());
+    members.sort(Comparator.comparingInt(ElementPart::depth));
+    Set<String> probed = new HashSet<>();
+    // Each depth is verified separately, because an omitted member hides those within it.
+    Map<Integer, List<ElementPart>> levels = new HashMap<>();
+    for (ElementPart member : members) {
+      if (probed.size() < MAX_PROBED) {
+        probed.add(member.path());
+      }
+      Object value = member.value();
+      if (value == null
+          || (probed.contains(member.path())
+              ? defaultOf(new Member(record, member.path()), without).equals(Optional.of(value))
+              : USUAL_DEFAULTS.contains(value))) {
+        levels.computeIfAbsent(member.depth(), depth -> new ArrayList<>()).add(member);
+      }
+    }
+    List<ElementPart> optional = new ArrayList<>();
+    for (List<ElementPart> level : levels.values()) {
+      optional.addAll(
+          verified(level, some -> without.apply(among(some)).equals(Optional.of(encoding))));
+    }
+    return optional;
+  }
+
+  /** Tests the candidates together, which usually succeeds, and otherwise path by path. */
+  private static List<ElementPart> verified(
+      List<ElementPart> candidates, Predicate<List<ElementPart>> canOmit) {
+    if (canOmit.test(candidates)) {
+      return candidates;
+    }
+    return candidates.stream().collect(Collectors.groupingBy(ElementPart::path)).values().stream()
+        .limit(MAX_PROBED)
+        .filter(canOmit)
+        .flatMap(List::stream)
         .toList();
   }
 
-  private Set<@Nullable Object> defaultOf(
-      Member member, Element encoding, Function<Element, Optional<Element>> reread) {
-    Set<@Nullable Object> known = defaults.get(member);
+  private static Predicate<ElementPart> among(List<ElementPart> parts) {
+    Set<Integer> indexes = new HashSet<>();
+    parts.forEach(part -> indexes.add(part.index()));
+    return part -> indexes.contains(part.index());
+  }
+
+  private Optional<Object> defaultOf(
+      Member member, Function<Predicate<ElementPart>, Optional<Element>> without) {
+    Optional<Object> known = defaults.get(member);
     if (known != null) {
       return known;
     }
-    Set<@Nullable Object> values = reread
-        .apply(without(encoding, Set.of(member.path())))
-        .map(completed -> membersOf(completed).get(member.path()))
-        .orElseGet(HashSet::new);
+    Predicate<ElementPart> isMember = part -> part.path().equals(member.path());
+    Optional<Object> value = without
+        .apply(isMember)
+        .flatMap(
+            completed -> ElementPart.allOf(completed).stream().filter(isMember).findFirst())
+        .map(ElementPart::value);
     if (defaults.size() >= MAX_CACHED) {
       defaults.clear();
     }
-    defaults.put(member, values);
-    return values;
-  }
-
-  /** Returns all subsets of a few members; of more, the empty one, the full one and the single members. */
-  private static List<Set<ElementPath>> subsets(List<ElementPath> paths) {
-    List<Set<ElementPath>> subsets = new ArrayList<>(List.of(Set.of()));
-    if (paths.size() > MAX_COMBINED) {
-      subsets.add(Set.copyOf(paths));
-      paths.forEach(path -> subsets.add(Set.of(path)));
-      return subsets;
-    }
-    for (ElementPath path : paths) {
-      for (Set<ElementPath> smaller : List.copyOf(subsets)) {
-        Set<ElementPath> larger = new HashSet<>(smaller);
-        larger.add(path);
-        subsets.add(larger);
-      }
-    }
-    return subsets;
-  }
-
-  static Element without(Element element, Set<ElementPath> paths) {
-    return paths.isEmpty()
-        ? element
-        : Plain.rewritten(
-            element, UnaryOperator.identity(), (path, member) -> !paths.contains(path));
-  }
-
-  private static Map<ElementPath, Set<@Nullable Object>> membersOf(Element element) {
-    Map<ElementPath, Set<@Nullable Object>> members = new LinkedHashMap<>();
-    collect(PlainValues.of(element), ElementPath.ROOT, members);
-    return members;
-  }
-
-  private static void collect(
-      @Nullable Object part, ElementPath path, Map<ElementPath, Set<@Nullable Object>> found) {
-    if (part instanceof List<?> items) {
-      items.forEach(item -> collect(item, path, found));
-    } else if (part instanceof Map<?, ?> members) {
-      members.forEach((name, member) -> {
-        ElementPath inner = path.child(name);
-        found.computeIfAbsent(inner, absent -> new HashSet<>()).add(member);
-        collect(member, inner, found);
-      });
-    }
+    defaults.put(member, value);
+    return value;
   }
 }

@@ -15,6 +15,7 @@ import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
+import com.fasterxml.jackson.databind.deser.std.DateDeserializers.DateDeserializer;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import com.fasterxml.jackson.databind.module.SimpleModule;
@@ -22,7 +23,6 @@ import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
 import com.fasterxml.jackson.databind.ser.ContextualSerializer;
 import com.fasterxml.jackson.databind.ser.std.DateSerializer;
 import java.io.IOException;
-import java.time.ZonedDateTime;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,14 +101,15 @@ final class ExactTimes extends BeanSerializerModifier {
     @Override
     public JsonDeserializer<?> modifyDeserializer(
         DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> deserializer) {
-      return bean.getBeanClass() == ZonedDateTime.class
-              && deserializer.getClass().getName().startsWith(OURS)
+      return Times.isRead(bean.getBeanClass())
+              && (deserializer instanceof DateDeserializer
+                  || deserializer.getClass().getName().startsWith(OURS))
           ? new Zoned(deserializer)
           : deserializer;
     }
   }
 
-  /** Keeps fixed-offset zones such as UTC, which Jackson would replace with their offset. */
+  /** Keeps fixed-offset zones such as UTC, which Jackson would replace with their offset, and reads any zoned time as an instant. */
   private static final class Zoned extends DelegatingDeserializer {
     private static final long serialVersionUID = 1;
 
@@ -123,8 +124,8 @@ final class ExactTimes extends BeanSerializerModifier {
 
     @Override
     public Object deserialize(JsonParser json, DeserializationContext context) throws IOException {
-      ZonedDateTime time =
-          json.hasToken(JsonToken.VALUE_STRING) ? Times.zoned(json.getText()) : null;
+      Object time =
+          json.hasToken(JsonToken.VALUE_STRING) ? Times.read(json.getText(), handledType()) : null;
       return time == null ? super.deserialize(json, context) : time;
     }
   }

@@ -1,7 +1,6 @@
 package io.miso.sdk.jackson;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
-import java.time.ZonedDateTime;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
@@ -16,6 +15,7 @@ import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.deser.jdk.JavaUtilDateDeserializer;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.jsontype.TypeSerializer;
 import tools.jackson.databind.module.SimpleModule;
@@ -93,14 +93,15 @@ final class ExactTimes3 extends ValueSerializerModifier {
         DeserializationConfig config,
         BeanDescription.Supplier bean,
         ValueDeserializer<?> deserializer) {
-      return bean.getBeanClass() == ZonedDateTime.class
-              && deserializer.getClass().getName().startsWith(OURS)
+      return Times.isRead(bean.getBeanClass())
+              && (deserializer instanceof JavaUtilDateDeserializer
+                  || deserializer.getClass().getName().startsWith(OURS))
           ? new Zoned(deserializer)
           : deserializer;
     }
   }
 
-  /** Keeps fixed-offset zones such as UTC, which Jackson would replace with their offset. */
+  /** Keeps fixed-offset zones such as UTC, which Jackson would replace with their offset, and reads any zoned time as an instant. */
   private static final class Zoned extends DelegatingDeserializer {
 
     Zoned(ValueDeserializer<?> jacksons) {
@@ -114,8 +115,9 @@ final class ExactTimes3 extends ValueSerializerModifier {
 
     @Override
     public Object deserialize(JsonParser json, DeserializationContext context) {
-      ZonedDateTime time =
-          json.hasToken(JsonToken.VALUE_STRING) ? Times.zoned(json.getString()) : null;
+      Object time = json.hasToken(JsonToken.VALUE_STRING)
+          ? Times.read(json.getString(), handledType())
+          : null;
       return time == null ? super.deserialize(json, context) : time;
     }
   }

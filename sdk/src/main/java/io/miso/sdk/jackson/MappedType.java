@@ -3,17 +3,16 @@ package io.miso.sdk.jackson;
 import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
 import io.miso.sdk.MisoException;
-import io.miso.sdk.binding.ElementPath;
+import io.miso.sdk.binding.ElementPart;
 import io.miso.sdk.binding.EvolvingType;
+import io.miso.sdk.binding.Forms;
 import io.miso.sdk.binding.TimeField;
+import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The element type of a class that either version of Jackson maps. It knows the other forms of a value. */
@@ -108,30 +107,55 @@ final class MappedType<E> implements EvolvingType<E> {
   }
 
   @Override
-  public List<Element> forms(E value) {
+  public Forms forms(E value) {
     Element encoding = codec.encode(value);
-    Set<Element> forms = new LinkedHashSet<>(List.of(encoding));
-    if (legacy != null) {
-      forms.add(legacy.encode(value));
+    List<ElementPart> parts = ElementPart.allOf(encoding);
+    List<Element> known = new ArrayList<>(List.of(encoding));
+    int[] bits = new int[parts.size()];
+    defaults
+        .optional(encoding, parts, this::reread)
+        .forEach(member -> bits[member.index()] = Forms.OPTIONAL);
+    if (parts.stream().anyMatch(part -> Times.looksLikeUtc(part.value()))) {
+      markTimes(value, encoding, parts, bits).ifPresent(known::add);
     }
-    Element inMilliseconds =
-        Plain.rewritten(encoding, Times::inMilliseconds, (path, member) -> true);
-    if (!forms.contains(inMilliseconds) && isFormOf(encoding, inMilliseconds)) {
-      forms.add(inMilliseconds);
+    List<Element> read = seen.of(encoding);
+    if (!read.isEmpty()) {
+      // The source needs no check, and would fail it if a field defaults to the current time.
+      seen.sourceOf(value, encoding).ifPresent(known::add);
+      read.stream().filter(form -> isFormOf(encoding, form)).forEach(known::add);
     }
-    List<Set<ElementPath>> omissions = defaults.omissions(encoding, this::reread);
-    Set<Element> candidates = new LinkedHashSet<>();
-    for (Element complete : List.copyOf(forms)) {
-      omissions.forEach(paths -> forms.add(DefaultMembers.without(complete, paths)));
-      candidates.add(
-          Plain.rewritten(complete, UnaryOperator.identity(), (path, member) -> member != null));
+    return new Forms(known.size() == 1 ? known : known.stream().distinct().toList(), digits(bits));
+  }
+
+  /** Sets the bits of the times. Returns a form of release 0.5 if the bits cannot describe it. */
+  private Optional<Element> markTimes(
+      E value, Element encoding, List<ElementPart> parts, int[] bits) {
+    if (marked == null || legacy == null) {
+      return Optional.of(ElementPart.assemble(
+              parts, part -> false, (part, text) -> Forms.asOlderTypeScript(text)))
+          .filter(form -> isFormOf(encoding, form));
     }
-    candidates.addAll(seen.of(encoding));
-    // The source needs no check, and would fail it if a field defaults to the current time.
-    seen.sourceOf(value, encoding).ifPresent(forms::add);
-    candidates.removeAll(forms);
-    candidates.stream().filter(candidate -> isFormOf(encoding, candidate)).forEach(forms::add);
-    return List.copyOf(forms);
+    List<ElementPart> marks = ElementPart.allOf(marked.encode(value));
+    boolean isDescribed = true;
+    for (int i = 0; i < Math.min(bits.length, marks.size()); i++) {
+      TimeField.Kind kind = Times.kindOf(marks.get(i).value());
+      if (kind != null && parts.get(i).value() instanceof String text && Times.looksLikeUtc(text)) {
+        int variants = Times.variantsOf(kind, text);
+        bits[i] |= variants;
+        isDescribed &= (variants & (Forms.SECONDS | Forms.MILLISECONDS)) != 0;
+      }
+    }
+    return isDescribed ? Optional.empty() : Optional.of(legacy.encode(value));
+  }
+
+  private static String digits(int[] bits) {
+    StringBuilder digits = new StringBuilder(bits.length);
+    int any = 0;
+    for (int each : bits) {
+      digits.append(Character.forDigit(each, 16));
+      any |= each;
+    }
+    return any == 0 ? "" : digits.toString();
   }
 
   /** Rejects a candidate that means another value, for example because a string only looks like a time. */

@@ -3,7 +3,6 @@ package io.miso.sdk.jackson;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.miso.sdk.Element;
 import io.miso.sdk.MisoException;
-import io.miso.sdk.binding.ElementPath;
 import io.miso.sdk.binding.PlainValues;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -11,9 +10,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.function.BiPredicate;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Converts Jackson's untyped Java values to elements, independently of the Jackson version. */
@@ -141,37 +137,5 @@ final class Plain {
     boolean told =
         Double.isFinite(nearest) && new BigDecimal(Double.toString(nearest)).compareTo(number) == 0;
     return told ? (Number) nearest : null;
-  }
-
-  /** Converts each string of an element, and keeps the members that pass a test. The test's paths have no array indexes. */
-  static Element rewritten(
-      Element element,
-      UnaryOperator<String> text,
-      BiPredicate<ElementPath, @Nullable Object> keeps) {
-    return PlainValues.element(Objects.requireNonNull(
-        rewrittenPart(PlainValues.of(element), ElementPath.ROOT, text, keeps)));
-  }
-
-  private static @Nullable Object rewrittenPart(
-      @Nullable Object part,
-      ElementPath path,
-      UnaryOperator<String> text,
-      BiPredicate<ElementPath, @Nullable Object> keeps) {
-    if (part instanceof List<?> items) {
-      List<@Nullable Object> copy = new ArrayList<>();
-      items.forEach(item -> copy.add(rewrittenPart(item, path, text, keeps)));
-      return copy;
-    }
-    if (part instanceof Map<?, ?> members) {
-      Map<Object, @Nullable Object> copy = new HashMap<>();
-      members.forEach((name, member) -> {
-        ElementPath inner = path.child(name);
-        if (keeps.test(inner, member)) {
-          copy.put(name, rewrittenPart(member, inner, text, keeps));
-        }
-      });
-      return copy;
-    }
-    return part instanceof String string ? text.apply(string) : part;
   }
 }

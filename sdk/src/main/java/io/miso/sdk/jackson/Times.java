@@ -2,6 +2,7 @@ package io.miso.sdk.jackson;
 
 import io.miso.sdk.Element;
 import io.miso.sdk.binding.ElementPath;
+import io.miso.sdk.binding.Forms;
 import io.miso.sdk.binding.PlainValues;
 import io.miso.sdk.binding.TimeField;
 import java.math.BigDecimal;
@@ -45,8 +46,8 @@ final class Times {
 
   private static final DateTimeFormatter UTC =
       new DateTimeFormatterBuilder().appendInstant(9).toFormatter(Locale.ROOT);
-  private static final Pattern WHOLE_MILLISECONDS =
-      Pattern.compile("^(\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{3})0{6}Z$");
+  private static final Pattern IN_UTC =
+      Pattern.compile("[+-]?\\d{4,10}-\\d\\d-\\d\\dT[\\d:.]{18}Z");
 
   // Jackson parses a Date correctly only with a Gregorian year of four digits.
   private static final Instant MIN_DATE = Instant.parse("1583-01-01T00:00:00Z");
@@ -92,9 +93,48 @@ final class Times {
     return time instanceof ZonedDateTime ? UTC.format(instant) + "[" + zone + "]" : time.toString();
   }
 
-  /** Returns a time as the TypeScript SDK of release 0.5 stored it, and any other text unchanged. */
-  static String inMilliseconds(String text) {
-    return text.endsWith("Z") ? WHOLE_MILLISECONDS.matcher(text).replaceFirst("$1Z") : text;
+  /** Returns true if a plain value starts with a time in UTC in the current form. */
+  static boolean looksLikeUtc(@Nullable Object part) {
+    return part instanceof String text && IN_UTC.matcher(text).lookingAt();
+  }
+
+  /** Returns the kind of a time in the format {@code MARKED}, or null for any other plain value. */
+  static TimeField.@Nullable Kind kindOf(@Nullable Object part) {
+    return part instanceof String text && text.startsWith(MARK)
+        ? TimeField.Kind.valueOf(text.substring(MARK.length(), text.indexOf(' ')))
+        : null;
+  }
+
+  /** Returns the bits of {@link Forms#variants} for a time in UTC. */
+  static int variantsOf(TimeField.Kind kind, String text) {
+    // Before 1970, Jackson appends the fraction to the negative seconds, which gives another
+    // number.
+    boolean hasUsualNumber = text.compareTo("1970") > 0
+        || (Character.isDigit(text.charAt(0)) && text.contains(".000000000Z"));
+    int seconds = hasUsualNumber ? Forms.SECONDS : 0;
+    return switch (kind) {
+      case INSTANT -> seconds | Forms.ANY_OFFSET;
+      case DATE -> Forms.MILLISECONDS | Forms.ANY_OFFSET;
+      case ZONED -> seconds;
+    };
+  }
+
+  /** Returns true for the classes that {@link #read} returns. */
+  static boolean isRead(Class<?> type) {
+    return type == ZonedDateTime.class || type == Instant.class || type == Date.class;
+  }
+
+  /** Parses a time with a zone or an offset, which Jackson would change or refuse. Returns null to leave the text to Jackson. */
+  static @Nullable Object read(String text, Class<?> type) {
+    if (type == ZonedDateTime.class) {
+      return zoned(text);
+    }
+    ZonedDateTime time =
+        text.endsWith("]") || (type == Instant.class && !text.endsWith("Z")) ? zoned(text) : null;
+    if (time == null) {
+      return null;
+    }
+    return type == Date.class ? Date.from(time.toInstant()) : time.toInstant();
   }
 
   private static String marked(Object time) {
@@ -126,7 +166,7 @@ final class Times {
   }
 
   /** Parses the output of {@link #textOf}. Returns null for a string in another format. */
-  static @Nullable ZonedDateTime zoned(String text) {
+  private static @Nullable ZonedDateTime zoned(String text) {
     try {
       return ZonedDateTime.parse(text);
     } catch (DateTimeParseException e) {

@@ -124,6 +124,10 @@ final class ClientSession implements OpResult.Stage.Guard {
     }
   }
 
+  boolean findsVariants() {
+    return core.findsVariants();
+  }
+
   /** Notes that the calling thread will wait for its next call. */
   void expectBlockingCall() {
     if (hasLoneCaller) {

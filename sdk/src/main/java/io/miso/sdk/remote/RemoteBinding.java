@@ -70,6 +70,11 @@ final class RemoteBinding implements Binding {
   }
 
   @Override
+  public boolean findsVariants() {
+    return session.findsVariants();
+  }
+
+  @Override
   public long nowMs() {
     return clock.millis();
   }

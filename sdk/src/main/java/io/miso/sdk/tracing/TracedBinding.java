@@ -35,6 +35,11 @@ record TracedBinding(Binding binding, Tracer tracer) implements Binding {
   }
 
   @Override
+  public boolean findsVariants() {
+    return binding.findsVariants();
+  }
+
+  @Override
   public long nowMs() {
     return binding.nowMs();
   }

@@ -61,6 +61,8 @@ interface RecordContract {
     }
   }
 
+  record Wide(int a, int b, int c, String id, int x, int y, int z) {}
+
   record Response(MapValue<String> cart) {}
 
   ElementType<Instant> TIME = JacksonElements.of(Instant.class);
@@ -138,6 +140,56 @@ interface RecordContract {
   }
 
   @Test
+  default void unreadElementWithSomeOfManyDefaultMembers_getsNoDuplicate() {
+    StatefulObject object = pair().objectHere();
+    Element stored = Element.ofObject(Map.of("b", 0, "id", "a", "x", 0, "z", 0));
+    object.getORSet("set", ElementType.ELEMENT).add(stored);
+    object.getORMap("map", ElementType.ELEMENT).getPNCounter(stored).add(5);
+    ElementType<Wide> type = JacksonElements.of(Wide.class);
+    ORSet<Wide> set = object.getORSet("set", type);
+    Wide wide = new Wide(0, 0, 0, "a", 0, 0, 0);
+
+    set.add(wide);
+    assertThat(set.addIfAbsent(wide)).isFalse();
+    assertThat(set.size()).isOne();
+    set.remove(wide);
+    assertThat(set.size()).isZero();
+    assertThat(object.getORMap("map", type).getPNCounter(wide).add(1)).isEqualTo(6);
+  }
+
+  @Test
+  default void oneTimeWithAnOffsetAmongInstants_isFoundAndSorted() {
+    List<Instant> values =
+        IntStream.range(100, 112).mapToObj(hour -> at(hour * 3_600L)).toList();
+    for (int hours : List.of(-11, 11)) {
+      String name = "offset" + hours;
+      pair()
+          .objectHere()
+          .getGSet(name, JacksonElements.of(OffsetDateTime.class))
+          .add(values.get(5).atOffset(ZoneOffset.ofHours(hours)));
+      GSet<Instant> set =
+          pair().objectHere().getGSet(name, hours < 0 ? TIME : Jackson3Elements.of(Instant.class));
+      values.forEach(set::add);
+
+      assertThat(set.scan().limit(7)).containsExactlyElementsOf(values.subList(0, 7));
+      assertThat(set.scan().reverse().limit(7)).last().isEqualTo(values.get(5));
+      assertThat(set.scan().from(values.get(4)).until(values.get(7)))
+          .containsExactlyElementsOf(values.subList(4, 7));
+    }
+  }
+
+  @Test
+  default void additionNeedsNoLookup_soItSeesAnOlderFormFromTheSameBatch() {
+    GSet<Instant> times = pair().objectHere().getGSet("times", TIME);
+    assertThat(times.size()).isZero();
+    Batch batch = pair().objectHere().batch();
+    batch.getGSet("times", ElementType.NUMBER).addAsync(7_777);
+    batch.getGSet("times", TIME).addAsync(at(7_777));
+    batch.apply();
+    assertThat(times.size()).isOne();
+  }
+
+  @Test
   default void timesInAnyFormAndPosition_sortByTime() {
     checkOrder(Event.class, i -> new Event(at(i / 3), i));
     checkOrder(Visit.class, i -> new Visit(i / 8, List.of(at(i % 8 / 2), at(i))));
@@ -154,7 +206,7 @@ interface RecordContract {
     EvolvingType<E> type = (EvolvingType<E>) JacksonElements.of(of);
     List<E> values = IntStream.range(8, 40).mapToObj(ascending).toList();
     List<Element> stored = values.stream()
-        .map(type::forms)
+        .map(value -> type.forms(value).likely())
         .map(forms -> forms.get(random.nextInt(forms.size())))
         .toList();
     stored.forEach(object.getGSet(of.getName(), ElementType.ELEMENT)::add);

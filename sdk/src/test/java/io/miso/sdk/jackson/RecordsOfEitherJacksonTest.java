@@ -167,7 +167,7 @@ final class RecordsOfEitherJacksonTest {
     Order order = new Order("1", Instant.ofEpochSecond(1_797_607_945L, 250_000_000));
     Element stored = Element.ofObject(Map.of("id", "1", "at", 1_797_607_945.25));
 
-    assertThat(EvolvingType.formsOf(orders, order)).contains(stored);
+    assertThat(EvolvingType.formsOf(orders, order).likely()).contains(stored);
     assertThat(orders.decode(stored)).isEqualTo(order);
   }
 

@@ -66,7 +66,7 @@ final class StoredFormsTest {
     Element stored = vector.stored() instanceof Map<?, ?> bytes
         ? Element.of(HexFormat.of().parseHex(String.valueOf(bytes.get("hex"))))
         : PlainValues.element(vector.stored());
-    List<Element> forms = EvolvingType.formsOf(type, value);
+    List<Element> forms = EvolvingType.formsOf(type, value).likely();
 
     assertThat(forms).startsWith(stored);
     assertThat(vector.older()).allMatch(older -> forms.contains(PlainValues.element(older)));
@@ -102,7 +102,8 @@ final class StoredFormsTest {
   @EnumSource
   void textThatLooksLikeATime_hasOneForm(Jackson jackson) {
     assertThat(
-            EvolvingType.formsOf(jackson.of(Old.class), new Old("2027-01-02T08:00:00.000000000Z")))
+            EvolvingType.formsOf(jackson.of(Old.class), new Old("2027-01-02T08:00:00.000000000Z"))
+                .likely())
         .hasSize(1);
   }
 
@@ -118,6 +119,6 @@ final class StoredFormsTest {
     System.gc();
 
     assertThat(first).isEqualTo(new New(jackson.name(), 0, false, null));
-    assertThat(EvolvingType.formsOf(jackson.of(New.class), first)).contains(stored);
+    assertThat(EvolvingType.formsOf(jackson.of(New.class), first).known()).contains(stored);
   }
 }

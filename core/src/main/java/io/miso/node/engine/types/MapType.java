@@ -150,14 +150,17 @@ final class MapType implements DataType<ORMap> {
       return null;
     }
     return switch (collection.kind()) {
-      case CONTAINS -> {
-        Value key = ((Question.Contains) question).value();
-        yield new StepResult.Flag(key.kind() != Value.Kind.NULL && state.contains(key));
-      }
+      case CONTAINS ->
+        new FormLookup(
+                key -> key.kind() != Value.Kind.NULL && state.contains(key), () -> pager(state))
+            .answer((Question.Contains) question);
       case COUNT -> new StepResult.Count(state.keys().size());
-      case RANGE ->
-        new Pager<>(state.heldFields(), Field::key, state::shows).page((Question.Range) question);
+      case RANGE -> pager(state).page((Question.Range) question);
     };
+  }
+
+  private static Pager<Field> pager(ORMap state) {
+    return new Pager<>(state.heldFields(), Field::key, state::shows);
   }
 
   @Override

@@ -17,6 +17,7 @@ import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Question;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Update;
+import io.miso.node.operation.Variants;
 import io.miso.node.settings.Limit;
 import java.io.IOException;
 import java.util.List;
@@ -37,7 +38,7 @@ abstract class SetType<S extends Crdt<?>> implements DataType<S>, SetView<S> {
 
   /** @param remove null for a set that only grows */
   private SetType(UpdateHandler<S> add, @Nullable UpdateHandler<S> remove) {
-    this.add = add;
+    this.add = inStoredForm(add);
     this.addNew = reportingNew(add);
     this.remove = remove;
     this.pop = remove == null ? null : popping(remove);
@@ -60,7 +61,7 @@ abstract class SetType<S extends Crdt<?>> implements DataType<S>, SetView<S> {
 
   @Override
   public boolean isBlind(Update update) {
-    return update instanceof Update.SetAdd;
+    return update instanceof Update.SetAdd addition && addition.variants().isEmpty();
   }
 
   @Override
@@ -96,11 +97,9 @@ abstract class SetType<S extends Crdt<?>> implements DataType<S>, SetView<S> {
       return null;
     }
     return switch (collection.kind()) {
-      case CONTAINS -> new StepResult.Flag(contains(state, ((Question.Contains) question).value()));
+      case CONTAINS -> lookup(state).answer((Question.Contains) question);
       case COUNT -> new StepResult.Count(count(state));
-      case RANGE ->
-        new Pager<Value>(stored(state), Function.identity(), element -> isVisible(state, element))
-            .page((Question.Range) question);
+      case RANGE -> pager(state).page((Question.Range) question);
     };
   }
 
@@ -129,13 +128,43 @@ abstract class SetType<S extends Crdt<?>> implements DataType<S>, SetView<S> {
     return storedCount(state) == count(state) || contains(state, stored);
   }
 
+  private FormLookup lookup(S state) {
+    return new FormLookup(element -> contains(state, element), () -> pager(state));
+  }
+
+  private Pager<Value> pager(S state) {
+    return new Pager<>(stored(state), Function.identity(), element -> isVisible(state, element));
+  }
+
+  /** Returns the form in which the set has an element, or else the element. */
+  private Value storedForm(S state, Value element, Variants variants) {
+    if (variants.isEmpty() || contains(state, element)) {
+      return element;
+    }
+    List<Value> forms = lookup(state).forms(element, variants);
+    return forms.isEmpty() ? element : forms.get(0);
+  }
+
+  /** Returns the handler that passes the stored form of an element to another one. */
+  private UpdateHandler<S> inStoredForm(UpdateHandler<S> add) {
+    return UpdateHandler.<S, Update.SetAdd>of(add.effect(), (state, update, replica, scope) -> {
+      Value form = storedForm(state, update.element(), update.variants());
+      return add.apply(
+          state, new Update.SetAdd(form, update.oneKind(), Variants.NONE), replica, scope);
+    });
+  }
+
   /** Returns the handler that adds like another one, and returns whether the element was new. */
   private UpdateHandler<S> reportingNew(UpdateHandler<S> add) {
     return UpdateHandler.<S, Update.SetAddNew>of(
         add.effect(),
-        (state, update, replica, scope) ->
-            add.apply(state, new Update.SetAdd(update.element()), replica, scope),
-        (update, before, after) -> new StepResult.Flag(!contains(before, update.element())));
+        (state, update, replica, scope) -> add.apply(
+            state,
+            new Update.SetAdd(storedForm(state, update.element(), update.variants())),
+            replica,
+            scope),
+        (update, before, after) -> new StepResult.Flag(
+            !contains(before, storedForm(before, update.element(), update.variants()))));
   }
 
   /** Returns the handler that passes the first or last element to the handler of removals. */

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -99,12 +100,11 @@ final class ViewReads {
     }
     CellBased map = (CellBased) state;
     Predicate<Value> isPresent = key -> Views.get(state, key) != null;
+    Supplier<Pager<?>> sorted = () -> new Pager<>(map.storedKeys(), Function.identity(), isPresent);
     return switch (collection.kind()) {
-      case CONTAINS -> new StepResult.Flag(isPresent.test(((Question.Contains) question).value()));
+      case CONTAINS -> new FormLookup(isPresent, sorted).answer((Question.Contains) question);
       case COUNT -> new StepResult.Count(map.size());
-      case RANGE ->
-        new Pager<>(map.storedKeys(), Function.identity(), isPresent)
-            .page((Question.Range) question);
+      case RANGE -> sorted.get().page((Question.Range) question);
     };
   }
 }

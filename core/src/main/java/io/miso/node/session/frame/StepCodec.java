@@ -26,6 +26,7 @@ import io.miso.node.operation.Question;
 import io.miso.node.operation.Step;
 import io.miso.node.operation.SyncResult;
 import io.miso.node.operation.Update;
+import io.miso.node.operation.Variants;
 import io.miso.node.session.frame.SessionFault.FieldFault;
 import io.miso.node.settings.Names;
 import java.util.ArrayList;
@@ -85,7 +86,10 @@ public final class StepCodec {
     return new Question(
         read.getPathList().stream().map(StepCodec::field).toList(),
         switch (read.getWhatCase()) {
-          case CONTAINS -> new Question.Contains(Values.decode(read.getContains()));
+          case CONTAINS -> {
+            Value element = Values.decode(read.getContains());
+            yield new Question.Contains(element, Variants.of(element, read.getVariants()));
+          }
           case COUNT -> new Question.Count();
           case RANGE -> range(read.getRange());
           case SLICE -> slice(read.getSlice());
@@ -117,7 +121,8 @@ public final class StepCodec {
         range.getPrefix(),
         FrameRoom.FULL_BYTES,
         range.getReverse(),
-        unsigned(range.getLimit()));
+        unsigned(range.getLimit()),
+        range.getDisplacedTimes());
   }
 
   private static Question.Slice slice(Slice slice) {
@@ -198,7 +203,10 @@ public final class StepCodec {
   private static Update update(Operation operation) {
     return switch (operation.getKindCase()) {
       case ADD -> sum(operation.getAdd());
-      case ADD_ELEMENT -> new Update.SetAdd(Values.decode(operation.getAddElement()));
+      case ADD_ELEMENT -> {
+        Value element = Values.decode(operation.getAddElement());
+        yield new Update.SetAdd(element, false, Variants.of(element, operation.getVariants()));
+      }
       case REMOVE_ELEMENT -> new Update.SetRemove(Values.decode(operation.getRemoveElement()));
       case ASSIGN -> new Update.RegisterAssign(Values.decode(operation.getAssign()));
       case ENABLE -> new Update.FlagAssign(operation.getEnable());
@@ -208,7 +216,10 @@ public final class StepCodec {
       case TRANSFER -> transfer(operation.getTransfer());
       case EXPIRE -> end("expire", operation.getExpire());
       case LASTING -> lasting(operation.getLasting());
-      case ADD_NEW_ELEMENT -> new Update.SetAddNew(Values.decode(operation.getAddNewElement()));
+      case ADD_NEW_ELEMENT -> {
+        Value element = Values.decode(operation.getAddNewElement());
+        yield new Update.SetAddNew(element, Variants.of(element, operation.getVariants()));
+      }
       case ASSIGN_IF_ABSENT ->
         new Update.RegisterAssignIfAbsent(Values.decode(operation.getAssignIfAbsent()));
       case POP -> new Update.Pop(operation.getPop().getLast());

@@ -27,7 +27,7 @@ record BoundSet<E>(Place place, ElementType<E> type)
 
   @Override
   public CompletionStage<@Nullable Void> addAsync(E element) {
-    return place.change(EvolvingType.formsOf(type, element), Op.AddElement::new, result -> null);
+    return place.add(EvolvingType.formsOf(type, element), Op.AddElement::new, result -> null);
   }
 
   @Override
@@ -37,7 +37,7 @@ record BoundSet<E>(Place place, ElementType<E> type)
 
   @Override
   public CompletionStage<Boolean> addIfAbsentAsync(E element) {
-    return place.change(EvolvingType.formsOf(type, element), Op.AddNewElement::new, OpResult::flag);
+    return place.add(EvolvingType.formsOf(type, element), Op.AddNewElement::new, OpResult::flag);
   }
 
   @Override

@@ -21,7 +21,7 @@ final class Extremum {
   private Extremum() {}
 
   static <E> CompletionStage<@Nullable Void> assign(Place place, EvolvingType<E> type, E value) {
-    List<Element> forms = type.forms(value);
+    List<Element> forms = type.forms(value).likely();
     List<TimeField> times = type.times(value);
     if (forms.size() == 1 && times.isEmpty()) {
       return place.apply(new Op.Assign(forms.get(0)));

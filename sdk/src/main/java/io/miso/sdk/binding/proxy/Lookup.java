@@ -2,6 +2,7 @@ package io.miso.sdk.binding.proxy;
 
 import io.miso.sdk.Element;
 import io.miso.sdk.binding.CrdtKind;
+import io.miso.sdk.binding.Forms;
 import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.OpResult;
 import java.util.ArrayList;
@@ -39,20 +40,42 @@ final class Lookup {
   /**
    * Returns the forms that a resolved set, sorted set or map has, followed by the current form if it lacks that. A call that is still queued may add the current form.
    */
-  static CompletionStage<List<Element>> stored(Place place, List<Element> forms) {
-    if (forms.size() == 1) {
-      return CompletableFuture.completedFuture(forms);
+  static CompletionStage<List<Element>> stored(Place place, Forms forms) {
+    if (forms.isSingle()) {
+      return CompletableFuture.completedFuture(forms.known());
     }
     return place
         .way()
         .order
         .lookups
-        .start(() -> all(forms.stream().map(form -> has(place, form)).toList()))
-        .thenApply(isStored -> Stream.concat(
-                IntStream.range(0, forms.size()).filter(isStored::get).mapToObj(forms::get),
-                Stream.of(forms.get(0)))
-            .distinct()
+        .start(() -> search(place, forms))
+        .thenApply(found -> union(found, List.of(forms.current())));
+  }
+
+  private static CompletionStage<List<Element>> search(Place place, Forms forms) {
+    if (forms.variants().isEmpty() || place.kind().family() == CrdtKind.Family.SORTED_SET) {
+      return present(place, forms.likely());
+    }
+    // A node of release 0.5 ignores the variants, and returns a flag.
+    CompletionStage<List<Element>> found = read(
+            place, new Op.What.Contains(forms.current(), forms.variants()))
+        .thenCompose(result -> result instanceof OpResult.Flag
+            ? present(place, forms.likely())
+            : CompletableFuture.completedFuture(result.values()));
+    List<Element> others = forms.known().subList(1, forms.known().size());
+    return others.isEmpty() ? found : found.thenCombine(present(place, others), Lookup::union);
+  }
+
+  private static CompletionStage<List<Element>> present(Place place, List<Element> forms) {
+    return all(forms.stream().map(form -> has(place, form)).toList())
+        .thenApply(isStored -> IntStream.range(0, forms.size())
+            .filter(isStored::get)
+            .mapToObj(forms::get)
             .toList());
+  }
+
+  private static List<Element> union(List<Element> first, List<Element> second) {
+    return Stream.concat(first.stream(), second.stream()).distinct().toList();
   }
 
   private static CompletionStage<Boolean> has(Place place, Element form) {

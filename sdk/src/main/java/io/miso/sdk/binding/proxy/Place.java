@@ -9,6 +9,7 @@ import io.miso.sdk.Watcher;
 import io.miso.sdk.binding.Binding;
 import io.miso.sdk.binding.CrdtKind;
 import io.miso.sdk.binding.CrdtRef;
+import io.miso.sdk.binding.Forms;
 import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.OpResult;
 import io.miso.sdk.binding.watch.Told;
@@ -46,7 +47,7 @@ record Place(
     @Nullable Key unresolved) {
 
   /** The forms that the last key of a path may have in its map. */
-  record Key(Place map, List<Element> forms) {}
+  record Key(Place map, Forms forms) {}
 
   /**
    * The expiry time that a map field gets whenever its content is written.
@@ -84,19 +85,19 @@ record Place(
 
   /** Returns the place of a field of this map. */
   Place field(Element key, CrdtKind kind) {
-    return field(List.of(key), kind);
+    return field(Forms.of(key), kind);
   }
 
   /** Returns the place of a field whose key has one of these forms. */
-  Place field(List<Element> forms, CrdtKind kind) {
+  Place field(Forms forms, CrdtKind kind) {
     List<Op.Field> longer = new ArrayList<>(path);
-    longer.add(new Op.Field(forms.get(0), kind));
+    longer.add(new Op.Field(forms.current(), kind));
     return new Place(
         way, root, List.copyOf(longer), renewal, isCertain(forms) ? null : new Key(this, forms));
   }
 
-  private boolean isCertain(List<Element> forms) {
-    return unresolved == null && forms.size() == 1;
+  private boolean isCertain(Forms forms) {
+    return unresolved == null && forms.isSingle();
   }
 
   <T extends @Nullable Object> CompletionStage<T> change(Op op, Function<OpResult, T> answer) {
@@ -107,23 +108,28 @@ record Place(
 
   /** Writes an element in the form in which it is stored, or in its first form if it is absent. */
   <T extends @Nullable Object> CompletionStage<T> change(
-      List<Element> forms, Function<Element, Op> op, Function<OpResult, T> answer) {
+      Forms forms, Function<Element, Op> op, Function<OpResult, T> answer) {
     return withStored(forms, 1, (at, form) -> at.inMaps(op.apply(form)), answer);
+  }
+
+  /** Adds to a set. If possible, the node finds the stored form as part of the write. */
+  <T extends @Nullable Object> CompletionStage<T> add(
+      Forms forms, BiFunction<Element, String, Op> op, Function<OpResult, T> answer) {
+    return forms.known().size() == 1 && way.binding.findsVariants()
+        ? change(op.apply(forms.current(), forms.variants()), answer)
+        : change(forms, form -> op.apply(form, ""), answer);
   }
 
   /** Removes all stored forms of an element or key. */
   <T extends @Nullable Object> CompletionStage<T> remove(
-      List<Element> forms, Function<Element, Op> op, Function<OpResult, T> answer) {
-    return withStored(forms, forms.size(), (at, form) -> at.inMaps(op.apply(form)), answer);
+      Forms forms, Function<Element, Op> op, Function<OpResult, T> answer) {
+    return withStored(forms, Integer.MAX_VALUE, (at, form) -> at.inMaps(op.apply(form)), answer);
   }
 
   private <T extends @Nullable Object> CompletionStage<T> withStored(
-      List<Element> forms,
-      int maxForms,
-      BiFunction<Place, Element, Op> op,
-      Function<OpResult, T> answer) {
+      Forms forms, int maxForms, BiFunction<Place, Element, Op> op, Function<OpResult, T> answer) {
     if (isCertain(forms)) {
-      return way.perform(root, op.apply(this, forms.get(0)), answer);
+      return way.perform(root, op.apply(this, forms.current()), answer);
     }
     return planned(
         at -> Lookup.stored(at, forms)
@@ -178,7 +184,7 @@ record Place(
 
   /** Asks about an element in the form in which it is stored. */
   <T> CompletionStage<T> ask(
-      List<Element> forms, Function<Element, Op.What> what, Function<OpResult, T> answer) {
+      Forms forms, Function<Element, Op.What> what, Function<OpResult, T> answer) {
     return withStored(forms, 1, (at, form) -> new Op.Read(at.path, what.apply(form)), answer);
   }
 
@@ -216,7 +222,7 @@ record Place(
     };
   }
 
-  CompletionStage<Boolean> contains(List<Element> forms) {
+  CompletionStage<Boolean> contains(Forms forms) {
     return ask(forms, Op.What.Contains::new, OpResult::flag);
   }
 

@@ -92,7 +92,7 @@ final class ReadMap<K> extends AbstractMap<K, Object> implements CrdtKind.Fields
 
   @Override
   public Object decode(K key, CrdtKind kind, ElementType<?> elements) {
-    List<Element> forms = EvolvingType.formsOf(keyType, key);
+    List<Element> forms = EvolvingType.formsOf(keyType, key).likely();
     Element name = forms.stream()
         .filter(form -> content.get(new Op.Field(form, kind)) != null)
         .findFirst()

@@ -19,11 +19,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Scans elements that may contain times. Nodes sort a time that is stored as a number before all strings, so this splits the range between the two forms, and merges the pages. See ADR 0054.
+ * Scans elements that may contain times. Nodes sort a time that is stored as a number before all strings, so this splits the range between the two forms, and merges the pages. A second pass reads the elements whose first time is displaced. See ADR 0054.
  *
- * <p>Invariant: the unread ranges are disjoint, and no element of a range precedes that range's key.
+ * <p>Invariant: the unread ranges of a pass are disjoint, and no element of a range precedes that range's key.
  */
 final class TimeOrderIterator<E> implements Iterator<E> {
+
+  /** How far a string can sort from its time: the largest offset, and a minute for omitted seconds. */
+  private static final long MAX_DISPLACEMENT_MS = (18 * 60 + 1) * 60_000L;
+
+  private static final int MILLISECOND_LENGTH = "2027-01-02T08:00:00.000".length();
 
   private sealed interface Pending<E> {
     Element key();
@@ -31,19 +36,26 @@ final class TimeOrderIterator<E> implements Iterator<E> {
 
   /** @param value null if the element cannot be decoded */
   private record Loaded<E>(
-      Element key, Element stored, @Nullable E value, List<TimeField> times)
-      implements Pending<E> {}
+      Element key, Element stored, @Nullable E value, List<TimeField> times) implements Pending<E> {
+    boolean isDisplaced() {
+      return !times.isEmpty() && times.get(0).isDisplacedIn(stored);
+    }
+  }
 
   private record Unread<E>(Element key, Interval interval) implements Pending<E> {}
 
   /** A half-open range of elements; null is unbounded. */
-  private record Interval(@Nullable Element from, @Nullable Element until) {
+  private record Interval(@Nullable Element from, @Nullable Element until, boolean ofDisplaced) {
+    Interval(@Nullable Element from, @Nullable Element until) {
+      this(from, until, false);
+    }
+
     Interval above(Element bound) {
-      return from == null || isLess(from, bound) ? new Interval(bound, until) : this;
+      return from == null || isLess(from, bound) ? new Interval(bound, until, ofDisplaced) : this;
     }
 
     Interval below(Element bound) {
-      return until == null || isLess(bound, until) ? new Interval(from, bound) : this;
+      return until == null || isLess(bound, until) ? new Interval(from, bound, ofDisplaced) : this;
     }
 
     boolean isEmpty() {
@@ -66,6 +78,10 @@ final class TimeOrderIterator<E> implements Iterator<E> {
   private final Interval keys;
   private final Queue<Pending<E>> queue;
   private final Deque<Interval> unopened = new ArrayDeque<>();
+
+  /** Null once it has started. A scan that meets no time does not need it. */
+  private @Nullable Interval secondPass;
+
   private long loadedCount;
   private long returnedCount;
 
@@ -84,6 +100,26 @@ final class TimeOrderIterator<E> implements Iterator<E> {
     for (Interval lower : from(first)) {
       unopened.addAll(until(lower, end));
     }
+    secondPass =
+        new Interval(widened(first, -MAX_DISPLACEMENT_MS), widened(end, MAX_DISPLACEMENT_MS), true);
+    startSecondPassFor(first);
+    startSecondPassFor(end);
+  }
+
+  private @Nullable Element widened(@Nullable Loaded<E> limit, long millis) {
+    if (limit == null) {
+      return null;
+    }
+    return limit.times().isEmpty()
+        ? limit.stored()
+        : bound(limit, limit.times().get(0).shifted(millis).sortable());
+  }
+
+  private void startSecondPassFor(@Nullable Loaded<E> element) {
+    if (secondPass != null && element != null && !element.times().isEmpty()) {
+      unopened.add(secondPass);
+      secondPass = null;
+    }
   }
 
   /** Returns the ranges that can hold the elements from a bound on. */
@@ -94,7 +130,7 @@ final class TimeOrderIterator<E> implements Iterator<E> {
     TimeField time = first.times().get(0);
     return List.of(
         new Interval(bound(first, time.number()), bound(first, TimeField.MIN_TEXT)),
-        new Interval(bound(first, time.shifted(-time.maxDisplacementMs()).sortable()), null));
+        new Interval(bound(first, time.shifted(0).sortable()), null));
   }
 
   /** Returns the parts of a range that can hold the elements before a bound. */
@@ -106,7 +142,7 @@ final class TimeOrderIterator<E> implements Iterator<E> {
     return List.of(
         all.below(bound(end, time.shifted(1).number())),
         all.above(bound(end, TimeField.MIN_TEXT))
-            .below(bound(end, time.shifted(1 + time.maxDisplacementMs()).sortable())));
+            .below(bound(end, time.shifted(1).sortable())));
   }
 
   @Override
@@ -141,11 +177,19 @@ final class TimeOrderIterator<E> implements Iterator<E> {
     // One further element usually settles the order. If it does not, the pages grow.
     int limit =
         range.limit() == 0 ? 0 : (int) Math.min(Integer.MAX_VALUE, loadedCount + range.limit() + 1);
-    OpResult.Range page = fetch.apply(
-        new Range(interval.from(), interval.until(), range.prefix(), range.reverse(), limit));
+    OpResult.Range page = fetch.apply(new Range(
+        interval.from(),
+        interval.until(),
+        range.prefix(),
+        range.reverse(),
+        limit,
+        interval.ofDisplaced()));
     List<Loaded<E>> loaded = page.values().stream().map(this::load).toList();
     loadedCount += loaded.size();
-    loaded.stream().filter(each -> keys.contains(each.key())).forEach(queue::add);
+    loaded.forEach(this::startSecondPassFor);
+    loaded.stream()
+        .filter(each -> each.isDisplaced() == interval.ofDisplaced() && keys.contains(each.key()))
+        .forEach(queue::add);
     if (page.next() != null) {
       defer(
           range.reverse() ? interval.below(page.next()) : interval.above(page.next()),
@@ -161,14 +205,24 @@ final class TimeOrderIterator<E> implements Iterator<E> {
     }
     TimeField time = last.times().get(0);
     boolean isText = time.path().in(last.stored()) instanceof String;
-    // The last element and an unread one can be displaced in opposite directions.
-    long marginMs = isText ? 2 * time.maxDisplacementMs() : 0;
-    Element reached =
-        bound(last, time.shifted(range.reverse() ? 1 + marginMs : -marginMs).sortable());
+    Element reached = bound(last, reached(last, rest.ofDisplaced()));
     Element start = bound(last, range.reverse() ? TimeField.MAX_TEXT : TimeField.MIN_TEXT);
     Element split = bound(last, TimeField.MIN_TEXT);
     queue.add(new Unread<>(isText ? start : reached, rest.below(split)));
     queue.add(new Unread<>(isText ? reached : start, rest.above(split)));
+  }
+
+  /** Returns a time that no unread time of a pass precedes, among those in the form of the last one. */
+  private String reached(Loaded<E> last, boolean ofDisplaced) {
+    TimeField time = last.times().get(0);
+    if (last.isDisplaced() && !ofDisplaced) {
+      String text = String.valueOf(time.path().in(last.stored()));
+      return text.substring(0, Math.min(text.length(), MILLISECOND_LENGTH))
+          + (range.reverse() ? "~" : "");
+    }
+    // The last element and an unread one can be displaced in opposite directions.
+    long marginMs = ofDisplaced ? (last.isDisplaced() ? 2 : 1) * MAX_DISPLACEMENT_MS : 0;
+    return time.shifted(range.reverse() ? 1 + marginMs : -marginMs).sortable();
   }
 
   private Element bound(Loaded<E> element, Object firstTime) {

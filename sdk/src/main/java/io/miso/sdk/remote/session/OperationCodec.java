@@ -44,7 +44,8 @@ public final class OperationCodec {
       case READ_RIGHTS -> operation.setReadRights(ReadRights.getDefaultInstance());
       case ADD -> operation.setAdd(((Op.Add) op).amount());
       case ADD_ELEMENT ->
-        operation.setAddElement(ElementCodec.encode(((Op.AddElement) op).element()));
+        withVariants(operation, ((Op.AddElement) op).variants())
+            .setAddElement(ElementCodec.encode(((Op.AddElement) op).element()));
       case REMOVE_ELEMENT ->
         operation.setRemoveElement(ElementCodec.encode(((Op.RemoveElement) op).element()));
       case ASSIGN -> operation.setAssign(ElementCodec.encode(((Op.Assign) op).value()));
@@ -69,7 +70,8 @@ public final class OperationCodec {
             Lasting.newBuilder().setOperation(encode(lasting.op())).setEnd(end(lasting.end())));
       }
       case ADD_NEW_ELEMENT ->
-        operation.setAddNewElement(ElementCodec.encode(((Op.AddNewElement) op).element()));
+        withVariants(operation, ((Op.AddNewElement) op).variants())
+            .setAddNewElement(ElementCodec.encode(((Op.AddNewElement) op).element()));
       case ASSIGN_IF_ABSENT ->
         operation.setAssignIfAbsent(ElementCodec.encode(((Op.AssignIfAbsent) op).value()));
       case READ_AND_RENEW -> {
@@ -149,9 +151,12 @@ public final class OperationCodec {
     Op.What what = asked.what();
     return switch (what.kind()) {
       case WHOLE -> operation.setRead(read);
-      case CONTAINS ->
-        operation.setRead(
-            read.setContains(ElementCodec.encode(((Op.What.Contains) what).element())));
+      case CONTAINS -> {
+        Op.What.Contains contains = (Op.What.Contains) what;
+        read.setContains(ElementCodec.encode(contains.element()));
+        yield operation.setRead(
+            contains.variants().isEmpty() ? read : read.setVariants(contains.variants()));
+      }
       case COUNT -> operation.setRead(read.setCount(Count.getDefaultInstance()));
       case RANGE -> operation.setRead(read.setRange(range((Op.What.Range) what)));
       case SLICE -> operation.setRead(read.setSlice(slice((Op.What.Slice) what)));
@@ -165,11 +170,18 @@ public final class OperationCodec {
     };
   }
 
+  private static Operation.Builder withVariants(Operation.Builder operation, String variants) {
+    return variants.isEmpty() ? operation : operation.setVariants(variants);
+  }
+
   private static Range.Builder range(Op.What.Range asked) {
     Range.Builder range = Range.newBuilder()
         .setPrefix(asked.prefix())
         .setReverse(asked.reverse())
         .setLimit(asked.limit());
+    if (asked.displacedTimes()) {
+      range.setDisplacedTimes(true);
+    }
     if (asked.from() != null) {
       range.setFrom(ElementCodec.encode(asked.from()));
     }

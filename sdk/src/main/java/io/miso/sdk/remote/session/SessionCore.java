@@ -75,6 +75,8 @@ public final class SessionCore {
   /** The protocol revision of the node's last Welcome. */
   private int revision;
 
+  private volatile boolean findsVariants;
+
   /** The highest protocol revision that a queued call has needed. */
   private int neededRevision;
 
@@ -249,6 +251,11 @@ public final class SessionCore {
     return !watches.isEmpty();
   }
 
+  /** Returns true if the node's last Welcome announced variants. Any thread can call this. */
+  public boolean findsVariants() {
+    return findsVariants;
+  }
+
   public boolean isUp() {
     return limits != null;
   }
@@ -320,6 +327,7 @@ public final class SessionCore {
       switchNumbering(welcome);
     }
     revision = bounded(welcome.getRevision());
+    findsVariants = welcome.getVariants();
     refuseUnsupported();
     token = welcome.getToken();
     limits = allowed;

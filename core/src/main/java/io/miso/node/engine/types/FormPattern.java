@@ -1,0 +1,99 @@
+package io.miso.node.engine.types;
+
+import io.miso.crdt.ArrayValue;
+import io.miso.crdt.ObjectValue;
+import io.miso.crdt.Value;
+import io.miso.node.operation.Variants;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.PrimitiveIterator;
+import org.jspecify.annotations.Nullable;
+
+/** The forms that {@link Variants} allow. There can be too many to list, so a search alternates between this pattern and the sorted elements. */
+interface FormPattern {
+
+  boolean matches(Value stored);
+
+  /** Returns a lower bound of all forms. */
+  Value least();
+
+  /** Returns a value that is greater than a stored one, with no form between the two; null if no form is greater. */
+  @Nullable
+  Value above(Value stored);
+
+  static FormPattern of(Value element, Variants variants) {
+    PrimitiveIterator.OfInt bits = variants.bits();
+    return of(element, bits.nextInt(), bits);
+  }
+
+  /** Returns the pattern of a part, and consumes the bits of the parts within it. */
+  static FormPattern of(Value part, int bits, PrimitiveIterator.OfInt inner) {
+    if (part instanceof ObjectValue object) {
+      return ObjectPattern.of(object, inner);
+    }
+    if (part instanceof ArrayValue array) {
+      List<FormPattern> items = new ArrayList<>();
+      array.elements().forEach(item -> items.add(of(item, inner.nextInt(), inner)));
+      return new Items(items);
+    }
+    return part instanceof Value.Text text && (bits & ~Variants.OPTIONAL) != 0
+        ? TimePattern.of(text, bits)
+        : new Exact(part);
+  }
+
+  /** A part with one form. */
+  record Exact(Value least) implements FormPattern {
+    @Override
+    public boolean matches(Value stored) {
+      return least.equals(stored);
+    }
+
+    @Override
+    public @Nullable Value above(Value stored) {
+      return least.compareTo(stored) > 0 ? least : null;
+    }
+  }
+
+  /** An array, whose length does not vary. */
+  record Items(List<FormPattern> items) implements FormPattern {
+    @Override
+    public boolean matches(Value stored) {
+      return stored instanceof ArrayValue array
+          && array.elements().size() == items.size()
+          && matchCount(array.elements()) == items.size();
+    }
+
+    @Override
+    public Value least() {
+      return Value.array(items.stream().map(FormPattern::least).toList());
+    }
+
+    @Override
+    public @Nullable Value above(Value stored) {
+      if (!(stored instanceof ArrayValue array)) {
+        return new Exact(least()).above(stored);
+      }
+      List<Value> given = array.elements();
+      for (int i = Math.min(matchCount(given), items.size() - 1); i >= 0; i--) {
+        Value greater =
+            i < given.size() ? items.get(i).above(given.get(i)) : items.get(i).least();
+        if (greater != null) {
+          List<Value> bound = new ArrayList<>(given.subList(0, i));
+          bound.add(greater);
+          items.subList(i + 1, items.size()).forEach(item -> bound.add(item.least()));
+          return Value.array(bound);
+        }
+      }
+      return null;
+    }
+
+    private int matchCount(List<Value> given) {
+      int count = 0;
+      while (count < Math.min(given.size(), items.size())
+          && items.get(count).matches(given.get(count))) {
+        count++;
+      }
+      return count;
+    }
+  }
+}

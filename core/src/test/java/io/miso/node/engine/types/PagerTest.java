@@ -1,0 +1,132 @@
+package io.miso.node.engine.types;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.miso.crdt.Value;
+import io.miso.node.operation.OperationResult;
+import io.miso.node.operation.Question;
+import io.miso.node.operation.Variants;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class PagerTest {
+
+  private static final Value AT = Value.of("2027-01-02T08:00:00.000000000Z");
+
+  private final AtomicInteger reads = new AtomicInteger();
+
+  private Pager<Value> pager(Collection<Value> elements) {
+    return new Pager<>(
+        List.copyOf(new TreeSet<>(elements)),
+        element -> {
+          reads.incrementAndGet();
+          return element;
+        },
+        element -> true);
+  }
+
+  @Test
+  void search_findsEveryElementThatMatches() {
+    Random random = new Random(1);
+    Pager<Value> pager =
+        pager(Stream.generate(() -> randomValue(random, 2)).limit(1_500).toList());
+    for (int i = 0; i < 200; i++) {
+      Value element = randomValue(random, 2);
+      Variants variants = new Variants(Stream.generate(() -> random.nextInt(4) == 0 ? "a" : "b")
+          .limit(32)
+          .collect(Collectors.joining()));
+      assertThat(pager.forms(element, variants))
+          .as("%s, %s", element, variants)
+          .containsExactlyInAnyOrderElementsOf(pager.items().stream()
+              .filter(FormPattern.of(element, variants)::matches)
+              .toList());
+    }
+  }
+
+  private static Value randomValue(Random random, int depth) {
+    if (depth == 0 || (depth == 1 && random.nextBoolean())) {
+      return List.of(AT, Value.of(1_798_876_800), Value.of("2027-01-02T09:00+01:00"))
+          .get(random.nextInt(3));
+    }
+    Map<String, Value> members = new TreeMap<>();
+    Stream.of("a", "b", "c", "d")
+        .filter(name -> random.nextBoolean())
+        .forEach(name -> members.put(name, randomValue(random, depth - 1)));
+    return random.nextInt(4) == 0
+        ? Value.array(List.copyOf(members.values()))
+        : Value.object(members);
+  }
+
+  @Test
+  void recordWithManyOptionalMembers_isFoundWithFewReads() {
+    Pager<Value> pager =
+        pager(IntStream.range(0, 2_000).mapToObj(id -> record(id, 1 + id % 3)).toList());
+    Variants variants = Variants.of(record(0, 1), "0" + "1".repeat(20) + "0");
+
+    assertThat(pager.forms(record(1_001, 1), variants)).containsExactly(record(1_001, 3));
+    assertThat(reads).hasValueLessThan(100);
+  }
+
+  private static Value record(int id, int step) {
+    Map<String, Value> members = new TreeMap<>(Map.of("id", Value.of(id)));
+    for (int i = 0; i < 20; i += step) {
+      members.put("field" + i, Value.of(0));
+    }
+    return Value.object(members);
+  }
+
+  @Test
+  void time_isFoundOnlyInTheFormsThatItsBitsAllow() {
+    Value seconds = Value.of(1_798_876_800);
+    Value millis = Value.of(1_798_876_800_000L);
+    Value west = Value.of("2027-01-01T20:00-12:00");
+    Value berlin = Value.of("2027-01-02T09:00+01:00[Europe/Berlin]");
+    Value east = Value.of("2027-01-02T13:45:00+05:45");
+    Pager<Value> pager =
+        pager(List.of(AT, seconds, millis, west, berlin, east, Value.of("2027-01-02T08:00+01:00")));
+
+    assertThat(pager.forms(AT, new Variants("2"))).containsExactly(AT, seconds);
+    assertThat(pager.forms(AT, new Variants("c"))).containsExactly(AT, millis, west, berlin, east);
+    assertThat(pager.forms(
+            Value.of("2027-01-02T08:00:00.000000000Z[Europe/Berlin]"), new Variants("2")))
+        .containsExactly(berlin);
+    assertThat(pager.forms(Value.of("no time[]"), new Variants("f"))).isEmpty();
+  }
+
+  @Test
+  void recordWithFewOptionalMembers_isFoundWithoutTheSortedElements() {
+    List<Value> stored = List.of(record(1, 5), record(1, 10), record(2, 5));
+    FormLookup lookup = new FormLookup(stored::contains, () -> pager(stored));
+
+    assertThat(lookup.forms(record(1, 5), new Variants("011110"))).isEqualTo(stored.subList(0, 2));
+    assertThat(reads).hasValue(0);
+  }
+
+  @Test
+  void digitsThatDoNotFitTheElement_areRefused() {
+    assertThatIllegalArgumentException().isThrownBy(() -> Variants.of(record(0, 1), "01"));
+    assertThatIllegalArgumentException().isThrownBy(() -> Variants.of(AT, "x"));
+  }
+
+  @Test
+  void pageOfDisplacedTimes_skipsABoundedNumberOfElements() {
+    List<Value> all = IntStream.range(0, 2 * Pager.MAX_SKIPPED)
+        .mapToObj(i ->
+            Value.array(List.of(Value.of(i), i == 7 ? Value.of("2027-01-02T09:00+01:00") : AT)))
+        .toList();
+
+    assertThat(pager(all).page(new Question.Range(null, null, "", 1_000, false, 0, true)))
+        .isEqualTo(new OperationResult.Range(
+            List.of(all.get(7), all.get(Pager.MAX_SKIPPED + 1)), all.get(Pager.MAX_SKIPPED + 2)));
+  }
+}

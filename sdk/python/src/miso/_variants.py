@@ -1,0 +1,134 @@
+"""Describes the forms in which a value may be stored. See ADR 0054."""
+
+from __future__ import annotations
+
+from codecs import utf_16_be_encode
+from collections.abc import Callable, Container, Iterable
+from itertools import chain, combinations
+from typing import Any
+
+from ._comparison import identity
+from ._numpy import native
+from ._scalars import as_older_java, as_older_typescript, read_datetime
+
+#: The bits of ``Operation.variants`` in the session protocol.
+OPTIONAL, SECONDS, MILLISECONDS, ANY_OFFSET = 1, 2, 4, 8
+
+_MAX_OMISSIONS = 16
+_MAX_COMBINED = 4
+
+#: The names that lead to a part. It has no list indexes, because one version wrote all items.
+Path = tuple[str, ...]
+
+
+class Part:
+    """A copy of an element, or of an item or member within it, and how its stored form may vary."""
+
+    __slots__ = ("bits", "inner", "is_member", "path", "value")
+
+    def __init__(self, value: Any, path: Path = (), is_member: bool = False) -> None:
+        self.path = path
+        self.is_member = is_member
+        self.bits = 0
+        #: Items, or members in the node's order.
+        self.inner: list[Part] = []
+        #: A scalar, or the class ``list`` or ``dict``.
+        self.value: Any = value
+        if value is None or isinstance(value, (str, int, float)):
+            return
+        value = self.value = native(value)
+        if isinstance(value, dict):
+            names = sorted(value, key=_code_units)
+            self.value, self.inner = dict, [Part(value[n], (*path, n), True) for n in names]
+        elif isinstance(value, (list, tuple)):
+            self.value, self.inner = list, [Part(item, path) for item in value]
+        elif isinstance(value, (bytearray, memoryview)):
+            self.value = bytes(value)
+
+    def flat(self) -> list[Part]:
+        """Returns this part and those within it, depth first."""
+        parts = [self]
+        for part in self.inner:
+            parts += part.flat() if part.inner else (part,)
+        return parts
+
+    def assemble(
+        self, omitted: Container[Part] = (), scalar: Callable[[Part], Any] | None = None
+    ) -> Any:
+        """Returns a form without some members, and with converted scalars."""
+        if self.value is dict:
+            return {p.path[-1]: p.assemble(omitted, scalar) for p in self.inner if p not in omitted}
+        if self.value is list:
+            return [item.assemble(omitted, scalar) for item in self.inner]
+        return scalar(self) if scalar else self.value
+
+    def matches(self, stored: Any) -> bool:
+        """Returns True if a stored part is a variant of this one."""
+        if self.value is dict and isinstance(stored, dict):
+            kept = {
+                p.path[-1]: p for p in self.inner if p.path[-1] in stored or not p.bits & OPTIONAL
+            }
+            return kept.keys() == stored.keys() and all(kept[n].matches(stored[n]) for n in kept)
+        if self.value is list and isinstance(stored, list):
+            return len(stored) == len(self.inner) and all(map(Part.matches, self.inner, stored))
+        if self.bits & (ANY_OFFSET if isinstance(stored, str) else SECONDS):
+            try:
+                return read_datetime(stored) == read_datetime(self.value)
+            except (ValueError, TypeError, ArithmeticError):
+                return False
+        return identity(stored) == identity(self.value)
+
+
+class Forms:
+    """The forms of an encoded value. They do not change if the caller changes its value."""
+
+    __slots__ = ("read", "root", "variants")
+
+    def __init__(self, root: Part, read: list[Any]) -> None:
+        self.root = root
+        #: The other forms from which this value was decoded.
+        self.read = read
+        digits = "".join(["0123456789abcdef"[part.bits] for part in root.flat()])
+        #: As ``Operation.variants``; empty if all forms are known.
+        self.variants = digits if digits.strip("0") else ""
+
+    def known(self) -> list[Any]:
+        """Returns the current form, and then those that were read."""
+        return [self.root.assemble(), *self.read]
+
+    def likely(self) -> list[Any]:
+        """Adds the likeliest variants, for a caller that cannot let the node search."""
+        times = (None, _older_java, _older_typescript)
+        guesses = (self.root.assemble(each, time) for each in self._omissions() for time in times)
+        return distinct(chain(self.known(), guesses))
+
+    def _omissions(self) -> list[set[Part]]:
+        """Returns all subsets of a few members; of more, none, all, single ones and the nulls."""
+        optional = [part for part in self.root.flat() if part.bits & OPTIONAL]
+        groups = by_path(optional)[: _MAX_OMISSIONS - 2]
+        sizes = range(2 if len(groups) > _MAX_COMBINED else len(groups))
+        subsets = [set(chain(*some)) for size in sizes for some in combinations(groups, size)]
+        return [*subsets, set(optional), {part for part in optional if part.value is None}]
+
+
+def distinct(forms: Iterable[Any]) -> list[Any]:
+    return list({identity(form): form for form in forms}.values())
+
+
+def by_path(parts: Iterable[Part]) -> list[list[Part]]:
+    groups: dict[Path, list[Part]] = {}
+    for part in parts:
+        groups.setdefault(part.path, []).append(part)
+    return list(groups.values())
+
+
+def _code_units(name: object) -> bytes:
+    return utf_16_be_encode(str(name), "surrogatepass")[0]
+
+
+def _older_java(part: Part) -> Any:
+    return as_older_java(part.value) if part.bits & SECONDS else part.value
+
+
+def _older_typescript(part: Part) -> Any:
+    return as_older_typescript(part.value) if part.bits & ANY_OFFSET else part.value

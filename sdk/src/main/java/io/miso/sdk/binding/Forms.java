@@ -1,0 +1,102 @@
+package io.miso.sdk.binding;
+
+import io.miso.sdk.Element;
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.time.ZonedDateTime;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * The forms in which a value may be stored. See ADR 0054.
+ *
+ * @param known distinct forms: the current one, and then others, such as those that were read
+ * @param variants how further forms differ from the current one, as {@code Operation.variants} in the session protocol; empty if there are none
+ */
+public record Forms(List<Element> known, String variants) {
+
+  public static final int OPTIONAL = 1;
+  public static final int SECONDS = 2;
+  public static final int MILLISECONDS = 4;
+  public static final int ANY_OFFSET = 8;
+
+  private static final int MAX_OMISSIONS = 16;
+  private static final int MAX_COMBINED = 4;
+
+  public static Forms of(Element only) {
+    return new Forms(List.of(only), "");
+  }
+
+  public Element current() {
+    return known.get(0);
+  }
+
+  public boolean isSingle() {
+    return known.size() == 1 && variants.isEmpty();
+  }
+
+  /** Returns the known forms and the likeliest variants, for a caller that cannot let the node search. */
+  public List<Element> likely() {
+    if (variants.isEmpty()) {
+      return known;
+    }
+    List<ElementPart> parts = ElementPart.allOf(current());
+    Set<Element> forms = new LinkedHashSet<>(known);
+    for (Predicate<ElementPart> omission : omissions(parts)) {
+      Predicate<ElementPart> omits = omission.and(part -> has(part, OPTIONAL));
+      forms.add(ElementPart.assemble(parts, omits, (part, text) -> text));
+      forms.add(ElementPart.assemble(
+          parts,
+          omits,
+          (part, text) -> has(part, SECONDS | MILLISECONDS) ? asOlderJava(part, text) : text));
+      forms.add(ElementPart.assemble(
+          parts, omits, (part, text) -> has(part, ~OPTIONAL) ? asOlderTypeScript(text) : text));
+    }
+    return List.copyOf(forms);
+  }
+
+  /** Returns a time as the TypeScript SDK of release 0.5 stored it. */
+  public static String asOlderTypeScript(String time) {
+    return time.endsWith("000000Z") ? time.replace("000000Z", "Z") : time;
+  }
+
+  private Object asOlderJava(ElementPart part, String text) {
+    ZonedDateTime zoned = ZonedDateTime.parse(text);
+    if (!text.endsWith("Z")) {
+      return zoned.toString();
+    }
+    Instant time = zoned.toInstant();
+    if (has(part, MILLISECONDS)) {
+      return time.toEpochMilli();
+    }
+    BigDecimal seconds =
+        BigDecimal.valueOf(time.getEpochSecond()).add(BigDecimal.valueOf(time.getNano(), 9));
+    double nearest = seconds.doubleValue();
+    return BigDecimal.valueOf(nearest).compareTo(seconds) == 0 ? nearest : time.toString();
+  }
+
+  /** Selects all subsets of a few members; of more, none, all and single ones. The nulls are a further subset. */
+  private List<Predicate<ElementPart>> omissions(List<ElementPart> parts) {
+    List<String> paths = parts.stream()
+        .filter(part -> has(part, OPTIONAL))
+        .map(ElementPart::path)
+        .distinct()
+        .limit(MAX_OMISSIONS - 2)
+        .toList();
+    List<Predicate<ElementPart>> omissions = new ArrayList<>(List.of(part -> false));
+    for (String path : paths) {
+      List.copyOf(paths.size() > MAX_COMBINED ? omissions.subList(0, 1) : omissions)
+          .forEach(smaller -> omissions.add(smaller.or(part -> part.path().equals(path))));
+    }
+    omissions.add(part -> true);
+    omissions.add(part -> part.value() == null);
+    return omissions;
+  }
+
+  private boolean has(ElementPart part, int anyBit) {
+    return (Character.digit(variants.charAt(part.index()), 16) & anyBit) != 0;
+  }
+}

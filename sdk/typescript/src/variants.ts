@@ -1,0 +1,143 @@
+import { fromWire } from "./element";
+import type { Value as WireValue } from "./generated/miso/session/v1/session";
+import { identityOf } from "./seen-forms";
+import { timeOf } from "./times";
+
+/** The bits of `Operation.variants` in the session protocol. */
+export const Variant = { optional: 1, seconds: 2, milliseconds: 4, anyOffset: 8 } as const;
+
+const MAX_OMISSIONS = 16;
+const MAX_COMBINED = 4;
+const NO_PARTS: ReadonlyMap<string, Part> = new Map();
+
+/** An element, or an item or member within it, and how its stored form may vary. */
+export class Part {
+  /** Items by index, or members in the node's order. */
+  readonly inner: ReadonlyMap<string, Part> = NO_PARTS;
+  bits: number = 0;
+  /** The number for a time. */
+  seconds: WireValue | undefined;
+
+  /** @param path the names that lead here. It has no array indexes, because one version of a record wrote all items. */
+  constructor(
+    readonly value: WireValue,
+    readonly path: string = "",
+    readonly isMember: boolean = false,
+  ) {
+    const { kind } = value;
+    if (kind?.$case === "array") {
+      this.inner = new Map(kind.value.elements.map((item, i) => [String(i), new Part(item, path)]));
+    } else if (kind?.$case === "object") {
+      const { members } = kind.value;
+      this.inner = new Map([...members.keys()].sort().map((name) => [name, new Part(members.get(name)!, `${path}\0${name}`, true)]));
+    }
+  }
+
+  /** Returns this part and those within it, depth first. */
+  all(parts: Part[] = []): Part[] {
+    parts.push(this);
+    this.inner.forEach((part) => part.all(parts));
+    return parts;
+  }
+
+  /** Returns a form without some members, and with replaced scalars. */
+  assemble(omits: (member: Part) => boolean, replace?: (scalar: Part) => WireValue | undefined): WireValue {
+    const $case = this.value.kind?.$case;
+    if ($case === "array") {
+      return { kind: { $case, value: { elements: Array.from(this.inner.values(), (item) => item.assemble(omits, replace)) } } };
+    }
+    if ($case === "object") {
+      const kept = [...this.inner].filter(([, member]) => !omits(member));
+      return { kind: { $case, value: { members: new Map(kept.map(([name, member]) => [name, member.assemble(omits, replace)])) } } };
+    }
+    return replace?.(this) ?? this.value;
+  }
+
+  /** Returns true if a stored part is a variant of this one. */
+  matches(stored: Part | undefined): boolean {
+    if (!stored) {
+      return (this.bits & Variant.optional) !== 0;
+    }
+    if (this.bits & Variant.anyOffset) {
+      const form = fromWire(stored.value);
+      return (typeof form === "string" || (this.bits & Variant.seconds) !== 0) && timeOf(form)?.getTime() === timeOf(fromWire(this.value))?.getTime();
+    }
+    if (this.inner.size === 0) {
+      return identityOf(stored.value) === identityOf(this.value);
+    }
+    return (
+      stored.value.kind?.$case === this.value.kind?.$case &&
+      [...stored.inner.keys()].every((name) => this.inner.has(name)) &&
+      [...this.inner].every(([name, part]) => part.matches(stored.inner.get(name)))
+    );
+  }
+}
+
+/** Distinct forms of one value. */
+export type FormList = [WireValue, ...WireValue[]];
+
+/** The forms in which a value may be stored. See ADR 0054. */
+export class Forms {
+  /** As `Operation.variants`; `undefined` if all forms are known. */
+  readonly variants: string | undefined;
+
+  /**
+   * @param known the current form, and then others, such as those that were read
+   * @param root describes the variants of the current form
+   */
+  constructor(
+    readonly known: FormList,
+    private readonly root?: Part,
+  ) {
+    const parts = root?.all();
+    this.variants = parts?.some(({ bits }) => bits) ? parts.map(({ bits }) => bits.toString(16)).join("") : undefined;
+  }
+
+  get current(): WireValue {
+    return this.known[0];
+  }
+
+  get isSingle(): boolean {
+    return this.known.length === 1 && !this.variants;
+  }
+
+  isVariant(stored: WireValue): boolean {
+    return this.variants !== undefined && this.root!.matches(new Part(stored));
+  }
+
+  /** Returns the known forms and the likeliest variants, for a caller that cannot let the node search. */
+  likely(): FormList {
+    const { root } = this;
+    if (!root || !this.variants) {
+      return this.known;
+    }
+    const times = [undefined, inMilliseconds, (part: Part): WireValue | undefined => (part.bits & Variant.seconds ? part.seconds : undefined)];
+    const guesses = omissions(root).flatMap((omitted) => times.map((time) => root.assemble((member) => omitted.has(member), time)));
+    return distinct([...this.known, ...guesses]);
+  }
+}
+
+/** Removes the repetitions from at least one form. */
+export function distinct(forms: WireValue[]): FormList {
+  return (forms.length === 1 ? forms : [...new Map(forms.map((form) => [identityOf(form), form])).values()]) as FormList;
+}
+
+/** Groups parts by their paths. */
+export function byPath(parts: Part[], maxGroups: number): Part[][] {
+  return [...new Set(parts.map(({ path }) => path))].slice(0, maxGroups).map((path) => parts.filter((part) => part.path === path));
+}
+
+function inMilliseconds({ bits, value: { kind } }: Part): WireValue | undefined {
+  return bits & Variant.anyOffset && kind?.$case === "text" ? { kind: { $case: "text", value: kind.value.replace("000000Z", "Z") } } : undefined;
+}
+
+/** Returns all subsets of a few members; of more, none, all and single ones. The nulls are a further subset. */
+function omissions(root: Part): Set<Part>[] {
+  const optional = root.all().filter(({ bits }) => bits & Variant.optional);
+  const groups = byPath(optional, MAX_OMISSIONS - 2);
+  const subsets =
+    groups.length > MAX_COMBINED
+      ? [[], optional, ...groups]
+      : groups.reduce<Part[][]>((smaller, group) => [...smaller, ...smaller.map((subset) => [...subset, ...group])], [[]]);
+  return [...subsets, optional.filter(({ value }) => value.kind?.$case === "null")].map((subset) => new Set(subset));
+}
