@@ -19,8 +19,10 @@ import pytest
 
 import miso
 import miso.aio
+from miso._places import OR_SET, Place, Planned
 from miso._seen_forms import MAX_RECENT
-from miso.elements import element_type
+from miso._wire import session_pb2 as wire
+from miso.elements import decode, element_type
 
 AT = datetime(2027, 1, 2, 8, tzinfo=timezone.utc)
 STORED_AT, SECONDS = "2027-01-02T08:00:00.000000000Z", 1798876800
@@ -344,6 +346,25 @@ def test_an_unread_element_with_some_of_many_defaults_gets_no_duplicate(node: mi
         assert next(values) == 6
         shop.or_map("map", of).remove(wide)
         assert values.next(10) == 0
+
+
+def test_an_unread_sorted_set_member_with_an_offset_keeps_its_score(node: miso.Miso) -> None:
+    node.stateful_object().sorted_set("due").add("1970-01-03T05:45+05:45", 5)
+    due = node.stateful_object().sorted_set("due", datetime)
+    at = datetime(1970, 1, 3, tzinfo=timezone.utc)
+    assert (due.add(at, 1), due.remove(at), due.size()) == (6, True, 0)
+
+
+def test_a_node_that_ignores_variants_is_asked_for_the_likely_forms() -> None:
+    stored, job = {"at": 4321, "tries": 0}, Job(datetime.fromtimestamp(4321, timezone.utc))
+    call = Place.of("o", "set", OR_SET).adding(Place.add_element, element_type(Job), job)
+    assert isinstance(call, Planned)
+    while lookups := call.next_lookups(finds_variants=False):
+        for lookup in lookups:
+            asked = wire.Operation.FromString(lookup.encoded()).read.contains
+            lookup.told = wire.Result(flag=decode(asked) == stored)
+    [step] = call.steps
+    assert decode(wire.Operation.FromString(step.encoded()).add_element) == stored
 
 
 def test_an_addition_needs_no_lookup_so_it_sees_a_form_from_the_same_batch(node: miso.Miso) -> None:

@@ -36,7 +36,8 @@ export async function storedForms(direct: Direct, root: CrdtRef, path: Field[], 
           (result) => itemsOf(result).items.length > 0,
         )
       : direct.send(root, { $case: "read", value: { path, what: { $case: "contains", value: form } } }, flagOf);
-  const present = async (some: WireValue[]): Promise<WireValue[]> => {
+  const present = async (candidates: WireValue[]): Promise<WireValue[]> => {
+    const some = root.type === CrdtType.SORTED_SET ? candidates.filter(canBeMember) : candidates;
     const isStored = await Promise.all(some.map(has));
     return some.filter((_form, i) => isStored[i]);
   };
@@ -52,4 +53,9 @@ export async function storedForms(direct: Direct, root: CrdtRef, path: Field[], 
     present(known.slice(1)),
   ]);
   return distinct([...(found ?? (await present(forms.likely()))), ...others, current]);
+}
+
+/** Returns true if a sorted set can hold a value. */
+export function canBeMember({ kind }: WireValue): boolean {
+  return kind?.$case === "text" || kind?.$case === "bytes";
 }

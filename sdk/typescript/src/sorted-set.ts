@@ -1,12 +1,13 @@
 import { fromWire } from "./element";
 import { InvalidRequest } from "./errors";
 import { formsOf } from "./forms";
-import type { Item, Result, Value as WireValue } from "./generated/miso/session/v1/session";
+import type { Item, Result } from "./generated/miso/session/v1/session";
 import { Sliced, sliceOf } from "./items";
+import { canBeMember } from "./lookup";
 import { describe } from "./names";
 import { type ScoredMember, elementsOf, flagOf, itemsOf, unexpected } from "./reading";
 import type { ScanOrder } from "./scan";
-import { Forms } from "./variants";
+import type { Forms } from "./variants";
 
 /** Restricts a scan of a sorted set. By default a scan returns all members, from the lowest score to the highest. */
 export interface ScoreRange extends ScanOrder {
@@ -108,16 +109,13 @@ export class SortedSet<M> extends Sliced<M, ScoredMember<M>> {
   }
 
   private forms(member: M): Forms {
-    const [current, ...others] = formsOf(this.type, member).likely();
+    const forms = formsOf(this.type, member);
+    const { current } = forms;
     if (!canBeMember(current)) {
       throw new InvalidRequest("member", `member: must be a string or a Uint8Array, not ${describe(fromWire(current))}`);
     }
-    return new Forms([current, ...others.filter(canBeMember)]);
+    return forms;
   }
-}
-
-function canBeMember({ kind }: WireValue): boolean {
-  return kind?.$case === "text" || kind?.$case === "bytes";
 }
 
 function requireScore(field: string, score: number): number {

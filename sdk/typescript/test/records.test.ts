@@ -223,6 +223,13 @@ test("an unread element with some of many default members gets no duplicate", as
   watch.close();
 });
 
+test("an unread sorted set member with an offset keeps its score", async () => {
+  const [object, at] = [miso.statefulObject("scores"), new Date("1970-01-03")];
+  await object.getSortedSet("due").add("1970-01-03T05:45+05:45", 5);
+  const due = object.getSortedSet("due", elements.date);
+  assert.deepEqual(await Promise.all([due.add(at, 1), due.remove(at), due.size()]), [6, true, 0]);
+});
+
 test("an addition needs no lookup, so it sees an older form from the same batch", async () => {
   const added = await miso
     .statefulObject("atomic")

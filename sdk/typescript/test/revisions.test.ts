@@ -1,8 +1,10 @@
 // A node of an earlier release would ignore some fields of later revisions, so it must not get them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { z } from "zod";
+import { fromWire } from "../src/element";
 import { SyncScope } from "../src/generated/miso/node/v1/node";
-import { ClientFrame } from "../src/generated/miso/session/v1/session";
+import { ClientFrame, type Result } from "../src/generated/miso/session/v1/session";
 import { scanObjects } from "../src/listing";
 import { StatefulObject } from "../src/object";
 import { SessionCore } from "../src/session/core";
@@ -139,4 +141,22 @@ test("a combined report keeps every node, and every unreachable site", async () 
   const report = await delivery.report();
   assert.equal(report.acknowledged.length, 1_000);
   assert.deepEqual(report.unreachable.map((site) => site.name), ["site a", "site b"]);
+});
+
+test("a node that ignores variants is asked for the likely forms", async () => {
+  const { direct, object } = new Client();
+  const stored = "1970-01-01T01:12:01.000Z";
+  const written: unknown[] = [];
+  direct.send = (_crdt, operation, read) => {
+    assert.ok(typeof operation === "object");
+    let flag = false;
+    if (operation.$case === "read" && operation.value.what?.$case === "contains") {
+      flag = fromWire(operation.value.what.value) === stored;
+    } else if (operation.$case === "addNewElement") {
+      written.push(fromWire(operation.value));
+    }
+    return Promise.resolve(read({ kind: { $case: "flag", value: flag } } satisfies Result));
+  };
+  await object.getORSet("set", z.date()).addIfAbsent(new Date(stored));
+  assert.deepEqual(written, [stored]);
 });

@@ -412,8 +412,8 @@ class Place:
         An earlier operation of a batch or pipeline may add the current form.
         """
         current = forms.root.assemble()
-        if self.kind is SORTED_SET or not forms.variants:
-            found = yield from self._present(forms.likely())
+        if not forms.variants:
+            found = yield from self._present(forms.known())
             return distinct([*found, current])
         read = wire.Read(contains=encode(current), variants=forms.variants)
         search: Ask[wire.Result] = self._read(read, itself, _VALUES + _FLAG)

@@ -10,4 +10,7 @@ import java.util.function.BiConsumer;
 public sealed interface Dotted<W> permits CellBased, WritesCrdt {
   /** Calls the action for each live dot and its payload, in dot order. */
   void forEachLive(BiConsumer<Dot, W> action);
+
+  /** Returns the index of the stored elements or keys. */
+  KeyIndex keyIndex();
 }

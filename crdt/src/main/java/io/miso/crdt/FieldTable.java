@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * An immutable, persistent map from fields to stores, keyed by the field's hash. It sums the
  * digests of the dotless data, each combined with its field by {@link #placed}.
  */
-final class FieldTable {
+final class FieldTable implements KeyIndex {
 
   /**
    * A field and its store.
@@ -45,15 +45,18 @@ final class FieldTable {
     }
   }
 
-  static final FieldTable EMPTY = new FieldTable(Trie.empty(), null);
+  static final FieldTable EMPTY = new FieldTable(Trie.empty(), null, 0);
 
   private final Trie<Slot> slots;
   private final @Nullable Ordering<Slot, Field> ordering;
+  private final int displacedFields;
 
   /** @param before the ordering of the table that this one derives from */
-  private FieldTable(Trie<Slot> slots, @Nullable Ordering<Slot, Field> before) {
+  private FieldTable(
+      Trie<Slot> slots, @Nullable Ordering<Slot, Field> before, int displacedFields) {
     this.slots = slots;
     this.ordering = Ordering.after(before, slots.count());
+    this.displacedFields = displacedFields;
   }
 
   /**
@@ -77,7 +80,12 @@ final class FieldTable {
     Slot changed = store.breadth() == 0
         ? Collisions.minus(first, field)
         : Collisions.plus(first, Slot.of(hash, field, store));
-    return new FieldTable(changed == null ? slots.minus(hash) : slots.plus(changed), ordering);
+    Trie<Slot> next = changed == null ? slots.minus(hash) : slots.plus(changed);
+    int growth = next.count() - slots.count();
+    return new FieldTable(
+        next,
+        ordering,
+        displacedFields + (growth != 0 && DisplacedTimes.occurIn(field.key()) ? growth : 0));
   }
 
   /** Visits the fields in an unspecified order. */
@@ -95,6 +103,17 @@ final class FieldTable {
   /** All fields in order; see {@link Ordering}. */
   List<Field> ordered() {
     return Ordering.names(ordering, slots);
+  }
+
+  @Override
+  public int countBelow(Value bound) {
+    List<Field> fields = ordered();
+    return LazyList.countWhile(fields.size(), rank -> fields.get(rank).key().compareTo(bound) < 0);
+  }
+
+  @Override
+  public boolean hasDisplacedTimes() {
+    return displacedFields > 0;
   }
 
   /** Returns the number of non-empty fields. */

@@ -124,6 +124,10 @@ final class Fields extends Store<Fields> {
     return table.ordered();
   }
 
+  KeyIndex keyIndex() {
+    return table;
+  }
+
   /** See {@link ORMap#forEachChanged}. */
   void forEachChanged(Fields before, Consumer<Field> action) {
     table.forEachChanged(before.table, action);

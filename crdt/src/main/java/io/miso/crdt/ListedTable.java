@@ -190,6 +190,11 @@ final class ListedTable<W extends Write<W>> extends LiveTable<W> {
   }
 
   @Override
+  public boolean hasDisplacedTimes() {
+    return DisplacedTimes.occurInAny(byKey().keys());
+  }
+
+  @Override
   TableIndex<W> secondary() {
     ListedIndex<W> known = secondary;
     if (known == null) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * An immutable set of live dots with their payloads, by dot and by {@linkplain Write#term key}. Small states and all deltas are a {@link ListedTable}.
  * A large state becomes a {@link PagedTable} before its first change or query by key.
  */
-abstract sealed class LiveTable<W extends Write<W>> implements DotMap<Live<W>>
+abstract sealed class LiveTable<W extends Write<W>> implements DotMap<Live<W>>, KeyIndex
     permits ListedTable, PagedTable {
   /** The {@link #timeMs} of a table in which nothing has expired yet. */
   static final long NO_TIME = Long.MIN_VALUE;
@@ -64,6 +64,11 @@ abstract sealed class LiveTable<W extends Write<W>> implements DotMap<Live<W>>
 
   /** Returns all keys in canonical order, including those that are not visible. */
   abstract TableIndex<W> byKey();
+
+  @Override
+  public final int countBelow(Value bound) {
+    return byKey().rank(SortKeys.of(bound));
+  }
 
   /** See {@link Layout#secondaryKeys}. */
   abstract TableIndex<W> secondary();

@@ -12,6 +12,9 @@ final class LiveTotals {
   int resets;
   int expiries;
 
+  /** The keys with {@link DisplacedTimes}. Only paged tables count them, so registers and deltas pay nothing. */
+  int displacedKeys;
+
   static LiveTotals of(LiveTable<?> table) {
     LiveTotals totals = new LiveTotals();
     totals.size = table.size();
@@ -19,6 +22,7 @@ final class LiveTotals {
     totals.assignments = table.assignments;
     totals.resets = table.resets;
     totals.expiries = table.expiries;
+    totals.displacedKeys = table instanceof PagedTable<?> paged ? paged.displacedKeys : 0;
     return totals;
   }
 
@@ -41,12 +45,20 @@ final class LiveTotals {
     return this;
   }
 
+  LiveTotals countKey(Value key, boolean wasStored, boolean isStored) {
+    if (wasStored != isStored && DisplacedTimes.occurIn(key)) {
+      displacedKeys += isStored ? 1 : -1;
+    }
+    return this;
+  }
+
   ByteWriter writeTo(ByteWriter out) {
     return out.putVarint(size)
         .putVarint(weight)
         .putVarint(assignments)
         .putVarint(resets)
-        .putVarint(expiries);
+        .putVarint(expiries)
+        .putVarint(displacedKeys);
   }
 
   static LiveTotals read(ByteReader in) {
@@ -56,6 +68,7 @@ final class LiveTotals {
     totals.assignments = in.readCount();
     totals.resets = in.readCount();
     totals.expiries = in.readCount();
+    totals.displacedKeys = in.readCount();
     return totals;
   }
 }

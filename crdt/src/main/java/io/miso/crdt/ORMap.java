@@ -149,6 +149,11 @@ public final class ORMap extends CausalCrdt<ORMap, Fields> {
     return store().ordered();
   }
 
+  /** Returns the index of {@link #heldFields()}. */
+  public KeyIndex keyIndex() {
+    return store().keyIndex();
+  }
+
   /**
    * Calls the action for each field that was written or removed since {@code before}, possibly
    * twice. The cost is about proportional to the number of such fields.

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class Ordering<E extends Collisions.Entry<E>, N extends Comparable<? super N>> {
 
   /** Up to this many names are sorted on every read. */
-  private static final int FEW = 1_000;
+  private static final int FEW = 16;
 
   /** Each change retains the nodes on one path through the trie, about 500 bytes. */
   private static final int MAX_CHANGES = 10_000;
@@ -45,7 +45,7 @@ final class Ordering<E extends Collisions.Entry<E>, N extends Comparable<? super
     }
     if (before.known != null) {
       before.changes++;
-      if (before.changes > MAX_CHANGES) {
+      if (before.changes > Math.min(count, MAX_CHANGES)) {
         before.known = null;
       }
     }

@@ -34,6 +34,7 @@ final class PagedTable<W extends Write<W>> extends LiveTable<W> {
 
   final TableTrees<W> trees;
   final PageHome home;
+  final int displacedKeys;
 
   /** The saves of the home that {@link TableTrees#unsavedBytes} accounts for. Threads that race only repeat a recount. */
   private int countedSaves;
@@ -50,6 +51,7 @@ final class PagedTable<W extends Write<W>> extends LiveTable<W> {
     super(trees.layout(), timeMs, totals);
     this.trees = trees;
     this.home = home;
+    this.displacedKeys = totals.displacedKeys;
     this.countedSaves = countedSaves;
   }
 
@@ -195,6 +197,11 @@ final class PagedTable<W extends Write<W>> extends LiveTable<W> {
   }
 
   @Override
+  public boolean hasDisplacedTimes() {
+    return displacedKeys > 0;
+  }
+
+  @Override
   TableIndex<W> secondary() {
     return new PagedIndex<>(trees, PagedIndex.Order.SECONDARY);
   }
@@ -248,7 +255,10 @@ final class PagedTable<W extends Write<W>> extends LiveTable<W> {
     }
     PagedTable<W> next = new PagedTable<>(
         timeMs,
-        LiveTotals.of(this).countAll(change.removed, -1).countAll(change.added, 1),
+        LiveTotals.of(this)
+            .countAll(change.removed, -1)
+            .countAll(change.added, 1)
+            .countKey(change.key, !before.lives.isEmpty(), !after.isEmpty()),
         trees.with(
             dots,
             before.sortKey,

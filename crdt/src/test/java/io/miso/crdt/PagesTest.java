@@ -196,4 +196,18 @@ class PagesTest {
       assertThat(Set.copyOf(set.scan(0, 100).elements())).isEqualTo(Set.copyOf(set.members()));
     });
   }
+
+  @Test
+  void root_keepsTheCountOfDisplacedTimes() {
+    ORSet set = ORSet.empty().add(A, Value.of("2027-01-02T09:00+01:00")).state();
+    for (int i = 0; i < 200; i++) {
+      set = set.add(A, Value.of(i)).state();
+    }
+    PagedState paged = PagedState.of(set);
+    PageFile file = new Medium().file;
+    file.spill(paged.trees());
+
+    ORSet opened = (ORSet) PagedState.open(paged.header(), paged.root(file), file);
+    assertThat(opened.keyIndex().hasDisplacedTimes()).isTrue();
+  }
 }

@@ -62,7 +62,7 @@ public record Question(List<Field> path, What what) {
     Kind kind();
   }
 
-  /** Reads whether the element or key is present. With variants, a set or map returns the stored forms instead, the given one first. */
+  /** Reads whether the element or key is present. With variants, a set, sorted set or map returns the stored forms instead, the given one first. */
   public record Contains(Value value, Variants variants) implements OfCollection {
     public Contains(Value value) {
       this(value, Variants.NONE);

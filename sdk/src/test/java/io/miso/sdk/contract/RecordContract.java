@@ -179,6 +179,29 @@ interface RecordContract {
   }
 
   @Test
+  default void unreadSortedSetMemberWithAnOffset_keepsItsScore() {
+    pair().objectHere().getSortedSet("due").add("1970-01-03T05:45+05:45", 5);
+    var due = pair().objectHere().getSortedSet("due", TIME);
+
+    assertThat(due.add(at(172_800), 1)).isEqualTo(6);
+    assertThat(due.remove(at(172_800))).isTrue();
+    assertThat(due.size()).isZero();
+  }
+
+  @Test
+  default void nodeThatIgnoresVariants_isAskedForTheLikelyForms() {
+    StatefulObject object = WithoutVariants.over(pair().here()).statefulObject();
+    object.getORSet("set", ElementType.ELEMENT).add(Element.ofObject(Map.of("at", 4_321)));
+    object.getSortedSet("due").add("1970-01-01T01:12:01.000Z", 5);
+    ORSet<Event> set = object.getORSet("set", JacksonElements.of(Event.class));
+
+    assertThat(set.addIfAbsent(new Event(at(4_321), 0))).isFalse();
+    set.remove(new Event(at(4_321), 0));
+    assertThat(set.size()).isZero();
+    assertThat(object.getSortedSet("due", TIME).add(at(4_321), 1)).isEqualTo(6);
+  }
+
+  @Test
   default void additionNeedsNoLookup_soItSeesAnOlderFormFromTheSameBatch() {
     GSet<Instant> times = pair().objectHere().getGSet("times", TIME);
     assertThat(times.size()).isZero();

@@ -10,7 +10,16 @@ import java.util.PrimitiveIterator;
 import org.jspecify.annotations.Nullable;
 
 /** The forms that {@link Variants} allow. There can be too many to list, so a search alternates between this pattern and the sorted elements. */
-interface FormPattern {
+public interface FormPattern {
+
+  /** Narrows {@link Variants#ANY_OFFSET}, which causes most searches. */
+  enum Zones {
+    /** Only UTC, so the number of forms is finite. */
+    NONE,
+    /** UTC with any zone suffix. */
+    SUFFIX,
+    ANY
+  }
 
   boolean matches(Value stored);
 
@@ -21,23 +30,23 @@ interface FormPattern {
   @Nullable
   Value above(Value stored);
 
-  static FormPattern of(Value element, Variants variants) {
+  static FormPattern of(Value element, Variants variants, Zones zones) {
     PrimitiveIterator.OfInt bits = variants.bits();
-    return of(element, bits.nextInt(), bits);
+    return of(element, bits.nextInt(), bits, zones);
   }
 
   /** Returns the pattern of a part, and consumes the bits of the parts within it. */
-  static FormPattern of(Value part, int bits, PrimitiveIterator.OfInt inner) {
+  static FormPattern of(Value part, int bits, PrimitiveIterator.OfInt inner, Zones zones) {
     if (part instanceof ObjectValue object) {
-      return ObjectPattern.of(object, inner);
+      return ObjectPattern.of(object, inner, zones);
     }
     if (part instanceof ArrayValue array) {
       List<FormPattern> items = new ArrayList<>();
-      array.elements().forEach(item -> items.add(of(item, inner.nextInt(), inner)));
+      array.elements().forEach(item -> items.add(of(item, inner.nextInt(), inner, zones)));
       return new Items(items);
     }
     return part instanceof Value.Text text && (bits & ~Variants.OPTIONAL) != 0
-        ? TimePattern.of(text, bits)
+        ? TimePattern.of(text, bits, zones)
         : new Exact(part);
   }
 

@@ -160,7 +160,7 @@ final class MapType implements DataType<ORMap> {
   }
 
   private static Pager<Field> pager(ORMap state) {
-    return new Pager<>(state.heldFields(), Field::key, state::shows);
+    return new Pager<>(state.heldFields(), state.keyIndex(), Field::key, state::shows);
   }
 
   @Override

@@ -20,14 +20,14 @@ record ObjectPattern(List<Member> members, int requiredEnd) implements FormPatte
 
   record Member(String name, boolean isOptional, FormPattern forms) {}
 
-  static ObjectPattern of(ObjectValue object, PrimitiveIterator.OfInt inner) {
+  static ObjectPattern of(ObjectValue object, PrimitiveIterator.OfInt inner, Zones zones) {
     List<Member> members = new ArrayList<>();
     int requiredEnd = 0;
     for (Map.Entry<String, Value> member : object.members().entrySet()) {
       int bits = inner.nextInt();
       boolean isOptional = (bits & Variants.OPTIONAL) != 0;
-      members.add(
-          new Member(member.getKey(), isOptional, FormPattern.of(member.getValue(), bits, inner)));
+      members.add(new Member(
+          member.getKey(), isOptional, FormPattern.of(member.getValue(), bits, inner, zones)));
       requiredEnd = isOptional ? requiredEnd : members.size();
     }
     return new ObjectPattern(members, requiredEnd);

@@ -1,5 +1,7 @@
 package io.miso.node.engine.types;
 
+import io.miso.crdt.DisplacedTimes;
+import io.miso.crdt.KeyIndex;
 import io.miso.crdt.Value;
 import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Outcome.Reason;
@@ -17,10 +19,11 @@ import org.jspecify.annotations.Nullable;
  * Reads one page, or the forms of one element, from the sorted items of a collection.
  *
  * @param items sorted by key; can include items that readers do not see
+ * @param index the index of these items
  * @param key returns the element or map key of an item
  * @param isVisible selects the items that readers see
  */
-record Pager<T>(List<T> items, Function<T, Value> key, Predicate<T> isVisible) {
+record Pager<T>(List<T> items, KeyIndex index, Function<T, Value> key, Predicate<T> isVisible) {
 
   /** The encoding overhead of an element, in bytes. */
   private static final int ITEM_WEIGHT = 6;
@@ -33,17 +36,19 @@ record Pager<T>(List<T> items, Function<T, Value> key, Predicate<T> isVisible) {
 
   /** Returns the visible forms of an element, the given one first. */
   List<Value> forms(Value element, Variants variants) {
-    FormPattern pattern = FormPattern.of(element, variants);
+    FormPattern pattern = FormPattern.of(
+        element,
+        variants,
+        index.hasDisplacedTimes() ? FormPattern.Zones.ANY : FormPattern.Zones.SUFFIX);
     List<Value> found = new ArrayList<>();
     Value bound = pattern.least();
-    int index = 0;
+    int rank = 0;
     for (int searches = 0; bound != null && searches < MAX_SEARCHES; searches++) {
-      Value from = bound;
-      index = firstIndex(index, value -> value.compareTo(from) >= 0);
-      if (index == items.size()) {
+      rank = Math.max(rank, index.countBelow(bound));
+      if (rank == items.size()) {
         break;
       }
-      T item = items.get(index++);
+      T item = items.get(rank++);
       Value stored = key.apply(item);
       if (pattern.matches(stored)) {
         if (!isVisible.test(item)) {
@@ -60,9 +65,15 @@ record Pager<T>(List<T> items, Function<T, Value> key, Predicate<T> isVisible) {
     if (range.limit() < 0) {
       return StepResult.of(new Refused(Reason.INVALID, "limit", "must not be negative"));
     }
+    if (range.displacedTimes() && !index.hasDisplacedTimes()) {
+      return new OperationResult.Range(List.of(), null);
+    }
     Value start = start(range);
-    int from = start == null ? 0 : firstIndex(0, value -> value.compareTo(start) >= 0);
-    int until = firstIndex(from, value -> isBeyond(value, range));
+    int from = start == null ? 0 : index.countBelow(start);
+    int until = prefixEnd(
+        range.prefix(),
+        from,
+        range.until() == null ? items.size() : index.countBelow(range.until()));
     List<Value> page = new ArrayList<>();
     long weight = 0;
     int skipped = 0;
@@ -74,9 +85,7 @@ record Pager<T>(List<T> items, Function<T, Value> key, Predicate<T> isVisible) {
         continue;
       }
       boolean isFull = skipped > MAX_SKIPPED;
-      if (range.displacedTimes()
-          && !TimePattern.hasDisplacedTime(next)
-          && ++skipped <= MAX_SKIPPED) {
+      if (range.displacedTimes() && !DisplacedTimes.occurIn(next) && ++skipped <= MAX_SKIPPED) {
         continue;
       }
       weight += next.weight() + ITEM_WEIGHT;
@@ -98,19 +107,14 @@ record Pager<T>(List<T> items, Function<T, Value> key, Predicate<T> isVisible) {
     return from == null || from.compareTo(prefix) < 0 ? prefix : from;
   }
 
-  private static boolean isBeyond(Value value, Question.Range range) {
-    return (range.until() != null && value.compareTo(range.until()) >= 0)
-        || (!range.prefix().isEmpty()
-            && !(value instanceof Value.Text text && text.value().startsWith(range.prefix())));
-  }
-
-  /** Returns the first index from a given one on whose key passes a test. All later keys must pass it too. */
-  private int firstIndex(int from, Predicate<Value> test) {
-    int low = from;
-    int high = items.size();
+  /** Returns the first rank of a range whose key lacks a prefix. The keys that have it must come first. */
+  private int prefixEnd(String prefix, int from, int until) {
+    int low = prefix.isEmpty() ? until : from;
+    int high = until;
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if (!test.test(key.apply(items.get(middle)))) {
+      if (key.apply(items.get(middle)) instanceof Value.Text text
+          && text.value().startsWith(prefix)) {
         low = middle + 1;
       } else {
         high = middle;

@@ -2,6 +2,7 @@ package io.miso.node.engine.types;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.miso.crdt.Crdt;
+import io.miso.crdt.Dotted;
 import io.miso.crdt.GSet;
 import io.miso.crdt.ORSet;
 import io.miso.crdt.RWSet;
@@ -133,7 +134,11 @@ abstract class SetType<S extends Crdt<?>> implements DataType<S>, SetView<S> {
   }
 
   private Pager<Value> pager(S state) {
-    return new Pager<>(stored(state), Function.identity(), element -> isVisible(state, element));
+    return new Pager<>(
+        stored(state),
+        ((Dotted<?>) state).keyIndex(),
+        Function.identity(),
+        element -> isVisible(state, element));
   }
 
   /** Returns the form in which the set has an element, or else the element. */
@@ -148,9 +153,13 @@ abstract class SetType<S extends Crdt<?>> implements DataType<S>, SetView<S> {
   /** Returns the handler that passes the stored form of an element to another one. */
   private UpdateHandler<S> inStoredForm(UpdateHandler<S> add) {
     return UpdateHandler.<S, Update.SetAdd>of(add.effect(), (state, update, replica, scope) -> {
-      Value form = storedForm(state, update.element(), update.variants());
-      return add.apply(
-          state, new Update.SetAdd(form, update.oneKind(), Variants.NONE), replica, scope);
+      Update.SetAdd resolved = update.variants().isEmpty()
+          ? update
+          : new Update.SetAdd(
+              storedForm(state, update.element(), update.variants()),
+              update.oneKind(),
+              Variants.NONE);
+      return add.apply(state, resolved, replica, scope);
     });
   }
 

@@ -17,6 +17,8 @@ import io.miso.node.operation.Update;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The sorted set. Its members are the byte strings that Redis clients see. */
@@ -140,12 +142,20 @@ final class SortedSetType extends CellType<ScoredSet> {
         };
       }
       if (question instanceof Question.Contains contains) {
-        return new StepResult.Flag(state.score(member(contains.value())) != null);
+        return lookup(state)
+            .answer(new Question.Contains(member(contains.value()), contains.variants()));
       }
       return question instanceof Question.Count ? new StepResult.Count(state.size()) : null;
     } catch (RefusedException e) {
       return StepResult.of(e.refused());
     }
+  }
+
+  private static FormLookup lookup(ScoredSet state) {
+    Predicate<Value> isMember = key -> state.score(key) != null;
+    return new FormLookup(
+        isMember,
+        () -> new Pager<>(state.storedKeys(), state.keyIndex(), Function.identity(), isMember));
   }
 
   private static OperationResult find(ScoredSet state, Question.Member question)

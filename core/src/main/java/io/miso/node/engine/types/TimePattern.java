@@ -1,7 +1,5 @@
 package io.miso.node.engine.types;
 
-import io.miso.crdt.ArrayValue;
-import io.miso.crdt.ObjectValue;
 import io.miso.crdt.Value;
 import io.miso.node.operation.Variants;
 import java.math.BigDecimal;
@@ -15,7 +13,6 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The forms of a point in time. An offset is counted in quarter hours, and a greater offset gives a greater text. */
@@ -26,8 +23,6 @@ final class TimePattern implements FormPattern {
   private static final int MAX_QUARTERS = 14 * 4;
   private static final Instant YEAR_1 = Instant.parse("0001-01-01T00:00:00Z");
   private static final Instant YEAR_9999 = Instant.parse("9999-01-01T00:00:00Z");
-  private static final Pattern DISPLACED =
-      Pattern.compile("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d(?!:\\d\\d\\.\\d{3,9}Z)");
 
   private final long minuteSeconds;
 
@@ -37,22 +32,28 @@ final class TimePattern implements FormPattern {
   /** The forms that need no search among the offsets. */
   private final NavigableSet<Value> listed = new TreeSet<>();
 
-  private final boolean hasOffsets;
+  private final boolean hasAnyZone;
+  private final int minQuarters;
+  private final int maxQuarters;
 
   /** The local time up to the minute, by offset. Filled on demand, because a search compares each many times. */
-  private final @Nullable String[] minutes = new String[MAX_QUARTERS - MIN_QUARTERS + 1];
+  private final @Nullable String[] minutes;
 
-  private TimePattern(Value.Text text, int bits) {
+  private TimePattern(Value.Text text, int bits, Zones zones) {
     String written = text.value();
     int suffix = written.endsWith("]") ? written.indexOf('[') : -1;
     Instant time = Instant.parse(suffix < 0 ? written : written.substring(0, suffix));
     int second = Math.floorMod(time.getEpochSecond(), 60);
     int nano = time.getNano();
     minuteSeconds = time.getEpochSecond() - second;
-    hasOffsets = suffix < 0
+    hasAnyZone = suffix < 0
+        && zones != Zones.NONE
         && (bits & Variants.ANY_OFFSET) != 0
         && time.isAfter(YEAR_1)
         && time.isBefore(YEAR_9999);
+    minQuarters = zones == Zones.ANY ? MIN_QUARTERS : 0;
+    maxQuarters = zones == Zones.ANY ? MAX_QUARTERS : 0;
+    minutes = new String[maxQuarters - minQuarters + 1];
     listed.add(text);
     if (suffix >= 0) {
       listed.add(Value.of(
@@ -66,23 +67,12 @@ final class TimePattern implements FormPattern {
   }
 
   /** Returns the pattern of a time. Any other text has only its own form. */
-  static FormPattern of(Value.Text text, int bits) {
+  static FormPattern of(Value.Text text, int bits, Zones zones) {
     try {
-      return new TimePattern(text, bits);
+      return new TimePattern(text, bits, zones);
     } catch (DateTimeException notATime) {
       return new Exact(text);
     }
-  }
-
-  /** Returns true if an element contains a time whose text does not sort by time. */
-  static boolean hasDisplacedTime(Value part) {
-    if (part instanceof ArrayValue array) {
-      return array.elements().stream().anyMatch(TimePattern::hasDisplacedTime);
-    }
-    if (part instanceof ObjectValue object) {
-      return object.members().values().stream().anyMatch(TimePattern::hasDisplacedTime);
-    }
-    return part instanceof Value.Text text && DISPLACED.matcher(text.value()).lookingAt();
   }
 
   @Override
@@ -90,7 +80,7 @@ final class TimePattern implements FormPattern {
     if (listed.contains(stored)) {
       return true;
     }
-    if (!hasOffsets || !(stored instanceof Value.Text given)) {
+    if (!hasAnyZone || !(stored instanceof Value.Text given)) {
       return false;
     }
     String text = given.value();
@@ -111,13 +101,13 @@ final class TimePattern implements FormPattern {
   @Override
   public @Nullable Value above(Value stored) {
     Value least = listed.higher(stored);
-    if (!hasOffsets) {
+    if (!hasAnyZone) {
       return least;
     }
     String text = stored instanceof Value.Text given ? given.value() : "";
     int quarters = quartersAt(text);
     String next = textAbove(text, quarters);
-    if (next == null && quarters < MAX_QUARTERS) {
+    if (next == null && quarters < maxQuarters) {
       next = textAbove(text, quarters + 1);
     }
     Value bound = next == null ? null : new Exact(Value.of(next)).above(stored);
@@ -137,8 +127,8 @@ final class TimePattern implements FormPattern {
 
   /** Returns the greatest offset whose minute does not sort after a text, or else the least offset. */
   private int quartersAt(String text) {
-    int low = MIN_QUARTERS;
-    int high = MAX_QUARTERS;
+    int low = minQuarters;
+    int high = maxQuarters;
     while (low < high) {
       int middle = (low + high + 1) >> 1;
       if (minute(middle).compareTo(text) <= 0) {
@@ -151,12 +141,12 @@ final class TimePattern implements FormPattern {
   }
 
   private String minute(int quarters) {
-    String minute = minutes[quarters - MIN_QUARTERS];
+    String minute = minutes[quarters - minQuarters];
     if (minute == null) {
       minute = LocalDateTime.ofEpochSecond(
               minuteSeconds + (long) quarters * QUARTER_SECONDS, 0, ZoneOffset.UTC)
           .toString();
-      minutes[quarters - MIN_QUARTERS] = minute;
+      minutes[quarters - minQuarters] = minute;
     }
     return minute;
   }

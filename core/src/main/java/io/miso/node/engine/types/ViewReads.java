@@ -100,7 +100,8 @@ final class ViewReads {
     }
     CellBased map = (CellBased) state;
     Predicate<Value> isPresent = key -> Views.get(state, key) != null;
-    Supplier<Pager<?>> sorted = () -> new Pager<>(map.storedKeys(), Function.identity(), isPresent);
+    Supplier<Pager<?>> sorted =
+        () -> new Pager<>(map.storedKeys(), map.keyIndex(), Function.identity(), isPresent);
     return switch (collection.kind()) {
       case CONTAINS -> new FormLookup(isPresent, sorted).answer((Question.Contains) question);
       case COUNT -> new StepResult.Count(map.size());

@@ -3,6 +3,8 @@ package io.miso.node.engine.types;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.miso.crdt.GSet;
+import io.miso.crdt.ReplicaId;
 import io.miso.crdt.Value;
 import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Question;
@@ -12,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -26,8 +27,14 @@ class PagerTest {
   private final AtomicInteger reads = new AtomicInteger();
 
   private Pager<Value> pager(Collection<Value> elements) {
+    ReplicaId writer = new ReplicaId(1, 1, 1);
+    GSet set = GSet.empty();
+    for (Value element : elements) {
+      set = set.add(writer, element).state();
+    }
     return new Pager<>(
-        List.copyOf(new TreeSet<>(elements)),
+        List.copyOf(set.values()),
+        set.keyIndex(),
         element -> {
           reads.incrementAndGet();
           return element;
@@ -48,7 +55,7 @@ class PagerTest {
       assertThat(pager.forms(element, variants))
           .as("%s, %s", element, variants)
           .containsExactlyInAnyOrderElementsOf(pager.items().stream()
-              .filter(FormPattern.of(element, variants)::matches)
+              .filter(FormPattern.of(element, variants, FormPattern.Zones.ANY)::matches)
               .toList());
     }
   }
@@ -74,7 +81,7 @@ class PagerTest {
     Variants variants = Variants.of(record(0, 1), "0" + "1".repeat(20) + "0");
 
     assertThat(pager.forms(record(1_001, 1), variants)).containsExactly(record(1_001, 3));
-    assertThat(reads).hasValueLessThan(100);
+    assertThat(reads).hasValueLessThan(10);
   }
 
   private static Value record(int id, int step) {
@@ -128,5 +135,18 @@ class PagerTest {
     assertThat(pager(all).page(new Question.Range(null, null, "", 1_000, false, 0, true)))
         .isEqualTo(new OperationResult.Range(
             List.of(all.get(7), all.get(Pager.MAX_SKIPPED + 1)), all.get(Pager.MAX_SKIPPED + 2)));
+  }
+
+  @Test
+  void collectionWithoutOffsets_isNotSearchedForThem() {
+    Value zoned = Value.of("2027-01-02T08:00:00.000000000Z[Europe/Berlin]");
+    Stream<Value> hourly =
+        IntStream.range(10, 24).mapToObj(hour -> Value.of("2027-01-02T" + hour + ":01:00.000Z"));
+    Pager<Value> pager = pager(Stream.concat(hourly, Stream.of(zoned)).toList());
+
+    assertThat(pager.forms(AT, new Variants("e"))).containsExactly(zoned);
+    assertThat(pager.page(new Question.Range(null, null, "", 1_000, false, 0, true)))
+        .isEqualTo(new OperationResult.Range(List.of(), null));
+    assertThat(reads).hasValue(2);
   }
 }

@@ -53,8 +53,8 @@ final class Lookup {
   }
 
   private static CompletionStage<List<Element>> search(Place place, Forms forms) {
-    if (forms.variants().isEmpty() || place.kind().family() == CrdtKind.Family.SORTED_SET) {
-      return present(place, forms.likely());
+    if (forms.variants().isEmpty()) {
+      return present(place, forms.known());
     }
     // A node of release 0.5 ignores the variants, and returns a flag.
     CompletionStage<List<Element>> found = read(
