@@ -14,6 +14,17 @@ JVM_OPTIONS = ["-ea", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"]
 ENVIRONMENT = {name: value for name, value in os.environ.items() if not name.startswith("MISO_")}
 
 
+def commands(released: Path, checkout: Path) -> dict[str, list[str]]:
+    """Returns the command lines of the releases "old" and "new"."""
+    jars = released / "node-app/target"
+    java = f"{os.environ['JAVA_HOME']}/bin/java" if "JAVA_HOME" in os.environ else "java"
+    class_path = f"{next(jars.glob('miso-node-app-*.jar'))}:{jars}/lib/*"
+    return {
+        "old": [java, *JVM_OPTIONS, "-cp", class_path, "io.miso.app.Main"],
+        "new": [str(checkout.resolve() / "miso")],
+    }
+
+
 def wait_for(what: str, faults: Callable[[], list[str]]) -> float:
     """Returns the seconds until there are no faults."""
     start = time.monotonic()

@@ -1,7 +1,6 @@
 """The scenario of .ci/neighbours/sites."""
 
 import json
-import os
 import re
 import signal
 import subprocess
@@ -10,16 +9,10 @@ import tempfile
 import time
 from pathlib import Path
 
-from daemons import ENVIRONMENT, JVM_OPTIONS, Node, wait_for
+from daemons import ENVIRONMENT, Node, commands, wait_for
 from load import Load
 
-RELEASED_JARS = Path(sys.argv[1]) / "node-app/target"
-JAVA = os.path.join(os.environ["JAVA_HOME"], "bin/java") if "JAVA_HOME" in os.environ else "java"
-CLASS_PATH = f"{next(RELEASED_JARS.glob('miso-node-app-*.jar'))}:{RELEASED_JARS}/lib/*"
-COMMANDS = {
-    "old": [JAVA, *JVM_OPTIONS, "-cp", CLASS_PATH, "io.miso.app.Main"],
-    "new": [str(Path(sys.argv[2]).resolve() / "miso")],
-}
+COMMANDS = commands(Path(sys.argv[1]), Path(sys.argv[2]))
 # After the first step a new child has an old parent, and after the third an old child a new one.
 ORDER = ["shop-1", "hub-1", "hub-2", "shop-2"]
 STEP_SECONDS = 35  # longer than a peer waits before it forwards a change or drops a tombstone

@@ -20,6 +20,7 @@ import io.miso.node.operation.StepResult;
 import io.miso.node.operation.SyncResult.NodeInfo;
 import io.miso.node.operation.UnconfirmedException;
 import io.miso.node.operation.Update;
+import io.miso.node.operation.Variants;
 import io.miso.node.operation.Watched;
 import io.miso.node.operation.Watched.Seen;
 import io.miso.node.operation.WatchedNames;
@@ -30,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -125,6 +127,29 @@ final class RelayedCallsSimTest {
     }
     assertThat(result).isInstanceOf(StepResult.Count.class);
     return ((StepResult.Count) result).value();
+  }
+
+  @Test
+  void additionThatWaitsForALookup_isNeitherOvertakenNorUnconfirmed() {
+    try (SimulatedCluster cluster = cluster(false, 1)) {
+      CrdtKey key = new CrdtKey(OBJECT, "times", CrdtType.OR_SET);
+      Value time = Value.of("1970-01-01T00:00:07.000000000Z");
+      List<Step> marked = List.of(new Step.Change(new Update.SetAddNew(time, new Variants("a"))));
+      List<Step> plain = List.of(new Step.Change(new Update.SetAddNew(time)));
+      Function<NodeOperations, List<StepResult>> addTwice =
+          node -> cluster.await(node.perform(key, marked, null)
+              .thenCombine(
+                  node.perform(key, plain, null),
+                  (first, second) -> List.of(first.get(0), second.get(0))));
+
+      assertThat(addTwice.apply(cluster.node(1).operations()))
+          .containsExactly(new StepResult.Flag(true), new StepResult.Flag(false));
+
+      cluster.network().isolate(cluster.node(0));
+      assertThat(addTwice.apply(cluster.node(2).operations()))
+          .allMatch(result -> result instanceof StepResult.Refused step
+              && step.refused().reason() == Reason.UNAVAILABLE);
+    }
   }
 
   @Test

@@ -12,7 +12,7 @@ abstract class Attempt<T> {
   /** The route that admitted the attempt. */
   final Route route;
 
-  private final Lane lane;
+  final Lane lane;
 
   Attempt(Lane lane, RoutedCall<T> routed, Route route) {
     this.core = lane.core;

@@ -6,6 +6,7 @@ import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.UnconfirmedException;
 import io.miso.node.primary.Route;
 import io.miso.node.settings.Limit;
+import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,6 +30,10 @@ final class Lane {
   private final Queue<RoutedCall<?>> waiting =
       new PriorityQueue<>(1, Comparator.comparingLong(call -> call.number));
   private final Set<Attempt<?>> running = new LinkedHashSet<>(2);
+
+  /** The running attempts that wait for their own {@link FormSearch}, or for an earlier one. */
+  private final Queue<RemoteAttempt<?>> unsent = new ArrayDeque<>(1);
+
   private long lastNumber;
   private long lastEndedWrite;
 
@@ -61,7 +66,11 @@ final class Lane {
 
   /** Applies the deadlines and the present route. */
   void check() {
-    List.copyOf(running).forEach(Attempt::check);
+    for (Attempt<?> attempt : List.copyOf(running)) {
+      if (running.contains(attempt)) { // an unsent one can end with its predecessor
+        attempt.check();
+      }
+    }
     isPaused = isPaused && !running.isEmpty();
     advance();
   }
@@ -74,6 +83,7 @@ final class Lane {
   boolean ended(Attempt<?> attempt, boolean hasRun) {
     RoutedCall<?> call = attempt.routed;
     running.remove(attempt);
+    unsent.remove(attempt);
     // A read must see the earlier writes, even those that have to be repeated.
     boolean isFinal =
         hasRun && (call.writes() || waiting.isEmpty() || waiting.element().number > call.number);
@@ -88,11 +98,13 @@ final class Lane {
     return isFinal;
   }
 
-  private void advance() {
+  /** Starts and sends the calls whose turn has come. */
+  void advance() {
     if (isAdvancing) {
       return;
     }
     isAdvancing = true;
+    sendReady();
     while (!waiting.isEmpty()) {
       RoutedCall<?> first = waiting.remove();
       if (!first.result.isDone() && !dispatch(first)) {
@@ -103,6 +115,17 @@ final class Lane {
     isAdvancing = false;
     if (waiting.isEmpty() && running.isEmpty()) {
       emptied.run();
+    }
+  }
+
+  private void sendReady() {
+    while (!unsent.isEmpty() && unsent.element().isReady()) {
+      RemoteAttempt<?> first = unsent.remove();
+      if (isPaused) {
+        first.fail(new MisdirectedException()); // it must not overtake a call that is repeated
+      } else {
+        first.send();
+      }
     }
   }
 
@@ -126,7 +149,11 @@ final class Lane {
           ? new RemoteAttempt<>(this, call, route, primary.link())
           : new LocalAttempt<>(this, call, route);
       running.add(attempt);
+      if (attempt instanceof RemoteAttempt<T> remote) {
+        unsent.add(remote);
+      }
       attempt.start();
+      sendReady();
     }
     return true;
   }

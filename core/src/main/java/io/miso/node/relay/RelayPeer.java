@@ -23,6 +23,10 @@ final class RelayPeer {
   private static final long MIN_ANSWER_BYTES = 2 << 20;
 
   final PeerLink link;
+
+  /** True once the peer has shown that it needs no {@link FormSearch}. */
+  boolean findsForms;
+
   private final RouterCore core;
   private final CallChannel channel;
   private final GuestCalls guests;

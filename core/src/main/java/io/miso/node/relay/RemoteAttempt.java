@@ -13,7 +13,9 @@ import io.miso.node.settings.Limit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Runs a call on the primary. */
 final class RemoteAttempt<T> extends Attempt<T> {
@@ -27,6 +29,12 @@ final class RemoteAttempt<T> extends Attempt<T> {
 
   private final RelayPeer primary;
   private final Call.Wire<T> wire;
+
+  /** Null once it is sent, because only the channel accounts for its memory. */
+  private RelayedCall.@Nullable Builder request;
+
+  private boolean isReady;
+
   private long number;
   private long deadlineMs;
 
@@ -36,19 +44,54 @@ final class RemoteAttempt<T> extends Attempt<T> {
     this.wire = Objects.requireNonNull(routed.call.wire);
   }
 
+  /** Prepares the call. The lane sends it once it {@link #isReady}. */
   @Override
   void start() {
-    RelayedCall.Builder builder = primary
-        .newCall(wire.kind(), routed.call.object)
-        .setRestoreMode(routed.mode == null ? "" : routed.mode.name())
-        .setWaitMs((int) Math.max(0, routed.waitsUntilMs - core.nowMs()));
+    request = primary.newCall(wire.kind(), routed.call.object);
     try {
-      wire.arguments().accept(builder);
+      wire.arguments().accept(request);
     } catch (IllegalArgumentException e) {
       refuse(new Refused(Reason.INVALID, "", String.valueOf(e.getMessage())));
       return;
     }
-    RelayedCall call = builder.build();
+    deadlineMs = core.nowMs() + ANSWER_MS;
+    if (primary.findsForms || !routed.writes()) {
+      isReady = true;
+    } else {
+      proceed(new FormSearch(request));
+    }
+  }
+
+  private void proceed(FormSearch search) {
+    if (search.isDone()) {
+      primary.findsForms |= search.isNeedless();
+      isReady = true;
+      lane.advance();
+    } else {
+      exchange(
+          search.nextRound(primary.newCall(RelayedCall.Kind.PERFORM, routed.call.object)),
+          answer -> search.accept(answer).ifPresentOrElse(this::refuse, () -> proceed(search)));
+    }
+  }
+
+  boolean isReady() {
+    return isReady;
+  }
+
+  void send() {
+    RelayedCall.Builder call = Objects.requireNonNull(request);
+    request = null;
+    exchange(
+        call,
+        answer -> succeed(
+            wire.result().decoder().apply(answer.hasSync() ? withOwnPeers(answer) : answer)));
+  }
+
+  private void exchange(RelayedCall.Builder builder, Consumer<CallAnswer> reader) {
+    RelayedCall call = builder
+        .setRestoreMode(routed.mode == null ? "" : routed.mode.name())
+        .setWaitMs((int) Math.max(0, routed.waitsUntilMs - core.nowMs()))
+        .build();
     if (call.getSerializedSize()
         > primary.link.identity().maxFrameBytes() - RelayPeer.ENVELOPE_BYTES) {
       refuse(new Refused(
@@ -62,7 +105,7 @@ final class RemoteAttempt<T> extends Attempt<T> {
       boolean isOfObject = routed.call.name.isEmpty() && routed.call.access != Call.Access.SYNC;
       deadlineMs =
           core.nowMs() + (isOfObject ? OBJECT_ANSWER_MS : ANSWER_MS + call.getSyncTimeoutMs());
-      number = primary.call(call, this::answered);
+      number = primary.call(call, answer -> answered(answer, reader));
     }
   }
 
@@ -74,11 +117,15 @@ final class RemoteAttempt<T> extends Attempt<T> {
     }
     if (!primary.link.isReachable() || core.nowMs() >= deadlineMs || routed.result.isCancelled()) {
       primary.cancel(number);
-      lost("its primary '" + primary.link.identity().name() + "' did not answer");
+      if (request == null) {
+        lost("its primary '" + primary.link.identity().name() + "' did not answer");
+      } else {
+        fail(new MisdirectedException());
+      }
     }
   }
 
-  private void answered(CallAnswer answer) {
+  private void answered(CallAnswer answer, Consumer<CallAnswer> reader) {
     RuntimeException failure = CallFailures.decode(answer);
     if (failure != null) {
       // The primary's deadline is this node's limit for waiting, which the lane reports.
@@ -86,7 +133,7 @@ final class RemoteAttempt<T> extends Attempt<T> {
       return;
     }
     try {
-      succeed(wire.result().decoder().apply(answer.hasSync() ? withOwnPeers(answer) : answer));
+      reader.accept(answer);
     } catch (IllegalArgumentException e) {
       fail(new UnconfirmedException("cannot decode the primary's answer: " + e.getMessage()));
     }
