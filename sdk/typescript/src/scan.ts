@@ -71,8 +71,8 @@ function following(range: Range, { elements, next }: RangePage): Range | undefin
 
 function partOf(result: Result, range: Range): RangePage {
   if (result.kind?.$case === "range") {
-    const { elements, next } = result.kind.value;
-    return { elements: elements.map(fromWire), next };
+    const { elements, next, noDisplacedTimes } = result.kind.value;
+    return { elements: elements.map(fromWire), next, noDisplacedTimes };
   }
   // A node of an earlier release tells all there is.
   const all = result.kind?.$case === "map" ? mapKeys(result) : valuesOf(result);

@@ -16,6 +16,8 @@ export interface RangePage {
   readonly elements: Value[];
   /** The bound of the next page, or `undefined` if this page is the last. */
   readonly next: WireValue | undefined;
+  /** True if the node knows that a second pass would be empty. */
+  readonly noDisplacedTimes?: boolean | undefined;
 }
 
 /** A half-open range of elements. */
@@ -67,14 +69,16 @@ export async function* inTimeOrder<E>(
     const [from, until] = [interval.from, interval.until].map((each) => (each === undefined ? undefined : toWire(each)));
     // One further element usually settles the order. If it does not, the pages grow.
     const limit = range.limit && requireCount("limit", loadedCount + range.limit + 1);
-    const { elements, next } = await fetch({ ...range, from, until, limit, displacedTimes: interval.displacedTimes });
+    const { elements, next, noDisplacedTimes } = await fetch({ ...range, from, until, limit, displacedTimes: interval.displacedTimes });
     const loaded = elements.map(load);
     const own = loaded.filter(({ firstTime }) => Boolean(firstTime && isDisplaced(firstTime)) === Boolean(interval.displacedTimes));
     hasTimes ||= loaded.some(({ firstTime }) => firstTime);
     loadedCount += loaded.length;
     const rest = next ? split((range.reverse ? below : above)(interval, fromWire(next)), loaded.at(-1)!, range.reverse) : [];
     queue = [...rest, ...own.filter(isSelected).reverse(), ...queue].sort((one, other) => direction * compare(other.key, one.key));
-    if (hasTimes && secondPass) {
+    if (noDisplacedTimes) {
+      secondPass = undefined;
+    } else if (hasTimes && secondPass) {
       const whole = secondPass;
       secondPass = undefined;
       await readPage(whole);

@@ -143,7 +143,8 @@ class _TimeScan(_Scan[E]):
         elements = list(self._elements(told))
         self._grow(len(elements))
         next_ = decode(told.range.next) if told.range.HasField("next") else None
-        return map(self._of.decode, self._order.add_page(elements, next_))
+        settled = self._order.add_page(elements, next_, not told.range.no_displaced_times)
+        return map(self._of.decode, settled)
 
     def _grow(self, count: int) -> None:
         if self._page_limit:

@@ -71,21 +71,21 @@ class TimeOrder:
         parts = (part for each in _starting_at(self._first) for part in _ending_at(each, self._end))
         #: The intervals to read before the next element is known, last first. Empty at the end.
         self.wanted = [part for part in parts if not part.is_empty()]
-        self._has_second_pass = False
-        self._start_second_pass_for((self._first, self._end))
+        self._needs_second_pass = True
 
     def _start_second_pass_for(self, elements: Iterable[_Loaded | None]) -> None:
         """Starts it at the first time, because a scan without times does not need it."""
-        if not self._has_second_pass and any(each and each.times for each in elements):
-            self._has_second_pass = True
+        if self._needs_second_pass and any(each and each.times for each in elements):
+            self._needs_second_pass = False
             first = self._first.widened(-_MAX_DISPLACEMENT_MS) if self._first else None
             end = self._end.widened(_MAX_DISPLACEMENT_MS) if self._end else None
             self.wanted.append(Interval(first, end, of_displaced=True))
 
-    def add_page(self, elements: list[Plain], next_: Plain) -> list[Plain]:
+    def add_page(self, elements: list[Plain], next_: Plain, has_displaced: bool) -> list[Plain]:
         """Takes a page of the last wanted interval; returns the elements whose order is settled."""
         interval, loaded = self.wanted.pop(), [self._load(each) for each in elements]
-        self._start_second_pass_for(loaded)
+        self._needs_second_pass &= has_displaced
+        self._start_second_pass_for((self._first, self._end, *loaded))
         if next_ is not None:
             rest = interval.below(next_) if self._reverse else interval.above(next_)
             self._queue += self._split(rest, loaded[-1])

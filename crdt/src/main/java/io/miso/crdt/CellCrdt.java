@@ -136,11 +136,6 @@ abstract sealed class CellCrdt<S extends CellCrdt<S>> extends CausalCrdt<S, Cell
   }
 
   @Override
-  public final KeyIndex keyIndex() {
-    return store().indexed();
-  }
-
-  @Override
   public final void forEachLive(BiConsumer<Dot, Cell> action) {
     store().dots().forEach(each -> action.accept(each.dot(), each.write()));
   }

@@ -12,5 +12,7 @@ public sealed interface Dotted<W> permits CellBased, WritesCrdt {
   void forEachLive(BiConsumer<Dot, W> action);
 
   /** Returns the index of the stored elements or keys. */
-  KeyIndex keyIndex();
+  default KeyIndex keyIndex() {
+    return ((LiveStore<?, ?>) ((CausalCrdt<?, ?>) this).store()).indexed();
+  }
 }

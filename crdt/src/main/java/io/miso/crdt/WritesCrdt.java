@@ -66,11 +66,6 @@ abstract sealed class WritesCrdt<S extends WritesCrdt<S, W>, W extends Write<W>>
   }
 
   @Override
-  public final KeyIndex keyIndex() {
-    return store().indexed();
-  }
-
-  @Override
   public final void forEachLive(BiConsumer<Dot, W> action) {
     store().dots().forEach(each -> action.accept(each.dot(), each.write()));
   }

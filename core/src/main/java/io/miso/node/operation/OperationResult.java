@@ -41,11 +41,17 @@ public sealed interface OperationResult
    * One page of the elements of a set or the keys of a map, in canonical order.
    *
    * @param next the start of the next page, or null after the last page
+   * @param hasDisplacedTimes false if no key of the collection has a time that does not sort by time
    */
-  record Range(List<Value> values, @Nullable Value next) implements OperationResult {
+  record Range(List<Value> values, @Nullable Value next, boolean hasDisplacedTimes)
+      implements OperationResult {
+    public Range(List<Value> values, @Nullable Value next) {
+      this(values, next, false);
+    }
+
     @Override
     public <R> R accept(ResultVisitor<R> visitor) {
-      return visitor.range(values, next);
+      return visitor.range(values, next, hasDisplacedTimes);
     }
   }
 

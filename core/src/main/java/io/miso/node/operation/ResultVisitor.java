@@ -33,6 +33,11 @@ public interface ResultVisitor<R> {
    */
   R range(List<Value> values, @Nullable Value next);
 
+  /** Like {@link #range(List, Value)}, for a visitor that passes on {@link OperationResult.Range#hasDisplacedTimes}. */
+  default R range(List<Value> values, @Nullable Value next, boolean hasDisplacedTimes) {
+    return range(values, next);
+  }
+
   /**
    * Translates one page of a sorted set, list or log.
    *

@@ -164,12 +164,16 @@ public sealed interface Update
    */
   record SetAdd(Value element, boolean oneKind, Variants variants) implements OfSet {
     public SetAdd(Value element) {
-      this(element, false, Variants.NONE);
+      this(element, false);
+    }
+
+    public SetAdd(Value element, boolean oneKind) {
+      this(element, oneKind, Variants.NONE);
     }
 
     /** Returns an addition for a legacy client, whose responses can carry only one kind of element. */
     public static SetAdd ofOneKind(Value element) {
-      return new SetAdd(element, true, Variants.NONE);
+      return new SetAdd(element, true);
     }
 
     @Override

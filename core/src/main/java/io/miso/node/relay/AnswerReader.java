@@ -45,7 +45,9 @@ final class AnswerReader {
       case ELEMENTS -> new OperationResult.Values(values(result));
       case RANGE ->
         new OperationResult.Range(
-            values(result), result.hasNext() ? ValueCodec.decode(result.getNext()) : null);
+            values(result),
+            result.hasNext() ? ValueCodec.decode(result.getNext()) : null,
+            !result.getFlag());
       case ENTRIES -> new OperationResult.Entries(entries(result));
       case ITEMS ->
         new OperationResult.Items(

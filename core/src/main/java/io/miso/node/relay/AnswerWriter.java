@@ -138,7 +138,13 @@ final class AnswerWriter implements ResultVisitor<CallResult.Builder> {
 
   @Override
   public CallResult.Builder range(List<Value> values, @Nullable Value next) {
-    CallResult.Builder result = values(values).setKind(Kind.RANGE);
+    return range(values, next, true);
+  }
+
+  @Override
+  public CallResult.Builder range(
+      List<Value> values, @Nullable Value next, boolean hasDisplacedTimes) {
+    CallResult.Builder result = values(values).setKind(Kind.RANGE).setFlag(!hasDisplacedTimes);
     return next == null ? result : result.setNext(ValueCodec.encode(next));
   }
 

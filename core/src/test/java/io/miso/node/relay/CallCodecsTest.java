@@ -115,6 +115,7 @@ final class CallCodecsTest {
     results.forEach(out::add);
     for (OperationResult read : List.of(
         new OperationResult.Range(List.of(ONE), TWO),
+        new OperationResult.Range(List.of(ONE), null, true),
         new OperationResult.Items(List.of(ITEM), true, 9),
         new OperationResult.Entries(List.of(
             new OperationResult.Entry(FIELD, new OperationResult.Values(List.of(ONE, TWO))))))) {

@@ -449,7 +449,7 @@ public sealed interface Op {
         Stream<Element> all = everything instanceof OpResult.Entries map
             ? map.entries().stream().map(entry -> entry.field().key()).distinct()
             : everything.values().stream();
-        return new OpResult.Range(all.filter(this::contains).toList(), null);
+        return new OpResult.Range(all.filter(this::contains).toList(), null, true);
       }
 
       private boolean contains(Element element) {

@@ -33,8 +33,10 @@ public sealed interface OpResult {
    * One page of a set's elements or a map's keys, in order.
    *
    * @param next the start of the next page, or its exclusive end in a reversed range; null if this is the last
+   * @param hasDisplacedTimes false if the node knows that all times in the collection sort by time
    */
-  record Range(List<Element> values, @Nullable Element next) implements OpResult {}
+  record Range(List<Element> values, @Nullable Element next, boolean hasDisplacedTimes)
+      implements OpResult {}
 
   /**
    * One page of a sorted set, list or log.

@@ -196,7 +196,13 @@ final class Outcomes {
 
     @Override
     public OpResult range(List<Value> values, @Nullable Value next) {
-      return new OpResult.Range(elements(values), next == null ? null : element(next));
+      return range(values, next, true);
+    }
+
+    @Override
+    public OpResult range(List<Value> values, @Nullable Value next, boolean hasDisplacedTimes) {
+      return new OpResult.Range(
+          elements(values), next == null ? null : element(next), hasDisplacedTimes);
     }
 
     @Override

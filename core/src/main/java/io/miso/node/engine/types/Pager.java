@@ -90,12 +90,13 @@ record Pager<T>(List<T> items, KeyIndex index, Function<T, Value> key, Predicate
       }
       weight += next.weight() + ITEM_WEIGHT;
       if (!page.isEmpty() && (isFull || weight > range.weight() || page.size() == range.limit())) {
-        return new OperationResult.Range(page, range.reverse() ? last : next);
+        return new OperationResult.Range(
+            page, range.reverse() ? last : next, index.hasDisplacedTimes());
       }
       page.add(next);
       last = next;
     }
-    return new OperationResult.Range(page, null);
+    return new OperationResult.Range(page, null, index.hasDisplacedTimes());
   }
 
   private static @Nullable Value start(Question.Range range) {

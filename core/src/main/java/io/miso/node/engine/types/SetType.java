@@ -156,9 +156,7 @@ abstract class SetType<S extends Crdt<?>> implements DataType<S>, SetView<S> {
       Update.SetAdd resolved = update.variants().isEmpty()
           ? update
           : new Update.SetAdd(
-              storedForm(state, update.element(), update.variants()),
-              update.oneKind(),
-              Variants.NONE);
+              storedForm(state, update.element(), update.variants()), update.oneKind());
       return add.apply(state, resolved, replica, scope);
     });
   }

@@ -92,7 +92,13 @@ public final class ResultCodec {
 
     @Override
     public Result range(List<Value> values, @Nullable Value next) {
-      RangeContent.Builder content = RangeContent.newBuilder();
+      return range(values, next, true);
+    }
+
+    @Override
+    public Result range(List<Value> values, @Nullable Value next, boolean hasDisplacedTimes) {
+      RangeContent.Builder content =
+          RangeContent.newBuilder().setNoDisplacedTimes(!hasDisplacedTimes);
       values.forEach(value -> content.addElements(Values.encode(value)));
       if (next != null) {
         content.setNext(Values.encode(next));

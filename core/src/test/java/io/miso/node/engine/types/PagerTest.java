@@ -134,7 +134,9 @@ class PagerTest {
 
     assertThat(pager(all).page(new Question.Range(null, null, "", 1_000, false, 0, true)))
         .isEqualTo(new OperationResult.Range(
-            List.of(all.get(7), all.get(Pager.MAX_SKIPPED + 1)), all.get(Pager.MAX_SKIPPED + 2)));
+            List.of(all.get(7), all.get(Pager.MAX_SKIPPED + 1)),
+            all.get(Pager.MAX_SKIPPED + 2),
+            true));
   }
 
   @Test

@@ -13,9 +13,11 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,10 +78,11 @@ final class TimeOrderIterator<E> implements Iterator<E> {
   private final Range range;
   private final Function<Range, OpResult.Range> fetch;
   private final Interval keys;
+  private final List<Loaded<E>> limits;
   private final Queue<Pending<E>> queue;
   private final Deque<Interval> unopened = new ArrayDeque<>();
 
-  /** Null once it has started. A scan that meets no time does not need it. */
+  /** Null once it has started, or the node has ruled it out. A scan that meets no time does not need it. */
   private @Nullable Interval secondPass;
 
   private long loadedCount;
@@ -102,8 +105,7 @@ final class TimeOrderIterator<E> implements Iterator<E> {
     }
     secondPass =
         new Interval(widened(first, -MAX_DISPLACEMENT_MS), widened(end, MAX_DISPLACEMENT_MS), true);
-    startSecondPassFor(first);
-    startSecondPassFor(end);
+    this.limits = Stream.of(first, end).filter(Objects::nonNull).toList();
   }
 
   private @Nullable Element widened(@Nullable Loaded<E> limit, long millis) {
@@ -115,8 +117,8 @@ final class TimeOrderIterator<E> implements Iterator<E> {
         : bound(limit, limit.times().get(0).shifted(millis).sortable());
   }
 
-  private void startSecondPassFor(@Nullable Loaded<E> element) {
-    if (secondPass != null && element != null && !element.times().isEmpty()) {
+  private void startSecondPassFor(Loaded<E> element) {
+    if (secondPass != null && !element.times().isEmpty()) {
       unopened.add(secondPass);
       secondPass = null;
     }
@@ -186,7 +188,10 @@ final class TimeOrderIterator<E> implements Iterator<E> {
         interval.ofDisplaced()));
     List<Loaded<E>> loaded = page.values().stream().map(this::load).toList();
     loadedCount += loaded.size();
-    loaded.forEach(this::startSecondPassFor);
+    if (!page.hasDisplacedTimes()) {
+      secondPass = null;
+    }
+    Stream.concat(limits.stream(), loaded.stream()).forEach(this::startSecondPassFor);
     loaded.stream()
         .filter(each -> each.isDisplaced() == interval.ofDisplaced() && keys.contains(each.key()))
         .forEach(queue::add);

@@ -48,7 +48,8 @@ public record OpResultCodec(Endings endings) {
       case RANGE ->
         new OpResult.Range(
             elements(result.getRange().getElementsList()),
-            result.getRange().hasNext() ? ElementCodec.decode(result.getRange().getNext()) : null);
+            result.getRange().hasNext() ? ElementCodec.decode(result.getRange().getNext()) : null,
+            !result.getRange().getNoDisplacedTimes());
       case ITEMS -> items(result.getItems());
       case REFUSAL -> new OpResult.Refused(endings.refused(result.getRefusal(), false));
       case KIND_NOT_SET -> throw new ProtocolFault("an empty result");
