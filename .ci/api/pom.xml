@@ -49,6 +49,7 @@
               <exclude>io.miso.node.storage.checkpoint</exclude>
               <exclude>io.miso.node.storage.format</exclude>
               <exclude>io.miso.node.storage.journal</exclude>
+              <exclude>io.miso.node.storage.pages</exclude>
               <exclude>io.miso.node.storage.recovery</exclude>
               <exclude>io.miso.node.storage.store</exclude>
               <exclude>io.miso.node.transport</exclude>
@@ -84,6 +85,9 @@
               <!-- What is behind the interfaces that functions use. -->
               <exclude>io.miso.sdk.binding</exclude>
               <exclude>io.miso.sdk.remote</exclude>
+              <!-- The internal pages, and the members of a package-private interface. -->
+              <exclude>io.miso.crdt.page</exclude>
+              <exclude>io.miso.crdt.DotSet$*</exclude>
             </excludes>
             <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
             <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>

@@ -42,9 +42,6 @@ public sealed interface CellBased extends Dotted<Cell> permits CellCrdt {
   /** Returns true if the state has the index for reads in its type's order. The first such read builds it, and later states inherit it. */
   boolean isSorted();
 
-  /** Returns the same as {@link #isSorted}, because all indexes are built together. */
-  boolean isIndexed();
-
   /** Returns true if a live dot is a reset. */
   boolean hasResets();
 

@@ -121,13 +121,8 @@ abstract sealed class CellCrdt<S extends CellCrdt<S>> extends CausalCrdt<S, Cell
   }
 
   @Override
-  public final boolean isIndexed() {
-    return !store().dots().needsPages();
-  }
-
-  @Override
   public final boolean isSorted() {
-    return isIndexed();
+    return !store().dots().needsPages();
   }
 
   @Override

@@ -34,8 +34,13 @@ public interface PrimaryHost {
   /** Returns true once the first round of peer discovery has ended. */
   boolean hasDiscoveredPeers();
 
+  /** Returns why this node cannot accept any writes. */
+  Optional<String> writeFault();
+
   /** Returns why this node cannot accept a function's writes. */
-  Optional<String> writeFault(String function);
+  default Optional<String> writeFault(String function) {
+    return writeFault();
+  }
 
   /** Renews a function's lease, so that peers send this node its data. */
   void replicate(String function);

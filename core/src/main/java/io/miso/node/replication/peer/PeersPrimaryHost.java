@@ -45,9 +45,15 @@ record PeersPrimaryHost(PeerScope scope, PeerTable table, Runner<Consumer<PeersC
   }
 
   @Override
+  public Optional<String> writeFault() {
+    return scope.durability().refusal().map(refused -> "cannot write to its disk");
+  }
+
+  @Override
   public Optional<String> writeFault(String function) {
-    if (scope.durability().refusal().isPresent()) {
-      return Optional.of("cannot write to its disk");
+    Optional<String> ofNode = writeFault();
+    if (ofNode.isPresent()) {
+      return ofNode;
     }
     // A quota or a low disk can last, and clients need a primary to delete data.
     return scope.heap().functions().shortage(function) == Shortage.HEAP
