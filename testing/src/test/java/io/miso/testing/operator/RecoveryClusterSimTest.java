@@ -54,6 +54,26 @@ final class RecoveryClusterSimTest {
   }
 
   @Test
+  void shopThatWritesToDeletedKeys_revivesNothingInAnotherShop() {
+    script(fleet -> {
+      Machine hub = fleet.start(Site.ROOT);
+      Machine other = fleet.start(OTHER_SHOP);
+      Machine shop = fleet.start(SHOP);
+      shop.redis("SADD shared:tags old; INCRBY shared:sales 10");
+      fleet.replicate();
+      shop.disconnect().redis("SADD shared:tags new; INCRBY shared:sales 1");
+      hub.redis("DEL shared:tags shared:sales");
+      fleet.outlastTombstones();
+
+      shop.kill();
+      shop.bringOnline();
+      fleet.replicate();
+
+      expect("SMEMBERS shared:tags; GET shared:sales", "[new]; 1", hub, shop, other);
+    });
+  }
+
+  @Test
   void newerBackupAfterAnOlderOne_revivesNothing() {
     script(fleet -> {
       Machine hub = fleet.start(Site.ROOT);

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Receives the results of joining a peer's states, on any event loop.
  *
  * @param damaged receives the key of each state that was not joined because its name is damaged, or because of a bug
- * @param changed receives each state that changed its replica; null if the caller forwards nothing
+ * @param changed receives each state that changed its replica, without the writes that the replica had removed; null if the caller forwards nothing
  */
 public record JoinReport(
     Consumer<CrdtKey> damaged, @Nullable Consumer<LocalChange> changed) {

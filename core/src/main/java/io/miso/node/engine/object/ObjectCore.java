@@ -3,6 +3,7 @@ package io.miso.node.engine.object;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
+import io.miso.crdt.Removals;
 import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.debounce.Versions;
 import io.miso.node.engine.heap.Shortage;
@@ -462,15 +463,18 @@ public final class ObjectCore implements CrdtHandle.Owner {
     HiddenValues.expireOwnerIfDue(replica);
     long before = replica.published().version();
     try {
-      replica
-          .updater(crdt.name())
-          .join(theirs.state(), own -> LargeJoin.join(replica, own, theirs, prepared));
-      HiddenValues.afterJoin(replica);
-
       Consumer<LocalChange> changed = report.changed();
+      Crdt<?>[] forwarded = {theirs.state()};
+      replica.updater(crdt.name()).join(theirs.state(), own -> {
+        if (changed != null) {
+          forwarded[0] = Removals.apply(own, theirs.state());
+        }
+        return LargeJoin.join(replica, own, theirs, prepared);
+      });
+      HiddenValues.afterJoin(replica);
       if (changed != null && replica.published().version() != before) {
         Versions versions = new Versions(before, replica.published().version());
-        Delta delta = new Delta(theirs.state(), shard().clock.steadyMillis(), versions);
+        Delta delta = new Delta(forwarded[0], shard().clock.steadyMillis(), versions);
         changed.accept(new LocalChange(replica, delta, replica.published(), false));
       }
     } catch (RuntimeException bug) {
