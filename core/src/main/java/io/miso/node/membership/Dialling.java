@@ -148,7 +148,9 @@ public final class Dialling {
   void duplicate(Seed address, NodeId id) {
     book.duplicate(address, id);
     firstDials.remove(address);
-    firstRound.settled(address);
+    if (streams.hasRowOf(id)) {
+      firstRound.settled(address);
+    }
   }
 
   /** Marks an address as this node's own. */

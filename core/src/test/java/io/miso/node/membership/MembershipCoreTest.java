@@ -228,6 +228,21 @@ final class MembershipCoreTest {
   }
 
   @Test
+  void refusalAsADuplicate_endsTheFirstRound_onlyWithThePeersRecord() {
+    firstRound.expectLooks(1);
+    seed();
+    firstRound.looked();
+    Stream dialled = new Stream(SEED);
+    new Stream(null).first(hello(1, SEED.host(), 1));
+
+    dialled.first(new Handshake(TestNodes.id(1), 1, 9, SETTINGS, () -> 0).duplicate());
+
+    assertThat(firstRound.isOver()).isFalse();
+    membership.rowReceived(TestNodes.id(1));
+    assertThat(firstRound.isOver()).isTrue();
+  }
+
+  @Test
   void newIdAtTheAddressOfAnother_removesTheOther_onceThatHasNoStream() {
     Stream old = new Stream(null);
     old.first(hello(9, 1));
