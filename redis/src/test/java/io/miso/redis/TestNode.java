@@ -45,6 +45,17 @@ public final class TestNode implements AutoCloseable {
 
   /** Starts a node without storage or peers, unless the settings say otherwise. The keys are paths such as {@code miso.redis.max-clients}. */
   public static TestNode start(Map<String, ?> settings) {
+    MisoNode node = startNode(settings);
+    try {
+      return new TestNode(node);
+    } catch (RuntimeException e) {
+      node.close();
+      throw e;
+    }
+  }
+
+  /** Like {@link #start}, but leaves the Redis port closed. */
+  public static MisoNode startNode(Map<String, ?> settings) {
     Map<String, Object> all = new HashMap<>(Map.of(
         "miso.grpc.port",
         0,
@@ -59,12 +70,7 @@ public final class TestNode implements AutoCloseable {
     MisoNode node = MisoNode.start(
         NodeSettings.from(ConfigFactory.parseMap(all).withFallback(ConfigFactory.load())));
     node.firstRound().toCompletableFuture().join();
-    try {
-      return new TestNode(node);
-    } catch (RuntimeException e) {
-      node.close();
-      throw e;
-    }
+    return node;
   }
 
   /** Returns the settings for a data directory, in mode {@code async} or {@code sync}. */

@@ -41,6 +41,11 @@ public final class Guest implements Tunnel, Endpoint {
     this.localAddress = state.getLocalAddress();
   }
 
+  /** Returns the function of a client that has yet to be admitted. */
+  public String function() {
+    return requireNonNull(state).getFunction();
+  }
+
   /** Returns, once, the state with which the client arrives. */
   public ClientState takeState() {
     ClientState first = requireNonNull(state);

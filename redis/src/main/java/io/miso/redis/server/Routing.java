@@ -201,7 +201,8 @@ final class Routing {
 
   /** Serves a client of another node. */
   void admit(Guest guest, Connections connections) {
-    if (!connections.isListening()) {
+    // An opened tunnel tells the client's node that its subscriptions have arrived.
+    if (!connections.isListening() || !keepsGuests(server.primaries().route(guest.function()))) {
       guest.turnAway();
     } else if (connections.isFull()) {
       server.statistics.rejectedConnections.add(1);
@@ -215,6 +216,10 @@ final class Routing {
       restore(session, state);
       session.connection.resume();
     }
+  }
+
+  private static boolean keepsGuests(Route route) {
+    return route.isHere() || route.kind() == Route.Kind.WAITING;
   }
 
   private static Session open(Guest guest, Connections connections) {
