@@ -33,7 +33,7 @@ def test_a_fresh_attempt_connects_while_the_first_still_waits(dropping, monkeypa
     monkeypatch.setattr(socket.socket, "connect", drop_three)
     with (
         socket.create_server(("127.0.0.1", 0)) as node,
-        _sockets._connect_redialling(socket.AF_INET, node.getsockname(), monotonic() + 60) as won,
+        _sockets._connect(socket.AF_INET, node.getsockname(), monotonic() + 60) as won,
     ):
         assert won.getpeername() == node.getsockname()
         assert [attempt for attempt in attempts if attempt.fileno() >= 0] == [won]
@@ -41,4 +41,4 @@ def test_a_fresh_attempt_connects_while_the_first_still_waits(dropping, monkeypa
 
 def test_the_attempts_end_at_the_deadline(dropping):
     with pytest.raises(TimeoutError):
-        _sockets._connect_redialling(socket.AF_INET, dropping, monotonic() + 0.05)
+        _sockets._connect(socket.AF_INET, dropping, monotonic() + 0.05)

@@ -43,7 +43,7 @@ class Dialler:
         failure = OSError(f"{settings.host} has no address")
         for family, _, _, _, address in addresses:
             try:
-                connection = _connect_redialling(family, address, deadline)
+                connection = _connect(family, address, deadline)
             except OSError as error:
                 failure = error
             else:
@@ -65,7 +65,7 @@ class Dialler:
         failure = OSError("the node offered no usable address for a direct connection")
         for family, address in targets:
             try:
-                connection = _connect(family, address, _DIRECT_CONNECT_TIMEOUT)
+                connection = _connect(family, address, monotonic() + _DIRECT_CONNECT_TIMEOUT)
                 _expect_greeting(connection, redirect.greeting)
             except OSError as error:
                 failure = error
@@ -74,21 +74,8 @@ class Dialler:
         raise failure
 
 
-def _connect(family: int, address: Any, timeout: float) -> socket.socket:
-    connection = socket.socket(family, socket.SOCK_STREAM)
-    try:
-        connection.settimeout(timeout)
-        connection.connect(address)
-        if family in (socket.AF_INET, socket.AF_INET6):
-            connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-    except OSError:
-        connection.close()
-        raise
-    return connection
-
-
-def _connect_redialling(family: int, address: Any, deadline: float) -> socket.socket:
-    """Connects by TCP, with a fresh attempt beside the first one at short intervals.
+def _connect(family: int, address: Any, deadline: float) -> socket.socket:
+    """Connects, with a fresh attempt beside the first one at short intervals.
 
     A Kubernetes Service drops packets while its daemon restarts, and TCP backs off for seconds.
     The first attempt stays, because a slow link may need longer than the interval.
@@ -99,7 +86,8 @@ def _connect_redialling(family: int, address: Any, deadline: float) -> socket.so
             if len(attempts) > 1:
                 attempts.pop().close()
             attempts.append(socket.socket(family, socket.SOCK_STREAM))
-            attempts[-1].setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            if family in (socket.AF_INET, socket.AF_INET6):
+                attempts[-1].setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             attempts[-1].setblocking(False)
             with suppress(BlockingIOError):
                 attempts[-1].connect(address)

@@ -18,16 +18,13 @@ import org.jspecify.annotations.Nullable;
 final class PortProbe {
   private static final Duration INTERVAL = Duration.ofMillis(250);
 
-  /** After a minute, TCP's backoff adds little to an outage. */
-  private static final int MAX_PROBES = 240;
-
   private final SessionThread thread;
   private final Supplier<Optional<InetSocketAddress>> target;
   private final Runnable onReturn;
   private @Nullable SocketChannel pending;
   private boolean isScheduled;
   private boolean wasSilent;
-  private int remaining;
+  private boolean isRunning;
 
   /**
    * Creates a stopped probe.
@@ -42,12 +39,12 @@ final class PortProbe {
   }
 
   void start() {
-    remaining = MAX_PROBES;
+    isRunning = true;
     schedule();
   }
 
   void stop() {
-    remaining = 0;
+    isRunning = false;
     wasSilent = false;
     closePending();
   }
@@ -63,8 +60,7 @@ final class PortProbe {
     isScheduled = false;
     wasSilent |= pending != null;
     closePending();
-    if (remaining > 0) {
-      remaining--;
+    if (isRunning) {
       schedule();
       target.get().ifPresent(this::dial);
     }
