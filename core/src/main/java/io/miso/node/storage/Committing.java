@@ -33,6 +33,9 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
   /** A burst ends after this long without a range of a scan or a sign of a bulk load. */
   private static final Duration BURST_PAUSE = Duration.ofSeconds(2);
 
+  /** A load has ended if the journal gets fewer records in one {@link #BURST_PAUSE}. */
+  private static final int QUIET_RECORDS = 1_000;
+
   private static final Duration RETRY = Duration.ofSeconds(1);
   private static final Logger LOG = LoggerFactory.getLogger(Committing.class);
 
@@ -53,6 +56,7 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
 
   private int impatientCommits;
   private volatile boolean failing;
+  private boolean awaitsEndOfLoad;
   private boolean maintaining;
   private boolean maintenanceFailing;
 
@@ -212,7 +216,26 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
     if (bursts.committed(storage.dirtyReplicas() - before, begunMs)) {
       continueBurst();
     }
+    awaitEndOfLoad();
     startMaintenance();
+  }
+
+  /** Checkpoints a load once the node is quiet. Nothing else would shorten the journal then, and a start after a crash would replay all of it. */
+  private void awaitEndOfLoad() {
+    if (!awaitsEndOfLoad && storage.journalHoldsLoad()) {
+      awaitsEndOfLoad = true;
+      long records = storage.journal().appendedRecords();
+      runner.tellAfter("load", BURST_PAUSE, own -> own.shortenIfQuietSince(records));
+    }
+  }
+
+  private void shortenIfQuietSince(long records) {
+    awaitsEndOfLoad = false;
+    if (storage.journal().appendedRecords() - records < QUIET_RECORDS
+        && storage.journalHoldsLoad()) {
+      storage.shortenJournal();
+    }
+    awaitEndOfLoad();
   }
 
   private void startMaintenance() {

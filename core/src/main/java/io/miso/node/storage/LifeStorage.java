@@ -450,7 +450,7 @@ final class LifeStorage implements Durability {
     CheckpointBatch removals = new CheckpointBatch(checkpoints, write.batch);
     for (CrdtHandle replica : taken.dropped) {
       replica.release();
-      if (replica.mayHaveCheckpoint() || dirty.contains(replica)) {
+      if (isStored(replica)) {
         CrdtKey key = replica.key();
         stageRemoval(key, entry);
         if (replica.mayHaveCheckpoint()) {
@@ -464,6 +464,10 @@ final class LifeStorage implements Durability {
       removals.remove(key);
     }
     return removals;
+  }
+
+  private boolean isStored(CrdtHandle replica) {
+    return replica.mayHaveCheckpoint() || dirty.contains(replica);
   }
 
   private void stageRemoval(CrdtKey key, JournalEntry entry) {
@@ -497,8 +501,10 @@ final class LifeStorage implements Durability {
   }
 
   private void committed(long position) {
+    journal.countAdded(-taken.discarded.size());
     for (CrdtHandle replica : taken.dropped) {
       checkpointer.cancel(replica);
+      journal.countAdded(isStored(replica) ? -1 : 0);
       if (dirty.contains(replica)) {
         dirty.remove(replica);
         if (replica.durable().weight() > QueuedChange.MAX_SMALL_WEIGHT) {
@@ -535,6 +541,7 @@ final class LifeStorage implements Durability {
     }
     checkpointer.unsavedPages.update(replica, change.latest());
     noteShrinking(change);
+    journal.countAdded(isStored(replica) ? 0 : 1);
     // An expiry raises the number without a record.
     long lastEntry = change.wasLive() ? replica.number() : dirty.neededEntry(replica);
     if (lastEntry < journal.youngStart()) {

@@ -498,6 +498,13 @@ public final class Storage implements AutoCloseable {
     }
   }
 
+  /** See {@link Journal#holdsLoad}. */
+  boolean journalHoldsLoad() {
+    synchronized (writer) {
+      return journal.holdsLoad(writer.dirtyReplicas());
+    }
+  }
+
   void checkpointSoon() {
     tellCommitter(Committer::maintain);
   }

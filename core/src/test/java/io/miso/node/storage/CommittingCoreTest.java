@@ -10,6 +10,7 @@ import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.runtime.SimulatedRunner;
+import io.miso.node.storage.journal.Journal;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,6 +63,46 @@ final class CommittingCoreTest {
     runAll(told);
 
     assertThat(storage.hasChanges()).isFalse();
+  }
+
+  @Test
+  void load_isCheckpointedOnceTheNodeIsQuiet_butRewritingItIsNot() throws IOException {
+    NodeOnStorage node = new NodeOnStorage(new Storage(
+        new MemoryDisk().mount(),
+        false,
+        TestNodes.id(7),
+        nowMs,
+        new Journal.Limits(1 << 20, 100_000)));
+    List<Runnable> told = new ArrayList<>();
+    List<Runnable> timers = new ArrayList<>();
+    var unused = SimulatedRunner.start(
+        (delayMs, action) -> (delayMs > 1_000 ? timers : told).add(action),
+        () -> 1,
+        Committing.of(node.storage, Duration.ofMillis(50), clock));
+
+    writeCounters(node, 10_000, told);
+    writeCounters(node, 1_000, told);
+    timers.remove(0).run();
+    runAll(told);
+    assertThat(node.storage.dirtyReplicas()).as("while writes continue").isEqualTo(10_000);
+
+    writeCounters(node, 10, told);
+    timers.remove(0).run();
+    runAll(told);
+    assertThat(node.storage.journal().first()).isEqualTo(node.storage.journal().next());
+
+    writeCounters(node, 10_000, told);
+    assertThat(timers).isEmpty();
+    assertThat(node.storage.dirtyReplicas()).isEqualTo(10_000);
+  }
+
+  private void writeCounters(NodeOnStorage node, int count, List<Runnable> told) {
+    nowMs += 1_500;
+    for (int i = 0; i < count; i++) {
+      node.add(NodeOnStorage.counter("c" + i), 1);
+    }
+    node.storage.whenSaved(() -> {});
+    runAll(told);
   }
 
   @Test

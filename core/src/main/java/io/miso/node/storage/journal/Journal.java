@@ -59,6 +59,9 @@ public final class Journal {
   /** Fewer entries are deleted one by one, because range deletions slow down reads. */
   private static final int MIN_RANGE_DELETION = 64;
 
+  /** Recovery replays fewer new replicas in a small part of a start. */
+  private static final int MIN_LOAD_REPLICAS = 10_000;
+
   private final Limits limits;
   private long first;
   private long youngStart;
@@ -70,7 +73,11 @@ public final class Journal {
   private long youngStateBytes;
   private long oldDeletedBytes;
   private long youngDeletedBytes;
+  private long appendedRecords;
   private volatile boolean overdue;
+
+  /** The replicas that were created since the start or {@link #retireEntries}, less the removed ones. */
+  private long addedReplicas;
 
   /** The entries before this position are to be deleted, however small the journal is. */
   private long retiredBefore;
@@ -113,7 +120,26 @@ public final class Journal {
     youngDeletedBytes += bytes;
   }
 
+  /** Counts created replicas, or removed ones if the number is negative. */
+  public void countAdded(int replicas) {
+    addedReplicas += replicas;
+  }
+
+  /**
+   * Returns true if the data has grown by at least half of the replicas that lack a checkpoint. A workload that rewrites or replaces its keys does not
+   * repeat that.
+   */
+  public boolean holdsLoad(int dirtyReplicas) {
+    return addedReplicas >= Math.max(MIN_LOAD_REPLICAS, dirtyReplicas / 2) && isWorthClearing();
+  }
+
+  /** Returns the number of records since the start. */
+  public long appendedRecords() {
+    return appendedRecords;
+  }
+
   public void appended(long bytes, int records, int deltas) {
+    appendedRecords += records;
     youngRecords += records;
     next++;
     youngBytes += bytes + DELTA_BYTES * deltas;
@@ -127,6 +153,7 @@ public final class Journal {
   /** Marks all present entries for deletion. */
   public void retireEntries() {
     retiredBefore = next;
+    addedReplicas = 0;
   }
 
   public boolean hasRetiredEntries() {
