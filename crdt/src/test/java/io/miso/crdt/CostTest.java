@@ -61,7 +61,8 @@ class CostTest {
     assertThat(set.rank(key)).isEqualTo(MANY);
     ScoredSet raised = set.increment(B, 0, key, 1e6).delta();
     assertThat(allocated(() -> set.join(raised).rank(key))).isLessThan(10_000);
-    assertThat(allocated(() -> set.put(A, 0, key, -1).state().members().get(0))).isLessThan(10_000);
+    // This splits the full first pages of the score index.
+    assertThat(allocated(() -> set.put(A, 0, key, -1).state().members().get(0))).isLessThan(20_000);
     assertThat(allocated(() -> map.remove(B, key).state().size())).isLessThan(10_000);
     // This splits a full page at each level.
     assertThat(allocated(
