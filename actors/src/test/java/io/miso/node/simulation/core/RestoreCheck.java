@@ -63,6 +63,7 @@ final class RestoreCheck {
       return List.of();
     }
     List<Crdt<?>> held = new ArrayList<>();
+    List<Crdt<?>> unsaved = new ArrayList<>();
     for (NodeId holder : life.view().holdingPeers(key.object().function())) {
       NodeLife other = world.healthy(life, holder);
       if (other == null) {
@@ -74,7 +75,13 @@ final class RestoreCheck {
           && theirs.durable().restored()
           && !theirs.durable().state().isEmpty()) {
         held.add(theirs.durable().state());
+      } else if (theirs != null && theirs.isFetched() && theirs.hasContent()) {
+        unsaved.add(theirs.published().state());
       }
+    }
+    if (!held.isEmpty()) {
+      // Such a holder answers after its commit, and may still be the first.
+      held.addAll(unsaved);
     }
     // What a deletion left may be dropped there before it is asked for, or here already: then the
     // answer brings nothing.
