@@ -85,9 +85,9 @@
               <!-- What is behind the interfaces that functions use. -->
               <exclude>io.miso.sdk.binding</exclude>
               <exclude>io.miso.sdk.remote</exclude>
-              <!-- The internal pages, and the members of a package-private interface. -->
+              <!-- The internal pages, and a package-private interface with its members. -->
               <exclude>io.miso.crdt.page</exclude>
-              <exclude>io.miso.crdt.DotSet$*</exclude>
+              <exclude>io.miso.crdt.DotSet*</exclude>
             </excludes>
             <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
             <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
