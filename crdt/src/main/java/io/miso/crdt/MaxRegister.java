@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /**
  * A register that keeps the greatest value written to it, in canonical order (see {@link Value};
- * NaN is the greatest number).
+ * NaN is the greatest number). ISO 8601 times with an offset compare by their instant.
  *
  * <p>Writing a value that is not greater than the current one is not an update. Any other write
  * replaces all observed values. Concurrent values are retained until the next write, so that a
@@ -42,13 +42,13 @@ public final class MaxRegister extends WritesCrdt<MaxRegister, Value> {
    */
   public Mutation<MaxRegister> write(ReplicaId replica, Value value) {
     Optional<Value> shown = value();
-    boolean changes = shown.isEmpty() || value.compareTo(shown.get()) > 0;
+    boolean changes = shown.isEmpty() || RegisterOrder.INSTANCE.compare(value, shown.get()) > 0;
     return changes ? overwrite(replica, value) : remove(List.of());
   }
 
   /** Returns the greatest value; empty if never written or deleted. */
   public Optional<Value> value() {
-    return store().terms().stream().max(Value::compareTo);
+    return store().terms().stream().max(RegisterOrder.INSTANCE);
   }
 
   @Override

@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /**
  * A register that keeps the least value written to it, in canonical order (see {@link Value}; NaN
- * is the greatest number).
+ * is the greatest number). ISO 8601 times with an offset compare by their instant.
  *
  * <p>Writing a value that is not less than the current one is not an update. Any other write
  * replaces all observed values. Concurrent values are retained until the next write, so that a
@@ -42,13 +42,13 @@ public final class MinRegister extends WritesCrdt<MinRegister, Value> {
    */
   public Mutation<MinRegister> write(ReplicaId replica, Value value) {
     Optional<Value> shown = value();
-    boolean changes = shown.isEmpty() || value.compareTo(shown.get()) < 0;
+    boolean changes = shown.isEmpty() || RegisterOrder.INSTANCE.compare(value, shown.get()) < 0;
     return changes ? overwrite(replica, value) : remove(List.of());
   }
 
   /** Returns the least value; empty if never written or deleted. */
   public Optional<Value> value() {
-    return store().terms().stream().min(Value::compareTo);
+    return store().terms().stream().min(RegisterOrder.INSTANCE);
   }
 
   @Override

@@ -127,6 +127,23 @@ interface RecordContract {
   }
 
   @Test
+  default void concurrentAssignmentsWithDifferentOffsets_compareByTime() {
+    ElementType<OffsetDateTime> type = JacksonElements.of(OffsetDateTime.class);
+    OffsetDateTime earlier = OffsetDateTime.parse("2027-01-02T13:00+05:00");
+    OffsetDateTime later = OffsetDateTime.parse("2027-01-02T04:00-05:00");
+    MaxRegister<OffsetDateTime> max = pair().objectHere().getMaxRegister("max", type);
+    MinRegister<OffsetDateTime> min = pair().objectHere().getMinRegister("min", type);
+    max.assign(earlier);
+    min.assign(earlier);
+    pair().objectThere().getMaxRegister("max", type).assign(later);
+    pair().objectThere().getMinRegister("min", type).assign(later);
+    pair().converge();
+
+    assertThat(max.getValue().map(OffsetDateTime::toInstant)).contains(later.toInstant());
+    assertThat(min.getValue().map(OffsetDateTime::toInstant)).contains(earlier.toInstant());
+  }
+
+  @Test
   default void unreadElementWithoutDefaultMembers_getsNoDuplicate() {
     ORSet<Element> raw = pair().objectHere().getORSet("jobs", ElementType.ELEMENT);
     raw.add(Element.ofObject(Map.of("id", "a", "tries", 0, "lines", List.of(Map.of("sku", "x")))));
