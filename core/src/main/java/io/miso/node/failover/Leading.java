@@ -55,6 +55,7 @@ final class Leading implements FailoverState {
 
   private @Nullable PlannedMove move;
   private long nextDiskMoveMs = Long.MIN_VALUE;
+  private boolean hasDiskMoveFailed;
   private boolean hasServed;
   private long discardable;
   private long verifiedProbe;
@@ -110,17 +111,26 @@ final class Leading implements FailoverState {
     }
     reviewRedundancy();
     feed();
-    role.copy.setFollowerFull(followers.all().stream().anyMatch(CommitFeed::isFull));
+    role.copy.setFollowerFull(followers.all().stream().anyMatch(this::preventsGrowth));
     hasServed = hasServed || obstacle().isEmpty();
+  }
+
+  /** A primary that has left a full disk can report before the node that replaces it as the standby. */
+  private boolean preventsGrowth(CommitFeed feed) {
+    return feed.isFull()
+        && !(feed.report().getIsDiskFull() && role.time.since(sinceMs) < scope.timeoutMs());
   }
 
   /** If two nodes have disk space, they become the primary and the standby. Otherwise the roles stay, because clients need both to delete data. */
   private void avoidFullDisks() {
     boolean isFullHere = scope.engine().isDiskFull(role.function);
+    long withSpace = followers.all().stream().filter(CommitFeed::hasDiskSpace).count();
+    hasDiskMoveFailed &= isFullHere;
+    // Set in advance, because writes notice a full disk before this method does.
+    role.copy.setCanLeaveFullDisk(withSpace > 1 && !hasDiskMoveFailed);
     if (!isFullHere && followers.all().stream().noneMatch(feed -> feed.report().getIsDiskFull())) {
       return;
     }
-    long withSpace = followers.all().stream().filter(CommitFeed::hasDiskSpace).count();
     followers.all().forEach(feed -> feed.setExcludesFullDisk(!isFullHere && withSpace > 0));
     CommitFeed standby = followers.of(role.roles().standby());
     long nowMs = scope.host().nowMs();
@@ -131,14 +141,16 @@ final class Leading implements FailoverState {
         && nowMs >= nextDiskMoveMs
         && obstacle().isEmpty()) {
       nextDiskMoveMs = nowMs + DISK_MOVE_MS;
-      startMove(
-          standby.link,
-          nextDiskMoveMs,
-          failure -> FailoverCore.LOG.warn(
-              "this node's disk is nearly full, and the primary of function '{}' {}",
-              role.function,
-              failure.isEmpty() ? "has moved" : "cannot move: " + failure));
+      startMove(standby.link, nextDiskMoveMs, this::diskMoveEnded);
     }
+  }
+
+  private void diskMoveEnded(String failure) {
+    hasDiskMoveFailed = !failure.isEmpty();
+    FailoverCore.LOG.warn(
+        "this node's disk is nearly full, and the primary of function '{}' {}",
+        role.function,
+        hasDiskMoveFailed ? "cannot move: " + failure : "has moved");
   }
 
   private void releaseReplies() {

@@ -82,6 +82,10 @@ final class LocalCopy {
     copy.setFollowerFull(isFull);
   }
 
+  void setCanLeaveFullDisk(boolean canLeave) {
+    copy.setCanLeaveFullDisk(canLeave);
+  }
+
   /** Lets storage delete the logged commits up to a sequence number. */
   void setDiscardable(long sequence) {
     copy.setDiscardable(sequence);

@@ -354,7 +354,10 @@ final class FailoverSimTest {
       };
 
       nodes.cluster.node(full).diskIsNearlyFull();
-      nodes.pass(Duration.ofSeconds(5));
+      for (int write = 0; write < 50; write++) {
+        assertThat(nodes.call(primary, "RPUSH meanwhile value")).isEqualTo(":" + (write + 1));
+        nodes.pass(Duration.ofMillis(100));
+      }
       assertThat(List.of(nodes.primary(), nodes.standby())).doesNotContain(full);
       assertThat(nodes.call(full, "SET first value")).isEqualTo("+OK");
 

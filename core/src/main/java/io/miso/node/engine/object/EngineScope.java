@@ -114,10 +114,7 @@ public record EngineScope(
           @Override
           public @Nullable Shortage shortage(CrdtKey key) {
             String function = key.object().function();
-            Shortage own = heap.functions().shortage(function);
-            return own == null && table.ordered().isFollowerFull(function)
-                ? Shortage.FOLLOWER
-                : own;
+            return table.ordered().shortage(function, heap.functions().shortage(function));
           }
 
           @Override

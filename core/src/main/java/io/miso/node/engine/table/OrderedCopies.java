@@ -1,5 +1,6 @@
 package io.miso.node.engine.table;
 
+import io.miso.node.engine.heap.Shortage;
 import io.miso.grpc.replication.v1.StoredCopy;
 import io.miso.node.function.FailoverFunctions;
 import java.util.Collections;
@@ -7,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The functions that have failover, or once had it. This stored table alone decides whether a function is outside ordinary replication, and the node's membership
@@ -61,9 +63,9 @@ public final class OrderedCopies implements FailoverFunctions {
     return copy != null && copy.isFrozen() && !copy.state().getIsReleased();
   }
 
-  /** Returns true if a function's data must not grow, because its standby or its candidate has a full heap. */
-  public boolean isFollowerFull(String function) {
+  /** Returns why a function must not grow, given this node's own shortage, or null if it may. */
+  public @Nullable Shortage shortage(String function, @Nullable Shortage own) {
     OrderedCopy copy = copies.get(function);
-    return copy != null && copy.isFollowerFull();
+    return copy == null ? own : copy.shortage(own);
   }
 }

@@ -1,5 +1,6 @@
 package io.miso.node.engine.table;
 
+import io.miso.node.engine.heap.Shortage;
 import static java.util.Objects.requireNonNull;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
@@ -36,6 +37,7 @@ public final class OrderedCopy {
   private volatile @Nullable Recording recording;
   private volatile boolean isFrozen = true;
   private volatile boolean isFollowerFull;
+  private volatile boolean canLeaveFullDisk;
   private volatile long discardable;
   private volatile boolean isLogWorthTrimming;
 
@@ -79,6 +81,7 @@ public final class OrderedCopy {
     assert isFrozen : "a change would not advance the position";
     recording = null;
     isFollowerFull = false;
+    canLeaveFullDisk = false;
   }
 
   public @Nullable Recording recording() {
@@ -134,7 +137,16 @@ public final class OrderedCopy {
     isFollowerFull = isFull;
   }
 
-  boolean isFollowerFull() {
-    return isFollowerFull;
+  /** Notes whether the primary would move away if this node's disk became nearly full. Writes then continue until it has moved. */
+  public void setCanLeaveFullDisk(boolean canLeave) {
+    canLeaveFullDisk = canLeave;
+  }
+
+  @Nullable
+  Shortage shortage(@Nullable Shortage own) {
+    if (own != null && !(own == Shortage.DISK && canLeaveFullDisk)) {
+      return own;
+    }
+    return isFollowerFull ? Shortage.FOLLOWER : null;
   }
 }
