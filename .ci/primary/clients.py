@@ -20,6 +20,10 @@ class RefusedError(Exception):
     """The node has replied that the command had no effect."""
 
 
+class UnexpectedError(Exception):
+    """The node has replied with an error that no fault should cause."""
+
+
 class Connection:
     """A connection of one function."""
 
@@ -36,8 +40,7 @@ class Connection:
     def _read(self) -> str:
         kind, text = (line := self._read_line())[0], line[1:]
         if kind == "-":
-            assert "LOADING" in text, f"unexpected error: {text}"
-            raise RefusedError(text)
+            raise RefusedError(text) if "LOADING" in text else UnexpectedError(text)
         if kind in "$*" and text == "-1":
             return ""
         if kind == "*":
@@ -62,6 +65,7 @@ class Clients:
     def __init__(self, hosts: list[str], function: str) -> None:
         self.history: list[dict[str, Any]] = []
         self.refusals = 0
+        self.unexpected_errors: list[str] = []
         self._function = function
         self._replies: Counter[str] = Counter()
         self._values = itertools.count()
@@ -91,6 +95,9 @@ class Clients:
                     self._operate(connection, chance)
             except RefusedError:
                 self.refusals += 1
+            except UnexpectedError as error:
+                print(f"unexpected error: {error}")
+                self.unexpected_errors.append(str(error))
             except TimeoutError:
                 raise
             except OSError:
@@ -109,7 +116,7 @@ class Clients:
             start = time.monotonic_ns()
             try:
                 result = connection.call(line)
-            except OSError:
+            except (OSError, UnexpectedError):
                 self.history.append({**operation, "Start": start, "Unknown": True})
                 raise
             end = time.monotonic_ns()

@@ -20,3 +20,4 @@ def check(work: Path, clients: Clients, seconds: float, expected: str) -> None:
     verdicts = json.loads(subprocess.check_output([work / "checker"], input=history))
     print(verdicts)
     assert verdicts == dict.fromkeys(KINDS, expected), f"expected {expected} for all kinds"
+    assert not clients.unexpected_errors, clients.unexpected_errors
