@@ -158,6 +158,35 @@ final class CollectionsCommandLineTest {
   }
 
   @Test
+  void import_comparesCollectionsThatAreInTemporaryFiles(@TempDir Path directory)
+      throws IOException {
+    Path file = directory.resolve("export");
+    Path again = directory.resolve("again");
+    String padding = "x".repeat(100_000);
+    try (Miso function = EmbeddedMiso.of(node, "spooled")) {
+      StatefulObject object = function.statefulObject("o");
+      for (int i = 0; i < 45; i++) {
+        object.getSortedSet("scores").put(i + padding, i);
+        object.getORSet("set").add(i + padding);
+        object.getLog("log").append(i + padding);
+      }
+      miso("export spooled -o " + file);
+      assertThat(miso("import " + file)).contains("0 changed");
+
+      object.getSortedSet("scores").put(7 + padding, -1);
+      object.getSortedSet("scores").put("extra", 1);
+      object.getORSet("set").remove(7 + padding);
+      object.getORSet("set").add("extra");
+      assertThat(miso("import --exact " + file)).contains("2 changed");
+      miso("export spooled -o " + again);
+      assertThat(Files.mismatch(again, file)).isEqualTo(-1);
+
+      object.getLog("log", 40).append("extra");
+      assertFails(1, "does not get the entries that are older", "import " + file);
+    }
+  }
+
+  @Test
   void import_restoresContinuousSpreading_andLogEntriesWithTheSameId(@TempDir Path directory)
       throws IOException {
     String lines = """

@@ -1,16 +1,13 @@
 package io.miso.app.export;
 
+import io.miso.node.engine.types.ComputedList;
 import java.util.AbstractMap;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /** Like {@link SetView}, for a list of entries with distinct keys. */
 public final class MapView<K, V> extends AbstractMap<K, V> {
   private final List<Entry<K, V>> entries;
-  private @Nullable Map<K, V> index;
 
   public MapView(List<Entry<K, V>> entries) {
     this.entries = entries;
@@ -22,15 +19,7 @@ public final class MapView<K, V> extends AbstractMap<K, V> {
   }
 
   @Override
-  public @Nullable V get(Object key) {
-    if (index == null) {
-      index = new HashMap<>(this);
-    }
-    return index.get(key);
-  }
-
-  @Override
-  public boolean containsKey(Object key) {
-    return get(key) != null;
+  public Set<K> keySet() {
+    return new SetView<>(ComputedList.of(entries, Entry::getKey));
   }
 }

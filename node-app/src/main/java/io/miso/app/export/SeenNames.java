@@ -26,12 +26,34 @@ public final class SeenNames {
 
   /** Adds a name. Returns false if it was added before. */
   public boolean add(byte[] name) {
-    ByteBuffer digest = ByteBuffer.wrap(hash.digest(name));
-    return digests.add(new Digest(digest.getLong(), digest.getLong()));
+    return digests.add(digest(name));
   }
 
   /** Like {@link #add(byte[])}. */
   public boolean add(Element member) {
     return add(ElementCodec.encode(member).toByteArray());
+  }
+
+  public boolean contains(Element member) {
+    return digests.contains(digest(ElementCodec.encode(member).toByteArray()));
+  }
+
+  /** Adds the pair of a member and its score. */
+  public void add(Element member, double score) {
+    digests.add(digest(member, score));
+  }
+
+  public boolean contains(Element member, double score) {
+    return digests.contains(digest(member, score));
+  }
+
+  private Digest digest(Element member, double score) {
+    hash.update(ByteBuffer.allocate(Double.BYTES).putDouble(score).array());
+    return digest(ElementCodec.encode(member).toByteArray());
+  }
+
+  private Digest digest(byte[] name) {
+    ByteBuffer digest = ByteBuffer.wrap(hash.digest(name));
+    return new Digest(digest.getLong(), digest.getLong());
   }
 }

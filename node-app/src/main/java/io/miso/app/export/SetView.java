@@ -1,19 +1,28 @@
 package io.miso.app.export;
 
+import io.miso.sdk.Element;
 import java.util.AbstractSet;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
 
-/** Shows a list of distinct items as a set. The list can be on disk: only a lookup copies it into the heap. */
+/** Shows a list of distinct items as a set. The list can be on disk, and {@code contains} reads it, so use {@link #lookup} for many queries. */
 public final class SetView<T> extends AbstractSet<T> {
   private final List<T> items;
-  private @Nullable Set<T> index;
 
   public SetView(List<T> items) {
     this.items = items;
+  }
+
+  /** Returns a fast test for the elements of any set. For a view, the heap holds only their digests. */
+  public static Predicate<Element> lookup(Set<Element> set) {
+    if (!(set instanceof SetView)) {
+      return set::contains;
+    }
+    SeenNames elements = new SeenNames();
+    set.forEach(elements::add);
+    return elements::contains;
   }
 
   @Override
@@ -24,13 +33,5 @@ public final class SetView<T> extends AbstractSet<T> {
   @Override
   public int size() {
     return items.size();
-  }
-
-  @Override
-  public boolean contains(Object item) {
-    if (index == null) {
-      index = new HashSet<>(items);
-    }
-    return index.contains(item);
   }
 }

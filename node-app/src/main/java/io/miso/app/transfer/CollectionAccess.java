@@ -33,7 +33,6 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,12 +61,7 @@ record CollectionAccess(ObjectNames names) {
             || new ObjectKey(object.function(), object.id()).isDatabase());
   }
 
-  /** Reads a value in pages. Returns nothing if it no longer exists. */
-  Optional<Reading> read(String name, CrdtKind kind) {
-    return read(name, kind, new ArrayList<>());
-  }
-
-  /** Like the method above. The result for a sorted set, list or log is a view of {@code rows}, which must be empty at first. */
+  /** Reads a value in pages. Returns nothing if it no longer exists. A sorted set, list or log is appended to {@code rows}, and the result is a view of them. */
   Optional<Reading> read(String name, CrdtKind kind, List<List<byte[]>> rows) {
     TypedPlace<String> place = new TypedPlace<>(names.object(), name, kind, name);
     try {
@@ -97,8 +91,14 @@ record CollectionAccess(ObjectNames names) {
     }
     int start = rows.size();
     set.scan().forEach(element -> rows.add(List.of(encode(element))));
-    return Optional.of(new Content.Elements(new SetView<>(new ComputedList<>(
-        rows.size() - start, index -> decode(rows.get(start + index).get(0))))));
+    return Optional.of(
+        new Content.Elements(new SetView<>(view(rows, start, row -> decode(row.get(0))))));
+  }
+
+  /** Returns a view of the rows from an index on, without those that are appended later. */
+  private static <T> List<T> view(
+      List<List<byte[]>> rows, int start, Function<List<byte[]>, T> convert) {
+    return new ComputedList<>(rows.size() - start, index -> convert.apply(rows.get(start + index)));
   }
 
   private boolean exists(String name) {
@@ -106,6 +106,7 @@ record CollectionAccess(ObjectNames names) {
   }
 
   private Optional<Content> content(TypedPlace<String> place, List<List<byte[]>> rows) {
+    int start = rows.size();
     return switch (place.kind().family()) {
       case SORTED_SET -> {
         // A scan repeats a member whose score rises meanwhile.
@@ -119,14 +120,15 @@ record CollectionAccess(ObjectNames names) {
           }
         }
         yield ifAny(
-            ComputedList.of(
+            view(
                 rows,
+                start,
                 row -> Map.entry(decode(row.get(0)), ByteBuffer.wrap(row.get(1)).getDouble())),
             scores -> new Content.Scores(new MapView<>(scores)));
       }
       case LIST -> {
         place.list().scan().forEach(element -> rows.add(List.of(encode(element))));
-        yield ifAny(ComputedList.of(rows, row -> decode(row.get(0))), Content.Sequence::new);
+        yield ifAny(view(rows, start, row -> decode(row.get(0))), Content.Sequence::new);
       }
       case LOG -> {
         place
@@ -135,8 +137,9 @@ record CollectionAccess(ObjectNames names) {
             .forEach(entry -> rows.add(
                 List.of(entry.id().getBytes(StandardCharsets.UTF_8), encode(entry.element()))));
         yield ifAny(
-            ComputedList.of(
+            view(
                 rows,
+                start,
                 row -> new LogEntry<>(
                     new String(row.get(0), StandardCharsets.UTF_8), decode(row.get(1)))),
             Content.Log::new);

@@ -3,6 +3,8 @@ package io.miso.app.transfer;
 import io.miso.app.export.Content;
 import io.miso.app.export.Content.ExportedCrdt;
 import io.miso.app.export.EntryId;
+import io.miso.app.export.SeenNames;
+import io.miso.app.export.SetView;
 import io.miso.app.transfer.Changes.Change;
 import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -64,20 +67,26 @@ record CollectionDifference(
   }
 
   private void scores(Map<Element, Double> present, Map<Element, Double> wanted) {
+    putScores(present, wanted);
+    if (isExact) {
+      present.keySet().stream()
+          .filter(SetView.lookup(wanted.keySet()).negate())
+          .forEach(member -> changes.accept(Change.of(
+              weight(member),
+              crdts -> crdts.getSortedSet(crdt.name(), ElementType.ELEMENT).removeAsync(member))));
+    }
+  }
+
+  private void putScores(Map<Element, Double> present, Map<Element, Double> wanted) {
+    SeenNames pairs = new SeenNames();
+    present.forEach((member, score) -> pairs.add(member, score));
     wanted.forEach((member, score) -> {
-      if (!score.equals(present.get(member))) {
+      if (present.isEmpty() || !pairs.contains(member, score)) {
         changes.accept(Change.of(
             weight(member),
             crdts -> crdts.getSortedSet(crdt.name(), ElementType.ELEMENT).putAsync(member, score)));
       }
     });
-    for (Element member : present.keySet()) {
-      if (isExact && !wanted.containsKey(member)) {
-        changes.accept(Change.of(
-            weight(member),
-            crdts -> crdts.getSortedSet(crdt.name(), ElementType.ELEMENT).removeAsync(member)));
-      }
-    }
   }
 
   private void list(List<Element> present, List<Element> wanted) {
@@ -97,7 +106,7 @@ record CollectionDifference(
       List<LogEntry<Element>> present, List<LogEntry<Element>> wanted, Optional<Instant> expiry) {
     EntryId last = present.isEmpty() ? EntryId.MIN : id(present.get(present.size() - 1));
     int older = (int) wanted.stream().filter(entry -> !id(entry).isAfter(last)).count();
-    if (!new HashSet<>(present).containsAll(wanted.subList(0, older))) {
+    if (!containsAll(present, wanted.subList(0, older))) {
       notes.accept(
           "does not get the entries that are older than its last one. Use --exact to replace it");
     }
@@ -112,6 +121,29 @@ record CollectionDifference(
       }
       direct(bytes, () -> access.append(crdt.name(), part, expiry));
     }
+  }
+
+  /** Compares two lists that ascend by id. It holds only the entries of one id. */
+  private static boolean containsAll(List<LogEntry<Element>> all, List<LogEntry<Element>> some) {
+    Set<LogEntry<Element>> ofId = new HashSet<>();
+    EntryId current = null;
+    int next = 0;
+    for (LogEntry<Element> entry : some) {
+      EntryId id = id(entry);
+      if (!id.equals(current)) {
+        current = id;
+        ofId.clear();
+        for (; next < all.size() && !id(all.get(next)).isAfter(id); next++) {
+          if (id(all.get(next)).equals(id)) {
+            ofId.add(all.get(next));
+          }
+        }
+      }
+      if (!ofId.contains(entry)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Emits an idempotent write that does not go through the batch. */

@@ -4,6 +4,7 @@ import io.miso.app.connection.ObjectNames;
 import io.miso.app.export.Content;
 import io.miso.app.export.Content.ExportedCrdt;
 import io.miso.app.export.Expiry;
+import io.miso.app.export.SetView;
 import io.miso.app.transfer.Changes.Change;
 import io.miso.app.transfer.Changes.Operation;
 import io.miso.app.value.TypedPlace;
@@ -52,7 +53,8 @@ final class Difference {
     return switch (kind.family()) {
       case COUNTER ->
         isMonotonic && ((Content.Count) present).value() > ((Content.Count) wanted).value();
-      case SET -> isMonotonic && !elements(wanted).containsAll(elements(present));
+      case SET ->
+        isMonotonic && !elements(present).stream().allMatch(SetView.lookup(elements(wanted)));
       case REGISTER ->
         ((Content.One) present).element().isPresent()
             && !present.equals(wanted)
@@ -236,7 +238,7 @@ final class Difference {
 
   /** Emits a change for each element that is not in {@code others}. */
   private void each(Set<Element> elements, Set<Element> others, Function<Element, Change> change) {
-    elements.stream().filter(element -> !others.contains(element)).map(change).forEach(changes);
+    elements.stream().filter(SetView.lookup(others).negate()).map(change).forEach(changes);
   }
 
   private void assignOneOfSeveral(At<?> at, Set<Element> there, Set<Element> values) {

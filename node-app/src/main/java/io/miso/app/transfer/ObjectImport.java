@@ -6,6 +6,7 @@ import io.miso.app.export.Content.ExportedCrdt;
 import io.miso.app.export.Expiry;
 import io.miso.app.export.ExportedValue;
 import io.miso.app.export.RedisValue;
+import io.miso.app.export.SpooledRows;
 import io.miso.app.process.Stopwatch;
 import io.miso.app.redisimport.NodePort;
 import io.miso.app.terminal.UserFailure;
@@ -147,8 +148,15 @@ final class ObjectImport implements Closeable {
   }
 
   private void apply() throws IOException {
+    try (SpooledRows rows = new SpooledRows()) {
+      apply(rows);
+    }
+  }
+
+  /** @param rows holds the node's collections while they are compared */
+  private void apply(SpooledRows rows) throws IOException {
     Set<String> ofOtherType = new HashSet<>();
-    Map<String, Shown> present = present(ofOtherType);
+    Map<String, Shown> present = present(ofOtherType, rows);
     Set<String> changed = choice.isExact() ? deleteReplaced(present, ofOtherType) : new HashSet<>();
     present.keySet().removeAll(changed);
     Changes changes = new Changes(object, this::refuse);
@@ -223,7 +231,7 @@ final class ObjectImport implements Closeable {
    *
    * @param ofOtherType receives the names that have another type, if the import is exact. Otherwise they are refused
    */
-  private Map<String, Shown> present(Set<String> ofOtherType) throws IOException {
+  private Map<String, Shown> present(Set<String> ofOtherType, SpooledRows rows) throws IOException {
     Set<String> redisValues = new HashSet<>();
     Map<String, CrdtKind> kinds = ObjectSnapshot.kinds(
         stored.find(waiting.stream().map(ExportedCrdt::name).collect(Collectors.toSet())),
@@ -267,14 +275,15 @@ final class ObjectImport implements Closeable {
         throw new IllegalStateException("unknown reading: " + shown);
       }
     };
+    CollectionAccess access = new CollectionAccess(stored);
     for (Map.Entry<String, CrdtKind> each : collections.entrySet()) {
-      Optional<ObjectSnapshot.Reading> value =
-          new CollectionAccess(stored).read(each.getKey(), each.getValue());
+      Optional<ObjectSnapshot.Reading> value = access.read(each.getKey(), each.getValue(), rows);
       if (value.isPresent()) {
         receiver.take(each.getKey(), each.getValue(), value.get());
       }
     }
-    ObjectSnapshot.read(stored, reading, receiver);
+    ObjectSnapshot.read(
+        stored, reading, (name, kind) -> access.scanIfLarger(name, kind, 0, rows), receiver);
     return present;
   }
 

@@ -83,11 +83,6 @@ final class ObjectSnapshot {
   }
 
   /** Like {@link #read(ExpiryLookup, Map, Receiver)}, and also finds the bounded counters that spread continuously. */
-  static void read(ObjectNames names, Map<String, CrdtKind> kinds, Receiver receiver)
-      throws IOException {
-    read(names, kinds, SetScanner.NONE, receiver);
-  }
-
   static void read(
       ObjectNames names, Map<String, CrdtKind> kinds, SetScanner sets, Receiver receiver)
       throws IOException {
