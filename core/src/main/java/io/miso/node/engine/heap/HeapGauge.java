@@ -12,12 +12,12 @@ final class HeapGauge {
   private static final double GAP = 0.05;
 
   /**
-   * The interval between collections while the heap is full; only a collection reveals freed
+   * The longest interval between collections while the heap is full; only a collection reveals freed
    * memory.
    */
   private static final long LOOK_AGAIN_MS = 30_000;
 
-  /** The same interval if memory was released recently. */
+  /** The first such interval, and each one if memory was released recently. */
   private static final long SOON_MS = 500;
 
   /** If the heap is kept small, this fraction of it may be garbage. */
@@ -44,6 +44,7 @@ final class HeapGauge {
   private long live;
 
   private long collectedMs;
+  private long fullSinceMs;
   private boolean asked;
   private long minDataBytes;
 
@@ -98,6 +99,7 @@ final class HeapGauge {
       // If the JVM ignored the request to collect, all used memory counts as live.
       live = isCollected ? use.live() : use.used();
       collectedMs = nowMs;
+      fullSinceMs = full ? fullSinceMs : nowMs;
       full = live > (full ? stop - (long) (GAP * use.most()) : stop);
     }
     if (asked) {
@@ -112,9 +114,14 @@ final class HeapGauge {
         && use.used() > use.most() / 2
         && use.used() - live >= use.most() / GARBAGE;
     asked = full
-        ? nowMs - collectedMs >= (isEmptying ? SOON_MS : LOOK_AGAIN_MS)
+        ? nowMs - collectedMs >= (isEmptying ? SOON_MS : intervalMs())
         : mayBeFull || isLittered || (keepsSmall && isMostlyGarbage(use));
     return asked;
+  }
+
+  /** The interval doubles, because one large read may have filled the heap, and its end leaves only garbage. */
+  private long intervalMs() {
+    return Math.min(LOOK_AGAIN_MS, Math.max(SOON_MS, collectedMs - fullSinceMs));
   }
 
   /** Notes how much of the heap is known to be in use, without a collection. A falling figure is followed slowly, so that a collection waits for the end of a mass deletion. */

@@ -2,6 +2,8 @@ package io.miso.node.engine.heap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** When the heap counts as full; sizes are percent of the largest. */
@@ -36,11 +38,28 @@ final class HeapGaugeCoreTest {
   @Test
   void fullHeap_isCollectedNowAndThen() {
     look(85, 85, 1, 0);
-    assertThat(look(85, 85, 1, 10_000)).isFalse();
-    assertThat(look(85, 85, 1, 30_000)).isTrue();
-    look(40, 40, 2, 30_100);
-
+    look(85, 85, 2, 60_000);
+    assertThat(look(85, 85, 2, 89_900)).isFalse();
+    assertThat(look(85, 85, 2, 90_000)).isTrue();
+    look(40, 40, 3, 90_100);
     assertThat(gauge.isFull()).isFalse();
+  }
+
+  @Test
+  void heapThatALargeReadFills_isCollectedSoon_andThenLessOften() {
+    long collections = 1;
+    look(40, 40, collections++, 0);
+    look(85, 85, collections, 100_000);
+    List<Long> delays = new ArrayList<>();
+
+    for (long delayMs = 0; delayMs <= 8_000; delayMs += 100) {
+      if (look(85, 85, collections, 100_000 + delayMs)) {
+        delays.add(delayMs);
+        look(85, 85, ++collections, 100_000 + delayMs);
+      }
+    }
+
+    assertThat(delays).containsExactly(500L, 1_000L, 2_000L, 4_000L, 8_000L);
   }
 
   @Test
