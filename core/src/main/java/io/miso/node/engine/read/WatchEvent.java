@@ -52,7 +52,7 @@ public record WatchEvent(
     return seen == null ? null : of(seen);
   }
 
-  /** Like {@link #take}, for a reader without differences. Of the parts of one change, it gets only the last. */
+  /** Like {@link #take}, for a reader that uses only whole states. If a change has several events, this skips all but the last. */
   public static @Nullable WatchEvent takeFinished(Watched watch) {
     WatchEvent event = take(watch);
     while (event != null && event.isUnfinished()) {
