@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A primary's session with one follower. It sends the commits after the follower's position, or else replaces the follower's copy by a scan.
  *
- * <p>Commits continue during a scan, but not while a page is being read, nor between the chunks of one state. A page is therefore never older than the commits before it, and the commits behind it
- * bring each replica to its exact state.
+ * <p>Commits continue during a scan, but not while a page is being read. A state, or its first chunk, is therefore never older than the commits before it, and the
+ * commits behind it bring each replica to its exact state. They also pass between the chunks of one state; see {@link ScanPages#skipReplacedBy}.
  */
 final class CommitFeed {
   static final long NO_POSITION = -1;
@@ -331,8 +331,7 @@ final class CommitFeed {
     if (step == Step.IDLE || step == Step.READING || step == Step.BROKEN) {
       return;
     }
-    boolean isWithinState = pages != null && pages.isWithinState();
-    while (!isWithinState && queuedUpTo < upTo && window.hasRoom()) {
+    while (queuedUpTo < upTo && window.hasRoom()) {
       if (!missed.load(queuedUpTo)) {
         return;
       }
@@ -340,6 +339,9 @@ final class CommitFeed {
       if (commit == null) {
         step = Step.BROKEN;
         return;
+      }
+      if (pages != null) {
+        pages.skipReplacedBy(commit);
       }
       window.add(commit);
       queuedUpTo++;

@@ -6,15 +6,17 @@ import io.miso.grpc.replication.v1.FeedItem;
 import io.miso.node.codec.record.Encodable;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.ChangeCursor;
+import io.miso.node.engine.table.ChangeReader;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.engine.table.DamagedReplicaException;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.storage.journal.JournalEntry;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,14 +32,13 @@ final class ScanPages {
   private record LargeState(CrdtKey key, Iterator<? extends Crdt<?>> chunks) {}
 
   private final CrdtTable table;
-  private final ChangeCursor cursor;
-  private final Deque<CrdtKey> keys = new ArrayDeque<>();
+  private final ChangeReader reader;
   private volatile @Nullable LargeState unfinished;
   private volatile boolean isDone;
 
   ScanPages(CrdtTable table, String function, long nowMs) {
     this.table = table;
-    this.cursor = ChangeCursor.ofAll(table, function, nowMs);
+    this.reader = new ChangeReader(ChangeCursor.ofAll(table, function, nowMs), CURSOR_WORK);
   }
 
   boolean isDone() {
@@ -45,14 +46,41 @@ final class ScanPages {
   }
 
   List<CrdtKey> nextKeys(int max) {
-    List<CrdtKey> next = cursor.next(max, CURSOR_WORK);
-    isDone = cursor.isDone();
+    List<CrdtKey> next = reader.keys(max);
+    updateDone();
     return next;
   }
 
-  /** Returns true if the next page continues a state that was read earlier. No commit may come before it. */
-  boolean isWithinState() {
-    return unfinished != null;
+  /**
+   * Notes a commit that the follower gets before the next page. No page may be in progress.
+   *
+   * <p>The commit's deltas commute with the remaining chunks of a state. If it replaces or removes that state, the chunks would bring old content back. They are
+   * then dropped: the replacement and the later commits give the follower the exact state.
+   */
+  void skipReplacedBy(FeedItem commit) {
+    LargeState large = unfinished;
+    if (large != null && replaces(commit, large.key())) {
+      unfinished = null;
+      updateDone();
+    }
+  }
+
+  private static boolean replaces(FeedItem commit, CrdtKey replica) {
+    AtomicBoolean found = new AtomicBoolean();
+    try {
+      JournalEntry.decode(commit.getRecords().toByteArray(), (life, key, kind, body) -> {
+        if (kind != JournalEntry.Kind.DELTA && key.equals(replica)) {
+          found.set(true);
+        }
+      });
+    } catch (IOException e) {
+      throw new UncheckedIOException("a commit of this node is invalid", e);
+    }
+    return found.get();
+  }
+
+  private void updateDone() {
+    isDone = unfinished == null && reader.isDone();
   }
 
   /** Returns the next states, as they are on disk, or the next chunk of one. */
@@ -60,34 +88,29 @@ final class ScanPages {
     JournalEntry page = new JournalEntry();
     LargeState large = unfinished;
     if (large == null) {
-      addStates(page);
+      reader.read(PAGE_KEYS, PAGE_WEIGHT, (key, room) -> addState(key, page));
     } else {
       addChunk(large, false, page);
     }
-    isDone = !isWithinState() && keys.isEmpty() && cursor.isDone();
+    updateDone();
     return FeedItem.newBuilder()
         .setKind(FeedItem.Kind.SCAN_PAGE)
         .setRecords(UnsafeByteOperations.unsafeWrap(page.encode()))
         .build();
   }
 
-  private void addStates(JournalEntry page) {
-    if (keys.isEmpty()) {
-      keys.addAll(cursor.next(PAGE_KEYS, CURSOR_WORK));
+  /** Returns the weight that the replica takes. The first chunk of a large state ends the page. */
+  private long addState(CrdtKey key, JournalEntry page) {
+    Published state = read(key);
+    if (state == null || state.version() <= 0) {
+      return 0;
     }
-    for (long weight = 0; weight < PAGE_WEIGHT && !keys.isEmpty(); ) {
-      CrdtKey key = keys.remove();
-      Published state = read(key);
-      if (state == null || state.version() <= 0) {
-        continue;
-      }
-      if (state.weight() > PAGE_WEIGHT) {
-        addChunk(new LargeState(key, state.transientState().chunks(PAGE_WEIGHT)), true, page);
-        return;
-      }
-      page.addForPeers(key, state, true);
-      weight += state.weight() + key.name().length();
+    if (state.weight() > PAGE_WEIGHT) {
+      addChunk(new LargeState(key, state.transientState().chunks(PAGE_WEIGHT)), true, page);
+      return PAGE_WEIGHT;
     }
+    page.addForPeers(key, state, true);
+    return state.weight() + key.name().length();
   }
 
   /** The first chunk replaces the follower's replica, and the others are joined into it. */

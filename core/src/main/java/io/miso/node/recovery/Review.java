@@ -16,6 +16,7 @@ import io.miso.node.codec.RightsCodec;
 import io.miso.node.codec.StateCodec;
 import io.miso.node.engine.table.ChangeCursor;
 import io.miso.node.engine.table.ChangeNumbers;
+import io.miso.node.engine.table.ChangeReader;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.function.FunctionView;
@@ -37,6 +38,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -67,9 +69,8 @@ final class Review {
   private final Coverage coverage;
   private final Map<Long, Grant> grants;
   private final Deque<String> functions;
-  private final Deque<CrdtKey> keys = new ArrayDeque<>();
   private final long maxPageBytes;
-  private @Nullable ChangeCursor cursor;
+  private @Nullable ChangeReader reader;
   private String function = "";
 
   /** The function's acknowledgements by the neighbour and its peers. */
@@ -116,31 +117,27 @@ final class Review {
 
   /** Returns the next page, which may have no values, or nothing at the end. */
   Optional<ReviewPage> nextPage() {
-    if (keys.isEmpty()) {
-      if (cursor == null || cursor.isDone()) {
-        if (functions.isEmpty()) {
-          return Optional.empty();
-        }
-        cursor = open(functions.remove());
+    if (reader == null || reader.isDone()) {
+      if (functions.isEmpty()) {
+        return Optional.empty();
       }
-      keys.addAll(cursor.next(MAX_PAGE_VALUES, MAX_CURSOR_WORK));
+      reader = new ChangeReader(open(functions.remove()), MAX_CURSOR_WORK);
     }
     ReviewPage.Builder page = ReviewPage.newBuilder().setFunction(function);
     deliveries.forEach(delivery -> page.addAcknowledgers(Acknowledger.newBuilder()
         .setNodeId(delivery.getNodeId())
         .setIncarnation(delivery.getIncarnation())));
-    long bytes = 0;
-    for (long weight = 0; !keys.isEmpty() && bytes < maxPageBytes && weight < MAX_PAGE_WEIGHT; ) {
-      CrdtKey key = keys.remove();
+    AtomicLong bytes = new AtomicLong();
+    reader.read(MAX_PAGE_VALUES, MAX_PAGE_WEIGHT, (key, room) -> {
       CrdtHandle replica = scope.intactReplica(key);
       Crdt<?> state = replica == null ? key.type().empty() : replica.durable().state();
-      if (state.isLive()) {
-        ReviewedValue value = describe(key, state);
-        page.addValues(value);
-        bytes += value.getSerializedSize();
-        weight += state.weight();
+      if (!state.isLive()) {
+        return 0;
       }
-    }
+      ReviewedValue value = describe(key, state);
+      page.addValues(value);
+      return bytes.addAndGet(value.getSerializedSize()) < maxPageBytes ? state.weight() : room;
+    });
     return Optional.of(page.build());
   }
 

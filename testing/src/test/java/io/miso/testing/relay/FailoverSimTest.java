@@ -276,8 +276,10 @@ final class FailoverSimTest {
     }
   }
 
-  @Test
-  void largeList_isCopiedInChunks_whileItChanges() {
+  /** The primary sends the first change as a delta, and the others as a state that replaces the chunks. */
+  @ParameterizedTest
+  @ValueSource(strings = {"LTRIM jobs 1 50", "LTRIM jobs 0 -60", "DEL jobs"})
+  void largeList_isCopiedInChunks_whileItChanges(String change) {
     try (FailoverCluster nodes =
         new FailoverCluster(1, index -> Map.of("miso.failover.witness", index == 2))) {
       int primary = nodes.awaitCopies(1);
@@ -294,7 +296,12 @@ final class FailoverSimTest {
           "the first chunk", () -> nodes.cluster.node(2).copies(FailoverCluster.FUNCTION) > 0);
       nodes.pass(Duration.ofMillis(100));
       assertThat(nodes.stored(2)).isNotEmpty().isNotEqualTo(nodes.stored(primary));
-      nodes.call(primary, "LTRIM jobs 1 50");
+      assertThat(nodes.call(primary, "INCR ids")).isEqualTo(":1");
+      nodes.await("a commit", () -> nodes.stored(2).size() == 2);
+      assertThat(nodes.stored(2).values())
+          .as("the commit passes between the chunks")
+          .allMatch(state -> state.entryCount() < 40);
+      nodes.call(primary, change);
       nodes.call(primary, "RPUSH jobs last");
       nodes.awaitCopies(2);
       nodes.pass(Duration.ofSeconds(5));

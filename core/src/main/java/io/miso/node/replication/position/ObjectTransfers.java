@@ -1,6 +1,7 @@
 package io.miso.node.replication.position;
 
 import io.miso.node.engine.table.ChangeCursor;
+import io.miso.node.engine.table.ChangeReader;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.exchange.Covered;
 import io.miso.node.replication.outbox.Outbox;
@@ -20,19 +21,19 @@ public final class ObjectTransfers {
 
   private final class Transfer implements Consumer<Boolean> {
     private final ObjectKey object;
-    private final ChangeCursor cursor;
+    private final ChangeReader reader;
     private final Consumer<Boolean> over;
     private boolean awaitsPeer;
 
     private Transfer(ObjectKey object, ChangeCursor cursor, Consumer<Boolean> over) {
       this.object = object;
-      this.cursor = cursor;
+      this.reader = new ChangeReader(cursor, MAX_WORK_PER_PAGE);
       this.over = over;
     }
 
     private void sendPage() {
       int limit = (int) Math.min(MAX_PAGE, outbox.bounds().maxEvicted());
-      cursor.next(limit, MAX_WORK_PER_PAGE).forEach(outbox::addFull);
+      reader.keys(limit).forEach(outbox::addFull);
       awaitsPeer = true;
       outbox.whenAcknowledged(Covered.all(object), this);
     }
@@ -40,7 +41,7 @@ public final class ObjectTransfers {
     @Override
     public void accept(Boolean acknowledged) {
       awaitsPeer = false;
-      if ((!acknowledged || cursor.isDone()) && transfers.remove(this)) {
+      if ((!acknowledged || reader.isDone()) && transfers.remove(this)) {
         over.accept(acknowledged);
       }
     }

@@ -7,6 +7,7 @@ import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.debounce.Versions;
 import io.miso.node.engine.heap.Fullness;
 import io.miso.node.engine.table.ChangeCursor;
+import io.miso.node.engine.table.ChangeReader;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.log.LogEntry;
@@ -44,8 +45,7 @@ final class Scans {
     private final String function;
     private final ChangeCursor.Selection selection;
     private final Runnable queued;
-    private final Deque<CrdtKey> keys = new ArrayDeque<>();
-    private @Nullable ChangeCursor cursor;
+    private @Nullable ChangeReader reader;
     private long ranges;
     private long records;
     private boolean isRead;
@@ -57,8 +57,10 @@ final class Scans {
     }
 
     private void readSlice(long nowMs) {
-      ChangeCursor changes = cursor == null ? copies.changes(function, selection, nowMs) : cursor;
-      cursor = changes;
+      ChangeReader changes = reader == null
+          ? new ChangeReader(copies.changes(function, selection, nowMs), MAX_WORK_PER_RANGE)
+          : reader;
+      reader = changes;
       long maxWeight = LogEntry.maxWeight(outbox.bounds().batchBytes());
       long weight = 0;
       BooleanSupplier isSettled = null;
@@ -67,9 +69,8 @@ final class Scans {
               && !isRead
               && (i == 0 || weight + maxWeight <= outbox.bounds().batchBytes());
           i++) {
-        keys.addAll(changes.next(LogEntry.MAX_RECORDS - keys.size(), MAX_WORK_PER_RANGE));
-        List<LogRecord> range = readRange(maxWeight, nowMs);
-        isRead = keys.isEmpty() && changes.isDone();
+        List<LogRecord> range = readRange(changes, maxWeight, nowMs);
+        isRead = changes.isDone();
         if (!range.isEmpty() || (isRead && ranges > 0)) {
           LogEntry entry = LogEntry.ofBulk(range, progress(changes));
           weight += entry.weight();
@@ -96,31 +97,32 @@ final class Scans {
       }
     }
 
-    private BulkProgress progress(ChangeCursor changes) {
+    private BulkProgress progress(ChangeReader changes) {
       return BulkProgress.newBuilder()
           .setFunction(function)
-          .setSent(changes.examined() - keys.size())
-          .setTotal(Math.max(changes.examined(), copies.count(function)))
+          .setSent(changes.passed())
+          .setTotal(Math.max(changes.passed(), copies.count(function)))
           .setLast(isRead)
           .build();
     }
 
-    private List<LogRecord> readRange(long maxWeight, long nowMs) {
+    private List<LogRecord> readRange(ChangeReader changes, long maxWeight, long nowMs) {
       List<LogRecord> range = new ArrayList<>();
-      for (long room = maxWeight; !keys.isEmpty(); keys.remove()) {
-        LogRecord record = read(keys.element(), nowMs);
+      changes.read(LogEntry.MAX_RECORDS, maxWeight, (key, room) -> {
+        LogRecord record = read(key, nowMs);
         if (record == null) {
-          continue;
+          return 0;
         }
         if (record.weight() > Math.min(MAX_INLINE_WEIGHT, maxWeight)) {
-          outbox.addFull(record.key());
-        } else if (record.weight() <= room) {
-          room -= record.weight();
-          range.add(record);
-        } else {
-          break;
+          outbox.addFull(key);
+          return 0;
         }
-      }
+        if (record.weight() > room) {
+          return ChangeReader.NO_ROOM;
+        }
+        range.add(record);
+        return record.weight();
+      });
       return range;
     }
 
@@ -209,8 +211,8 @@ final class Scans {
   /** Returns the progress of a scan that has sent something and has more to read, if there is one. */
   Optional<BulkTransfer> status() {
     for (Scan scan : scans) {
-      if (scan.cursor != null && scan.ranges > 0) {
-        BulkProgress progress = scan.progress(scan.cursor);
+      if (scan.reader != null && scan.ranges > 0) {
+        BulkProgress progress = scan.progress(scan.reader);
         return Optional.of(BulkTransfer.newBuilder()
             .setFunction(scan.function)
             .setDone(progress.getSent())
