@@ -2,7 +2,9 @@ package io.miso.crdt;
 
 import io.miso.crdt.LogIndex.Row;
 import io.miso.crdt.LogKey.Section;
+import io.miso.crdt.page.PageLimits;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -34,6 +36,9 @@ public final class AppendLog extends CellCrdt<AppendLog> {
 
   /** An append removes up to this many cells of a removed group. */
   private static final int COLLECTED_CELLS = 16;
+
+  /** A trim's delta has a run per entry, unless it repeats the log's other cells. One of those costs as much as this many runs. */
+  private static final int ENTRIES_PER_REPEATED_CELL = 8;
 
   /** An entry of the log. */
   public record Entry(LogId id, Value payload) {}
@@ -249,12 +254,42 @@ public final class AppendLog extends CellCrdt<AppendLog> {
 
   /** Removes the first entries. The count must not exceed the size. */
   public Mutation<AppendLog> trim(ReplicaId replica, int count) {
-    CellEdit<AppendLog> edit = edit(replica);
+    boolean coversGaps = count > PageLimits.STEP_DOTS
+        && store().size() - size() <= count / ENTRIES_PER_REPEATED_CELL;
+    CellEdit<AppendLog> edit = coversGaps ? edit(replica).coveringGaps() : edit(replica);
     LogIndex.remove(rows().subList(0, count), edit);
     if (count > 0 && count == size()) {
       writeMarks(edit, lastId(), maxDeletedId());
     }
-    return edit.finish();
+    Mutation<AppendLog> trimmed = edit.finish();
+    return coversGaps
+        ? new Mutation<>(trimmed.state(), trimmed.state().withSuccessors(trimmed.delta()))
+        : trimmed;
+  }
+
+  /** Adds all cells other than entries to the delta of a trim. No entry is ever overwritten, so they include the successor of each dead dot. */
+  private AppendLog withSuccessors(AppendLog delta) {
+    TableIndex<Cell> keys = store().indexed().byKey();
+    DecodedSize size = new DecodedSize();
+    List<Live<Cell>> cells = new ArrayList<>();
+    ranksBesideEntries().forEach(rank -> {
+      for (Live<Cell> cell : keys.lives(rank)) {
+        size.reserve(cell.weight());
+        cells.add(cell);
+      }
+    });
+    return create(
+        store().holding(cells),
+        delta.context().join(CausalContext.of(cells.stream().map(Live::dot).toList())));
+  }
+
+  /** Returns the ranks of the keys that are not entries. */
+  private IntStream ranksBesideEntries() {
+    List<Row> entries = rows();
+    int first = entries.isEmpty() ? 0 : entries.get(0).rank();
+    return IntStream.concat(
+        IntStream.range(0, first),
+        IntStream.range(first + entries.size(), store().indexed().byKey().size()));
   }
 
   /** Removes the entries in some cells.  */
@@ -287,7 +322,7 @@ public final class AppendLog extends CellCrdt<AppendLog> {
 
   /** Only the counter of appends has runs. */
   @Override
-  void visitForeignRuns(ReplicaId own, Predicate<Slot> visitor) {
+  void visitRuns(Predicate<ReplicaId> writers, Predicate<Slot> visitor) {
     Slot slot = store().slot(ADDED);
     if (slot != null) {
       var unused = visitor.test(slot);
@@ -297,13 +332,10 @@ public final class AppendLog extends CellCrdt<AppendLog> {
   /** Returns the number of entries among some dots. It reads the keys of the groups, but no entry. */
   int countEntries(CausalContext dots) {
     TableIndex<Cell> keys = store().indexed().byKey();
-    List<Row> entries = rows();
-    if (entries.isEmpty()) {
+    if (size() == 0) {
       return 0;
     }
-    int first = entries.get(0).rank();
-    long others = IntStream.concat(
-            IntStream.range(0, first), IntStream.range(first + entries.size(), keys.size()))
+    long others = ranksBesideEntries()
         .mapToLong(rank -> keys.dots(rank).stream().filter(dots::contains).count())
         .sum();
     return store().count(dots) - (int) others;

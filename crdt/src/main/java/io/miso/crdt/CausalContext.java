@@ -207,7 +207,8 @@ public final class CausalContext {
     return count;
   }
 
-  boolean hasMoreDotsThan(long count) {
+  /** Returns true if this context has more than so many dots. */
+  public boolean hasMoreDotsThan(long count) {
     long left = onlyReplica == null ? count : count - (onlyLast - onlyFirst + 1);
     for (long[] each : runs) {
       for (int run = 0; run < each.length && left >= 0; run += 2) {

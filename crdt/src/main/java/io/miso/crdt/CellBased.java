@@ -15,6 +15,7 @@ public sealed interface CellBased extends Dotted<Cell> permits CellCrdt {
    * Removes all content. Unlike after {@link Crdt#delete}, a concurrent contribution keeps only the amount that this state has not seen.
    *
    * @param replica writes a reset for each contribution of another replica
+   * @throws TooLargeException if the resets for other nodes need more than a quarter of the heap
    */
   Mutation<? extends Crdt<?>> clear(ReplicaId replica);
 

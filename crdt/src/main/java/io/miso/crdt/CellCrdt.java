@@ -2,10 +2,10 @@ package io.miso.crdt;
 
 import static java.util.Objects.requireNonNull;
 
+import io.miso.crdt.page.PageLimits;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -82,7 +82,7 @@ abstract sealed class CellCrdt<S extends CellCrdt<S>> extends CausalCrdt<S, Cell
 
   @Override
   public final Mutation<S> clear(ReplicaId replica) {
-    return edit(replica).replaceAll(null);
+    return edit(replica).replaceAll(null, PageLimits.DECODED_BYTES);
   }
 
   @Override
@@ -95,19 +95,19 @@ abstract sealed class CellCrdt<S extends CellCrdt<S>> extends CausalCrdt<S, Cell
     store().forEachChangedKey(((CellCrdt<?>) before).store(), action);
   }
 
-  /** Visits the slots that may have contributions of other replicas, each once, until the visitor returns false. */
-  void visitForeignRuns(ReplicaId own, Predicate<Slot> visitor) {
+  /** Visits the slots that may have contributions of some writers, each once, until the visitor returns false. */
+  void visitRuns(Predicate<ReplicaId> writers, Predicate<Slot> visitor) {
     int left = store().contributions();
-    Predicate<Live<Cell>> isForeignRun = cell ->
-        cell.write().kind() == Cell.Kind.CONTRIBUTION && !cell.dot().replica().equals(own);
+    Predicate<Live<Cell>> isRun = cell ->
+        cell.write().kind() == Cell.Kind.CONTRIBUTION && writers.test(cell.dot().replica());
     Iterator<Live<Cell>> cells = new Concatenation<>(
-        context().without(Set.of(own)).ranges().iterator(), store().dots()::within);
+        store().dots().replicas().stream().filter(writers).iterator(), store().dots()::of);
     while (left > 0 && cells.hasNext()) {
       Live<Cell> cell = cells.next();
-      if (isForeignRun.test(cell)) {
+      if (isRun.test(cell)) {
         left--;
         Slot slot = requireNonNull(store().slot(cell.write().key()));
-        if (slot.cells().stream().filter(isForeignRun).findFirst().orElseThrow().equals(cell)
+        if (slot.cells().stream().filter(isRun).findFirst().orElseThrow().equals(cell)
             && !visitor.test(slot)) {
           return;
         }
@@ -117,7 +117,7 @@ abstract sealed class CellCrdt<S extends CellCrdt<S>> extends CausalCrdt<S, Cell
 
   @Override
   public final S changesSince(Crdt<?> earlier) {
-    return cast(PagedState.changes(earlier, this));
+    return StateChanges.exactly(cast(earlier), self());
   }
 
   @Override

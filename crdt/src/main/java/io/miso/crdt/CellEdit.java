@@ -161,22 +161,60 @@ final class CellEdit<S extends CellCrdt<S>> {
     return this;
   }
 
-  /** Removes the keys of an index from one rank up to, but not including, another. They must have only assignments. */
+  /** Like {@link #removeRows}, for keys that have only assignments. */
   CellEdit<S> removeAssigned(TableIndex<Cell> index, int from, int until) {
+    return removeRows(index, from, until, false);
+  }
+
+  /**
+   * Removes the keys of an index from one rank up to, but not including, another. Of many keys it decodes only those that may need a reset.
+   *
+   * @throws TooLargeException if the delta would not fit into the heap
+   */
+  CellEdit<S> removeRows(TableIndex<Cell> index, int from, int until) {
+    return removeRows(index, from, until, before.store().hasRuns());
+  }
+
+  private CellEdit<S> removeRows(TableIndex<Cell> index, int from, int until, boolean hasRuns) {
     int rank = from;
     for (long weight = 0;
-        rank < until && rank - from < PageLimits.STEP_DOTS && weight < PageLimits.BATCH_BYTES;
+        rank < until && until - from <= PageLimits.STEP_DOTS && weight < PageLimits.BATCH_BYTES;
         rank++) {
-      List<Live<Cell>> cells = index.lives(rank);
-      removed.addAll(cells);
-      weight += cells.get(0).weight();
+      Slot slot = Slot.of(index.lives(rank));
+      remove(slot);
+      weight += slot.first().weight();
     }
-    for (; rank < until; rank++) {
-      if (bulk == null) {
-        bulk = new RemovedDots(before.store().dots(), before.context());
+    if (rank < until) {
+      bulk = bulk == null ? RemovedDots.exactly() : bulk;
+      removeInBulk(index, rank, until, hasRuns, bulk);
+    }
+    return this;
+  }
+
+  private void removeInBulk(
+      TableIndex<Cell> index, int from, int until, boolean hasRuns, RemovedDots all) {
+    DecodedSize resets = new DecodedSize();
+    for (int rank = from; rank < until; rank++) {
+      List<Dot> dots = index.dots(rank);
+      if (!hasRuns || (dots.size() == 1 && dots.get(0).replica().equals(replica))) {
+        dots.forEach(all::add);
+        continue;
       }
-      index.dots(rank).forEach(bulk::add);
+      Slot slot = Slot.of(index.lives(rank));
+      for (Live<Cell> cell : slot.cells()) {
+        if (!staysAfterRemoval(slot, cell)) {
+          all.add(cell.dot());
+        }
+        if (resetIfForeign(slot, cell)) {
+          resets.reserve(cell.weight());
+        }
+      }
     }
+  }
+
+  /** Lets the removal of rows cover dead dots too. The caller must add their successors to the delta; see {@link RemovedDots#withGaps}. */
+  CellEdit<S> coveringGaps() {
+    bulk = RemovedDots.withGaps(before);
     return this;
   }
 
@@ -206,13 +244,16 @@ final class CellEdit<S extends CellCrdt<S>> {
     return target != null && !target.replica().equals(replica) && !slot.isSuperseded(cell.write());
   }
 
-  private void resetIfForeign(Slot slot, Live<Cell> cell) {
+  /** Returns true if it has written a reset. */
+  private boolean resetIfForeign(Slot slot, Live<Cell> cell) {
     Cell write = cell.write();
-    if (write.kind() == Cell.Kind.CONTRIBUTION
+    boolean isNeeded = write.kind() == Cell.Kind.CONTRIBUTION
         && !cell.dot().replica().equals(replica)
-        && slot.counts(cell)) {
+        && slot.counts(cell);
+    if (isNeeded) {
       add(new Cell(Cell.Kind.RESET, write.key(), write.stamp(), write.value(), cell.dot()));
     }
+    return isNeeded;
   }
 
   private void add(Cell cell) {
@@ -221,6 +262,9 @@ final class CellEdit<S extends CellCrdt<S>> {
 
   /** Ends the edit. */
   Mutation<S> finish() {
+    if (bulk != null) {
+      return finishWith(bulk.toContext());
+    }
     if (added.isEmpty() && removed.isEmpty()) {
       return new Mutation<>(before, before.emptyState());
     }
@@ -231,12 +275,21 @@ final class CellEdit<S extends CellCrdt<S>> {
     removed.forEach(cell -> covered.add(cell.dot()));
     added.forEach(cell -> covered.add(cell.dot()));
     S state = before.withContent(before.store().with(removed, added), contextAfter());
-    S delta = before.create(before.store().holding(added), CausalContext.of(covered));
-    if (bulk == null) {
-      return new Mutation<>(state, delta);
-    }
-    S removal = before.create(before.emptyStore(), bulk.toContext());
-    return new Mutation<>(state.join(removal), delta.join(removal));
+    return new Mutation<>(
+        state, before.create(before.store().holding(added), CausalContext.of(covered)));
+  }
+
+  /** Ends an edit that also removes the dots of a context, of which none is in {@link #removed}. */
+  private Mutation<S> finishWith(CausalContext removal) {
+    StoreEdit<Cells, Cell> rest = new StoreEdit<>(
+        before.store().join(before.context(), before.emptyStore(), removal, Store.Changes.IGNORED));
+    removed.forEach(rest::remove);
+    added.forEach(rest::add);
+    CausalContext covered =
+        removal.join(CausalContext.of(removed.stream().map(Live::dot).toList())).join(addedDots());
+    return new Mutation<>(
+        before.withContent(rest.apply(), contextAfter()),
+        before.create(before.store().holding(added), covered));
   }
 
   /** Removes some resets of runs that this replica has ended. The delta also covers their targets, which a peer may still have. */
@@ -257,17 +310,24 @@ final class CellEdit<S extends CellCrdt<S>> {
   }
 
   /**
-   * Ends an edit that has no other changes by removing all content. The delta has the whole context.
+   * Ends an edit that has no other changes by removing all content. The delta has the whole context, except for resets that are too many to repeat.
    *
    * @param successor is written instead; null for nothing
+   * @param maxBytes the heap for the resets
+   * @throws TooLargeException if the resets of other nodes' runs need more
    */
-  Mutation<S> replaceAll(@Nullable Cell successor) {
+  Mutation<S> replaceAll(@Nullable Cell successor, long maxBytes) {
     List<Live<Cell>> rest = new ArrayList<>(1);
+    boolean repeatsResets = true;
     if (before.store().hasRuns()) {
-      resetAllRuns(rest);
+      resetAllRuns(maxBytes);
+      repeatsResets = findStayingResets(rest, maxBytes / 2);
     }
     if (successor != null) {
       add(successor);
+    }
+    if (!repeatsResets) {
+      return finishWith(before.context().minus(before.store().resets().dots()));
     }
     rest.addAll(added);
     Cells store = before.store().holding(rest);
@@ -275,37 +335,60 @@ final class CellEdit<S extends CellCrdt<S>> {
     return new Mutation<>(before.withContent(store, context), before.create(store, context));
   }
 
-  /**
-   * Writes the resets of a deletion, and finds the earlier ones that stay. It stops if they would fill the heap. The other runs are then removed as by
-   * {@link Crdt#delete}.
-   */
-  private void resetAllRuns(List<Live<Cell>> kept) {
-    DecodedSize size = new DecodedSize();
-    before.visitForeignRuns(replica, slot -> {
-      for (Live<Cell> cell : slot.cells()) {
-        resetIfForeign(slot, cell);
-        size.add(cell);
-      }
-      return !size.isExcessive();
-    });
-    if (before.store().hasResets()) {
-      before.store().resets().forEach(reset -> {
-        if (!size.isExcessive()
-            && staysAfterRemoval(
-                requireNonNull(before.store().slot(reset.write().key())), reset)) {
-          kept.add(reset);
-          size.add(reset);
-        }
-      });
+  /** This node continues no run of its earlier replica ids, so those runs get their resets only if all fit. */
+  private void resetAllRuns(long maxBytes) {
+    boolean mayAllFit = DecodedSize.of(before.store().contributions(), 0) <= maxBytes;
+    if (!(mayAllFit && tryResetRuns(writer -> !writer.equals(replica), maxBytes))
+        && !tryResetRuns(writer -> !writer.hasNodeOf(replica), maxBytes)) {
+      throw TooLargeException.ofDeletion();
     }
   }
 
+  /** Returns false, and writes nothing, if the resets of the writers' runs need more heap. */
+  private boolean tryResetRuns(Predicate<ReplicaId> writers, long maxBytes) {
+    DecodedSize size = new DecodedSize();
+    before.visitRuns(writers, slot -> {
+      for (Live<Cell> cell : slot.cells()) {
+        if (writers.test(cell.dot().replica()) && resetIfForeign(slot, cell)) {
+          size.add(cell);
+        }
+      }
+      return !size.exceeds(maxBytes);
+    });
+    if (size.exceeds(maxBytes)) {
+      added.clear();
+    }
+    return !size.exceeds(maxBytes);
+  }
+
+  /** Adds the earlier resets that outlast a deletion to a list. Returns false if they need more heap. */
+  private boolean findStayingResets(List<Live<Cell>> staying, long maxBytes) {
+    if (!before.store().hasResets()) {
+      return true;
+    }
+    if (DecodedSize.of(before.store().dots().resets, 0) > maxBytes) {
+      return false;
+    }
+    DecodedSize size = new DecodedSize();
+    for (Live<Cell> reset : before.store().resets().all()) {
+      if (staysAfterRemoval(requireNonNull(before.store().slot(reset.write().key())), reset)) {
+        staying.add(reset);
+        size.add(reset);
+      }
+      if (size.exceeds(maxBytes)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   private CausalContext contextAfter() {
+    return added.isEmpty() ? before.context() : before.context().join(addedDots());
+  }
+
+  private CausalContext addedDots() {
     return added.isEmpty()
-        ? before.context()
-        : before
-            .context()
-            .join(CausalContext.of(
-                new DotRange(replica, firstSequence, firstSequence + added.size() - 1)));
+        ? CausalContext.empty()
+        : CausalContext.of(new DotRange(replica, firstSequence, firstSequence + added.size() - 1));
   }
 }

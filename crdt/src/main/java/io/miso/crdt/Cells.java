@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /** An immutable store of live dots with their {@link Cell}s. The cells of one key form a {@link Slot}. */
 final class Cells extends LiveStore<Cells, Cell> {
+  /** One purge removes at most this many expired keys, which bounds its time and its delta. */
+  static final int MAX_PURGED_KEYS = 10_000;
+
   private Cells(LiveTable<Cell> table) {
     super(table);
   }
@@ -145,7 +148,9 @@ final class Cells extends LiveStore<Cells, Cell> {
       return this;
     }
     StoreEdit<Cells, Cell> edit = new StoreEdit<>(this);
-    for (Value key : schedule().dueBy(scope.cutoffMs())) {
+    List<Value> due = schedule().dueBy(scope.cutoffMs());
+    boolean isClearing = scope.cutoffMs() == scope.nowMs();
+    for (Value key : isClearing ? due : due.subList(0, Math.min(due.size(), MAX_PURGED_KEYS))) {
       Slot slot = requireNonNull(slot(key));
       slot.cells().stream().filter(SlotExpiry.of(slot)::covers).forEach(edit::remove);
     }

@@ -139,8 +139,20 @@ public final class CountingMap extends CellCrdt<CountingMap> {
 
   /** Returns the delta of the writes that a purge of an earlier state has removed. It omits those of forgotten replicas. */
   public CountingMap purgedSince(CountingMap earlier) {
-    CausalContext changed = changesSince(earlier).context();
-    return EMPTY.withContent(EMPTY.store(), changed.minus(changed.minus(context())));
+    CountingMap changes;
+    try {
+      changes = changesSince(earlier);
+    } catch (TooLargeException tooManyRuns) {
+      // A purge cannot be refused. Only that of a writer's earlier lifetime can be so large.
+      changes = StateChanges.inOrder(earlier, this);
+    }
+    return EMPTY.withContent(EMPTY.store(), changes.context().intersect(context()));
+  }
+
+  /** Returns true if one call of {@link #purged} would leave some of the keys that are due. It is internal. */
+  public boolean hasPurgeBacklog(long nowMs) {
+    return store().dots().expiries > Cells.MAX_PURGED_KEYS
+        && store().schedule().dueBy(nowMs - Deadlines.RETENTION_MS).size() > Cells.MAX_PURGED_KEYS;
   }
 
   /** Removes the writes to a key that this state has seen. */

@@ -1,5 +1,6 @@
 package io.miso.crdt;
 
+import io.miso.crdt.page.PageLimits;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,7 +73,7 @@ public final class CountingRegister extends CellCrdt<CountingRegister> {
   public Mutation<CountingRegister> assign(ReplicaId replica, long clock, Value value) {
     Cell cell = CellEdit.assignment(store().slot(KEY), KEY, clock, value);
     if (store().hasRuns()) {
-      return edit(replica).replaceAll(cell);
+      return edit(replica).replaceAll(cell, PageLimits.DECODED_BYTES);
     }
     Dot dot = context().next(replica);
     Cells store = EMPTY.store().holding(Live.of(dot, cell));

@@ -13,7 +13,7 @@ public final class DecodedSize {
   /** The objects of one live dot, without the bytes of its values. */
   private static final long LIVE_BYTES = 160;
 
-  /** What a caller still allocates for an element that it holds, such as its place in a set. */
+  /** The heap that the caller needs for each element after decoding, such as an entry in a hash set. */
   private static final long LATER_BYTES = 56;
 
   /** The buffer of a reply is copied when it grows. */
@@ -110,6 +110,10 @@ public final class DecodedSize {
   }
 
   boolean isExcessive() {
-    return bytes > PageLimits.DECODED_BYTES;
+    return exceeds(PageLimits.DECODED_BYTES);
+  }
+
+  boolean exceeds(long maxBytes) {
+    return bytes > maxBytes;
   }
 }

@@ -71,7 +71,6 @@ final class DotComparison<T extends LiveStore<T, W>, W extends Write<W>> {
       }
     } else if (ours.sum() != theirs.sum() && ours.write().compareTo(theirs.write()) < 0) {
       remove(ours);
-      edit.apply(); // One step must not have a dot twice.
       add(theirs);
     }
   }

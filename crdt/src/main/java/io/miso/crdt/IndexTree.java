@@ -102,7 +102,14 @@ record IndexTree(PageTree tree, boolean hasLongKeys) {
     return new IndexTree(tree.remove(stored(key), 0), hasLongKeys);
   }
 
-  private byte[] stored(byte[] key) {
+  /** Removes rows by their {@link #stored} keys, which it sorts. */
+  IndexTree removeAll(List<byte[]> storedKeys) {
+    storedKeys.sort(Arrays::compareUnsigned);
+    return new IndexTree(tree.removeAll(storedKeys, index -> 0), hasLongKeys);
+  }
+
+  /** Returns the key of an existing row as the tree has it. */
+  byte[] stored(byte[] key) {
     return key.length <= MAX_WHOLE_KEY
         ? key
         : requireNonNull(candidate(key), "an index lacks a key").key().readRest();

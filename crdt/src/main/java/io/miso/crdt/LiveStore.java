@@ -78,7 +78,7 @@ abstract sealed class LiveStore<T extends LiveStore<T, W>, W extends Write<W>> e
   /** Visits the keys whose live dots differ from those of another store, possibly several times. */
   void forEachChangedKey(T before, Consumer<Value> action) {
     Consumer<Live<W>> each = live -> action.accept(live.write().term());
-    table.diff(before.dots(), each, each);
+    table.diff(before.dots(), writer -> true, each, each);
   }
 
   /** Returns a copy of the live dots and their payloads, in dot order. */

@@ -5,7 +5,10 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,9 +94,30 @@ abstract sealed class LiveTable<W extends Write<W>> implements DotMap<Live<W>>, 
   /** @throws TooLargeException if the live dots do not fit into the heap as objects */
   void requireDecodable() {}
 
-  /** Visits the live dots that only one of two tables has, each side in dot order. */
-  void diff(LiveTable<W> earlier, Consumer<Live<W>> removed, Consumer<Live<W>> added) {
-    DotComparison.align(earlier.iterator(), iterator(), (before, after) -> {
+  /** Returns the live dots of one writer, in order. */
+  final Iterator<Live<W>> of(ReplicaId writer) {
+    return within(new DotRange(writer, 1, Long.MAX_VALUE));
+  }
+
+  /** Visits the live dots of some writers that only one of two tables has, each side in dot order. */
+  final void diff(
+      LiveTable<W> earlier,
+      Predicate<ReplicaId> writers,
+      Consumer<Live<W>> removed,
+      Consumer<Live<W>> added) {
+    Set<ReplicaId> all = new TreeSet<>(replicas());
+    all.addAll(earlier.replicas());
+    for (ReplicaId writer : all) {
+      if (writers.test(writer)) {
+        diffOf(writer, earlier, removed, added);
+      }
+    }
+  }
+
+  /** Like {@link #diff}, for one writer. */
+  void diffOf(
+      ReplicaId writer, LiveTable<W> earlier, Consumer<Live<W>> removed, Consumer<Live<W>> added) {
+    DotComparison.align(earlier.of(writer), of(writer), (before, after) -> {
       if (before != null && !Objects.equals(before, after)) {
         removed.accept(before);
       }

@@ -6,7 +6,6 @@ import io.miso.crdt.page.PageFile;
 import io.miso.crdt.page.PageLimits;
 import io.miso.crdt.page.PageTree;
 import io.miso.crdt.page.PageWriter;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -89,7 +88,15 @@ public final class PagedState {
         : null;
   }
 
-  /** Like {@link CellBased#changesSince}, also for sets. */
+  /** Returns the weight of the writes in a delta that a state has not observed. */
+  public static long addedWeight(Crdt<?> state, Crdt<?> delta) {
+    return ((CausalCrdt<?, ?>) delta)
+        .store()
+        .within(delta.context().minus(state.context()))
+        .weight();
+  }
+
+  /** Like {@link CellBased#changesSince}, also for sets. Only a replica that has the earlier state may join the result. */
   public static Crdt<?> changes(Crdt<?> earlier, Crdt<?> later) {
     return changesAs(earlier, later);
   }
@@ -97,14 +104,7 @@ public final class PagedState {
   @SuppressWarnings("unchecked") // only such types have pages
   private static <S extends CausalCrdt<S, T>, T extends LiveStore<T, W>, W extends Write<W>>
       Crdt<?> changesAs(Crdt<?> earlier, Crdt<?> later) {
-    S before = (S) earlier;
-    S after = (S) later;
-    RemovedDots removed = new RemovedDots(before.store().dots(), before.context());
-    List<Live<W>> added = new ArrayList<>();
-    after.store().dots().diff(before.store().dots(), live -> removed.add(live.dot()), added::add);
-    return after.withContent(
-        after.store().holding(added),
-        after.context().minus(before.context()).join(removed.toContext()));
+    return StateChanges.inOrder((S) earlier, (S) later);
   }
 
   /** Lets the visible part of a partly expired state spill into that state's file. */

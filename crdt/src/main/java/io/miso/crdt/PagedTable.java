@@ -9,9 +9,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -141,22 +139,19 @@ final class PagedTable<W extends Write<W>> extends LiveTable<W> {
   }
 
   @Override
-  void diff(LiveTable<W> earlier, Consumer<Live<W>> removed, Consumer<Live<W>> added) {
+  void diffOf(
+      ReplicaId writer, LiveTable<W> earlier, Consumer<Live<W>> removed, Consumer<Live<W>> added) {
     if (!(earlier instanceof PagedTable<W> paged)) {
-      super.diff(earlier, removed, added);
+      super.diffOf(writer, earlier, removed, added);
       return;
     }
-    Set<ReplicaId> writers = new TreeSet<>(replicas());
-    writers.addAll(earlier.replicas());
-    for (ReplicaId writer : writers) {
-      trees
-          .dots()
-          .tree(writer)
-          .diff(
-              paged.trees.dots().tree(writer),
-              row -> removed.accept(LiveCodec.decode(writer, row)),
-              row -> added.accept(LiveCodec.decode(writer, row)));
-    }
+    trees
+        .dots()
+        .tree(writer)
+        .diff(
+            paged.trees.dots().tree(writer),
+            row -> removed.accept(LiveCodec.decode(writer, row)),
+            row -> added.accept(LiveCodec.decode(writer, row)));
   }
 
   @Override
@@ -213,6 +208,21 @@ final class PagedTable<W extends Write<W>> extends LiveTable<W> {
 
   @Override
   PagedTable<W> with(List<Live<W>> removed, List<Live<W>> added) {
+    return added.isEmpty() && removed.size() >= BulkRemoval.MIN_DOTS
+        ? without(removed)
+        : withEachKey(removed, added);
+  }
+
+  private PagedTable<W> without(List<Live<W>> removed) {
+    int saves = countedSaves;
+    BulkRemoval<W> removal = new BulkRemoval<>(this, removed);
+    PagedTable<W> next = new PagedTable<>(timeMs, removal.totals, removal.apply(), home, saves);
+    Remainder<W> inherited = remainder;
+    next.remainder = inherited == null ? null : inherited.afterChanges(size() - next.size());
+    return next.spilledIfNeeded().withEachKey(removal.skipped, List.of());
+  }
+
+  private PagedTable<W> withEachKey(List<Live<W>> removed, List<Live<W>> added) {
     PagedTable<W> changed = this;
     for (KeyChange<W> change : groupByKey(removed, added)) {
       changed = changed.with(change);
@@ -268,7 +278,7 @@ final class PagedTable<W extends Write<W>> extends LiveTable<W> {
         saves);
     next.remember(new Lookup<>(change.key, before.sortKey, after));
     Remainder<W> inherited = remainder;
-    next.remainder = inherited == null ? null : inherited.afterChange();
+    next.remainder = inherited == null ? null : inherited.afterChanges(1);
     return next.spilledIfNeeded();
   }
 

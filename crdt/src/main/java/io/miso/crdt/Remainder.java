@@ -1,12 +1,8 @@
 package io.miso.crdt;
 
-import static java.util.Objects.requireNonNull;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,26 +16,18 @@ record Remainder<W extends Write<W>>(
     PagedTable<W> source, Set<ReplicaId> excluded, LiveTable<W> rest, int changesLeft) {
 
   @Nullable
-  Remainder<W> afterChange() {
-    return changesLeft == 0 ? null : new Remainder<>(source, excluded, rest, changesLeft - 1);
+  Remainder<W> afterChanges(int count) {
+    return changesLeft < count
+        ? null
+        : new Remainder<>(source, excluded, rest, changesLeft - count);
   }
 
   /** Returns a later version of the source without the same writers. */
   <T extends LiveStore<T, W>> T of(T later) {
-    StoreEdit<T, W> edit = new StoreEdit<>(later.create(rest));
-    // Two passes, because one step must not have a dot twice.
-    later.dots().diff(source, unlessExcluded(edit::remove), added -> {});
-    T kept = edit.apply();
-    AtomicReference<PagedTable<W>> grown = new AtomicReference<>(spillable(kept.dots()));
-    later
-        .dots()
-        .diff(
-            source,
-            removed -> {},
-            unlessExcluded(
-                live -> grown.updateAndGet(table -> table.with(List.of(), List.of(live)))));
-    PagedTable<W> result = requireNonNull(grown.get());
-    return result.size() == 0 ? kept : later.create(result);
+    StoreEdit<T, W> edit =
+        new StoreEdit<>(later.create(rest), store -> store.create(spillable(store.dots())));
+    later.dots().diff(source, writer -> !excluded.contains(writer), edit::remove, edit::add);
+    return edit.apply();
   }
 
   /** The additions may exceed the heap, so their table needs the source's file. */
@@ -51,13 +39,5 @@ record Remainder<W extends Write<W>>(
     List<Live<W>> lives = new ArrayList<>();
     table.forEach(lives::add);
     return source.emptyPages().with(List.of(), lives);
-  }
-
-  private Consumer<Live<W>> unlessExcluded(Consumer<Live<W>> action) {
-    return live -> {
-      if (!excluded.contains(live.dot().replica())) {
-        action.accept(live);
-      }
-    };
   }
 }

@@ -2,11 +2,11 @@ package io.miso.crdt;
 
 import static java.util.Objects.requireNonNull;
 
+import io.miso.crdt.page.ByteReader;
 import io.miso.crdt.page.ByteWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Consumer;
 
 /** The resets in the secondary index of {@link Cells}, by the replica of their target. */
 record Resets(TableIndex<Cell> index) {
@@ -37,11 +37,28 @@ record Resets(TableIndex<Cell> index) {
     return found;
   }
 
-  void forEach(Consumer<Live<Cell>> action) {
+  /** Returns a view of all resets. */
+  List<Live<Cell>> all() {
+    int from = index.sectionStart(SortKeys.RESET);
+    return new LazyList<>(index.sectionStart(SortKeys.RESET + 1) - from, i -> at(from + i));
+  }
+
+  /** Returns the dots of all resets, without reading their cells. */
+  CausalContext dots() {
+    RemovedDots all = RemovedDots.exactly();
     int until = index.sectionStart(SortKeys.RESET + 1);
     for (int rank = index.sectionStart(SortKeys.RESET); rank < until; rank++) {
-      action.accept(at(rank));
+      ByteReader key = index.sortKey(rank);
+      key.readBytes(1 + Long.BYTES);
+      long sequence = key.readFixed(Long.BYTES);
+      long writer = key.readFixed(Long.BYTES);
+      for (Dot dot : index.dots(rank)) {
+        if (dot.sequence() == sequence && Hash.of(dot.replica()) == writer) {
+          all.add(dot);
+        }
+      }
     }
+    return all.toContext();
   }
 
   private Live<Cell> at(int rank) {

@@ -3,6 +3,7 @@ package io.miso.crdt;
 import io.miso.crdt.page.ByteReader;
 import io.miso.crdt.page.ByteWriter;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -142,11 +143,14 @@ public final class ScoredSet extends CellCrdt<ScoredSet> {
     return edit(replica).remove(member).finish();
   }
 
-  /** Like {@link #remove}, for several distinct members in one delta. */
-  public Mutation<ScoredSet> removeAll(ReplicaId replica, List<Value> members) {
-    CellEdit<ScoredSet> edit = edit(replica);
-    members.forEach(edit::remove);
-    return edit.finish();
+  /**
+   * Like {@link #remove}, for the {@link #members} from one position up to, but not including, another.
+   *
+   * @throws TooLargeException if the delta would not fit into the heap
+   */
+  public Mutation<ScoredSet> removeRange(ReplicaId replica, int from, int until) {
+    Objects.checkFromToIndex(from, until, size());
+    return edit(replica).removeRows(store().indexed().secondary(), from, until).finish();
   }
 
   @Override

@@ -148,7 +148,7 @@ record TableTrees<W extends Write<W>>(
         : rest;
   }
 
-  private static byte[] hashKey(WriterTrees dots, byte[] sortKey, Live<?> first) {
+  static byte[] hashKey(WriterTrees dots, byte[] sortKey, Live<?> first) {
     return sortKey.length <= MAX_KEY_AFTER_HASH
         ? HashOrder.startKey(first.termHash(), sortKey.length).putBytes(sortKey).toArray()
         : HashOrder.startKey(first.termHash(), Long.BYTES)

@@ -56,7 +56,7 @@ public final class VisibleWrites {
 
   /** Only a reset or an expiry makes a cell irrelevant to the value. */
   private void subtractHidden(Cells cells) {
-    cells.resets().forEach(reset -> {
+    cells.resets().all().forEach(reset -> {
       Slot slot = requireNonNull(cells.slot(reset.write().key()));
       if (!slot.isVisible() || !lowersValue(reset.write(), slot)) {
         subtract(reset);

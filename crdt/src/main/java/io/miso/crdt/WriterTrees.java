@@ -99,6 +99,23 @@ final class WriterTrees {
     return with(number, trees[number].remove(LiveCodec.key(live.key()), live.sum()));
   }
 
+  /** Removes live dots that are in dot order. */
+  WriterTrees minusAll(List<? extends Live<?>> lives) {
+    WriterTrees rest = this;
+    for (int from = 0, until = 0; from < lives.size(); from = until) {
+      ReplicaId writer = lives.get(from).dot().replica();
+      List<byte[]> keys = new ArrayList<>();
+      for (; until < lives.size() && lives.get(until).dot().replica().equals(writer); until++) {
+        keys.add(LiveCodec.key(lives.get(until).key()));
+      }
+      List<? extends Live<?>> own = lives.subList(from, until);
+      int number = numberOf(writer);
+      rest = rest.with(
+          number, trees[number].removeAll(keys, index -> own.get(index).sum()));
+    }
+    return rest;
+  }
+
   private WriterTrees with(int number, PageTree tree) {
     PageTree[] changed = Arrays.copyOf(trees, trees.length);
     changed[number] = tree;

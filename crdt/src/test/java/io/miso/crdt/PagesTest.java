@@ -95,6 +95,35 @@ class PagesTest {
     });
   }
 
+  @Test
+  void removalOfManyRows_leavesTheOthers() {
+    Cases.forAll(getClass(), "removalOfManyRows", random -> {
+      Medium medium = new Medium();
+      PageTree tree =
+          PageTree.empty(new PageTree.Shape(64 << random.nextInt(7), LiveCodec::sequence));
+      NavigableSet<Long> model = new TreeSet<>();
+      for (int round = 0; round < 4; round++) {
+        for (int step = 0; step < 150; step++) {
+          long key = random.nextInt(300);
+          if (model.add(key)) {
+            tree =
+                tree.insert(LiveCodec.key(key), new byte[random.nextInt(50) == 0 ? 5_000 : 8], key);
+          }
+        }
+        medium.file.spill(List.of(tree));
+        int percent = random.nextInt(130);
+        List<Long> removed = model.tailSet((long) random.nextInt(-100, 300)).stream()
+            .filter(key -> random.nextInt(100) < percent)
+            .toList();
+
+        tree = tree.removeAll(removed.stream().map(LiveCodec::key).toList(), removed::get);
+
+        removed.forEach(model::remove);
+        assertHas(tree, model, random.nextInt(300));
+      }
+    });
+  }
+
   private static void assertHas(PageTree tree, NavigableSet<Long> model, long key) {
     Set<Long> below = model.headSet(key);
     // These come first, because reading all rows merges the patches.

@@ -1,13 +1,18 @@
 package io.miso.node.engine;
 
 import io.miso.crdt.CrdtType;
+import io.miso.node.engine.object.Replica;
 import io.miso.node.engine.object.Request;
 import io.miso.node.engine.transaction.ObjectTransaction;
+import io.miso.node.engine.types.RangeRemoval;
 import io.miso.node.operation.BatchOutcome;
 import io.miso.node.operation.BatchStep;
+import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.RestoreMode;
 import io.miso.node.operation.SessionRequest;
+import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
+import io.miso.node.operation.Update;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,8 +30,34 @@ record Batch(List<BatchStep> steps) implements Function<ObjectTransaction, Batch
     boolean writes = steps.stream().anyMatch(step -> !step.step().isRead());
     boolean isBounded =
         steps.stream().anyMatch(step -> step.key().type() == CrdtType.BOUNDED_COUNTER);
-    return ObjectTransaction.request(
-        names, writes, isBounded ? RestoreMode.ALWAYS : mode, this, reply);
+    RestoreMode chosen = isBounded ? RestoreMode.ALWAYS : mode;
+    Request transaction = ObjectTransaction.request(names, writes, chosen, this, reply);
+    for (BatchStep step : steps) {
+      if (step.step() instanceof Step.Change change
+          && RangeRemoval.maxLength(change.update()) > 0) {
+        return afterTrim(names, step.key(), change.update(), chosen, transaction);
+      }
+    }
+    return transaction;
+  }
+
+  /** Returns a request that lets a worker compute an update's trim, if that is large. */
+  private static Request afterTrim(
+      Set<String> names,
+      CrdtKey key,
+      Update update,
+      @Nullable RestoreMode mode,
+      Request transaction) {
+    Request admitted = transaction.running(object -> {
+      Replica log = object.find(key);
+      if (log == null || !object.awaitsTrim(log, update, transaction)) {
+        transaction.run(object);
+      }
+    });
+    return transaction.running(object -> {
+      object.backlog().whenAdmitted(names, admitted.in(mode), true);
+      object.release();
+    });
   }
 
   @Override

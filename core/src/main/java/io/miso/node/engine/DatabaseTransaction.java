@@ -9,11 +9,13 @@ import io.miso.node.engine.object.ObjectCore;
 import io.miso.node.engine.object.Replica;
 import io.miso.node.engine.object.Shard;
 import io.miso.node.engine.replica.Changes;
+import io.miso.node.engine.replica.PreparedRemoval;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.transaction.FetchNeed;
 import io.miso.node.engine.transaction.UncommittedChanges;
 import io.miso.node.engine.types.Edit;
+import io.miso.node.engine.types.RangeRemoval;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.NamePage;
 import io.miso.node.operation.ObjectKey;
@@ -179,6 +181,23 @@ public final class DatabaseTransaction {
     Changes replica = forWrite(changes, name, type);
     Crdt<?> before = replica.visible();
     return afterWrite(changes, name, replica, before, replica.edit(edit));
+  }
+
+  /**
+   * Like {@link #edit}, for a removal from existing content. A worker computes the transaction's first large one, unless its name has changed in this run.
+   *
+   * @param next edits the result of the removal, and fails together with it; null for no edit
+   */
+  public <S extends Crdt<?>> Crdt<?> remove(
+      ObjectKey key, String name, CrdtType type, RangeRemoval removal, @Nullable Edit<S> next) {
+    UncommittedChanges changes = admitted(key, name);
+    Changes replica = changes.of(name, type);
+    PreparedRemoval slow = waits != null && waits.hasPrepared() ? null : replica.prepare(removal);
+    if (slow != null && waits().prepare(changes.object, name, slow)) {
+      throw new NotReadyException();
+    }
+    Crdt<?> before = replica.visible();
+    return afterWrite(changes, name, replica, before, replica.remove(removal, next));
   }
 
   /** Like {@link #edit}, for an update that the type accepts. */

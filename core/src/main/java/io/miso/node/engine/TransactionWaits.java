@@ -6,6 +6,7 @@ import io.miso.node.engine.object.Listing;
 import io.miso.node.engine.object.ObjectCore;
 import io.miso.node.engine.object.Request;
 import io.miso.node.engine.object.Shard;
+import io.miso.node.engine.replica.PreparedRemoval;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
@@ -18,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +79,7 @@ final class TransactionWaits {
   private long resultBytes;
   private int retries;
   private int pending;
+  private boolean hasPrepared;
   private boolean isClosed;
 
   TransactionWaits(Shard shard) {
@@ -194,6 +197,35 @@ final class TransactionWaits {
     }
   }
 
+  boolean hasPrepared() {
+    return hasPrepared;
+  }
+
+  /** Starts to wait for a worker that computes a removal from an admitted name. Returns false if the run has to compute it. */
+  boolean prepare(ObjectCore object, String name, PreparedRemoval removal) {
+    Request next = new Request() {
+      @Override
+      public void run(ObjectCore same) {
+        // As a message, the retry would follow the name's other requests, which change its state.
+        pending--;
+        retryIfReady(Runnable::run);
+      }
+
+      @Override
+      public void refuse(Refused reason) {
+        refused = reason;
+        endWait();
+      }
+    };
+    hasPrepared = object.backlog().prepare(name, removal, next);
+    if (hasPrepared) {
+      pending++;
+      pin(object, name);
+      admitted.putIfAbsent(new Name(object, name), false);
+    }
+    return hasPrepared;
+  }
+
   /** Starts to wait until this node has caught up on a function. */
   void awaitCatchUp(String function) {
     pending++;
@@ -254,11 +286,15 @@ final class TransactionWaits {
 
   /** The retry is a message of its own, because a wait ends in the middle of the backlog's work. */
   private void retryIfReady() {
+    retryIfReady(shard::tell);
+  }
+
+  private void retryIfReady(Consumer<Runnable> executor) {
     Runnable action = retry;
     if (pending == 0 && action != null) {
       retry = null;
       awaited.clear();
-      shard.tell(() -> {
+      executor.accept(() -> {
         if (!isClosed) {
           action.run();
         }

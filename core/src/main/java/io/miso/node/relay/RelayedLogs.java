@@ -3,6 +3,7 @@ package io.miso.node.relay;
 import io.miso.crdt.AppendLog;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.DecodedSize;
+import io.miso.crdt.PagedState;
 import io.miso.node.engine.read.WatchEvent;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.settings.ClientMemory;
@@ -33,7 +34,7 @@ final class RelayedLogs {
     if (before == null || !(seen.state() instanceof AppendLog log) || !DecodedSize.fits(log)) {
       return null;
     }
-    AppendLog delta = log.changesSince(before);
+    AppendLog delta = (AppendLog) PagedState.changes(before, log);
     if (delta.entryCount() == log.entryCount()) {
       // A state that was decoded again shares no cells with the kept one.
       delta = log.difference(before.summary(1));

@@ -2,6 +2,7 @@ package io.miso.crdt.page;
 
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntToLongFunction;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -89,6 +90,16 @@ public final class PageTree {
   /** Removes an existing row. */
   public PageTree remove(byte[] key, long hash) {
     return apply(new RowChange(shape, key, Rows.NO_VALUE, false, -hash));
+  }
+
+  /**
+   * Removes existing rows.
+   *
+   * @param keys distinct, and in ascending order
+   * @param hashes returns the hash of a row by the index of its key
+   */
+  public PageTree removeAll(List<byte[]> keys, IntToLongFunction hashes) {
+    return new PageTree(shape, new RowsRemoval(shape, keys, hashes).applyToRoot(root));
   }
 
   private PageTree apply(RowChange change) {

@@ -22,7 +22,12 @@ record RowChange(PageTree.Shape shape, byte[] key, byte[] value, boolean isNew, 
   private static final int MIN_CHILDREN = 2;
 
   Page applyToRoot(Page root) {
-    Page changed = applyTo(root);
+    return asRoot(root, applyTo(root));
+  }
+
+  /** Gives a changed root the height that it needs. */
+  Page asRoot(Page root, Page result) {
+    Page changed = result;
     while (changed.height > 0 && changed.branch().children.length == 1) {
       changed = changed.branch().children[0];
     }
@@ -30,7 +35,7 @@ record RowChange(PageTree.Shape shape, byte[] key, byte[] value, boolean isNew, 
   }
 
   /** The result may be empty or overfull. */
-  private Page applyTo(Page page) {
+  Page applyTo(Page page) {
     if (page.height == 0) {
       Row replaced =
           isNew ? null : requireNonNull(page.find(key), "a tree lacks the row that is changed");
@@ -38,7 +43,12 @@ record RowChange(PageTree.Shape shape, byte[] key, byte[] value, boolean isNew, 
     }
     Branch branch = page.branch();
     int index = branch.childWithKey(key);
-    Page child = applyTo(branch.children[index]);
+    return withChild(page, index, applyTo(branch.children[index]));
+  }
+
+  /** Replaces a child, and removes, splits or merges it if necessary. */
+  Page withChild(Page page, int index, Page child) {
+    Branch branch = page.branch();
     if (child.count == 0) {
       return branch.children.length == 1 ? Page.EMPTY : Page.of(branch.without(index));
     }

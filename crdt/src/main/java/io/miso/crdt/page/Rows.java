@@ -1,6 +1,7 @@
 package io.miso.crdt.page;
 
 import java.util.Arrays;
+import java.util.BitSet;
 
 /**
  * Sorted rows in one immutable array: a leaf, its patch, or the separators of a branch. Keys compare as unsigned bytes. In a patch, a row without a
@@ -188,6 +189,18 @@ final class Rows {
 
   static byte[] slice(byte[] rows, int from, int until) {
     return new Builder(until - from, bytes(rows, from, until)).copy(rows, from, until).rows;
+  }
+
+  static byte[] without(byte[] rows, BitSet removed) {
+    int size = size(rows);
+    int removedBytes = removed.stream().map(i -> bytes(rows, i, i + 1)).sum();
+    Builder result = new Builder(size - removed.cardinality(), bytes(rows, 0, size) - removedBytes);
+    int next = 0;
+    for (int i = removed.nextSetBit(0); i >= 0; i = removed.nextSetBit(next)) {
+      result.copy(rows, next, i);
+      next = i + 1;
+    }
+    return result.copy(rows, next, size).rows;
   }
 
   private static int bytes(byte[] rows, int from, int until) {

@@ -6,6 +6,7 @@ import io.miso.crdt.Deadlines;
 import io.miso.node.engine.DatabaseFigures;
 import io.miso.node.engine.DatabaseTransaction;
 import io.miso.node.engine.types.Edit;
+import io.miso.node.engine.types.RangeRemoval;
 import io.miso.node.operation.NamePage;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Update;
@@ -170,6 +171,19 @@ public final class Database {
   public <S extends Crdt<S>> S editCurrent(Key key, S current, Edit<S> edit) {
     requireValid(key);
     return (S) changed(key, current, transaction.edit(object, key.name(), current.type(), edit));
+  }
+
+  /** Removes elements of a key that has them. A large removal runs on a worker, and the command then starts over. */
+  public void remove(Key key, Crdt<?> current, RangeRemoval removal) {
+    changed(key, current, transaction.remove(object, key.name(), current.type(), removal, null));
+  }
+
+  /** Like {@link #remove}, with an edit of the result. If that edit fails, nothing is removed. */
+  @SuppressWarnings("unchecked") // each type has one class
+  public <S extends Crdt<S>> S removeAndEdit(
+      Key key, S current, RangeRemoval removal, Edit<S> edit) {
+    return (S) changed(
+        key, current, transaction.remove(object, key.name(), current.type(), removal, edit));
   }
 
   /** Repeats a write that an existing value already shows, so that it survives a concurrent removal. The observer sees no change. */

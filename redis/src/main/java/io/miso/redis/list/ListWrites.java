@@ -2,6 +2,7 @@ package io.miso.redis.list;
 
 import io.miso.crdt.ElementList;
 import io.miso.crdt.Value;
+import io.miso.node.engine.types.RangeRemoval;
 import io.miso.redis.command.Call;
 import io.miso.redis.command.EventClass;
 import io.miso.redis.command.IndexRange;
@@ -111,18 +112,22 @@ public final class ListWrites {
     int size = call.db().get(key, EMPTY).size();
     if (size > 0) {
       IndexRange kept = IndexRange.inclusive(start, stop, size);
-      removeRange(call.db(), key, new IndexRange(kept.until(), size));
-      removeRange(call.db(), key, new IndexRange(0, kept.from()));
+      remove(call.db(), key, new RangeRemoval(0, kept.from(), size - kept.until()));
       call.notifyRemoval(EventClass.LIST, "ltrim", key);
     }
     return Reply.OK;
   }
 
   static void removeRange(Database db, Key key, IndexRange range) {
-    if (range.size() == db.get(key, EMPTY).size()) {
+    remove(db, key, new RangeRemoval(range.from(), range.until()));
+  }
+
+  private static void remove(Database db, Key key, RangeRemoval removal) {
+    ElementList list = db.get(key, EMPTY);
+    if (removal.count() == list.size()) {
       db.delete(key);
-    } else if (range.size() > 0) {
-      db.edit(key, EMPTY, (list, writer) -> list.remove(writer, range.from(), range.until()));
+    } else if (removal.count() > 0) {
+      db.remove(key, list, removal);
     }
   }
 }

@@ -5,6 +5,7 @@ import io.miso.crdt.LogId;
 import io.miso.crdt.Mutation;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.Value;
+import io.miso.node.engine.types.RangeRemoval;
 import io.miso.redis.command.Call;
 import io.miso.redis.command.EventClass;
 import io.miso.redis.keyspace.Key;
@@ -82,8 +83,7 @@ final class Append {
     }
     Value fields = Value.array(
         IntStream.range(firstField, call.size()).mapToObj(call::value).toList());
-    AppendLog after =
-        call.db().edit(key, AppendLog.empty(), (log, writer) -> appendAndTrim(log, writer, fields));
+    AppendLog after = edit(key, before, fields);
     call.notify(EventClass.STREAM, "xadd", key);
     if (after.size() <= before.size()) {
       call.notify(EventClass.STREAM, "xtrim", key);
@@ -91,13 +91,28 @@ final class Append {
     return StreamReplies.id(after.lastId());
   }
 
+  /** A large trim comes first, because a worker can compute it. It leaves the last entry, which the new id depends on. */
+  private AppendLog edit(Key key, AppendLog before, Value fields) {
+    RangeRemoval first = new RangeRemoval(0, Math.min(trimming.count(before), before.size() - 1));
+    return first.isSlowIn(before)
+        ? call.db()
+            .removeAndEdit(
+                key,
+                before,
+                first,
+                (log, writer) -> appendAndTrim(log, writer, fields, first.count()))
+        : call.db()
+            .edit(key, AppendLog.empty(), (log, writer) -> appendAndTrim(log, writer, fields, 0));
+  }
+
   /** Makes one mutation of both steps, so that the limit for elements applies to the trimmed stream. */
-  private Mutation<AppendLog> appendAndTrim(AppendLog log, ReplicaId writer, Value fields) {
+  private Mutation<AppendLog> appendAndTrim(
+      AppendLog log, ReplicaId writer, Value fields, int removed) {
     LogId id = id(log, writer);
     Mutation<AppendLog> appended = isImport
         ? log.appendCopy(writer, new AppendLog.Entry(id, fields))
         : log.append(writer, id, fields);
-    int count = trimming.count(appended.state());
+    int count = trimming.count(appended.state(), removed);
     if (count == 0) {
       return appended;
     }

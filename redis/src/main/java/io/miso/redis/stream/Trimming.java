@@ -2,6 +2,7 @@ package io.miso.redis.stream;
 
 import io.miso.crdt.AppendLog;
 import io.miso.crdt.LogId;
+import io.miso.node.engine.types.RangeRemoval;
 import io.miso.redis.command.Call;
 import io.miso.redis.command.EventClass;
 import io.miso.redis.keyspace.Key;
@@ -96,7 +97,7 @@ final class Trimming {
   int apply(Key key, AppendLog log) {
     int count = count(log);
     if (count > 0) {
-      call.db().edit(key, AppendLog.empty(), (state, writer) -> state.trim(writer, count));
+      call.db().remove(key, log, new RangeRemoval(0, count));
       call.notify(EventClass.STREAM, "xtrim", key);
     }
     return count;
@@ -104,12 +105,17 @@ final class Trimming {
 
   /** Returns the number of entries to remove. */
   int count(AppendLog log) {
+    return count(log, 0);
+  }
+
+  /** Like {@link #count(AppendLog)}, after the command has removed some entries. */
+  int count(AppendLog log, int removed) {
     int excess = isRequested() ? excess(log) : 0;
     if (!isApproximate || excess == 0) {
       return excess;
     }
     long max = limit == ABSENT ? DEFAULT_LIMIT : limit;
-    int allowed = max == 0 ? excess : (int) Math.min(excess, max);
+    int allowed = max == 0 ? excess : (int) Math.min(excess, max - removed);
     return log.size() - excess >= MIN_EXACT_LENGTH ? allowed : wholeBlocks(log, allowed);
   }
 

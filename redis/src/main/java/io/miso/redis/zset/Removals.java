@@ -4,8 +4,8 @@ import io.miso.crdt.DecodedSize;
 import io.miso.crdt.ScoredSet;
 import io.miso.crdt.ScoredSet.Scored;
 import io.miso.crdt.Value;
-import io.miso.crdt.page.PageLimits;
 import io.miso.node.engine.types.ComputedList;
+import io.miso.node.engine.types.RangeRemoval;
 import io.miso.redis.command.Call;
 import io.miso.redis.command.EventClass;
 import io.miso.redis.command.IndexRange;
@@ -14,8 +14,6 @@ import io.miso.redis.keyspace.Key;
 import io.miso.redis.keyspace.Values;
 import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
-import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 
 /** Executes the commands that remove or pop members of a sorted set. */
@@ -45,9 +43,9 @@ final class Removals {
   static Reply range(Call call, Interval.By by) {
     Interval interval = by.parse(call, 2, 3);
     ScoredSet set = SortedSets.at(call, 1);
-    List<Scored> members = interval.in(set).of(set.members(), false);
-    removeAll(call, call.key(1), members, call.command().name());
-    return Reply.of(members.size());
+    IndexRange range = interval.in(set);
+    removeRange(call, call.key(1), range, call.command().name());
+    return Reply.of(range.size());
   }
 
   static Reply pop(Call call, boolean isMax) {
@@ -78,46 +76,27 @@ final class Removals {
 
   private static List<Scored> take(Call call, Key key, boolean isMax, long count) {
     List<Scored> all = call.db().get(key, EMPTY).members();
-    List<Scored> members = copyOf(IndexRange.atEnd(isMax, count, all.size()).of(all, isMax));
-    removeAll(call, key, members, isMax ? "zpopmax" : "zpopmin");
+    IndexRange range = IndexRange.atEnd(isMax, count, all.size());
+    List<Scored> members =
+        DecodedSize.copyOf(range.of(all, isMax), each -> each.member().weight());
+    removeRange(call, key, range, isMax ? "zpopmax" : "zpopmin");
     return members;
   }
 
-  /** Removes distinct members that the set contains. */
-  private static void removeAll(Call call, Key key, List<Scored> members, String event) {
-    if (members.isEmpty()) {
+  private static void removeRange(Call call, Key key, IndexRange range, String event) {
+    if (range.size() == 0) {
       return;
     }
-    if (members.size() == call.db().get(key, EMPTY).size()) {
+    ScoredSet set = call.db().get(key, EMPTY);
+    if (range.size() == set.size()) {
       call.db().delete(key);
     } else {
-      removeInSlices(call, key, members);
+      call.db().remove(key, set, new RangeRemoval(range.from(), range.until()));
     }
     call.notifyRemoval(EventClass.SORTED_SET, event, key);
   }
 
-  /** Holds only one slice of the members at a time. The delta still grows with their number. */
-  private static void removeInSlices(Call call, Key key, List<Scored> members) {
-    DecodedSize.requireCount(members.size());
-    for (Iterator<Scored> rest = members.iterator(); rest.hasNext(); ) {
-      List<Value> slice = new ArrayList<>();
-      long weight = 0;
-      while (rest.hasNext()
-          && slice.size() < PageLimits.STEP_DOTS
-          && weight < PageLimits.BATCH_BYTES) {
-        Value member = rest.next().member();
-        slice.add(member);
-        weight += member.weight();
-      }
-      call.db().edit(key, EMPTY, (set, writer) -> set.removeAll(writer, slice));
-    }
-  }
-
   private static ScoredSet remove(Call call, Key key, Value member) {
     return call.db().edit(key, EMPTY, (set, writer) -> set.remove(writer, member));
-  }
-
-  private static List<Scored> copyOf(List<Scored> members) {
-    return DecodedSize.copyOf(members, each -> each.member().weight());
   }
 }

@@ -53,6 +53,23 @@ interface CollectionContract {
   }
 
   @Test
+  default void appendThatTrimsMegabytes_keepsTheLatestEntries_onBothNodes() {
+    CrdtLog<String> unlimited = pair().objectHere().getLog("log", 0);
+    for (int i = 0; i < 12; i++) {
+      unlimited.append(i + "x".repeat(500_000));
+    }
+
+    pair().objectHere().getLog("log", 2).append("last");
+    pair().syncHere();
+
+    for (StatefulObject object : List.of(pair().objectHere(), pair().objectThere())) {
+      assertThat(object.getLog("log", 0).scan().stream()
+              .map(entry -> entry.element().substring(0, 3)))
+          .containsExactly("11x", "las");
+    }
+  }
+
+  @Test
   default void invalidArgumentsOfCollections_areRefused_andChangeNothing() {
     StatefulObject object = pair().objectHere();
     List<ThrowingCallable> calls = List.of(

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.miso.crdt.PagedState;
 import io.miso.node.engine.heap.HeapRoom;
+import io.miso.node.engine.replica.PreparedRemoval;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.HeapEstimate;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The requests of one object that wait: for a replica to be loaded from disk, for its initial fetch
- * from peers, or for memory. The requests for one name run in the order of their arrival.
+ * from peers, for memory, or for a large removal. The requests for one name run in the order of their arrival.
  */
 public final class Backlog {
   /** The name that stands for the whole object in a fetch. */
@@ -75,6 +76,9 @@ public final class Backlog {
 
     /** While above 0, the name's replicas stay in memory. */
     private int pins;
+
+    /** Set while the request runs that has waited for it. */
+    private @Nullable PreparedRemoval prepared;
 
     private boolean isBlocked() {
       return loading || fetching || throttled;
@@ -364,6 +368,39 @@ public final class Backlog {
           });
     }
     return entry;
+  }
+
+  /**
+   * Has a worker compute a removal for an admitted request, and then runs that request. The name's other requests and joins wait as for a load, so that
+   * its state stays the same. Returns false, and does nothing, if they already wait for something else.
+   */
+  public boolean prepare(String name, PreparedRemoval removal, Request request) {
+    Name entry = entry(name);
+    if (entry.isBlocked()) {
+      return false;
+    }
+    entry.loading = true;
+    entry.requests.addFirst(request);
+    shard.offload(shard.workers.bulkLoader(), removal::compute, computed -> {
+      entry.loading = false;
+      entry.pins++;
+      entry.prepared = computed;
+      entry.overdue = true;
+      // The queue is empty if the node has refused its requests meanwhile.
+      Optional.ofNullable(entry.requests.poll()).ifPresent(first -> first.run(object));
+      entry.prepared = null;
+      if (!entry.loading) {
+        resume(name, entry);
+      }
+      unpin(name);
+    });
+    return true;
+  }
+
+  @Nullable
+  PreparedRemoval prepared(String name) {
+    Name entry = names.get(name);
+    return entry == null ? null : entry.prepared;
   }
 
   /** Runs on a worker. */

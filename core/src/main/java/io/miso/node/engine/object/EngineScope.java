@@ -118,6 +118,11 @@ public record EngineScope(
           }
 
           @Override
+          public boolean hasOneWriter(CrdtKey key) {
+            return table.ordered().contains(key.object().function());
+          }
+
+          @Override
           public boolean isFrozen(CrdtKey key) {
             return table.ordered().isFrozen(key.object().function());
           }

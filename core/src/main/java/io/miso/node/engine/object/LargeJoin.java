@@ -1,7 +1,6 @@
 package io.miso.node.engine.object;
 
 import io.miso.crdt.Crdt;
-import io.miso.crdt.DotRange;
 import io.miso.node.engine.table.Intake.Incoming;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,17 +73,8 @@ final class LargeJoin {
   }
 
   private static boolean isLarge(Crdt<?> theirs) {
-    if (theirs.weight() > MAX_WEIGHT_ON_LOOP) {
-      return true;
-    }
-    if (theirs.context().isEmpty()) {
-      return false;
-    }
-    long dots = 0;
-    for (DotRange range : theirs.context().ranges()) {
-      dots += Math.min(MAX_DOTS_ON_LOOP, range.last() - range.first()) + 1;
-    }
-    return dots > MAX_DOTS_ON_LOOP;
+    return theirs.weight() > MAX_WEIGHT_ON_LOOP
+        || theirs.context().hasMoreDotsThan(MAX_DOTS_ON_LOOP);
   }
 
   /** Runs on a worker. */

@@ -4,6 +4,7 @@ import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
 import io.miso.crdt.Removals;
+import io.miso.crdt.page.PageLimits;
 import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.debounce.Versions;
 import io.miso.node.engine.heap.Shortage;
@@ -12,6 +13,7 @@ import io.miso.node.engine.loop.Usage;
 import io.miso.node.engine.object.LifeCycle.Event;
 import io.miso.node.engine.object.LoadGroup.Purpose;
 import io.miso.node.engine.replica.Operation;
+import io.miso.node.engine.replica.PreparedRemoval;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.ChangeListeners;
 import io.miso.node.engine.table.CrdtHandle;
@@ -24,6 +26,7 @@ import io.miso.node.engine.table.SavedCrdt;
 import io.miso.node.engine.table.StoredName;
 import io.miso.node.engine.table.StoredReplicas.Digest;
 import io.miso.node.engine.types.NameFields;
+import io.miso.node.engine.types.RangeRemoval;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome.Reason;
@@ -246,6 +249,34 @@ public final class ObjectCore implements CrdtHandle.Owner {
       }
       replica = obtain(crdt, !backlog().defersFetch(crdt.name(), request));
     }
+    if (crdt.type() != CrdtType.LOG || !awaitsTrim(replica, request)) {
+      applyAdmitted(replica, request);
+    }
+  }
+
+  private boolean awaitsTrim(Replica log, Request.OnCrdt request) {
+    if (log.published().weight() <= PageLimits.PAGED_WEIGHT) {
+      return false;
+    }
+    List<Update> updates = request.operation().updates();
+    return !updates.isEmpty()
+        && awaitsTrim(
+            log,
+            updates.get(0),
+            request.running(same -> applyAdmitted(obtain(request.key(), true), request)));
+  }
+
+  /** Returns true if an update trims so much of an admitted log that a worker does it. The request that has the update runs afterwards. */
+  public boolean awaitsTrim(Replica log, Update update, Request request) {
+    RangeRemoval trim =
+        RangeRemoval.before(update, log.published().at(shard().clock.millis()));
+    PreparedRemoval prepared = trim == null || !trim.isSlowIn(log.published().state())
+        ? null
+        : log.updater().begin(log).prepare(trim);
+    return prepared != null && backlog().prepare(log.key().name(), prepared, request);
+  }
+
+  private void applyAdmitted(Replica replica, Request.OnCrdt request) {
     long version = replica.published().version();
     applyNow(replica, request);
     countUse(replica, request.steps(), replica.published().version() != version);

@@ -8,6 +8,7 @@ import io.miso.crdt.CrdtType;
 import io.miso.node.engine.debounce.Versions;
 import io.miso.node.engine.object.LifeCycle.Event;
 import io.miso.node.engine.replica.Changes;
+import io.miso.node.engine.replica.PreparedRemoval;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.ReplicaUpdater;
 import io.miso.node.engine.replica.SessionRecords;
@@ -123,6 +124,11 @@ public final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
 
   public ReplicaUpdater updater() {
     return new ReplicaUpdater(this, object().shard().updates);
+  }
+
+  @Override
+  public @Nullable PreparedRemoval prepared(String name) {
+    return object().isPinned(name) ? object().backlog().prepared(name) : null;
   }
 
   /** Like {@link #updater()}, for a caller that knows the name. */

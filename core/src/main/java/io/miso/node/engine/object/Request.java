@@ -37,6 +37,22 @@ public interface Request {
     return mode == null ? this : new InMode(this, mode);
   }
 
+  /** Returns a request that does other work, and is refused like this one. */
+  default Request running(Consumer<ObjectCore> work) {
+    Request original = this;
+    return new Request() {
+      @Override
+      public void run(ObjectCore object) {
+        work.accept(object);
+      }
+
+      @Override
+      public void refuse(Refused refused) {
+        original.refuse(refused);
+      }
+    };
+  }
+
   /** See {@link #in}. */
   record InMode(Request request, RestoreMode restoreMode) implements Request {
     @Override

@@ -7,8 +7,10 @@ import io.miso.crdt.CrdtType;
 import io.miso.crdt.Mutation;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.TimedChange;
+import io.miso.crdt.TooLargeException;
 import io.miso.node.engine.types.CounterRules;
 import io.miso.node.engine.types.Edit;
+import io.miso.node.engine.types.RangeRemoval;
 import io.miso.node.engine.types.UpdateRules;
 import io.miso.node.engine.types.Views;
 import io.miso.node.operation.CrdtKey;
@@ -177,7 +179,13 @@ public final class Changes {
       return null;
     } catch (UpdateRules.RefusedException e) {
       return e.refused();
+    } catch (TooLargeException e) {
+      return refusal(e);
     }
+  }
+
+  static Refused refusal(TooLargeException cause) {
+    return new Refused(Outcome.Reason.LIMIT, "", String.valueOf(cause.getMessage()));
   }
 
   /** A deletion reaches the viewed replica only if this one has nothing to delete. */
@@ -198,11 +206,7 @@ public final class Changes {
 
   /** Applies an edit of a state of this type. Returns the refusal, or null if it was applied. */
   public <S extends Crdt<?>> @Nullable Refused edit(Edit<S> edit) {
-    Refused refused = scope.environment().writeRefusal(key).orElse(null);
-    refused = refused == null ? admission.refuseType() : refused;
-    if (refused == null && !visible().isLive()) {
-      refused = admission.refuseCreation(null);
-    }
+    Refused refused = refuseEdit();
     if (refused != null) {
       return refused;
     }
@@ -213,6 +217,56 @@ public final class Changes {
     } catch (UpdateRules.RefusedException e) {
       return e.refused();
     }
+  }
+
+  private @Nullable Refused refuseEdit() {
+    Refused refused = scope.environment().writeRefusal(key).orElse(null);
+    refused = refused == null ? admission.refuseType() : refused;
+    return refused == null && !visible().isLive() ? admission.refuseCreation(null) : refused;
+  }
+
+  /**
+   * Like {@link #edit}, for a removal.
+   *
+   * @param next edits the result of the removal, and fails together with it; null for no edit
+   */
+  public <S extends Crdt<?>> @Nullable Refused remove(
+      RangeRemoval removal, @Nullable Edit<S> next) {
+    Refused refused = refuseEdit();
+    if (refused != null) {
+      return refused;
+    }
+    PreparedRemoval prepared = target.prepared(key.name());
+    prepared = prepared != null && isUsable(prepared, removal) ? prepared : null;
+    ReplicaId writer = prepared == null ? writer() : prepared.writer;
+    Mutation<? extends Crdt<?>> first =
+        prepared == null ? removal.apply(visible(), writer) : prepared.result();
+    try {
+      applyToCells(
+          next == null ? first : both(first, rules().edit(first.state(), next, writer)), writer);
+      return null;
+    } catch (UpdateRules.RefusedException e) {
+      return e.refused();
+    }
+  }
+
+  /** Returns the work for a worker, or null if a removal is fast, would be refused, or follows other changes. */
+  public @Nullable PreparedRemoval prepare(RangeRemoval removal) {
+    return removal.isSlowIn(visible()) && !change.hasDelta() && refuseEdit() == null
+        ? new PreparedRemoval(removal, visible(), writer())
+        : null;
+  }
+
+  private boolean isUsable(PreparedRemoval prepared, @Nullable RangeRemoval removal) {
+    return prepared.isFor(removal, visible())
+        && scope.births().valid(prepared.writer, key.type())
+        && change.mayWriteAs(prepared.writer);
+  }
+
+  @SuppressWarnings("unchecked") // both mutations have this replica's type
+  private static <S extends Crdt<S>> Mutation<S> both(
+      Mutation<? extends Crdt<?>> first, Mutation<? extends Crdt<?>> second) {
+    return new Mutation<>((S) second.state(), (S) Crdt.join(first.delta(), second.delta()));
   }
 
   /** Like {@link #edit}, for the node's own bookkeeping. No limit applies, because freeing a full heap may depend on it. */
@@ -345,8 +399,12 @@ public final class Changes {
       delete();
     }
     boolean wasLive = visible().isLive();
-    ReplicaId writer = writer();
-    Mutation<? extends Crdt<?>> mutation = mutation(update, writer);
+    PreparedRemoval trim = target.prepared(key.name());
+    trim = trim != null && isUsable(trim, RangeRemoval.before(update, visible())) ? trim : null;
+    ReplicaId writer = trim == null ? writer() : trim.writer;
+    Mutation<? extends Crdt<?>> mutation = trim == null
+        ? mutation(update, writer)
+        : both(trim.result(), rules().applyAt(trim.result().state(), update, writer, context));
     boolean isEmptied = wasLive && !mutation.state().isLive();
     if (update instanceof Update.Lasting lasting && !isEmptied) {
       change.write(mutation, writer, lasting.end().atMs(nowMs()));
@@ -376,10 +434,22 @@ public final class Changes {
       return;
     }
     ReplicaId writer = writer();
-    Mutation<? extends Crdt<?>> cleared = cells.clear(writer);
+    Mutation<? extends Crdt<?>> cleared = clear(cells, writer);
     boolean wroteResets = hasEventOf(writer, cleared);
     change.delete(cleared, wroteResets ? writer : null);
     replica = wroteResets ? writer : replica;
+  }
+
+  private Mutation<? extends Crdt<?>> clear(CellBased cells, ReplicaId writer) {
+    try {
+      return cells.clear(writer);
+    } catch (TooLargeException tooManyResets) {
+      if (!scope.environment().hasOneWriter(key)) {
+        throw tooManyResets;
+      }
+      // No other node can continue a run concurrently, so none needs a reset.
+      return visible().delete();
+    }
   }
 
   private Mutation<? extends Crdt<?>> mutation(Update update, ReplicaId writer)

@@ -1,5 +1,6 @@
 package io.miso.node.engine.replica;
 
+import io.miso.crdt.CountingMap;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
@@ -10,6 +11,9 @@ public final class ExpiryTimer {
   /** How often a replica retries a purge that has to wait until the peers are in sync. */
   private static final long RETRY_MS = 10 * 60_000;
 
+  /** The pause between the steps of a large purge. */
+  private static final long STEP_MS = 1_000;
+
   private ExpiryTimer() {}
 
   /** Returns when the next deadline passes or a purge is due, or {@link Deadlines#NEVER}. The state must be {@link Crdt#asOf} the given time. */
@@ -19,7 +23,8 @@ public final class ExpiryTimer {
     }
     long purgeMs = state.purgeDueMs(true);
     if (purgeMs <= timeMs) {
-      purgeMs = Math.min(state.purgeDueMs(false), timeMs + RETRY_MS);
+      boolean hasBacklog = state instanceof CountingMap hash && hash.hasPurgeBacklog(timeMs);
+      purgeMs = Math.min(state.purgeDueMs(false), timeMs + (hasBacklog ? STEP_MS : RETRY_MS));
     }
     return Math.min(state.nextMs(timeMs), purgeMs);
   }

@@ -82,6 +82,11 @@ public final class ReplicaUpdater {
     /** Announces that expired entries are about to be purged. */
     default void purging(CrdtKey key, AppendLog before, AppendLog after) {}
 
+    /** Returns the removal that a worker has computed for the running request, or null. */
+    default @Nullable PreparedRemoval prepared(String name) {
+      return null;
+    }
+
     /** Returns true if a peer may have part of this replica. */
     boolean isShared();
 
@@ -110,6 +115,11 @@ public final class ReplicaUpdater {
     /** Returns why the replica must not grow, or null if it may. */
     default @Nullable Shortage shortage(CrdtKey key) {
       return null;
+    }
+
+    /** Returns true if only one node at a time writes the CRDT, because its function has failover. */
+    default boolean hasOneWriter(CrdtKey key) {
+      return false;
     }
 
     /** Returns true if the replica must stay as its function's primary has sent it. */
@@ -328,9 +338,9 @@ public final class ReplicaUpdater {
   }
 
   /** Applies a record of a primary's journal: a full state replaces this one, and a delta is joined. The next local write takes a new replica id. */
-  public void replay(Crdt<?> theirs, boolean isFull) {
+  public void replay(Crdt<?> theirs, boolean isFull, UnaryOperator<Crdt<?>> withTheirs) {
     Published before = target.published();
-    Crdt<?> next = isFull ? theirs : Crdt.join(target.decoded().state(), theirs);
+    Crdt<?> next = isFull ? theirs : withTheirs.apply(target.decoded().state());
     long version = nextVersion(before);
     publish(
         before.next(next, scope.clock().millis(), version, version, null, quietAtMs()),

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
+import io.miso.crdt.TooLargeException;
 import io.miso.node.engine.types.CounterRules;
 import io.miso.node.engine.types.UpdateRules;
 import io.miso.node.engine.types.ViewUpdates;
@@ -69,6 +70,8 @@ record ViewChanges(CrdtType view, Changes owner, ReplicaUpdater.Scope scope) {
       refused = owner.edit(scope.rules().ofViews(owner.nowMs()).edit(owner.visible(), update));
     } catch (UpdateRules.RefusedException e) {
       return e.refused();
+    } catch (TooLargeException e) {
+      return Changes.refusal(e);
     }
     // As in Redis, a collection that becomes empty loses its TTL.
     return refused != null || owner.visible().isLive() ? refused : owner.make(new Update.Delete());

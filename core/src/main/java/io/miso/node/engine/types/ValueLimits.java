@@ -3,6 +3,7 @@ package io.miso.node.engine.types;
 import io.miso.crdt.ByteValue;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.Mutation;
+import io.miso.crdt.PagedState;
 import io.miso.crdt.Value;
 import io.miso.node.engine.types.UpdateRules.RefusedException;
 import io.miso.node.operation.Outcome.Reason;
@@ -48,7 +49,9 @@ record ValueLimits(Limits limits, LimitCounts counts) {
       return;
     }
     long bytes = delta.weight() - delta.context().weight();
-    if (bytes > limits.valueBytes() + EDIT_OVERHEAD_BYTES) {
+    long maxBytes = limits.valueBytes() + EDIT_OVERHEAD_BYTES;
+    // The delta of a large trim repeats cells that the state already has.
+    if (bytes > maxBytes && PagedState.addedWeight(before, delta) > maxBytes) {
       throw tooLarge("value", bytes, limits.valueBytes(), Limit.VALUE_BYTES);
     }
     DataType<Crdt<?>> type = DataTypes.of(before);
