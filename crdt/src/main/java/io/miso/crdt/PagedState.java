@@ -126,7 +126,7 @@ public final class PagedState {
     return table.trees.dots().trees();
   }
 
-  /** Copies the content into new pages. It reads only the {@link #dotTrees}. */
+  /** Builds new indexes. It reads only the {@link #dotTrees}, and keeps them. */
   public PagedState reindexed() {
     return new PagedState(state, table.reindexed());
   }

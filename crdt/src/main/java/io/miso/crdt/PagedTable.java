@@ -301,11 +301,14 @@ final class PagedTable<W extends Write<W>> extends LiveTable<W> {
   }
 
   PagedTable<W> reindexed() {
-    PagedTable<W> copy = emptyPages();
+    LiveTotals totals = LiveTotals.of(this);
+    PagedTable<W> table = new PagedTable<>(
+        timeMs, totals, TableTrees.unindexed(layout, trees.dots()), home, countedSaves);
     for (Live<W> live : this) {
-      copy = copy.with(List.of(), List.of(live));
+      TableTrees<W> indexed = table.trees.indexing(live, timeMs);
+      table = new PagedTable<>(timeMs, totals, indexed, home, table.countedSaves).spilledIfNeeded();
     }
-    return copy;
+    return table;
   }
 
   /** Bounds the heap of one large change, and of changes that outrun the checkpoints. */

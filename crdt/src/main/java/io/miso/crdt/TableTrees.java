@@ -35,8 +35,22 @@ record TableTrees<W extends Write<W>>(
   record Version<W extends Write<W>>(List<Live<W>> lives, boolean isVisible) {}
 
   static <W extends Write<W>> TableTrees<W> empty(Layout<W> layout) {
+    return unindexed(layout, WriterTrees.EMPTY);
+  }
+
+  /** Returns trees that are valid only after {@link #indexing} each of the dots. */
+  static <W extends Write<W>> TableTrees<W> unindexed(Layout<W> layout, WriterTrees dots) {
     return new TableTrees<>(
-        layout, WriterTrees.EMPTY, IndexTree.EMPTY, IndexTree.EMPTY, IndexTree.EMPTY.tree(), 0);
+        layout, dots, IndexTree.EMPTY, IndexTree.EMPTY, IndexTree.EMPTY.tree(), 0);
+  }
+
+  /** Adds one of the dots to the indexes. */
+  TableTrees<W> indexing(Live<W> live, long timeMs) {
+    Value key = live.write().term();
+    byte[] sortKey = SortKeys.of(key);
+    List<Live<W>> before = lives(key, sortKey);
+    List<Live<W>> after = LiveTable.changed(before, List.of(), List.of(live));
+    return with(dots, sortKey, version(before, timeMs), version(after, timeMs));
   }
 
   List<PageTree> all() {

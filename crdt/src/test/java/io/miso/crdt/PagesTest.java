@@ -227,6 +227,32 @@ class PagesTest {
   }
 
   @Test
+  void rebuiltIndexes_needNoCopyOfTheElements() {
+    ScoredSet ofA = ScoredSet.empty();
+    ScoredSet ofB = ScoredSet.empty();
+    for (int i = 0; i < 200; i++) {
+      ofA = ofA.put(A, i, Value.of(i + "x".repeat(1_000)), -i).state();
+      ofB = ofB.increment(B, i, Value.of(2 * i + "x".repeat(1_000)), 1).state();
+    }
+    ScoredSet set = ofA.join(ofB);
+    PagedState paged = PagedState.of(set);
+    Medium medium = new Medium();
+    medium.file.spill(paged.trees());
+    long whole = medium.writtenBytes;
+
+    PagedState rebuilt = paged.reindexed();
+    medium.file.spill(rebuilt.trees());
+
+    assertThat(medium.writtenBytes - whole).isLessThan(whole / 5);
+    ScoredSet opened =
+        (ScoredSet) PagedState.open(rebuilt.header(), rebuilt.root(medium.file), medium.file);
+    assertThat(opened).isEqualTo(set);
+    assertThat(opened.members()).hasSize(300).isEqualTo(set.members());
+    assertThat(opened.storedKeys()).isEqualTo(set.storedKeys());
+    assertThat(opened.scan(0, 300).elements()).containsExactlyInAnyOrderElementsOf(set.members());
+  }
+
+  @Test
   void root_keepsTheCountOfDisplacedTimes() {
     ORSet set = ORSet.empty().add(A, Value.of("2027-01-02T09:00+01:00")).state();
     for (int i = 0; i < 200; i++) {
