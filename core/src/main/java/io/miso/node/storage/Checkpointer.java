@@ -1,5 +1,6 @@
 package io.miso.node.storage;
 
+import io.miso.crdt.Crdt;
 import io.miso.crdt.PagedState;
 import io.miso.crdt.page.PageWriter;
 import io.miso.node.engine.replica.Published;
@@ -194,8 +195,9 @@ final class Checkpointer {
     Published durable = replica.durable();
     batch.assume(key, life.index.summaries(replica, key));
     replica.beginCheckpoint();
-    Checkpoint written = batch.put(
-        key, durable, life.sessionsOf(replica, durable), dirty.delta(replica), replica.number());
+    Crdt<?> delta = durable.isPaged() ? null : dirty.delta(replica);
+    Checkpoint written =
+        batch.put(key, durable, life.sessionsOf(replica, durable), delta, replica.number());
     boolean isIndexed = written.isIndexed();
     boolean isPlain = batch.isPlain(key);
     long dueMs = written.entry().dueMs();

@@ -9,6 +9,7 @@ import io.miso.crdt.ORSet;
 import io.miso.crdt.Value;
 import io.miso.node.codec.record.RecordBuffer;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.Update;
 import io.miso.node.storage.checkpoint.Checkpoint;
 import io.miso.node.storage.checkpoint.Checkpoints;
 import io.miso.node.storage.format.Keys;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -68,6 +70,27 @@ final class FormatThreeTest {
           .hasSize(60 + inJournal)
           .isEqualTo(written);
     }
+  }
+
+  @Test
+  void start_needsSpaceOnlyForTheChangesOfALargeSet() throws IOException {
+    NodeOnStorage old = new NodeOnStorage(disk.mount());
+    old.addElements(SET, "x".repeat(50_000), 160);
+    old.storage.commit();
+    old.storage.drain(() -> true);
+    for (int i = 0; i < 3; i++) {
+      old.addElements(SET, i + "y".repeat(50_000), 12);
+      old.update(SET, new Update.SetRemove(Value.of("x".repeat(50_000) + i)));
+      old.storage.commit();
+    }
+    Map<Dot, Value> written = ((ORSet) old.state(SET)).liveDots();
+    rewriteInFormatThree(DiskStore.open(disk.mount()));
+    long before = disk.written();
+
+    NodeOnStorage node = new NodeOnStorage(disk.mount());
+
+    assertThat(disk.written() - before).isLessThan(40 * 50_000);
+    assertThat(((ORSet) node.state(SET)).liveDots()).hasSize(193).isEqualTo(written);
   }
 
   private static void rewriteInFormatThree(KeyValueStore store) throws IOException {

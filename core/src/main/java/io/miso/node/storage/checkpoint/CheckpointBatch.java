@@ -127,7 +127,7 @@ public final class CheckpointBatch {
   }
 
   /**
-   * Replaces a replica's checkpoint.
+   * Replaces a replica's checkpoint. A collection stays in parts if its delta can be appended, because moving it into pages needs space for a copy.
    *
    * @param delta all changes since the previous checkpoint; null if they are unknown, or not a join
    * @param position see {@link CatalogEntry#position}
@@ -141,7 +141,11 @@ public final class CheckpointBatch {
       throws IOException {
     Crdt<?> state = published.transientState();
     Checkpoint before = find(key);
-    PagedState paged = published.isPaged() ? PagedState.of(state) : null;
+    PagedState paged =
+        published.isPaged() && !isAppendable(before, state, delta) ? PagedState.of(state) : null;
+    // Without its pages, a collection is as slow to load as it was before.
+    boolean staysResident =
+        published.isPaged() && paged == null && before != null && !before.isIndexed();
     Checkpoint.Parts parts = paged == null
         ? putParts(key, before, state, delta, position)
         : putPages(key, before, paged);
@@ -157,7 +161,7 @@ public final class CheckpointBatch {
 
     Checkpoint after = new Checkpoint(
         key,
-        statusOf(key, published, sessions),
+        staysResident ? Checkpoint.Status.RESIDENT : statusOf(key, published, sessions),
         new CatalogEntry(position, StoredReplicas.digestOf(state), Math.max(0, published.nextMs())),
         parts,
         UnsafeByteOperations.unsafeWrap(body.toArray()));
@@ -224,9 +228,7 @@ public final class CheckpointBatch {
       long position)
       throws IOException {
     Checkpoint.Parts old = before == null ? Checkpoint.Parts.NONE : before.parts();
-    if (delta != null
-        && !old.positions().isEmpty()
-        && old.deltaWeight() + delta.weight() < state.weight()) {
+    if (delta != null && isAppendable(before, state, delta)) {
       return delta.isEmpty() ? old : appendPart(key, old, delta, position);
     }
     if (before != null) {
@@ -242,6 +244,14 @@ public final class CheckpointBatch {
     }
     putPart(key, position, state);
     return new Checkpoint.Parts(List.of(position), 0, 0);
+  }
+
+  private static boolean isAppendable(
+      @Nullable Checkpoint before, Crdt<?> state, @Nullable Crdt<?> delta) {
+    return before != null
+        && delta != null
+        && !before.parts().positions().isEmpty()
+        && before.parts().deltaWeight() + delta.weight() < state.weight();
   }
 
   private Checkpoint.Parts appendPart(

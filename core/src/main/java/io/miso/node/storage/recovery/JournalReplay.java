@@ -2,6 +2,7 @@ package io.miso.node.storage.recovery;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.DeltaSeries;
+import io.miso.crdt.page.PageLimits;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.storage.checkpoint.Checkpoint;
 import io.miso.node.storage.checkpoint.Checkpoints;
@@ -30,7 +31,7 @@ public final class JournalReplay {
    * The result of applying a replica's records to its checkpoint.
    *
    * @param state null if the replica was removed
-   * @param delta the change to the checkpoint; null if the state replaces it, or if it is large
+   * @param delta the change to the checkpoint; null if the checkpoint has no parts to append it to, or if it is large
    * @param position of the last record
    */
   public record Outcome(
@@ -50,6 +51,9 @@ public final class JournalReplay {
       .thenComparing(CrdtKey::name);
 
   private static final long GROUP_WEIGHT = 1 << 20;
+
+  /** A delta has to fit into the heap beside the journal and the state that was loaded from parts. */
+  private static final long MAX_DELTA_WEIGHT = PageLimits.DECODED_BYTES / 4;
 
   private final Map<Long, Map<CrdtKey, Change>> lives = new HashMap<>();
   private long nextEntry;
@@ -127,21 +131,26 @@ public final class JournalReplay {
       }
     }
     Crdt<?> state = null;
+    DeltaSeries deltas = null;
     if (checkpoint != null && !replaces) {
       if (checkpoint.isDamaged()) {
         return null;
       }
       state = checkpoints.load(checkpoint).state();
+      if (!checkpoint.parts().positions().isEmpty()) {
+        deltas = DeltaSeries.plus(null, key.type().empty());
+      }
     }
-    Crdt<?> first = nextGroup(oldestFirst);
-    Crdt<?> delta = replaces || !oldestFirst.isEmpty() ? null : first;
-    state = state == null ? first : Crdt.join(state, first);
-    while (!oldestFirst.isEmpty()) {
-      state = Crdt.join(state, nextGroup(oldestFirst));
-    }
+    do {
+      Crdt<?> group = nextGroup(oldestFirst);
+      state = state == null ? group : Crdt.join(state, group);
+      deltas = deltas == null || deltas.weight() + group.weight() > MAX_DELTA_WEIGHT
+          ? null
+          : DeltaSeries.plus(deltas, group);
+    } while (!oldestFirst.isEmpty());
     return new Outcome(
         new StoredState(state, last.body().writer(), last.body().sessions()),
-        delta,
+        deltas == null ? null : deltas.join(),
         last.position());
   }
 
