@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * hot page, and their leaves are garbage before the collector promotes them.
  */
 public final class PageCache {
+  /** The nodes of a process share its heap, and so its cache. */
+  public static final PageCache SHARED = new PageCache(PageLimits.CACHE_BYTES);
+
   private static final long MAX_PASSING_BYTES = 512 * 1024;
 
   /** A leaf is hot if it returns before the cache has admitted this fraction of its pages. */
@@ -29,6 +32,11 @@ public final class PageCache {
   /** Returns an upper bound of the heap in use. */
   public synchronized long bytes() {
     return resident.bytes + passing.bytes;
+  }
+
+  /** Counts the pages that were evicted after a long stay. They are garbage that only a full collection frees. */
+  public synchronized long evictions() {
+    return resident.evictions;
   }
 
   synchronized void admit(Page page, PageAddress address, Object content) {
@@ -54,6 +62,7 @@ public final class PageCache {
     private final long maxBytes;
     private final boolean keepsUsed;
     private long bytes;
+    private long evictions;
 
     private Section(long maxBytes, boolean keepsUsed) {
       this.maxBytes = maxBytes;
@@ -91,6 +100,7 @@ public final class PageCache {
     private void evict(PageAddress address, @Nullable Page page) {
       bytes -= address.cachedBytes;
       address.cachedBytes = 0;
+      evictions++;
       if (page != null) {
         page.setCached(null);
       }

@@ -47,6 +47,8 @@ final class HeapGauge {
   private long fullSinceMs;
   private boolean asked;
   private long minDataBytes;
+  private long evictedPages;
+  private long evictedPagesAtCollection;
 
   /** @param percent the share of the maximum heap that may be in use after a collection */
   HeapGauge(int percent) {
@@ -100,6 +102,7 @@ final class HeapGauge {
       live = isCollected ? use.live() : use.used();
       collectedMs = nowMs;
       fullSinceMs = full ? fullSinceMs : nowMs;
+      evictedPagesAtCollection = evictedPages;
       full = live > (full ? stop - (long) (GAP * use.most()) : stop);
     }
     if (asked) {
@@ -110,7 +113,7 @@ final class HeapGauge {
     // headroom is used.
     boolean mayBeFull = use.used() > stop && use.used() - live >= (use.most() - live) / 2;
     boolean isLittered = keepsSmall
-        && isEmptying
+        && (isEmptying || evictedPages != evictedPagesAtCollection)
         && use.used() > use.most() / 2
         && use.used() - live >= use.most() / GARBAGE;
     asked = full
@@ -127,6 +130,11 @@ final class HeapGauge {
   /** Notes how much of the heap is known to be in use, without a collection. A falling figure is followed slowly, so that a collection waits for the end of a mass deletion. */
   void setMinDataBytes(long bytes) {
     minDataBytes = Math.max(bytes, minDataBytes - minDataBytes / DECAY_CALLS);
+  }
+
+  /** Notes how many pages have left the cache in total. They leave garbage as evicted replicas do. */
+  void setEvictedPages(long count) {
+    evictedPages = count;
   }
 
   /** The serial collector would fill the largest heap with the garbage of a little data. */

@@ -1,5 +1,6 @@
 package io.miso.node.engine.heap;
 
+import io.miso.crdt.page.PageCache;
 import io.miso.node.identity.NodeClock;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
@@ -87,6 +88,7 @@ public final class HeapWatch implements Runnable {
   private synchronized void measure(boolean isUrgent) {
     lookForLeaving();
     gauge.setMinDataBytes(room.replicaBytes());
+    gauge.setEvictedPages(PageCache.SHARED.evictions());
     HeapUse use = use();
     if (gauge.look(use, clock.steadyMillis(), room.isEmptying())
         || (isUrgent && gauge.askIfWorthwhile())) {

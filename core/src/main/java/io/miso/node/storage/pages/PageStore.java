@@ -1,8 +1,6 @@
 package io.miso.node.storage.pages;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.miso.crdt.page.PageCache;
-import io.miso.crdt.page.PageLimits;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.storage.format.Keys;
 import io.miso.node.storage.store.DamageException;
@@ -21,9 +19,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The pages of one life's collections. Thread-safe. */
 public final class PageStore {
-  /** The nodes of a process share its heap, and so its cache. */
-  static final PageCache CACHE = new PageCache(PageLimits.CACHE_BYTES);
-
   /** Reads the present checkpoints. */
   public interface Roots {
     /** Returns null unless the replica has a checkpoint with pages. */
@@ -51,11 +46,6 @@ public final class PageStore {
     this.store = store;
     this.keys = keys;
     this.roots = roots;
-  }
-
-  /** Returns an upper bound of the heap that the cached pages of this process take. */
-  public static long cachedBytes() {
-    return CACHE.bytes();
   }
 
   /** Returns the pages of a replica, which need not have any yet. */

@@ -4,6 +4,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.PagedState;
 import io.miso.crdt.page.LostPageException;
+import io.miso.crdt.page.PageCache;
 import io.miso.crdt.page.PageFile;
 import io.miso.crdt.page.PageMedium;
 import io.miso.crdt.page.PageTree;
@@ -48,7 +49,7 @@ public final class StoredPages implements PageMedium {
     this.key = key;
     this.range = owner.keys.pages(key);
     this.usage = usage;
-    this.file = new PageFile(this, PageStore.CACHE, usage.nextId());
+    this.file = new PageFile(this, PageCache.SHARED, usage.nextId());
   }
 
   PageUsage usage() {

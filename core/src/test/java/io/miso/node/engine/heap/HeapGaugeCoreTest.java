@@ -93,6 +93,18 @@ final class HeapGaugeCoreTest {
   }
 
   @Test
+  void heapThatIsKeptSmall_isCollectedSooner_ifPagesWereEvictedSinceTheLastCollection() {
+    HeapGauge small = new HeapGauge(80, true);
+    small.setEvictedPages(5);
+    small.look(new HeapUse(40, 40, 100, 1), 0);
+    assertThat(small.look(new HeapUse(60, 40, 100, 1), 1)).isFalse();
+
+    small.setEvictedPages(6);
+    assertThat(small.look(new HeapUse(55, 40, 100, 1), 2)).isFalse();
+    assertThat(small.look(new HeapUse(60, 40, 100, 1), 3)).isTrue();
+  }
+
+  @Test
   void largeHeapWithLittleData_isCollectedLongBeforeItIsFull() {
     HeapGauge small = new HeapGauge(80, true);
     small.look(inMiB(40, 40), 0);
