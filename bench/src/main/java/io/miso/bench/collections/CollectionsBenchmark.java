@@ -43,7 +43,8 @@ public final class CollectionsBenchmark {
       types.forEach(type -> attempt(type.toString(), () -> runType(type)));
     }
     OfflineShop shop = new OfflineShop(size / 2, new Progress(report, "sales"));
-    attempt("sales", () -> check(CollectionType.LOG, Phase.SALES, shop::run));
+    Step sales = () -> measurement.addPeak("sales, shop or hub", shop.run());
+    attempt("sales", () -> check(CollectionType.LOG, Phase.SALES, sales));
     if (!failures.isEmpty()) {
       throw new IllegalStateException("the run failed:\n" + String.join("\n", failures));
     }
@@ -78,6 +79,9 @@ public final class CollectionsBenchmark {
         check(type, Phase.PEER, lifecycle::reachesEmptyPeer);
         check(type, Phase.STANDBY, lifecycle::reachesNewStandby);
         check(type, Phase.DELETE, lifecycle::freesDiskSpace);
+        if (!Set.of(Phase.MEASURE, Phase.SALES).containsAll(phases)) {
+          measurement.addPeak(type + ", any node in the checks", lifecycle.peakMegabytes());
+        }
       }
     }
     if (phases.contains(Phase.MEASURE)) {

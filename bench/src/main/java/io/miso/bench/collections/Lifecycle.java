@@ -30,6 +30,7 @@ final class Lifecycle implements AutoCloseable {
   private final Node peer = new Node("peer");
   private final Node witness = new Node("witness");
   private final List<Node> nodes;
+  private double restoredPeakMegabytes;
 
   Lifecycle(Node origin, CollectionType type, int size, Progress progress) throws IOException {
     this.origin = origin;
@@ -55,6 +56,7 @@ final class Lifecycle implements AutoCloseable {
       origin.stop();
       restored.start();
       verify(restored);
+      restoredPeakMegabytes = restored.peakMegabytes();
     }
     origin.start();
   }
@@ -112,6 +114,15 @@ final class Lifecycle implements AutoCloseable {
     for (Node node : holders) {
       awaitSize(node, 0);
     }
+  }
+
+  /** Returns the highest peak of any node's resident memory, in MiB. */
+  double peakMegabytes() throws IOException {
+    double peak = restoredPeakMegabytes;
+    for (Node node : nodes) {
+      peak = Math.max(peak, node.peakMegabytes());
+    }
+    return peak;
   }
 
   private void enableFailover() throws IOException {

@@ -60,8 +60,7 @@ final class Measurement {
     Cost tenth = grow(type, node, load, size / 10, size / 20);
     Cost full = grow(type, node, load, size, size / 20);
     addRates(type, "MISO", load, tenth.writtenBytes() + full.writtenBytes(), node::peakMegabytes);
-    report.atMost(
-        type + ", peak resident MB", Series.of(node.peakMegabytes()), MAX_RESIDENT_MEGABYTES);
+    addPeak(type.toString(), node.peakMegabytes());
     report.atMost(
         type + ", CPU per append: full size / a tenth",
         Series.of(full.cpuMicros() / tenth.cpuMicros()),
@@ -70,6 +69,10 @@ final class Measurement {
         type + ", time to restart: full size / a tenth",
         full.restartMs().over(tenth.restartMs()),
         MAX_GROWTH);
+  }
+
+  void addPeak(String subject, double megabytes) {
+    report.atMost(subject + ", peak resident MB", Series.of(megabytes), MAX_RESIDENT_MEGABYTES);
   }
 
   /** Measures the last appends up to a size, after the earlier ones have warmed the JVM, and then restarts. */

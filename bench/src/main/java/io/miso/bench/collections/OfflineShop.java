@@ -26,7 +26,8 @@ final class OfflineShop {
     this.progress = progress;
   }
 
-  void run() throws Exception {
+  /** Returns the higher peak of the two nodes' resident memory, in MiB. */
+  double run() throws Exception {
     try (SalesReceiver receiver = new SalesReceiver();
         Node hub = new Node("hub");
         Node shop = new Node("shop")) {
@@ -50,6 +51,7 @@ final class OfflineShop {
       progress.print(
           "all delivered; the peak is %.0f MB resident in the shop and %.0f MB in the hub"
               .formatted(shop.peakMegabytes(), hub.peakMegabytes()));
+      return Math.max(shop.peakMegabytes(), hub.peakMegabytes());
     }
   }
 

@@ -20,10 +20,10 @@ enum KeyShape {
       2.5,
       (pipeline, i) ->
           pipeline.hset(name("hsh", i), Map.of("a", "1", "b", "2", "c", "3", "d", "4", "e", "5"))),
-  SET_MEMBER("member of a large set", 3, (pipeline, i) -> pipeline.sadd("set", name("mem", i))),
+  SET_MEMBER("member of a large set", 2.5, (pipeline, i) -> pipeline.sadd("set", name("mem", i))),
   SORTED_SET_MEMBER(
       "member of a large sorted set",
-      3,
+      2.5,
       (pipeline, i) -> pipeline.zadd("sorted", i, name("mem", i)));
 
   private static final int PIPELINE = 1_000;
