@@ -11,7 +11,7 @@ import java.util.Set;
 
 /** Measures how long a failover interrupts writes, how long a returning node needs, and what the standby costs in throughput. */
 public final class FailoverBenchmark {
-  private static final List<String> PARTS = List.of("outages", "catch-up", "throughput");
+  private static final List<String> PARTS = List.of("outages", "catch-up", "throughput", "requeue");
   private static final String AUTOMATIC = "with failover";
   private static final String MANUAL = "manual primary, mode sync";
   private static final int CLIENTS = 32;
@@ -38,6 +38,9 @@ public final class FailoverBenchmark {
       }
       if (parts.contains("throughput")) {
         compareThroughput(report);
+      }
+      if (parts.contains("requeue")) {
+        RequeueComparison.run(report);
       }
     });
   }
