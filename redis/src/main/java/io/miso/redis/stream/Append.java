@@ -3,6 +3,7 @@ package io.miso.redis.stream;
 import io.miso.crdt.AppendLog;
 import io.miso.crdt.LogId;
 import io.miso.crdt.Mutation;
+import io.miso.crdt.PagedState;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.Value;
 import io.miso.node.engine.types.RangeRemoval;
@@ -93,16 +94,15 @@ final class Append {
 
   /** A large trim comes first, because a worker can compute it. It leaves the last entry, which the new id depends on. */
   private AppendLog edit(Key key, AppendLog before, Value fields) {
-    RangeRemoval first = new RangeRemoval(0, Math.min(trimming.count(before), before.size() - 1));
-    return first.isSlowIn(before)
-        ? call.db()
-            .removeAndEdit(
-                key,
-                before,
-                first,
-                (log, writer) -> appendAndTrim(log, writer, fields, first.count()))
-        : call.db()
-            .edit(key, AppendLog.empty(), (log, writer) -> appendAndTrim(log, writer, fields, 0));
+    int count = PagedState.appliesTo(before) ? trimming.count(before) : 0;
+    if (!new RangeRemoval(0, count).isSlowIn(before)) {
+      return call.db()
+          .edit(key, AppendLog.empty(), (log, writer) -> appendAndTrim(log, writer, fields, 0));
+    }
+    RangeRemoval first = new RangeRemoval(0, Math.min(count, before.size() - 1));
+    return call.db()
+        .removeAndEdit(
+            key, before, first, (log, writer) -> appendAndTrim(log, writer, fields, first.count()));
   }
 
   /** Makes one mutation of both steps, so that the limit for elements applies to the trimmed stream. */
