@@ -75,12 +75,14 @@ final class FormatThreeTest {
   @Test
   void start_needsSpaceOnlyForTheChangesOfALargeSet() throws IOException {
     NodeOnStorage old = new NodeOnStorage(disk.mount());
-    old.addElements(SET, "x".repeat(50_000), 160);
+    for (int i = 0; i < 60; i++) {
+      old.addElements(SET, i + "x".repeat(50_000), 1);
+    }
     old.storage.commit();
     old.storage.drain(() -> true);
-    for (int i = 0; i < 3; i++) {
-      old.addElements(SET, i + "y".repeat(50_000), 12);
-      old.update(SET, new Update.SetRemove(Value.of("x".repeat(50_000) + i)));
+    for (int i = 0; i < 25; i++) {
+      old.addElements(SET, i + "y".repeat(50_000), 1);
+      old.update(SET, new Update.SetRemove(Value.of(i % 3 + "x".repeat(50_000) + 0)));
       old.storage.commit();
     }
     Map<Dot, Value> written = ((ORSet) old.state(SET)).liveDots();
@@ -89,8 +91,8 @@ final class FormatThreeTest {
 
     NodeOnStorage node = new NodeOnStorage(disk.mount());
 
-    assertThat(disk.written() - before).isLessThan(40 * 50_000);
-    assertThat(((ORSet) node.state(SET)).liveDots()).hasSize(193).isEqualTo(written);
+    assertThat(disk.written() - before).isLessThan(30 * 50_000);
+    assertThat(((ORSet) node.state(SET)).liveDots()).hasSize(82).isEqualTo(written);
   }
 
   private static void rewriteInFormatThree(KeyValueStore store) throws IOException {
