@@ -57,7 +57,8 @@ final class RegisterOrder {
       return text;
     }
     try {
-      OffsetDateTime utc = OffsetDateTime.parse(time.group(1)).withOffsetSameInstant(ZoneOffset.UTC);
+      OffsetDateTime utc =
+          OffsetDateTime.parse(time.group(1)).withOffsetSameInstant(ZoneOffset.UTC);
       return utc.getYear() > LAST_YEAR ? text : Value.of(SORTABLE.format(utc) + text.value());
     } catch (DateTimeParseException notATime) {
       return text;

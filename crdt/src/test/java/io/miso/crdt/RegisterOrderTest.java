@@ -36,7 +36,8 @@ class RegisterOrderTest {
   @Test
   void formsOfOneInstant_keepTheirCanonicalOrder() {
     assertAscending(
-        List.of("2027-01-02T03:00-05:00", "2027-01-02T08:00Z", "2027-01-02T13:00+05:00"), Value::of);
+        List.of("2027-01-02T03:00-05:00", "2027-01-02T08:00Z", "2027-01-02T13:00+05:00"),
+        Value::of);
   }
 
   @Test

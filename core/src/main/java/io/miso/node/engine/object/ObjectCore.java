@@ -832,7 +832,10 @@ public final class ObjectCore implements CrdtHandle.Owner {
   @Nullable
   public Refused refuseCreation(CrdtKey crdt, @Nullable Update update, int uncommitted) {
     EngineScope scope = scope();
-    Shortage shortage = scope.table().ordered().shortage(function.name, scope.heap().functions().shortage(function.name));
+    Shortage shortage = scope
+        .table()
+        .ordered()
+        .shortage(function.name, scope.heap().functions().shortage(function.name));
     if (update != null && shortage != null) {
       Optional<Refused> full = scope.rules().during(shortage).refusal(crdt.type(), update);
       if (full.isPresent()) {

@@ -1,7 +1,7 @@
 package io.miso.node.engine.table;
 
-import io.miso.node.engine.heap.Shortage;
 import io.miso.grpc.replication.v1.StoredCopy;
+import io.miso.node.engine.heap.Shortage;
 import io.miso.node.function.FailoverFunctions;
 import java.util.Collections;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package io.miso.node.engine.table;
 
-import io.miso.node.engine.heap.Shortage;
 import static java.util.Objects.requireNonNull;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.miso.grpc.replication.v1.CommitPosition;
 import io.miso.grpc.replication.v1.FeedItem;
 import io.miso.grpc.replication.v1.StoredCopy;
+import io.miso.node.engine.heap.Shortage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
