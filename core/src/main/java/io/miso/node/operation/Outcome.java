@@ -18,14 +18,8 @@ public sealed interface Outcome {
    * @param field the invalid request field, named as in the wire contract, for example
    *     {@code value}; empty if there is none
    * @param message one sentence for the user
-   * @param isShortage true if a heap, disk or quota is full, so that deleting data helps. Other nodes do not learn this.
    */
-  record Refused(Reason reason, String field, String message, boolean isShortage)
-      implements Outcome {
-    public Refused(Reason reason, String field, String message) {
-      this(reason, field, message, false);
-    }
-  }
+  record Refused(Reason reason, String field, String message) implements Outcome {}
 
   enum Reason {
     /** A field has a value that is never accepted. */

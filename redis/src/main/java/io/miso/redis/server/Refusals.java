@@ -1,5 +1,6 @@
 package io.miso.redis.server;
 
+import io.miso.node.engine.heap.Shortage;
 import io.miso.node.engine.object.Listing;
 import io.miso.node.operation.BusyException;
 import io.miso.node.operation.LimitException;
@@ -22,7 +23,7 @@ final class Refusals {
     if (refused.equals(Listing.CATCHING_UP)) {
       return new Reply.Failure("LOADING " + refused.message());
     }
-    return reply(refused.reason(), refused.message(), isHeapFull || refused.isShortage());
+    return reply(refused.reason(), refused.message(), isHeapFull);
   }
 
   /** Returns the error for a failure of deferred work, or empty if the failure is not a refusal. */
@@ -43,10 +44,10 @@ final class Refusals {
     return Optional.of(reply(reason, String.valueOf(failure.getMessage()), isHeapFull));
   }
 
-  private static Reply reply(Reason reason, String message, boolean lacksRoom) {
+  private static Reply reply(Reason reason, String message, boolean isHeapFull) {
     String code = switch (reason) {
       case BUSY, LATE, UNAVAILABLE -> "TRYAGAIN ";
-      case LIMIT -> lacksRoom ? "OOM " : "ERR ";
+      case LIMIT -> isHeapFull || Shortage.isCauseOf(message) ? "OOM " : "ERR ";
       case NOT_ALLOWED -> "NOPERM ";
       case WRONG_TYPE -> "WRONGTYPE ";
       case INVALID, OUT_OF_RANGE, RIGHTS, INTERNAL -> "ERR ";

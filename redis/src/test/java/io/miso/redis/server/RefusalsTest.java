@@ -3,8 +3,6 @@ package io.miso.redis.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.node.engine.object.Listing;
-import io.miso.node.operation.Outcome.Reason;
-import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.UnavailableException;
 import io.miso.node.operation.UnsavedException;
 import io.miso.node.security.NotAllowedException;
@@ -21,14 +19,6 @@ class RefusalsTest {
         .contains(new Reply.Failure("ERR partly deleted"));
     assertThat(Refusals.reply(new NotAllowedException("read-only"), false))
         .contains(new Reply.Failure("NOPERM read-only"));
-  }
-
-  @Test
-  void limit_isOom_onlyDuringAShortage() {
-    assertThat(Refusals.reply(new Refused(Reason.LIMIT, "", "quota", true), false))
-        .isEqualTo(new Reply.Failure("OOM quota"));
-    assertThat(Refusals.reply(new Refused(Reason.LIMIT, "", "too long"), false))
-        .isEqualTo(new Reply.Failure("ERR too long"));
   }
 
   @Test

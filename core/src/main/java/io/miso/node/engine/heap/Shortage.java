@@ -2,6 +2,7 @@ package io.miso.node.engine.heap;
 
 import io.miso.node.settings.Limit;
 import io.miso.node.settings.LimitCounts;
+import java.util.stream.Stream;
 
 /** Why a function must not grow. */
 public enum Shortage {
@@ -21,6 +22,11 @@ public enum Shortage {
     this.limit = limit;
     this.cause = cause;
     this.remedy = remedy;
+  }
+
+  /** Returns true if a refusal has a message of {@link #refuse}. */
+  public static boolean isCauseOf(String message) {
+    return Stream.of(values()).anyMatch(shortage -> message.startsWith(shortage.cause));
   }
 
   /** Counts a refused write, and returns its message. */
