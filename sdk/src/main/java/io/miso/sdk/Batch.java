@@ -1,6 +1,8 @@
 package io.miso.sdk;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,11 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Isolation.</b> Another batch on the same object and node sees all of this batch or none of
  * it, but a read outside a batch may see only a part. The batch is replicated as a unit, unless a
  * connection breaks: then peers may receive it in parts.
+ *
+ * <p><b>Conditions.</b> The methods {@code require…} and {@link #once} add a condition. It sees the
+ * writes that were queued before it. If it fails, the batch applies nothing. Its CRDT can be any
+ * handle of the batch's object. Unless the function has a primary, each node tests its own replica,
+ * so two nodes can both pass the same condition.
  */
 public interface Batch extends ObjectCrdts {
 
@@ -39,6 +46,80 @@ public interface Batch extends ObjectCrdts {
 
   /** Asynchronous version of {@link #apply}. */
   CompletionStage<@Nullable Void> applyAsync();
+
+  /**
+   * Like {@link #apply}, but returns false instead of throwing {@link MisoException.ConditionFailed}.
+   */
+  default boolean tryApply() {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /** Asynchronous version of {@link #tryApply}. */
+  default CompletionStage<Boolean> tryApplyAsync() {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /**
+   * Requires that no batch with this id was applied to the object within the TTL, so that a retried
+   * invocation applies nothing. The node tests this before all other conditions, and remembers the
+   * id in a flag named {@code miso:once:ID}. Without a primary, two nodes can both pass this condition.
+   *
+   * @param ttl at least 1 ms; longer than the time in which retries can arrive
+   */
+  default Batch once(String id, Duration ttl) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /** Requires that a CRDT or map field has no content. Without a primary, two nodes can both pass this condition. */
+  default Batch requireAbsent(Conditional<?> crdt) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /**
+   * Requires that a CRDT has not changed since {@link Conditional#getVersioned} returned the version.
+   * Without a primary, two nodes can both pass this condition.
+   */
+  default Batch requireUnchanged(Conditional<?> crdt, String version) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /** Requires a register to have a value, in the form that its element type encodes now. Without a primary, two nodes can both pass this condition. */
+  default <E> Batch requireEqual(SingleValueRegister<E> register, E value) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /** Requires a counter or HyperLogLog to have a value; an absent one has 0. Without a primary, two nodes can both pass this condition. */
+  default Batch requireEqual(Conditional<Long> counter, long value) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /** Requires a flag to have a value; an absent one is false. Without a primary, two nodes can both pass this condition. */
+  default Batch requireEqual(CrdtFlag flag, boolean value) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /** Requires a set or MVRegister to have exactly these elements. Without a primary, two nodes can both pass this condition. */
+  default <E> Batch requireEqual(Conditional<Set<E>> set, Set<E> elements) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /** Requires a list to have exactly these elements. Without a primary, two nodes can both pass this condition. */
+  default <E> Batch requireEqual(CrdtList<E> list, List<E> elements) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /**
+   * Like {@code requireEqual}, for any type. The value of a log is an array of its elements, that of
+   * a sorted set an object of scores, and that of a map an object of its fields' values.
+   */
+  default Batch requireValue(Conditional<?> crdt, Element value) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /** Requires that a lease on a lock of this object has neither expired nor been released. */
+  default Batch requireHeld(Lease lease) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
 
   /** Returns a view of this same batch in which every write also sets a TTL. */
   @Override

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Arithmetic is exact and never wraps around. A bounded counter cannot expire and cannot be a map
  * value.
  */
-public interface BoundedCounter extends Watchable<Long> {
+public interface BoundedCounter extends Watchable<Long>, Conditional<Long> {
 
   /**
    * Adds an amount and gives this node the rights to subtract it.

@@ -4,7 +4,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** The operations common to {@link EWFlag} and {@link DWFlag}. */
-public interface CrdtFlag extends Watchable<Boolean>, Expiring, Renewable<Boolean> {
+public interface CrdtFlag
+    extends Watchable<Boolean>, Conditional<Boolean>, Expiring, Renewable<Boolean> {
 
   /** Sets the flag to true or false. */
   void assign(boolean value);

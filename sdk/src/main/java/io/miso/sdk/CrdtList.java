@@ -11,7 +11,8 @@ import java.util.concurrent.CompletionStage;
  *
  * @param <E> the Java type of the elements
  */
-public interface CrdtList<E> extends Watchable<Page<E>>, Expiring, Renewable<Page<E>> {
+public interface CrdtList<E>
+    extends Watchable<Page<E>>, Conditional<Page<E>>, Expiring, Renewable<Page<E>> {
 
   /** Adds an element at the end. Returns the new length on this node. */
   int pushBack(E element);

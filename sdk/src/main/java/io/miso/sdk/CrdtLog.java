@@ -13,7 +13,10 @@ import java.util.concurrent.CompletionStage;
  * @param <E> the Java type of the elements
  */
 public interface CrdtLog<E>
-    extends Watchable<Page<LogEntry<E>>>, Expiring, Renewable<Page<LogEntry<E>>> {
+    extends Watchable<Page<LogEntry<E>>>,
+        Conditional<Page<LogEntry<E>>>,
+        Expiring,
+        Renewable<Page<LogEntry<E>>> {
 
   /** Adds an entry, and removes the oldest entries beyond the cap. Returns the entry's id. */
   String append(E element);

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <E> the Java type of the elements
  */
-public interface CrdtSet<E> extends Watchable<Set<E>>, Expiring, Renewable<Set<E>> {
+public interface CrdtSet<E>
+    extends Watchable<Set<E>>, Conditional<Set<E>>, Expiring, Renewable<Set<E>> {
 
   /** Adds an element. The set's value does not change if it already contains the element. */
   void add(E element);

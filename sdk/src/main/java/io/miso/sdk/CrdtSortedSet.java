@@ -16,7 +16,10 @@ import java.util.concurrent.CompletionStage;
  * @param <E> the Java type of the members
  */
 public interface CrdtSortedSet<E>
-    extends Watchable<Page<ScoredMember<E>>>, Expiring, Renewable<Page<ScoredMember<E>>> {
+    extends Watchable<Page<ScoredMember<E>>>,
+        Conditional<Page<ScoredMember<E>>>,
+        Expiring,
+        Renewable<Page<ScoredMember<E>>> {
 
   /** Adds a member or replaces its score. Returns true if the member is new on this node. */
   boolean put(E member, double score);

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
  * <p>Amounts must be positive; otherwise the call throws {@link MisoException.InvalidRequest}.
  * Arithmetic is exact and never wraps around.
  */
-public interface GCounter extends Watchable<Long>, Expiring, Renewable<Long> {
+public interface GCounter extends Watchable<Long>, Conditional<Long>, Expiring, Renewable<Long> {
 
   /**
    * Adds an amount.

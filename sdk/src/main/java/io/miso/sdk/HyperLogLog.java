@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <E> the Java type of the elements
  */
-public interface HyperLogLog<E> extends Watchable<Long>, Expiring, Renewable<Long> {
+public interface HyperLogLog<E>
+    extends Watchable<Long>, Conditional<Long>, Expiring, Renewable<Long> {
 
   /** Adds an element. */
   void add(E element);

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <E> the Java type of the values
  */
-public interface MVRegister<E> extends Watchable<Set<E>>, Expiring, Renewable<Set<E>> {
+public interface MVRegister<E>
+    extends Watchable<Set<E>>, Conditional<Set<E>>, Expiring, Renewable<Set<E>> {
 
   /** Assigns a value, replacing all values that this node has seen. */
   void assign(E value);

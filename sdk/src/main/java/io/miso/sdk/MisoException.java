@@ -157,6 +157,41 @@ public abstract sealed class MisoException extends RuntimeException {
   }
 
   /**
+   * A condition of a batch does not hold. Nothing was applied. Read again, and decide anew.
+   */
+  public static final class ConditionFailed extends MisoException {
+    private static final long serialVersionUID = 1;
+
+    /** The conditions of a {@link Batch}. */
+    public enum Kind {
+      ABSENT,
+      EQUAL,
+      UNCHANGED,
+      ONCE,
+      HELD
+    }
+
+    private final Kind condition;
+    private final String name;
+
+    public ConditionFailed(Kind condition, String name, String message) {
+      super(message, null);
+      this.condition = condition;
+      this.name = name;
+    }
+
+    /** Returns the kind of the first condition that failed. */
+    public Kind condition() {
+      return condition;
+    }
+
+    /** Returns the name of the condition's CRDT or lock, or the id that was passed to {@link Batch#once}. */
+    public String name() {
+      return name;
+    }
+  }
+
+  /**
    * The node is unreachable, starting or shutting down. Nothing was applied, so the call is safe to
    * retry, preferably with backoff. The SDK reconnects automatically.
    */

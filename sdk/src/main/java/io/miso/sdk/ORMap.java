@@ -26,7 +26,11 @@ import org.jspecify.annotations.Nullable;
  * @param <K> the Java type of the keys
  */
 public interface ORMap<K>
-    extends Crdts<K>, Watchable<MapValue<K>>, Expiring, Renewable<MapValue<K>> {
+    extends Crdts<K>,
+        Watchable<MapValue<K>>,
+        Conditional<MapValue<K>>,
+        Expiring,
+        Renewable<MapValue<K>> {
 
   /** Removes the values of all types that this node has seen under the key, if there are any. */
   void remove(K key);

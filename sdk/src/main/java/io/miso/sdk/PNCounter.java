@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
  * <p>An amount may be negative. An amount of 0 only reads the value, and so sets no TTL.
  * Arithmetic is exact and never wraps around.
  */
-public interface PNCounter extends Watchable<Long>, Expiring, Renewable<Long> {
+public interface PNCounter extends Watchable<Long>, Conditional<Long>, Expiring, Renewable<Long> {
 
   /**
    * Adds an amount.

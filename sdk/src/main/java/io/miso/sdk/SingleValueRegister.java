@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param <E> the Java type of the value
  */
 public interface SingleValueRegister<E>
-    extends Watchable<Optional<E>>, Expiring, Renewable<Optional<E>> {
+    extends Watchable<Optional<E>>, Conditional<Optional<E>>, Expiring, Renewable<Optional<E>> {
 
   /** Assigns a value. The register's type determines whether it replaces the current value. */
   void assign(E value);

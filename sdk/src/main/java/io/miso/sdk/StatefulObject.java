@@ -235,4 +235,12 @@ public interface StatefulObject extends ObjectCrdts {
    */
   @Override
   Delivery delivery(int nodes, Duration timeout);
+
+  /**
+   * Returns a handle to a lock. It uses the CRDTs {@code miso:lock:NAME} and {@code miso:fence:NAME}
+   * of this object. Deleting the object restarts the fencing tokens.
+   */
+  default Lock getLock(String name) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
 }

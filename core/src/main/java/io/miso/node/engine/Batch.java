@@ -72,9 +72,14 @@ record Batch(List<BatchStep> steps) implements Function<ObjectTransaction, Batch
       }
     }
     // Steps after a refusal run too, so that one round fetches all the rights that the batch needs.
+    // Those after a failed condition need none.
     List<StepResult> results = new ArrayList<>(steps.size());
     for (BatchStep step : steps) {
-      results.add(transaction.perform(step.key().name(), step.key().type(), step.step()));
+      StepResult result = transaction.perform(step.key().name(), step.key().type(), step.step());
+      results.add(result);
+      if (step.step() instanceof Step.Require && result instanceof StepResult.Refused) {
+        break;
+      }
     }
     for (int i = 0; i < results.size(); i++) {
       if (results.get(i) instanceof StepResult.Refused refused && !refused.applied()) {

@@ -41,6 +41,8 @@ public sealed interface Outcome {
     /** The node is starting or leaving; try again. */
     UNAVAILABLE,
     /** An internal error of the node. */
-    INTERNAL
+    INTERNAL,
+    /** A {@link Condition} does not hold. */
+    CONDITION
   }
 }

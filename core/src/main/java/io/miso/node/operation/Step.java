@@ -13,13 +13,25 @@ public sealed interface Step {
     /** Returns the whole immutable state, from which the caller extracts its result. */
     LOOK,
     /** Returns how much this node may subtract from a BoundedCounter without asking its peers. */
-    RIGHTS
+    RIGHTS,
+    /** Returns the version for {@link Condition.Unchanged}, as the text of a {@link StepResult.Element}. */
+    VERSION
+  }
+
+  /** Refuses its batch unless a condition holds. It counts as a write, so that it runs on the function's primary. */
+  record Require(Condition condition) implements Step {}
+
+  /** Returns true if the step is neither a read nor a mere test. */
+  default boolean mayChange() {
+    return this instanceof Require require
+        ? require.condition() instanceof Condition.Once
+        : !isRead();
   }
 
   /** Reads like {@link Look#LOOK}, but may return a {@link StepResult.Answer}, so that another node need not send the whole state. */
   record Ask(Question question) implements Step {}
 
-  /** Returns true if the step changes nothing. */
+  /** Returns true if the step only reads, so that any node with a readable copy can perform it. */
   default boolean isRead() {
     return this instanceof Look || this instanceof Ask;
   }

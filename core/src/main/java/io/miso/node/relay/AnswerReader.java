@@ -9,12 +9,31 @@ import io.miso.node.codec.StateCodec;
 import io.miso.node.codec.parts.ValueCodec;
 import io.miso.node.engine.read.DifferencePart;
 import io.miso.node.operation.OperationResult;
+import io.miso.node.operation.Outcome;
+import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Decodes the results that an {@link AnswerWriter} has added. */
 final class AnswerReader {
+  private static final StepResult NO_VERSION = StepResult.of(new Outcome.Refused(
+      Outcome.Reason.UNAVAILABLE,
+      "",
+      "the primary runs an older release without versions; upgrade it"));
+
   private AnswerReader() {}
+
+  /** Decodes one result per step. A primary of release 0.5 answers a read of the version with the expiry time. */
+  static List<StepResult> results(CallAnswer answer, List<Step> steps) {
+    List<StepResult> results = new ArrayList<>(results(answer, steps.size()));
+    for (int i = 0; i < steps.size(); i++) {
+      if (steps.get(i) == Step.Look.VERSION && results.get(i) instanceof StepResult.Answer) {
+        results.set(i, NO_VERSION);
+      }
+    }
+    return results;
+  }
 
   static List<StepResult> results(CallAnswer answer, int count) {
     return PartCodec.exactly(count, answer.getResultsList()).stream()

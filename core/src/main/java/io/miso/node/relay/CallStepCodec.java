@@ -1,13 +1,17 @@
 package io.miso.node.relay;
 
+import io.miso.crdt.Field;
 import io.miso.crdt.Value;
+import io.miso.grpc.replication.v1.CallCondition;
 import io.miso.grpc.replication.v1.CallQuestion;
 import io.miso.grpc.replication.v1.CallQuestion.Kind;
 import io.miso.grpc.replication.v1.CallStep;
 import io.miso.node.codec.parts.ValueCodec;
+import io.miso.node.operation.Condition;
 import io.miso.node.operation.Question;
 import io.miso.node.operation.Step;
 import io.miso.node.operation.Variants;
+import java.util.List;
 import java.util.Optional;
 
 /** Encodes the steps of relayed calls, with their questions. */
@@ -24,8 +28,32 @@ final class CallStepCodec {
       encoded.setQuestion(encode(renew.question())).setUpdate(UpdateCodec.encode(renew.end()));
     } else if (step instanceof Step.Impossible impossible) {
       encoded.setRefusal(PartCodec.encode(impossible.refused()));
+    } else if (step instanceof Step.Require require) {
+      // Release 0.5 ignores unknown fields, but refuses a call with an unknown kind of question.
+      encoded
+          .setCondition(encode(require.condition()))
+          .getQuestionBuilder()
+          .setKind(Kind.CONDITION);
+    } else if (step == Step.Look.VERSION) {
+      encoded.setReadsVersion(true).getQuestionBuilder().setKind(Kind.END);
     }
     return encoded.build();
+  }
+
+  private static CallCondition.Builder encode(Condition condition) {
+    CallCondition.Builder encoded = CallCondition.newBuilder();
+    if (condition instanceof Condition.Absent absent) {
+      absent.path().forEach(field -> encoded.addPath(PartCodec.encode(field)));
+      return encoded.setAbsent(true);
+    } else if (condition instanceof Condition.Equal equal) {
+      equal.path().forEach(field -> encoded.addPath(PartCodec.encode(field)));
+      return encoded.setEqual(ValueCodec.encode(equal.value()));
+    } else if (condition instanceof Condition.Unchanged unchanged) {
+      return encoded.setVersion(unchanged.version());
+    }
+    return condition instanceof Condition.Once once
+        ? encoded.setOnceTtlMs(once.ttlMs())
+        : encoded.setPrimary(true);
   }
 
   private static CallQuestion.Builder encode(Question question) {
@@ -74,6 +102,12 @@ final class CallStepCodec {
     if (step.hasRefusal()) {
       return new Step.Impossible(PartCodec.decode(step.getRefusal()));
     }
+    if (step.hasCondition()) {
+      return new Step.Require(decode(step.getCondition()));
+    }
+    if (step.getReadsVersion()) {
+      return Step.Look.VERSION;
+    }
     if (step.hasQuestion()) {
       Question question = new Question(
           step.getQuestion().getPathList().stream().map(PartCodec::decode).toList(),
@@ -86,6 +120,18 @@ final class CallStepCodec {
       return new Step.Change(UpdateCodec.decode(step.getUpdate()));
     }
     return step.getReadsRights() ? Step.Look.RIGHTS : Step.Look.LOOK;
+  }
+
+  private static Condition decode(CallCondition condition) {
+    List<Field> path = condition.getPathList().stream().map(PartCodec::decode).toList();
+    return switch (condition.getKindCase()) {
+      case ABSENT -> new Condition.Absent(path);
+      case EQUAL -> new Condition.Equal(path, ValueCodec.decode(condition.getEqual()));
+      case VERSION -> new Condition.Unchanged(condition.getVersion());
+      case ONCE_TTL_MS -> new Condition.Once(condition.getOnceTtlMs());
+      case PRIMARY -> new Condition.Primary();
+      case KIND_NOT_SET -> throw new IllegalArgumentException("unknown kind of condition");
+    };
   }
 
   private static Question.What decode(CallQuestion asked) {
@@ -115,7 +161,7 @@ final class CallStepCodec {
             asked.getMinScore(),
             asked.getMaxScore(),
             asked.hasAfter() ? PartCodec.decode(asked.getAfter()) : null);
-      case KIND_UNSPECIFIED, UNRECOGNIZED ->
+      case CONDITION, KIND_UNSPECIFIED, UNRECOGNIZED ->
         throw new IllegalArgumentException("unknown kind of question");
     };
   }

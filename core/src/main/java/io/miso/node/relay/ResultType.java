@@ -91,7 +91,7 @@ record ResultType<T>(
             out.add(type, steps.get(i), results.get(i));
           }
         },
-        answer -> AnswerReader.results(answer, steps.size()),
+        answer -> AnswerReader.results(answer, steps),
         why -> Optional.of(Collections.nCopies(steps.size(), StepResult.of(why))),
         results -> refusalOfAll(steps, results));
   }
@@ -112,7 +112,8 @@ record ResultType<T>(
     return new ResultType<>(
         (outcome, out) -> encode(steps, outcome, out),
         answer -> answer.getNumbersCount() == 0
-            ? new BatchOutcome.Applied(AnswerReader.results(answer, steps.size()))
+            ? new BatchOutcome.Applied(
+                AnswerReader.results(answer, steps.stream().map(BatchStep::step).toList()))
             : new BatchOutcome.Refused(
                 answer.getNumbers(0),
                 PartCodec.decode(PartCodec.only(answer.getResultsList()).getRefusal())),

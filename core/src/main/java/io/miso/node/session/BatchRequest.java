@@ -73,7 +73,9 @@ final class BatchRequest {
   /** Returns true if the batch only reads, and so is safe to repeat. */
   static boolean isRead(Batch batch) {
     return batch.getOperationsList().stream()
-        .allMatch(each -> each.getOperation().hasRead() || each.getOperation().hasReadEnd());
+        .allMatch(each -> each.getOperation().hasRead()
+            || each.getOperation().hasReadEnd()
+            || each.getOperation().hasReadVersion());
   }
 
   ObjectKey object() {

@@ -179,7 +179,7 @@ final class ObjectRequests {
     List<BatchStep> steps = new ArrayList<>(batch.steps());
     for (int i = 0; i < steps.size(); i++) {
       BatchStep step = steps.get(i);
-      if (!step.step().isRead()) {
+      if (step.step().mayChange()) {
         steps.set(
             i,
             new BatchStep(

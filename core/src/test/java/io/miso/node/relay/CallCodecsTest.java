@@ -1,12 +1,15 @@
 package io.miso.node.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Field;
 import io.miso.crdt.LogId;
 import io.miso.crdt.Value;
+import io.miso.grpc.replication.v1.CallStep;
 import io.miso.node.identity.NodeId;
+import io.miso.node.operation.Condition;
 import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.OperationResult.Item;
 import io.miso.node.operation.Outcome.Reason;
@@ -94,9 +97,44 @@ final class CallCodecsTest {
     List.of(
             Step.Look.LOOK,
             Step.Look.RIGHTS,
+            Step.Look.VERSION,
             new Step.Renew(Question.WHOLE, TTL),
             new Step.Impossible(new Refused(Reason.INVALID, "a", "b")))
         .forEach(CallCodecsTest::assertSurvives);
+  }
+
+  @Test
+  void everyCondition_survives_andAPrimaryThatIgnoresItsFieldRefusesTheCall() {
+    List<Condition> conditions = List.of(
+        new Condition.Absent(List.of(FIELD)),
+        new Condition.Equal(List.of(FIELD), ONE),
+        new Condition.Unchanged("abc"),
+        new Condition.Once(5),
+        new Condition.Primary());
+
+    assertThat(records(Condition.class))
+        .allMatch(type -> conditions.stream().anyMatch(type::isInstance));
+    for (Condition condition : conditions) {
+      assertSurvives(new Step.Require(condition));
+      CallStep known = CallStepCodec.encode(new Step.Require(condition)).toBuilder()
+          .clearCondition()
+          .build();
+      assertThatIllegalArgumentException().isThrownBy(() -> CallStepCodec.decode(known));
+    }
+  }
+
+  @Test
+  void primaryThatIgnoresTheReadOfAVersion_isReportedAsOlder() {
+    Step understood = CallStepCodec.decode(
+        CallStepCodec.encode(Step.Look.VERSION).toBuilder().clearReadsVersion().build());
+    AnswerWriter out = new AnswerWriter(0, 10_000);
+    out.add(CrdtType.PNCOUNTER, understood, new StepResult.State(CrdtType.PNCOUNTER.empty()));
+
+    assertThat(AnswerReader.results(out.build(), List.of(Step.Look.VERSION)))
+        .singleElement()
+        .isInstanceOfSatisfying(
+            StepResult.Refused.class,
+            step -> assertThat(step.refused().message()).contains("older release"));
   }
 
   @Test

@@ -50,7 +50,7 @@ final class Refusals {
       case LIMIT -> isHeapFull || Shortage.isCauseOf(message) ? "OOM " : "ERR ";
       case NOT_ALLOWED -> "NOPERM ";
       case WRONG_TYPE -> "WRONGTYPE ";
-      case INVALID, OUT_OF_RANGE, RIGHTS, INTERNAL -> "ERR ";
+      case INVALID, OUT_OF_RANGE, RIGHTS, INTERNAL, CONDITION -> "ERR ";
     };
     byte[] bytes = message.getBytes(StandardCharsets.UTF_8);
     return new Reply.Failure(code + new String(bytes, StandardCharsets.ISO_8859_1));

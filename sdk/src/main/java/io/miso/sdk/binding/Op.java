@@ -36,7 +36,9 @@ public sealed interface Op {
     ADD_SCORE(Access.WRITE),
     PUSH(Access.WRITE),
     APPEND(Access.WRITE),
-    SPREAD(Access.WRITE_WITHOUT_TTL);
+    SPREAD(Access.WRITE_WITHOUT_TTL),
+    REQUIRE(Access.WRITE_WITHOUT_TTL),
+    READ_VERSION(Access.READ);
 
     private enum Access {
       READ,
@@ -302,6 +304,22 @@ public sealed interface Op {
       ONCE,
       CONTINUOUSLY,
       STOP
+    }
+  }
+
+  /** Refuses its batch unless a condition holds. Allowed only in a batch. */
+  record Require(Condition condition) implements Op {
+    @Override
+    public Kind kind() {
+      return Kind.REQUIRE;
+    }
+  }
+
+  /** Reads the CRDT's version, as the text of one value. Allowed only in a batch. */
+  record ReadVersion() implements Op {
+    @Override
+    public Kind kind() {
+      return Kind.READ_VERSION;
     }
   }
 

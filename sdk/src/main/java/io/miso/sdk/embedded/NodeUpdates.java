@@ -4,6 +4,11 @@ import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
 import io.miso.crdt.Field;
 import io.miso.crdt.Value;
+import io.miso.node.operation.Condition.Absent;
+import io.miso.node.operation.Condition.Equal;
+import io.miso.node.operation.Condition.Once;
+import io.miso.node.operation.Condition.Primary;
+import io.miso.node.operation.Condition.Unchanged;
 import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Question;
 import io.miso.node.operation.Step;
@@ -11,6 +16,7 @@ import io.miso.node.operation.Update;
 import io.miso.node.operation.Variants;
 import io.miso.sdk.Element;
 import io.miso.sdk.MisoException;
+import io.miso.sdk.binding.Condition;
 import io.miso.sdk.binding.CrdtKind;
 import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.PlainValues;
@@ -102,6 +108,12 @@ final class NodeUpdates {
     if (op instanceof Op.ReadRights) {
       return Step.Look.RIGHTS;
     }
+    if (op instanceof Op.ReadVersion) {
+      return Step.Look.VERSION;
+    }
+    if (op instanceof Op.Require require) {
+      return new Step.Require(condition(require.condition()));
+    }
     if (op instanceof Op.ReadAndRenew renewal) {
       return new Step.Renew(question(renewal.read()), end(renewal.end()));
     }
@@ -163,9 +175,24 @@ final class NodeUpdates {
       }
       case SPREAD ->
         new Update.Spread(Update.Spread.Mode.valueOf(((Op.Spread) op).mode().name()));
-      case READ, READ_RIGHTS, READ_AND_RENEW ->
+      case READ, READ_RIGHTS, READ_AND_RENEW, REQUIRE, READ_VERSION ->
         throw new IllegalArgumentException("expected a write operation, got " + op);
     };
+  }
+
+  private static io.miso.node.operation.Condition condition(Condition condition) {
+    if (condition instanceof Condition.Absent absent) {
+      return new Absent(path(absent.path()));
+    } else if (condition instanceof Condition.Equal equal) {
+      return new Equal(path(equal.path()), value(equal.value()));
+    } else if (condition instanceof Condition.Unchanged unchanged) {
+      return new Unchanged(unchanged.version());
+    }
+    return condition instanceof Condition.Once once ? new Once(once.ttlMs()) : new Primary();
+  }
+
+  private static List<Field> path(List<Op.Field> path) {
+    return path.stream().map(NodeUpdates::field).toList();
   }
 
   private static Update.Expire end(Op.Expire end) {

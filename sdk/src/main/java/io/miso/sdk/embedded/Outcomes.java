@@ -44,7 +44,11 @@ final class Outcomes {
   static List<OpResult> answers(List<Binding.Part> parts, BatchOutcome outcome) {
     if (outcome instanceof BatchOutcome.Refused fault) {
       Outcome.Refused refused = fault.refused();
-      String message = parts.get(fault.index()).refusal(refused.message());
+      Binding.Part part = parts.get(fault.index());
+      if (refused.reason() == Outcome.Reason.CONDITION && part.op() instanceof Op.Require require) {
+        throw require.condition().failure(part.crdt(), refused.message());
+      }
+      String message = part.refusal(refused.message());
       throw refusal(new Outcome.Refused(refused.reason(), refused.field(), message));
     }
     List<StepResult> results = ((BatchOutcome.Applied) outcome).results();
@@ -110,7 +114,8 @@ final class Outcomes {
     String field = NameFields.inSession(refused.field());
     String message = field.isEmpty() ? refused.message() : field + ": " + refused.message();
     return switch (refused.reason()) {
-      case INVALID -> new MisoException.InvalidRequest(field, message);
+      // Only a batch has conditions, and `answers` names the one that failed.
+      case INVALID, CONDITION -> new MisoException.InvalidRequest(field, message);
       case WRONG_TYPE -> new MisoException.WrongType(message);
       case OUT_OF_RANGE -> new MisoException.OutOfRange(message);
       case RIGHTS -> new MisoException.InsufficientRights(message);

@@ -30,6 +30,7 @@ abstract class BindingSuite
         ObjectContract,
         DeliveryContract,
         BatchContract,
+        ConditionContract,
         WatchContract,
         ObjectWatchContract,
         ExpiryContract {

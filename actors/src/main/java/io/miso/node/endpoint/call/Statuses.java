@@ -123,7 +123,7 @@ public final class Statuses {
         refused.field().isEmpty()
             ? new GrpcServiceException(described(Status.INVALID_ARGUMENT, refused))
             : invalid(refused.field(), refused.message());
-      case WRONG_TYPE, RIGHTS ->
+      case WRONG_TYPE, RIGHTS, CONDITION ->
         ErrorDetails.with(described(Status.FAILED_PRECONDITION, refused), atFault);
       case OUT_OF_RANGE -> ErrorDetails.with(described(Status.OUT_OF_RANGE, refused), atFault);
       case LIMIT ->

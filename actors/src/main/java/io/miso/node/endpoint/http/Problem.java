@@ -80,6 +80,7 @@ final class Problem extends RuntimeException {
       case NOT_ALLOWED -> ProblemType.NOT_ALLOWED;
       case LATE, UNAVAILABLE -> ProblemType.UNAVAILABLE;
       case INTERNAL -> ProblemType.INTERNAL;
+      case CONDITION -> ProblemType.CONDITION_FAILED;
     };
     String field = switch (refused.field()) {
       case NameFields.FUNCTION -> "function";

@@ -17,6 +17,7 @@ enum ProblemType {
   LIMIT_EXCEEDED(409, "Limit exceeded"),
   RESULT_TOO_LARGE(409, "Result too large"),
   IDEMPOTENCY_KEY_REUSED(409, "Idempotency key used for another request"),
+  CONDITION_FAILED(412, "Condition failed"),
   REQUEST_TOO_LARGE(413, "Request too large"),
   URI_TOO_LONG(414, "URI too long"),
   UNSUPPORTED_MEDIA_TYPE(415, "Unsupported media type"),

@@ -44,6 +44,7 @@ final class StatusesTest {
         Reason.NOT_ALLOWED, Status.Code.PERMISSION_DENIED,
         Reason.UNAVAILABLE, Status.Code.UNAVAILABLE,
         Reason.INTERNAL, Status.Code.INTERNAL));
+    codes.put(Reason.CONDITION, Status.Code.FAILED_PRECONDITION);
     for (Reason reason : Reason.values()) {
       Status status = Statuses.of(new Refused(reason, "value", "is wrong"), KEY).getStatus();
       assertThat(status.getCode()).isEqualTo(codes.get(reason));

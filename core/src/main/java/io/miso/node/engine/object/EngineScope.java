@@ -23,6 +23,7 @@ import io.miso.node.operation.KeyHash;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.primary.Primaries;
+import io.miso.node.primary.Route;
 import io.miso.node.settings.Limit;
 import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings;
@@ -120,6 +121,11 @@ public record EngineScope(
           @Override
           public boolean hasOneWriter(CrdtKey key) {
             return table.ordered().contains(key.object().function());
+          }
+
+          @Override
+          public boolean isPrimary(String function) {
+            return primaries.get().route(function).kind() == Route.Kind.SERVING;
           }
 
           @Override

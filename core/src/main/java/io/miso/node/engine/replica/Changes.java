@@ -8,11 +8,13 @@ import io.miso.crdt.Mutation;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.TimedChange;
 import io.miso.crdt.TooLargeException;
+import io.miso.crdt.Value;
 import io.miso.node.engine.types.CounterRules;
 import io.miso.node.engine.types.Edit;
 import io.miso.node.engine.types.RangeRemoval;
 import io.miso.node.engine.types.UpdateRules;
 import io.miso.node.engine.types.Views;
+import io.miso.node.operation.Condition;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Outcome;
@@ -306,11 +308,67 @@ public final class Changes {
     if (step instanceof Step.Renew renew) {
       return renew(renew);
     }
+    if (step instanceof Step.Require require) {
+      // A node that does not accept the function's writes may have an outdated copy.
+      Optional<Refused> unwritable = scope.environment().writeRefusal(key);
+      return unwritable.isPresent()
+          ? StepResult.of(unwritable.get())
+          : require(require.condition());
+    }
+    if (step == Step.Look.VERSION) {
+      return withVersion(version -> new StepResult.Element(Value.of(version)));
+    }
     Refused wrongType = admission.refuseType();
     if (wrongType != null) {
       return inView(wrongType, view -> view.look(step), StepResult::of);
     }
     return step == Step.Look.RIGHTS ? rights() : new StepResult.State(visible());
+  }
+
+  private StepResult require(Condition condition) {
+    if (condition instanceof Condition.Absent absent) {
+      return withState(state -> Conditions.absent(key.type(), state, absent.path()));
+    }
+    if (condition instanceof Condition.Equal equal) {
+      return withState(state -> Conditions.equal(key.type(), state, equal));
+    }
+    if (condition instanceof Condition.Unchanged unchanged) {
+      return withVersion(version -> version.equals(unchanged.version())
+          ? StepResult.DONE
+          : Conditions.failed("the value has changed since it was read"));
+    }
+    if (condition instanceof Condition.Once once) {
+      return withState(state -> state.isLive()
+          ? Conditions.failed("a batch with this id was already applied")
+          : change(new Update.Lasting(
+              new Update.FlagAssign(true), new Update.Expire(once.ttlMs(), true))));
+    }
+    String function = key.object().function();
+    return scope.environment().isPrimary(function)
+        ? StepResult.DONE
+        : StepResult.of(
+            new Refused(
+                Outcome.Reason.INVALID,
+                "",
+                "function '" + function
+                    + "' has no primary, so two nodes could grant the same lock; give it one with MISO_PRIMARY or MISO_FAILOVER"));
+  }
+
+  private StepResult withState(Function<Crdt<?>, StepResult> action) {
+    StepResult seen = perform(Step.Look.LOOK);
+    return seen instanceof StepResult.State read ? action.apply(read.state()) : seen;
+  }
+
+  /** A view has the version of the replica that it shows. */
+  private StepResult withVersion(Function<String, StepResult> action) {
+    Refused wrongType = admission.refuseType();
+    return wrongType == null
+        ? action.apply(version())
+        : inView(wrongType, view -> action.apply(view.owner().version()), StepResult::of);
+  }
+
+  private String version() {
+    return Conditions.version(visible(), nowMs());
   }
 
   /** Returns the state before the renewal. A question that the type cannot answer renews nothing. */

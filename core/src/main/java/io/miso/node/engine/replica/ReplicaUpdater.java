@@ -122,6 +122,11 @@ public final class ReplicaUpdater {
       return false;
     }
 
+    /** Returns true if the function has a primary, and this node serves as that. */
+    default boolean isPrimary(String function) {
+      return false;
+    }
+
     /** Returns true if the replica must stay as its function's primary has sent it. */
     default boolean isFrozen(CrdtKey key) {
       return false;

@@ -43,6 +43,7 @@ public final class ResultCodec {
               case RIGHTS -> Reason.RIGHTS;
               case NOT_ALLOWED -> Reason.NOT_ALLOWED;
               case INTERNAL -> Reason.INTERNAL;
+              case CONDITION -> Reason.CONDITION;
             })
         .setField(NameFields.inSession(refused.field()))
         .setMessage(refused.message());

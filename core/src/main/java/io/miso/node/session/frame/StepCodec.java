@@ -17,6 +17,7 @@ import io.miso.grpc.session.v1.Spread;
 import io.miso.grpc.session.v1.Transfer;
 import io.miso.grpc.session.v1.UpdateField;
 import io.miso.node.codec.SyncCodec;
+import io.miso.node.operation.Condition;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.OperationResult;
@@ -39,7 +40,7 @@ import java.util.Optional;
  */
 public final class StepCodec {
   /** The revision of the operations that this node supports. */
-  public static final int REVISION = 2;
+  public static final int REVISION = 3;
 
   /** The longest timeout for a response from other nodes. */
   public static final long LONGEST_WAIT_MS = SyncResult.LONGEST_WAIT.toMillis();
@@ -154,10 +155,26 @@ public final class StepCodec {
     return operation.hasDelivery()
         ? new Step.Impossible(new Refused(
             Reason.INVALID, "delivery", "set it on the batch, not on an operation of the batch"))
-        : step(operation);
+        : step(operation, true);
+  }
+
+  private static Condition condition(io.miso.grpc.session.v1.Condition condition) {
+    List<Field> path = condition.getPathList().stream().map(StepCodec::field).toList();
+    return switch (condition.getKindCase()) {
+      case ABSENT -> new Condition.Absent(path);
+      case EQUAL -> new Condition.Equal(path, Values.decode(condition.getEqual()));
+      case VERSION -> new Condition.Unchanged(condition.getVersion());
+      case ONCE_TTL_MS -> new Condition.Once(condition.getOnceTtlMs());
+      case PRIMARY -> new Condition.Primary();
+      case KIND_NOT_SET -> throw new FieldFault("condition", "unknown kind of condition");
+    };
   }
 
   private static Step step(Operation operation) {
+    return step(operation, false);
+  }
+
+  private static Step step(Operation operation, boolean isInBatch) {
     try {
       checkDelivery(operation);
       if (operation.hasRead() || operation.hasReadEnd()) {
@@ -165,6 +182,12 @@ public final class StepCodec {
       }
       if (operation.hasReadRights()) {
         return Step.Look.RIGHTS;
+      }
+      if (isInBatch && operation.hasReadVersion()) {
+        return Step.Look.VERSION;
+      }
+      if (isInBatch && operation.hasCondition()) {
+        return new Step.Require(condition(operation.getCondition()));
       }
       if (operation.hasRenewing()) {
         return new Step.Renew(
@@ -241,6 +264,9 @@ public final class StepCodec {
       case SPREAD -> spread(operation.getSpread());
       case READ, READ_RIGHTS, READ_END, RENEWING ->
         throw new IllegalArgumentException("a read cannot be nested in another operation");
+      case CONDITION, READ_VERSION ->
+        throw new IllegalArgumentException(
+            "a condition or a read of the version must be an operation of a batch");
       case KIND_NOT_SET -> throw new IllegalArgumentException("unknown kind of operation");
     };
   }

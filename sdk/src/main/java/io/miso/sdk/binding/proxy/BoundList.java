@@ -13,12 +13,17 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** The proxy of a list. */
-final class BoundList<E> extends BoundCollection<E> implements CrdtList<E> {
+final class BoundList<E> extends BoundCollection<E> implements CrdtList<E>, Typed<E> {
   private final ElementType<E> type;
 
   BoundList(Place place, ElementType<E> type) {
     super(place);
     this.type = type;
+  }
+
+  @Override
+  public ElementType<E> type() {
+    return type;
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.miso.sdk.Batch;
 import io.miso.sdk.CrdtChange;
 import io.miso.sdk.CrdtEntry;
 import io.miso.sdk.Delivery;
+import io.miso.sdk.Lock;
 import io.miso.sdk.Names;
 import io.miso.sdk.ObjectCrdts;
 import io.miso.sdk.Paged;
@@ -134,6 +135,12 @@ final class BoundObject extends BoundCrdts.OfObject implements StatefulObject {
     Objects.requireNonNull(scope, "scope");
     Arguments.timeout(timeout);
     return way.order.next(() -> way.binding.sync(objectId, scope, timeout));
+  }
+
+  @Override
+  public Lock getLock(String name) {
+    Names.require(CrdtRef.NAME, name);
+    return BoundLock.of(way, objectId, name);
   }
 
   @Override

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The proxy for all register types that hold a single value. */
 record BoundRegister<E>(Place place, ElementType<E> type)
-    implements Placed<Optional<E>>, LWWRegister<E>, MaxRegister<E>, MinRegister<E> {
+    implements Placed<Optional<E>>, Typed<E>, LWWRegister<E>, MaxRegister<E>, MinRegister<E> {
 
   @Override
   public void assign(E value) {
@@ -63,7 +63,8 @@ record BoundRegister<E>(Place place, ElementType<E> type)
   }
 
   /** The proxy for a register that keeps all concurrently assigned values. */
-  record Several<E>(Place place, ElementType<E> type) implements Placed<Set<E>>, MVRegister<E> {
+  record Several<E>(Place place, ElementType<E> type)
+      implements Placed<Set<E>>, Typed<E>, MVRegister<E> {
 
     @Override
     public void assign(E value) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The proxy for all set types. The interface of a grow-only set hides the removal methods. */
 record BoundSet<E>(Place place, ElementType<E> type)
-    implements Placed<Set<E>>, GSet<E>, ORSet<E>, RWSet<E> {
+    implements Placed<Set<E>>, Typed<E>, GSet<E>, ORSet<E>, RWSet<E> {
 
   @Override
   public void add(E element) {

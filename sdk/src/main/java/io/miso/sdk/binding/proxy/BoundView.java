@@ -1,14 +1,33 @@
 package io.miso.sdk.binding.proxy;
 
+import io.miso.sdk.Batch;
 import io.miso.sdk.BatchDelivery;
+import io.miso.sdk.Conditional;
+import io.miso.sdk.CrdtFlag;
+import io.miso.sdk.CrdtList;
 import io.miso.sdk.DeliveryReport;
+import io.miso.sdk.Element;
+import io.miso.sdk.ElementType;
+import io.miso.sdk.Lease;
+import io.miso.sdk.MisoException;
+import io.miso.sdk.Names;
+import io.miso.sdk.SingleValueRegister;
 import io.miso.sdk.SyncScope;
+import io.miso.sdk.binding.Binding;
 import io.miso.sdk.binding.Binding.DeliveryTarget;
+import io.miso.sdk.binding.Condition;
+import io.miso.sdk.binding.CrdtKind;
+import io.miso.sdk.binding.CrdtRef;
 import io.miso.sdk.binding.Op;
+import io.miso.sdk.binding.PlainValues;
 import io.miso.sdk.binding.proxy.Place.Way;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,6 +120,117 @@ final class BoundView extends BoundCrdts.OfObject implements BatchDelivery {
   @Override
   public CompletionStage<@Nullable Void> applyAsync() {
     return Objects.requireNonNull(batch).apply();
+  }
+
+  @Override
+  public boolean tryApply() {
+    return direct.write(tryApplyAsync(), Objects.requireNonNull(batch).deliveryTimeout());
+  }
+
+  @Override
+  public CompletionStage<Boolean> tryApplyAsync() {
+    return Conditions.passed(applyAsync());
+  }
+
+  @Override
+  public Batch once(String id, Duration time) {
+    Names.require("id", id);
+    Objects.requireNonNull(batch)
+        .prepend(new Binding.Part(
+            new CrdtRef(objectId, Condition.ONCE_PREFIX + id, CrdtKind.EW_FLAG),
+            new Op.Require(new Condition.Once(Placed.after(time).afterMs()))));
+    return this;
+  }
+
+  @Override
+  public Batch requireAbsent(Conditional<?> crdt) {
+    return require(crdt, at -> new Condition.Absent(at.path()));
+  }
+
+  @Override
+  public Batch requireUnchanged(Conditional<?> crdt, String version) {
+    Condition unchanged = new Condition.Unchanged(version);
+    return require(crdt, at -> unchanged);
+  }
+
+  @Override
+  public <E> Batch requireEqual(SingleValueRegister<E> register, E value) {
+    return requireValue(register, elementType(register).encode(value));
+  }
+
+  @Override
+  public Batch requireEqual(Conditional<Long> counter, long value) {
+    return requireValue(counter, Element.of(value));
+  }
+
+  @Override
+  public Batch requireEqual(CrdtFlag flag, boolean value) {
+    return requireValue(flag, Element.of(value));
+  }
+
+  @Override
+  public <E> Batch requireEqual(Conditional<Set<E>> set, Set<E> elements) {
+    return requireElements(set, elements);
+  }
+
+  @Override
+  public <E> Batch requireEqual(CrdtList<E> list, List<E> elements) {
+    return requireElements(list, elements);
+  }
+
+  private <E> Batch requireElements(Conditional<?> crdt, Collection<E> elements) {
+    ElementType<E> type = elementType(crdt);
+    return requireValue(
+        crdt,
+        Element.ofArray(
+            elements.stream().map(each -> PlainValues.of(type.encode(each))).toList()));
+  }
+
+  @SuppressWarnings("unchecked") // the signatures of requireEqual tie the elements to the handle
+  private static <E> ElementType<E> elementType(Conditional<?> crdt) {
+    if (!(crdt instanceof Typed<?> typed)) {
+      throw foreign("crdt");
+    }
+    return (ElementType<E>) typed.type();
+  }
+
+  @Override
+  public Batch requireValue(Conditional<?> crdt, Element value) {
+    Objects.requireNonNull(value, "value");
+    return require(crdt, at -> new Condition.Equal(at.path(), value));
+  }
+
+  @Override
+  public Batch requireHeld(Lease lease) {
+    if (!(lease instanceof BoundLock.Held held)) {
+      throw foreign("lease");
+    }
+    held.require(queued("lease", held.holder()));
+    return this;
+  }
+
+  private Batch require(Conditional<?> crdt, Function<Place, Condition> condition) {
+    if (!(crdt instanceof Placed<?> placed)) {
+      throw foreign("crdt");
+    }
+    Conditions.require(queued("crdt", placed.place()), condition);
+    return this;
+  }
+
+  /** Returns a place of this object as part of the batch. */
+  private Place queued(String field, Place place) {
+    if (!place.root().objectId().equals(objectId)
+        || !place.way().binding.function().equals(direct.binding.function())) {
+      throw foreign(field);
+    }
+    return place.via(Objects.requireNonNull(batch));
+  }
+
+  private static MisoException foreign(String field) {
+    return new MisoException.InvalidRequest(
+        field,
+        field
+            + ": must belong to the batch's object, because a batch is atomic only within one object");
   }
 
   @Override

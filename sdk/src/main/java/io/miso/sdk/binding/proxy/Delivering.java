@@ -59,6 +59,12 @@ final class Delivering extends Way {
     return tracked(binding.deliver(objectId, parts, target));
   }
 
+  @Override
+  Way through(Gathering batch) {
+    batch.deliverBy(this);
+    return batch;
+  }
+
   Duration timeout() {
     return target.timeout();
   }

@@ -59,6 +59,13 @@ final class Gathering extends Way implements OpResult.Stage.Guard {
     return result.thenApply(answer);
   }
 
+  /** Queues an operation before all others. */
+  synchronized void prepend(Binding.Part part) {
+    requireOpen();
+    calls.add(0, CompletableFuture.completedFuture(List.of(part)));
+    results.add(0, new OpResult.Stage<>(this));
+  }
+
   @Override
   boolean isBatch() {
     return true;

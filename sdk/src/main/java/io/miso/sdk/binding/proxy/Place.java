@@ -77,6 +77,11 @@ record Place(
     return new Place(way, root, path, other, unresolved);
   }
 
+  /** Returns this place with another way of sending its operations. */
+  Place via(Way other) {
+    return new Place(other, root, path, renewal, unresolved);
+  }
+
   /** Returns this place outside any batch or delivery. */
   Place direct() {
     Key key = unresolved == null ? null : new Key(unresolved.map().direct(), unresolved.forms());
@@ -138,7 +143,8 @@ record Place(
         answer);
   }
 
-  private <T extends @Nullable Object> CompletionStage<T> perform(
+  /** Performs the operation that a function returns for the resolved place. */
+  <T extends @Nullable Object> CompletionStage<T> perform(
       Function<Place, Op> op, Function<OpResult, T> answer) {
     return unresolved == null
         ? way.perform(root, op.apply(this), answer)
@@ -336,6 +342,11 @@ record Place(
     /** Returns true if operations are only queued, so that a result cannot lead to another one. */
     boolean isBatch() {
       return false;
+    }
+
+    /** Returns a way that queues its operations in a batch, and otherwise treats them like this one. */
+    Way through(Gathering batch) {
+      return batch;
     }
 
     /** Starts a watch. */

@@ -1,8 +1,10 @@
 package io.miso.sdk.binding.proxy;
 
+import io.miso.sdk.Conditional;
 import io.miso.sdk.Expiring;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.Renewable;
+import io.miso.sdk.Versioned;
 import io.miso.sdk.binding.Binding;
 import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.OpResult;
@@ -17,12 +19,22 @@ import java.util.function.LongSupplier;
  *
  * @param <V> the type of its value
  */
-interface Placed<V> extends Expiring, Renewable<V> {
+interface Placed<V> extends Expiring, Renewable<V>, Conditional<V> {
 
   Place place();
 
   /** Converts the result of reading the whole value. */
   V valueOf(OpResult whole);
+
+  @Override
+  default Versioned<V> getVersioned() {
+    return place().blocking().read(getVersionedAsync());
+  }
+
+  @Override
+  default CompletionStage<Versioned<V>> getVersionedAsync() {
+    return Conditions.read(place(), this::valueOf);
+  }
 
   @Override
   default V getAndRenew(Duration ttl) {

@@ -53,4 +53,9 @@ final class Renewing extends Way {
   boolean isBatch() {
     return next.isBatch();
   }
+
+  @Override
+  Way through(Gathering batch) {
+    return new Renewing(next.through(batch), end);
+  }
 }

@@ -94,7 +94,8 @@ public final class Endings {
     String field = refusal.getField();
     String message = field.isEmpty() ? refusal.getMessage() : field + ": " + refusal.getMessage();
     return switch (refusal.getReason()) {
-      case INVALID, BATCH -> new MisoException.InvalidRequest(field, message);
+      // Only a batch has conditions, and its decoder names the one that failed.
+      case INVALID, BATCH, CONDITION -> new MisoException.InvalidRequest(field, message);
       case WRONG_TYPE -> new MisoException.WrongType(message);
       case OUT_OF_RANGE -> new MisoException.OutOfRange(message);
       case RIGHTS -> new MisoException.InsufficientRights(message);

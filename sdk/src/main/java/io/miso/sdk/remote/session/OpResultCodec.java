@@ -134,6 +134,10 @@ public record OpResultCodec(Endings endings) {
     for (int i = 0; i < results.size(); i++) {
       Refusal refusal = results.get(i).getRefusal();
       if (!isForTheBatch(results.get(i))) {
+        if (refusal.getReason() == Refusal.Reason.CONDITION
+            && parts.get(i).op() instanceof Op.Require require) {
+          return require.condition().failure(parts.get(i).crdt(), refusal.getMessage());
+        }
         String message = parts.get(i).refusal(refusal.getMessage());
         return endings.refused(refusal.toBuilder().setMessage(message).build(), true);
       }

@@ -18,6 +18,7 @@ import io.miso.grpc.session.v1.Range;
 import io.miso.grpc.session.v1.Read;
 import io.miso.grpc.session.v1.ReadEnd;
 import io.miso.grpc.session.v1.ReadRights;
+import io.miso.grpc.session.v1.ReadVersion;
 import io.miso.grpc.session.v1.Renewing;
 import io.miso.grpc.session.v1.Request;
 import io.miso.grpc.session.v1.Scored;
@@ -27,6 +28,7 @@ import io.miso.grpc.session.v1.Transfer;
 import io.miso.grpc.session.v1.UpdateField;
 import io.miso.sdk.Element;
 import io.miso.sdk.binding.Binding;
+import io.miso.sdk.binding.Condition;
 import io.miso.sdk.binding.CrdtKind;
 import io.miso.sdk.binding.Op;
 import io.miso.sdk.remote.session.Endings.ProtocolFault;
@@ -101,6 +103,8 @@ public final class OperationCodec {
             .setElement(ElementCodec.encode(append.element()))
             .setMaxLength(append.maxLength()));
       }
+      case REQUIRE -> operation.setCondition(condition(((Op.Require) op).condition()));
+      case READ_VERSION -> operation.setReadVersion(ReadVersion.getDefaultInstance());
       case SPREAD ->
         operation.setSpread(Spread.newBuilder()
             .setMode(Spread.Mode.valueOf(((Op.Spread) op).mode().name())));
@@ -135,6 +139,22 @@ public final class OperationCodec {
         .setKey(ElementCodec.encode(field.key()))
         .setType(type(field.kind()))
         .build();
+  }
+
+  private static io.miso.grpc.session.v1.Condition.Builder condition(Condition condition) {
+    var encoded = io.miso.grpc.session.v1.Condition.newBuilder();
+    if (condition instanceof Condition.Absent absent) {
+      absent.path().forEach(field -> encoded.addPath(field(field)));
+      return encoded.setAbsent(true);
+    } else if (condition instanceof Condition.Equal equal) {
+      equal.path().forEach(field -> encoded.addPath(field(field)));
+      return encoded.setEqual(ElementCodec.encode(equal.value()));
+    } else if (condition instanceof Condition.Unchanged unchanged) {
+      return encoded.setVersion(unchanged.version());
+    }
+    return condition instanceof Condition.Once once
+        ? encoded.setOnceTtlMs(once.ttlMs())
+        : encoded.setPrimary(true);
   }
 
   private static Scored.Builder scored(Element member, double score) {

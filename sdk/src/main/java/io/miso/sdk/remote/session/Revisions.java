@@ -48,6 +48,7 @@ final class Revisions {
           PUSH,
           APPEND,
           SPREAD -> 1;
+      case CONDITION, READ_VERSION -> 3;
       case READ -> of(operation.getRead());
       case UPDATE_FIELD -> of(operation.getUpdateField().getOperation());
       case LASTING -> of(operation.getLasting().getOperation());

@@ -15,6 +15,7 @@ import io.miso.grpc.session.v1.Sync;
 import io.miso.sdk.Element;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.binding.Binding;
+import io.miso.sdk.binding.Condition;
 import io.miso.sdk.binding.CrdtKind;
 import io.miso.sdk.binding.CrdtRef;
 import io.miso.sdk.binding.Feed;
@@ -100,6 +101,24 @@ final class OlderNodeCoreTest {
             tags, OperationCodec.encode(add).toBuilder().setDelivery(delivery).build()),
         fixture.ask(tags, batch.build(), true),
         fixture.ask(tags, sync, false));
+
+    assertThat(fixture.sent()).isEmpty();
+    assertThat(refused)
+        .allSatisfy(caller -> assertThat(caller.failure)
+            .isInstanceOf(MisoException.InvalidRequest.class)
+            .hasMessageEndingWith("upgrade the node"));
+  }
+
+  @Test
+  void conditionsAndVersions_areRefusedForANodeOfRevision2() {
+    fixture.node.revision = 2;
+    fixture.connect();
+    CrdtRef tags = set("tags");
+
+    List<Caller> refused = List.of(
+        fixture.ask(
+            tags, batch(tags, new Op.Require(new Condition.Absent(List.of()))).build(), true),
+        fixture.ask(tags, batch(tags, new Op.ReadVersion()).build(), false));
 
     assertThat(fixture.sent()).isEmpty();
     assertThat(refused)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.grpc.session.v1.Operation;
 import io.miso.sdk.Element;
+import io.miso.sdk.binding.Condition;
 import io.miso.sdk.binding.CrdtKind;
 import io.miso.sdk.binding.Op;
 import java.util.List;
@@ -37,7 +38,9 @@ final class OperationCodecTest {
         new Op.AddScore(X, 1),
         new Op.Push(X, true),
         new Op.Append(X, 1),
-        new Op.Spread(Op.Spread.Mode.ONCE));
+        new Op.Spread(Op.Spread.Mode.ONCE),
+        new Op.Require(new Condition.Primary()),
+        new Op.ReadVersion());
 
     assertThat(all).hasExactlyElementsOfTypes(Op.class.getPermittedSubclasses());
     assertThat(all)

@@ -1,0 +1,152 @@
+package io.miso.testing.relay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import io.miso.sdk.Batch;
+import io.miso.sdk.Lease;
+import io.miso.sdk.MisoException.ConditionFailed;
+import io.miso.sdk.StatefulObject;
+import io.miso.sdk.Versioned;
+import io.miso.testing.MisoNodes;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Conditions and locks of a function with a primary, used on all three nodes. */
+final class ConditionsSimTest {
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+  private static final Duration SETTLED = Duration.ofSeconds(10);
+
+  abstract static class WithPrimary {
+    abstract MisoNodes nodes();
+
+    StatefulObject on(int node) {
+      return nodes().miso(node, "jobs").statefulObject("report");
+    }
+
+    <T> T await(CompletionStage<T> stage) {
+      return nodes().cluster().await(stage);
+    }
+
+    /** Starts a call on every node at once. */
+    <T> List<T> race(Function<StatefulObject, CompletionStage<T>> call) {
+      List<StatefulObject> objects = IntStream.range(0, 3).mapToObj(this::on).toList();
+      return objects.stream().map(call).toList().stream().map(this::await).toList();
+    }
+
+    static CompletionStage<Boolean> add(Batch batch) {
+      var unused = batch.getPNCounter("sum").addAsync(1);
+      return batch.tryApplyAsync();
+    }
+
+    @Test
+    void oneOfThreeNodes_passesEachCondition() {
+      nodes().advance(SETTLED);
+      assertThat(race(object -> add(object.batch().requireAbsent(object.getPNCounter("sum")))))
+          .containsOnlyOnce(true);
+      assertThat(race(object -> add(object.batch().requireEqual(object.getPNCounter("sum"), 1))))
+          .containsOnlyOnce(true);
+      assertThat(race(object -> add(object.batch().once("call", MINUTE)))).containsOnlyOnce(true);
+
+      // A node whose condition has failed reads the primary's version next.
+      List<Versioned<Long>> read = race(object -> object.getPNCounter("sum").getVersionedAsync());
+      assertThat(read).containsOnly(new Versioned<>(3L, read.get(0).version()));
+      assertThat(race(object -> add(object
+              .batch()
+              .requireUnchanged(object.getPNCounter("sum"), read.get(0).version()))))
+          .containsOnlyOnce(true);
+    }
+
+    @Test
+    void lock_hasOneHolder_andFencesAnExpiredOne() {
+      nodes().advance(SETTLED);
+      List<Lease> leases = race(object -> object.getLock("job").tryAcquireAsync(SETTLED)).stream()
+          .flatMap(Optional::stream)
+          .toList();
+      assertThat(leases).map(Lease::token).containsExactly(1L);
+      Lease first = leases.get(0);
+      assertThat(await(first.renewAsync(SETTLED.multipliedBy(2)))).isTrue();
+      nodes().advance(SETTLED.plusSeconds(1));
+      assertThat(await(on(1).getLock("job").tryAcquireAsync(MINUTE))).isEmpty();
+      assertThat(await(add(on(1).batch().requireHeld(first)))).isTrue();
+
+      nodes().advance(SETTLED);
+      Lease second = await(on(2).getLock("job").tryAcquireAsync(MINUTE)).orElseThrow();
+      assertThat(second.token()).isEqualTo(2);
+      assertThat(await(first.renewAsync(MINUTE))).isFalse();
+      assertThat(await(first.releaseAsync())).isFalse();
+      assertThatExceptionOfType(ConditionFailed.class)
+          .isThrownBy(on(1).batch().requireHeld(first)::apply)
+          .matches(e -> e.condition() == ConditionFailed.Kind.HELD && e.name().equals("job"));
+      assertThat(await(second.releaseAsync())).isTrue();
+      assertThat(await(on(0).getLock("job").tryAcquireAsync(MINUTE)).map(Lease::token))
+          .contains(3L);
+    }
+  }
+
+  @Nested
+  final class ManualPrimary extends WithPrimary {
+    @RegisterExtension
+    final MisoNodes nodes =
+        MisoNodes.of(3, Map.of("miso.functions.primaries", List.of("jobs=node-0")));
+
+    @Override
+    MisoNodes nodes() {
+      return nodes;
+    }
+  }
+
+  @Nested
+  final class Failover extends WithPrimary {
+    @RegisterExtension
+    final MisoNodes nodes = MisoNodes.of(
+        3,
+        Map.of(
+            "miso.storage.mode",
+            "async",
+            "miso.storage.directory",
+            "unused",
+            "miso.failover.voters",
+            List.of("node-0", "node-1", "node-2"),
+            "miso.failover.functions",
+            List.of("jobs")));
+
+    @Override
+    MisoNodes nodes() {
+      return nodes;
+    }
+
+    @Test
+    void versionsIdsAndLeases_surviveAFailover() {
+      nodes.advance(SETTLED);
+      int primary = Integer.parseInt(
+          nodes.cluster().node(0).route("jobs").assignment().name().substring("node-".length()));
+      StatefulObject object = on((primary + 1) % 3);
+      assertThat(await(add(object.batch().once("call", MINUTE)))).isTrue();
+      String version = await(object.getPNCounter("sum").getVersionedAsync()).version();
+      Lease lease = await(object.getLock("job").tryAcquireAsync(MINUTE)).orElseThrow();
+
+      nodes.crash(primary);
+      nodes.advance(SETTLED);
+
+      assertThat(await(add(object.batch().once("call", MINUTE)))).isFalse();
+      assertThat(await(object.getLock("job").tryAcquireAsync(MINUTE))).isEmpty();
+      assertThat(await(add(object
+              .batch()
+              .requireHeld(lease)
+              .requireUnchanged(object.getPNCounter("sum"), version))))
+          .isTrue();
+      assertThat(await(lease.releaseAsync())).isTrue();
+      assertThat(await(object.getLock("job").tryAcquireAsync(MINUTE)).map(Lease::token))
+          .contains(2L);
+    }
+  }
+}
