@@ -18,7 +18,7 @@ public sealed interface Step {
     VERSION
   }
 
-  /** Refuses its batch unless a condition holds. It counts as a write, so that it runs on the function's primary. */
+  /** Is refused, together with its batch, unless a condition holds. It counts as a write, so that it runs on the function's primary. */
   record Require(Condition condition) implements Step {}
 
   /** Returns true if the step is neither a read nor a mere test. */

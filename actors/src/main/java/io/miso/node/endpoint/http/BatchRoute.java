@@ -6,7 +6,6 @@ import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpResponse;
 import io.miso.crdt.CrdtType;
 import io.miso.node.identity.NodeClock;
-import io.miso.node.operation.BatchOutcome;
 import io.miso.node.operation.BatchStep;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.StepResult;
@@ -17,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Applies several rows of {@link CrdtOperations} to one object atomically. */
 final class BatchRoute {
@@ -62,7 +62,8 @@ final class BatchRoute {
         List.of(),
         "Applies operations atomically. If one is rejected, none is applied.",
         Route.Kind.WRITE,
-        List.of(operations, Deliveries.DELIVERY),
+        Stream.concat(Stream.of(operations, Deliveries.DELIVERY), Guards.PARAMETERS.stream())
+            .toList(),
         Schemas.record(
             object("results", Schemas.arrayOf(result), "delivery", Schemas.REPORT), "delivery"),
         this::perform);
@@ -114,12 +115,9 @@ final class BatchRoute {
     List<BatchStep> steps = calls.stream()
         .map(call -> new BatchStep(call.key(), call.plan().step()))
         .toList();
-    return request.node().batch(request.object(), steps).thenCompose(outcome -> {
-      if (outcome instanceof BatchOutcome.Refused refused) {
-        throw Problem.of(refused.refused(), false).at(position(refused.index()));
-      }
-      return respond(request, calls, ((BatchOutcome.Applied) outcome).results());
-    });
+    return new Guards(request, names)
+        .apply(steps, (problem, index) -> problem.at(position(index)))
+        .thenCompose(results -> respond(request, calls, results));
   }
 
   private CrdtCall call(Request request, Item item) {

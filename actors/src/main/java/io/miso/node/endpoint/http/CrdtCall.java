@@ -17,10 +17,16 @@ import java.util.Map;
 /**
  * An operation with its arguments, translated for the node.
  *
+ * @param path the map fields that lead to the value
  * @param type the type of the CRDT, or of the map field that the operation addresses
  */
 record CrdtCall(
-    CrdtOperation operation, CrdtKey key, CrdtType type, Arguments arguments, Plan plan) {
+    CrdtOperation operation,
+    CrdtKey key,
+    List<Field> path,
+    CrdtType type,
+    Arguments arguments,
+    Plan plan) {
 
   /**
    * Translates an operation.
@@ -40,7 +46,7 @@ record CrdtCall(
     }
     CrdtKey key = new CrdtKey(object, name, keys.isEmpty() ? type : CrdtType.OR_MAP);
     return new CrdtCall(
-        operation, key, type, arguments, operation.planner().apply(arguments, path));
+        operation, key, path, type, arguments, operation.planner().apply(arguments, path));
   }
 
   /** Returns true if encoding the result would block an event loop for too long. */

@@ -27,6 +27,7 @@ import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
 import io.miso.crdt.Value;
 import io.miso.node.endpoint.http.CrdtOperation.Plan;
+import io.miso.node.operation.Condition;
 import io.miso.node.operation.Question;
 import io.miso.node.operation.Step;
 import io.miso.node.operation.Update;
@@ -51,6 +52,7 @@ final class CrdtOperations {
 
   static final List<CrdtOperation> ALL = Stream.of(
           ofAnyType(),
+          ofConditions(),
           ofCounters(),
           ofRights(),
           ofSets(),
@@ -115,6 +117,51 @@ final class CrdtOperations {
               return new Plan(
                   new Step.Renew(whole, new Update.Expire(given.get(TTL), true)), whole);
             }));
+  }
+
+  private static List<CrdtOperation> ofConditions() {
+    Parameter<Value> value = required(
+        "value",
+        JsonType.ELEMENT,
+        "The expected value: an array for a set, MVRegister, list or log, and an object for a map or sorted set.");
+    Parameter<String> version = required(
+        "version",
+        JsonType.matching(EntityTags.VERSION_PATTERN, "a version that a read returned"),
+        "The result of the operation version.");
+    String scope = " Without a primary, two nodes can both pass this condition.";
+    return List.of(
+        operation(
+                "version",
+                Types.ALL,
+                "Returns the version. A map field has that of its outermost map.")
+            .plans(
+                false,
+                ResultForm.STRING,
+                (given, path) -> new Plan(Step.Look.VERSION, Question.WHOLE)),
+        operation("requireAbsent", Types.ALL, "Rejects the batch if there is content." + scope)
+            .plans(true, NOTHING, (given, path) -> require(new Condition.Absent(path))),
+        operation(
+                "requireEqual",
+                Types.ALL,
+                "Rejects the batch unless the value is equal." + scope,
+                value)
+            .plans(
+                true,
+                NOTHING,
+                (given, path) -> require(new Condition.Equal(path, given.get(value)))),
+        operation(
+                "requireUnchanged",
+                Types.ALL,
+                "Rejects the batch unless the CRDT has a version." + scope,
+                version)
+            .plans(
+                true,
+                NOTHING,
+                (given, path) -> require(new Condition.Unchanged(given.get(version)))));
+  }
+
+  private static Plan require(Condition condition) {
+    return new Plan(new Step.Require(condition), Question.WHOLE);
   }
 
   private static List<CrdtOperation> ofCounters() {

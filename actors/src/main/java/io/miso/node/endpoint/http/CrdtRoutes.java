@@ -10,16 +10,20 @@ import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpResponse;
 import io.miso.crdt.CrdtType;
 import io.miso.node.identity.NodeClock;
+import io.miso.node.operation.BatchStep;
+import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
+import io.miso.node.settings.Names;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /** Turns the rows of {@link CrdtOperations} into routes, and performs them. */
-record CrdtRoutes(Deliveries deliveries, Responses responses, NodeClock clock) {
+record CrdtRoutes(Names names, Deliveries deliveries, Responses responses, NodeClock clock) {
 
   List<Route> routes() {
     List<Route> routes = new ArrayList<>();
@@ -51,6 +55,7 @@ record CrdtRoutes(Deliveries deliveries, Responses responses, NodeClock clock) {
     List<Parameter<?>> parameters = new ArrayList<>(operation.parameters());
     if (operation.isWrite()) {
       parameters.add(Deliveries.DELIVERY);
+      parameters.addAll(Guards.PARAMETERS);
     }
     List<String> template = List.of(FUNCTION, OBJECT, typeSegment, NAME, operation.name());
     return route(id, HttpMethods.POST, template, types, parameters, operation);
@@ -92,10 +97,50 @@ record CrdtRoutes(Deliveries deliveries, Responses responses, NodeClock clock) {
   private CompletionStage<HttpResponse> perform(CrdtOperation operation, Request request) {
     CrdtCall call = CrdtCall.of(
         operation, request.object(), request.name(), request.type(), request.arguments());
+    if (EntityTags.describe(request.route())) {
+      return get(request, call);
+    }
+    Guards guards = new Guards(request, names);
+    if (operation.isWrite()) {
+      EntityTags.addConditions(request.http(), call, guards);
+    }
+    if (!guards.isEmpty()) {
+      return writeIf(guards, request, call);
+    }
     return request
         .node()
         .perform(call.key(), List.of(call.plan().step()), null)
         .thenCompose(results -> respond(request, call, results.get(0)));
+  }
+
+  private CompletionStage<HttpResponse> get(Request request, CrdtCall call) {
+    return request
+        .node()
+        .perform(call.key(), List.of(call.plan().step(), Step.Look.VERSION), null)
+        .thenCompose(results -> {
+          if (results.get(0) instanceof StepResult.Refused) {
+            return respond(request, call, results.get(0));
+          }
+          return EntityTags.notModified(request.http(), results.get(1))
+              .map(CompletableFuture::completedStage)
+              .orElseGet(() -> respondWithTag(request, call, results));
+        });
+  }
+
+  private CompletionStage<HttpResponse> writeIf(Guards guards, Request request, CrdtCall call) {
+    List<BatchStep> steps = List.of(
+        new BatchStep(call.key(), call.plan().step()),
+        new BatchStep(call.key(), Step.Look.VERSION));
+    return guards
+        .apply(steps, (problem, index) -> problem)
+        .thenCompose(results -> respondWithTag(request, call, results));
+  }
+
+  /** @param results those of the call, and of a read of the version */
+  private CompletionStage<HttpResponse> respondWithTag(
+      Request request, CrdtCall call, List<StepResult> results) {
+    return respond(request, call, results.get(0))
+        .thenApply(response -> EntityTags.tagged(response, results.get(1)));
   }
 
   private CompletionStage<HttpResponse> respond(Request request, CrdtCall call, StepResult result) {

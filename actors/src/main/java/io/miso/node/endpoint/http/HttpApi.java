@@ -160,6 +160,7 @@ public final class HttpApi {
   private CompletionStage<HttpResponse> perform(
       HttpRequest http, Route route, List<String> segments, Caller caller, ByteString body) {
     checkNames(route, segments);
+    EntityTags.check(route, http);
     Request request = new Request(
         http,
         route,
@@ -181,6 +182,7 @@ public final class HttpApi {
     }
     List<String> target = new ArrayList<>(segments);
     target.add(route.method().value());
+    target.addAll(EntityTags.texts(http));
     Parameter<String> header = IdempotencyKeys.HEADER;
     return parts()
         .keys()

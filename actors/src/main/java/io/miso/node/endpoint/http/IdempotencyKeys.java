@@ -137,7 +137,7 @@ final class IdempotencyKeys {
       if (!first.request.equals(entry.request)) {
         throw new Problem(
             ProblemType.IDEMPOTENCY_KEY_REUSED,
-            "this Idempotency-Key was used with another method, path or body; use a new key for each write");
+            "this Idempotency-Key was used with another method, path, condition or body; use a new key for each write");
       }
       return first;
     }

@@ -85,6 +85,10 @@ final class OpenApi {
     if (route.kind() == Route.Kind.WRITE) {
       parameters.add(ref("parameters", IdempotencyKeys.HEADER.name()));
     }
+    if (EntityTags.guard(route)) {
+      parameters.add(ref("parameters", EntityTags.IF_MATCH.name()));
+      parameters.add(ref("parameters", EntityTags.IF_NONE_MATCH.name()));
+    }
     return parameters;
   }
 
@@ -98,7 +102,11 @@ final class OpenApi {
         "name",
         parameter("name", "path", name, "The name of the CRDT."),
         IdempotencyKeys.HEADER.name(),
-        parameter(IdempotencyKeys.HEADER, "header"));
+        parameter(IdempotencyKeys.HEADER, "header"),
+        EntityTags.IF_MATCH.name(),
+        parameter(EntityTags.IF_MATCH, "header"),
+        EntityTags.IF_NONE_MATCH.name(),
+        parameter(EntityTags.IF_NONE_MATCH, "header"));
   }
 
   private static Object parameter(Parameter<?> parameter, String in) {
@@ -123,6 +131,10 @@ final class OpenApi {
     String mediaType = route.kind() == Route.Kind.WATCH ? "text/event-stream" : JSON;
     Map<String, Object> responses = object(
         "200", object("description", "Success", "content", content(mediaType, route.result())));
+    if (EntityTags.describe(route)) {
+      responses.put(
+          "304", object("description", "The value still has an ETag that If-None-Match lists"));
+    }
     problems().keySet().forEach(status -> responses.put(status, ref("responses", status)));
     return responses;
   }

@@ -21,9 +21,10 @@ final class Routes {
     // Base64 and escapes make a value larger, and the largest value must remain readable.
     Responses responses = new Responses(2 * settings.limits().requestBytes(), limits);
     int maxBatch = settings.sessions().unanswered();
-    all.addAll(new CrdtRoutes(deliveries, responses, clock).routes());
+    all.addAll(new CrdtRoutes(names, deliveries, responses, clock).routes());
     all.add(new BatchRoute(maxBatch, names, deliveries, responses, clock).route());
     all.addAll(new ObjectRoutes(deliveries).routes());
+    all.addAll(new LockRoutes(names).routes());
     all.addAll(watches.routes());
   }
 
@@ -55,6 +56,9 @@ final class Routes {
     if (!isCrdtPath || segments.contains("")) {
       return "no such route; a CRDT is at /v1/{function}/{object}/{type}/{name}, the default object"
           + " is '-', and " + OpenApi.PATH + " lists all routes";
+    }
+    if (segments.get(TYPE_SEGMENT).equals("Lock")) {
+      return "no such route; a lock has the operations acquire, renew and release";
     }
     Optional<CrdtType> type = Types.find(segments.get(TYPE_SEGMENT));
     return type.isEmpty()

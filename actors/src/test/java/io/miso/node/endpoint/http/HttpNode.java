@@ -49,7 +49,9 @@ final class HttpNode implements AfterAllCallback, AutoCloseable {
       while (!head.endsWith("\r\n\r\n")) {
         head += (char) in.readNBytes(1)[0];
       }
-      int length = Integer.parseInt(head.replaceAll("(?s).*Content-Length: (\\d+).*", "$1"));
+      int length = head.startsWith("HTTP/1.1 304")
+          ? 0
+          : Integer.parseInt(head.replaceAll("(?s).*Content-Length: (\\d+).*", "$1"));
       String text = new String(in.readNBytes(length), StandardCharsets.UTF_8);
       return new Reply(
           Integer.parseInt(head.substring(9, 12)), head, text.strip().replace('"', '\''));
