@@ -5,6 +5,7 @@ import io.miso.node.engine.Engine;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.SessionRecords;
 import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.table.Damage;
 import io.miso.node.engine.table.DamagedReplicaException;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Deadline;
@@ -115,11 +116,15 @@ final class Deletion {
       throw new UnsavedException(IN_PART + " in a minute: its tombstones fill this node's heap");
     }
     try {
-      return select(engine.table().ofName(object, name));
+      List<CrdtHandle> replicas = engine.table().ofName(object, name);
+      if (replicas.stream().allMatch(each -> each.damage() == Damage.NONE)) {
+        return select(replicas);
+      }
     } catch (DamagedReplicaException damage) {
-      deleteDamaged(name);
-      return List.of();
+      // Its state is not needed to delete it.
     }
+    deleteDamaged(name);
+    return List.of();
   }
 
   /** If a peer has repaired the name meanwhile, it is deleted like any other. */

@@ -126,9 +126,16 @@ public final class PagedState {
     return table.trees.dots().trees();
   }
 
-  /** Builds new indexes. It reads only the {@link #dotTrees}, and keeps them. */
-  public PagedState reindexed() {
-    return new PagedState(state, table.reindexed());
+  /** Returns the same state with new indexes. It reads only the {@link #dotTrees}, and keeps them. */
+  public Crdt<?> reindexed() {
+    return withTable(state, table.reindexed());
+  }
+
+  @SuppressWarnings("unchecked") // the table was built from the state's own
+  private static <S extends CausalCrdt<S, T>, T extends LiveStore<T, W>, W extends Write<W>>
+      Crdt<?> withTable(Crdt<?> state, PagedTable<?> table) {
+    S own = (S) state;
+    return own.withContent(own.store().create((PagedTable<W>) table), own.context());
   }
 
   /** Starts to save the pages. All versions of the collection may then spill into the file. */
@@ -144,6 +151,11 @@ public final class PagedState {
   /** Returns the state without its content. It is not a valid state: as one, it would be a deletion. */
   public Crdt<?> header() {
     return header(state);
+  }
+
+  /** Like {@link #header()}, for any collection. It reads no page, so a collection that has lost pages is deleted from this. */
+  public static Crdt<?> withoutContent(Crdt<?> state) {
+    return header((CausalCrdt<?, ?>) state);
   }
 
   private static <S extends CausalCrdt<S, T>, T extends Store<T>> S header(CausalCrdt<S, T> state) {

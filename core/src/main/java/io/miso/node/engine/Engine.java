@@ -21,6 +21,7 @@ import io.miso.node.engine.object.LoadGroup.Purpose;
 import io.miso.node.engine.object.ObjectCore;
 import io.miso.node.engine.object.ObjectErasure;
 import io.miso.node.engine.object.ObjectReplay;
+import io.miso.node.engine.object.PageRepair;
 import io.miso.node.engine.object.Replica;
 import io.miso.node.engine.object.Request;
 import io.miso.node.engine.object.Shard;
@@ -32,6 +33,8 @@ import io.miso.node.engine.rights.GiveRights;
 import io.miso.node.engine.rights.Rights;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.CrdtTable;
+import io.miso.node.engine.table.Damage;
+import io.miso.node.engine.table.DamagedReplicaException;
 import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.engine.table.SavedCopies;
 import io.miso.node.engine.table.SavedCrdt;
@@ -126,6 +129,11 @@ public final class Engine {
   /** Where the next repair continues, so that damage which no peer can repair does not block the rest. Only the scanner uses it. */
   private @Nullable CrdtKey lastDamaged;
 
+  /** The collections whose pages are being checked. */
+  private final Set<CrdtKey> repairing = ConcurrentHashMap.newKeySet();
+
+  private volatile boolean isLoaded;
+
   /** Starts the engine's actors. */
   public Engine(EngineScope scope, FunctionUses uses, Host host) {
     this.scope = scope;
@@ -177,6 +185,9 @@ public final class Engine {
       }));
     });
     installs.forEach(Runnable::run);
+    isLoaded = true;
+    stored.lostPages().onSuspect(() -> workers.scanner().tell(this::repairPages));
+    repairPages();
   }
 
   private Core<Runnable> startHousekeeping(Runner<Runnable> runner) {
@@ -184,7 +195,10 @@ public final class Engine {
         new EvictedExpiries(scope, runner::tell, this::onObject, this::isEvictionBehind);
     runner.tellEvery("expire", EXPIRY_INTERVAL, expiries::tick);
     if (scope.durability().keeps()) {
-      runner.tellEvery("repair", REPAIR_INTERVAL, this::repairDamaged);
+      runner.tellEvery("repair", REPAIR_INTERVAL, () -> {
+        repairPages();
+        repairDamaged();
+      });
       EvictedTombstones tombstones = new EvictedTombstones(scope, runner::tell, this::onObject);
       runner.tellEvery("collect", scope.sweepInterval(), tombstones::tick);
     }
@@ -214,6 +228,17 @@ public final class Engine {
     };
   }
 
+  /** Starts the repair of each collection that may have lost a page. No caller waits for it, so it shares the worker of audits. */
+  private void repairPages() {
+    for (CrdtKey key : scope.durability().stored().lostPages().suspects()) {
+      if (isLoaded && repairing.add(key)) {
+        onObject(
+            key.object(),
+            object -> new PageRepair(object, key, auditor, () -> repairing.remove(key)).start());
+      }
+    }
+  }
+
   /** Rewrites damaged replicas from memory, or else fetches them from peers as a read would. */
   private void repairDamaged() {
     if (scope.durability().isIncomplete() && hasCaughtUp()) {
@@ -223,13 +248,10 @@ public final class Engine {
     lastDamaged = page.size() < MAX_REPAIRS ? null : page.get(MAX_REPAIRS - 1);
     for (CrdtKey key : page) {
       CrdtHandle intact = table.here(key);
-      if (intact != null && intact.durable().version() > 0) {
+      if (intact != null && intact.durable().version() > 0 && intact.damage() != Damage.LOST) {
         scope.durability().stored().checkpoint(List.of(intact), () -> {});
       } else if (scope.replication().hasHolders(key.object().function())) {
-        onObject(key.object(), object -> {
-          object.backlog().whenAdmitted(List.of(key.name()), Request.internal(same -> {}), false);
-          object.release();
-        });
+        onObject(key.object(), object -> PageRepair.fetch(object, key));
       }
     }
   }
@@ -249,7 +271,7 @@ public final class Engine {
     CompletableFuture<Boolean> reply = new CompletableFuture<>();
     shard(key).enqueue(key, Request.of(reply, object -> {
       LoadGroup.Action delete = (loaded, rest) -> {
-        boolean deleted = object.replaceDamaged(name, () -> {});
+        boolean deleted = object.deleteDamaged(name);
         scope.durability().whenSafe(isSafe -> {
           if (isSafe || !deleted) {
             reply.complete(deleted);
@@ -463,6 +485,8 @@ public final class Engine {
         work.run();
       } catch (NodeLeftException closed) {
         LOG.debug("an audit ends because the node is stopping");
+      } catch (DamagedReplicaException lostPage) {
+        LOG.warn("an audit has failed: {}", lostPage.getMessage());
       }
     });
   }

@@ -6,6 +6,7 @@ import io.miso.node.engine.object.Replica;
 import io.miso.node.engine.object.UnsentChanges;
 import io.miso.node.engine.replica.Changes;
 import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.table.DamagedReplicaException;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Outcome.Refused;
 import java.util.ArrayList;
@@ -45,12 +46,16 @@ public final class LoadedNames {
     }
     Replica replica = object.obtain(new CrdtKey(object.key(), name, type), object.isFetched(name));
     used.add(replica);
-    Changes changes = replica.updater().begin(replica);
-    Refused refused = change.apply(changes);
-    if (refused == null) {
-      replica.updater().commit(changes);
+    try {
+      Changes changes = replica.updater().begin(replica);
+      Refused refused = change.apply(changes);
+      if (refused == null) {
+        replica.updater().commit(changes);
+      }
+      return refused;
+    } catch (DamagedReplicaException lostPage) {
+      return lostPage.refusal();
     }
-    return refused;
   }
 
   /** Makes the changes reach peers in one frame, and ends the work on the replicas. */

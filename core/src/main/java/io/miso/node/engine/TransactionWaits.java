@@ -90,7 +90,7 @@ final class TransactionWaits {
   /** Returns true if the name can be used now. Otherwise starts to wait for it. */
   boolean admit(ObjectCore object, String name, boolean writes, boolean isBlind) {
     Boolean onlyBlind = admitted.isEmpty() ? null : admitted.get(new Name(object, name));
-    if (onlyBlind != null && (isBlind || !onlyBlind)) {
+    if (onlyBlind != null && (isBlind || !onlyBlind) && object.backlog().damaged(name) == null) {
       return true;
     }
     if (!awaited.isEmpty() && awaited.contains(new Name(object, name))) {

@@ -366,8 +366,8 @@ final class CommitFeed {
       });
     } else {
       role.scope.then(role.scope.engine().scan(scan::nextPage), page -> {
-        window.add(page);
-        resume(Step.SCANNING);
+        page.ifPresent(window::add);
+        resume(page.isPresent() ? Step.SCANNING : Step.BROKEN);
       });
     }
   }

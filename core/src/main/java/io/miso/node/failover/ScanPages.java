@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -83,8 +84,17 @@ final class ScanPages {
     isDone = unfinished == null && reader.isDone();
   }
 
-  /** Returns the next states, as they are on disk, or the next chunk of one. */
-  FeedItem nextPage() {
+  /** Returns the next states, as they are on disk, or the next chunk of one. Returns nothing if a state has lost a page, which ends the scan. */
+  Optional<FeedItem> nextPage() {
+    try {
+      return Optional.of(readPage());
+    } catch (DamagedReplicaException lostPage) {
+      LOG.warn("a copy for a new standby starts over: {}", lostPage.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  private FeedItem readPage() {
     JournalEntry page = new JournalEntry();
     LargeState large = unfinished;
     if (large == null) {

@@ -2,6 +2,7 @@ package io.miso.node.storage;
 
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.DamagedReplicaException;
+import io.miso.node.engine.table.LostPages;
 import io.miso.node.engine.table.SavedCrdt;
 import io.miso.node.engine.table.StoredReplicas;
 import io.miso.node.engine.table.StoredReplicas.Digest;
@@ -27,7 +28,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The indexed checkpoints of one life, as the engine reads them. Thread-safe. */
@@ -128,10 +131,14 @@ final class CheckpointIndex implements StoredReplicas {
         .findAny();
   }
 
-  /** Reads the replicas that have to be in memory from the start. */
-  List<SavedCrdt> loadResident() throws IOException {
+  /** Reads the replicas that have to be in memory from the start, except for some whose checkpoints are out of date. */
+  List<SavedCrdt> loadResident(Set<CrdtKey> outdated) throws IOException {
     List<SavedCrdt> loaded = new ArrayList<>();
-    checkpoints.forEachResident(checkpoint -> loaded.add(load(checkpoint, false)));
+    checkpoints.forEachResident(checkpoint -> {
+      if (!outdated.contains(checkpoint.key())) {
+        loaded.add(load(checkpoint, false));
+      }
+    });
     return loaded;
   }
 
@@ -297,18 +304,14 @@ final class CheckpointIndex implements StoredReplicas {
     return page;
   }
 
-  /** Returns the first few damaged replicas, without reading the disk. */
-  List<CrdtKey> damageExamples() {
-    return damageExamples;
-  }
-
-  int damagedCount() {
-    return damagedCount;
-  }
-
   @Override
   public void discard(CrdtKey key) {
     life.discard(key);
+  }
+
+  @Override
+  public LostPages lostPages() {
+    return life.repairs;
   }
 
   /** Counts the damaged replicas. Only the thread that writes calls this. */
@@ -317,6 +320,28 @@ final class CheckpointIndex implements StoredReplicas {
     Scans.forEach(store, keys.all(Keys.Family.DAMAGED), (key, value) -> count[0]++);
     damagedCount = count[0];
     loadDamageExamples();
+  }
+
+  /** Notes a new marker of a damaged replica. Only the thread that writes calls this. */
+  @SuppressWarnings("NonAtomicVolatileUpdate") // there is one writer
+  void marked(CrdtKey key) {
+    damageExamples = Stream.concat(damageExamples.stream(), Stream.of(key))
+        .limit(MAX_DAMAGE_EXAMPLES)
+        .toList();
+    damagedCount++;
+  }
+
+  /** Returns the damaged replicas, and those that await the repair of their pages. Does not read the disk. */
+  Storage.Damage damage(boolean isIncomplete) {
+    List<CrdtKey> marked = damageExamples;
+    List<CrdtKey> suspects =
+        life.repairs.suspects().stream().filter(key -> !marked.contains(key)).toList();
+    return new Storage.Damage(
+        damagedCount + suspects.size(),
+        Stream.concat(marked.stream(), suspects.stream())
+            .limit(MAX_DAMAGE_EXAMPLES)
+            .toList(),
+        isIncomplete);
   }
 
   /** Replaces the examples that have been repaired. Only the thread that writes calls this. */

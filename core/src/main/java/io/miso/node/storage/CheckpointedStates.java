@@ -2,12 +2,14 @@ package io.miso.node.storage;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.PagedState;
+import io.miso.node.engine.table.DamagedReplicaException;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.storage.checkpoint.Checkpoint;
 import io.miso.node.storage.checkpoint.Checkpoints;
 import io.miso.node.storage.format.Keys;
 import io.miso.node.storage.format.ReplicaCodec;
 import io.miso.node.storage.format.Scans;
+import io.miso.node.storage.store.DamageException;
 import io.miso.node.storage.store.KeyRange;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -16,6 +18,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.Optional;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
@@ -62,11 +65,22 @@ final class CheckpointedStates implements Iterator<Map.Entry<CrdtKey, Crdt<?>>> 
     for (Map.Entry<byte[], byte[]> name : names.entries()) {
       for (Checkpoint each : Checkpoint.decode(Keys.nameOf(name.getKey()), name.getValue())) {
         if (!each.isDamaged()) {
-          found.add(Map.entry(each.key(), inHeap(checkpoints.load(each).state())));
+          read(each).ifPresent(state -> found.add(Map.entry(each.key(), state)));
         }
       }
     }
     return new Page(found, names.rest());
+  }
+
+  private Optional<Crdt<?>> read(Checkpoint checkpoint) throws IOException {
+    try {
+      return Optional.of(inHeap(checkpoints.load(checkpoint).state()));
+    } catch (DamagedReplicaException lostPage) {
+      if (lostPage.origin() instanceof DamageException damage) {
+        throw damage;
+      }
+      return Optional.empty(); // The page store has reported it.
+    }
   }
 
   /** A state outlives the pages of its life. It fits into the heap, because the release that wrote it had no pages. */

@@ -5,6 +5,7 @@ import io.miso.crdt.PagedState;
 import io.miso.crdt.page.PageWriter;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.table.DamagedReplicaException;
 import io.miso.node.engine.table.StoredReplicas;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.storage.checkpoint.Checkpoint;
@@ -12,8 +13,10 @@ import io.miso.node.storage.checkpoint.CheckpointBatch;
 import io.miso.node.storage.checkpoint.DirtyReplicas;
 import io.miso.node.storage.journal.Journal;
 import io.miso.node.storage.pages.StoredPages;
+import io.miso.node.storage.space.Headroom;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -22,12 +25,15 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Chooses the replicas of one life that are checkpointed next: those that the engine wants to evict, those with many unsaved pages, and those that keep the journal from being shortened. It works in small steps, so that commits
- * need not wait long. Only {@link #request} is thread-safe.
+ * need not wait long. A checkpoint waits while the disk has no {@link Headroom} for it, or its state has lost a page. Only {@link #request} is thread-safe.
  */
 final class Checkpointer {
+  private static final Logger LOG = LoggerFactory.getLogger(Checkpointer.class);
   private static final int MAX_REPLICAS_PER_STEP = 2_000;
   private static final long MAX_WEIGHT_PER_STEP = 2 << 20;
 
@@ -41,6 +47,20 @@ final class Checkpointer {
   private record Unfinished(
       Published version, long number, long nextEntry, StoredPages pages, PageWriter writer) {}
 
+  /**
+   * The result of one step.
+   *
+   * @param anyDue true if a replica needed an old journal entry
+   * @param isBlocked true if all checkpoints of the step have to wait, so that another step is pointless
+   */
+  record Progress(boolean anyDue, boolean isBlocked) {
+    static final Progress NONE = new Progress(false, false);
+
+    Progress and(Progress other) {
+      return new Progress(anyDue || other.anyDue, isBlocked || other.isBlocked);
+    }
+  }
+
   final UnsavedPages unsavedPages = new UnsavedPages();
   private final Map<CrdtHandle, Unfinished> unfinished = new LinkedHashMap<>();
   private final Journal journal;
@@ -49,6 +69,11 @@ final class Checkpointer {
 
   private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
   private final List<Runnable> completed = new ArrayList<>();
+
+  /** The versions that must not be checkpointed, because they have lost pages. A repair publishes another version. */
+  private final Map<CrdtHandle, Long> withheld = new HashMap<>();
+
+  private boolean hasReportedFullDisk;
 
   Checkpointer(LifeStorage life, DirtyReplicas dirty, Journal journal) {
     this.journal = journal;
@@ -69,42 +94,96 @@ final class Checkpointer {
   /** Forgets a replica whose checkpoint a commit has removed or replaced. */
   void cancel(CrdtHandle replica) {
     unsavedPages.remove(replica);
+    if (!withheld.isEmpty()) {
+      withheld.remove(replica);
+    }
     Unfinished abandoned = unfinished.isEmpty() ? null : unfinished.remove(replica);
     if (abandoned != null) {
       abandoned.pages.sweepIfNeeded();
     }
   }
 
+  /** Keeps a version of a replica out of all checkpoints. */
+  void withhold(CrdtHandle replica, long version) {
+    withheld.put(replica, version);
+  }
+
+  private boolean isWithheld(CrdtHandle replica) {
+    return !withheld.isEmpty()
+        && withheld.computeIfPresent(
+                replica, (same, version) -> version == replica.durable().version() ? version : null)
+            != null;
+  }
+
   /**
    * Adds the next checkpoints to a write.
    *
    * @param neededBefore replicas that need a journal entry before this position are due
-   *
-   * @return false if no replica was due
    */
-  boolean stage(long neededBefore, PendingWrite write) throws IOException {
+  Progress stage(long neededBefore, PendingWrite write) throws IOException {
+    if (!life.knowsDirtyReplicas()) {
+      return new Progress(true, true);
+    }
     Step step = new Step();
     takeRequested(step, neededBefore > 0 ? MAX_REPLICAS_PER_STEP / 2 : MAX_REPLICAS_PER_STEP);
     boolean anyDue = neededBefore > 0 && takeDue(step, neededBefore);
     if (!unfinished.isEmpty()) {
       step.add(unfinished.keySet().iterator().next());
     } else if (unsavedPages.needCheckpoint()) {
-      step.add(unsavedPages.largest());
+      step.add(unsavedPages.largest(replica -> !isWithheld(replica)));
     }
     CheckpointBatch batch = new CheckpointBatch(life.checkpoints, write.batch);
+    Headroom.Budget budget = life.checkpoints.headroom.budget();
+    boolean anyStaged = false;
     for (CrdtHandle replica : step.replicas) {
+      anyStaged |=
+          !isWithheld(replica) && fits(replica, batch, budget) && tryStage(replica, batch, write);
+    }
+    life.finish(batch, write);
+    return new Progress(anyDue, !anyStaged && !step.replicas.isEmpty() && requests.isEmpty());
+  }
+
+  private boolean fits(CrdtHandle replica, CheckpointBatch batch, Headroom.Budget budget)
+      throws IOException {
+    Published durable = replica.durable();
+    boolean fits = unfinished.containsKey(replica)
+        || batch.fits(
+            budget,
+            dirty.hasGrown(replica) && durable.isLive(),
+            replica.key(),
+            durable,
+            () -> durable.isPaged() ? null : dirty.delta(replica));
+    if (!fits && !hasReportedFullDisk) {
+      hasReportedFullDisk = true;
+      LOG.warn(
+          "the disk is nearly full, so checkpoints such as that of {} wait. Their changes stay in the journal and in the heap. Delete data, or free some space.",
+          replica.key());
+    }
+    return fits;
+  }
+
+  /** Notes that the journal was shortened, so that no old checkpoint waits any more. */
+  void caughtUp() {
+    hasReportedFullDisk = false;
+  }
+
+  private boolean tryStage(CrdtHandle replica, CheckpointBatch batch, PendingWrite write)
+      throws IOException {
+    try {
       if (replica.durable().isPaged()) {
         writePages(replica, batch, write);
       } else {
         cancel(replica);
         stage(replica, batch, write);
       }
+      return true;
+    } catch (DamagedReplicaException lostPage) {
+      withhold(replica, replica.durable().version());
+      return false;
     }
-    life.finish(batch, write);
-    return anyDue;
   }
 
-  private static final class Step {
+  private final class Step {
     private final Set<CrdtHandle> replicas = new LinkedHashSet<>();
     private long weight;
 
@@ -113,7 +192,7 @@ final class Checkpointer {
     }
 
     private void add(CrdtHandle replica) {
-      if (replicas.add(replica)) {
+      if (replicas.add(replica) && !isWithheld(replica)) {
         weight += replica.durable().weight();
       }
     }

@@ -13,6 +13,7 @@ import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.SessionRecords;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.Durability;
+import io.miso.node.engine.table.LostPages;
 import io.miso.node.engine.table.OrderedCopies;
 import io.miso.node.engine.table.QueuedChange;
 import io.miso.node.engine.table.StoredReplicas;
@@ -29,8 +30,10 @@ import io.miso.node.storage.space.FunctionSizes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -60,6 +63,7 @@ final class LifeStorage implements Durability {
     private final List<QueuedChange> changed = new ArrayList<>();
     private final List<CrdtHandle> dropped = new ArrayList<>();
     private final List<CrdtKey> discarded = new ArrayList<>();
+    private final List<CrdtHandle> lost = new ArrayList<>(0);
     private volatile boolean isClosed;
 
     @Override
@@ -75,6 +79,8 @@ final class LifeStorage implements Durability {
   final CheckpointIndex index;
   final Checkpointer checkpointer;
   final OrderedCommits ordered;
+  final PageRepairs repairs;
+  final ReplayedReplicas replayed;
 
   private final Storage storage;
   private final Journal journal;
@@ -101,6 +107,7 @@ final class LifeStorage implements Durability {
   LifeStorage(
       Storage storage,
       long number,
+      Checkpoints checkpoints,
       NodeId node,
       long lastBirth,
       long lastStamp,
@@ -115,7 +122,9 @@ final class LifeStorage implements Durability {
     this.births = new Births(node, lastBirth);
     this.lastStamp = lastStamp;
     this.stamp = new AtomicLong(lastStamp);
-    this.checkpoints = new Checkpoints(storage.store(), number);
+    this.checkpoints = checkpoints;
+    this.repairs = new PageRepairs(storage, this);
+    this.replayed = new ReplayedReplicas(storage, this);
     this.index = new CheckpointIndex(storage, this, checkpoints);
     this.checkpointer = new Checkpointer(this, dirty, journal);
     checkpoints.pages.onDamage(storage::checkpointSoon);
@@ -193,7 +202,15 @@ final class LifeStorage implements Durability {
     storage.commitSoon();
   }
 
-  /** Removes a replica that is not in memory. Thread-safe. */
+  /** See {@link LostPages#markLost}. Thread-safe. */
+  void markLost(CrdtHandle replica) {
+    synchronized (queueLock) {
+      queued.lost.add(replica);
+    }
+    storage.commitSoon();
+  }
+
+  /** See {@link StoredReplicas#discard}. Thread-safe. */
   void discard(CrdtKey key) {
     synchronized (queueLock) {
       queued.discarded.add(key);
@@ -330,12 +347,20 @@ final class LifeStorage implements Durability {
 
   boolean hasQueued() {
     synchronized (queueLock) {
-      return !queued.changed.isEmpty() || !queued.dropped.isEmpty() || !queued.discarded.isEmpty();
+      return !queued.changed.isEmpty()
+          || !queued.dropped.isEmpty()
+          || !queued.discarded.isEmpty()
+          || !queued.lost.isEmpty();
     }
   }
 
   int dirtyReplicas() {
     return dirty.size();
+  }
+
+  /** Returns false while replicas of the start need the journal, and are not counted as dirty yet. */
+  boolean knowsDirtyReplicas() {
+    return replayed.adopt(dirty);
   }
 
   FunctionSizes sizes() {
@@ -366,10 +391,16 @@ final class LifeStorage implements Durability {
 
   /** Takes the changes of the closed commit. */
   void take() {
+    var unused = replayed.adopt(dirty);
+    Set<CrdtKey> replaced = taken.discarded.isEmpty() ? Set.of() : new HashSet<>(taken.discarded);
     Predicate<CrdtHandle> hasRecentState =
         replica -> dirty.neededEntry(replica) >= journal.youngStart();
     for (QueuedChange change : taken.changed) {
-      change.take(hasRecentState);
+      if (!replaced.isEmpty() && replaced.contains(change.key())) {
+        change.takeWhole();
+      } else {
+        change.take(hasRecentState);
+      }
     }
   }
 
@@ -388,6 +419,13 @@ final class LifeStorage implements Durability {
         stageChange(change, entry);
       } else if (hasExpired(change)) {
         entry.keep();
+      }
+    }
+    for (CrdtHandle replica : taken.lost) {
+      if (!taken.discarded.contains(replica.key())) {
+        changed = changed == null ? new CheckpointBatch(checkpoints, write.batch) : changed;
+        replica.beginCheckpoint();
+        changed.putDamaged(replica.key(), replica.durable(), replica.number());
       }
     }
     if (changed != null) {
@@ -525,6 +563,14 @@ final class LifeStorage implements Durability {
       }
       change.replica().saved(change);
     }
+    for (CrdtHandle replica : taken.lost) {
+      if (!taken.discarded.contains(replica.key())) {
+        checkpointer.cancel(replica);
+        checkpointer.withhold(replica, replica.durable().version());
+        dirty.remove(replica);
+        index.marked(replica.key());
+      }
+    }
     if (isNumbered) {
       lastNumber = position;
     }
@@ -550,7 +596,7 @@ final class LifeStorage implements Durability {
     if (delta == null) {
       dirty.journaledState(replica, position);
     } else if (change.latest().isPaged()) {
-      dirty.journaledPagedDelta(replica, position);
+      dirty.journaledWithoutDelta(replica, position);
     } else {
       dirty.journaledDelta(replica, position, delta, change.latest().weight());
     }

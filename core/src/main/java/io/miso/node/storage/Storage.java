@@ -16,11 +16,15 @@ import io.miso.node.operation.NodeLeftException;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.session.SessionsOnDisk;
+import io.miso.node.storage.checkpoint.Checkpoints;
 import io.miso.node.storage.format.Metadata;
 import io.miso.node.storage.journal.Journal;
 import io.miso.node.storage.pages.PageSweeper;
+import io.miso.node.storage.recovery.JournalReplay;
+import io.miso.node.storage.recovery.Recovered;
 import io.miso.node.storage.recovery.Recovery;
 import io.miso.node.storage.space.FunctionSizes;
+import io.miso.node.storage.space.Headroom;
 import io.miso.node.storage.store.DamageException;
 import io.miso.node.storage.store.KeyValueStore;
 import io.miso.node.storage.store.Snapshot;
@@ -96,7 +100,7 @@ public final class Storage implements AutoCloseable {
   /**
    * The data that this node has lost and not yet received from peers.
    *
-   * @param replicas the number of damaged replicas
+   * @param replicas the number of damaged replicas, including those that await the repair of their pages
    * @param examples the first of them
    * @param incomplete true if the node also lacks data that it cannot name
    */
@@ -122,6 +126,7 @@ public final class Storage implements AutoCloseable {
   private record Backend(
       KeyValueStore store,
       Journal.Limits limits,
+      Headroom headroom,
       boolean restored,
       StoreWriter.Step<Boolean> compaction,
       Runnable release) {}
@@ -180,8 +185,15 @@ public final class Storage implements AutoCloseable {
   /** Like the other constructor, with other limits of the journal. */
   public Storage(Disk disk, boolean strict, NodeId fresh, long nowMs, Journal.Limits limits)
       throws IOException {
+    this(disk, strict, fresh, nowMs, limits, Headroom.UNLIMITED);
+  }
+
+  /** Like the other constructors, on a disk whose free space is known. */
+  Storage(
+      Disk disk, boolean strict, NodeId fresh, long nowMs, Journal.Limits limits, Headroom headroom)
+      throws IOException {
     this(
-        new Backend(Migration.open(disk), limits, false, disk::compact, () -> {}),
+        new Backend(Migration.open(disk), limits, headroom, false, disk::compact, () -> {}),
         strict,
         fresh,
         nowMs);
@@ -201,8 +213,13 @@ public final class Storage implements AutoCloseable {
     try {
       store = new DirectoryMigration(directory, memoryBytes).openStore();
       Journal.Limits limits = Journal.Limits.forHeap(Runtime.getRuntime().maxMemory());
-      Backend backend =
-          new Backend(store, limits, directory.isRestored(), () -> false, directory::close);
+      Backend backend = new Backend(
+          store,
+          limits,
+          Headroom.of(directory.path()),
+          directory.isRestored(),
+          () -> false,
+          directory::close);
       Storage storage = open(backend, strict, fresh, nowMs);
       if (backend.restored()) {
         directory.clearRestored();
@@ -233,11 +250,18 @@ public final class Storage implements AutoCloseable {
   private Storage(Backend backend, boolean strict, NodeId fresh, long nowMs) throws IOException {
     this.backend = backend;
     this.strict = strict;
-    Metadata stored = recover(fresh);
+    Recovered recovered = recover(fresh);
+    Metadata stored = recovered.metadata();
     NodeRecord before = stored.node();
     // The time makes it rise even if the store was replaced by an old copy.
     this.incarnation = Math.max(before.getIncarnation() + 1, nowMs / 1000);
-    this.journal = new Journal(backend.limits(), stored.head().nextEntry());
+    this.journal = recovered.unsaved().isEmpty()
+        ? new Journal(backend.limits(), stored.head().nextEntry())
+        : new Journal(
+            backend.limits(),
+            stored.head().firstEntry(),
+            stored.head().nextEntry(),
+            recovered.journalBytes());
     this.sessions = new EarlierSessions(
         before, strict ? stored.head().commit() : 0, this::reportedCommit, this::knowsMore);
     this.records = new NodeRecords(stored, incarnation, sessions);
@@ -247,6 +271,7 @@ public final class Storage implements AutoCloseable {
       lives.add(new LifeStorage(
           this,
           earlier.getLife(),
+          new Checkpoints(store(), earlier.getLife()),
           NodeId.of(earlier.getNodeId()),
           0,
           0,
@@ -257,6 +282,7 @@ public final class Storage implements AutoCloseable {
     LifeStorage life = new LifeStorage(
         this,
         before.getLife(),
+        recovered.checkpoints(),
         id,
         stored.head().births() + (stored.hasIdentity() ? skippedGenerations(fresh) : 0),
         stored.head().stamp(),
@@ -276,7 +302,7 @@ public final class Storage implements AutoCloseable {
           stored.functions(),
           NodeRecords.absentHours(before),
           before.getPeers(),
-          read(() -> load(life)));
+          load(life, recovered.unsaved()));
       commit();
     } catch (UncheckedIOException e) {
       throw e.getCause();
@@ -290,10 +316,10 @@ public final class Storage implements AutoCloseable {
             >>> (Long.SIZE - SKIPPED_BITS));
   }
 
-  private Metadata recover(NodeId fresh) throws IOException {
+  private Recovered recover(NodeId fresh) throws IOException {
     for (int salvages = 0; ; salvages++) {
       try {
-        return Recovery.run(store(), backend.restored(), fresh);
+        return Recovery.run(store(), backend.restored(), fresh, backend.headroom());
       } catch (DamageException e) {
         if (salvages == MAX_REPAIRS) {
           throw e;
@@ -303,10 +329,16 @@ public final class Storage implements AutoCloseable {
     }
   }
 
-  private static SavedCopies load(LifeStorage life) throws IOException {
-    life.index.loadDamaged();
-    return new SavedCopies(
-        life.index.loadResident(), new LinkedHashSet<>(life.index.totals().keySet()));
+  private SavedCopies load(LifeStorage life, Map<CrdtKey, JournalReplay.Outcome> unsaved) {
+    SavedCopies saved = read(() -> {
+      life.index.loadDamaged();
+      return new SavedCopies(
+          life.index.loadResident(unsaved.keySet()),
+          new LinkedHashSet<>(life.index.totals().keySet()));
+    });
+    unsaved.forEach((key, outcome) -> saved.copies().add(life.replayed.add(key, outcome)));
+    unsaved.clear();
+    return saved;
   }
 
   private void loadEarlierLives() {
@@ -424,8 +456,7 @@ public final class Storage implements AutoCloseable {
   }
 
   public Damage damage() {
-    CheckpointIndex index = present().index;
-    return new Damage(index.damagedCount(), index.damageExamples(), records.isIncomplete());
+    return present().index.damage(records.isIncomplete());
   }
 
   /** Returns the timed commits since startup. */

@@ -1,6 +1,7 @@
 package io.miso.node.storage;
 
 import io.miso.node.codec.record.RecordBuffer;
+import io.miso.node.storage.Checkpointer.Progress;
 import io.miso.node.storage.format.Keys;
 import io.miso.node.storage.format.Metadata;
 import io.miso.node.storage.journal.Journal;
@@ -142,10 +143,6 @@ final class StoreWriter {
   boolean maintain() throws IOException {
     return repairing(() -> {
       for (LifeStorage life : lives) {
-        IOException lostPage = life.checkpoints.pages.damage();
-        if (lostPage != null) {
-          throw stop(lostPage.getMessage() + ". Start the node again to repair it");
-        }
         life.checkpoints.pages.requireSoundStore();
         life.index.refillDamageExamples();
       }
@@ -153,17 +150,17 @@ final class StoreWriter {
       if (journal.isFull()
           || journal.hasRetiredEntries()
           || journal.isWasteful(this::checkpointBytes)) {
-        shorten(journal.youngStart());
+        return shorten(journal.youngStart());
       } else if (journal.isCrowded(dirty)) {
-        return checkpoint(journal.youngStart());
+        Progress progress = checkpoint(journal.youngStart());
+        return progress.anyDue() && !progress.isBlocked();
       } else if (lives.stream().anyMatch(life -> life.checkpointer.hasRequests())) {
-        checkpoint(0);
+        return !checkpoint(0).isBlocked();
       } else if (journal.isWorthClearing() && dirty == 0) {
         deleteEntriesBefore(journal.next());
-      } else {
-        return false;
+        return true;
       }
-      return true;
+      return false;
     });
   }
 
@@ -179,34 +176,37 @@ final class StoreWriter {
     return lives.stream().mapToLong(LifeStorage::checkpointBytes).sum();
   }
 
-  /** Takes one step towards an empty journal. Returns true if it is not empty yet. */
+  /** Takes one step towards an empty journal. Returns true if it is not empty yet, and another step may help. */
   boolean drain() throws IOException {
     return repairing(this::drainStep);
   }
 
   private boolean drainStep() throws IOException {
-    if (journal.first() < journal.next()) {
-      shorten(journal.next());
-    }
-    return journal.first() < journal.next();
+    return journal.first() < journal.next()
+        && shorten(journal.next())
+        && journal.first() < journal.next();
   }
 
-  private void shorten(long position) throws IOException {
-    if (!checkpoint(position)) {
-      deleteEntriesBefore(position);
+  /** Returns false if the checkpoints that keep the entries before a position have to wait. */
+  private boolean shorten(long position) throws IOException {
+    Progress progress = checkpoint(position);
+    if (progress.anyDue()) {
+      return !progress.isBlocked();
     }
+    deleteEntriesBefore(position);
+    lives.forEach(life -> life.checkpointer.caughtUp());
+    return true;
   }
 
-  /** Returns false if no replica needed a journal entry before the position. */
-  private boolean checkpoint(long neededBefore) throws IOException {
+  private Progress checkpoint(long neededBefore) throws IOException {
     PendingWrite write = new PendingWrite();
-    boolean anyDue = false;
+    Progress progress = Progress.NONE;
     for (LifeStorage life : lives) {
-      anyDue |= life.checkpointer.stage(neededBefore, write);
+      progress = progress.and(life.checkpointer.stage(neededBefore, write));
     }
     stageMetadata(List.copyOf(lives), journal.first(), journal.next(), 0, write);
     write(write);
-    return anyDue;
+    return progress;
   }
 
   private void deleteEntriesBefore(long position) throws IOException {
@@ -302,9 +302,7 @@ final class StoreWriter {
       throw stop(
           "the data directory is damaged too widely to be repaired while the node runs; start the node again");
     }
-    if (lives.stream().anyMatch(life -> life.checkpoints.pages.isInUse(loss))) {
-      throw stop("a collection in use has damaged pages; start the node again to repair it");
-    }
+    lives.forEach(life -> life.checkpoints.pages.suspectOpen(loss));
     finishWrite();
     for (Repair repair : repairs) {
       var unused = repair.run();
@@ -314,8 +312,11 @@ final class StoreWriter {
     }
     // Memory has everything that the journal and the node's own records had.
     boolean journalLost = loss.overlaps(Keys.entries(journal.first(), journal.next()));
-    while (journalLost) {
-      journalLost = drainStep();
+    while (journalLost && journal.first() < journal.next()) {
+      if (!shorten(journal.next())) {
+        throw stop(
+            "the journal is damaged, and its checkpoints cannot be written; start the node again");
+      }
     }
     PendingWrite write = new PendingWrite();
     stageMetadata(List.copyOf(lives), journal.first(), journal.next(), staged + 1, write);

@@ -5,8 +5,10 @@ import io.miso.crdt.page.PageLimits;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtHandle;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /** The heap that checkpoints of one life's paged replicas would free. Only the thread that commits changes it. */
 final class UnsavedPages {
@@ -49,8 +51,13 @@ final class UnsavedPages {
     return total > PageLimits.SPILL_BYTES;
   }
 
-  /** There must be a replica. */
-  CrdtHandle largest() {
-    return Collections.max(bytes.entrySet(), Map.Entry.comparingByValue()).getKey();
+  /** Returns the largest replica that passes a test, or else the largest of all. There must be a replica. */
+  CrdtHandle largest(Predicate<CrdtHandle> isPreferred) {
+    return Collections.max(
+            bytes.entrySet(),
+            Comparator.comparing(
+                    (Map.Entry<CrdtHandle, Long> each) -> isPreferred.test(each.getKey()))
+                .thenComparing(Map.Entry::getValue))
+        .getKey();
   }
 }

@@ -1,5 +1,6 @@
 package io.miso.node.trigger;
 
+import io.miso.node.engine.table.DamagedReplicaException;
 import io.miso.node.operation.ReplyGate;
 import io.miso.node.primary.Route;
 import io.miso.node.settings.NodeSettings;
@@ -27,6 +28,8 @@ final class Attempt {
 
   /** Keeps a large value that changes all the time from occupying the actor. */
   private static final long PAUSE_PER_HASHED_MIB_MS = 200;
+
+  private static final String DAMAGED = "the key is damaged on this node's disk; see 'miso status'";
 
   final boolean isRetry;
   private final Deliverer deliverer;
@@ -104,17 +107,27 @@ final class Attempt {
         trigger.purged.count();
         queue.delay(task, COMMIT_WAIT_MS);
       } else if (snapshot.isDamaged()) {
-        policy.backOff(task, "the key is damaged on this node's disk; see 'miso status'");
+        policy.backOff(task, DAMAGED);
       } else {
         Receipt receipt = Objects.requireNonNull(receipts.get(task.key));
-        if (!addProbe(task, snapshot, receipt)) {
-          long maxBytes = Math.min(MAX_BYTES, scope.settings.triggers().maxEventBytes());
-          bytes += add(task, plan(task, snapshot, receipt, maxEvents - events.size(), maxBytes));
-        }
+        bytes += addEvents(task, snapshot, receipt, maxEvents - events.size());
       }
     }
     queue.putBack(unused);
     deliverer.fitted(tasks.size() - unused.size(), unused.isEmpty());
+  }
+
+  /** Returns the size of the events that a task adds to the request. */
+  private long addEvents(Task task, Snapshot snapshot, Receipt receipt, int maxEvents) {
+    try {
+      long maxBytes = Math.min(MAX_BYTES, scope.settings.triggers().maxEventBytes());
+      return addProbe(task, snapshot, receipt)
+          ? 0
+          : add(task, plan(task, snapshot, receipt, maxEvents, maxBytes));
+    } catch (DamagedReplicaException lostPage) {
+      policy.backOff(task, DAMAGED);
+      return 0;
+    }
   }
 
   private Plan plan(Task task, Snapshot snapshot, Receipt receipt, int maxEvents, long maxBytes) {

@@ -7,6 +7,7 @@ import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.ChangeCursor;
 import io.miso.node.engine.table.ChangeNumbers;
 import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.table.DamagedReplicaException;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Queue;
@@ -135,19 +136,27 @@ final class Baseline {
   private Ledger.Write receipts(Map<Key, Snapshot> snapshots) {
     Ledger.Write write = new Ledger.Write();
     snapshots.forEach((key, snapshot) -> {
-      Receipt receipt = Receipt.NONE.with(progress(key, snapshot));
-      KeyState state = KeyState.of(snapshot.values(), addedMs);
-      if (state != null
-          && snapshot.number() <= number
-          && !(deliversExisting && state.value() != null)) {
-        receipt = receipt.with(state, trigger.salt.shared());
-      }
+      Receipt receipt = receipt(key, snapshot);
       if (!receipt.equals(Receipt.NONE)) {
         write.receipts.add(
             new Ledger.Entry(key, Receipt.NONE, receipt.expiring(!snapshot.isLive(addedMs))));
       }
     });
     return write;
+  }
+
+  private Receipt receipt(Key key, Snapshot snapshot) {
+    try {
+      Receipt receipt = Receipt.NONE.with(progress(key, snapshot));
+      KeyState state = KeyState.of(snapshot.values(), addedMs);
+      return state != null
+              && snapshot.number() <= number
+              && !(deliversExisting && state.value() != null)
+          ? receipt.with(state, trigger.salt.shared())
+          : receipt;
+    } catch (DamagedReplicaException lostPage) {
+      return Receipt.NONE;
+    }
   }
 
   private LogProgress progress(Key key, Snapshot snapshot) {

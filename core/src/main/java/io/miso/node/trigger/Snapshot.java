@@ -7,6 +7,7 @@ import io.miso.node.engine.loop.Countdowns;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.ChangeNumbers;
 import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.table.DamagedReplicaException;
 import io.miso.node.operation.ObjectKey;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -35,6 +36,9 @@ record Snapshot(
   /** A read stops at this weight, because the states that it holds cannot be evicted. */
   private static final long MAX_READ_WEIGHT = 1 << 20;
 
+  private static final Snapshot DAMAGED =
+      new Snapshot(List.of(), null, ChangeNumbers.NONE, true, true);
+
   /** Reads at least one of some keys, and passes the result to the actor. */
   static void read(
       TriggerScope scope,
@@ -60,7 +64,9 @@ record Snapshot(
                   return false;
                 }
                 List<CrdtHandle> replicas = loaded.replicas(name);
-                found.put(new Key(object.objectId(), name), of(replicas, loaded.isDamaged(name)));
+                found.put(
+                    new Key(object.objectId(), name),
+                    loaded.isDamaged(name) ? DAMAGED : ofIntact(replicas));
                 replicas.forEach(replica -> weight.addAndGet(replica.published().weight()));
               }
               return true;
@@ -68,7 +74,15 @@ record Snapshot(
             next));
   }
 
-  private static Snapshot of(List<CrdtHandle> replicas, boolean isDamaged) {
+  private static Snapshot ofIntact(List<CrdtHandle> replicas) {
+    try {
+      return of(replicas);
+    } catch (DamagedReplicaException lostPage) {
+      return DAMAGED;
+    }
+  }
+
+  private static Snapshot of(List<CrdtHandle> replicas) {
     List<Published> values = new ArrayList<>(1);
     Published log = null;
     long number = ChangeNumbers.NONE;
@@ -88,7 +102,7 @@ record Snapshot(
         values.add(saved);
       }
     }
-    return new Snapshot(values, log, number, isLatest, isDamaged);
+    return new Snapshot(values, log, number, isLatest, false);
   }
 
   boolean hasReplicas() {

@@ -1,7 +1,6 @@
 package io.miso.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miso.crdt.Deadlines;
 import io.miso.crdt.ORSet;
@@ -10,7 +9,6 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Update;
 import io.miso.node.storage.format.Keys;
 import io.miso.node.storage.format.Scans;
-import io.miso.node.storage.store.Batch;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,32 +46,6 @@ final class PagedCheckpointCoreTest {
     NodeOnStorage restarted = new NodeOnStorage(disk.mount());
     restarted.storage.sweepPages(bytes -> false);
     assertThat(pages(restarted)).isEmpty();
-  }
-
-  @Test
-  void lostPage_failsTheRead_andMarksTheSetAsDamaged() throws IOException {
-    filled();
-    NodeOnStorage node = new NodeOnStorage(disk.mount());
-    node.storage.store().write(new Batch().delete(pages(node).get(0)));
-
-    assertThatThrownBy(((ORSet) node.state(SET))::elements).hasMessageContaining("is missing");
-    assertThat(new NodeOnStorage(disk.mount()).storage.damage().examples()).containsExactly(SET);
-  }
-
-  @Test
-  void lostIndexPage_isRebuiltByTheNextStart() throws IOException {
-    Set<Value> expected = Set.copyOf(((ORSet) filled().state(SET)).elements());
-    NodeOnStorage node = new NodeOnStorage(disk.mount());
-    List<byte[]> pages = pages(node);
-    node.storage.store().write(new Batch().delete(pages.get(pages.size() - 1)));
-    assertThatThrownBy(() -> ((ORSet) node.state(SET)).scan(0, 1))
-        .hasMessageContaining("is missing");
-
-    NodeOnStorage restarted = new NodeOnStorage(disk.mount());
-
-    assertThat(restarted.storage.damage().replicas()).isZero();
-    assertThat(Set.copyOf(((ORSet) restarted.state(SET)).scan(0, 2_000).elements()))
-        .isEqualTo(expected);
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.miso.redis.server;
 import io.miso.node.engine.DatabaseTransaction;
 import io.miso.node.engine.NotReadyException;
 import io.miso.node.engine.TransactionRefusedException;
+import io.miso.node.engine.table.DamagedReplicaException;
 import io.miso.node.operation.ReplyGate;
 import io.miso.node.primary.Route;
 import io.miso.redis.command.Command;
@@ -116,6 +117,9 @@ final class Execution {
       return;
     } catch (DiscardedException e) {
       finish(e.reply());
+      return;
+    } catch (DamagedReplicaException lostPage) {
+      finish(Refusals.reply(lostPage.refusal(), false));
       return;
     } catch (RuntimeException | StackOverflowError e) {
       LOG.error("the Redis command {} failed", command().name(), e);

@@ -7,6 +7,7 @@ import io.miso.node.engine.read.DifferenceCursor;
 import io.miso.node.engine.read.DifferencePart;
 import io.miso.node.engine.read.WatchEvent;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.UnavailableException;
 import io.miso.node.operation.Watched;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.binding.CrdtRef;
@@ -109,6 +110,8 @@ final class NodeFeed implements Feed {
       large.cursor().next(event.seen().since().get(), difference);
     } catch (TooLargeException e) {
       return end(e);
+    } catch (UnavailableException lostPage) {
+      return end(Outcomes.damaged(lostPage));
     }
     followed.put(event.key(), large);
     return difference.toEvent(crdt);
@@ -130,9 +133,13 @@ final class NodeFeed implements Feed {
 
   /** The reader's copy is in this heap too, and each further change would fill the heap again. */
   private Event end(TooLargeException cause) {
+    return end(Outcomes.tooLarge(cause));
+  }
+
+  private Event end(MisoException cause) {
     watched.close();
     unfinished.clear();
-    ended = new Ended(Outcomes.tooLarge(cause));
+    ended = new Ended(cause);
     return ended;
   }
 }

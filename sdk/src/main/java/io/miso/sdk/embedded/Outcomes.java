@@ -14,6 +14,7 @@ import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.ResultVisitor;
 import io.miso.node.operation.StepResult;
+import io.miso.node.operation.UnavailableException;
 import io.miso.sdk.Element;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.binding.Binding;
@@ -90,7 +91,13 @@ final class Outcomes {
       return result.accept(TRANSLATOR);
     } catch (TooLargeException e) {
       return new OpResult.Refused(tooLarge(e));
+    } catch (UnavailableException lostPage) {
+      return new OpResult.Refused(damaged(lostPage));
     }
+  }
+
+  static MisoException damaged(UnavailableException cause) {
+    return new MisoException.Unavailable(String.valueOf(cause.getMessage()), cause);
   }
 
   static MisoException tooLarge(TooLargeException cause) {

@@ -4,6 +4,7 @@ import io.miso.crdt.Crdt;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.storage.recovery.Recovery;
+import io.miso.node.storage.space.Headroom;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
@@ -38,7 +39,7 @@ public final class MemoryDisk {
   public synchronized Storage open(boolean strict, NodeId fresh, long nowMs) throws IOException {
     if (restored) {
       // Storage reads the marker only from a data directory, so its recovery step runs here.
-      Recovery.run(Migration.open(mount()), true, fresh);
+      var unused = Recovery.run(Migration.open(mount()), true, fresh, Headroom.UNLIMITED);
       restored = false;
     }
     opened = new Storage(mount(), strict, fresh, nowMs);

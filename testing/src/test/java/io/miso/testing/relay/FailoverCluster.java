@@ -71,6 +71,12 @@ final class FailoverCluster implements AutoCloseable {
     cluster.crash(index);
   }
 
+  /** Like {@link #kill}, but the node first writes its checkpoints. */
+  void stop(int index) {
+    Objects.requireNonNull(ports.remove(index)).kill();
+    cluster.stop(index);
+  }
+
   /** Drains a node's Redis port, as its shutdown does. */
   void drain(int index) {
     await("the drain", startDrain(index)::isDone);

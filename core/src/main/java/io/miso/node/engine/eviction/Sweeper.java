@@ -10,6 +10,7 @@ import io.miso.node.engine.object.ObjectCore;
 import io.miso.node.engine.object.Replica;
 import io.miso.node.engine.object.Shard;
 import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.table.DamagedReplicaException;
 import io.miso.node.engine.tombstone.Handover;
 import io.miso.node.engine.tombstone.Holders;
 import io.miso.node.identity.NodeId;
@@ -241,7 +242,11 @@ public final class Sweeper implements Eviction {
 
   private void visitCollectable(Replica replica) {
     if (replica.state() == LifeCycle.TOMBSTONE) {
-      visitTombstone(replica);
+      try {
+        visitTombstone(replica);
+      } catch (DamagedReplicaException lostPage) {
+        // The replica has expired, and still has its pages. It stays until their repair.
+      }
       replica.object().release();
     } else {
       replica.object().reconsider(replica);
@@ -249,6 +254,9 @@ public final class Sweeper implements Eviction {
   }
 
   private void visitTombstone(Replica replica) {
+    if (replica.isDamaged()) {
+      return;
+    }
     if (scope.tombstones().mayGo(replica, holders) && replica.object().mayDrop(replica)) {
       replica.object().drop(replica);
     } else if (shouldEvict(replica)) {

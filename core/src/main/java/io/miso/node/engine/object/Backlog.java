@@ -161,10 +161,7 @@ public final class Backlog {
         }
         entry = fetch(name, mode(name, request));
       } else if (entry != null && entry.damaged != null) {
-        request.refuse(new Refused(
-            Reason.UNAVAILABLE,
-            "",
-            String.valueOf(requireNonNull(entry.damaged.damage()).getMessage())));
+        request.refuse(requireNonNull(refusalOfDamage(name)));
         return false;
       } else if (writes
           && (entry == null || !entry.overdue)
@@ -235,6 +232,10 @@ public final class Backlog {
 
     private void next() {
       if (--left == 0) {
+        // A name may have lost a page while the request waited for another.
+        for (String name : all) {
+          refused = refused == null ? refusalOfDamage(name) : refused;
+        }
         if (refused == null) {
           request.run(object);
         } else {
@@ -267,12 +268,18 @@ public final class Backlog {
     return entry == null ? null : entry.damaged;
   }
 
-  /** Remembers damage under a name that has other replicas in memory, and therefore will not be read again. */
+  /** Returns null unless the name is {@link #damaged}. */
+  private @Nullable Refused refusalOfDamage(String name) {
+    StoredName damaged = damaged(name);
+    return damaged == null ? null : requireNonNull(damaged.damage()).refusal();
+  }
+
+  /** Remembers damage under a name that has replicas in memory, and therefore will not be read again. */
   void keepDamaged(String name, StoredName damaged) {
     Name entry = entry(name);
     entry.damaged = damaged;
+    entry.pins += entry.keepsDamage ? 0 : 1;
     entry.keepsDamage = true;
-    entry.pins++;
   }
 
   /** Admits requests again. The caller has pinned the name. */

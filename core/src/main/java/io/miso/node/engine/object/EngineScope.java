@@ -114,8 +114,7 @@ public record EngineScope(
 
           @Override
           public @Nullable Shortage shortage(CrdtKey key) {
-            String function = key.object().function();
-            return table.ordered().shortage(function, heap.functions().shortage(function));
+            return EngineScope.this.shortage(key.object().function());
           }
 
           @Override
@@ -133,6 +132,12 @@ public record EngineScope(
             return table.ordered().isFrozen(key.object().function());
           }
         });
+  }
+
+  /** Returns why a function must not grow, here or on a node that follows its commits; null if it may. */
+  @Nullable
+  Shortage shortage(String function) {
+    return table.ordered().shortage(function, heap.functions().shortage(function));
   }
 
   public Duration sweepInterval() {

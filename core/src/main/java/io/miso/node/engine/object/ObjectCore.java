@@ -17,6 +17,8 @@ import io.miso.node.engine.replica.PreparedRemoval;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.ChangeListeners;
 import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.table.Damage;
+import io.miso.node.engine.table.DamagedReplicaException;
 import io.miso.node.engine.table.Durability;
 import io.miso.node.engine.table.HeapEstimate;
 import io.miso.node.engine.table.Intake.Incoming;
@@ -268,11 +270,16 @@ public final class ObjectCore implements CrdtHandle.Owner {
 
   /** Returns true if an update trims so much of an admitted log that a worker does it. The request that has the update runs afterwards. */
   public boolean awaitsTrim(Replica log, Update update, Request request) {
-    RangeRemoval trim =
-        RangeRemoval.before(update, log.published().at(shard().clock.millis()));
-    PreparedRemoval prepared = trim == null || !trim.isSlowIn(log.published().state())
-        ? null
-        : log.updater().begin(log).prepare(trim);
+    PreparedRemoval prepared;
+    try {
+      RangeRemoval trim =
+          RangeRemoval.before(update, log.published().at(shard().clock.millis()));
+      prepared = trim == null || !trim.isSlowIn(log.published().state())
+          ? null
+          : log.updater().begin(log).prepare(trim);
+    } catch (DamagedReplicaException lostPage) {
+      return false; // The update meets the loss too, and is refused.
+    }
     return prepared != null && backlog().prepare(log.key().name(), prepared, request);
   }
 
@@ -336,8 +343,7 @@ public final class ObjectCore implements CrdtHandle.Owner {
       try {
         responses.add(operation.applyTo(addressed.updater()));
       } catch (RuntimeException bug) {
-        failed(viewed, bug);
-        operation.fail(bug);
+        failed(viewed, operation, bug);
       }
     });
     for (Consumer<Boolean> respond : responses) {
@@ -360,8 +366,7 @@ public final class ObjectCore implements CrdtHandle.Owner {
     try {
       respond = operation.applyTo(replica.updater());
     } catch (RuntimeException bug) {
-      failed(replica, bug);
-      operation.fail(bug);
+      failed(replica, operation, bug);
       return;
     }
     if (scope().durability().isStrict() && isUnsaved(replica)) {
@@ -371,8 +376,20 @@ public final class ObjectCore implements CrdtHandle.Owner {
     }
   }
 
+  private void failed(Replica replica, Operation operation, RuntimeException failure) {
+    failed(replica, failure);
+    if (failure instanceof DamagedReplicaException lostPage) {
+      operation.refuse(lostPage.refusal());
+    } else {
+      operation.fail(failure);
+    }
+  }
+
   /** States are immutable, so a failed operation leaves a valid state. It may have published it without queueing the delta. */
   void failed(Replica replica, RuntimeException bug) {
+    if (bug instanceof DamagedReplicaException) {
+      return; // Storage has reported the page, and a repair follows.
+    }
     LOG.error("an operation on {} failed; this is a bug", replica.key(), bug);
     scope().observer().failed(bug);
     replica.updater().resend();
@@ -439,8 +456,15 @@ public final class ObjectCore implements CrdtHandle.Owner {
     }
     // A delta is not the value, so only a full state repairs the replica.
 
-    if (theirs.isFull() && damaged.keys().contains(theirs.key())) {
-      replaceDamaged(theirs.key().name(), () -> joinIntact(theirs, prepared, report));
+    Replica own = find(theirs.key());
+    boolean isLost =
+        damaged.keys().contains(theirs.key()) || (own != null && own.damage() == Damage.LOST);
+    if (theirs.isFull() && isLost) {
+      replaceDamaged(
+          theirs.key().name(),
+          each -> each.updater()
+              .replace(each.equals(own) ? theirs.state() : each.type().empty()),
+          () -> joinIntact(theirs, prepared, report));
     } else {
       report.damaged().accept(theirs.key());
     }
@@ -451,13 +475,26 @@ public final class ObjectCore implements CrdtHandle.Owner {
    * successor writes under a new replica id. Returns false if the name is not damaged.
    */
   public boolean replaceDamaged(String name, Runnable successor) {
+    return replaceDamaged(name, each -> each.updater().replace(each.type().empty()), successor);
+  }
+
+  /** Like {@link #replaceDamaged}. A replica in memory still has its causal context, so its deletion reaches the peers. */
+  public boolean deleteDamaged(String name) {
+    return replaceDamaged(name, each -> each.updater().deleteUnread(), () -> {});
+  }
+
+  /** @param inMemory gives a damaged replica in memory its next state */
+  private boolean replaceDamaged(String name, Consumer<Replica> inMemory, Runnable successor) {
     StoredName damaged = backlog().damaged(name);
     if (damaged == null) {
       return false;
     }
     backlog().repaired(name);
     scope().replication().losesData(function.name);
-    discardEvicted(damaged.digests(), successor);
+    discardEvicted(damaged.digests(), () -> {
+      PageRepair.replaceAll(this, name, inMemory);
+      successor.run();
+    });
     return true;
   }
 
@@ -595,7 +632,7 @@ public final class ObjectCore implements CrdtHandle.Owner {
       Replica replica = new Replica(
           this,
           saved.key(),
-          saved.isTombstone() ? state.asOf(shard().clock.millis()) : state,
+          saved.isTombstone() ? state.asOfIfReadable(shard().clock.millis()) : state,
           LifeCycle.EVICTED);
       replica.on(Event.LOAD);
       if (!replica.hasContent()) {
@@ -662,12 +699,16 @@ public final class ObjectCore implements CrdtHandle.Owner {
   }
 
   private void installAtStartup(SavedCrdt saved) {
-    Published state = withNewVersion(saved, false, false).asOf(shard().clock.millis());
+    Published state =
+        withNewVersion(saved, false, false).asOfIfReadable(shard().clock.millis());
     Replica replica = new Replica(this, saved.key(), state, LifeCycle.ABSENT);
     replica.on(state.isLive() ? Event.FILL : Event.EMPTY);
     replica.loadedFrom(saved);
     shard().sessions.load(replica, saved.sessions());
     replicas.add(replica);
+    if (replica.isDamaged()) {
+      PageRepair.block(replica, replica.damage());
+    }
     contentChanged(replica, Published.empty(saved.key().type(), false));
     if (state.expires()) {
       // A deadline may have passed while the node was down.
@@ -832,10 +873,7 @@ public final class ObjectCore implements CrdtHandle.Owner {
   @Nullable
   public Refused refuseCreation(CrdtKey crdt, @Nullable Update update, int uncommitted) {
     EngineScope scope = scope();
-    Shortage shortage = scope
-        .table()
-        .ordered()
-        .shortage(function.name, scope.heap().functions().shortage(function.name));
+    Shortage shortage = scope.shortage(function.name);
     if (update != null && shortage != null) {
       Optional<Refused> full = scope.rules().during(shortage).refusal(crdt.type(), update);
       if (full.isPresent()) {

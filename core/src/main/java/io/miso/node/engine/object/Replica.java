@@ -14,6 +14,7 @@ import io.miso.node.engine.replica.ReplicaUpdater;
 import io.miso.node.engine.replica.SessionRecords;
 import io.miso.node.engine.table.ChangeListeners;
 import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.table.Damage;
 import io.miso.node.engine.table.SavedCrdt;
 import io.miso.node.engine.types.NameFields;
 import io.miso.node.engine.types.Recipients;
@@ -215,6 +216,11 @@ public final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
   }
 
   @Override
+  public boolean isDamaged() {
+    return damage() != Damage.NONE;
+  }
+
+  @Override
   public boolean isSuperseded(Crdt<?> state) {
     return HiddenValues.isSuperseded(this, state);
   }
@@ -261,6 +267,11 @@ public final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
   void setFetched() {
     enterCurrentEra();
     setFetched(true);
+  }
+
+  /** Has the next request ask the peers again. */
+  void forgetFetch() {
+    setFetched(false);
   }
 
   private void setFetched(boolean fetched) {
@@ -334,7 +345,7 @@ public final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
   @Nullable
   Replica viewed() {
     for (CrdtHandle each : namesakes()) {
-      Published latest = each.published().asOf(object().shard().clock.millis());
+      Published latest = each.published().asOfIfReadable(object().shard().clock.millis());
       if (latest.isLive()) {
         return each.type().isCellBased() && isViewOf(latest.shown()) ? (Replica) each : null;
       }

@@ -5,6 +5,7 @@ import io.miso.crdt.CrdtType;
 import io.miso.crdt.TooLargeException;
 import io.miso.crdt.page.PageLimits;
 import io.miso.node.operation.TypeViews;
+import io.miso.node.operation.UnavailableException;
 import io.miso.node.operation.Watched.Since;
 import java.util.Collections;
 import java.util.List;
@@ -81,12 +82,12 @@ public abstract class DifferenceCursor<N extends Comparable<? super N>> {
     }
   }
 
-  /** Adds to the pending changes. Returns false as soon as there are too many. */
+  /** Adds to the pending changes. Returns false as soon as there are too many, or if the earlier state has lost a page. */
   private boolean collectChanges(Crdt<?> before, Crdt<?> after) {
     try {
       forEachChanged(before, after, this::addChange);
       return true;
-    } catch (TooLargeException e) {
+    } catch (TooLargeException | UnavailableException e) {
       return false;
     }
   }

@@ -7,6 +7,7 @@ import io.miso.crdt.ReplicaId;
 import io.miso.node.codec.record.PackedState;
 import io.miso.node.codec.record.RecordBuffer;
 import io.miso.node.codec.record.StateEncoder;
+import io.miso.node.operation.UnavailableException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +64,7 @@ final class DecodedVersion extends Published {
       PagedState.shareFile(state, visible);
     }
     this.asOfMs = asOfMs;
-    this.nextMs = expires ? ExpiryTimer.nextMs(state, asOfMs) : Deadlines.NEVER;
+    this.nextMs = expires ? nextMs(state, asOfMs) : Deadlines.NEVER;
     this.version = version;
     this.joinedVersion = joinedVersion;
     this.replica = replica;
@@ -83,6 +84,15 @@ final class DecodedVersion extends Published {
     this.joinedVersion = other.joinedVersion();
     this.replica = other.replica();
     this.quietAtMs = other.quietAtMs();
+  }
+
+  /** A state that has lost a page is never {@linkplain #isCurrent current}, so its readers meet the loss themselves. */
+  private static long nextMs(Crdt<?> state, long asOfMs) {
+    try {
+      return ExpiryTimer.nextMs(state, asOfMs);
+    } catch (UnavailableException lostPage) {
+      return asOfMs;
+    }
   }
 
   private static VarHandle stateHandle() {

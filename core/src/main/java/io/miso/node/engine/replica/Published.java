@@ -10,6 +10,7 @@ import io.miso.crdt.PagedState;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.page.PageLimits;
 import io.miso.node.codec.record.Encodable;
+import io.miso.node.operation.UnavailableException;
 import java.util.EnumMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -143,6 +144,15 @@ public abstract sealed class Published implements Encodable permits DecodedVersi
     return isCurrent(timeMs)
         ? this
         : next(state(), timeMs, version(), joinedVersion(), replica(), quietAtMs());
+  }
+
+  /** Like {@link #asOf}, but returns this instance if that needs a lost page. The repair of the page publishes a current version. */
+  public final Published asOfIfReadable(long timeMs) {
+    try {
+      return asOf(timeMs);
+    } catch (UnavailableException lostPage) {
+      return this;
+    }
   }
 
   /** Returns true if {@link #shown} is correct at the given time. */

@@ -4,6 +4,7 @@ import io.miso.crdt.AppendLog;
 import io.miso.crdt.CountingMap;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.ORMap;
+import io.miso.crdt.PagedState;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.TimedChange;
 import io.miso.node.engine.debounce.ReplicationIntervals;
@@ -23,6 +24,7 @@ import io.miso.node.operation.SessionRequest;
 import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Steps;
+import io.miso.node.operation.UnavailableException;
 import io.miso.node.operation.Update;
 import java.util.List;
 import java.util.Optional;
@@ -85,6 +87,11 @@ public final class ReplicaUpdater {
     /** Returns the removal that a worker has computed for the running request, or null. */
     default @Nullable PreparedRemoval prepared(String name) {
       return null;
+    }
+
+    /** Returns true if the state has or may have lost pages, and so must not change. */
+    default boolean isDamaged() {
+      return false;
     }
 
     /** Returns true if a peer may have part of this replica. */
@@ -352,6 +359,11 @@ public final class ReplicaUpdater {
         isFull ? null : theirs);
   }
 
+  /** Replaces a state that has lost pages. The next local write takes a new replica id. */
+  public void replace(Crdt<?> next) {
+    replay(next, true, UnaryOperator.identity());
+  }
+
   /** Returns true if a peer sent back writes of this replica to a map field that had been purged here. */
   private static boolean restoresPurgedWrites(
       Crdt<?> before, Crdt<?> theirs, Crdt<?> joined, ReplicaId replica) {
@@ -360,8 +372,43 @@ public final class ReplicaUpdater {
         && map.bringsBack((ORMap) before, (ORMap) theirs, replica);
   }
 
-  /** Hides data whose deadline has passed, and purges data that is no longer retained. */
+  /** Publishes a state whose pages were repaired. The delta is what it has gained, and is usually empty. */
+  public void repair(Crdt<?> state, Crdt<?> delta) {
+    sendAsNextVersion(state, delta, target.published().replica());
+  }
+
+  /** Deletes a state that has lost pages, without reading it. Increments of other nodes get no resets. The next local write takes a new replica id. */
+  public void deleteUnread() {
+    Published before = target.published();
+    Crdt<?> hollow = PagedState.withoutContent(before.state());
+    TimedChange<?> deletion = TimedChange.of(
+        hollow, hollow, new TimedChange.Context(scope.clock().millis(), target.isShared(), false));
+    deletion.delete(hollow.delete());
+    long version = nextVersion(before);
+    publish(
+        before.next(
+            deletion.state(),
+            scope.clock().millis(),
+            version,
+            before.joinedVersion(),
+            null,
+            quietAtMs()),
+        null);
+    target.replicate(deletion.delta(), new Versions(before.version(), version));
+  }
+
+  /** Hides data whose deadline has passed, and purges data that is no longer retained. A replica that has lost a page waits for its repair. */
   public void expire() {
+    try {
+      if (!target.isDamaged()) {
+        publishExpiry();
+      }
+    } catch (UnavailableException lostPage) {
+      LOG.debug("the expiry of {} waits for its repair", key, lostPage);
+    }
+  }
+
+  private void publishExpiry() {
     Published before = target.decoded();
     Crdt<?> purged = purged(before.state());
     if (!purged.equals(before.state())) {
@@ -404,7 +451,7 @@ public final class ReplicaUpdater {
     }
     ReplicaId fresh = scope.nextId(key(), state());
     // An empty delta keeps the versions that peers receive contiguous.
-    sendAsNextVersion(key().type().empty(), fresh);
+    sendAsNextVersion(state(), key().type().empty(), fresh);
     return fresh;
   }
 
@@ -413,33 +460,32 @@ public final class ReplicaUpdater {
     if (unpurged instanceof CountingMap hash && hash.hasKeyExpiries()) {
       CountingMap delta = ((CountingMap) state()).purgedSince(hash);
       if (!delta.isEmpty()) {
-        sendAsNextVersion(delta, target.published().replica());
+        sendAsNextVersion(state(), delta, target.published().replica());
       }
     }
   }
 
   /** @param delta the state already includes it */
-  private void sendAsNextVersion(Crdt<?> delta, @Nullable ReplicaId replica) {
+  private void sendAsNextVersion(Crdt<?> state, Crdt<?> delta, @Nullable ReplicaId replica) {
     Published before = target.published();
     long version = nextVersion(before);
     publish(
         before.next(
-            before.state(),
-            scope.clock().millis(),
-            version,
-            before.joinedVersion(),
-            replica,
-            quietAtMs()),
+            state, scope.clock().millis(), version, before.joinedVersion(), replica, quietAtMs()),
         delta);
     target.replicate(delta, new Versions(before.version(), version));
   }
 
   private Crdt<?> purged(Crdt<?> state) {
-    Crdt<?> rest = retained(state);
-    if (state instanceof AppendLog log && !rest.context().equals(log.context())) {
-      target.purging(key, log, (AppendLog) rest);
+    try {
+      Crdt<?> rest = retained(state);
+      if (state instanceof AppendLog log && !rest.context().equals(log.context())) {
+        target.purging(key, log, (AppendLog) rest);
+      }
+      return rest;
+    } catch (UnavailableException lostPage) {
+      return state; // The purge stays due until the repair, and must not fail a commit.
     }
-    return rest;
   }
 
   private Crdt<?> retained(Crdt<?> state) {
@@ -484,6 +530,6 @@ public final class ReplicaUpdater {
   }
 
   private void publish(Published next, @Nullable Crdt<?> delta) {
-    target.publish(key, next.asOf(scope.clock().millis()), delta);
+    target.publish(key, next.asOfIfReadable(scope.clock().millis()), delta);
   }
 }

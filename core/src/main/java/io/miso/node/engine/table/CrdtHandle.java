@@ -237,12 +237,45 @@ public class CrdtHandle extends CheckpointState implements Watchable, TombstoneR
     boolean isCurrent = isOfCurrentEra();
     Published latest = published();
     boolean safe = !durability().isStrict() || latest.version() == durable().version();
-    return isCurrent && latest.restored() && safe && ownsName() ? latest : null;
+    return isCurrent && latest.restored() && safe && isServed() ? latest : null;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // the shared instance
+  private boolean isServed() {
+    Extras extras = extras();
+    return extras == ExpandedReplica.NO_EXTRAS || (extras.damage == Damage.NONE && ownsName());
   }
 
   private static @Nullable Crdt<?> readableState(Published version, NodeClock clock) {
-    Crdt<?> state = version.expires() ? version.at(clock.millis()) : version.state();
+    Crdt<?> state;
+    try {
+      state = version.expires() ? version.at(clock.millis()) : version.state();
+    } catch (DamagedReplicaException lostPage) {
+      return null; // The event loop refuses the read.
+    }
     return PagedState.needsIndex(state) && version.weight() > MAX_INDEXED_BY_READER ? null : state;
+  }
+
+  public final Damage damage() {
+    return extras().damage;
+  }
+
+  /** Only the event loop calls this. */
+  public final synchronized void setDamage(Damage damage) {
+    ownExtras().damage = damage;
+    collapse();
+  }
+
+  /**
+   * Returns this replica.
+   *
+   * @throws DamagedReplicaException if it has lost dots
+   */
+  final CrdtHandle unlessLost() {
+    if (damage() == Damage.LOST) {
+      throw new DamagedReplicaException(objectKey(), key().name(), null);
+    }
+    return this;
   }
 
   /**

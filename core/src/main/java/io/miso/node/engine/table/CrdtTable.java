@@ -100,7 +100,7 @@ public final class CrdtTable implements ReplicaHeap {
   public @Nullable CrdtHandle get(CrdtKey key) {
     CrdtHandle here = here(key);
     if (here != null || !evictedTypes(key.object().function()).contains(key.type())) {
-      return here;
+      return here == null ? null : here.unlessLost();
     }
     return ofName(key.object(), key.name()).stream()
         .filter(replica -> replica.key().type() == key.type())
@@ -144,6 +144,7 @@ public final class CrdtTable implements ReplicaHeap {
     List<CrdtHandle> here = here(object, name);
     FunctionReplicas function = functions.get(object.function());
     if (!here.isEmpty() || function == null) {
+      here.forEach(CrdtHandle::unlessLost);
       return here;
     }
     StoredName evicted = function.reader.read(object, name);
@@ -192,7 +193,7 @@ public final class CrdtTable implements ReplicaHeap {
   static boolean hasValue(CrdtHandle replica, long nowMs) {
     Published latest = replica.published();
     return replica.visibleVersion().isLive()
-        && (!latest.expires() || latest.asOf(nowMs).isLive());
+        && (!latest.expires() || latest.asOfIfReadable(nowMs).isLive());
   }
 
   public NameIndex names() {

@@ -22,13 +22,15 @@ final class ExpandedReplica {
     volatile @Nullable Marks marks;
     volatile boolean hadNamesakes;
     volatile boolean withheld;
+    volatile Damage damage = Damage.NONE;
 
     boolean areUnused() {
       Marks watches = marks;
       return sessions == null
           && (watches == null || watches.isEmpty())
           && !hadNamesakes
-          && !withheld;
+          && !withheld
+          && damage == Damage.NONE;
     }
   }
 

@@ -82,9 +82,7 @@ public final class Intake {
       boolean isHuge =
           room.isFull() && mine != null && HeapEstimate.of(mine) > StoredReplicas.MAX_HEAP_BYTES;
       if ((always.test(theirs.key()) && !isHuge)
-          || (mine == null
-              ? isTombstone
-              : !staysOnDisk && !Growth.isOf(mine.state(), theirs.state()))) {
+          || (mine == null ? isTombstone : !staysOnDisk && !grows(mine, theirs))) {
         taken.add(theirs);
       } else if (mine == null) {
         untaken.addLacking(KeyHash.of(theirs.key()));
@@ -93,6 +91,14 @@ public final class Intake {
       }
     }
     return new Taken(taken, untaken.addAllFullFunctions(full.announcedNames()).build());
+  }
+
+  private static boolean grows(Published mine, Incoming theirs) {
+    try {
+      return Growth.isOf(mine.state(), theirs.state());
+    } catch (DamagedReplicaException lostPage) {
+      return true;
+    }
   }
 
   public static int count(BatchRefusal untaken) {

@@ -156,9 +156,24 @@ public final class QueuedChange {
       long savedBytes = latest.weight() - joined.weight();
       takenDelta = savedBytes > Math.min(joined.weight(), MAX_REPEATED_WEIGHT) ? joined : null;
     } else if (isNewVersion && savedWeight > PageLimits.PAGED_WEIGHT && latest.isPaged()) {
-      takenDelta =
-          PagedState.deltaBetween(replica.durable().transientState(), latest.transientState());
+      takenDelta = deltaFromDurable();
       needsCheckpoint = takenDelta == null;
+    }
+  }
+
+  private @Nullable Crdt<?> deltaFromDurable() {
+    try {
+      return PagedState.deltaBetween(replica.durable().transientState(), latest.transientState());
+    } catch (DamagedReplicaException lostPage) {
+      return null; // A checkpoint writes only the new pages.
+    }
+  }
+
+  /** Like {@link #take}, for a replica whose earlier records the same commit discards. */
+  public void takeWhole() {
+    synchronized (replica) {
+      assert !isOpen() : "an open commit takes the changes of " + key;
+      isNewVersion = latest.version() != savedVersion;
     }
   }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * session results were stored with it. This interface shows exactly the indexed checkpoints, as of
  * a commit that is not older than the last completed one. It ignores the journal and the replicas
  * in memory. Storage passes every other replica to the engine at startup, in {@link SavedCopies}:
- * those whose checkpoint is not indexed, and those that the journal has changed since.
+ * those whose checkpoint is not indexed, and those whose changes the start had to leave in the journal.
  *
  * <p><b>Memory wins.</b> Loading a replica leaves its checkpoint in place, and the checkpoint may
  * then be out of date. The engine ignores it while the replica is in memory. A replica is
@@ -203,7 +203,11 @@ public interface StoredReplicas {
   /**
    * Removes an indexed replica that cannot be read, as {@link Durability#dropped} does for one in
    * memory. The engine calls this within {@link Durability#atOnce}, where it may also create a new
-   * replica with the same key. Does not block.
+   * replica with the same key, or replace the state of a damaged one in memory. Does not block.
    */
   void discard(CrdtKey key);
+
+  default LostPages lostPages() {
+    return LostPages.NONE;
+  }
 }

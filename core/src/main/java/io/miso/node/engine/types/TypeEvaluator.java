@@ -12,6 +12,7 @@ import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.Question;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.TypeViews;
+import io.miso.node.operation.UnavailableException;
 import io.miso.node.operation.Update;
 
 /** Computes the results of reads and writes. Public because {@link java.util.ServiceLoader} creates it. */
@@ -23,6 +24,9 @@ public final class TypeEvaluator implements Evaluator {
       return answer(requested, state, question);
     } catch (TooLargeException e) {
       return StepResult.of(new Refused(Reason.LIMIT, "", String.valueOf(e.getMessage())));
+    } catch (UnavailableException lostPage) {
+      return StepResult.of(
+          new Refused(Reason.UNAVAILABLE, "", String.valueOf(lostPage.getMessage())));
     }
   }
 

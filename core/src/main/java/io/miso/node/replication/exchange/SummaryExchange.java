@@ -2,10 +2,12 @@ package io.miso.node.replication.exchange;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
+import io.miso.crdt.Summary;
 import io.miso.grpc.replication.v1.SummaryAnswer;
 import io.miso.grpc.replication.v1.SummaryRequest;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.codec.SummaryCodec;
+import io.miso.node.engine.table.DamagedReplicaException;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.replication.outbox.Outbox;
 
@@ -43,7 +45,16 @@ public final class SummaryExchange {
       return answer.setSame(true).build();
     }
     int perRange = (int) Math.max(LEAST_PER_RANGE, state.weight() / WEIGHT_PER_DOT_IN_RANGE);
-    return answer.setSummary(SummaryCodec.encode(state.summary(perRange))).build();
+    return answer.setSummary(SummaryCodec.encode(summary(state, perRange))).build();
+  }
+
+  /** A state that has lost a page needs all of the peer's. */
+  private static Summary summary(Crdt<?> state, int perRange) {
+    try {
+      return state.summary(perRange);
+    } catch (DamagedReplicaException lostPage) {
+      return state.type().empty().summary(perRange);
+    }
   }
 
   /**

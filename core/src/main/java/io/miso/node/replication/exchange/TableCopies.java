@@ -5,6 +5,7 @@ import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.ChangeCursor;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.CrdtTable;
+import io.miso.node.engine.table.Damage;
 import io.miso.node.engine.table.DamagedReplicaException;
 import io.miso.node.engine.table.LastNumbers;
 import io.miso.node.operation.CrdtKey;
@@ -62,7 +63,7 @@ sealed class TableCopies implements Copies permits UplinkCopies {
   @Override
   public List<Copy> ofObject(ObjectKey object) {
     return table.here(object).stream()
-        .filter(replica -> maySend(replica.key()))
+        .filter(replica -> maySend(replica.key()) && replica.damage() != Damage.LOST)
         .map(TableCopies::copy)
         .toList();
   }

@@ -175,12 +175,9 @@ public final class DueStates {
     if (transfer == null || snapshot == null) {
       return;
     }
-    DifferenceChunks difference =
-        DifferenceChunks.of(snapshot.state(), summary, bounds.batchBytes());
-    if (!difference.writes().hasNext()) {
+    if (!transfer.start(
+        () -> DifferenceChunks.of(snapshot.state(), summary, bounds.batchBytes()))) {
       delivered(transfer.due);
-    } else {
-      transfer.start(difference);
     }
   }
 

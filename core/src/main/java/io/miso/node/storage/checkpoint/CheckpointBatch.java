@@ -2,11 +2,13 @@ package io.miso.node.storage.checkpoint;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.miso.crdt.Crdt;
+import io.miso.crdt.Deadlines;
 import io.miso.crdt.PagedState;
 import io.miso.node.codec.record.Encodable;
 import io.miso.node.codec.record.RecordBuffer;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.SessionRecords;
+import io.miso.node.engine.table.DamagedReplicaException;
 import io.miso.node.engine.table.StoredReplicas;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
@@ -15,6 +17,7 @@ import io.miso.node.storage.format.ReplicaCodec;
 import io.miso.node.storage.format.Scans;
 import io.miso.node.storage.pages.PageRoot;
 import io.miso.node.storage.pages.StoredPages;
+import io.miso.node.storage.space.Headroom;
 import io.miso.node.storage.store.Batch;
 import io.miso.node.storage.store.KeyRange;
 import java.io.IOException;
@@ -27,6 +30,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 public final class CheckpointBatch {
   /** A heavier state is stored in parts. A delta is joined into the last part until that is as heavy. */
   public static final long PART_WEIGHT = 4 * 1024;
+
+  /** The keys and index entries of a checkpoint. */
+  static final int OVERHEAD_BYTES = 128;
 
   private static final byte[] NO_VALUE = {};
 
@@ -131,6 +138,7 @@ public final class CheckpointBatch {
    *
    * @param delta all changes since the previous checkpoint; null if they are unknown, or not a join
    * @param position see {@link CatalogEntry#position}
+   * @throws DamagedReplicaException if the state has lost a page; the batch is then unchanged
    */
   public Checkpoint put(
       CrdtKey key,
@@ -169,6 +177,29 @@ public final class CheckpointBatch {
     return after;
   }
 
+  /**
+   * Returns true if a budget has the space for a {@link #put}, and takes it.
+   *
+   * @param delta is called only if the whole state does not fit
+   */
+  public boolean fits(
+      Headroom.Budget budget,
+      boolean grows,
+      CrdtKey key,
+      Published published,
+      Supplier<@Nullable Crdt<?>> delta)
+      throws IOException {
+    long wholeBytes =
+        published.isPaged() ? PagedState.heapBytes(published.transientState()) : published.weight();
+    if (budget.take(wholeBytes + OVERHEAD_BYTES, grows)) {
+      return true;
+    }
+    Crdt<?> change = delta.get();
+    return change != null
+        && isAppendable(find(key), published.transientState(), change)
+        && budget.take(change.weight() + OVERHEAD_BYTES, grows);
+  }
+
   private static Checkpoint.Status statusOf(
       CrdtKey key, Published published, List<SessionRecords.Saved> sessions) {
     if (!sessions.isEmpty() || !StoredReplicas.isEvictable(key.type(), published)) {
@@ -183,6 +214,17 @@ public final class CheckpointBatch {
       deleteParts(before);
       replace(key, before, null);
     }
+  }
+
+  /** Replaces a replica's checkpoint by the marker of a lost state, which keeps its position and digest. */
+  public void putDamaged(CrdtKey key, Published lost, long position) throws IOException {
+    Checkpoint before = find(key);
+    if (before != null) {
+      deleteParts(before);
+    }
+    CatalogEntry entry =
+        new CatalogEntry(position, StoredReplicas.digestOf(lost.transientState()), Deadlines.NEVER);
+    replace(key, before, Checkpoint.damaged(key, entry, lost.isTombstone()));
   }
 
   /** Returns the damaged replicas that this batch replaces or removes. */
@@ -210,11 +252,11 @@ public final class CheckpointBatch {
 
   private Checkpoint.Parts putPages(CrdtKey key, @Nullable Checkpoint before, PagedState state)
       throws IOException {
+    StoredPages pages = checkpoints.pages.of(key);
+    PageRoot root = pages.save(state);
     if (before != null && before.parts().pages() == null) {
       deleteParts(before);
     }
-    StoredPages pages = checkpoints.pages.of(key);
-    PageRoot root = pages.save(state);
     whenWritten.add(pages.stageUsage(state, batch));
     return new Checkpoint.Parts(root);
   }
@@ -231,19 +273,24 @@ public final class CheckpointBatch {
     if (delta != null && isAppendable(before, state, delta)) {
       return delta.isEmpty() ? old : appendPart(key, old, delta, position);
     }
+    Checkpoint.Parts parts = Checkpoint.Parts.NONE;
+    byte[] part = null;
+    if (needsChunks(state)) {
+      // The last weight keeps deltas from being joined into a chunk.
+      parts = new Checkpoint.Parts(
+          new ChunkWriter(checkpoints).write(key, state, old, position, batch), 0, PART_WEIGHT);
+    } else if (state.weight() > PART_WEIGHT) {
+      part = ReplicaCodec.encodePart(state);
+      parts = new Checkpoint.Parts(List.of(position), 0, 0);
+    }
+    // After the reads of the state, but before a part that may have the position of an old one.
     if (before != null) {
       deleteParts(before);
     }
-    if (state.weight() <= PART_WEIGHT) {
-      return Checkpoint.Parts.NONE;
+    if (part != null) {
+      batch.put(checkpoints.keys.part(key, position), part);
     }
-    if (needsChunks(state)) {
-      // The last weight keeps deltas from being joined into a chunk.
-      return new Checkpoint.Parts(
-          new ChunkWriter(checkpoints).write(key, state, old, position, batch), 0, PART_WEIGHT);
-    }
-    putPart(key, position, state);
-    return new Checkpoint.Parts(List.of(position), 0, 0);
+    return parts;
   }
 
   private static boolean isAppendable(

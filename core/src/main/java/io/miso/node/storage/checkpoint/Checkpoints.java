@@ -10,6 +10,7 @@ import io.miso.node.storage.format.Scans;
 import io.miso.node.storage.format.StoredState;
 import io.miso.node.storage.pages.PageRoot;
 import io.miso.node.storage.pages.PageStore;
+import io.miso.node.storage.space.Headroom;
 import io.miso.node.storage.store.Batch;
 import io.miso.node.storage.store.DamageException;
 import io.miso.node.storage.store.KeyValueStore;
@@ -32,12 +33,18 @@ public final class Checkpoints {
   public final Keys keys;
   public final TotalsLog totals;
   public final PageStore pages;
+  public final Headroom headroom;
 
   public Checkpoints(KeyValueStore store, long life) {
+    this(store, life, Headroom.UNLIMITED);
+  }
+
+  public Checkpoints(KeyValueStore store, long life, Headroom headroom) {
+    this.headroom = headroom;
     this.store = store;
     this.keys = new Keys(life);
     this.totals = new TotalsLog(store, keys);
-    this.pages = new PageStore(store, keys, this::rootOf);
+    this.pages = new PageStore(store, keys, this::rootOf, headroom);
   }
 
   private @Nullable PageRoot rootOf(CrdtKey key) throws IOException {

@@ -24,9 +24,6 @@ public final class DirtyReplicas {
   private static final int MAX_SAMPLED = 64;
   private static final int SAMPLES_PER_TURNOVER = 16;
 
-  /** The keys and index entries of a checkpoint. */
-  private static final int CHECKPOINT_OVERHEAD_BYTES = 128;
-
   private final ArrayList<CrdtHandle> replicas = new ArrayList<>();
 
   /** For each replica, the oldest journal entry that recovery needs. */
@@ -65,7 +62,7 @@ public final class DirtyReplicas {
     int step = replicas.size() / MAX_SAMPLED + 1;
     long bytes = 0;
     for (int i = 0; i < replicas.size(); i += step) {
-      bytes += replicas.get(i).durable().weight() + CHECKPOINT_OVERHEAD_BYTES;
+      bytes += replicas.get(i).durable().weight() + CheckpointBatch.OVERHEAD_BYTES;
     }
     return bytes * step;
   }
@@ -108,8 +105,8 @@ public final class DirtyReplicas {
     addIfAbsent(replica, entry);
   }
 
-  /** Notes a journal record with a delta of a paged state, whose checkpoint needs no deltas. */
-  public void journaledPagedDelta(CrdtHandle replica, long entry) {
+  /** Notes a journal record whose delta is not kept, as that of a paged state. */
+  public void journaledWithoutDelta(CrdtHandle replica, long entry) {
     deltas.remove(replica);
     addIfAbsent(replica, entry);
   }
@@ -131,6 +128,11 @@ public final class DirtyReplicas {
           bytes,
           (sum, more) -> sum + more == 0 ? null : sum + more);
     }
+  }
+
+  /** Returns true if the journal enlarges a replica's checkpoint. */
+  public boolean hasGrown(CrdtHandle replica) {
+    return contains(replica) && growth[replica.dirtyIndex()] > 0;
   }
 
   /** Returns by how much the journal enlarges a function's checkpoints. Removals can make it negative. */

@@ -41,12 +41,11 @@ public final class Keys {
     DAMAGED(0x15),
     /** Replica: no value. Lists the replicas that may have chunks to which no checkpoint refers yet. */
     UNFINISHED(0x16),
-    /** Replica, id: one page of a collection. Format 4 adds this family and the next two. */
+    /** Replica, id: one page of a collection. Format 4 adds this family and the next. */
     PAGE(0x17),
     /** Replica: its {@code PageUsage}. */
     PAGE_USAGE(0x18),
-    /** Replica: no value. Lists the replicas whose pages the next start has to verify. */
-    SUSPECT(0x19),
+
     /** Function, key hash, object, name, type: the {@code CatalogEntry} of an indexed replica with content. */
     DIGEST(0x20),
     /** Replica: the {@code CatalogEntry} of a replica that is loaded at startup. */
@@ -232,10 +231,6 @@ public final class Keys {
     return put(start(Family.PAGE_USAGE), key).toArray();
   }
 
-  public byte[] suspect(CrdtKey key) {
-    return put(start(Family.SUSPECT), key).toArray();
-  }
-
   public byte[] object(ObjectKey object) {
     return start(Family.OBJECT)
         .putString(object.function())
@@ -313,7 +308,7 @@ public final class Keys {
         KeyRange.prefix(digestsAt(function, lastHash).toArray()).to());
   }
 
-  /** Returns the replica of a key of the families DAMAGED, UNFINISHED, PAGE_USAGE, SUSPECT, RESIDENT, TOMBSTONE or DIGEST. */
+  /** Returns the replica of a key of the families DAMAGED, UNFINISHED, PAGE_USAGE, RESIDENT, TOMBSTONE or DIGEST. */
   public static CrdtKey replicaOf(byte[] key) throws IOException {
     CodedInputStream in = afterLife(key);
     String function = in.readString();

@@ -93,6 +93,14 @@ public final class Journal {
     this.next = next;
   }
 
+  /** Continues a journal that a start could not delete. Its entries form the old half, and are retired. */
+  public Journal(Limits limits, long first, long next, long bytes) {
+    this(limits, next);
+    this.first = first;
+    this.oldBytes = bytes;
+    this.retiredBefore = next;
+  }
+
   public long first() {
     return first;
   }

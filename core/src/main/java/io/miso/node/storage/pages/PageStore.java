@@ -1,14 +1,18 @@
 package io.miso.node.storage.pages;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.miso.node.engine.table.LostPages;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.storage.format.Keys;
+import io.miso.node.storage.space.Headroom;
 import io.miso.node.storage.store.DamageException;
 import io.miso.node.storage.store.KeyValueStore;
 import io.miso.node.storage.store.Loss;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -16,9 +20,13 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The pages of one life's collections. Thread-safe. */
 public final class PageStore {
+  private static final Logger LOG = LoggerFactory.getLogger(PageStore.class);
+
   /** Reads the present checkpoints. */
   public interface Roots {
     /** Returns null unless the replica has a checkpoint with pages. */
@@ -29,6 +37,7 @@ public final class PageStore {
   final KeyValueStore store;
   final Keys keys;
   final Roots roots;
+  final Headroom headroom;
 
   /** The collections that may have enough garbage for the {@link PageSweeper}. */
   final Set<StoredPages> unswept = ConcurrentHashMap.newKeySet();
@@ -37,12 +46,14 @@ public final class PageStore {
   @GuardedBy("this")
   private final Map<CrdtKey, WeakReference<StoredPages>> open = new HashMap<>();
 
-  final AtomicReference<@Nullable DamageException> storeDamage = new AtomicReference<>();
-  volatile Runnable onDamage = () -> {};
-  private volatile @Nullable IOException damage;
+  private final AtomicReference<@Nullable DamageException> storeDamage = new AtomicReference<>();
+  private volatile Runnable onDamage = () -> {};
+  private final Set<CrdtKey> suspects = Collections.synchronizedSet(new LinkedHashSet<>());
+  private volatile Runnable onSuspect = () -> {};
   volatile boolean isClosed;
 
-  public PageStore(KeyValueStore store, Keys keys, Roots roots) {
+  public PageStore(KeyValueStore store, Keys keys, Roots roots, Headroom headroom) {
+    this.headroom = headroom;
     this.store = store;
     this.keys = keys;
     this.roots = roots;
@@ -89,22 +100,45 @@ public final class PageStore {
     return bytes;
   }
 
-  /** Returns true if a state in memory may need a lost page. */
-  public boolean isInUse(Loss loss) {
-    return openCollections().stream().anyMatch(pages -> loss.overlaps(pages.range));
+  /** Suspects the collections of which a state in memory may need a lost page. */
+  public void suspectOpen(Loss loss) {
+    openCollections().stream()
+        .filter(pages -> loss.overlaps(pages.range))
+        .forEach(pages -> suspect(pages.key, "the store has lost some of its keys"));
   }
 
-  /** Sets the action that runs on a reader's thread when there is a {@link #damage}. */
+  /** Lists a collection for repair. */
+  public void suspect(CrdtKey key, String reason) {
+    if (suspects.add(key)) {
+      LOG.error(
+          "{} may have lost pages ({}); its operations fail until the node has checked it",
+          key,
+          reason);
+      onSuspect.run();
+    }
+  }
+
+  /** See {@link LostPages#suspects}. */
+  public List<CrdtKey> suspects() {
+    return List.copyOf(suspects);
+  }
+
+  /** See {@link LostPages#resolved}. */
+  public void resolved(CrdtKey key) {
+    suspects.remove(key);
+  }
+
+  /** See {@link LostPages#onSuspect}. */
+  public void onSuspect(Runnable listener) {
+    onSuspect = listener;
+  }
+
+  /** Sets the action that runs on a reader's thread once {@link #requireSoundStore} would throw. */
   public void onDamage(Runnable action) {
     onDamage = action;
   }
 
-  /** Returns why a state in memory could not read a page, or null if that has not happened. */
-  public @Nullable IOException damage() {
-    return damage;
-  }
-
-  /** Throws, once, if a sweep has found that the store needs a salvage. */
+  /** Throws, once, if a reader has found that the store needs a salvage. */
   public void requireSoundStore() throws DamageException {
     DamageException found = storeDamage.getAndSet(null);
     if (found != null) {
@@ -112,8 +146,8 @@ public final class PageStore {
     }
   }
 
-  void damaged(IOException cause) {
-    damage = cause;
+  void damaged(DamageException cause) {
+    storeDamage.set(cause);
     onDamage.run();
   }
 

@@ -92,8 +92,7 @@ public final class PageSweeper {
     try {
       task.run();
     } catch (DamageException e) {
-      pages.storeDamage.set(e);
-      pages.onDamage.run();
+      pages.damaged(e);
     } catch (IOException e) {
       if (!pages.isClosed) {
         LOG.warn("cannot free unused pages ({}); retrying later", e.getMessage());

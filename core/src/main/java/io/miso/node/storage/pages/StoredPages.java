@@ -10,6 +10,7 @@ import io.miso.crdt.page.PageMedium;
 import io.miso.crdt.page.PageTree;
 import io.miso.crdt.page.PageWriter;
 import io.miso.crdt.page.ReachablePages;
+import io.miso.node.engine.table.DamagedReplicaException;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.NodeLeftException;
 import io.miso.node.storage.format.Keys;
@@ -17,9 +18,9 @@ import io.miso.node.storage.store.Batch;
 import io.miso.node.storage.store.DamageException;
 import io.miso.node.storage.store.KeyRange;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.ref.Reference;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -117,29 +118,54 @@ public final class StoredPages implements PageMedium {
     }
   }
 
-  /** Reads all pages of a checkpoint. Returns false if one is lost. */
-  public boolean isIntact(PageRoot root) throws IOException {
-    return areIntact(content(root).trees());
-  }
-
-  /** Rebuilds the indexes of a checkpoint. Returns null if any other page is lost. */
-  public @Nullable PagedState reindex(PageRoot root) throws IOException {
-    PagedState content = content(root);
-    if (!areIntact(content.dotTrees())) {
-      return null;
+  /**
+   * Reads all pages of some trees of a state in memory. Returns false if one is lost.
+   *
+   * @throws IOException if the store cannot tell
+   */
+  public boolean areIntact(PagedState state, List<PageTree> trees) throws IOException {
+    if (trySave(state)) {
+      return areStored(trees);
     }
-    LOG.warn("rebuilding the indexes of {}; no data is lost", key);
-    return content.reindexed();
+    // The cache may hide a loss from this check. A later reader then reports it.
+    return isReadable(() -> trees.forEach(tree -> tree.rows().forEach(Objects::requireNonNull)));
   }
 
-  private boolean areIntact(List<PageTree> trees) throws IOException {
+  private boolean trySave(PagedState state) {
+    try {
+      writer(state).finish();
+      return true;
+    } catch (IOException | DamagedReplicaException e) {
+      LOG.debug("cannot save the pages of {} before checking them", key, e);
+      return false;
+    }
+  }
+
+  /**
+   * Runs a reader of pages. Returns false if it has met a lost one.
+   *
+   * @throws IOException if the store cannot tell whether the page is lost
+   */
+  public static boolean isReadable(Runnable reader) throws IOException {
+    try {
+      reader.run();
+      return true;
+    } catch (DamagedReplicaException e) {
+      if (e.origin() instanceof IOException cause && !(cause instanceof LostPageException)) {
+        throw cause;
+      }
+      return false;
+    }
+  }
+
+  private boolean areStored(List<PageTree> trees) throws IOException {
     try {
       for (PageTree tree : trees) {
         file.verify(tree);
       }
       return true;
     } catch (LostPageException lost) {
-      LOG.warn("cannot read {}: {}", key, lost.getMessage());
+      LOG.debug("cannot read {}", key, lost);
       return false;
     }
   }
@@ -147,8 +173,8 @@ public final class StoredPages implements PageMedium {
   /** Reports a page that a sweep has missed, unless only an old version needs it. */
   void reportIfNeeded(LostPageException lost) throws IOException {
     PageRoot root = owner.roots.of(key);
-    if (root != null && !isIntact(root)) {
-      report(lost);
+    if (root != null && !areStored(content(root).trees())) {
+      owner.suspect(key, String.valueOf(lost.getMessage()));
     }
   }
 
@@ -194,6 +220,9 @@ public final class StoredPages implements PageMedium {
   @Override
   public synchronized void write(long firstId, List<byte[]> pages, long storedBytes)
       throws IOException {
+    if (!owner.headroom.budget().take(storedBytes, false)) {
+      throw new IOException("the disk is nearly full");
+    }
     // A write that fails may still take effect.
     usage =
         new PageUsage(firstId + pages.size(), usage.storedBytes() + storedBytes, usage.liveBytes());
@@ -209,21 +238,11 @@ public final class StoredPages implements PageMedium {
     if (owner.isClosed) {
       return new NodeLeftException();
     }
-    DamageException damage = report(cause);
-    return new UncheckedIOException(damage.getMessage(), damage);
-  }
-
-  private DamageException report(IOException cause) {
-    DamageException damage =
-        new DamageException("cannot read a page of " + key + ": " + cause.getMessage(), cause);
-    try {
-      // The exception may stop the node, so the reader itself has to leave the marker.
-      owner.store.write(new Batch().put(owner.keys.suspect(key), new byte[0]));
-    } catch (IOException unwritable) {
-      damage.addSuppressed(unwritable);
+    if (cause instanceof DamageException damage) {
+      owner.damaged(damage);
     }
-    owner.damaged(damage);
-    return damage;
+    owner.suspect(key, String.valueOf(cause.getMessage()));
+    return DamagedReplicaException.ofPage(key, cause);
   }
 
   @Override

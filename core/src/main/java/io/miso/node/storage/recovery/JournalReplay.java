@@ -3,6 +3,7 @@ package io.miso.node.storage.recovery;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.DeltaSeries;
 import io.miso.crdt.page.PageLimits;
+import io.miso.node.engine.table.DamagedReplicaException;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.storage.checkpoint.Checkpoint;
 import io.miso.node.storage.checkpoint.Checkpoints;
@@ -33,9 +34,19 @@ public final class JournalReplay {
    * @param state null if the replica was removed
    * @param delta the change to the checkpoint; null if the checkpoint has no parts to append it to, or if it is large
    * @param position of the last record
+   * @param growth by how much the weight exceeds that of the checkpoint, at most
+   * @param unapplied the deltas that the state lacks, because the checkpoint has lost a page; usually none
    */
   public record Outcome(
-      @Nullable StoredState state, @Nullable Crdt<?> delta, long position) {}
+      @Nullable StoredState state,
+      @Nullable Crdt<?> delta,
+      long position,
+      long growth,
+      List<ReplicaCodec.LazyState> unapplied) {
+    Outcome withoutDelta() {
+      return new Outcome(state, null, position, growth, unapplied);
+    }
+  }
 
   /** A record, linked to the previous one if it is a delta. */
   private record Change(
@@ -58,6 +69,7 @@ public final class JournalReplay {
   private final Map<Long, Map<CrdtKey, Change>> lives = new HashMap<>();
   private long nextEntry;
   private boolean hasGaps;
+  private long bytes;
 
   private JournalReplay(long firstEntry) {
     nextEntry = firstEntry;
@@ -75,6 +87,7 @@ public final class JournalReplay {
     long position = Keys.positionOf(entryKey);
     hasGaps |= position != nextEntry;
     nextEntry = position + 1;
+    bytes += entry.length;
     JournalEntry.decode(entry, (life, key, kind, body) -> {
       Map<CrdtKey, Change> changes = lives.computeIfAbsent(life, same -> new HashMap<>());
       Change previous = kind == JournalEntry.Kind.DELTA ? changes.get(key) : null;
@@ -84,6 +97,10 @@ public final class JournalReplay {
 
   long nextEntry() {
     return nextEntry;
+  }
+
+  long bytes() {
+    return bytes;
   }
 
   /** Returns true if entries are missing. */
@@ -120,7 +137,7 @@ public final class JournalReplay {
       return null;
     }
     if (last.body() == null) {
-      return new Outcome(null, null, last.position());
+      return new Outcome(null, null, last.position(), 0, List.of());
     }
     Deque<ReplicaCodec.LazyState> oldestFirst = new ArrayDeque<>();
     boolean replaces = checkpoint == null;
@@ -130,17 +147,31 @@ public final class JournalReplay {
         oldestFirst.push(Objects.requireNonNull(each.body().state()));
       }
     }
-    Crdt<?> state = null;
-    DeltaSeries deltas = null;
-    if (checkpoint != null && !replaces) {
-      if (checkpoint.isDamaged()) {
-        return null;
-      }
-      state = checkpoints.load(checkpoint).state();
-      if (!checkpoint.parts().positions().isEmpty()) {
-        deltas = DeltaSeries.plus(null, key.type().empty());
-      }
+    if (checkpoint == null || replaces) {
+      return join(last, null, false, oldestFirst);
     }
+    if (checkpoint.isDamaged()) {
+      return null;
+    }
+    Crdt<?> stored = checkpoints.load(checkpoint).state();
+    List<ReplicaCodec.LazyState> records = List.copyOf(oldestFirst);
+    try {
+      return join(last, stored, !checkpoint.parts().positions().isEmpty(), oldestFirst);
+    } catch (DamagedReplicaException lostPage) {
+      return new Outcome(stateAfter(last, stored), null, last.position(), 0, records);
+    }
+  }
+
+  /** @param stored null if the first record replaces the checkpoint */
+  private static Outcome join(
+      Change last,
+      @Nullable Crdt<?> stored,
+      boolean hasParts,
+      Deque<ReplicaCodec.LazyState> oldestFirst)
+      throws IOException {
+    Crdt<?> state = stored;
+    DeltaSeries deltas =
+        stored != null && hasParts ? DeltaSeries.plus(null, stored.type().empty()) : null;
     do {
       Crdt<?> group = nextGroup(oldestFirst);
       state = state == null ? group : Crdt.join(state, group);
@@ -149,9 +180,16 @@ public final class JournalReplay {
           : DeltaSeries.plus(deltas, group);
     } while (!oldestFirst.isEmpty());
     return new Outcome(
-        new StoredState(state, last.body().writer(), last.body().sessions()),
+        stateAfter(last, state),
         deltas == null ? null : deltas.join(),
-        last.position());
+        last.position(),
+        state.weight() - (stored == null ? 0 : stored.weight()),
+        List.of());
+  }
+
+  private static StoredState stateAfter(Change last, Crdt<?> state) {
+    ReplicaCodec.Body body = Objects.requireNonNull(last.body());
+    return new StoredState(state, body.writer(), body.sessions());
   }
 
   /** Returns true if the records continue a checkpoint that had changes of its own, and is gone. */

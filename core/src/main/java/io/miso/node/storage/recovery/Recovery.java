@@ -1,6 +1,8 @@
 package io.miso.node.storage.recovery;
 
 import io.miso.grpc.storage.v1.NodeRecord;
+import io.miso.node.engine.replica.Published;
+import io.miso.node.engine.table.DamagedReplicaException;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.storage.checkpoint.CheckpointBatch;
@@ -12,14 +14,16 @@ import io.miso.node.storage.format.Keys;
 import io.miso.node.storage.format.Metadata;
 import io.miso.node.storage.format.Scans;
 import io.miso.node.storage.format.StoredState;
+import io.miso.node.storage.space.Headroom;
 import io.miso.node.storage.store.Batch;
 import io.miso.node.storage.store.KeyRange;
 import io.miso.node.storage.store.KeyValueStore;
 import io.miso.node.storage.store.Loss;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +32,9 @@ import org.slf4j.LoggerFactory;
  * Prepares a store for a start: repairs any damage, replays the journal into the checkpoints, and
  * deletes the journal. It may be killed at any point, because the journal and the record of the loss
  * go last.
+ *
+ * <p>A replica stays in memory instead if the disk has no {@link Headroom} for its checkpoint, or if it has lost a page. The journal then stays too, and the
+ * running node writes those checkpoints once it can.
  */
 public final class Recovery {
   private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
@@ -44,35 +51,39 @@ public final class Recovery {
   private final KeyValueStore store;
   private final Loss loss;
   private final NodeId fresh;
+  private final Headroom headroom;
+  private final Map<CrdtKey, JournalReplay.Outcome> unsaved = new LinkedHashMap<>();
 
-  private Recovery(KeyValueStore store, NodeId fresh) {
+  private Recovery(KeyValueStore store, NodeId fresh, Headroom headroom) {
+    this.headroom = headroom;
     this.store = store;
     this.loss = store.loss();
     this.fresh = fresh;
   }
 
   /**
-   * Returns the metadata, which has no identity if the store is new.
+   * Recovers a store.
    *
    * @param restored true if the operator has declared the store to be an old copy
    * @param fresh a random id
    */
-  public static Metadata run(KeyValueStore store, boolean restored, NodeId fresh)
-      throws IOException {
+  public static Recovered run(
+      KeyValueStore store, boolean restored, NodeId fresh, Headroom headroom) throws IOException {
     try {
-      return new Recovery(store, fresh).run(restored);
-    } catch (UncheckedIOException lostPage) {
-      throw lostPage.getCause();
+      return new Recovery(store, fresh, headroom).run(restored);
+    } catch (UncheckedIOException failedSpill) {
+      throw failedSpill.getCause();
     }
   }
 
-  private Metadata run(boolean restored) throws IOException {
+  private Recovered run(boolean restored) throws IOException {
     Metadata stored = Metadata.read(store);
     if (!stored.hasIdentity() && loss.isEmpty()) {
       if (!Scans.page(store, Keys.ALL, 1).entries().isEmpty()) {
         throw new IOException("the node identity record is missing");
       }
-      return stored;
+      return new Recovered(
+          stored, new Checkpoints(store, stored.node().getLife(), headroom), unsaved, 0);
     }
     boolean isMetadataLost = Metadata.isLost(store, loss);
     // Rewriting lost metadata would hide that loss from the next start.
@@ -84,16 +95,27 @@ public final class Recovery {
     unnamedLoss |= journal.hasGaps();
     NodeRecord node = stored.hasIdentity() ? stored.node() : newIdentity(journal);
     long next = journal.nextEntry();
-    List<Long> lives = new ArrayList<>(List.of(node.getLife()));
-    node.getEarlierList().forEach(earlier -> lives.add(earlier.getLife()));
-    for (long life : lives) {
-      Repair repair = new Repair(new Checkpoints(store, life), loss);
+    Checkpoints present = new Checkpoints(store, node.getLife(), headroom);
+    Map<Long, Checkpoints> lives = new LinkedHashMap<>(Map.of(node.getLife(), present));
+    node.getEarlierList()
+        .forEach(
+            earlier -> lives.put(earlier.getLife(), new Checkpoints(store, earlier.getLife())));
+    for (Checkpoints life : lives.values()) {
+      Repair repair = new Repair(life, loss);
       unnamedLoss |= !repair.isLocal();
       next = Math.max(next, repair.run() + 1);
     }
-    for (long life : lives) {
-      replay(journal, life);
+    for (Map.Entry<Long, Checkpoints> life : lives.entrySet()) {
+      replay(journal, life.getKey(), life.getValue(), life.getKey() == node.getLife());
     }
+    Metadata recovered = conclude(stored, node, next, unnamedLoss, restored);
+    return new Recovered(recovered, present, unsaved, unsaved.isEmpty() ? 0 : journal.bytes());
+  }
+
+  /** Writes the node's own records, and deletes the journal unless a replica still needs it. */
+  private Metadata conclude(
+      Metadata stored, NodeRecord node, long next, boolean unnamedLoss, boolean restored)
+      throws IOException {
     Head head = stored.head();
     boolean incomplete = !restored && (unnamedLoss || head.incomplete());
     if (incomplete) {
@@ -106,11 +128,12 @@ public final class Recovery {
       return stored;
     }
     boolean wentBack = unnamedLoss || restored;
+    long first = unsaved.isEmpty() ? next : head.firstEntry();
     Metadata recovered = new Metadata(
         new Head(
             // Sessions of the previous start must not take this write for one of its commits.
             head.commit(),
-            next,
+            first,
             next,
             head.births() + (wentBack ? LOST_BIRTHS + (fresh.low() & RANDOM_BIRTHS_MASK) : 0),
             head.stamp(),
@@ -118,7 +141,7 @@ public final class Recovery {
             incomplete),
         wentBack ? asOldCopy(node, unnamedLoss, next) : node,
         stored.functions());
-    Batch batch = new Batch().deleteRange(Keys.entries(0, next));
+    Batch batch = new Batch().deleteRange(Keys.entries(0, first));
     recovered.write(null, batch);
     if (loss.overlaps(Keys.ORDERED_COPIES)) {
       // An outdated position may have appeared.
@@ -177,8 +200,10 @@ public final class Recovery {
         .build();
   }
 
-  private void replay(JournalReplay journal, long life) throws IOException {
-    Checkpoints checkpoints = new Checkpoints(store, life);
+  /** @param isPresent false for an earlier life, whose replicas never enter memory */
+  private void replay(JournalReplay journal, long life, Checkpoints checkpoints, boolean isPresent)
+      throws IOException {
+    Headroom.Budget budget = checkpoints.headroom.budget();
     new ChunkWriter(checkpoints).discardUnfinished();
     CheckpointLoader loader = new CheckpointLoader(checkpoints);
     List<CrdtKey> keys = journal.keys(life);
@@ -195,10 +220,35 @@ public final class Recovery {
       StoredState state = outcome.state();
       if (state == null) {
         batch.remove(key);
-      } else {
-        batch.put(key, state.published(), state.sessions(), outcome.delta(), outcome.position());
+      } else if (!save(batch, budget, key, state, outcome)) {
+        if (!isPresent) {
+          throw new IOException("cannot read the pages of " + key + " in an earlier life");
+        }
+        unsaved.put(key, outcome.withoutDelta());
       }
     }
     loader.flush();
+  }
+
+  /** Returns false if the checkpoint has to wait. */
+  private static boolean save(
+      CheckpointBatch batch,
+      Headroom.Budget budget,
+      CrdtKey key,
+      StoredState state,
+      JournalReplay.Outcome outcome)
+      throws IOException {
+    Published published = state.published();
+    boolean grows = outcome.growth() > 0 && published.isLive();
+    if (!outcome.unapplied().isEmpty()
+        || !batch.fits(budget, grows, key, published, outcome::delta)) {
+      return false;
+    }
+    try {
+      batch.put(key, published, state.sessions(), outcome.delta(), outcome.position());
+      return true;
+    } catch (DamagedReplicaException lostPage) {
+      return false; // The running node repairs it.
+    }
   }
 }

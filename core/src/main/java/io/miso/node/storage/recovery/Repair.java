@@ -1,6 +1,5 @@
 package io.miso.node.storage.recovery;
 
-import io.miso.crdt.PagedState;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.storage.checkpoint.CatalogEntry;
@@ -12,8 +11,6 @@ import io.miso.node.storage.format.Keys;
 import io.miso.node.storage.format.Keys.Family;
 import io.miso.node.storage.format.Metadata;
 import io.miso.node.storage.format.Scans;
-import io.miso.node.storage.pages.PageRoot;
-import io.miso.node.storage.pages.StoredPages;
 import io.miso.node.storage.store.Batch;
 import io.miso.node.storage.store.KeyRange;
 import io.miso.node.storage.store.KeyValueStore;
@@ -22,7 +19,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -37,7 +33,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Each replica has two records, its state and its {@link CatalogEntry}, and the one outside the
  * lost ranges is right. A lost state becomes a marker that fails reads; everything else is rebuilt
- * from the states. A repair needs little memory, and may be interrupted and repeated.
+ * from the states, except for pages, which the running node checks. A repair needs little memory, and may be interrupted and repeated.
  */
 public final class Repair {
   private static final Logger LOG = LoggerFactory.getLogger(Repair.class);
@@ -48,7 +44,7 @@ public final class Repair {
       List.of(Family.DIGEST, Family.RESIDENT, Family.TOMBSTONE);
 
   private static final Set<Family> NOT_REBUILT =
-      Set.of(Family.STATE, Family.PART, Family.PAGE, Family.PAGE_USAGE, Family.SUSPECT);
+      Set.of(Family.STATE, Family.PART, Family.PAGE, Family.PAGE_USAGE);
 
   private final Checkpoints checkpoints;
   private final KeyValueStore store;
@@ -58,9 +54,6 @@ public final class Repair {
 
   /** The names that {@link #batch} changes. */
   private final Map<Keys.Name, List<Checkpoint>> changedNames = new HashMap<>();
-
-  /** The replicas of which a reader could not read a page. */
-  private final Set<CrdtKey> suspects = new HashSet<>();
 
   private final List<Runnable> whenWritten = new ArrayList<>();
   private Batch batch = new Batch();
@@ -86,11 +79,7 @@ public final class Repair {
 
   /** Repairs the life, and returns the latest journal position that a checkpoint includes, or 0 if it read none. */
   public long run() throws IOException {
-    Scans.forEach(
-        store, keys.all(Family.SUSPECT), (marker, empty) -> suspects.add(Keys.replicaOf(marker)));
-    if (suspects.isEmpty()
-        && !Metadata.isLost(store, loss)
-        && Stream.of(Family.values()).noneMatch(this::isLost)) {
+    if (!Metadata.isLost(store, loss) && Stream.of(Family.values()).noneMatch(this::isLost)) {
       return 0;
     }
     if (isLost(Family.STATE)) {
@@ -102,7 +91,7 @@ public final class Repair {
     flush();
     checkpoints.forEach(this::reindex);
     moveTo(null);
-    suspects.forEach(key -> batch.delete(keys.suspect(key)));
+
     flush();
     checkpoints.totals.invalidate();
     if (damaged > MAX_LOGGED) {
@@ -175,9 +164,11 @@ public final class Repair {
       replace(key, null);
       return;
     }
-    Checkpoint intact = hasAllParts(found) ? withIntactPages(found) : null;
     Checkpoint checkpoint =
-        intact != null ? intact : markDamaged(key, found.entry(), found.isTombstone());
+        hasAllParts(found) ? found : markDamaged(key, found.entry(), found.isTombstone());
+    if (checkpoint.parts().pages() != null && loss.overlaps(keys.pages(key))) {
+      checkpoints.pages.suspect(key, "the store has lost some of its keys");
+    }
     lastPosition = Math.max(lastPosition, checkpoint.entry().position());
     byte[] catalogKey = checkpoints.catalogKey(checkpoint);
     if (!local || loss.covers(catalogKey)) {
@@ -203,32 +194,6 @@ public final class Repair {
       }
     }
     return true;
-  }
-
-  /** Returns the checkpoint, with new indexes if it needs them, or null if it has lost content. */
-  private @Nullable Checkpoint withIntactPages(Checkpoint found) throws IOException {
-    CrdtKey key = found.key();
-    PageRoot root = found.parts().pages();
-    if (root == null || !(suspects.contains(key) || loss.overlaps(keys.pages(key)))) {
-      return found;
-    }
-    StoredPages pages = checkpoints.pages.of(key);
-    if (pages.isIntact(root)) {
-      return found;
-    }
-    PagedState rebuilt = pages.reindex(root);
-    if (rebuilt == null) {
-      return null;
-    }
-    Checkpoint repaired = new Checkpoint(
-        key,
-        found.status(),
-        found.entry(),
-        new Checkpoint.Parts(pages.save(rebuilt)),
-        found.body());
-    whenWritten.add(pages.stageUsage(rebuilt, batch));
-    replace(key, repaired);
-    return repaired;
   }
 
   private boolean hasAllParts(Checkpoint checkpoint) throws IOException {

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 
 /** Databases in RocksDB. {@link RocksLibrary} must have loaded the native library. */
 final class RocksBackend implements Backend {
@@ -29,7 +30,21 @@ final class RocksBackend implements Backend {
 
   @Override
   public Database open(Path directory) throws IOException {
-    return open(directory, shared.copy());
+    try {
+      return open(directory, shared.copy());
+    } catch (IOException e) {
+      if (!lacksSpace(e)) {
+        throw e;
+      }
+      // Opening copies the write-ahead log into tables. The log can stay until there is space.
+      return open(directory, shared.copy().setAvoidFlushDuringRecovery(true));
+    }
+  }
+
+  private static boolean lacksSpace(IOException failure) {
+    return failure.getCause() instanceof RocksDBException cause
+        && cause.getStatus() != null
+        && cause.getStatus().getSubCode() == Status.SubCode.NoSpace;
   }
 
   private static Database open(Path directory, Options options) throws IOException {

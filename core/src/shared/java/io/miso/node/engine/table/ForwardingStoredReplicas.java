@@ -99,4 +99,9 @@ public class ForwardingStoredReplicas implements StoredReplicas {
   public Optional<CrdtKey> liveKey(ObjectKey object, String name, long timeMs) {
     return target.liveKey(object, name, timeMs);
   }
+
+  @Override
+  public LostPages lostPages() {
+    return target.lostPages();
+  }
 }
