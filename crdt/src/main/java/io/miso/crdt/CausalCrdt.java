@@ -29,7 +29,7 @@ import java.util.Set;
  * @param <T> what it stores
  */
 abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>> implements Crdt<S>
-    permits WritesCrdt, GCounter, PNCounter, BoundedCounter, ORMap, CellCrdt {
+    permits WritesCrdt, GCounter, PNCounter, BoundedCounter, ORMap, CellCrdt, Document {
 
   private final T store; // invariant: all its dots are in the context
   private final CausalContext context;
@@ -84,6 +84,11 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
    */
   boolean shows(T store) {
     return store.isLive();
+  }
+
+  /** Returns true if a reader must not see a part of this state or delta without the rest. */
+  boolean travelsWhole() {
+    return false;
   }
 
   final T store() {
@@ -338,7 +343,7 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
   }
 
   @Override
-  public final Mutation<S> delete() {
+  public Mutation<S> delete() {
     return mutationBy(deletion());
   }
 
@@ -433,11 +438,17 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
 
   @Override
   public final Iterator<S> chunks(long weight) {
+    if (travelsWhole() && weight > 0 && !isEmpty()) {
+      return List.of(self()).iterator();
+    }
     return new Chunks<>(this, context.ranges().iterator(), store, weight);
   }
 
   @Override
   public final List<S> writesAndRemovals(CausalContext known) {
+    if (travelsWhole()) {
+      return List.of(self(), emptyState());
+    }
     List<DotRange> runs = new ArrayList<>();
     context().intersect(known).ranges().forEach(run -> addRemoved(run, runs));
     CausalContext removed = CausalContext.ofRanges(runs);

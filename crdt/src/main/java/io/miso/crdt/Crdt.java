@@ -191,7 +191,7 @@ public sealed interface Crdt<S extends Crdt<S>> permits CausalCrdt {
   /**
    * Splits this state into chunks of about the given {@link #weight}. Each chunk is a valid delta
    * whose context is exactly the dots that it covers, so chunks can arrive in any order or alone. A
-   * heavier entry forms its own chunk, and a {@link BoundedCounter} is never split.
+   * heavier entry forms its own chunk, and a {@link BoundedCounter} is never split, nor is a {@link Document} up to 8 MiB.
    *
    * @param weight at least 1
    */

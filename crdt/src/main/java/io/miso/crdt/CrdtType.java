@@ -45,7 +45,9 @@ public enum CrdtType {
   /** A log of entries that are ordered by id. */
   LOG(17, "Log", AppendLog.empty()),
   /** A sketch that estimates the number of distinct elements. */
-  HYPER_LOG_LOG(18, "HyperLogLog", HyperLogLog.empty());
+  HYPER_LOG_LOG(18, "HyperLogLog", HyperLogLog.empty()),
+  /** A JSON value whose parts merge. */
+  DOCUMENT(19, "Document", Document.empty());
 
   private static final CrdtType[] BY_NUMBER = new CrdtType[Byte.MAX_VALUE];
 
@@ -85,10 +87,10 @@ public enum CrdtType {
 
   /**
    * Returns true if an {@link ORMap} can hold this type. It cannot hold a type that needs its whole
-   * state in every delta, or a {@link CellBased} type.
+   * state in every delta, a document, or a {@link CellBased} type.
    */
   public boolean isMapValue() {
-    return this != BOUNDED_COUNTER && !isCellBased();
+    return this != BOUNDED_COUNTER && this != DOCUMENT && !isCellBased();
   }
 
   /** Returns true if the states of this type are {@link CellBased}. */

@@ -78,7 +78,10 @@ public final class DeltaSeries {
     for (DeltaSeries each = this; each != null; each = each.earlier) {
       deltas.add(each.last);
     }
-    return first instanceof Dotted ? joinInOnePass(deltas) : joinInPairs(deltas);
+    // The join of documents also removes cells that no delta names.
+    return first instanceof Dotted && !(first instanceof Document)
+        ? joinInOnePass(deltas)
+        : joinInPairs(deltas);
   }
 
   /** A dot stays live unless one of the deltas has removed it. Of different writes under one dot, the greatest wins. */

@@ -7,7 +7,7 @@ import java.util.function.BiConsumer;
  *
  * @param <W> the payload
  */
-public sealed interface Dotted<W> permits CellBased, WritesCrdt {
+public sealed interface Dotted<W> permits CellBased, WritesCrdt, Document {
   /** Calls the action for each live dot and its payload, in dot order. */
   void forEachLive(BiConsumer<Dot, W> action);
 

@@ -1,5 +1,6 @@
 package io.miso.crdt;
 
+import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -14,11 +15,29 @@ import java.util.function.Predicate;
  *   <li>A member that wrote after its deadline, because it did not know the deadline, is a <em>late writer</em>. Only its {@linkplain Deadlines#observed()
  *       observed} writes expire at that deadline. For the rest, it counts as a replica that is no member.
  * </ul>
+ *
+ * <p>A {@link Document} expires as a whole: all writers of its parts follow the {@linkplain Store#anchorsOf writes of its root}.
  */
 record Expiration<S extends CausalCrdt<S, T>, T extends Store<T>>(S state) {
 
   /** Returns the time by which all writes of a replica have expired. */
   long deadlineOf(ReplicaId replica) {
+    List<Dot> anchors = state.store().anchorsOf(replica);
+    return anchors.isEmpty() ? ownDeadlineOf(replica) : lastDeadlineOf(anchors);
+  }
+
+  private long lastDeadlineOf(List<Dot> writes) {
+    long lastMs = Long.MIN_VALUE;
+    for (Dot write : writes) {
+      long ownMs = ownDeadlineOf(write.replica());
+      boolean isObserved = observed().context().contains(write);
+      lastMs = Math.max(
+          lastMs, isObserved ? Math.min(ownMs, lifetimeDeadlineOf(write.replica())) : ownMs);
+    }
+    return lastMs;
+  }
+
+  private long ownDeadlineOf(ReplicaId replica) {
     Lifetime lifetime = state.deadlines().lifetimeOf(replica);
     if (lifetime != null && !isLate(replica, lifetime)) {
       return state.deadlines().deadlineOf(lifetime);
@@ -29,8 +48,14 @@ record Expiration<S extends CausalCrdt<S, T>, T extends Store<T>>(S state) {
         : state.deadlines().firstOpenAfter(lastWriteMs);
   }
 
-  /** Returns the deadline of a replica's lifetime, or {@link Deadlines#NEVER} if it is no member. */
+  /** Returns the time by which the observed writes of a replica have expired, or {@link Deadlines#NEVER} if it is no member. */
   long memberDeadlineOf(ReplicaId replica) {
+    long deadlineMs = lifetimeDeadlineOf(replica);
+    List<Dot> anchors = state.store().anchorsOf(replica);
+    return anchors.isEmpty() || deadlineMs == Deadlines.NEVER ? deadlineMs : lastDeadlineOf(anchors);
+  }
+
+  private long lifetimeDeadlineOf(ReplicaId replica) {
     Lifetime lifetime = state.deadlines().lifetimeOf(replica);
     return lifetime == null ? Deadlines.NEVER : state.deadlines().deadlineOf(lifetime);
   }
@@ -73,7 +98,7 @@ record Expiration<S extends CausalCrdt<S, T>, T extends Store<T>>(S state) {
   /** Returns the observed writes of the members whose last write is after their deadline. No other observed write affects what has expired. */
   S observedAfterDeadline() {
     Set<ReplicaId> members = state.deadlines().members();
-    members.removeIf(member -> state.writeTimes().get(member) < memberDeadlineOf(member));
+    members.removeIf(member -> state.writeTimes().get(member) < lifetimeDeadlineOf(member));
     return observedOf(members);
   }
 
@@ -99,6 +124,10 @@ record Expiration<S extends CausalCrdt<S, T>, T extends Store<T>>(S state) {
       return open == null ? Deadlines.NEVER : state.deadlines().deadlineOf(open);
     }
     Set<ReplicaId> writers = state.writers();
+    if (state instanceof Document) {
+      // Cells that wait for their parents do not keep it alive.
+      writers.removeIf(writer -> state.store().anchorsOf(writer).isEmpty());
+    }
     long lastMs = writers.isEmpty() ? Deadlines.NEVER : Long.MIN_VALUE;
     for (ReplicaId writer : writers) {
       lastMs = Math.max(lastMs, deadlineOf(writer));

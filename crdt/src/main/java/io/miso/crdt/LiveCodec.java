@@ -17,6 +17,7 @@ import java.util.Map;
  * key:     width, sequence number
  * value:   form and flags, [time in a map], payload
  * payload: element | stamp, element | key, stamp, element, [target], [time of the cell]
+ *          | path, stamp, element, flags, count, (0 for the writer or 1 and a replica, sequence number)*
  * element: eight times its length plus its kind, content
  * </pre>
  */
@@ -33,6 +34,9 @@ final class LiveCodec {
   private static final int HAS_MAP_TIME = 8;
   private static final int HAS_TARGET = 16;
   private static final int HAS_CELL_TIME = 32;
+
+  /** The form of a document's cell, which has no flags here. */
+  private static final int DOCUMENT_CELL = 64;
 
   private static final int KIND_BITS = 3;
   private static final int NULL = 0;
@@ -63,6 +67,9 @@ final class LiveCodec {
   static byte[] encode(Live<?> live) {
     Write<?> write = live.write();
     ByteWriter out = new ByteWriter((int) write.weight() + Long.BYTES);
+    if (write instanceof DocumentCell cell) {
+      return writeDocumentCell(out.putByte(DOCUMENT_CELL), live.dot().replica(), cell).toArray();
+    }
     if (live.timeMs() == WriteTimes.UNKNOWN) {
       out.putByte(formOf(write));
     } else {
@@ -95,7 +102,7 @@ final class LiveCodec {
     int form = in.readByte();
     long timeMs = (form & HAS_MAP_TIME) == 0 ? WriteTimes.UNKNOWN : in.readVarint();
     Write<?> write = switch (form & FORM_MASK) {
-      case PLAIN -> readValue(in);
+      case PLAIN -> form == DOCUMENT_CELL ? readDocumentCell(in, writer) : readValue(in);
       case STAMPED -> new Stamped(in.readVarint(), readValue(in));
       case PRESENT -> new Mark(readValue(in), true);
       case ABSENT -> new Mark(readValue(in), false);
@@ -125,6 +132,31 @@ final class LiveCodec {
         readValue(in),
         (form & HAS_TARGET) == 0 ? null : new Dot(readReplica(in), in.readVarint()),
         (form & HAS_CELL_TIME) == 0 ? WriteTimes.UNKNOWN : in.readVarint());
+  }
+
+  private static ByteWriter writeDocumentCell(ByteWriter out, ReplicaId writer, DocumentCell cell) {
+    writeValue(out, cell.path());
+    writeValue(out.putVarint(cell.stamp()), cell.value());
+    out.putByte(cell.flags()).putVarint(cell.parents().size());
+    for (Dot parent : cell.parents()) {
+      if (parent.replica().equals(writer)) {
+        out.putByte(0);
+      } else {
+        writeReplica(out.putByte(1), parent.replica());
+      }
+      out.putVarint(parent.sequence());
+    }
+    return out;
+  }
+
+  private static DocumentCell readDocumentCell(ByteReader in, ReplicaId writer) {
+    ByteValue path = (ByteValue) readValue(in);
+    long stamp = in.readVarint();
+    Value value = readValue(in);
+    int flags = in.readByte();
+    Dot[] parents = new Dot[in.readCount()];
+    Arrays.setAll(parents, i -> new Dot(in.readByte() == 0 ? writer : readReplica(in), in.readVarint()));
+    return new DocumentCell(path, value, stamp, flags, List.of(parents));
   }
 
   static ByteWriter writeReplica(ByteWriter out, ReplicaId replica) {

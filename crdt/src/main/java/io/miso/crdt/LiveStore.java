@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 
 /** The base of the stores whose live dots each have a payload. It holds them in a {@link LiveTable}. */
 abstract sealed class LiveStore<T extends LiveStore<T, W>, W extends Write<W>> extends Store<T>
-    permits Writes, Cells {
+    permits Writes, Cells, DocumentCells {
   /** A heavier part of a state is built in pages. Chunks are lighter. */
   private static final long MAX_LISTED_PART_WEIGHT = 2L * PageLimits.BATCH_BYTES;
 
@@ -137,7 +137,7 @@ abstract sealed class LiveStore<T extends LiveStore<T, W>, W extends Write<W>> e
   }
 
   @Override
-  final T without(Set<ReplicaId> replicas, CausalContext rest) {
+  T without(Set<ReplicaId> replicas, CausalContext rest) {
     if (rest.isEmpty()) {
       return deleted();
     }

@@ -25,6 +25,7 @@ public final class Precedence {
       case OR_MAP -> showsFields((ORMap) joined, (ORMap) part);
       case COUNTING_REGISTER, COUNTING_MAP, SORTED_SET, LIST, LOG, HYPER_LOG_LOG ->
         showsKeys((CellCrdt<?>) joined, (CellCrdt<?>) part);
+      case DOCUMENT -> ((Document) joined).shows((Document) part);
       case BOUNDED_COUNTER ->
         throw new IllegalArgumentException("a BoundedCounter has no separable writes");
     };

@@ -1,5 +1,6 @@
 package io.miso.crdt;
 
+import java.util.List;
 import java.util.Set;
 
 /** Separates a state by the replicas that wrote it. */
@@ -9,6 +10,21 @@ public final class WriterParts {
   /** Returns the replicas that have content in a state. In a bounded counter, that includes the holders of rights. */
   public static Set<ReplicaId> writersOf(Crdt<?> state) {
     return state instanceof BoundedCounter ? state.replicas() : state.writers();
+  }
+
+  /** Returns the writers to separate instead of the given ones. The writers of a document follow those of its root, because their cells depend on each other. */
+  public static Set<ReplicaId> separable(Crdt<?> state, Set<ReplicaId> writers) {
+    if (!(state instanceof Document document)) {
+      return writers;
+    }
+    Set<ReplicaId> separable = state.writers();
+    separable.removeIf(writer -> {
+      List<Dot> roots = document.store().anchorsOf(writer);
+      return roots.isEmpty()
+          ? !writers.contains(writer)
+          : !roots.stream().allMatch(root -> writers.contains(root.replica()));
+    });
+    return separable;
   }
 
   /**

@@ -33,7 +33,8 @@ final class Subjects {
         new CellSubjects.Sorted(),
         new CellSubjects.Listed(),
         new LogSubject(),
-        new SketchSubject());
+        new SketchSubject(),
+        new DocumentSubject());
   }
 
   static Set<Integer> numbers(List<Value> values) {

@@ -1,0 +1,140 @@
+package io.miso.crdt;
+
+import io.miso.crdt.DocumentEditor.Place;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Writes the difference between two values into a {@link Document}. The old value is a program's view of the stored one: it may lack members that the
+ * program does not know, have members that are only defaults, and list the elements of a set in another order.
+ */
+final class DocumentDifference {
+  private final DocumentEditor editor;
+
+  DocumentDifference(DocumentEditor editor) {
+    this.editor = editor;
+  }
+
+  void write(Place place, Value old, Value next) {
+    if (old.equals(next)) {
+      return;
+    }
+    DocumentNode node = place.node();
+    if (node != null && node.kind() == old.kind() && node.kind() == next.kind()) {
+      if (old instanceof ObjectValue object) {
+        writeMembers(node, object.members(), ((ObjectValue) next).members());
+        return;
+      }
+      if (old instanceof ArrayValue array
+          && tryWriteElements(node, array.elements(), ((ArrayValue) next).elements())) {
+        return;
+      }
+    }
+    editor.assign(place, next, false);
+  }
+
+  private void writeMembers(DocumentNode object, Map<String, Value> old, Map<String, Value> next) {
+    for (String name : old.keySet()) {
+      DocumentNode removed = next.containsKey(name) ? null : object.child(name);
+      if (removed != null) {
+        editor.remove(removed);
+      }
+    }
+    next.forEach((name, member) -> {
+      Value before = old.get(name);
+      if (before == null) {
+        editor.assign(Place.ofMember(object, name), member, false);
+      } else if (!before.equals(member)) {
+        write(Place.ofMember(object, name), before, member);
+      }
+    });
+  }
+
+  /** Returns false, and writes nothing, if it cannot tell which stored elements the old ones are. */
+  private boolean tryWriteElements(DocumentNode array, List<Value> old, List<Value> next) {
+    List<DocumentNode> nodes = List.copyOf(editor.elements(array));
+    List<Value> stored = nodes.stream().map(editor::read).toList();
+    int[] origins = ElementMatching.origins(stored, old);
+    if (origins == null) {
+      return false;
+    }
+    boolean isInOrder = origins.length == stored.size();
+    for (int i = 0; i < origins.length; i++) {
+      isInOrder &= origins[i] == i;
+    }
+    if (isInOrder) {
+      writeList(array, nodes, stored, old, next);
+    } else {
+      writeSet(array, nodes, stored, origins, old, next);
+    }
+    return true;
+  }
+
+  private void writeList(
+      DocumentNode array,
+      List<DocumentNode> nodes,
+      List<Value> stored,
+      List<Value> old,
+      List<Value> next) {
+    int[] sources = ElementMatching.align(old, next);
+    boolean[] stays = new boolean[old.size()];
+    ByteValue[] following = new ByteValue[next.size() + 1];
+    for (int i = next.size() - 1; i >= 0; i--) {
+      following[i] = sources[i] < 0 ? following[i + 1] : nodes.get(sources[i]).path();
+      if (sources[i] >= 0) {
+        stays[sources[i]] = true;
+      }
+    }
+    // An element that moves takes its unknown members along.
+    Map<Value, List<Value>> moved = new TreeMap<>();
+    for (int i = old.size() - 1; i >= 0; i--) {
+      if (!stays[i]) {
+        editor.remove(nodes.get(i));
+        moved.computeIfAbsent(old.get(i), same -> new ArrayList<>(1)).add(stored.get(i));
+      }
+    }
+    ByteValue previous = null;
+    for (int i = 0; i < next.size(); i++) {
+      if (sources[i] >= 0) {
+        write(Place.of(array, nodes.get(sources[i])), old.get(sources[i]), next.get(i));
+        previous = following[i];
+      } else {
+        List<Value> same = moved.getOrDefault(next.get(i), List.of());
+        Value element = same.isEmpty() ? next.get(i) : same.remove(same.size() - 1);
+        previous = editor.insert(array, previous, following[i], false, element);
+      }
+    }
+  }
+
+  private void writeSet(
+      DocumentNode array,
+      List<DocumentNode> nodes,
+      List<Value> stored,
+      int[] origins,
+      List<Value> old,
+      List<Value> next) {
+    Set<Value> remaining = new TreeSet<>(next);
+    Set<Value> removed = new TreeSet<>();
+    for (int i = 0; i < old.size(); i++) {
+      if (!remaining.contains(old.get(i))) {
+        removed.add(stored.get(origins[i]));
+      }
+    }
+    for (int i = 0; i < stored.size(); i++) {
+      if (removed.contains(stored.get(i))) {
+        editor.remove(nodes.get(i));
+      }
+    }
+    Set<Value> known = new TreeSet<>(old);
+    ByteValue last = nodes.isEmpty() ? null : nodes.get(nodes.size() - 1).path();
+    for (Value element : next) {
+      if (!known.contains(element)) {
+        last = editor.insert(array, last, null, false, element);
+      }
+    }
+  }
+}

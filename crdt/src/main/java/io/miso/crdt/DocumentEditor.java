@@ -1,0 +1,285 @@
+package io.miso.crdt;
+
+import io.miso.crdt.DocumentException.Reason;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds one mutation of a {@link Document} from assignments, insertions, removals and increments. A {@link DocumentNode} remains usable until the
+ * editor changes it or a value around it. Not thread-safe.
+ */
+final class DocumentEditor {
+  static final Value EMPTY_OBJECT = Value.object(Map.of());
+  static final Value EMPTY_ARRAY = Value.array(List.of());
+
+  /** Beyond this number of parents, a cell inherits no removed ones. */
+  private static final int MAX_PARENTS = 16;
+
+  /** A patch may read and write this many times the weight of a full document, which bounds its time. */
+  private static final long WORK_FACTOR = 8;
+
+  /**
+   * Where a value is, or can be assigned.
+   *
+   * @param container null for the root
+   * @param node null if the place is empty
+   */
+  record Place(@Nullable DocumentNode container, ByteValue path, @Nullable DocumentNode node) {
+    static Place of(@Nullable DocumentNode container, DocumentNode node) {
+      return new Place(container, node.path(), node);
+    }
+
+    static Place ofMember(DocumentNode object, String name) {
+      return new Place(object, DocumentPaths.member(object.path(), name), object.child(name));
+    }
+  }
+
+  private final Document before;
+  private final ReplicaId replica;
+  private final long clock;
+  private final long maxWeight;
+  private final List<Live<DocumentCell>> written = new ArrayList<>(1);
+  private final List<Dot> covered = new ArrayList<>(2);
+  private Document state;
+  private long workLeft;
+  private long nextSequence;
+  private long pendingWeight;
+
+  // The state includes this many of the written cells and covered dots.
+  private int appliedCells;
+  private int appliedDots;
+
+  DocumentEditor(Document before, ReplicaId replica, long clock, long maxWeight) {
+    this.before = before;
+    this.state = before;
+    this.replica = replica;
+    this.clock = clock;
+    this.maxWeight = maxWeight;
+    this.workLeft = WORK_FACTOR * Math.max(Document.MAX_WEIGHT, before.weight());
+    this.nextSequence = before.context().next(replica).sequence();
+  }
+
+  /** Returns what the cell of a value holds. */
+  static Value contentOf(Value value) {
+    if (value instanceof ObjectValue) {
+      return EMPTY_OBJECT;
+    }
+    return value instanceof ArrayValue ? EMPTY_ARRAY : value;
+  }
+
+  /** Returns the place of the whole document, after all changes so far. */
+  Place root() {
+    applyPending();
+    return new Place(null, DocumentPaths.ROOT, DocumentNode.root(state.store()));
+  }
+
+  /** Reads a value, and counts that as work. */
+  Value read(DocumentNode node) {
+    Value value = node.value();
+    charge(value.weight() * WORK_FACTOR / 2);
+    return value;
+  }
+
+  /** Returns the elements of an array, and counts that as work if it has to read them. */
+  List<DocumentNode> elements(DocumentNode array) {
+    List<DocumentNode> elements = array.children();
+    charge(array.hidesNothing() ? 0 : elements.size() * array.winner().weight() / 2);
+    return elements;
+  }
+
+  private void charge(long weight) {
+    workLeft -= weight;
+    if (workLeft < 0) {
+      throw new DocumentException(
+          Reason.LIMIT, "the patch reads or writes too much at once; split it into several");
+    }
+  }
+
+  /** Replaces the value at a place. The join removes the parts of the old value. */
+  void assign(Place place, Value value, boolean isDefault) {
+    DocumentNode old = place.node;
+    if (place.container == null && value instanceof Value.Null) {
+      throw new DocumentException(Reason.INVALID, "a document cannot be null; delete it instead");
+    }
+    long stamp = clock;
+    if (old != null) {
+      remove(old);
+      for (Live<DocumentCell> cell : old.assigned()) {
+        stamp = Math.max(stamp, Math.min(cell.write().stamp(), Long.MAX_VALUE - 1) + 1);
+      }
+    }
+    boolean isPinned = old != null && old.winner().write().isPinned();
+    int flags = (isDefault ? DocumentCell.DEFAULT : 0) | (isPinned ? DocumentCell.PINNED : 0);
+    writeValue(
+        place.path, value, stamp, flags, isPinned ? old.winner().write().parents() : parents(place));
+  }
+
+  /**
+   * A cell takes the place of the overwritten ones under all their parents. Otherwise a replica that still has such a parent, or receives it later,
+   * would show that parent without the member.
+   */
+  private List<Dot> parents(Place place) {
+    List<Dot> markers = place.container == null ? List.of() : place.container.markers();
+    Set<Dot> inherited = new TreeSet<>();
+    if (place.node != null) {
+      place.node.assigned().forEach(cell -> inherited.addAll(cell.write().parents()));
+      markers.forEach(inherited::remove);
+    }
+    if (inherited.isEmpty()) {
+      return markers;
+    }
+    Set<Dot> parents = new TreeSet<>(markers);
+    List<Dot> removed = new ArrayList<>();
+    for (Dot dot : inherited) {
+      boolean isRemoved = state.context().contains(dot) && state.store().dots().get(dot) == null;
+      (isRemoved ? removed : parents).add(dot);
+    }
+    removed.sort(Comparator.comparingLong(Dot::sequence).reversed());
+    removed.stream().limit(Math.max(0, MAX_PARENTS - parents.size())).forEach(parents::add);
+    return List.copyOf(parents);
+  }
+
+  private void writeValue(ByteValue path, Value value, long stamp, int flags, List<Dot> parents) {
+    if (DocumentPaths.depth(path) + value.depth() > Document.MAX_DEPTH) {
+      throw new DocumentException(
+          Reason.LIMIT, "a document can be nested at most " + Document.MAX_DEPTH + " levels deep");
+    }
+    List<Dot> marker = List.of(write(new DocumentCell(path, contentOf(value), stamp, flags, parents)));
+    int inherited = flags & DocumentCell.DEFAULT;
+    if (value instanceof ObjectValue object) {
+      object.members().forEach((name, member) ->
+          writeValue(DocumentPaths.member(path, name), member, stamp, inherited, marker));
+    } else if (value instanceof ArrayValue array) {
+      for (int i = 0; i < array.elements().size(); i++) {
+        writeValue(
+            DocumentPaths.assignedElement(path, i),
+            array.elements().get(i),
+            stamp,
+            inherited | DocumentCell.PINNED,
+            marker);
+      }
+    }
+  }
+
+  private Dot write(DocumentCell cell) {
+    if (cell.path().length() > DocumentPaths.MAX_BYTES) {
+      throw new DocumentException(
+          Reason.LIMIT,
+          "the names and positions on a path exceed " + DocumentPaths.MAX_BYTES
+              + " bytes; use shorter names, or assign the array again to renumber its elements");
+    }
+    Live<DocumentCell> live = Live.of(nextDot(), cell);
+    nextSequence++;
+    pendingWeight += live.weight();
+    if (pendingWeight > Math.max(maxWeight, before.store().weight())) {
+      throw tooLarge();
+    }
+    charge(live.weight());
+    written.add(live);
+    covered.add(live.dot());
+    return live.dot();
+  }
+
+  private Dot nextDot() {
+    return new Dot(replica, nextSequence);
+  }
+
+  void remove(DocumentNode node) {
+    node.assigned().forEach(cell -> covered.add(cell.dot()));
+  }
+
+  /**
+   * Inserts an element between two paths of an array, and returns its path.
+   *
+   * @param lower null to insert at the start
+   * @param upper null to insert at the end
+   * @param nearUpper true if the next insertion will probably be before this one
+   */
+  ByteValue insert(
+      DocumentNode array,
+      @Nullable ByteValue lower,
+      @Nullable ByteValue upper,
+      boolean nearUpper,
+      Value element) {
+    ByteValue low = lower == null ? null : DocumentPaths.position(array.path(), lower);
+    ByteValue high = upper == null ? null : DocumentPaths.position(array.path(), upper);
+    Value position;
+    if (high == null) {
+      position = ListPositions.last(clock, low, nextDot());
+    } else if (low == null) {
+      position = ListPositions.first(clock, high, nextDot());
+    } else {
+      position = ListPositions.between(low, high, nearUpper, nextDot());
+    }
+    ByteValue path = DocumentPaths.element(array.path(), position);
+    writeValue(path, element, clock, 0, array.markers());
+    return path;
+  }
+
+  /** Adds an element after all others, including hidden ones, so that it reads only one of them. */
+  void append(DocumentNode array, Value element) {
+    List<List<Live<DocumentCell>>> rows = array.store().below(array.winner().write());
+    ByteValue last = rows.isEmpty() ? null : rows.get(rows.size() - 1).get(0).write().path();
+    insert(array, last, null, false, element);
+  }
+
+  /** Adds a finite number to another. */
+  void increment(DocumentNode number, Value amount) {
+    Value exact = number.exactNumber();
+    Value sum = Amounts.add(exact, amount);
+    if (exact instanceof Value.Whole && amount instanceof Value.Whole
+        ? !(sum instanceof Value.Whole)
+        : !Amounts.isNumber(DocumentNode.rounded(sum))) {
+      throw new DocumentException(Reason.OUT_OF_RANGE, "the sum does not fit into 64 bits");
+    }
+    List<Dot> parents = number.markers();
+    Live<DocumentCell> own = number.latestIncrement(replica, parents);
+    if (own != null) {
+      covered.add(own.dot());
+    }
+    Value total = Amounts.add(own == null ? Amounts.ZERO : own.write().value(), amount);
+    write(new DocumentCell(number.path(), total, clock, DocumentCell.INCREMENT, parents));
+  }
+
+  private void applyPending() {
+    if (appliedDots == covered.size()) {
+      return;
+    }
+    state = state.join(delta(
+        written.subList(appliedCells, written.size()),
+        covered.subList(appliedDots, covered.size())));
+    appliedCells = written.size();
+    appliedDots = covered.size();
+    pendingWeight = 0;
+  }
+
+  private Document delta(List<Live<DocumentCell>> cells, List<Dot> dots) {
+    return before.create(DocumentCells.EMPTY.holding(cells), CausalContext.of(dots));
+  }
+
+  private DocumentException tooLarge() {
+    return new DocumentException(
+        Reason.LIMIT,
+        "the document would exceed " + maxWeight
+            + " bytes, counting each value with its path; split it into several documents");
+  }
+
+  /** Ends the edit. A document that merges have made too large can still shrink. */
+  Mutation<Document> finish() {
+    boolean isOneStep = appliedDots == 0;
+    applyPending();
+    long weight = state.store().weight();
+    if (weight > maxWeight && weight > before.store().weight()) {
+      throw tooLarge();
+    }
+    if (!isOneStep) {
+      written.removeIf(cell -> state.store().dots().get(cell.dot()) == null);
+    }
+    return new Mutation<>(state, delta(written, covered));
+  }
+}

@@ -1,0 +1,186 @@
+package io.miso.crdt;
+
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Pairs the elements of two versions of an array, for a {@link DocumentDifference}. */
+final class ElementMatching {
+  /** Elements that are not equal are compared only while the product of their number and weight is below this. */
+  private static final long MAX_COMPARED_WEIGHT = 4 << 20;
+
+  private static final int SAME = Integer.MAX_VALUE;
+  private static final int NONE = -1;
+
+  private ElementMatching() {}
+
+  /** Returns the index of the stored element of which each given one is a view, or null if that is unclear for any. */
+  static int @Nullable [] origins(List<Value> stored, List<Value> views) {
+    Map<Value, Deque<Integer>> byValue = null;
+    int[] origins = new int[views.size()];
+    long budget = MAX_COMPARED_WEIGHT;
+    for (int i = 0; i < origins.length; i++) {
+      Value view = views.get(i);
+      if (i < stored.size() && agree(stored.get(i), view)) {
+        origins[i] = i;
+        continue;
+      }
+      byValue = byValue == null ? indexes(stored, 0, stored.size()) : byValue;
+      Deque<Integer> equal = byValue.get(view);
+      budget -= equal == null ? view.weight() * stored.size() : 0;
+      origins[i] = equal != null
+          ? equal.getFirst()
+          : budget < 0 ? NONE : mostSimilar(stored, 0, stored.size(), view, i);
+      if (origins[i] == NONE) {
+        return null;
+      }
+    }
+    return origins;
+  }
+
+  /** Returns true if two values differ only in members that one of them lacks. */
+  private static boolean agree(Value one, Value other) {
+    if (one instanceof ObjectValue left && other instanceof ObjectValue right) {
+      return right.members().entrySet().stream().allMatch(member -> {
+        Value counterpart = left.members().get(member.getKey());
+        return counterpart == null || agree(counterpart, member.getValue());
+      });
+    }
+    if (one instanceof ArrayValue left && other instanceof ArrayValue right) {
+      boolean isSame = left.elements().size() == right.elements().size();
+      for (int i = 0; isSame && i < left.elements().size(); i++) {
+        isSame = agree(left.elements().get(i), right.elements().get(i));
+      }
+      return isSame;
+    }
+    return one.equals(other);
+  }
+
+  /** Returns {@link #SAME} if the values agree, and otherwise the number of members that do. */
+  private static int similarity(Value one, Value other) {
+    if (agree(one, other)) {
+      return SAME;
+    }
+    int count = 0;
+    if (one instanceof ObjectValue left && other instanceof ObjectValue right) {
+      for (Map.Entry<String, Value> member : right.members().entrySet()) {
+        Value counterpart = left.members().get(member.getKey());
+        count += counterpart != null && agree(counterpart, member.getValue()) ? 1 : 0;
+      }
+    }
+    return count;
+  }
+
+  private static int mostSimilar(
+      List<Value> candidates, int from, int until, Value value, int preferred) {
+    int best = NONE;
+    int highest = 0;
+    for (int i = from; i < until; i++) {
+      int similarity = similarity(candidates.get(i), value);
+      if (similarity > highest || (similarity > 0 && similarity == highest && i == preferred)) {
+        best = i;
+        highest = similarity;
+      }
+    }
+    return best;
+  }
+
+  /** A sorted map, because clients can choose values whose hashes collide. */
+  private static Map<Value, Deque<Integer>> indexes(List<Value> values, int from, int until) {
+    Map<Value, Deque<Integer>> indexes = new TreeMap<>();
+    for (int i = from; i < until; i++) {
+      indexes.computeIfAbsent(values.get(i), value -> new ArrayDeque<>(1)).add(i);
+    }
+    return indexes;
+  }
+
+  /** Returns for each new element the index of the old one that it continues, or -1 if it is inserted. The indexes ascend. */
+  static int[] align(List<Value> old, List<Value> next) {
+    int[] sources = new int[next.size()];
+    if (old.size() == next.size() && areNumbers(old) && areNumbers(next)) {
+      // Concurrent changes of a pair of coordinates must leave a pair.
+      Arrays.setAll(sources, index -> index);
+      return sources;
+    }
+    Arrays.fill(sources, NONE);
+    int start = 0;
+    int oldEnd = old.size();
+    int end = next.size();
+    for (; start < Math.min(oldEnd, end) && old.get(start).equals(next.get(start)); start++) {
+      sources[start] = start;
+    }
+    while (start < Math.min(oldEnd, end) && old.get(oldEnd - 1).equals(next.get(end - 1))) {
+      sources[--end] = --oldEnd;
+    }
+    boolean[] isOldKept = new boolean[old.size()];
+    int[] equals = new int[next.size()];
+    Arrays.fill(equals, NONE);
+    Map<Value, Deque<Integer>> unused = indexes(old, start, oldEnd);
+    for (int i = start; i < end; i++) {
+      Deque<Integer> equal = unused.get(next.get(i));
+      if (equal != null && !equal.isEmpty()) {
+        equals[i] = equal.remove();
+        isOldKept[equals[i]] = true;
+      }
+    }
+    keepLongestAscending(equals, sources);
+    pairChanged(old, next, isOldKept, equals, sources);
+    return sources;
+  }
+
+  private static boolean areNumbers(List<Value> values) {
+    return values.stream().allMatch(value -> value.kind() == Value.Kind.NUMBER);
+  }
+
+  /** Copies a longest ascending subsequence of the pairs, by patience sorting. The other equal elements have moved. */
+  private static void keepLongestAscending(int[] pairs, int[] sources) {
+    int[] tails = new int[pairs.length];
+    int[] previous = new int[pairs.length];
+    int length = 0;
+    for (int i = 0; i < pairs.length; i++) {
+      int source = pairs[i];
+      if (source != NONE) {
+        int pile = LazyList.countWhile(length, each -> pairs[tails[each]] < source);
+        previous[i] = pile == 0 ? NONE : tails[pile - 1];
+        tails[pile] = i;
+        length = Math.max(length, pile + 1);
+      }
+    }
+    for (int i = length == 0 ? NONE : tails[length - 1]; i != NONE; i = previous[i]) {
+      sources[i] = pairs[i];
+    }
+  }
+
+  /** In each gap between kept elements, pairs those that have no equal counterpart. */
+  private static void pairChanged(
+      List<Value> old, List<Value> next, boolean[] isOldKept, int[] equals, int[] sources) {
+    long budget = MAX_COMPARED_WEIGHT;
+    int oldStart = 0;
+    for (int start = 0, end = 0; start <= next.size(); start = ++end) {
+      while (end < next.size() && sources[end] == NONE) {
+        end++;
+      }
+      int oldEnd = end == next.size() ? old.size() : sources[end];
+      int[] gone = IntStream.range(oldStart, oldEnd).filter(i -> !isOldKept[i]).toArray();
+      int[] come = IntStream.range(start, end).filter(i -> equals[i] == NONE).toArray();
+      List<Value> candidates = Arrays.stream(gone).mapToObj(old::get).toList();
+      for (int i = 0, from = 0; i < come.length && from < gone.length; i++) {
+        Value element = next.get(come[i]);
+        budget -= gone.length == come.length ? 0 : element.weight() * gone.length;
+        int match = gone.length == come.length
+            ? i
+            : budget < 0 ? NONE : mostSimilar(candidates, from, gone.length, element, from);
+        if (match != NONE) {
+          sources[come[i]] = gone[match];
+          from = match + 1;
+        }
+      }
+      oldStart = oldEnd + 1;
+    }
+  }
+}
