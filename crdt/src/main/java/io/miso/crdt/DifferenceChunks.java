@@ -21,7 +21,8 @@ public record DifferenceChunks(
   private static <S extends CausalCrdt<S, T>, T extends Store<T>> DifferenceChunks split(
       CausalCrdt<S, T> state, Summary peer, long weight) {
     if (state.travelsWhole()) {
-      return new DifferenceChunks(state.difference(peer).chunks(weight), Collections.emptyIterator());
+      return new DifferenceChunks(
+          state.difference(peer).chunks(weight), Collections.emptyIterator());
     }
     Iterator<S> writes = new Chunks<>(
         state,

@@ -35,8 +35,7 @@ public record DocumentCell(ByteValue path, Value value, long stamp, int flags, L
   void validate() {
     DocumentPaths.validate(path);
     require(stamp >= 0, "a negative stamp");
-    require(
-        flags == INCREMENT || (flags & ~(DEFAULT | PINNED)) == 0, "an unknown set of flags");
+    require(flags == INCREMENT || (flags & ~(DEFAULT | PINNED)) == 0, "an unknown set of flags");
     require(
         isIncrement() ? Amounts.isTotal(value) : value.equals(DocumentEditor.contentOf(value)),
         "a value that does not fit its kind");

@@ -19,8 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: every cell but a root has a live parent, or is an <em>orphan</em>, of whose parents at least one is not in the context.
  */
 final class DocumentCells extends LiveStore<DocumentCells, DocumentCell> {
-  static final DocumentCells EMPTY =
-      new DocumentCells(new ListedTable<>(new ByPath(), List.of()));
+  static final DocumentCells EMPTY = new DocumentCells(new ListedTable<>(new ByPath(), List.of()));
 
   private static final int MAX_UNINDEXED_CELLS = 128;
 
@@ -41,7 +40,8 @@ final class DocumentCells extends LiveStore<DocumentCells, DocumentCell> {
     }
   }
 
-  // These follow from the cells. The first use computes them, and a join passes them on. Threads that race store equal, immutable values.
+  // These follow from the cells. The first use computes them, and a join passes them on. Threads
+  // that race store equal, immutable values.
   private @Nullable List<Live<DocumentCell>> orphans;
   private @Nullable WriterLinks links;
   private @Nullable List<Dot> roots;
@@ -74,7 +74,8 @@ final class DocumentCells extends LiveStore<DocumentCells, DocumentCell> {
   private boolean isAttached(Live<DocumentCell> cell, Set<Dot> removed) {
     List<Dot> parents = cell.write().parents();
     for (int i = 0; i < parents.size(); i++) {
-      Live<DocumentCell> parent = removed.contains(parents.get(i)) ? null : dots().get(parents.get(i));
+      Live<DocumentCell> parent =
+          removed.contains(parents.get(i)) ? null : dots().get(parents.get(i));
       if (parent != null && cell.write().fitsUnder(parent.write())) {
         return true;
       }
@@ -218,7 +219,9 @@ final class DocumentCells extends LiveStore<DocumentCells, DocumentCell> {
 
   @Override
   List<Dot> anchorsOf(ReplicaId writer) {
-    return roots().stream().filter(root -> links().connects(root.replica(), writer)).toList();
+    return roots().stream()
+        .filter(root -> links().connects(root.replica(), writer))
+        .toList();
   }
 
   @Override

@@ -29,7 +29,10 @@ final class DocumentEditor {
    * @param container null for the root
    * @param node null if the place is empty
    */
-  record Place(@Nullable DocumentNode container, ByteValue path, @Nullable DocumentNode node) {
+  record Place(
+      @Nullable DocumentNode container,
+      ByteValue path,
+      @Nullable DocumentNode node) {
     static Place of(@Nullable DocumentNode container, DocumentNode node) {
       return new Place(container, node.path(), node);
     }
@@ -116,7 +119,11 @@ final class DocumentEditor {
     boolean isPinned = old != null && old.winner().write().isPinned();
     int flags = (isDefault ? DocumentCell.DEFAULT : 0) | (isPinned ? DocumentCell.PINNED : 0);
     writeValue(
-        place.path, value, stamp, flags, isPinned ? old.winner().write().parents() : parents(place));
+        place.path,
+        value,
+        stamp,
+        flags,
+        isPinned ? old.winner().write().parents() : parents(place));
   }
 
   /**
@@ -149,11 +156,14 @@ final class DocumentEditor {
       throw new DocumentException(
           Reason.LIMIT, "a document can be nested at most " + Document.MAX_DEPTH + " levels deep");
     }
-    List<Dot> marker = List.of(write(new DocumentCell(path, contentOf(value), stamp, flags, parents)));
+    List<Dot> marker =
+        List.of(write(new DocumentCell(path, contentOf(value), stamp, flags, parents)));
     int inherited = flags & DocumentCell.DEFAULT;
     if (value instanceof ObjectValue object) {
-      object.members().forEach((name, member) ->
-          writeValue(DocumentPaths.member(path, name), member, stamp, inherited, marker));
+      object
+          .members()
+          .forEach((name, member) ->
+              writeValue(DocumentPaths.member(path, name), member, stamp, inherited, marker));
     } else if (value instanceof ArrayValue array) {
       for (int i = 0; i < array.elements().size(); i++) {
         writeValue(
@@ -224,7 +234,8 @@ final class DocumentEditor {
   /** Adds an element after all others, including hidden ones, so that it reads only one of them. */
   void append(DocumentNode array, Value element) {
     List<List<Live<DocumentCell>>> rows = array.store().below(array.winner().write());
-    ByteValue last = rows.isEmpty() ? null : rows.get(rows.size() - 1).get(0).write().path();
+    ByteValue last =
+        rows.isEmpty() ? null : rows.get(rows.size() - 1).get(0).write().path();
     insert(array, last, null, false, element);
   }
 

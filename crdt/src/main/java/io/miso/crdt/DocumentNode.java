@@ -31,7 +31,8 @@ record DocumentNode(
 
   static @Nullable DocumentNode root(DocumentCells store) {
     List<Live<DocumentCell>> stored = store.at(DocumentPaths.ROOT);
-    return of(store, stored, stored.stream().filter(cell -> cell.write().isRoot()).toList());
+    return of(
+        store, stored, stored.stream().filter(cell -> cell.write().isRoot()).toList());
   }
 
   private static @Nullable DocumentNode of(
@@ -96,8 +97,7 @@ record DocumentNode(
     }
     List<List<Live<DocumentCell>>> rows = store.below(winner.write());
     List<Dot> markers = markers();
-    return new LazyList<>(
-        rows.size(), index -> requireNonNull(child(rows.get(index), markers)));
+    return new LazyList<>(rows.size(), index -> requireNonNull(child(rows.get(index), markers)));
   }
 
   private List<DocumentNode> readChildren() {

@@ -36,6 +36,8 @@ public record DocumentPatch(List<Edit> edits) {
     INCREMENT,
     /** Adds an element at the end of an array. A missing or null member counts as an empty array. */
     APPEND,
+    /** Like {@link #ADD}, but only into an array. */
+    INSERT,
     /** Applies a JSON Merge Patch (RFC 7386). */
     MERGE,
     /** Writes the difference between {@link Edit#old} and the value. Members that neither has stay. */
@@ -71,6 +73,14 @@ public record DocumentPatch(List<Edit> edits) {
   public record Edit(Op op, JsonPointer path, Value value, JsonPointer from, Value old) {
     public Edit(Op op, JsonPointer path, Value value) {
       this(op, path, value, JsonPointer.ROOT, Value.nullValue());
+    }
+
+    /** @throws IllegalArgumentException if a value is too deep for a patch, and so for any document */
+    public Edit {
+      if (Math.max(value.depth(), old.depth()) > Value.MAX_DEPTH - 2) {
+        throw new IllegalArgumentException(
+            "a document can be nested at most " + Document.MAX_DEPTH + " levels deep");
+      }
     }
   }
 
@@ -143,11 +153,7 @@ public record DocumentPatch(List<Edit> edits) {
     return JsonPointer.parse(text.value());
   }
 
-  /**
-   * Reverses {@link #parse}.
-   *
-   * @throws IllegalArgumentException if a value is too deep for it, and so for any document
-   */
+  /** Reverses {@link #parse}. */
   public Value toValue() {
     return Value.array(edits.stream().map(DocumentPatch::toValue).toList());
   }

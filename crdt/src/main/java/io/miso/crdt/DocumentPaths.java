@@ -90,7 +90,8 @@ final class DocumentPaths {
   /** Returns the path of an element that is assigned together with its array. */
   static ByteValue assignedElement(ByteValue parent, int index) {
     return element(
-        parent, Value.of(ByteBuffer.allocate(LEVEL_BYTES).putLong(FIRST_OFFSET + index).array()));
+        parent,
+        Value.of(ByteBuffer.allocate(LEVEL_BYTES).putLong(FIRST_OFFSET + index).array()));
   }
 
   static ByteValue element(ByteValue parent, Value position) {

@@ -52,7 +52,9 @@ record Expiration<S extends CausalCrdt<S, T>, T extends Store<T>>(S state) {
   long memberDeadlineOf(ReplicaId replica) {
     long deadlineMs = lifetimeDeadlineOf(replica);
     List<Dot> anchors = state.store().anchorsOf(replica);
-    return anchors.isEmpty() || deadlineMs == Deadlines.NEVER ? deadlineMs : lastDeadlineOf(anchors);
+    return anchors.isEmpty() || deadlineMs == Deadlines.NEVER
+        ? deadlineMs
+        : lastDeadlineOf(anchors);
   }
 
   private long lifetimeDeadlineOf(ReplicaId replica) {

@@ -68,7 +68,8 @@ final class LiveCodec {
     Write<?> write = live.write();
     ByteWriter out = new ByteWriter((int) write.weight() + Long.BYTES);
     if (write instanceof DocumentCell cell) {
-      return writeDocumentCell(out.putByte(DOCUMENT_CELL), live.dot().replica(), cell).toArray();
+      return writeDocumentCell(out.putByte(DOCUMENT_CELL), live.dot().replica(), cell)
+          .toArray();
     }
     if (live.timeMs() == WriteTimes.UNKNOWN) {
       out.putByte(formOf(write));
@@ -155,7 +156,8 @@ final class LiveCodec {
     Value value = readValue(in);
     int flags = in.readByte();
     Dot[] parents = new Dot[in.readCount()];
-    Arrays.setAll(parents, i -> new Dot(in.readByte() == 0 ? writer : readReplica(in), in.readVarint()));
+    Arrays.setAll(
+        parents, i -> new Dot(in.readByte() == 0 ? writer : readReplica(in), in.readVarint()));
     return new DocumentCell(path, value, stamp, flags, List.of(parents));
   }
 

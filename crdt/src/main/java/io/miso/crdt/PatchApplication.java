@@ -35,6 +35,7 @@ final class PatchApplication {
       case DEFAULT -> fill(place(path), value);
       case INCREMENT -> increment(path, value);
       case APPEND -> editor.append(orEmpty(path, DocumentEditor.EMPTY_ARRAY), value);
+      case INSERT -> add(inArray(path), value);
       case MERGE -> merge(place(path), value);
       case CHANGE -> new DocumentDifference(editor).write(occupied(path), edit.old(), value);
     }
@@ -101,6 +102,17 @@ final class PatchApplication {
     } else {
       insert(container, path, value);
     }
+  }
+
+  private JsonPointer inArray(JsonPointer path) {
+    if (path.isRoot()) {
+      throw new DocumentException(Reason.INVALID, "the path of an insertion must end in an index");
+    }
+    DocumentNode container = existing(path.parent());
+    if (container.kind() != Value.Kind.ARRAY) {
+      throw wrongKind(path.parent(), container, "an array");
+    }
+    return path;
   }
 
   private void insert(DocumentNode array, JsonPointer path, Value value) {

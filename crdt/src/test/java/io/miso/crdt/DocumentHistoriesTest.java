@@ -80,12 +80,15 @@ final class DocumentHistoriesTest {
         series = DeltaSeries.plus(series, delta);
       }
       assertThat(series.join()).isEqualTo(all);
-      for (long timeMs = 1_000; timeMs < nowMs + 50; timeMs += workload == Workload.EXPIRY ? 11 : 100) {
+      for (long timeMs = 1_000;
+          timeMs < nowMs + 50;
+          timeMs += workload == Workload.EXPIRY ? 11 : 100) {
         assertThat(all.at(timeMs)).isEqualTo(rebuilt.at(timeMs));
         if (timeMs >= nowMs) {
           assertWhole(all.cleared(timeMs).at(timeMs).value().orElse(null));
           assertThat(all.cleared(timeMs).store().orphans()).isEmpty();
-          assertThat(all.cleared(timeMs).at(timeMs).value()).isEqualTo(all.at(timeMs).value());
+          assertThat(all.cleared(timeMs).at(timeMs).value())
+              .isEqualTo(all.at(timeMs).value());
           assertThat(all.at(timeMs).isLive()).isEqualTo(all.isLive() && all.endMs() > timeMs);
         }
       }
@@ -159,7 +162,8 @@ final class DocumentHistoriesTest {
         case 4 -> edit(Op.APPEND, "/items", Json.of("{sku:1,n:1}"));
         case 5 -> edit(Op.ADD, item, Json.of("{sku:1,n:1}"));
         case 6 -> edit(Op.SET, item + "/n", number);
-        case 7 -> edit(Op.SET, "/any", List.of(owner(), Json.of("[1,1]"), number).get(random.nextInt(3)));
+        case 7 ->
+          edit(Op.SET, "/any", List.of(owner(), Json.of("[1,1]"), number).get(random.nextInt(3)));
         case 8 -> edit(Op.UNSET, "/any", number);
         case 11 -> edit(Op.REMOVE, item, number);
         default -> edit(Op.SET, "/items", Json.of("[{sku:2,n:2}]"));
@@ -203,7 +207,10 @@ final class DocumentHistoriesTest {
           && hasMembers(record.get("owner"), "age", "id")
           && record.get("items") instanceof ArrayValue items
           && items.elements().stream().allMatch(item -> hasMembers(item, "n", "sku"))
-          && (any == null || any instanceof Value.Whole || isPair(any) || hasMembers(any, "age", "id"));
+          && (any == null
+              || any instanceof Value.Whole
+              || isPair(any)
+              || hasMembers(any, "age", "id"));
     }
 
     private static boolean isPair(Value value) {

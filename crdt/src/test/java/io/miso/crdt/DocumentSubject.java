@@ -65,7 +65,8 @@ final class DocumentSubject extends Subject<Document> {
         count += edit.action().argument();
       } else if (stands
           && edit.action().is("put")
-          && visible.stream().noneMatch(later -> later.saw(edit) && later.action().is("unset"))) {
+          && visible.stream()
+              .noneMatch(later -> later.saw(edit) && later.action().is("unset"))) {
         members.put(Integer.toString(edit.action().argument()), Value.of(true));
       }
     }
@@ -75,7 +76,9 @@ final class DocumentSubject extends Subject<Document> {
 
   private static List<Event<Document>> creations(List<Event<Document>> visible) {
     return events(
-        visible, "create", (later, creation) -> isDeletion(later) || later.action().is("create"));
+        visible,
+        "create",
+        (later, creation) -> isDeletion(later) || later.action().is("create"));
   }
 
   @Override

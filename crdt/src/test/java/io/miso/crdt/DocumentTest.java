@@ -8,13 +8,13 @@ import io.miso.crdt.DocumentException.Reason;
 import io.miso.crdt.DocumentPatch.Edit;
 import io.miso.crdt.DocumentPatch.Op;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,7 +33,8 @@ final class DocumentTest {
       JsonPointer path = JsonPointer.parse(parts[1].equals(".") ? "" : parts[1]);
       Op op = Op.valueOf(parts[0]);
       if (op == Op.MOVE || op == Op.COPY) {
-        parsed.add(new Edit(op, path, Value.nullValue(), JsonPointer.parse(parts[2]), Value.nullValue()));
+        parsed.add(
+            new Edit(op, path, Value.nullValue(), JsonPointer.parse(parts[2]), Value.nullValue()));
       } else if (op == Op.CHANGE) {
         List<Value> both = ((ArrayValue) Json.of("[" + parts[2] + "]")).elements();
         parsed.add(new Edit(op, path, both.get(1), JsonPointer.ROOT, both.get(0)));
@@ -46,7 +47,8 @@ final class DocumentTest {
     return patch;
   }
 
-  private static Mutation<Document> edit(Document state, ReplicaId writer, long clock, String edits) {
+  private static Mutation<Document> edit(
+      Document state, ReplicaId writer, long clock, String edits) {
     Mutation<Document> mutation = edits.equals("delete")
         ? state.delete()
         : state.edit(writer, clock, patch(edits), Document.MAX_WEIGHT);
@@ -55,7 +57,9 @@ final class DocumentTest {
   }
 
   private static Document document(String value) {
-    return value == null ? Document.empty() : edit(Document.empty(), C, 1, "SET . " + value).state();
+    return value == null
+        ? Document.empty()
+        : edit(Document.empty(), C, 1, "SET . " + value).state();
   }
 
   private static Document document(Value value) {
@@ -94,6 +98,7 @@ final class DocumentTest {
       {a:[1]}    | ADD /a/2 1          | MISMATCH
       {a:x}      | INCREMENT /a 1      | MISMATCH
       {a:1}      | APPEND /a 1         | MISMATCH
+      {a:{}}     | INSERT /a/0 1       | MISMATCH
       {a:1}      | REPLACE /b 1        | MISMATCH
       {a:1}      | SET /a 2; TEST /a 1 | TEST_FAILED
       {a:1}      | INCREMENT /a x      | INVALID
@@ -153,7 +158,9 @@ final class DocumentTest {
       for (int step = 0; step < 10; step++) {
         Value next = Value.array(List.of(randomValue(random, 3)));
         Edit change = new Edit(Op.CHANGE, JsonPointer.ROOT, next, JsonPointer.ROOT, old);
-        state = state.edit(A, 2, new DocumentPatch(List.of(change)), Document.MAX_WEIGHT).state();
+        state = state
+            .edit(A, 2, new DocumentPatch(List.of(change)), Document.MAX_WEIGHT)
+            .state();
         assertThat(state.value()).as("from %s", old).contains(next);
         old = next;
       }
@@ -184,15 +191,16 @@ final class DocumentTest {
   @Test
   void anEditOfADroppedDocument_staysHidden_untilItIsCollected() {
     long writtenMs = 1_000;
-    Document stale =
-        edit(document("{a:0,b:0}"), A, writtenMs << Cell.LOGICAL_BITS, "SET /a {x:1}").delta();
+    Document stale = edit(document("{a:0,b:0}"), A, writtenMs << Cell.LOGICAL_BITS, "SET /a {x:1}")
+        .delta();
     assertThat(stale.isLive()).isFalse();
     Document again = edit(Document.empty(), B, 5, "SET . {c:1}").state();
     Document both = again.join(stale);
     assertThat(both.value()).isEqualTo(again.value());
 
     assertThat(both.hasAbandonedCells(writtenMs + Deadlines.RETENTION_MS)).isFalse();
-    Document collected = both.withoutAbandonedCells(writtenMs + Deadlines.RETENTION_MS + 1).state();
+    Document collected =
+        both.withoutAbandonedCells(writtenMs + Deadlines.RETENTION_MS + 1).state();
     assertThat(collected.liveDots()).isEqualTo(again.liveDots());
     assertThat(collected.join(stale)).isEqualTo(collected);
   }
@@ -221,7 +229,9 @@ final class DocumentTest {
   @Test
   void editsOfTwoReplicas_doNotGrowADocument() {
     Random random = new Random(1);
-    Document[] states = {document("{n:0,o:{x:0},l:[a,b,c,d]}"), document("{n:0,o:{x:0},l:[a,b,c,d]}")};
+    Document[] states = {
+      document("{n:0,o:{x:0},l:[a,b,c,d]}"), document("{n:0,o:{x:0},l:[a,b,c,d]}")
+    };
     List<DocumentPatch> patches = List.of(
         patch("INCREMENT /n 1"),
         patch("SET /o {x:1}"),
@@ -233,7 +243,9 @@ final class DocumentTest {
       DocumentPatch patch = patches.get(random.nextInt(patches.size()));
       // Both remove the same element, so only one may append.
       states[0] = states[0].edit(A, step, patch, Document.MAX_WEIGHT).state();
-      states[1] = states[1].edit(B, step, patches.get(random.nextInt(4)), Document.MAX_WEIGHT).state();
+      states[1] = states[1]
+          .edit(B, step, patches.get(random.nextInt(4)), Document.MAX_WEIGHT)
+          .state();
       states[0] = states[1] = states[0].join(states[1]);
       if (step <= 500) {
         early = Math.max(early, states[0].weight());
@@ -258,20 +270,29 @@ final class DocumentTest {
         .set(B, 1, JsonPointer.ROOT, Value.object(Map.of("b", half, "c", Value.of(1))))
         .state());
     assertThat(refusal(merged, patch("SET /d 1"))).isEqualTo(Reason.LIMIT);
-    assertThat(edit(merged, A, 2, "UNSET /c").state().get(JsonPointer.parse("/c"))).isEmpty();
+    assertThat(edit(merged, A, 2, "UNSET /c").state().get(JsonPointer.parse("/c")))
+        .isEmpty();
   }
 
   @Test
   void aDamagedCell_isRefusedOrHarmless() {
-    Document state = edit(document("{é:[1,{b:2}],n:1}"), A, 2, "ADD /é/1 x; INCREMENT /n 1").state();
+    Document state =
+        edit(document("{é:[1,{b:2}],n:1}"), A, 2, "ADD /é/1 x; INCREMENT /n 1").state();
     Cases.forAll(getClass(), "aDamagedCell_isRefusedOrHarmless", random -> {
       Map<Dot, DocumentCell> cells = new HashMap<>(state.liveDots());
       Dot dot = List.copyOf(state.liveDots().keySet()).get(random.nextInt(cells.size()));
       DocumentCell cell = cells.get(dot);
-      byte[] path = Arrays.copyOf(cell.path().bytes(), cell.path().length() + random.nextInt(5) / 4);
+      byte[] path =
+          Arrays.copyOf(cell.path().bytes(), cell.path().length() + random.nextInt(5) / 4);
       path[random.nextInt(path.length)] = (byte) (random.nextInt(8) - 2);
-      cells.put(dot, new DocumentCell(
-          ByteValue.owning(path), cell.value(), 1, random.nextBoolean() ? cell.flags() : random.nextInt(8), cell.parents()));
+      cells.put(
+          dot,
+          new DocumentCell(
+              ByteValue.owning(path),
+              cell.value(),
+              1,
+              random.nextBoolean() ? cell.flags() : random.nextInt(8),
+              cell.parents()));
       Document decoded;
       try {
         decoded = Document.of(cells, state.context());
@@ -286,7 +307,8 @@ final class DocumentTest {
 
   @Test
   void aMalformedPatch_isRefusedWithTheIndexOfItsOperation() {
-    for (String operation : List.of("1", "{op:nop,path:''}", "{op:add,path:''}", "{op:move,path:'',from:1}")) {
+    for (String operation :
+        List.of("1", "{op:nop,path:''}", "{op:add,path:''}", "{op:move,path:'',from:1}")) {
       assertThatIllegalArgumentException()
           .isThrownBy(() -> DocumentPatch.parse(Json.of("[{op:remove,path:/a}," + operation + "]")))
           .withMessageStartingWith("operation 1 of the patch: ");

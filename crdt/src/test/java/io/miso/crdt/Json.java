@@ -14,7 +14,8 @@ final class Json {
   private Json() {}
 
   static Value of(String text) {
-    return read(new ArrayList<>(TOKEN.matcher(text).results().map(MatchResult::group).toList()));
+    return read(
+        new ArrayList<>(TOKEN.matcher(text).results().map(MatchResult::group).toList()));
   }
 
   private static Value read(List<String> tokens) {
@@ -37,7 +38,8 @@ final class Json {
     return switch (token) {
       case "null" -> Value.nullValue();
       case "true", "false" -> Value.of(token.equals("true"));
-      default -> token.matches("-?[0-9].*") ? Value.number(token) : Value.of(token.replace("'", ""));
+      default ->
+        token.matches("-?[0-9].*") ? Value.number(token) : Value.of(token.replace("'", ""));
     };
   }
 }

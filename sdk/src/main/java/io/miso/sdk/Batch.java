@@ -88,6 +88,11 @@ public interface Batch extends ObjectCrdts {
     throw new UnsupportedOperationException("not supported by this implementation");
   }
 
+  /** Requires a document to have a value, in the form that its type encodes now. Without a primary, two nodes can both pass this condition. */
+  default <T> Batch requireEqual(Document<T> document, T value) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
   /** Requires a counter or HyperLogLog to have a value; an absent one has 0. Without a primary, two nodes can both pass this condition. */
   default Batch requireEqual(Conditional<Long> counter, long value) {
     throw new UnsupportedOperationException("not supported by this implementation");

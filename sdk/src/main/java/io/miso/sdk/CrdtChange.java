@@ -86,6 +86,11 @@ public interface CrdtChange {
     throw new UnsupportedOperationException("not supported by this implementation");
   }
 
+  /** Returns the document's value; empty if it was deleted or has expired. */
+  default <T> Optional<T> getDocument(ElementType<T> type) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
   /** Returns the estimated number of distinct elements. */
   default long getHyperLogLog() {
     throw new UnsupportedOperationException("not supported by this implementation");

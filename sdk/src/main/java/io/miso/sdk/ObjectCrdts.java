@@ -1,6 +1,8 @@
 package io.miso.sdk;
 
 import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The CRDTs of an object, addressed by name: all types that a map can hold, and those that it
@@ -63,6 +65,16 @@ public interface ObjectCrdts extends Crdts<String> {
   /** Returns a handle to a HyperLogLog of strings. */
   default HyperLogLog<String> getHyperLogLog(String name) {
     return getHyperLogLog(name, ElementType.STRING);
+  }
+
+  /** Returns a handle to a JSON value whose fields merge. */
+  default <T> Document<T> getDocument(String name, ElementType<T> type) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /** Returns a handle to a document that is a JSON object. */
+  default Document<Map<String, @Nullable Object>> getDocument(String name) {
+    return getDocument(name, ElementType.OBJECT);
   }
 
   /** See {@link StatefulObject#withTtl}. The TTL replaces any that this view has. */

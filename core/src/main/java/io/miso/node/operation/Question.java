@@ -1,6 +1,7 @@
 package io.miso.node.operation;
 
 import io.miso.crdt.Field;
+import io.miso.crdt.JsonPointer;
 import io.miso.crdt.Value;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,7 @@ public record Question(List<Field> path, What what) {
   }
 
   /** The part to read. Like an {@link Update}, it belongs to one family. */
-  public sealed interface What permits OfAnyType, OfCollection, OfOrdered {}
+  public sealed interface What permits OfAnyType, OfCollection, OfOrdered, OfDocument {}
 
   /** A read that means the same for every type. */
   public sealed interface OfAnyType extends What {
@@ -122,6 +123,24 @@ public record Question(List<Field> path, What what) {
     @Override
     public Kind kind() {
       return Kind.RANGE;
+    }
+  }
+
+  /** A read of a document. */
+  public sealed interface OfDocument extends What {
+    /** One constant per record of the family. */
+    enum Kind {
+      AT
+    }
+
+    Kind kind();
+  }
+
+  /** Reads a part of a document. It returns {@link OperationResult.Values}, which are empty if the part is missing or null. */
+  public record At(JsonPointer path) implements OfDocument {
+    @Override
+    public Kind kind() {
+      return Kind.AT;
     }
   }
 

@@ -1,6 +1,7 @@
 package io.miso.node.operation;
 
 import io.miso.crdt.Deadlines;
+import io.miso.crdt.DocumentPatch;
 import io.miso.crdt.Field;
 import io.miso.crdt.LogId;
 import io.miso.crdt.ReplicaId;
@@ -26,6 +27,7 @@ public sealed interface Update
         Update.OfList,
         Update.OfLog,
         Update.OfSketch,
+        Update.OfDocument,
         Update.OfOrdered,
         Update.OfAnyType {
 
@@ -388,6 +390,27 @@ public sealed interface Update
     @Override
     public Kind kind() {
       return Kind.MERGE;
+    }
+  }
+
+  /** An update of a document. */
+  sealed interface OfDocument extends Update {
+    /** One constant per record of the family. */
+    enum Kind {
+      PATCH
+    }
+
+    Kind kind();
+  }
+
+  /** Applies all edits of a patch, or none. If the last is an increment, returns the new number as a {@link StepResult.Element}. */
+  record Patch(DocumentPatch patch) implements OfDocument {
+    /** The {@link Outcome.Refused#field} of a patch that is valid, but does not fit the document. */
+    public static final String CONFLICT = "path";
+
+    @Override
+    public Kind kind() {
+      return Kind.PATCH;
     }
   }
 

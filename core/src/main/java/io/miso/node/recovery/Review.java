@@ -181,8 +181,9 @@ final class Review {
     Map<CrdtKey, Crdt<?>> aside = new LinkedHashMap<>();
     List<Incoming> deletions = new ArrayList<>();
     findings.forEach((key, finding) -> {
-      Set<ReplicaId> deleted =
-          authority.accepted(key, finding, ReviewRule.deletedWriters(finding, lineage));
+      Set<ReplicaId> deleted = WriterParts.separable(
+          finding.state(),
+          authority.accepted(key, finding, ReviewRule.deletedWriters(finding, lineage)));
       if (!deleted.isEmpty()) {
         aside.put(
             key,

@@ -1,6 +1,7 @@
 package io.miso.node.relay;
 
 import io.miso.crdt.Field;
+import io.miso.crdt.JsonPointer;
 import io.miso.crdt.Value;
 import io.miso.grpc.replication.v1.CallCondition;
 import io.miso.grpc.replication.v1.CallQuestion;
@@ -64,6 +65,8 @@ final class CallStepCodec {
       return encoded.setKind(Kind.WHOLE);
     } else if (what instanceof Question.End) {
       return encoded.setKind(Kind.END);
+    } else if (what instanceof Question.At at) {
+      return encoded.setKind(Kind.AT).setPrefix(at.path().toString());
     } else if (what instanceof Question.Count) {
       return encoded.setKind(Kind.COUNT);
     } else if (what instanceof Question.Contains contains) {
@@ -138,6 +141,7 @@ final class CallStepCodec {
     return switch (asked.getKind()) {
       case WHOLE -> new Question.Whole();
       case END -> new Question.End();
+      case AT -> new Question.At(JsonPointer.parse(asked.getPrefix()));
       case COUNT -> new Question.Count();
       case CONTAINS -> {
         Value element = ValueCodec.decode(asked.getValue());

@@ -1,5 +1,6 @@
 package io.miso.node.relay;
 
+import io.miso.crdt.DocumentPatch;
 import io.miso.crdt.LogId;
 import io.miso.crdt.Value;
 import io.miso.grpc.replication.v1.CallItem;
@@ -76,6 +77,8 @@ final class UpdateCodec {
               .toList());
     } else if (update instanceof Update.MergeRegisters merge) {
       return of(Kind.MERGE_REGISTERS, merge.registers());
+    } else if (update instanceof Update.Patch patch) {
+      return of(Kind.PATCH, patch.patch().toValue());
     }
     throw new IllegalArgumentException("cannot relay " + update);
   }
@@ -120,6 +123,7 @@ final class UpdateCodec {
         new Update.AppendCopies(
             update.getEntriesList().stream().map(UpdateCodec::entry).toList());
       case MERGE_REGISTERS -> new Update.MergeRegisters(value(update));
+      case PATCH -> new Update.Patch(DocumentPatch.parse(value(update)));
       case POP -> new Update.Pop(update.getFlag());
       case EXPIRE -> expiry(update);
       case LASTING -> new Update.Lasting(decode(update.getInner()), expiry(update));

@@ -9,6 +9,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.TypeViews;
+import io.miso.node.session.frame.FrameRoom;
 import io.miso.node.session.frame.SessionFault.FieldFault;
 import io.miso.node.session.frame.StepCodec;
 import io.miso.node.session.frame.StepCodec.KeyCodec;
@@ -17,10 +18,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Lists names and object ids for one session. The methods throw a {@link FieldFault} for an invalid request.
- *
- * @param collections true if the client knows the {@linkplain TypeViews#isCollection collections}
  */
-record Listings(NodeOperations node, KeyCodec keys, boolean collections) {
+record Listings(NodeOperations node, KeyCodec keys, FrameRoom room) {
 
   private static final int MAX_PAGE_SIZE = 1_000;
 
@@ -59,9 +58,11 @@ record Listings(NodeOperations node, KeyCodec keys, boolean collections) {
 
   private ObjectList list(List<CrdtKey> crdts, String next) {
     ObjectList.Builder list = ObjectList.newBuilder().setNext(next);
-    crdts.forEach(key -> list.addCrdts(ListedCrdt.newBuilder()
-        .setName(key.name())
-        .setType(StepCodec.type(TypeViews.listed(key.type(), collections)))));
+    crdts.stream()
+        .filter(key -> room.mayList(key.type()))
+        .forEach(key -> list.addCrdts(ListedCrdt.newBuilder()
+            .setName(key.name())
+            .setType(StepCodec.type(TypeViews.listed(key.type(), room.knowsCollections())))));
     return list.build();
   }
 }

@@ -53,7 +53,7 @@ final class ObjectRequests {
     this.keys = keys;
     this.room = room;
     this.node = node;
-    this.listings = new Listings(node, keys, room.knowsCollections());
+    this.listings = new Listings(node, keys, room);
   }
 
   /**

@@ -283,7 +283,9 @@ final class SessionWatches {
     }
     @Nullable WatchEvent seen = WatchEvent.take(from.watched);
     while (seen != null
-        && (isFollowed(from, seen) || (seen.isUnfinished() && !takesDifferences(seen.key())))) {
+        && (!room.mayList(seen.key().type())
+            || isFollowed(from, seen)
+            || (seen.isUnfinished() && !takesDifferences(seen.key())))) {
       seen = WatchEvent.take(from.watched);
     }
     if (seen == null) {

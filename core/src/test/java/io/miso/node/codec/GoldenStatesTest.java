@@ -8,11 +8,16 @@ import io.miso.crdt.CountingMap;
 import io.miso.crdt.CountingRegister;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.DWFlag;
+import io.miso.crdt.Document;
+import io.miso.crdt.DocumentPatch;
+import io.miso.crdt.DocumentPatch.Edit;
+import io.miso.crdt.DocumentPatch.Op;
 import io.miso.crdt.EWFlag;
 import io.miso.crdt.ElementList;
 import io.miso.crdt.GCounter;
 import io.miso.crdt.GSet;
 import io.miso.crdt.HyperLogLog;
+import io.miso.crdt.JsonPointer;
 import io.miso.crdt.LWWRegister;
 import io.miso.crdt.LogGroup;
 import io.miso.crdt.LogId;
@@ -120,8 +125,27 @@ class GoldenStatesTest {
     list = list.pushFirst(B, clock, Value.of(1)).state();
     states.put("list", list.insert(A, clock, 0, true, Value.of(2)).state());
     states.put("log", log(clock));
+    states.put("document", document(clock));
     HyperLogLog sketch = HyperLogLog.empty().add(A, List.of(new byte[] {1})).state();
     states.put("hyperloglog", sketch.add(B, List.of(new byte[] {2})).state());
+  }
+
+  /** Returns a document with every kind of cell, and one whose parent it has not seen. */
+  private static Document document(long clock) {
+    DocumentPatch patch = new DocumentPatch(List.of(
+        new Edit(
+            Op.DEFAULT,
+            JsonPointer.ROOT,
+            Value.object(Map.of("list", Value.array(List.of(KEY, Value.nullValue()))))),
+        new Edit(Op.INSERT, JsonPointer.parse("/list/1"), Value.of(true)),
+        new Edit(Op.INCREMENT, JsonPointer.parse("/sum"), Value.of(0.5))));
+    Document other = Document.empty()
+        .edit(new ReplicaId(5, 5, 5), clock, patch, Document.MAX_WEIGHT)
+        .state();
+    return Document.empty()
+        .edit(A, clock, patch, Document.MAX_WEIGHT)
+        .state()
+        .join(other.set(B, clock, JsonPointer.parse("/late"), KEY).delta());
   }
 
   /** Returns a log with every kind of cell. */

@@ -4,11 +4,16 @@ import io.miso.crdt.BoundedCounter;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.DWFlag;
+import io.miso.crdt.Document;
+import io.miso.crdt.DocumentPatch;
+import io.miso.crdt.DocumentPatch.Edit;
+import io.miso.crdt.DocumentPatch.Op;
 import io.miso.crdt.EWFlag;
 import io.miso.crdt.Field;
 import io.miso.crdt.FieldChange;
 import io.miso.crdt.GCounter;
 import io.miso.crdt.GSet;
+import io.miso.crdt.JsonPointer;
 import io.miso.crdt.LWWRegister;
 import io.miso.crdt.MVRegister;
 import io.miso.crdt.MaxRegister;
@@ -104,6 +109,7 @@ public final class RandomStates {
         random.nextInt(5) == 0
             ? withFieldDeadline((ORMap) crdt, replica, random)
             : mutate((ORMap) crdt, replica, random, 3);
+      case DOCUMENT -> mutate((Document) crdt, replica, random);
       case COUNTING_REGISTER, COUNTING_MAP, SORTED_SET, LIST, LOG, HYPER_LOG_LOG ->
         RandomCellEdits.mutate(crdt, replica, random, value(random, 3));
     };
@@ -157,5 +163,21 @@ public final class RandomStates {
       case 5 -> Value.array(List.of(value(random, depth - 1), Value.nullValue()));
       default -> Value.object(Map.of("b", value(random, depth - 1), "a", value(random, depth - 1)));
     };
+  }
+
+  private static Mutation<Document> mutate(Document state, ReplicaId replica, Random random) {
+    Edit edit = switch (random.nextInt(4)) {
+      case 0 ->
+        new Edit(Op.INCREMENT, JsonPointer.parse("/sum"), Value.of(random.nextInt(9) / 4.0));
+      case 1 -> new Edit(Op.APPEND, JsonPointer.parse("/list"), value(random, 2));
+      case 2 -> new Edit(Op.UNSET, JsonPointer.parse("/list/0"), Value.nullValue());
+      default -> new Edit(Op.SET, JsonPointer.parse("/é" + random.nextInt(2)), value(random, 3));
+    };
+    Edit creation = new Edit(Op.DEFAULT, JsonPointer.ROOT, Value.object(Map.of()));
+    return state.edit(
+        replica,
+        random.nextInt(1_000),
+        new DocumentPatch(List.of(creation, edit)),
+        Document.MAX_WEIGHT);
   }
 }

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.miso.crdt.CrdtType;
+import io.miso.crdt.DocumentPatch;
 import io.miso.crdt.Field;
+import io.miso.crdt.JsonPointer;
 import io.miso.crdt.LogId;
 import io.miso.crdt.Value;
 import io.miso.grpc.replication.v1.CallStep;
@@ -66,6 +68,7 @@ final class CallCodecsTest {
         new Update.Append(ONE, 7),
         new Update.AppendCopies(List.of(new Update.AppendCopies.Entry(LogId.MAX, ONE))),
         new Update.MergeRegisters(ONE),
+        new Update.Patch(DocumentPatch.of(DocumentPatch.Op.SET, JsonPointer.ROOT, ONE)),
         new Update.Pop(true),
         TTL,
         new Update.Lasting(new Update.CounterAdd(1), TTL),
@@ -82,6 +85,7 @@ final class CallCodecsTest {
         new Question.Whole(),
         new Question.End(),
         new Question.Count(),
+        new Question.At(JsonPointer.parse("/a~1b")),
         new Question.Contains(ONE),
         new Question.Contains(ONE, new Variants("2")),
         new Question.Range(ONE, TWO, "", 9, false, 0, true),

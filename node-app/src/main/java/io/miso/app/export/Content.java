@@ -30,7 +30,7 @@ public sealed interface Content {
   /** The value of a set or a multi-value register, in the order of the node or file. */
   record Elements(Set<Element> all) implements Content {}
 
-  /** The value of any other register. */
+  /** The value of any other register, or of a document. */
   record One(Optional<Element> element) implements Content {}
 
   /** The value of a map. */

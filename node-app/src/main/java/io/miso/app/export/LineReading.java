@@ -247,7 +247,7 @@ final class LineReading {
         yield new Content.Flag(on);
       }
       case SET, MULTI_VALUE_REGISTER -> elements(list(value, where), where);
-      case REGISTER ->
+      case REGISTER, DOCUMENT ->
         new Content.One(value == null ? Optional.empty() : Optional.of(element(value, where)));
       case MAP -> entries(list(value, where), where);
       case SORTED_SET -> scores(list(value, where), where);

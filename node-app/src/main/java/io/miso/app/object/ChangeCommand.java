@@ -13,7 +13,9 @@ import io.miso.app.value.TypedPlace;
 import io.miso.app.value.ValueForm;
 import io.miso.app.value.ValueLines;
 import io.miso.node.operation.TypeViews.StoredType;
+import io.miso.sdk.Document;
 import io.miso.sdk.Element;
+import io.miso.sdk.ElementType;
 import io.miso.sdk.binding.CrdtKind;
 import io.miso.sdk.binding.CrdtKind.Family;
 import io.miso.sdk.binding.CrdtKind.Trait;
@@ -166,6 +168,13 @@ public abstract class ChangeCommand implements Callable<Integer> {
             "For a set: print true if the element is new on this node, and false otherwise.")
     private boolean ifAbsent;
 
+    @Option(
+        names = "--path",
+        paramLabel = "POINTER",
+        description =
+            "For a document: add a number to the number at this JSON pointer, such as /restarts, or else append VALUE to the array there.")
+    private @Nullable String pointer;
+
     @Override
     public Integer call() {
       try {
@@ -188,6 +197,7 @@ public abstract class ChangeCommand implements Callable<Integer> {
       TypedPlace<?> typed =
           place.as(place.kind(asked).or(this::impliedKind).orElseGet(() -> counter(place)));
       TypeOptions.require(typed, "--score", score != null, Family.SORTED_SET);
+      TypeOptions.require(typed, "--path", pointer != null, Family.DOCUMENT);
       TypeOptions.require(typed, "--front", front, Family.LIST);
       TypeOptions.require(typed, "--max-length", maxLength != null, Family.LOG);
       TypeOptions.require(typed, "--if-absent", ifAbsent, Family.SET);
@@ -211,11 +221,27 @@ public abstract class ChangeCommand implements Callable<Integer> {
           typed.hyperLogLog().add(element(typed::kinds));
           yield report(object, typed, List.of());
         }
+        case DOCUMENT -> addToDocument(object, typed);
         case FLAG, REGISTER, MULTI_VALUE_REGISTER, MAP ->
           throw new UserFailure(
               typed.label() + " has type " + typed.kind().label()
                   + ", which does not support 'add'. Use 'assign' for a register or flag, or --key for a map");
       };
+    }
+
+    private int addToDocument(FunctionObject object, TypedPlace<?> place) {
+      if (pointer == null) {
+        throw new Misuse("a document needs --path, the JSON pointer of a number or an array");
+      }
+      Element element = element(place::kinds);
+      Document<Element> document = place.document();
+      if (element instanceof Element.Numeric amount
+          && !(document.get(pointer, ElementType.ELEMENT).orElse(amount)
+              instanceof Element.Array)) {
+        return reportResult(object, place, document.increment(pointer, amount.value()));
+      }
+      document.append(pointer, element);
+      return report(object, place, List.of());
     }
 
     private int addToSet(FunctionObject object, TypedPlace<?> set, Element element) {
@@ -230,6 +256,9 @@ public abstract class ChangeCommand implements Callable<Integer> {
     private Optional<CrdtKind> impliedKind() {
       if (score != null) {
         return Optional.of(CrdtKind.SORTED_SET);
+      }
+      if (pointer != null) {
+        return Optional.of(CrdtKind.DOCUMENT);
       }
       if (front) {
         return Optional.of(CrdtKind.LIST);
@@ -282,7 +311,7 @@ public abstract class ChangeCommand implements Callable<Integer> {
   @Command(
       name = "assign",
       description = {
-        "Assign a value to a register, true or false to a flag, or a score to a member of a sorted set.",
+        "Assign a value to a register or document, true or false to a flag, or a score to a member of a sorted set.",
         "To create one, pass --type. A MaxRegister keeps the greatest value assigned, a MinRegister the smallest.",
         "Registers the function with the node for ten minutes."
       })
@@ -299,6 +328,13 @@ public abstract class ChangeCommand implements Callable<Integer> {
             "For a register: assign only if it has no value on this node, and print whether it did.")
     private boolean ifAbsent;
 
+    @Option(
+        names = "--path",
+        paramLabel = "POINTER",
+        description =
+            "For a document: assign only the part at this JSON pointer, such as /owner/name.")
+    private @Nullable String pointer;
+
     @Override
     int change(FunctionObject object) {
       Place<?> place = object.toWrite(where.name, path);
@@ -311,6 +347,7 @@ public abstract class ChangeCommand implements Callable<Integer> {
                       place.label()
                           + " does not exist, or is a flag that is false. Pass its --type, such as LWWRegister or EWFlag")));
       TypeOptions.require(typed, "--score", score != null, Family.SORTED_SET);
+      TypeOptions.require(typed, "--path", pointer != null, Family.DOCUMENT);
       TypeOptions.require(
           typed, "--if-absent", ifAbsent, Family.REGISTER, Family.MULTI_VALUE_REGISTER);
       if (ifAbsent) {
@@ -319,6 +356,8 @@ public abstract class ChangeCommand implements Callable<Integer> {
       Runnable assignment = switch (typed.kind().family()) {
         case FLAG -> () -> typed.assign(truth());
         case REGISTER, MULTI_VALUE_REGISTER -> () -> typed.assign(element(typed::kinds));
+        case DOCUMENT ->
+          () -> typed.document().set(pointer == null ? "" : pointer, element(typed::kinds));
         case SORTED_SET ->
           () -> typed.sortedSet().put(element(typed::kinds), TypeOptions.score(typed, score));
         case COUNTER, SET, MAP, LIST, LOG, HYPER_LOG_LOG ->
@@ -343,7 +382,7 @@ public abstract class ChangeCommand implements Callable<Integer> {
   @Command(
       name = "remove",
       description = {
-        "Remove an element from a set or sorted set, or a key and its values from a map.",
+        "Remove an element from a set or sorted set, a key and its values from a map, or the part of a document at a JSON pointer.",
         "A concurrent addition on another node wins, except in an RWSet.",
         "Registers the function with the node for ten minutes."
       })
@@ -353,12 +392,16 @@ public abstract class ChangeCommand implements Callable<Integer> {
     int change(FunctionObject object) {
       TypedPlace<?> place = object.existing(where.name, path);
       boolean canRemove = switch (place.kind().family()) {
-        case SET, SORTED_SET, MAP -> !place.kind().has(Trait.MONOTONIC);
+        case SET, SORTED_SET, MAP, DOCUMENT -> !place.kind().has(Trait.MONOTONIC);
         case COUNTER, FLAG, REGISTER, MULTI_VALUE_REGISTER, LIST, LOG, HYPER_LOG_LOG -> false;
       };
       if (!canRemove) {
         throw new UserFailure(place.label() + " has type " + place.kind().label()
             + ", which does not support 'remove'. Use 'delete' to delete the whole value");
+      }
+      if (place.kind().family() == Family.DOCUMENT) {
+        place.document().remove(word());
+        return report(object, place, List.of());
       }
       Element element = element(place::kinds);
       if (!place.remove(element)) {

@@ -151,7 +151,7 @@ record CollectionAccess(ObjectNames names) {
             ? Optional.empty()
             : Optional.of(new Content.Sketch(Element.of(registers.toByteArray())));
       }
-      case COUNTER, FLAG, SET, REGISTER, MULTI_VALUE_REGISTER, MAP ->
+      case COUNTER, FLAG, SET, REGISTER, MULTI_VALUE_REGISTER, MAP, DOCUMENT ->
         throw new IllegalArgumentException("not a collection: " + place.kind());
     };
   }

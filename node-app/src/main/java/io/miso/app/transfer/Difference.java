@@ -55,7 +55,7 @@ final class Difference {
         isMonotonic && ((Content.Count) present).value() > ((Content.Count) wanted).value();
       case SET ->
         isMonotonic && !elements(present).stream().allMatch(SetView.lookup(elements(wanted)));
-      case REGISTER ->
+      case REGISTER, DOCUMENT ->
         ((Content.One) present).element().isPresent()
             && !present.equals(wanted)
             && (isMonotonic || ((Content.One) wanted).element().isEmpty());
@@ -176,7 +176,7 @@ final class Difference {
       case COUNTER -> () -> count(at, present, wanted);
       case FLAG -> () -> flag(at, present, (Content.Flag) wanted);
       case SET -> () -> set(at, elements(present), elements(wanted));
-      case REGISTER -> () -> register(at, present, (Content.One) wanted);
+      case REGISTER, DOCUMENT -> () -> register(at, present, (Content.One) wanted);
       case MULTI_VALUE_REGISTER ->
         () -> assignOneOfSeveral(at, elements(present), elements(wanted));
       case MAP -> () -> entries(at, present, wanted, Expiry.NONE, Expiry.NONE);

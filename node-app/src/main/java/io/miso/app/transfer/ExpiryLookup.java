@@ -84,7 +84,7 @@ record ExpiryLookup(StatefulObject object, Function<Set<String>, List<CrdtEntry>
       case MAP -> place.map().sizeAsync().thenApply(size -> size > 0);
       case SORTED_SET, LIST, LOG, HYPER_LOG_LOG ->
         throw new IllegalArgumentException("a " + place.kind().label() + " is not read in a batch");
-      case COUNTER, FLAG, REGISTER, MULTI_VALUE_REGISTER ->
+      case COUNTER, FLAG, REGISTER, MULTI_VALUE_REGISTER, DOCUMENT ->
         place
             .readAsync()
             .thenApply(value -> !ObjectSnapshot.isBlank(ObjectSnapshot.content(value)));

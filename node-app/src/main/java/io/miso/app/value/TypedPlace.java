@@ -9,6 +9,7 @@ import io.miso.sdk.CrdtLog;
 import io.miso.sdk.CrdtSet;
 import io.miso.sdk.CrdtSortedSet;
 import io.miso.sdk.Crdts;
+import io.miso.sdk.Document;
 import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
 import io.miso.sdk.Expiring;
@@ -42,7 +43,7 @@ public record TypedPlace<K>(Crdts<K> around, K key, CrdtKind kind, String label)
 
   /**
    * Reads the value: a {@code Long}, a {@code Boolean}, a {@code Set} of elements for a set or a
-   * multi-value register, an {@code Optional} element for any other register, a
+   * multi-value register, an {@code Optional} element for any other register or a document, a
    * {@code MapValue}, or one {@code Page} of a sorted set, list or log.
    */
   public Object read() {
@@ -59,7 +60,7 @@ public record TypedPlace<K>(Crdts<K> around, K key, CrdtKind kind, String label)
   public boolean isScannable() {
     return switch (kind.family()) {
       case SET, SORTED_SET, LIST, LOG -> true;
-      case COUNTER, FLAG, REGISTER, MULTI_VALUE_REGISTER, MAP, HYPER_LOG_LOG -> false;
+      case COUNTER, FLAG, REGISTER, MULTI_VALUE_REGISTER, MAP, HYPER_LOG_LOG, DOCUMENT -> false;
     };
   }
 
@@ -82,7 +83,7 @@ public record TypedPlace<K>(Crdts<K> around, K key, CrdtKind kind, String label)
         page(
             (reverse ? log(0).scan().reverse() : log(0).scan()).limit(limit),
             log(0).size());
-      case COUNTER, FLAG, REGISTER, MULTI_VALUE_REGISTER, MAP, HYPER_LOG_LOG ->
+      case COUNTER, FLAG, REGISTER, MULTI_VALUE_REGISTER, MAP, HYPER_LOG_LOG, DOCUMENT ->
         throw isNot("a set, a sorted set, a list or a log");
     };
   }
@@ -110,6 +111,7 @@ public record TypedPlace<K>(Crdts<K> around, K key, CrdtKind kind, String label)
       case SET -> Kinds.of(set().getValue());
       case MULTI_VALUE_REGISTER -> Kinds.of(multiValueRegister().getValue());
       case REGISTER -> Kinds.of(register().getValue().stream().toList());
+      case DOCUMENT -> Kinds.ANY;
       case MAP -> Kinds.of(map().keys());
       case LIST, LOG -> CollectionLines.kinds((Page<?>) read());
       case SORTED_SET, HYPER_LOG_LOG -> Kinds.TEXT_ALONE;
@@ -162,6 +164,9 @@ public record TypedPlace<K>(Crdts<K> around, K key, CrdtKind kind, String label)
   }
 
   public CompletionStage<?> assignAsync(Element value) {
+    if (kind.family() == Family.DOCUMENT) {
+      return document().setAsync(value);
+    }
     return kind.family() == Family.MULTI_VALUE_REGISTER
         ? multiValueRegister().assignAsync(value)
         : register().assignAsync(value);
@@ -215,6 +220,10 @@ public record TypedPlace<K>(Crdts<K> around, K key, CrdtKind kind, String label)
 
   public HyperLogLog<Element> hyperLogLog() {
     return proxy(Family.HYPER_LOG_LOG);
+  }
+
+  public Document<Element> document() {
+    return proxy(Family.DOCUMENT);
   }
 
   /** Removes and returns some element of an ORSet or RWSet. */

@@ -80,7 +80,7 @@ public final class ValueLines {
   public static boolean isCollection(CrdtKind kind) {
     return switch (kind.family()) {
       case SORTED_SET, LIST, LOG, HYPER_LOG_LOG -> true;
-      case COUNTER, FLAG, SET, REGISTER, MULTI_VALUE_REGISTER, MAP -> false;
+      case COUNTER, FLAG, SET, REGISTER, MULTI_VALUE_REGISTER, MAP, DOCUMENT -> false;
     };
   }
 

@@ -89,7 +89,7 @@ final class RandomContent {
         }
         yield new Content.Elements(elements);
       }
-      case LWW_REGISTER, MAX_REGISTER, MIN_REGISTER ->
+      case LWW_REGISTER, MAX_REGISTER, MIN_REGISTER, DOCUMENT ->
         new Content.One(random.nextInt(4) == 0 ? Optional.empty() : Optional.of(element()));
       case OR_MAP -> entries(depth);
       case SORTED_SET -> {

@@ -70,6 +70,7 @@ final class ValueLinesTest {
     object.getList("LIST").pushBack("f");
     String id = object.getLog("APPEND_LOG").append("g");
     object.getHyperLogLog("HYPER_LOG_LOG").add("h");
+    object.getDocument("DOCUMENT", ElementType.NUMBER).set(9);
     List<List<String>> lines =
         List.of(CrdtKind.values()).stream().map(kind -> shown(kind.name())).toList();
     assertThat(lines)
@@ -90,7 +91,8 @@ final class ValueLinesTest {
             List.of("SCORE  MEMBER", "1.5    ada"),
             List.of("f"),
             List.of("ID" + " ".repeat(id.length()) + "ELEMENT", id + "  g"),
-            List.of("1"));
+            List.of("1"),
+            List.of("9"));
   }
 
   @Test

@@ -24,7 +24,8 @@ public enum RedisType {
           MAX_REGISTER,
           MIN_REGISTER,
           EW_FLAG,
-          DW_FLAG -> STRING;
+          DW_FLAG,
+          DOCUMENT -> STRING;
       case LIST -> LIST;
       case OR_SET, GSET, RW_SET -> SET;
       case SORTED_SET -> ZSET;

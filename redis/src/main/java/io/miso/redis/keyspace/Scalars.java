@@ -5,6 +5,7 @@ import io.miso.crdt.BoundedCounter;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.DWFlag;
+import io.miso.crdt.Document;
 import io.miso.crdt.EWFlag;
 import io.miso.crdt.GCounter;
 import io.miso.crdt.LWWRegister;
@@ -26,13 +27,14 @@ public final class Scalars {
 
   private Scalars() {}
 
-  /** Returns the value of a counter, register or flag, or null for any other type. Of an MVRegister's concurrent values, it returns the greatest. */
+  /** Returns the value of a counter, register, flag or document, or null for any other type. Of an MVRegister's concurrent values, it returns the greatest. */
   public static @Nullable Value valueOf(Crdt<?> state) {
     return switch (state.type()) {
       case PNCOUNTER -> number(((PNCounter) state).exactValue());
       case GCOUNTER -> number(((GCounter) state).exactValue());
       case BOUNDED_COUNTER -> number(((BoundedCounter) state).exactValue());
       case LWW_REGISTER -> ((LWWRegister) state).value().orElse(null);
+      case DOCUMENT -> ((Document) state).value().orElse(null);
       case MAX_REGISTER -> ((MaxRegister) state).value().orElse(null);
       case MIN_REGISTER -> ((MinRegister) state).value().orElse(null);
       case MV_REGISTER ->

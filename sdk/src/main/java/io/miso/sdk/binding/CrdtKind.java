@@ -7,6 +7,7 @@ import io.miso.sdk.CrdtLog;
 import io.miso.sdk.CrdtSortedSet;
 import io.miso.sdk.Crdts;
 import io.miso.sdk.DWFlag;
+import io.miso.sdk.Document;
 import io.miso.sdk.EWFlag;
 import io.miso.sdk.ElementType;
 import io.miso.sdk.GCounter;
@@ -52,7 +53,8 @@ public enum CrdtKind {
   SORTED_SET("SortedSet", Family.SORTED_SET, Trait.NOT_IN_MAPS, Trait.REVISION_1),
   LIST("List", Family.LIST, Trait.NOT_IN_MAPS, Trait.REVISION_1),
   APPEND_LOG("Log", Family.LOG, Trait.NOT_IN_MAPS, Trait.REVISION_1),
-  HYPER_LOG_LOG("HyperLogLog", Family.HYPER_LOG_LOG, Trait.NOT_IN_MAPS, Trait.REVISION_1);
+  HYPER_LOG_LOG("HyperLogLog", Family.HYPER_LOG_LOG, Trait.NOT_IN_MAPS, Trait.REVISION_1),
+  DOCUMENT("Document", Family.DOCUMENT, Trait.NOT_IN_MAPS, Trait.REVISION_3);
 
   /** The types that have the same form of value. */
   public enum Family {
@@ -65,7 +67,8 @@ public enum CrdtKind {
     SORTED_SET(OpResult.Items.NONE),
     LIST(OpResult.Items.NONE),
     LOG(OpResult.Items.NONE),
-    HYPER_LOG_LOG(new OpResult.Count(0));
+    HYPER_LOG_LOG(new OpResult.Count(0)),
+    DOCUMENT(new OpResult.Values(List.of()));
 
     private final OpResult emptyValue;
 
@@ -84,7 +87,8 @@ public enum CrdtKind {
     NO_EXPIRY,
     NOT_IN_MAPS,
     /** A node of an earlier protocol revision does not offer the type to SDKs. */
-    REVISION_1
+    REVISION_1,
+    REVISION_3
   }
 
   private final String label;
@@ -209,6 +213,11 @@ public enum CrdtKind {
     default <E> HyperLogLog<E> getHyperLogLog(String name, ElementType<E> type) {
       return (HyperLogLog<E>) proxy(name, HYPER_LOG_LOG, type);
     }
+
+    @Override
+    default <T> Document<T> getDocument(String name, ElementType<T> type) {
+      return (Document<T>) proxy(name, DOCUMENT, type);
+    }
   }
 
   /** The proxy of a log, which starts without a cap. */
@@ -305,6 +314,11 @@ public enum CrdtKind {
     @Override
     default long getHyperLogLog() {
       return (long) decode(HYPER_LOG_LOG, ElementType.ELEMENT);
+    }
+
+    @Override
+    default <T> Optional<T> getDocument(ElementType<T> type) {
+      return (Optional<T>) decode(DOCUMENT, type);
     }
   }
 

@@ -37,6 +37,7 @@ public sealed interface Op {
     PUSH(Access.WRITE),
     APPEND(Access.WRITE),
     SPREAD(Access.WRITE_WITHOUT_TTL),
+    PATCH(Access.WRITE),
     REQUIRE(Access.WRITE_WITHOUT_TTL),
     READ_VERSION(Access.READ);
 
@@ -323,6 +324,14 @@ public sealed interface Op {
     }
   }
 
+  /** Edits a document with a patch in the form of the session protocol. The result of a final increment is the new number. */
+  record Patch(Element operations) implements Op {
+    @Override
+    public Kind kind() {
+      return Kind.PATCH;
+    }
+  }
+
   /** Identifies a value in a map by key and type. */
   record Field(Element key, CrdtKind kind) {}
 
@@ -336,7 +345,8 @@ public sealed interface Op {
       COUNT,
       RANGE,
       SLICE,
-      MEMBER
+      MEMBER,
+      AT
     }
 
     Kind kind();
@@ -372,6 +382,14 @@ public sealed interface Op {
       @Override
       public Kind kind() {
         return Kind.EXPIRY;
+      }
+    }
+
+    /** Reads the part of a document at a JSON pointer. The result has no value if the part is missing or null. */
+    record At(String path) implements What {
+      @Override
+      public Kind kind() {
+        return Kind.AT;
       }
     }
 

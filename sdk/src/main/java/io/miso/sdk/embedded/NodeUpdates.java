@@ -2,7 +2,9 @@ package io.miso.sdk.embedded;
 
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
+import io.miso.crdt.DocumentPatch;
 import io.miso.crdt.Field;
+import io.miso.crdt.JsonPointer;
 import io.miso.crdt.Value;
 import io.miso.node.operation.Condition.Absent;
 import io.miso.node.operation.Condition.Equal;
@@ -67,6 +69,7 @@ final class NodeUpdates {
                 element, Variants.of(element, ((Op.What.Contains) what).variants()));
           }
           case EXPIRY -> new Question.End();
+          case AT -> new Question.At(JsonPointer.parse(((Op.What.At) what).path()));
           case COUNT -> COUNT;
           case RANGE -> range((Op.What.Range) what);
           case SLICE -> slice((Op.What.Slice) what);
@@ -173,6 +176,7 @@ final class NodeUpdates {
         Op.Append append = (Op.Append) op;
         yield new Update.Append(value(append.element()), append.maxLength());
       }
+      case PATCH -> new Update.Patch(DocumentPatch.parse(value(((Op.Patch) op).operations())));
       case SPREAD ->
         new Update.Spread(Update.Spread.Mode.valueOf(((Op.Spread) op).mode().name()));
       case READ, READ_RIGHTS, READ_AND_RENEW, REQUIRE, READ_VERSION ->

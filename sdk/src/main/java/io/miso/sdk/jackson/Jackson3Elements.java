@@ -50,7 +50,10 @@ public final class Jackson3Elements {
 
   /** Returns a codec for a class, using the default mapper. */
   public static <E> ElementType<E> of(Class<E> type) {
-    return MappedType.ofDefaultMapper(type, times -> codec(DEFAULT, type, times));
+    return MappedType.ofDefaultMapper(
+        type,
+        times -> codec(DEFAULT, type, times),
+        () -> codec(DEFAULT, Object.class, Times.Format.CURRENT));
   }
 
   /**
@@ -63,7 +66,9 @@ public final class Jackson3Elements {
    */
   public static <E> ElementType<E> of(ObjectMapper mapper, Type type) {
     return MappedType.ofOwnMapper(
-        mapper.constructType(type).getRawClass(), codec(mapper, type, Times.Format.CURRENT));
+        mapper.constructType(type).getRawClass(),
+        codec(mapper, type, Times.Format.CURRENT),
+        () -> codec(mapper, Object.class, Times.Format.CURRENT));
   }
 
   private static <E> ElementType<E> codec(ObjectMapper mapper, Type type, Times.Format times) {

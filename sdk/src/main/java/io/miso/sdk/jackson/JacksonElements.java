@@ -69,7 +69,10 @@ public final class JacksonElements {
 
   /** Returns a codec for a class, using the default mapper. */
   public static <E> ElementType<E> of(Class<E> type) {
-    return MappedType.ofDefaultMapper(type, times -> codec(DEFAULT, type, times));
+    return MappedType.ofDefaultMapper(
+        type,
+        times -> codec(DEFAULT, type, times),
+        () -> codec(DEFAULT, Object.class, Times.Format.CURRENT));
   }
 
   /**
@@ -82,7 +85,9 @@ public final class JacksonElements {
    */
   public static <E> ElementType<E> of(ObjectMapper mapper, Type type) {
     return MappedType.ofOwnMapper(
-        mapper.constructType(type).getRawClass(), codec(mapper, type, Times.Format.CURRENT));
+        mapper.constructType(type).getRawClass(),
+        codec(mapper, type, Times.Format.CURRENT),
+        () -> codec(mapper, Object.class, Times.Format.CURRENT));
   }
 
   private static <E> ElementType<E> codec(ObjectMapper mapper, Type type, Times.Format times) {

@@ -6,6 +6,7 @@ import io.miso.sdk.MisoException;
 import io.miso.sdk.binding.ElementPart;
 import io.miso.sdk.binding.EvolvingType;
 import io.miso.sdk.binding.Forms;
+import io.miso.sdk.binding.PartEncoder;
 import io.miso.sdk.binding.TimeField;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,10 +14,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The element type of a class that either version of Jackson maps. It knows the other forms of a value. */
-final class MappedType<E> implements EvolvingType<E> {
+final class MappedType<E> implements EvolvingType<E>, PartEncoder {
 
   /** By class, because programs often create a new element type for each call. */
   private static final ClassValue<SeenForms> SEEN = new ClassValue<>() {
@@ -37,6 +39,7 @@ final class MappedType<E> implements EvolvingType<E> {
   private final ElementType<E> codec;
   private final @Nullable ElementType<E> legacy;
   private final @Nullable ElementType<E> marked;
+  private final Supplier<ElementType<Object>> anyClass;
   private final SeenForms seen;
   private final DefaultMembers defaults;
 
@@ -45,33 +48,44 @@ final class MappedType<E> implements EvolvingType<E> {
       ElementType<E> codec,
       @Nullable ElementType<E> legacy,
       @Nullable ElementType<E> marked,
+      Supplier<ElementType<Object>> anyClass,
       DefaultMembers defaults) {
     this.type = type;
     this.codec = codec;
     this.legacy = legacy;
     this.marked = marked;
+    this.anyClass = anyClass;
     this.seen = SEEN.get(type);
     this.defaults = defaults;
   }
 
   static <E> ElementType<E> ofDefaultMapper(
-      Class<E> type, Function<Times.Format, ElementType<E>> codecs) {
+      Class<E> type,
+      Function<Times.Format, ElementType<E>> codecs,
+      Supplier<ElementType<Object>> anyClass) {
     return new MappedType<>(
         type,
         codecs.apply(Times.Format.CURRENT),
         codecs.apply(Times.Format.LEGACY),
         codecs.apply(Times.Format.MARKED),
+        anyClass,
         DEFAULTS.get(type));
   }
 
   /** A user's mapper has one form of times, and its own defaults. */
-  static <E> ElementType<E> ofOwnMapper(Class<?> type, ElementType<E> codec) {
-    return new MappedType<>(type, codec, null, null, new DefaultMembers());
+  static <E> ElementType<E> ofOwnMapper(
+      Class<?> type, ElementType<E> codec, Supplier<ElementType<Object>> anyClass) {
+    return new MappedType<>(type, codec, null, null, anyClass, new DefaultMembers());
   }
 
   @Override
   public Element encode(E value) {
     return codec.encode(value);
+  }
+
+  @Override
+  public Element encodePart(Object part) {
+    return anyClass.get().encode(part);
   }
 
   @Override

@@ -31,6 +31,7 @@ abstract class BindingSuite
         DeliveryContract,
         BatchContract,
         ConditionContract,
+        DocumentContract,
         WatchContract,
         ObjectWatchContract,
         ExpiryContract {

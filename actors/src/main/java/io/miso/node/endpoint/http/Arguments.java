@@ -61,6 +61,12 @@ final class Arguments {
     return new Arguments(parameters, given, "");
   }
 
+  /** Decodes one more argument, and returns this. */
+  Arguments with(Parameter<?> parameter, Object tree, String field) {
+    values.put(parameter.name(), parameter.type().decoder().decode(tree, field));
+    return this;
+  }
+
   /** Text that does not fit the type stays text, which the type's decoder then rejects. */
   private static Value typed(JsonType<?> type, String text) {
     if (type.equals(JsonType.BOOLEAN) && (text.equals("true") || text.equals("false"))) {

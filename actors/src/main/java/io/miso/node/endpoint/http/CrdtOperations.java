@@ -62,7 +62,8 @@ final class CrdtOperations {
           ofSortedSets(),
           ofLists(),
           ofLogs(),
-          ofSketches())
+          ofSketches(),
+          DocumentOperations.rows())
       .flatMap(List::stream)
       .toList();
 

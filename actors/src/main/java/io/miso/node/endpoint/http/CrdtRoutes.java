@@ -29,6 +29,8 @@ record CrdtRoutes(Names names, Deliveries deliveries, Responses responses, NodeC
     List<Route> routes = new ArrayList<>();
     routes.add(shortcut("getValue", HttpMethods.GET, "get"));
     routes.add(shortcut("deleteValue", HttpMethods.DELETE, "delete"));
+    routes.add(withBody(HttpMethods.PUT, DocumentOperations.PUT));
+    routes.add(withBody(HttpMethods.PATCH, DocumentOperations.PATCH));
     for (CrdtOperation operation : CrdtOperations.ALL) {
       // An OpenAPI path has one schema, so a name with several meanings needs a path per type.
       if (isOnlyOneOfItsName(operation) && operation.types().size() > 1) {
@@ -59,6 +61,18 @@ record CrdtRoutes(Names names, Deliveries deliveries, Responses responses, NodeC
     }
     List<String> template = List.of(FUNCTION, OBJECT, typeSegment, NAME, operation.name());
     return route(id, HttpMethods.POST, template, types, parameters, operation);
+  }
+
+  /** Returns a route at a document's own URL. It shares the path of GET, because OpenAPI prefers a concrete path for all methods. */
+  private Route withBody(HttpMethod method, CrdtOperation operation) {
+    List<String> template = List.of(FUNCTION, OBJECT, TYPE, NAME);
+    return route(
+        operation.name() + "Value",
+        method,
+        template,
+        operation.types(),
+        operation.parameters(),
+        operation);
   }
 
   /** Returns a route for an operation without arguments at the CRDT's own URL. */

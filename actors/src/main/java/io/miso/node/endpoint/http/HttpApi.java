@@ -183,6 +183,10 @@ public final class HttpApi {
     List<String> target = new ArrayList<>(segments);
     target.add(route.method().value());
     target.addAll(EntityTags.texts(http));
+    if (!route.bodies().isEmpty()) {
+      target.add(http.getUri().rawQueryString().orElse(""));
+      target.add(http.entity().getContentType().mediaType().toString());
+    }
     Parameter<String> header = IdempotencyKeys.HEADER;
     return parts()
         .keys()

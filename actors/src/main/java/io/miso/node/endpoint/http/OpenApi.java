@@ -65,6 +65,14 @@ final class OpenApi {
               "required", route.parameters().stream().anyMatch(Parameter::isRequired),
               "content", content(JSON, JsonType.objectOf(route.parameters()).schema())));
     }
+    if (!route.bodies().isEmpty()) {
+      Map<String, Object> content = object();
+      route
+          .bodies()
+          .forEach(
+              (type, body) -> content.put(type, object("schema", body.type().schema())));
+      operation.put("requestBody", object("required", true, "content", content));
+    }
     operation.put("responses", responses(route));
     return operation;
   }
@@ -79,9 +87,7 @@ final class OpenApi {
         parameters.add(ref("parameters", segment.substring(1, segment.length() - 1)));
       }
     }
-    if (!route.hasBody()) {
-      route.parameters().forEach(each -> parameters.add(parameter(each, "query")));
-    }
+    route.queryParameters().forEach(each -> parameters.add(parameter(each, "query")));
     if (route.kind() == Route.Kind.WRITE) {
       parameters.add(ref("parameters", IdempotencyKeys.HEADER.name()));
     }

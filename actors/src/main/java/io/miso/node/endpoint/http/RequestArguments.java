@@ -1,6 +1,7 @@
 package io.miso.node.endpoint.http;
 
 import akka.http.javadsl.model.HttpHeader;
+import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.MediaType;
 import akka.http.javadsl.model.MediaTypes;
@@ -10,7 +11,7 @@ import akka.util.ByteString;
 import java.util.Map;
 import java.util.Set;
 
-/** Reads a route's arguments from the JSON body of a POST, or from the query of another method. */
+/** Reads a route's arguments from the JSON body of a POST, or from the query of another method. The body of a PUT or PATCH is one argument. */
 final class RequestArguments {
   /** The types of a JSON body: its own, the default of curl and PHP, and that of a request without a Content-Type. */
   private static final Set<String> ACCEPTED = Set.of(
@@ -28,6 +29,14 @@ final class RequestArguments {
    * @throws Problem if they are invalid, or in the wrong part of the request
    */
   static Arguments of(Route route, HttpRequest request, ByteString body) {
+    if (route.method().equals(HttpMethods.PUT) || route.method().equals(HttpMethods.PATCH)) {
+      Parameter<?> parameter = bodyParameter(route, request);
+      if (body.isEmpty()) {
+        throw Problem.invalid("body", "must not be empty for " + route.method().value());
+      }
+      return Arguments.of(route.queryParameters(), query(request))
+          .with(parameter, JsonReader.parse(body), "body");
+    }
     if (!route.hasBody()) {
       if (!body.isEmpty()) {
         throw Problem.invalid("body", "must be empty for " + route.method().value());
@@ -67,6 +76,20 @@ final class RequestArguments {
     }
   }
 
+  private static Parameter<?> bodyParameter(Route route, HttpRequest request) {
+    String type = name(request.entity().getContentType().mediaType());
+    Parameter<?> parameter =
+        route.bodies().get(ACCEPTED.contains(type) ? name(MediaTypes.APPLICATION_JSON) : type);
+    if (parameter == null) {
+      throw new Problem(
+          ProblemType.UNSUPPORTED_MEDIA_TYPE,
+          "the body has the type " + Problem.quote(type) + "; send Content-Type: "
+              + String.join(" or ", route.bodies().keySet()));
+    }
+    checkEncoding(request);
+    return parameter;
+  }
+
   private static void checkFormat(HttpRequest request) {
     String type = name(request.entity().getContentType().mediaType());
     if (!ACCEPTED.contains(type)) {
@@ -74,6 +97,10 @@ final class RequestArguments {
           ProblemType.UNSUPPORTED_MEDIA_TYPE,
           "the body has the type " + Problem.quote(type) + "; send Content-Type: application/json");
     }
+    checkEncoding(request);
+  }
+
+  private static void checkEncoding(HttpRequest request) {
     String encoding =
         request.getHeader("content-encoding").map(HttpHeader::value).orElse("identity");
     if (!encoding.equalsIgnoreCase("identity")) {

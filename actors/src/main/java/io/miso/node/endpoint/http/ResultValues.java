@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts the node's results to trees for {@link JsonWriter}. A refusal is thrown as a {@link Problem}. */
 final class ResultValues implements ResultVisitor<Object> {
-  private static final Set<CrdtType> SINGLE_VALUED =
-      Set.of(CrdtType.LWW_REGISTER, CrdtType.MAX_REGISTER, CrdtType.MIN_REGISTER);
+  private static final Set<CrdtType> SINGLE_VALUED = Set.of(
+      CrdtType.LWW_REGISTER, CrdtType.MAX_REGISTER, CrdtType.MIN_REGISTER, CrdtType.DOCUMENT);
 
   private final CrdtType type;
 

@@ -5,6 +5,7 @@ import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpResponse;
 import io.miso.crdt.CrdtType;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -13,7 +14,7 @@ import java.util.function.Function;
  *
  * @param template the path segments after {@code /v1}; one in braces is a variable
  * @param types the types that the variable {@code {type}} matches, or the one type that the path names
- * @param parameters in the body of a POST, and otherwise in the query
+ * @param parameters in the body of a POST, and otherwise in the query, except for the {@link #bodies}
  * @param result the schema of the response, or of each event's data
  */
 record Route(
@@ -41,6 +42,17 @@ record Route(
 
   boolean hasBody() {
     return method.equals(HttpMethods.POST);
+  }
+
+  /** Returns the parameter that the whole body is, by its media type. */
+  Map<String, Parameter<?>> bodies() {
+    return DocumentOperations.bodies(method);
+  }
+
+  List<Parameter<?>> queryParameters() {
+    return hasBody()
+        ? List.of()
+        : parameters.stream().filter(each -> !bodies().containsValue(each)).toList();
   }
 
   boolean matches(List<String> segments) {

@@ -99,7 +99,7 @@ final class Schemas {
   private static Object crdtValue() {
     return object(
         "description",
-        "An integer for a counter or HyperLogLog, a boolean for a flag, an element or null for a register, and an array of elements for a set,"
+        "An integer for a counter or HyperLogLog, a boolean for a flag, an element or null for a register or Document, and an array of elements for a set,"
             + " MVRegister or List. An array of {key, type, value} for an ORMap, of ScoredMember for a SortedSet, and of LogEntry for a Log.");
   }
 

@@ -141,7 +141,7 @@ public final class CausalCodec {
     for (io.miso.grpc.replication.v1.Dot dot : encoded) {
       dots.add(new Dot(table.get(dot.getReplica()), dot.getSequence()));
     }
-    ReplicaTable.requireAscending(dots, "enabled dots");
+    ReplicaTable.requireAscending(dots, "dots");
     return dots;
   }
 

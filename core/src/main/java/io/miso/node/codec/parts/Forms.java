@@ -78,6 +78,7 @@ public final class Forms {
     @Override
     public boolean fits(Writes writes, int dots) {
       return writes.getCellsCount() == dots
+          && writes.getDocumentCellsCount() == 0
           && writes.getValuesCount() + writes.getStampsCount() + writes.getPresentCount() == 0;
     }
   };
@@ -85,7 +86,7 @@ public final class Forms {
   private Forms() {}
 
   private static boolean counts(Writes writes, int values, int stamps, int present) {
-    return writes.getCellsCount() == 0
+    return writes.getCellsCount() + writes.getDocumentCellsCount() == 0
         && writes.getValuesCount() == values
         && writes.getStampsCount() == stamps
         && writes.getPresentCount() == present;

@@ -1,6 +1,7 @@
 package io.miso.node.codec.record;
 
 import com.google.protobuf.CodedInputStream;
+import io.miso.crdt.ByteValue;
 import io.miso.crdt.CausalContext;
 import io.miso.crdt.Cell;
 import io.miso.crdt.CellBased;
@@ -10,6 +11,8 @@ import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.DWFlag;
 import io.miso.crdt.Deadlines;
+import io.miso.crdt.Document;
+import io.miso.crdt.DocumentCell;
 import io.miso.crdt.Dot;
 import io.miso.crdt.DotRange;
 import io.miso.crdt.EWFlag;
@@ -132,6 +135,10 @@ final class StateDecoder {
         RWSet.of(readLive(tag -> new Mark(readValue(tag), tag >> Values.FORM_BITS != 0)), context);
       case EW_FLAG -> EWFlag.of(readLive(this::readValue).keySet(), context);
       case DW_FLAG -> DWFlag.of(readLive(this::readValue), context);
+      case DOCUMENT -> {
+        PathSeries paths = new PathSeries();
+        yield Document.of(readLive(tag -> readDocumentCell(tag, paths)), context);
+      }
       default -> readCells(type, context);
     };
   }
@@ -263,6 +270,17 @@ final class StateDecoder {
         || (kind == Cell.Kind.CONTRIBUTION && StateEncoder.hasTimedContributions(type));
     long writtenMs = hasTime ? baseMs + in.readSInt64() : WriteTimes.UNKNOWN;
     return new Cell(kind, key, stamp, value, target, writtenMs);
+  }
+
+  private DocumentCell readDocumentCell(int tag, PathSeries paths) throws IOException {
+    Value value = readValue(tag);
+    long stamp = readStamp();
+    ByteValue path = paths.read(in);
+    Dot[] parents = new Dot[checkedCount(in.readRawVarint32())];
+    for (int i = 0; i < parents.length; i++) {
+      parents[i] = new Dot(replica(in.readRawVarint64()), in.readRawVarint64());
+    }
+    return new DocumentCell(path, value, stamp, tag >> Values.FORM_BITS, List.of(parents));
   }
 
   private Deadlines readDeadlines(CrdtType type) throws IOException {

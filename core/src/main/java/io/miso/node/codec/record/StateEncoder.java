@@ -7,6 +7,7 @@ import io.miso.crdt.CounterEntry;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
+import io.miso.crdt.DocumentCell;
 import io.miso.crdt.Dot;
 import io.miso.crdt.Dotted;
 import io.miso.crdt.GCounter;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * context:   count, (gap+new replica, [index], further dots)*
  * live dots: (step+new replica, [index], write)*, 0
  * write:     tag, [key], value, [stamp minus the previous one], [target], [time of a contribution to a hash]
+ *            in a document: tag, value, stamp, path, count, (index, sequence)*; see {@link PathSeries}
  * target:    index, sequence; in an expiry, these follow a flag for their presence
  * deadlines: count+observed, lifetime*, [content]
  * lifetime:  index, assignments, deadline, keep until, start, deletions; the times as differences
@@ -55,6 +57,7 @@ public final class StateEncoder {
   private final IdTable<ReplicaId> replicas = new IdTable<>();
   private final CausalContext.RangeVisitor runWriter = this::writeRun;
   private final BiConsumer<Dot, Object> liveWriter = this::writeLive;
+  private final PathSeries paths = new PathSeries();
   private @Nullable ReplicaId lastReplica;
   private long lastSequence;
   private long lastStamp;
@@ -174,6 +177,7 @@ public final class StateEncoder {
     } else {
       lastReplica = null;
       lastStamp = 0;
+      paths.restart();
       hasTimedContributions = hasTimedContributions(state.type());
       writeAllLive((Dotted<?>) state);
       body.putByte(0);
@@ -253,6 +257,8 @@ public final class StateEncoder {
       writeStamp(stamped.stamp());
     } else if (write instanceof Mark mark) {
       writeValue(mark.element(), mark.present() ? 1 : 0);
+    } else if (write instanceof DocumentCell cell) {
+      writeDocumentCell(cell);
     } else {
       writeValue((Value) write, 0);
     }
@@ -290,6 +296,16 @@ public final class StateEncoder {
     if (cell.kind() == Cell.Kind.EXPIRY
         || (hasTimedContributions && cell.kind() == Cell.Kind.CONTRIBUTION)) {
       body.putSigned(cell.writtenMs() - baseMs);
+    }
+  }
+
+  private void writeDocumentCell(DocumentCell cell) {
+    writeValue(cell.value(), cell.flags());
+    writeStamp(cell.stamp());
+    paths.write(body, cell.path());
+    body.putVarint(cell.parents().size());
+    for (Dot parent : cell.parents()) {
+      body.putVarint(replicas.indexOf(parent.replica())).putVarint(parent.sequence());
     }
   }
 

@@ -3,6 +3,7 @@ package io.miso.node.engine.read;
 import io.miso.crdt.CellBased;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
+import io.miso.crdt.Document;
 import io.miso.crdt.Field;
 import io.miso.crdt.ORMap;
 import io.miso.crdt.PagedState;
@@ -18,6 +19,9 @@ import java.util.List;
 public final class Reads {
   /** A map above this weight may contain a large set, however few fields it has. */
   private static final long HEAVY_BYTES = 256 << 10;
+
+  /** Reading a document with this many values takes a few milliseconds. */
+  private static final int MANY_CELLS = 4_096;
 
   private Reads() {}
 
@@ -35,7 +39,9 @@ public final class Reads {
 
   /** Returns true if computing or encoding an answer would block an event loop for too long. That of a sorted set, list or log is one page. */
   public static boolean isSlow(CrdtType type, Crdt<?> state, Question question) {
-    return (question.what() instanceof Question.Whole || question.what() instanceof Question.Range)
+    return (question.what() instanceof Question.Whole
+            || question.what() instanceof Question.At
+            || question.what() instanceof Question.Range)
         && !TypeViews.isCollection(type)
         && isLarge(state, question.path());
   }
@@ -50,6 +56,7 @@ public final class Reads {
       asked = asked instanceof ORMap map ? map.get(field) : asked;
     }
     return PagedState.appliesTo(asked)
+        || (asked instanceof Document && asked.entryCount() > MANY_CELLS)
         || LargeSets.isOne(asked)
         || LargeMaps.isOne(asked)
         || ((asked instanceof ORMap || asked instanceof CellBased) && asked.weight() > HEAVY_BYTES);

@@ -3,6 +3,7 @@ package io.miso.node.engine.replica;
 import io.miso.crdt.AppendLog;
 import io.miso.crdt.CountingMap;
 import io.miso.crdt.Crdt;
+import io.miso.crdt.Document;
 import io.miso.crdt.ORMap;
 import io.miso.crdt.PagedState;
 import io.miso.crdt.ReplicaId;
@@ -455,8 +456,15 @@ public final class ReplicaUpdater {
     return fresh;
   }
 
-  /** Purging the fields of a hash is a deletion. A child site never purges, so it needs the delta. */
+  /** Purging the fields of a hash, or the abandoned cells of a document, is a deletion. A child site never purges, so it needs the delta. */
   private void sendPurgedFields(Crdt<?> unpurged) {
+    if (unpurged instanceof Document document
+        && document.hasAbandonedCells(scope.clock().millis())) {
+      Document delta = ((Document) state()).difference(document.summary(1));
+      if (!delta.context().isEmpty()) {
+        sendAsNextVersion(delta, target.published().replica());
+      }
+    }
     if (unpurged instanceof CountingMap hash && hash.hasKeyExpiries()) {
       CountingMap delta = ((CountingMap) state()).purgedSince(hash);
       if (!delta.isEmpty()) {
@@ -495,10 +503,15 @@ public final class ReplicaUpdater {
     if (target.isSuperseded(state)) {
       return state.cleared(scope.clock().millis());
     }
-    return state.expires()
+    Crdt<?> rest = state.expires()
         ? ExpiryTimer.purged(
             state, scope.clock().millis(), () -> scope.environment().peersInSync(key()))
         : state;
+    return rest instanceof Document document
+            && document.hasAbandonedCells(scope.clock().millis())
+            && scope.environment().peersInSync(key())
+        ? document.withoutAbandonedCells(scope.clock().millis()).state()
+        : rest;
   }
 
   /** Returns null if a purge removed the writes of the id. Peers may still have them, so the id must not be continued. */

@@ -53,6 +53,7 @@ public final class DataTypes {
       case LIST -> new ListType();
       case LOG -> new LogType();
       case HYPER_LOG_LOG -> new HyperLogLogType();
+      case DOCUMENT -> new DocumentType();
     };
   }
 

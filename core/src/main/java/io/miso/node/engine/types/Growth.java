@@ -1,6 +1,7 @@
 package io.miso.node.engine.types;
 
 import io.miso.crdt.Crdt;
+import io.miso.crdt.Document;
 import io.miso.crdt.Field;
 import io.miso.crdt.ORMap;
 import java.util.Map;
@@ -16,7 +17,8 @@ public final class Growth {
 
   /** Returns true if joining a peer's state would enlarge the content of a replica. The causal context does not count. */
   public static boolean isOf(Crdt<?> before, Crdt<?> theirs) {
-    if (!theirs.isLive()
+    // The edit of a document has no root.
+    if (!(theirs instanceof Document ? theirs.entryCount() > 0 : theirs.isLive())
         || (before.isLive() && cannotGrow(before))
         || content(Crdt.join(before, theirs)) <= content(before)) {
       return false;

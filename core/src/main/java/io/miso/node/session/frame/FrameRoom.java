@@ -44,6 +44,7 @@ public final class FrameRoom {
   private boolean takesDifferences;
   private boolean takesMapDifferences;
   private boolean knowsCollections;
+  private boolean knowsDocuments;
   private boolean keepsEntries;
 
   /** @param mostBytes the maximum size of a frame */
@@ -63,12 +64,18 @@ public final class FrameRoom {
     takesDifferences = hello.getDifferences();
     takesMapDifferences = hello.getMapDifferences();
     knowsCollections = hello.getCollections();
+    knowsDocuments = hello.getDocuments();
     keepsEntries = hello.getKnownEntries();
   }
 
   /** Returns true if the client knows sorted sets, lists, logs and HyperLogLogs. */
   public boolean knowsCollections() {
     return knowsCollections;
+  }
+
+  /** Returns true if a list or a watch of several names may report a CRDT of this type. Released SDKs fail at a type that they do not know. */
+  public boolean mayList(CrdtType type) {
+    return knowsDocuments || type != CrdtType.DOCUMENT;
   }
 
   /** Returns true if the client accepts large values in parts. */

@@ -2,7 +2,9 @@ package io.miso.node.session.frame;
 
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
+import io.miso.crdt.DocumentPatch;
 import io.miso.crdt.Field;
+import io.miso.crdt.JsonPointer;
 import io.miso.crdt.Value;
 import io.miso.grpc.session.v1.CrdtName;
 import io.miso.grpc.session.v1.Expire;
@@ -91,6 +93,7 @@ public final class StepCodec {
             Value element = Values.decode(read.getContains());
             yield new Question.Contains(element, Variants.of(element, read.getVariants()));
           }
+          case AT -> new Question.At(JsonPointer.parse(read.getAt()));
           case COUNT -> new Question.Count();
           case RANGE -> range(read.getRange());
           case SLICE -> slice(read.getSlice());
@@ -261,6 +264,7 @@ public final class StepCodec {
         new Update.Append(
             Values.decode(operation.getAppend().getElement()),
             unsigned(operation.getAppend().getMaxLength()));
+      case PATCH -> new Update.Patch(DocumentPatch.parse(Values.decode(operation.getPatch())));
       case SPREAD -> spread(operation.getSpread());
       case READ, READ_RIGHTS, READ_END, RENEWING ->
         throw new IllegalArgumentException("a read cannot be nested in another operation");

@@ -10,6 +10,10 @@ import io.miso.crdt.CountingRegister;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.DWFlag;
+import io.miso.crdt.Document;
+import io.miso.crdt.DocumentPatch;
+import io.miso.crdt.DocumentPatch.Edit;
+import io.miso.crdt.DocumentPatch.Op;
 import io.miso.crdt.EWFlag;
 import io.miso.crdt.ElementList;
 import io.miso.crdt.Field;
@@ -17,6 +21,7 @@ import io.miso.crdt.FieldChange;
 import io.miso.crdt.GCounter;
 import io.miso.crdt.GSet;
 import io.miso.crdt.HyperLogLog;
+import io.miso.crdt.JsonPointer;
 import io.miso.crdt.LWWRegister;
 import io.miso.crdt.LogGroup;
 import io.miso.crdt.LogId;
@@ -83,6 +88,7 @@ public final class SampleValues {
       case SORTED_SET -> ((ScoredSet) state).increment(id, clock, FIELD, (double) number);
       case LIST -> ((ElementList) state).pushLast(id, clock, value);
       case HYPER_LOG_LOG -> ((HyperLogLog) state).add(id, List.of(new byte[] {(byte) number}));
+      case DOCUMENT -> countAndAppend((Document) state, id, clock, value);
       case LOG -> readAndAppend((AppendLog) state, id, number);
       case OR_MAP -> addToExpiringField((ORMap) state, id, number, nowMs);
     };
@@ -129,5 +135,14 @@ public final class SampleValues {
           .forEach(key -> text.write(" " + hash.expiryMs(key)));
     }
     return text + " until " + visible.endMs();
+  }
+
+  private static Mutation<Document> countAndAppend(
+      Document state, ReplicaId id, long clock, Value number) {
+    DocumentPatch patch = new DocumentPatch(List.of(
+        new Edit(Op.DEFAULT, JsonPointer.ROOT, Value.object(Map.of("name", FIELD))),
+        new Edit(Op.INCREMENT, JsonPointer.parse("/sum"), number),
+        new Edit(Op.APPEND, JsonPointer.parse("/parts"), number)));
+    return state.edit(id, clock, patch, Document.MAX_WEIGHT);
   }
 }

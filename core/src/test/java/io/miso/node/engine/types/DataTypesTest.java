@@ -3,7 +3,9 @@ package io.miso.node.engine.types;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.CrdtType;
+import io.miso.crdt.DocumentPatch;
 import io.miso.crdt.Field;
+import io.miso.crdt.JsonPointer;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.Value;
 import io.miso.node.identity.NodeId;
@@ -37,6 +39,7 @@ final class DataTypesTest {
       new Update.Append(ONE, 0),
       new Update.AppendCopies(List.of()),
       new Update.MergeRegisters(ONE),
+      new Update.Patch(DocumentPatch.of(DocumentPatch.Op.SET, JsonPointer.ROOT, ONE)),
       new Update.Pop(true),
       new Update.SetRemove(ONE),
       new Update.RegisterAssign(ONE),
@@ -53,6 +56,7 @@ final class DataTypesTest {
       new Question.End(),
       new Question.Contains(ONE),
       new Question.Count(),
+      new Question.At(JsonPointer.parse("/a~1b")),
       new Question.Range(null, null, "", 100),
       new Question.Slice(false, 0, 0),
       new Question.Member(Value.of("a"), false));

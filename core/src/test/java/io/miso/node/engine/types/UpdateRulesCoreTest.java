@@ -71,6 +71,7 @@ final class UpdateRulesCoreTest {
     accepted.put(CrdtType.MIN_REGISTER, Set.of(4, 6));
     accepted.put(CrdtType.EW_FLAG, Set.of(5, 6));
     accepted.put(CrdtType.DW_FLAG, Set.of(5, 6));
+    accepted.put(CrdtType.DOCUMENT, Set.of(6));
     accepted.put(CrdtType.OR_MAP, Set.of(6, 8, 9, 10));
     Arrays.stream(CrdtType.values())
         .filter(CrdtType::isCellBased)

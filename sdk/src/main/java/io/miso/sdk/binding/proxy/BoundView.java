@@ -6,6 +6,7 @@ import io.miso.sdk.Conditional;
 import io.miso.sdk.CrdtFlag;
 import io.miso.sdk.CrdtList;
 import io.miso.sdk.DeliveryReport;
+import io.miso.sdk.Document;
 import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
 import io.miso.sdk.Lease;
@@ -156,6 +157,11 @@ final class BoundView extends BoundCrdts.OfObject implements BatchDelivery {
   @Override
   public <E> Batch requireEqual(SingleValueRegister<E> register, E value) {
     return requireValue(register, elementType(register).encode(value));
+  }
+
+  @Override
+  public <T> Batch requireEqual(Document<T> document, T value) {
+    return requireValue(document, elementType(document).encode(value));
   }
 
   @Override

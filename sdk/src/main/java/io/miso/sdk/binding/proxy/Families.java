@@ -29,6 +29,7 @@ public final class Families {
       case LIST -> new BoundList<>(place, elements);
       case LOG -> new BoundLog<>(place, elements, 0);
       case HYPER_LOG_LOG -> new BoundHyperLogLog<>(place, elements);
+      case DOCUMENT -> new BoundDocument<>(place, elements);
     };
   }
 

@@ -41,7 +41,7 @@ final class PlainContent {
       case SET, MULTI_VALUE_REGISTER ->
         withByteArrays(value.values().stream().map(PlainValues::of).toList());
       case MAP -> of(value.entries(), PlainValues::of);
-      case SORTED_SET, LIST, LOG, HYPER_LOG_LOG ->
+      case SORTED_SET, LIST, LOG, HYPER_LOG_LOG, DOCUMENT ->
         throw new IllegalStateException("a map cannot contain a " + kind.label());
     };
   }

@@ -103,6 +103,7 @@ public final class OperationCodec {
             .setElement(ElementCodec.encode(append.element()))
             .setMaxLength(append.maxLength()));
       }
+      case PATCH -> operation.setPatch(ElementCodec.encode(((Op.Patch) op).operations()));
       case REQUIRE -> operation.setCondition(condition(((Op.Require) op).condition()));
       case READ_VERSION -> operation.setReadVersion(ReadVersion.getDefaultInstance());
       case SPREAD ->
@@ -177,6 +178,7 @@ public final class OperationCodec {
         yield operation.setRead(
             contains.variants().isEmpty() ? read : read.setVariants(contains.variants()));
       }
+      case AT -> operation.setRead(read.setAt(((Op.What.At) what).path()));
       case COUNT -> operation.setRead(read.setCount(Count.getDefaultInstance()));
       case RANGE -> operation.setRead(read.setRange(range((Op.What.Range) what)));
       case SLICE -> operation.setRead(read.setSlice(slice((Op.What.Slice) what)));

@@ -15,6 +15,9 @@ final class Revisions {
   private Revisions() {}
 
   static int of(CrdtKind kind) {
+    if (kind.has(CrdtKind.Trait.REVISION_3)) {
+      return 3;
+    }
     return kind.has(CrdtKind.Trait.REVISION_1) ? 1 : 0;
   }
 
@@ -48,7 +51,7 @@ final class Revisions {
           PUSH,
           APPEND,
           SPREAD -> 1;
-      case CONDITION, READ_VERSION -> 3;
+      case CONDITION, READ_VERSION, PATCH -> 3;
       case READ -> of(operation.getRead());
       case UPDATE_FIELD -> of(operation.getUpdateField().getOperation());
       case LASTING -> of(operation.getLasting().getOperation());
@@ -60,6 +63,7 @@ final class Revisions {
     return switch (read.getWhatCase()) {
       case WHOLE, CONTAINS, COUNT, WHAT_NOT_SET -> 0;
       case SLICE, MEMBER -> 1;
+      case AT -> 3;
       case RANGE -> read.getRange().getReverse() || read.getRange().getLimit() != 0 ? 1 : 0;
     };
   }

@@ -161,6 +161,7 @@ public final class SessionCore {
             .setKnownEntries(true)
             .setSequence(true)
             .setCollections(true)
+            .setDocuments(true)
             .setRestoreMode(
                 switch (settings.restoreMode()) {
                   case NODE_DEFAULT -> RestoreMode.RESTORE_MODE_UNSPECIFIED;

@@ -40,7 +40,8 @@ final class OperationCodecTest {
         new Op.Append(X, 1),
         new Op.Spread(Op.Spread.Mode.ONCE),
         new Op.Require(new Condition.Primary()),
-        new Op.ReadVersion());
+        new Op.ReadVersion(),
+        new Op.Patch(X));
 
     assertThat(all).hasExactlyElementsOfTypes(Op.class.getPermittedSubclasses());
     assertThat(all)
@@ -55,6 +56,7 @@ final class OperationCodecTest {
         new Op.What.Whole(),
         new Op.What.Contains(X),
         new Op.What.End(),
+        new Op.What.At(""),
         new Op.What.Count(),
         new Op.What.Slice(false, 0, 0, null, null, null),
         new Op.What.Member(X, false),

@@ -1,0 +1,95 @@
+package io.miso.sdk.binding.proxy;
+
+import io.miso.sdk.Element;
+import io.miso.sdk.MisoException;
+import io.miso.sdk.Names;
+import io.miso.sdk.binding.Op;
+import io.miso.sdk.binding.PlainValues;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the patches of a document; see {@code Operation.patch} in the session protocol. Their values are {@link PlainValues}. */
+final class Patches {
+  private static final int MAX_TOKENS = 32;
+  private static final Pattern BAD_ESCAPE = Pattern.compile("~(?![01])");
+
+  private Patches() {}
+
+  /** Returns a path if it is a JSON pointer. */
+  static String checked(String path) {
+    Names.requireWellFormed("path", path);
+    if ((!path.isEmpty() && path.charAt(0) != '/') || BAD_ESCAPE.matcher(path).find()) {
+      throw new MisoException.InvalidRequest(
+          "path",
+          "path: must be a JSON pointer, such as \"/owner/name\", with ~0 for '~' and ~1 for '/' in a name");
+    }
+    if (path.chars().filter(each -> each == '/').count() > MAX_TOKENS) {
+      throw new MisoException.InvalidRequest(
+          "path", "path: can have at most " + MAX_TOKENS + " parts");
+    }
+    return path;
+  }
+
+  static Op one(String op, String path, @Nullable Object value) {
+    return new Op.Patch(Element.ofArray(List.of(operation(op, checked(path), value))));
+  }
+
+  private static Map<String, @Nullable Object> operation(
+      String op, String path, @Nullable Object value) {
+    Map<String, @Nullable Object> members = new HashMap<>();
+    members.put("op", op);
+    members.put("path", path);
+    members.put("value", value);
+    return members;
+  }
+
+  /**
+   * Returns the patch that writes a program's change.
+   *
+   * @param stored the document as it was read; null to create it from the old value
+   * @param old the encoding of the decoded document
+   */
+  static Op change(@Nullable Element stored, Element old, Element next) {
+    List<Map<String, @Nullable Object>> operations = new ArrayList<>(2);
+    if (stored == null) {
+      operations.add(operation("default", "", PlainValues.of(old)));
+    }
+    if (!old.equals(next)) {
+      Change change = new Change(PlainValues.of(old), PlainValues.of(next))
+          .pruned(PlainValues.of(stored == null ? old : stored));
+      Map<String, @Nullable Object> operation = operation("change", "", change.next);
+      operation.put("old", change.old);
+      operations.add(operation);
+    }
+    return new Op.Patch(Element.ofArray(operations));
+  }
+
+  private record Change(@Nullable Object old, @Nullable Object next) {
+    /** Drops the equal members of two objects. The node assigns the new value if it stores no object there, so that one stays whole. */
+    Change pruned(@Nullable Object stored) {
+      if (!(stored instanceof Map<?, ?> present
+          && old instanceof Map<?, ?> before
+          && next instanceof Map<?, ?> after)) {
+        return this;
+      }
+      Map<Object, @Nullable Object> from = new HashMap<>(before);
+      Map<Object, @Nullable Object> to = new HashMap<>(after);
+      after.forEach((name, member) -> {
+        if (before.containsKey(name) && Objects.equals(before.get(name), member)) {
+          from.remove(name);
+          to.remove(name);
+        } else if (before.containsKey(name)) {
+          Change inner = new Change(before.get(name), member).pruned(present.get(name));
+          from.put(name, inner.old);
+          to.put(name, inner.next);
+        }
+      });
+      return new Change(from, to);
+    }
+  }
+}
