@@ -462,7 +462,7 @@ public final class ReplicaUpdater {
         && document.hasAbandonedCells(scope.clock().millis())) {
       Document delta = ((Document) state()).difference(document.summary(1));
       if (!delta.context().isEmpty()) {
-        sendAsNextVersion(delta, target.published().replica());
+        sendAsNextVersion(state(), delta, target.published().replica());
       }
     }
     if (unpurged instanceof CountingMap hash && hash.hasKeyExpiries()) {
