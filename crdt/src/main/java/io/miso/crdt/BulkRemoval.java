@@ -90,7 +90,7 @@ final class BulkRemoval<W extends Write<W>> {
         trees.dots().minusAll(dots),
         trees.keys().removeAll(keys),
         trees.secondary().removeAll(secondaryKeys),
-        trees.hashes().removeAll(hashKeys, index -> 0),
+        trees.hashes().removeAll(hashKeys),
         visibleKeys);
   }
 }

@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.miso.crdt.page.ByteReader;
 import io.miso.crdt.page.ByteWriter;
+import io.miso.crdt.page.LeveledTree;
 import io.miso.crdt.page.PageFile;
-import io.miso.crdt.page.PageTree;
 import io.miso.crdt.page.Row;
 import java.util.Arrays;
 import java.util.List;
@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param hasLongKeys false if all keys are whole
  */
-record IndexTree(PageTree tree, boolean hasLongKeys) {
-  static final IndexTree EMPTY = new IndexTree(PageTree.empty(PageTree.Shape.INDEX), false);
+record IndexTree(LeveledTree tree, boolean hasLongKeys) {
+  static final IndexTree EMPTY = new IndexTree(LeveledTree.EMPTY, false);
 
   /** Keys up to this length are never truncated. That covers UUIDs, and the keys of log entries. */
   static final int MAX_WHOLE_KEY = 56;
@@ -36,30 +36,16 @@ record IndexTree(PageTree tree, boolean hasLongKeys) {
   /** Returns the only row that can have a key, or null. If there are long keys, the caller has to compare the row's live dots. */
   @Nullable
   Row candidate(byte[] key) {
-    if (key.length <= MAX_WHOLE_KEY || !hasLongKeys) {
-      return tree.get(key);
-    }
-    int rank = tree.rank(Arrays.copyOf(key, key.length + 1));
-    Row floor = rank == 0 ? null : tree.rows().get(rank - 1);
-    return floor != null && isPrefix(floor, key) ? floor : null;
-  }
-
-  static boolean isPrefix(Row row, byte[] key) {
-    return commonBytes(row, key) == row.key().remaining();
-  }
-
-  private static int commonBytes(Row row, byte[] key) {
-    int mismatch = Arrays.mismatch(row.key().readRest(), key);
-    return mismatch < 0 ? key.length : mismatch;
+    return key.length <= MAX_WHOLE_KEY || !hasLongKeys ? tree.get(key) : tree.prefixOf(key);
   }
 
   /** Returns the number of rows whose whole keys are below some bytes. */
   int rank(byte[] bound, WholeKeys wholeKeys) {
     int rank = tree.rank(bound);
-    Row below = hasLongKeys && rank > 0 ? tree.rows().get(rank - 1) : null;
-    return below != null
-            && isPrefix(below, bound)
-            && Arrays.compareUnsigned(wholeKeys.of(below), bound) >= 0
+    Row prefix = hasLongKeys ? tree.prefixOf(bound) : null;
+    return prefix != null
+            && prefix.key().remaining() < bound.length
+            && Arrays.compareUnsigned(wholeKeys.of(prefix), bound) >= 0
         ? rank - 1
         : rank;
   }
@@ -67,31 +53,33 @@ record IndexTree(PageTree tree, boolean hasLongKeys) {
   /** Adds a key that the index lacks. */
   IndexTree insert(byte[] key, byte[] references, WholeKeys wholeKeys) {
     if (key.length <= MAX_WHOLE_KEY && !hasLongKeys) {
-      return new IndexTree(tree.insert(key, references, 0), false);
+      return new IndexTree(tree.insert(key, references), false);
     }
-    int rank = tree.rank(key);
-    List<Row> rows = tree.rows();
-    Row below = rank == 0 ? null : rows.get(rank - 1);
-    PageTree separated = tree;
-    int common;
-    if (below != null && isPrefix(below, key)) {
-      byte[] neighbour = wholeKeys.of(below);
-      common = Arrays.mismatch(neighbour, key);
+    LeveledTree.Place place = tree.placeOf(key, SPARE_BYTES);
+    LeveledTree separated = tree;
+    int length = place.keyBytes();
+    Row prefix = place.prefix();
+    if (prefix != null) {
+      byte[] neighbour = wholeKeys.of(prefix);
+      int common = Arrays.mismatch(neighbour, key);
       assert common >= 0 : "a key is inserted twice";
-      separated = tree.remove(below.key().readRest(), 0)
-          .insert(truncated(neighbour, common), below.value().readRest(), 0);
-    } else {
-      common = Math.max(
-          below == null ? 0 : commonBytes(below, key),
-          rank == rows.size() ? 0 : commonBytes(rows.get(rank), key));
+      int separating = common + 1 + SPARE_BYTES;
+      separated = tree.remove(prefix.key().readRest())
+          .insert(truncated(neighbour, separating), prefix.value().readRest());
+      length = Math.max(length, separating);
     }
-    return new IndexTree(separated.insert(truncated(key, common), references, 0), true);
+    return new IndexTree(separated.insert(truncated(key, length), references), true);
   }
 
-  private static byte[] truncated(byte[] key, int commonBytes) {
-    return key.length <= MAX_WHOLE_KEY
-        ? key
-        : Arrays.copyOf(key, Math.min(key.length, commonBytes + 1 + SPARE_BYTES));
+  private static byte[] truncated(byte[] key, int length) {
+    return key.length <= MAX_WHOLE_KEY ? key : Arrays.copyOf(key, Math.min(key.length, length));
+  }
+
+  /** See {@link LeveledTree#merged}. */
+  @SuppressWarnings("ReferenceEquality") // most calls merge nothing
+  IndexTree merged(long topRows) {
+    LeveledTree merged = tree.merged(topRows, hasLongKeys);
+    return merged == tree ? this : new IndexTree(merged, hasLongKeys);
   }
 
   IndexTree replace(byte[] key, byte[] references) {
@@ -99,13 +87,13 @@ record IndexTree(PageTree tree, boolean hasLongKeys) {
   }
 
   IndexTree remove(byte[] key) {
-    return new IndexTree(tree.remove(stored(key), 0), hasLongKeys);
+    return new IndexTree(tree.remove(stored(key)), hasLongKeys);
   }
 
   /** Removes rows by their {@link #stored} keys, which it sorts. */
   IndexTree removeAll(List<byte[]> storedKeys) {
     storedKeys.sort(Arrays::compareUnsigned);
-    return new IndexTree(tree.removeAll(storedKeys, index -> 0), hasLongKeys);
+    return new IndexTree(tree.removeAll(storedKeys), hasLongKeys);
   }
 
   /** Returns the key of an existing row as the tree has it. */
@@ -115,12 +103,17 @@ record IndexTree(PageTree tree, boolean hasLongKeys) {
         : requireNonNull(candidate(key), "an index lacks a key").key().readRest();
   }
 
-  void writeRoot(PageFile file, ByteWriter out) {
-    file.writeRoot(tree, out.putByte(hasLongKeys ? 1 : 0));
+  /** Writes the first of the two parts of the root; {@link LeveledTree#writeLevels} writes the second. */
+  void writeTop(PageFile file, ByteWriter out) {
+    tree.writeTop(file, out.putByte(hasLongKeys ? 1 : 0));
   }
 
-  static IndexTree readRoot(PageFile file, ByteReader in) {
+  static IndexTree readTop(PageFile file, ByteReader in) {
     boolean hasLongKeys = in.readByte() == 1;
-    return new IndexTree(file.readRoot(PageTree.Shape.INDEX, in), hasLongKeys);
+    return new IndexTree(LeveledTree.readTop(file, in), hasLongKeys);
+  }
+
+  IndexTree readLevels(PageFile file, ByteReader in) {
+    return new IndexTree(tree.readLevels(file, in), hasLongKeys);
   }
 }

@@ -4,12 +4,13 @@ import static java.util.Objects.requireNonNull;
 
 import io.miso.crdt.page.ByteReader;
 import io.miso.crdt.page.ByteWriter;
+import io.miso.crdt.page.LeveledTree;
 import io.miso.crdt.page.PageFile;
+import io.miso.crdt.page.PageLimits;
 import io.miso.crdt.page.PageTree;
 import io.miso.crdt.page.Row;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 
 /**
@@ -22,7 +23,7 @@ record TableTrees<W extends Write<W>>(
     WriterTrees dots,
     IndexTree keys,
     IndexTree secondary,
-    PageTree hashes,
+    LeveledTree hashes,
     int visibleKeys) {
   private static final int MAX_KEY_AFTER_HASH = 24;
 
@@ -40,8 +41,7 @@ record TableTrees<W extends Write<W>>(
 
   /** Returns trees that are valid only after {@link #indexing} each of the dots. */
   static <W extends Write<W>> TableTrees<W> unindexed(Layout<W> layout, WriterTrees dots) {
-    return new TableTrees<>(
-        layout, dots, IndexTree.EMPTY, IndexTree.EMPTY, IndexTree.EMPTY.tree(), 0);
+    return new TableTrees<>(layout, dots, IndexTree.EMPTY, IndexTree.EMPTY, LeveledTree.EMPTY, 0);
   }
 
   /** Adds one of the dots to the indexes. */
@@ -55,7 +55,9 @@ record TableTrees<W extends Write<W>>(
 
   List<PageTree> all() {
     List<PageTree> all = new ArrayList<>(dots.trees());
-    Collections.addAll(all, keys.tree(), secondary.tree(), hashes);
+    all.addAll(keys.tree().trees());
+    all.addAll(secondary.tree().trees());
+    all.addAll(hashes.trees());
     return all;
   }
 
@@ -81,7 +83,7 @@ record TableTrees<W extends Write<W>>(
 
   byte[] wholeSecondaryKey(Row row) {
     return layout.secondaryKeys(dots.lives(row.value())).stream()
-        .filter(key -> IndexTree.isPrefix(row, key))
+        .filter(row::isPrefixOf)
         .findAny()
         .orElseThrow();
   }
@@ -112,10 +114,15 @@ record TableTrees<W extends Write<W>>(
     return new TableTrees<>(
         layout,
         newDots,
-        newKeys,
+        merged(newKeys),
         secondaryWith(before.lives, after.lives, references),
         hashesWith(newDots, sortKey, before, after),
         visibleKeys(before, after));
+  }
+
+  /** Only the keys of scanned types arrive in random order. Lists and logs grow at their ends, where one tree costs less than levels. */
+  private IndexTree merged(IndexTree index) {
+    return layout.isScanned() ? index.merged(PageLimits.TOP_ROWS) : index;
   }
 
   /** Like {@link #with}, for a key whose dots stay the same. */
@@ -143,22 +150,23 @@ record TableTrees<W extends Write<W>>(
     }
     if (!after.isEmpty()) {
       for (byte[] key : layout.secondaryKeys(after)) {
-        index = index.insert(key, references, this::wholeSecondaryKey);
+        index = merged(index.insert(key, references, this::wholeSecondaryKey));
       }
     }
     return index;
   }
 
-  private PageTree hashesWith(
+  private LeveledTree hashesWith(
       WriterTrees newDots, byte[] sortKey, Version<W> before, Version<W> after) {
     if (!layout.isScanned()
         || (before.isVisible == after.isVisible && sortKey.length <= MAX_KEY_AFTER_HASH)) {
       return hashes;
     }
-    PageTree rest =
-        before.isVisible ? hashes.remove(hashKey(dots, sortKey, before.lives.get(0)), 0) : hashes;
+    LeveledTree rest =
+        before.isVisible ? hashes.remove(hashKey(dots, sortKey, before.lives.get(0))) : hashes;
     return after.isVisible
-        ? rest.insert(hashKey(newDots, sortKey, after.lives.get(0)), PRESENT, 0)
+        ? rest.insert(hashKey(newDots, sortKey, after.lives.get(0)), PRESENT)
+            .merged(PageLimits.TOP_ROWS, false)
         : rest;
   }
 
@@ -171,22 +179,32 @@ record TableTrees<W extends Write<W>>(
             .toArray();
   }
 
+  /** The levels come last, and only if an index has any. */
   void writeRoots(PageFile file, ByteWriter out) {
     dots.writeRoots(file, out);
-    keys.writeRoot(file, out);
-    secondary.writeRoot(file, out);
-    file.writeRoot(hashes, out);
+    keys.writeTop(file, out);
+    secondary.writeTop(file, out);
+    hashes.writeTop(file, out);
     out.putVarint(visibleKeys);
+    List<LeveledTree> indexes = List.of(keys.tree(), secondary.tree(), hashes);
+    if (indexes.stream().anyMatch(LeveledTree::hasLevels)) {
+      indexes.forEach(index -> index.writeLevels(file, out));
+    }
   }
 
+  /** Reads all remaining bytes. */
   static <W extends Write<W>> TableTrees<W> readRoots(
       Layout<W> layout, PageFile file, ByteReader in) {
-    return new TableTrees<>(
-        layout,
-        WriterTrees.readRoots(file, in),
-        IndexTree.readRoot(file, in),
-        IndexTree.readRoot(file, in),
-        file.readRoot(PageTree.Shape.INDEX, in),
-        in.readCount());
+    WriterTrees dots = WriterTrees.readRoots(file, in);
+    IndexTree keys = IndexTree.readTop(file, in);
+    IndexTree secondary = IndexTree.readTop(file, in);
+    LeveledTree hashes = LeveledTree.readTop(file, in);
+    int visibleKeys = in.readCount();
+    if (in.remaining() > 0) {
+      keys = keys.readLevels(file, in);
+      secondary = secondary.readLevels(file, in);
+      hashes = hashes.readLevels(file, in);
+    }
+    return new TableTrees<>(layout, dots, keys, secondary, hashes, visibleKeys);
   }
 }

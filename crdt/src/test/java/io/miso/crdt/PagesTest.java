@@ -2,15 +2,9 @@ package io.miso.crdt;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 
-import io.miso.crdt.page.PageCache;
 import io.miso.crdt.page.PageFile;
-import io.miso.crdt.page.PageMedium;
 import io.miso.crdt.page.PageTree;
-import io.miso.crdt.page.ReachablePages;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -19,7 +13,6 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Compares the layers of a paged collection with plain sorted collections. */
@@ -27,47 +20,10 @@ class PagesTest {
   private static final ReplicaId A = new ReplicaId(1, 1, 1);
   private static final ReplicaId B = new ReplicaId(2, 1, 1);
 
-  private static final class Medium implements PageMedium {
-    private final Map<Long, byte[]> pages = new HashMap<>();
-    private final PageFile file = new PageFile(this, new PageCache(1_024), 0);
-    private long writtenBytes;
-
-    @Override
-    public byte @Nullable [] read(long id) {
-      return pages.get(id);
-    }
-
-    @Override
-    public void write(long firstId, List<byte[]> written, long storedBytes) {
-      for (int i = 0; i < written.size(); i++) {
-        assertThat(pages.put(firstId + i, written.get(i))).isNull();
-        writtenBytes += written.get(i).length;
-      }
-    }
-
-    @Override
-    public RuntimeException unreadable(IOException cause) {
-      return new UncheckedIOException(cause);
-    }
-
-    /** Sweeps after each save. */
-    @Override
-    public void spilled() {
-      ReachablePages reachable = file.reachable();
-      assertThatCode(reachable::complete).doesNotThrowAnyException();
-      pages.keySet().removeIf(id -> reachable.nextReachable(id) != id);
-    }
-
-    @Override
-    public void spillFailed(IOException cause) {
-      throw new AssertionError(cause);
-    }
-  }
-
   @Test
   void everyVersionOfATree_keepsItsRows_throughSavesAndSweeps() {
     Cases.forAll(getClass(), "everyVersionOfATree", random -> {
-      Medium medium = new Medium();
+      MemoryMedium medium = new MemoryMedium();
       PageTree tree =
           PageTree.empty(new PageTree.Shape(64 << random.nextInt(7), LiveCodec::sequence));
       NavigableSet<Long> model = new TreeSet<>();
@@ -98,7 +54,7 @@ class PagesTest {
   @Test
   void removalOfManyRows_leavesTheOthers() {
     Cases.forAll(getClass(), "removalOfManyRows", random -> {
-      Medium medium = new Medium();
+      MemoryMedium medium = new MemoryMedium();
       PageTree tree =
           PageTree.empty(new PageTree.Shape(64 << random.nextInt(7), LiveCodec::sequence));
       NavigableSet<Long> model = new TreeSet<>();
@@ -141,7 +97,7 @@ class PagesTest {
 
   @Test
   void scatteredChanges_areSavedAsPatches() {
-    Medium medium = new Medium();
+    MemoryMedium medium = new MemoryMedium();
     PageTree tree = PageTree.empty(new PageTree.Shape(4_096, row -> 0));
     for (int key = 0; key < 10_000; key++) {
       tree = tree.insert(LiveCodec.key(key), new byte[30], 0);
@@ -236,7 +192,7 @@ class PagesTest {
     }
     ScoredSet set = ofA.join(ofB);
     PagedState paged = PagedState.of(set);
-    Medium medium = new Medium();
+    MemoryMedium medium = new MemoryMedium();
     medium.file.spill(paged.trees());
     long whole = medium.writtenBytes;
 
@@ -259,7 +215,7 @@ class PagesTest {
       set = set.add(A, Value.of(i)).state();
     }
     PagedState paged = PagedState.of(set);
-    PageFile file = new Medium().file;
+    PageFile file = new MemoryMedium().file;
     file.spill(paged.trees());
 
     ORSet opened = (ORSet) PagedState.open(paged.header(), paged.root(file), file);

@@ -1,6 +1,7 @@
 package io.miso.crdt.page;
 
 import java.util.Arrays;
+import java.util.List;
 
 /** The immutable content of an inner page. Separator i is above all keys of child i, and not above any key of the next child. */
 final class Branch {
@@ -50,6 +51,21 @@ final class Branch {
   int childWithKey(byte[] key) {
     int found = Rows.search(separators, key);
     return found < 0 ? ~found : found + 1;
+  }
+
+  /** Returns the index of the first of some ascending keys that belongs to a later child, given one that belongs to the child. */
+  int endOfChild(int child, List<byte[]> keys, int first, int until) {
+    int low = first + 1;
+    int high = until;
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (childWithKey(keys.get(middle)) == child) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
   }
 
   int childWithRank(int rank) {

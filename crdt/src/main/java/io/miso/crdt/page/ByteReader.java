@@ -29,6 +29,11 @@ public final class ByteReader {
     return bytes[position++] & 0xff;
   }
 
+  /** Returns the byte at a distance from the next one, without advancing. */
+  byte peekByte(int distance) {
+    return bytes[position + distance];
+  }
+
   public byte[] readBytes(int length) {
     position += length;
     return Arrays.copyOfRange(bytes, position - length, position);

@@ -151,6 +151,14 @@ final class Page {
         : Rows.rank((byte[]) present, key);
   }
 
+  /** Returns a key's neighbours in this leaf. It may leave out one that is beyond a removed row. */
+  Neighbours neighbours(byte[] key) {
+    Object present = content();
+    return present instanceof PatchedLeaf patched
+        ? patched.base().neighbours(key).patched(Neighbours.in(patched.patch(), key))
+        : Neighbours.in((byte[]) present, key);
+  }
+
   /** Returns the rows of this leaf. It does not keep a merged patch, because a scan would then fill the heap. */
   byte[] rows() {
     Object present = content();

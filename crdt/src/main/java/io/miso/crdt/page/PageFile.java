@@ -22,7 +22,7 @@ public final class PageFile {
   /** Held from the choice of ids until their pages are open. */
   final Object writeLock = new Object();
 
-  final AtomicLong nextId;
+  final AtomicLong nextNumber;
   final AtomicInteger saves = new AtomicInteger();
   private final PageCache cache;
   private final OpenPages open = new OpenPages();
@@ -30,11 +30,11 @@ public final class PageFile {
   /** After a failed spill, the next one waits for this many unsaved bytes. */
   private volatile long spillBytes = PageLimits.SPILL_BYTES;
 
-  /** Opens a file whose pages all have ids below {@code nextId}. */
-  public PageFile(PageMedium medium, PageCache cache, long nextId) {
+  /** Opens a file whose pages all have {@linkplain PageIds numbers} below {@code nextNumber}. */
+  public PageFile(PageMedium medium, PageCache cache, long nextNumber) {
     this.medium = medium;
     this.cache = cache;
-    this.nextId = new AtomicLong(nextId);
+    this.nextNumber = new AtomicLong(nextNumber);
   }
 
   /** Writes the link to a tree that is saved in this file. */
@@ -137,7 +137,7 @@ public final class PageFile {
   /** Starts a search for the pages that any tree in this process can reach now. No other page can become reachable, except through {@link #readRoot}. */
   public ReachablePages reachable() {
     synchronized (writeLock) {
-      ReachablePages search = new ReachablePages(this, nextId.get());
+      ReachablePages search = new ReachablePages(this, nextNumber.get());
       open.forEach(search::add);
       return search;
     }

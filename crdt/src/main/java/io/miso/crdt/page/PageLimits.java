@@ -20,6 +20,15 @@ public final class PageLimits {
   /** A large change is applied in steps of this many dots. */
   public static final int STEP_DOTS = TINY ? 4 : 1_024;
 
+  /** Up to this many rows, an index is one tree, which a checkpoint can afford to rewrite. */
+  public static final long TOP_ROWS = TINY ? 6 : HEAP_BYTES / 4_096;
+
+  /** Each level of an index has room for this many times the rows of the one above. */
+  static final int LEVEL_GROWTH = TINY ? 3 : 10;
+
+  /** The most rows that one filter covers, and that move to the next level in one step. */
+  static final int SEGMENT_ROWS = TINY ? 4 : 256;
+
   /** The heap for saved pages. */
   public static final long CACHE_BYTES = TINY ? 2_048 : HEAP_BYTES / 8;
 

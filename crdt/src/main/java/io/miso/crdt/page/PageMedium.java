@@ -1,7 +1,7 @@
 package io.miso.crdt.page;
 
 import java.io.IOException;
-import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The durable storage beneath one {@link PageFile}. Any thread may call it. */
@@ -10,11 +10,12 @@ public interface PageMedium {
   byte @Nullable [] read(long id) throws IOException;
 
   /**
-   * Writes pages with consecutive ids.
+   * Writes pages by their ids.
    *
+   * @param nextNumber above the {@linkplain PageIds numbers} of all pages so far
    * @param storedBytes their part of {@link PageTree#storedBytes}
    */
-  void write(long firstId, List<byte[]> pages, long storedBytes) throws IOException;
+  void write(Map<Long, byte[]> pages, long nextNumber, long storedBytes) throws IOException;
 
   /** Reports that a reader has met a missing, damaged or unreadable page. Returns the exception for that reader. */
   RuntimeException unreadable(IOException cause);

@@ -19,8 +19,13 @@ public final class PageTree {
    * @param hash returns a row's part of {@link #sum()}
    */
   public record Shape(int pageBytes, ToLongFunction<Row> hash) {
+    private static final ToLongFunction<Row> NO_SUM = row -> 0;
+
     /** For a tree that needs no sums. */
-    public static final Shape INDEX = new Shape(PageLimits.PAGE_BYTES, row -> 0);
+    public static final Shape INDEX = new Shape(PageLimits.PAGE_BYTES, NO_SUM);
+
+    /** For the rows of a {@link Level}. Merges read and write all its pages, and the cost of each access depends little on its size. */
+    static final Shape LEVEL = new Shape(4 * PageLimits.PAGE_BYTES, NO_SUM);
 
     long sum(byte[] rows, int from, int until) {
       long sum = 0;
@@ -49,12 +54,32 @@ public final class PageTree {
 
   /** Returns the row with a key, or null. */
   public @Nullable Row get(byte[] key) {
+    return leafWith(key).find(key);
+  }
+
+  private Page leafWith(byte[] key) {
     Page page = root;
     while (page.height > 0) {
       Branch branch = page.branch();
       page = branch.children[branch.childWithKey(key)];
     }
-    return page.find(key);
+    return page;
+  }
+
+  Neighbours neighbours(byte[] key) {
+    Neighbours inLeaf = leafWith(key).neighbours(key);
+    if (inLeaf.below() != null && inLeaf.above() != null) {
+      return inLeaf;
+    }
+    int rank = rank(key);
+    List<Row> rows = rows();
+    return new Neighbours(
+        rank == 0 ? null : rows.get(rank - 1), rank == rows.size() ? null : rows.get(rank));
+  }
+
+  /** Returns false for an index, whose pages are all replaced as it grows. */
+  boolean growsAtItsEnd() {
+    return !shape.hash.equals(Shape.NO_SUM);
   }
 
   /** Returns the number of rows below a key. */
@@ -79,6 +104,11 @@ public final class PageTree {
   public PageTree insert(byte[] key, byte[] value, long hash) {
     assert value.length > 0 : "a row needs a value";
     return apply(new RowChange(shape, key, value, true, hash));
+  }
+
+  /** Adds ascending rows of another tree, whose keys are given too and are new. Their hashes must be 0. */
+  PageTree insertAll(List<Row> rows, List<byte[]> keys) {
+    return new PageTree(shape, new RowsInsertion(shape, rows, keys).applyToRoot(root));
   }
 
   /** Replaces the value of an existing row, whose hash must stay the same. */

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
@@ -17,7 +16,19 @@ import org.jspecify.annotations.Nullable;
 /** Saves the pages of some trees that a file lacks, in batches of bounded size and children first. Discard it after a failure. Not thread-safe. */
 public final class PageWriter {
   /** A page on the path of the walk. It holds its branch, which may otherwise be evicted if it comes from another file. */
-  private record Visit(Page page, @Nullable Branch branch, Iterator<Page> children) {}
+  private record Visit(
+      Page page, @Nullable Branch branch, Iterator<Page> children, Exposure exposure) {}
+
+  /** The pages of a subtree that further insertions will replace. */
+  private enum Exposure {
+    NONE,
+    LAST_PATH,
+    ALL;
+
+    Exposure ofChild(boolean isLast) {
+      return this == LAST_PATH && !isLast ? NONE : this;
+    }
+  }
 
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Staged(PageLink link, Object content, byte[] stored) {}
@@ -46,18 +57,19 @@ public final class PageWriter {
   /** Writes one batch. Returns true if the trees are saved. */
   public boolean step() throws IOException {
     synchronized (file.writeLock) {
-      long firstId = file.nextId.get();
-      List<byte[]> batch = new ArrayList<>();
+      PageIds ids = new PageIds(file.nextNumber.get());
+      Map<Long, byte[]> batch = new LinkedHashMap<>();
       long storedBytes = 0;
       while (storedBytes < PageLimits.BATCH_BYTES && findNext()) {
         Visit visit = path.pop();
-        Staged next = stage(visit);
+        Staged next = stage(visit, ids);
         staged.put(visit.page, next);
-        batch.add(next.stored);
+        batch.put(next.link.id(), next.stored);
         storedBytes += next.link.ownBytes();
       }
       if (!batch.isEmpty()) {
-        file.medium.write(firstId, batch, storedBytes);
+        file.nextNumber.set(ids.nextNumber());
+        file.medium.write(batch, ids.nextNumber(), storedBytes);
       }
       staged.forEach((page, each) -> file.saved(page, each.link, each.content));
       staged.clear();
@@ -74,9 +86,11 @@ public final class PageWriter {
     while (!path.isEmpty() || trees.hasNext()) {
       Visit visit = path.peek();
       if (visit == null) {
-        enter(trees.next().root);
+        PageTree tree = trees.next();
+        enter(tree.root, tree.growsAtItsEnd() ? Exposure.LAST_PATH : Exposure.ALL);
       } else if (visit.children.hasNext()) {
-        enter(visit.children.next());
+        Page child = visit.children.next();
+        enter(child, visit.exposure.ofChild(!visit.children.hasNext()));
       } else if (linkTo(visit.page) == null) {
         return true;
       } else {
@@ -86,7 +100,7 @@ public final class PageWriter {
     return false;
   }
 
-  private void enter(Page page) {
+  private void enter(Page page, Exposure exposure) {
     if (page.count > 0 && linkTo(page) == null) {
       Branch branch = page.height == 0 ? null : page.branch();
       path.push(new Visit(
@@ -94,7 +108,8 @@ public final class PageWriter {
           branch,
           branch == null
               ? Collections.emptyIterator()
-              : Arrays.asList(branch.children).iterator()));
+              : Arrays.asList(branch.children).iterator(),
+          exposure));
     }
   }
 
@@ -104,29 +119,29 @@ public final class PageWriter {
     return pending == null ? saved : pending.link;
   }
 
-  private Staged stage(Visit visit) {
+  private Staged stage(Visit visit, PageIds ids) {
     Page page = visit.page;
+    boolean isLasting = visit.exposure == Exposure.NONE;
     if (visit.branch != null) {
-      return stage(page, visit.branch, encode(visit.branch.separators, visit.branch.children));
+      byte[] branch = encode(visit.branch.separators, visit.branch.children);
+      return stage(page, ids.next(isLasting), visit.branch, branch);
     }
     PatchedLeaf leaf = page.patched();
     PageLink base = leaf == null ? null : file.linkTo(leaf.base());
     if (leaf != null && base != null) {
       byte[] patch = leaf.encode(base);
       if (leaf.base().length + patch.length - page.length <= page.length / SURPLUS_PARTS) {
-        return stage(page, leaf, patch);
+        return stage(page, ids.next(false), leaf, patch);
       }
     }
     byte[] rows = page.rows();
-    return stage(page, rows, rows);
+    return stage(page, ids.next(isLasting), rows, rows);
   }
 
-  private Staged stage(Page page, Object content, byte[] stored) {
+  private static Staged stage(Page page, long id, Object content, byte[] stored) {
     int patchBytes = content instanceof PatchedLeaf ? stored.length : 0;
     return new Staged(
-        PageLink.to(page, file.nextId.getAndIncrement(), PageLink.checksum(stored), patchBytes),
-        content,
-        stored);
+        PageLink.to(page, id, PageLink.checksum(stored), patchBytes), content, stored);
   }
 
   private byte[] encode(byte[] rows, Page... children) {

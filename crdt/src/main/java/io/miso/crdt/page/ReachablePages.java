@@ -16,14 +16,14 @@ public final class ReachablePages {
   private static final int IDS_PER_BLOCK = 1_024;
 
   private final PageFile file;
-  private final long endId;
+  private final long endNumber;
   private final NavigableMap<Long, BitSet> blocks = new TreeMap<>();
   private final Deque<PageLink> unreadParents = new ArrayDeque<>();
   private long storedBytes;
 
-  ReachablePages(PageFile file, long endId) {
+  ReachablePages(PageFile file, long endNumber) {
     this.file = file;
-    this.endId = endId;
+    this.endNumber = endNumber;
   }
 
   /** Also keeps the pages of a saved tree. */
@@ -53,13 +53,14 @@ public final class ReachablePages {
     }
   }
 
-  /** Returns the first id that was unused when the search began. */
-  public long endId() {
-    return endId;
+  /** Returns the first id that was unused when the search began, in the {@linkplain PageIds#RANGES range} of another. */
+  public long endId(long id) {
+    return PageIds.inRangeOf(id, endNumber);
   }
 
-  /** Returns the lowest id of a reachable page from an id on, or {@link #endId}. */
+  /** Returns the lowest id of a reachable page from an id on, or its {@link #endId}. */
   public long nextReachable(long from) {
+    long endId = endId(from);
     assert unreadParents.isEmpty() : "the search is incomplete";
     for (Map.Entry<Long, BitSet> block : blocks.tailMap(from / IDS_PER_BLOCK).entrySet()) {
       long first = block.getKey() * IDS_PER_BLOCK;

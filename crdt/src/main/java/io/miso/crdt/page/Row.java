@@ -2,8 +2,8 @@ package io.miso.crdt.page;
 
 /** One row of a {@link PageTree}. It keeps its leaf in memory. */
 public final class Row {
-  private final byte[] rows;
-  private final int index;
+  final byte[] rows;
+  final int index;
 
   Row(byte[] rows, int index) {
     this.rows = rows;
@@ -16,5 +16,23 @@ public final class Row {
 
   public ByteReader value() {
     return Rows.value(rows, index);
+  }
+
+  /** Returns true if some bytes start with this row's key, or are equal to it. */
+  public boolean isPrefixOf(byte[] key) {
+    return commonBytes(key) == key().remaining();
+  }
+
+  int commonBytes(byte[] key) {
+    return Rows.commonBytes(rows, index, key);
+  }
+
+  int compareKey(Row other) {
+    return Rows.compareKeys(rows, index, other.rows, other.index);
+  }
+
+  /** Returns this row's share of its leaf's length. */
+  int length() {
+    return Rows.lengthOfRow(rows, index);
   }
 }

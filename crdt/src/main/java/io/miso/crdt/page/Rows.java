@@ -2,6 +2,7 @@ package io.miso.crdt.page;
 
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.List;
 
 /**
  * Sorted rows in one immutable array: a leaf, its patch, or the separators of a branch. Keys compare as unsigned bytes. In a patch, a row without a
@@ -32,6 +33,13 @@ final class Rows {
         .toArray();
   }
 
+  /** Copies ascending rows, given the sum of their {@linkplain Row#length lengths}. */
+  static byte[] of(List<Row> rows, int length) {
+    Builder result = new Builder(rows.size(), length - NARROW * rows.size());
+    rows.forEach(row -> result.copy(row.rows, row.index, row.index + 1));
+    return result.rows;
+  }
+
   /** Returns a row's share of {@link #length(byte[])}. */
   static int length(int keyBytes, int valueBytes) {
     return NARROW + ByteWriter.varintBytes(keyBytes) + keyBytes + valueBytes;
@@ -40,6 +48,11 @@ final class Rows {
   /** Returns the bytes of all rows, as if their offsets were narrow. */
   static int length(byte[] rows) {
     return rows.length - start(rows, 0) + NARROW * size(rows);
+  }
+
+  /** Returns the share of one of the rows. */
+  static int lengthOfRow(byte[] rows, int index) {
+    return NARROW + bytes(rows, index, index + 1);
   }
 
   static int size(byte[] rows) {
@@ -148,6 +161,12 @@ final class Rows {
   static int compareKeys(byte[] rows, int index, byte[] others, int otherIndex) {
     int offset = offset(others, otherIndex);
     return compare(rows, index, others, keyStart(others, offset), keyEnd(others, offset), 0);
+  }
+
+  /** Returns the length of the common prefix of a row's key and another. */
+  static int commonBytes(byte[] rows, int index, byte[] key) {
+    int order = compare(rows, index, key, 0, key.length, 0);
+    return order == 0 ? key.length : Math.abs(order) - 1;
   }
 
   static boolean areEqual(byte[] rows, int index, byte[] others, int otherIndex) {

@@ -36,26 +36,11 @@ final class RowsRemoval {
     for (int first = from, end; first < until; first = end) {
       Branch branch = changed.branch();
       int child = branch.childWithKey(keys.get(first));
-      end = endOfChild(branch, child, first, until);
+      end = branch.endOfChild(child, keys, first, until);
       changed =
           change(first, 0).withChild(changed, child, applyTo(branch.children[child], first, end));
     }
     return changed;
-  }
-
-  /** Returns the index of the first key that belongs to a later child. */
-  private int endOfChild(Branch branch, int child, int first, int until) {
-    int low = first + 1;
-    int high = until;
-    while (low < high) {
-      int middle = (low + high) >>> 1;
-      if (branch.childWithKey(keys.get(middle)) == child) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
-    }
-    return low;
   }
 
   private Page patch(Page leaf, int from, int until) {

@@ -6,7 +6,7 @@ import io.miso.crdt.page.ByteWriter;
 /**
  * The estimated space of one collection's pages. If this record is lost or outdated, only a sweep comes late.
  *
- * @param nextId above the ids of all written pages
+ * @param nextId above the {@linkplain io.miso.crdt.page.PageIds numbers} of all written pages
  * @param liveBytes the part of the stored bytes that the checkpoint needs
  */
 record PageUsage(long nextId, long storedBytes, long liveBytes) {

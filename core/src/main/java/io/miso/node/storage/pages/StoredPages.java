@@ -20,6 +20,7 @@ import io.miso.node.storage.store.KeyRange;
 import java.io.IOException;
 import java.lang.ref.Reference;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -218,18 +219,15 @@ public final class StoredPages implements PageMedium {
   }
 
   @Override
-  public synchronized void write(long firstId, List<byte[]> pages, long storedBytes)
+  public synchronized void write(Map<Long, byte[]> pages, long nextNumber, long storedBytes)
       throws IOException {
     if (!owner.headroom.budget().take(storedBytes, false)) {
       throw new IOException("the disk is nearly full");
     }
     // A write that fails may still take effect.
-    usage =
-        new PageUsage(firstId + pages.size(), usage.storedBytes() + storedBytes, usage.liveBytes());
+    usage = new PageUsage(nextNumber, usage.storedBytes() + storedBytes, usage.liveBytes());
     Batch batch = new Batch();
-    for (int i = 0; i < pages.size(); i++) {
-      batch.put(Keys.page(range, firstId + i), pages.get(i));
-    }
+    pages.forEach((id, page) -> batch.put(Keys.page(range, id), page));
     owner.store.write(batch.put(owner.keys.pageUsage(key), usage.encode()));
   }
 

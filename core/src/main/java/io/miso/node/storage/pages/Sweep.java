@@ -1,6 +1,7 @@
 package io.miso.node.storage.pages;
 
 import io.miso.crdt.page.LostPageException;
+import io.miso.crdt.page.PageIds;
 import io.miso.crdt.page.ReachablePages;
 import io.miso.node.storage.format.Keys;
 import io.miso.node.storage.store.Batch;
@@ -13,7 +14,7 @@ import java.util.List;
 /** One garbage collection of a collection's pages: it marks the reachable ones, and deletes the gaps between them.  */
 final class Sweep {
   /** A narrower gap is deleted page by page, because many range deletions slow down reads. */
-  private static final long MIN_RANGE_DELETION = 4_096;
+  private static final long MIN_RANGE_DELETION = 64;
 
   private static final int BATCH_BYTES = 256 * 1024;
 
@@ -41,9 +42,17 @@ final class Sweep {
         && atStart.storedBytes() - reachable.storedBytes() < atStart.garbageBytes() / 4) {
       return; // Old versions still hold most of the garbage.
     }
-    while (nextId < reachable.endId()) {
+    for (long firstId : PageIds.RANGES) {
+      deleteGaps(firstId, reachable.endId(firstId));
+    }
+    pages.swept(atStart, reachable.storedBytes());
+  }
+
+  private void deleteGaps(long firstId, long endId) throws IOException {
+    nextId = firstId;
+    while (nextId < endId) {
       Batch deletions = new Batch();
-      while (nextId < reachable.endId() && deletions.bytes() < BATCH_BYTES) {
+      while (nextId < endId && deletions.bytes() < BATCH_BYTES) {
         long kept = reachable.nextReachable(nextId);
         if (kept > nextId) {
           deleteUntil(kept, deletions);
@@ -54,7 +63,6 @@ final class Sweep {
         store.write(deletions);
       }
     }
-    pages.swept(atStart, reachable.storedBytes());
   }
 
   /** Stages the deletion of a gap. Earlier sweeps have emptied most gaps, so it looks first. */

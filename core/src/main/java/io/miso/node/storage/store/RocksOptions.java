@@ -9,6 +9,7 @@ import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompressionOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.InfoLogLevel;
@@ -26,6 +27,9 @@ final class RocksOptions implements AutoCloseable {
 
   /** Recovery replays the write buffers that were not flushed, so larger ones would slow down a start after a crash. */
   private static final long MAX_WRITE_BUFFER_BYTES = 32 * MIB;
+
+  /** LZ4 then skips faster over data with few repetitions, such as indexes. RocksDB takes it as a negative level. */
+  private static final int LZ4_ACCELERATION = 4;
 
   private final Deque<AbstractNativeReference> owned = new ArrayDeque<>();
   private final Options options;
@@ -74,6 +78,7 @@ final class RocksOptions implements AutoCloseable {
             .setCacheIndexAndFilterBlocksWithHighPriority(true)
             .setPinL0FilterAndIndexBlocksInCache(true))
         .setCompressionType(CompressionType.LZ4_COMPRESSION)
+        .setCompressionOptions(own(new CompressionOptions()).setLevel(-LZ4_ACCELERATION))
         // Small files keep a damaged index local, and a compaction's need for space low.
         .setTargetFileSizeBase(8 * MIB)
         .setMaxBytesForLevelBase(64 * MIB)
