@@ -196,7 +196,7 @@ class PagesTest {
     medium.file.spill(paged.trees());
     long whole = medium.writtenBytes;
 
-    PagedState rebuilt = paged.reindexed();
+    PagedState rebuilt = PagedState.of(paged.reindexed());
     medium.file.spill(rebuilt.trees());
 
     assertThat(medium.writtenBytes - whole).isLessThan(whole / 5);

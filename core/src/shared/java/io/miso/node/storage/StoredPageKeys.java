@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +61,7 @@ public final class StoredPageKeys implements PageMedium {
   }
 
   @Override
-  public void write(long firstId, List<byte[]> pages, long storedBytes) {
+  public void write(Map<Long, byte[]> pages, long nextNumber, long storedBytes) {
     throw new AssertionError("a search writes");
   }
 

@@ -1,10 +1,11 @@
 package io.miso.crdt.page;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells for most absent keys that a {@link Level} lacks them, at a tenth of its size. The level is cut into segments, each with a {@link PrefixBloom}
+ * Tells for most absent keys that a {@link Level} lacks them, at an eighth of its size. The level is cut into segments, each with a {@link PrefixBloom}
  * filter. A segment's key, its <em>bound</em>, is that of its last row when the filter was built. Removed rows stay in a filter until it is rebuilt.
  *
  * <p>Invariants: each row is in the filter of the first segment whose bound is not below it. No row is a proper prefix of a bound.
@@ -49,16 +50,17 @@ record KeyFilter(PageTree segments) {
         : new Clearance(Math.max(filtered, beyondBounds + 1 + spareBytes), true);
   }
 
-  /** Returns the highest key that may be inserted together with another, or null if there is no limit. */
-  byte @Nullable [] endOfSegment(byte[] key) {
-    int rank = segments.rank(key);
-    return rank >= segments.size() - 1 ? null : bound(rank);
+  /** Returns the highest key that one step may insert together with another, or null if there is no limit. */
+  byte @Nullable [] endOfStep(byte[] key) {
+    int last = segments.rank(key) + PageLimits.STEP_SEGMENTS - 1;
+    return last >= segments.size() - 1 ? null : bound(last);
   }
 
-  /** Rebuilds the segment that has received a key. The last segment receives the keys above all bounds. */
-  KeyFilter afterInsertion(PageTree rows, byte[] key, boolean hasTruncatedKeys) {
-    int until = Math.min(segments.rank(key) + 1, segments.size());
-    return rebuild(rows, Math.max(0, until - 1), until, hasTruncatedKeys);
+  /** Rebuilds the segments that have received a range of keys. The last segment receives the keys above all bounds. */
+  KeyFilter afterInsertion(PageTree rows, byte[] first, byte[] last, boolean hasTruncatedKeys) {
+    int until = Math.min(segments.rank(last) + 1, segments.size());
+    int from = Math.max(0, Math.min(segments.rank(first), until - 1));
+    return rebuild(rows, from, until, hasTruncatedKeys);
   }
 
   /** Keeps the size of this filter in proportion to the remaining rows. */
@@ -94,23 +96,22 @@ record KeyFilter(PageTree segments) {
     int first = from == 0 ? 0 : LeveledTree.rankAfter(rows, below);
     int end =
         until == segments.size() ? rows.size() : LeveledTree.rankAfter(rows, bound(until - 1));
-    PageTree rebuilt = segments;
-    for (int i = from; i < until; i++) {
-      rebuilt = rebuilt.remove(bound(i), 0);
-    }
     List<Row> all = rows.rows();
+    List<Row> built = new ArrayList<>();
     int parts = (end - first + PageLimits.SEGMENT_ROWS - 1) / PageLimits.SEGMENT_ROWS;
     for (; parts > 0; parts--) {
-      List<Row> part = all.subList(first, first + (end - first) / parts);
+      List<Row> part = new ArrayList<>(all.subList(first, first + (end - first) / parts));
       Row last = part.get(part.size() - 1);
       int prefixBytes = hasTruncatedKeys
           ? Math.min(shortestKey(part), last.commonBytes(below) + DISTINCTIVE_BYTES)
           : PrefixBloom.WHOLE_KEYS;
       below = last.key().readRest();
-      rebuilt = rebuilt.insert(below, PrefixBloom.of(part, prefixBytes), 0);
+      built.add(new Row(Rows.of(below, PrefixBloom.of(part, prefixBytes)), 0));
       first += part.size();
     }
-    return new KeyFilter(rebuilt);
+    List<byte[]> replaced = Row.keys(segments.rows().subList(from, until));
+    return new KeyFilter(
+        segments.removeAll(replaced, index -> 0).insertAll(built, Row.keys(built)));
   }
 
   private static int shortestKey(List<Row> rows) {

@@ -40,22 +40,22 @@ record Level(PageTree rows, KeyFilter filter, byte[] cursor) {
     return new Level(rest, filter.afterRemoval(rest), cursor);
   }
 
-  /** Returns the rows of the tree above that arrive next. There is at least one, and they all belong to one segment of the filter. */
+  /** Returns the rows of the tree above that arrive next. There is at least one. */
   List<Row> nextRowsFrom(PageTree above) {
     int afterCursor = LeveledTree.rankAfter(above, cursor);
     int from = afterCursor == above.size() ? 0 : afterCursor;
     List<Row> candidates = above.rows();
-    byte[] end = filter.endOfSegment(candidates.get(from).key().readRest());
+    byte[] end = filter.endOfStep(candidates.get(from).key().readRest());
     int until = end == null ? above.size() : LeveledTree.rankAfter(above, end);
-    return new ArrayList<>(
-        candidates.subList(from, Math.min(until, from + PageLimits.SEGMENT_ROWS)));
+    return new ArrayList<>(candidates.subList(
+        from, Math.min(until, from + PageLimits.STEP_SEGMENTS * PageLimits.SEGMENT_ROWS)));
   }
 
   /** Adds the result of {@link #nextRowsFrom}, whose keys are given too. */
   Level insertAll(List<Row> added, List<byte[]> keys, boolean hasTruncatedKeys) {
     PageTree all = rows.insertAll(added, keys);
     byte[] last = keys.get(keys.size() - 1);
-    return new Level(all, filter.afterInsertion(all, last, hasTruncatedKeys), last);
+    return new Level(all, filter.afterInsertion(all, keys.get(0), last, hasTruncatedKeys), last);
   }
 
   void writeRoot(PageFile file, ByteWriter out) {

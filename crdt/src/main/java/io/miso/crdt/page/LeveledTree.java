@@ -198,8 +198,7 @@ public final class LeveledTree {
     Level[] changed = Arrays.copyOf(levels, Math.max(levels.length, source + 2));
     Level target = source + 1 < levels.length ? levels[source + 1] : Level.EMPTY;
     List<Row> moved = target.nextRowsFrom(rowsOf(source));
-    List<byte[]> keys = new ArrayList<>(moved.size());
-    moved.forEach(row -> keys.add(row.key().readRest()));
+    List<byte[]> keys = Row.keys(moved);
     changed[source + 1] = target.insertAll(moved, keys, hasTruncatedKeys);
     if (source == TOP) {
       return new LeveledTree(top.removeAll(keys, index -> 0), changed);

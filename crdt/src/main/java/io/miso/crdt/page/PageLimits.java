@@ -26,8 +26,11 @@ public final class PageLimits {
   /** Each level of an index has room for this many times the rows of the one above. */
   static final int LEVEL_GROWTH = TINY ? 3 : 10;
 
-  /** The most rows that one filter covers, and that move to the next level in one step. */
+  /** The most rows that one filter covers. */
   static final int SEGMENT_ROWS = TINY ? 4 : 256;
+
+  /** One step of a merge moves at most the rows of this many filters, and into at most as many. */
+  static final int STEP_SEGMENTS = TINY ? 2 : 24;
 
   /** The heap for saved pages. */
   public static final long CACHE_BYTES = TINY ? 2_048 : HEAP_BYTES / 8;

@@ -3,7 +3,7 @@ package io.miso.crdt.page;
 import java.util.List;
 
 /**
- * A Bloom filter of the first bytes of some keys, with about 1 % false positives. Filters are stored, so the hash must never change.
+ * A Bloom filter of the first bytes of some keys, with about 0.5 % false positives. Filters are stored, so the hash must never change.
  *
  * <pre>
  * filter: length of the prefixes as a varint, bits
@@ -13,7 +13,7 @@ final class PrefixBloom {
   /** The length of the prefixes if the filter has whole keys. */
   static final int WHOLE_KEYS = Integer.MAX_VALUE;
 
-  private static final int BITS_PER_KEY = 10;
+  private static final int BITS_PER_KEY = 12;
   private static final int PROBES = 5;
 
   private PrefixBloom() {}
@@ -25,7 +25,7 @@ final class PrefixBloom {
       long hash = hash(rows.get(i).key(), prefixBytes);
       for (int probe = 0; probe < PROBES; probe++) {
         int bit = bit(hash, probe, bits.length);
-        bits[bit / Byte.SIZE] |= (byte) (1 << (bit % Byte.SIZE));
+        bits[bit >>> 3] |= (byte) (1 << (bit & 7));
       }
     }
     return new ByteWriter(ByteWriter.varintBytes(prefixBytes) + bits.length)
@@ -43,7 +43,7 @@ final class PrefixBloom {
     long hash = hash(new ByteReader(key), prefixBytes(filter));
     for (int probe = 0; probe < PROBES; probe++) {
       int bit = bit(hash, probe, filter.remaining());
-      if ((filter.peekByte(bit / Byte.SIZE) & (1 << (bit % Byte.SIZE))) == 0) {
+      if ((filter.peekByte(bit >>> 3) & (1 << (bit & 7))) == 0) {
         return false;
       }
     }

@@ -1,5 +1,8 @@
 package io.miso.crdt.page;
 
+import java.util.ArrayList;
+import java.util.List;
+
 /** One row of a {@link PageTree}. It keeps its leaf in memory. */
 public final class Row {
   final byte[] rows;
@@ -8,6 +11,12 @@ public final class Row {
   Row(byte[] rows, int index) {
     this.rows = rows;
     this.index = index;
+  }
+
+  static List<byte[]> keys(List<Row> rows) {
+    List<byte[]> keys = new ArrayList<>(rows.size());
+    rows.forEach(row -> keys.add(row.key().readRest()));
+    return keys;
   }
 
   public ByteReader key() {

@@ -102,18 +102,37 @@ final class Rows {
 
   /** Returns the index of a key, or the complement of the index that it would get. */
   static int search(byte[] rows, byte[] key) {
-    return search(rows, 0, key, 0, key.length);
+    return search(rows, 0, size(rows), key, 0, key.length);
+  }
+
+  /** Like {@link #search(byte[], byte[])}, for a key that is not below a row and may well be its key. */
+  static int searchFrom(byte[] rows, int firstIndex, byte[] key) {
+    return firstIndex < size(rows) && compare(rows, firstIndex, key, 0, key.length, 0) == 0
+        ? firstIndex
+        : search(rows, firstIndex, size(rows), key, 0, key.length);
   }
 
   /** Searches for the key of a row in another array. */
   static int search(byte[] rows, int firstIndex, byte[] others, int otherIndex) {
     int offset = offset(others, otherIndex);
-    return search(rows, firstIndex, others, keyStart(others, offset), keyEnd(others, offset));
+    return search(
+        rows, firstIndex, size(rows), others, keyStart(others, offset), keyEnd(others, offset));
   }
 
-  private static int search(byte[] rows, int firstIndex, byte[] key, int from, int until) {
+  /** Searches for the key of a row in another array, at first only among a number of rows. */
+  private static int searchNear(
+      byte[] rows, int firstIndex, int reach, byte[] others, int otherIndex) {
+    int offset = offset(others, otherIndex);
+    int end = Math.min(size(rows), firstIndex + reach);
+    int found =
+        search(rows, firstIndex, end, others, keyStart(others, offset), keyEnd(others, offset));
+    return found == ~end ? search(rows, end, others, otherIndex) : found;
+  }
+
+  private static int search(
+      byte[] rows, int firstIndex, int endIndex, byte[] key, int from, int until) {
     int low = firstIndex;
-    int high = size(rows) - 1;
+    int high = endIndex - 1;
     // The rows between two others have the bytes that both share with the key.
     int sharedBelow = 0;
     int sharedAbove = 0;
@@ -230,8 +249,9 @@ final class Rows {
   static byte[] patched(byte[] rows, byte[] patch, int size, int length) {
     Builder result = new Builder(size, length - NARROW * size);
     int next = 0;
+    int reach = 2 * (size(rows) / Math.max(1, size(patch)) + 1);
     for (int i = 0; i < size(patch); i++) {
-      int found = search(rows, next, patch, i);
+      int found = searchNear(rows, next, reach, patch, i);
       result.copy(rows, next, found < 0 ? ~found : found);
       next = found < 0 ? ~found : found + 1;
       if (!isRemoval(patch, i)) {

@@ -55,8 +55,8 @@ final class RowsRemoval {
     byte[] rows = leaf.rows();
     BitSet removed = new BitSet(leaf.count);
     long sum = leaf.sum;
-    for (int i = from; i < until; i++) {
-      int found = Rows.search(rows, keys.get(i));
+    for (int i = from, found = -1; i < until; i++) {
+      found = Rows.searchFrom(rows, found + 1, keys.get(i));
       if (found < 0) {
         throw new IllegalStateException("a tree lacks a row that is removed");
       }
