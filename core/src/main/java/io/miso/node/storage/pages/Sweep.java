@@ -16,6 +16,9 @@ final class Sweep {
   /** A narrower gap is deleted page by page, because many range deletions slow down reads. */
   private static final long MIN_RANGE_DELETION = 64;
 
+  /** If a sweep deletes this much more than it keeps, someone has removed data and waits for the space. */
+  private static final long LARGE_GAIN_BYTES = 32 << 20;
+
   private static final int BATCH_BYTES = 256 * 1024;
 
   private final StoredPages pages;
@@ -46,6 +49,9 @@ final class Sweep {
       deleteGaps(firstId, reachable.endId(firstId));
     }
     pages.swept(atStart, reachable.storedBytes());
+    if (atStart.storedBytes() - 2 * reachable.storedBytes() > LARGE_GAIN_BYTES) {
+      store.reclaimSoon();
+    }
   }
 
   private void deleteGaps(long firstId, long endId) throws IOException {

@@ -21,6 +21,11 @@ final class DeferredTask {
     }
   }
 
+  /** Like {@link #request}, but the delay always applies. */
+  void requestAnother(long delayMs) {
+    scheduler.after(delayMs, this::run);
+  }
+
   /** Waits for a run in progress, and prevents further runs. */
   synchronized void stop() {
     stopped = true;

@@ -213,6 +213,11 @@ final class DirectoryStore implements KeyValueStore {
     }
   }
 
+  @Override
+  public void reclaimSoon() {
+    reclaiming.requestAnother(0);
+  }
+
   /** Frees the space of deleted data in place. Pauses in proportion to the work, so that it takes a small share of the CPU. */
   private void reclaim() {
     long beganMs = CLOCK.steadyMillis();

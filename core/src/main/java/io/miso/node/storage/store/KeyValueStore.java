@@ -65,6 +65,9 @@ public interface KeyValueStore extends AutoCloseable {
    */
   void write(Batch batch) throws IOException;
 
+  /** Reports that much data was deleted, so that the store frees its space without the usual pause. Never waits. */
+  default void reclaimSoon() {}
+
   /**
    * Checks all data and removes unreadable entries. Keeps the damaged files in a separate directory. Takes time in proportion to the size of the store; other calls may
    * wait meanwhile. It can be killed or repeated at any point.

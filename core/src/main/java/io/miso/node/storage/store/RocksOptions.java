@@ -15,6 +15,7 @@ import org.rocksdb.DBOptions;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
+import org.rocksdb.SstPartitionerFixedPrefixFactory;
 import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBufferManager;
 import org.slf4j.Logger;
@@ -82,6 +83,8 @@ final class RocksOptions implements AutoCloseable {
         // Small files keep a damaged index local, and a compaction's need for space low.
         .setTargetFileSizeBase(8 * MIB)
         .setMaxBytesForLevelBase(64 * MIB)
+        // A table that went on into the next family of keys would overlap all later pages.
+        .setSstPartitionerFactory(own(new SstPartitionerFixedPrefixFactory(1)))
         // Each compaction of level 0 rewrites the whole next level, because key hashes are random.
         .setLevel0FileNumCompactionTrigger(10)
         .setMaxBackgroundJobs(2);

@@ -59,6 +59,18 @@ final class DiskSpaceTest {
     assertRecovers(kind);
   }
 
+  @Test
+  void largeDeletion_doesNotWaitForTheScheduledRun() throws IOException {
+    try (KeyValueStore store = StoreKind.ROCKS.open(directory, scheduler)) {
+      store.write(new Batch().put(bytes("key"), bytes("value")));
+      assertThat(scheduler.delaysMs()).isNotEmpty().doesNotContain(0L);
+
+      store.reclaimSoon();
+
+      assertThat(scheduler.delaysMs()).contains(0L);
+    }
+  }
+
   @ParameterizedTest
   @EnumSource(names = {"ROCKS", "JAVA"})
   void fewDeletions_rewriteNothing(StoreKind kind) throws IOException {
