@@ -200,6 +200,9 @@ final class CommitFeed {
     if (!link.identity().hasRedisPort() && role.scope.settings().redis().port().isPresent()) {
       return Optional.of("has no Redis port");
     }
+    if (lacksTypes()) {
+      return Optional.of("cannot store documents until it is upgraded");
+    }
     if (excludesFullDisk && report.getIsDiskFull()) {
       return Optional.of("has a full disk");
     }
@@ -212,6 +215,11 @@ final class CommitFeed {
     return isAwaitingDisk() && role.time.since(progressedAtMs) > timeoutMs
         ? Optional.of("does not keep up")
         : Optional.empty();
+  }
+
+  private boolean lacksTypes() {
+    return !link.identity().knowsDocuments()
+        && role.scope.engine().table().mayHaveDocuments(role.function);
   }
 
   private boolean isAwaitingDisk() {
@@ -294,7 +302,7 @@ final class CommitFeed {
 
   /** A standby that stops still confirms the commands in progress, because it may have no replacement. */
   private boolean takesCommits() {
-    return fault().isEmpty() || (step == Step.TAILING && isLeaving());
+    return fault().isEmpty() || (step == Step.TAILING && isLeaving() && !lacksTypes());
   }
 
   private boolean isLeaving() {

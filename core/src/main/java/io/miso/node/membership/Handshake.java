@@ -90,6 +90,7 @@ public final class Handshake {
         .setHello(CAPABILITIES.toBuilder()
             .setUptimeMs(uptimeMs.getAsLong())
             .setHasRedisPort(settings.redis().port().isPresent())
+            .setKnowsDocuments(true)
             .setProtocolVersion(PROTOCOL_VERSION)
             .setCluster(settings.clusterName())
             .setNodeId(self.toBytes())
@@ -255,7 +256,8 @@ public final class Handshake {
             hello.getDurable(),
             hello.getHasRedisPort(),
             null,
-            0),
+            0,
+            hello.getKnowsDocuments()),
         hello.getStream(),
         hello.getProcess());
   }

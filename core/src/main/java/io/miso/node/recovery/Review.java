@@ -129,7 +129,7 @@ final class Review {
         .setIncarnation(delivery.getIncarnation())));
     AtomicLong bytes = new AtomicLong();
     reader.read(MAX_PAGE_VALUES, MAX_PAGE_WEIGHT, (key, room) -> {
-      CrdtHandle replica = scope.intactReplica(key);
+      CrdtHandle replica = neighbour.knows(key) ? scope.intactReplica(key) : null;
       Crdt<?> state = replica == null ? key.type().empty() : replica.durable().state();
       if (!state.isLive()) {
         return 0;

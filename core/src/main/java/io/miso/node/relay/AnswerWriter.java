@@ -4,11 +4,13 @@ import com.google.protobuf.MessageLite;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Value;
 import io.miso.grpc.replication.v1.CallAnswer;
+import io.miso.grpc.replication.v1.CallKey;
 import io.miso.grpc.replication.v1.CallResult;
 import io.miso.grpc.replication.v1.CallResult.Kind;
 import io.miso.node.codec.StateCodec;
 import io.miso.node.codec.parts.ValueCodec;
 import io.miso.node.engine.read.Reads;
+import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.LimitException;
 import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.OperationResult.Item;
@@ -18,6 +20,7 @@ import io.miso.node.operation.ResultVisitor;
 import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Builds one answer. It throws a {@link LimitException} before the answer takes much more than its maximum size. */
@@ -30,9 +33,21 @@ final class AnswerWriter implements ResultVisitor<CallResult.Builder> {
   private final long maxBytes;
   private long bytes;
 
+  /** Selects the keys that the receiver's release can decode. Lists and watches leave out the others. */
+  final Predicate<CrdtKey> isKnown;
+
   AnswerWriter(long nowMs, long maxBytes) {
+    this(nowMs, maxBytes, key -> true);
+  }
+
+  AnswerWriter(long nowMs, long maxBytes, Predicate<CrdtKey> isKnown) {
+    this.isKnown = isKnown;
     this.nowMs = nowMs;
     this.maxBytes = maxBytes;
+  }
+
+  List<CallKey> known(List<CrdtKey> keys) {
+    return PartCodec.encode(keys.stream().filter(isKnown).toList());
   }
 
   long maxBytes() {

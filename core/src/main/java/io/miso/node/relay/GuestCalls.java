@@ -134,7 +134,8 @@ final class GuestCalls {
     // The answer to a pop is the only copy of its element.
     long ownLimit =
         !hasWritten && core.router.memory.isExceeded() ? SMALL_ANSWER_BYTES : peer.maxAnswerBytes();
-    AnswerWriter out = new AnswerWriter(core.router.clock.millis(), Math.min(maxBytes, ownLimit));
+    AnswerWriter out = new AnswerWriter(
+        core.router.clock.millis(), Math.min(maxBytes, ownLimit), peer.link.identity()::knows);
     try {
       content.accept(out);
       return out.build();

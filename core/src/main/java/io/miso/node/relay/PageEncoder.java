@@ -26,7 +26,7 @@ final class PageEncoder {
   void encode(Pages.Page page, AnswerWriter out) {
     List<WatchEvent> events = new ArrayList<>(page.events().size());
     for (WatchEvent event : page.events()) {
-      if (!differences.update(event, out.maxBytes() / 2)) {
+      if (out.isKnown.test(event.key()) && !differences.update(event, out.maxBytes() / 2)) {
         events.add(event);
       }
     }

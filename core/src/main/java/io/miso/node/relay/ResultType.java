@@ -138,9 +138,7 @@ record ResultType<T>(
   static ResultType<NamePage> ofNames(ObjectKey object) {
     return new ResultType<>(
         (page, out) -> {
-          out.answer
-              .addAllKeys(PartCodec.encode(page.crdts()))
-              .addAllHidden(PartCodec.encode(page.hidden()));
+          out.answer.addAllKeys(out.known(page.crdts())).addAllHidden(out.known(page.hidden()));
           page.next().ifPresent(out.answer::setNext);
         },
         answer -> new NamePage(
@@ -151,7 +149,7 @@ record ResultType<T>(
 
   static ResultType<List<CrdtKey>> ofKeys(ObjectKey object) {
     return new ResultType<>(
-        (keys, out) -> out.answer.addAllKeys(PartCodec.encode(keys)),
+        (keys, out) -> out.answer.addAllKeys(out.known(keys)),
         answer -> PartCodec.decode(object, answer.getKeysList()));
   }
 

@@ -1,6 +1,7 @@
 package io.miso.node.engine.object;
 
 import io.miso.crdt.Crdt;
+import io.miso.crdt.CrdtType;
 import io.miso.crdt.ReplicaId;
 import io.miso.node.engine.debounce.ReplicationIntervals;
 import io.miso.node.engine.heap.HeapRoom;
@@ -22,6 +23,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
+import io.miso.node.primary.PeerLink;
 import io.miso.node.primary.Primaries;
 import io.miso.node.primary.Route;
 import io.miso.node.settings.Limit;
@@ -86,6 +88,22 @@ public record EngineScope(
         observer);
   }
 
+  /** The first document of a function with failover would disqualify a standby of release 0.5, and so could stop the function. */
+  private Optional<Refused> refuseFirstDocument(String function) {
+    if (!table.ordered().contains(function) || table.mayHaveDocuments(function)) {
+      return Optional.empty();
+    }
+    return primaries.get().links().stream()
+        .map(PeerLink::identity)
+        .filter(peer -> peer.durable() && !peer.knowsDocuments())
+        .findFirst()
+        .map(peer -> new Refused(
+            Reason.INVALID,
+            "",
+            "a function with failover can have documents only once all nodes know them; upgrade '"
+                + peer.name() + "'"));
+  }
+
   ReplicaUpdater.Scope forLoop(LoopClock loopClock) {
     return new ReplicaUpdater.Scope(
         births, versions::next, rules, intervals, loopClock, new ReplicaUpdater.Environment() {
@@ -93,6 +111,9 @@ public record EngineScope(
           public Optional<Refused> writeRefusal(CrdtKey key) {
             Optional<Refused> refused =
                 primaries.get().route(key.object().function()).refusal();
+            if (refused.isEmpty() && key.type() == CrdtType.DOCUMENT) {
+              refused = refuseFirstDocument(key.object().function());
+            }
             return refused.isPresent() ? refused : giftRefusal(key);
           }
 

@@ -271,6 +271,12 @@ public final class CrdtTable implements ReplicaHeap {
     return replicas == null ? List.of() : replicas.evicted.types();
   }
 
+  /** Returns false if the function has no document, nor the tombstone of one. It may stay true after the last one was dropped. */
+  public boolean mayHaveDocuments(String function) {
+    FunctionReplicas replicas = functions.get(function);
+    return replicas != null && replicas.mayHaveDocuments();
+  }
+
   /** Returns false if no replica of the object is evicted, or was at any time since its caller last checked memory. Does not read the disk. */
   public boolean mayHaveStored(ObjectKey object) {
     return !evictedTypes(object.function()).isEmpty() && stored.mayContain(object);
@@ -417,6 +423,7 @@ public final class CrdtTable implements ReplicaHeap {
 
   /** Counts a replica after its first state was published. Returns true if it is the function's first. */
   public boolean created(ObjectReplicas object, CrdtHandle replica) {
+    object.function().note(replica);
     boolean isFirst = object.function().count.getAndIncrement() == 0;
     object.function().heap.count(replica, 1);
     names.add(replica.key());

@@ -30,9 +30,24 @@ public final class FunctionReplicas {
   final String name;
   private final AtomicInteger occupiedObjects = new AtomicInteger();
 
+  /** True once a document has been in memory. */
+  private volatile boolean hadDocuments;
+
   FunctionReplicas(String name, StoredReplicas stored) {
     this.name = name;
     this.reader = new EvictedReader(stored, this);
+  }
+
+  /** Notes a written replica that enters memory. */
+  void note(CrdtHandle replica) {
+    if (replica.type() == CrdtType.DOCUMENT && replica.published().version() > 0) {
+      hadDocuments = true;
+    }
+  }
+
+  /** A replica that is loaded enters memory before it stops counting as evicted, so the order of the tests matters. */
+  boolean mayHaveDocuments() {
+    return evicted.types().contains(CrdtType.DOCUMENT) || hadDocuments;
   }
 
   /** Returns the number of objects that contain a CRDT. */

@@ -187,6 +187,7 @@ public final class ObjectReplicas extends Named {
 
   /** Adds a replica whose name and type are not present. It is not counted until {@link CrdtTable#created}. */
   public void add(CrdtHandle replica) {
+    function().note(replica);
     CrdtHandle first = any(replica.key().name(), replica.hashCode());
     if (first == null) {
       addName(replica);

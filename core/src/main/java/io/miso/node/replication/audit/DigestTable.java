@@ -45,7 +45,7 @@ public final class DigestTable {
   }
 
   private final CrdtTable table;
-  private final Prefixes prefixes;
+  private final Predicate<CrdtKey> isCompared;
   private final List<String> withEvicted;
   private final List<Entry> inMemory = new ArrayList<>();
 
@@ -58,9 +58,13 @@ public final class DigestTable {
 
   /** Reads all replicas of the functions whose objects or keys have one of the prefixes. That takes long, and reads the disk. */
   public DigestTable(CrdtTable table, Collection<String> functions, Prefixes prefixes) {
+    this(table, functions, (Predicate<CrdtKey>) prefixes::matches);
+  }
 
+  /** Like the other constructor, for any selection of keys. */
+  public DigestTable(CrdtTable table, Collection<String> functions, Predicate<CrdtKey> isCompared) {
     this.table = table;
-    this.prefixes = prefixes;
+    this.isCompared = isCompared;
     functions.forEach(function ->
         table.forEachHere(function, replica -> entry(replica).ifPresent(inMemory::add)));
     inMemory.sort(BY_HASH);
@@ -82,7 +86,7 @@ public final class DigestTable {
 
   private Optional<Entry> entry(CrdtHandle replica) {
     Published saved = replica.durable();
-    if (!saved.isLive() || !prefixes.matches(replica.key())) {
+    if (!saved.isLive() || !isCompared.test(replica.key())) {
       return Optional.empty();
     }
     long digest = saved.transientState().digest();
@@ -107,7 +111,7 @@ public final class DigestTable {
         if (loaded != null) {
           return entry(loaded).map(visitor::test).orElse(true);
         }
-        return !prefixes.matches(each.key())
+        return !isCompared.test(each.key())
             || visitor.test(
                 new Entry(each.key(), each.hash(), each.digest(), ChangeNumbers.NONE, false));
       });

@@ -10,9 +10,12 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.outbox.LogReview;
 import io.miso.node.replication.outbox.Outbox;
+import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.site.SiteLink;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A live view of this node's replicas. */
@@ -110,13 +113,36 @@ public interface Copies extends LogReview.Replicas {
   /** Like the method above, for the evicted replicas. Returns nothing if none qualifies, or if the peer may not receive the object. */
   Optional<ChangeCursor> evictedChanges(ObjectKey object, long above, long nowMs);
 
+  /** Returns true if a function may have replicas that the peer's release cannot decode. */
+  default boolean withholdsTypes(String function) {
+    return false;
+  }
+
+  /** Like {@link #withholdsTypes(String)}, for the scope of a sync. */
+  default boolean withholdsTypes(Covered covered) {
+    return false;
+  }
+
+  /**
+   * Returns the replicas for a peer.
+   *
+   * @param peer supplies its latest identity, which an upgrade changes
+   */
+  static Copies forPeer(CrdtTable table, Supplier<PeerIdentity> peer) {
+    SiteLink link = peer.get().uplink();
+    BooleanSupplier knowsDocuments = () -> peer.get().knowsDocuments();
+    return link == null
+        ? new TableCopies(table, knowsDocuments)
+        : new UplinkCopies(table, knowsDocuments, link);
+  }
+
   static Copies in(CrdtTable table) {
-    return new TableCopies(table);
+    return new TableCopies(table, () -> true);
   }
 
   /** Returns the replicas that an uplink's grant includes.  */
   static Copies onUplink(CrdtTable table, SiteLink link) {
-    return new UplinkCopies(table, link);
+    return new UplinkCopies(table, () -> true, link);
   }
 
   /**

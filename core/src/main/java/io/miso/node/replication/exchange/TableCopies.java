@@ -1,5 +1,6 @@
 package io.miso.node.replication.exchange;
 
+import io.miso.crdt.CrdtType;
 import io.miso.grpc.replication.v1.CrdtAddress;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.ChangeCursor;
@@ -16,6 +17,7 @@ import io.miso.node.site.Prefixes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +28,11 @@ import org.jspecify.annotations.Nullable;
 sealed class TableCopies implements Copies permits UplinkCopies {
   final CrdtTable table;
 
-  TableCopies(CrdtTable table) {
+  private final BooleanSupplier knowsDocuments;
+
+  TableCopies(CrdtTable table, BooleanSupplier knowsDocuments) {
     this.table = table;
+    this.knowsDocuments = knowsDocuments;
   }
 
   @Override
@@ -47,7 +52,31 @@ sealed class TableCopies implements Copies permits UplinkCopies {
 
   @Override
   public boolean maySend(CrdtKey key) {
-    return isReplicated(key.object().function());
+    return isReplicated(key.object().function()) && isOfKnownType(key);
+  }
+
+  private boolean isOfKnownType(CrdtKey key) {
+    return key.type() != CrdtType.DOCUMENT || knowsDocuments.getAsBoolean();
+  }
+
+  @Override
+  public boolean withholdsTypes(String function) {
+    return !knowsDocuments.getAsBoolean() && table.mayHaveDocuments(function);
+  }
+
+  @Override
+  public boolean withholdsTypes(Covered covered) {
+    ObjectKey object = covered.object();
+    CrdtKey crdt = covered.crdt();
+    if (crdt != null) {
+      return !isOfKnownType(crdt);
+    }
+    return withholdsTypes(object.function())
+        && ((table.evictedTypes(object.function()).contains(CrdtType.DOCUMENT)
+                && table.mayHaveStored(object))
+            || table.here(object).stream()
+                .anyMatch(
+                    each -> each.type() == CrdtType.DOCUMENT && each.published().isLive()));
   }
 
   /** A function with failover travels only in its primary's feed. */
@@ -86,7 +115,9 @@ sealed class TableCopies implements Copies permits UplinkCopies {
     try {
       List<Copy> copies = new ArrayList<>(1);
       for (CrdtHandle replica : table.ofName(object, address.getName())) {
-        copies.add(copy(replica));
+        if (isOfKnownType(replica.key())) {
+          copies.add(copy(replica));
+        }
       }
       return copies;
     } catch (DamagedReplicaException damage) {

@@ -7,14 +7,15 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.site.Prefixes;
 import io.miso.node.site.SiteLink;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The replicas for the other end of an uplink. Fetches and scans read through this view, so for them the CRDTs outside the grant do not exist. */
 final class UplinkCopies extends TableCopies {
   private final SiteLink link;
 
-  UplinkCopies(CrdtTable table, SiteLink link) {
-    super(table);
+  UplinkCopies(CrdtTable table, BooleanSupplier knowsDocuments, SiteLink link) {
+    super(table, knowsDocuments);
     this.link = link;
   }
 

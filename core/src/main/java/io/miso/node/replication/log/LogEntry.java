@@ -11,6 +11,8 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Records of one function, encoded for sending. All peers' queues share one instance, which keeps no
@@ -99,6 +101,24 @@ public final class LogEntry {
   /** Returns an entry that replaces this one, with other records. */
   public LogEntry with(List<LogRecord> records) {
     return isBulk() ? ofBulk(records, encoded.getBulk()) : of(function, records);
+  }
+
+  /** Returns an entry with only the records of some keys, which may be this one; empty if there are none. */
+  public Optional<LogEntry> only(Predicate<CrdtKey> isKept) {
+    long kept = Arrays.stream(keys).filter(isKept).count();
+    if (kept == 0 || kept == keys.length) {
+      return kept == 0 ? Optional.empty() : Optional.of(this);
+    }
+    List<LogRecord> rest = new ArrayList<>();
+    boolean continuesKept = false;
+    for (LogRecord record : records()) {
+      continuesKept &= record.joinsPrevious();
+      if (isKept.test(record.key())) {
+        rest.add(new LogRecord(record.key(), record.kind(), record.delta(), continuesKept));
+        continuesKept = true;
+      }
+    }
+    return Optional.of(with(rest));
   }
 
   public String function() {

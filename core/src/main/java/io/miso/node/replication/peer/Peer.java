@@ -431,6 +431,10 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
     if (who.incarnation() != identity.incarnation() || who.nonce() != identity.nonce()) {
       feeds.peerRestarted();
     }
+    if (identity.knowsDocuments() && !who.knowsDocuments()) {
+      // It was rolled back. The scan after its restart replaces the queue.
+      outbox.dropFunctions(function -> true);
+    }
     identity = who;
     shipping.attached(who);
     if (link.followsRecovery()) {
@@ -487,7 +491,7 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
     if (isUnwanted(function)) {
       return;
     }
-    for (LogEntry entry : entries) {
+    for (LogEntry entry : identity.knowsDocuments() ? entries : withKnownTypes(entries)) {
       if (uplink != null && !entry.keys().stream().allMatch(key -> copies.maySend(key))) {
         // It was encoded for an earlier grant. The first scan under this one makes up for it.
         continue;
@@ -502,6 +506,13 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
     ship(nowMs);
   }
 
+  /** The scan after the peer's upgrade sends the rest; see {@link Reports}. */
+  private List<LogEntry> withKnownTypes(List<LogEntry> entries) {
+    return entries.stream()
+        .flatMap(entry -> entry.only(identity::knows).stream())
+        .toList();
+  }
+
   /** See {@link Feeds#defer}. */
   void defer(Joined joined, long nowMs) {
     feeds.defer(joined, nowMs);
@@ -509,7 +520,7 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
 
   /** See {@link Reports#confirm}. Does nothing unless the peer is reachable. */
   public void confirm(String function, LongConsumer confirmed, long nowMs) {
-    if (reachable(nowMs)) {
+    if (reachable(nowMs) && !copies.withholdsTypes(function)) {
       reports.confirm(function, confirmed, nowMs);
     }
   }
@@ -549,7 +560,8 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
       wait.end(SyncOutcome.FAILED);
     } else if (isUnwanted(covered.object().function())) {
       wait.end(SyncOutcome.UNANNOUNCED);
-    } else if (!copies.maySend(covered.object(), covered.name())) {
+    } else if (!copies.maySend(covered.object(), covered.name())
+        || copies.withholdsTypes(covered)) {
       wait.end(SyncOutcome.INCOMPLETE);
     } else {
       feeds.sync(covered, wait.delivery, nowMs);
@@ -572,7 +584,7 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
 
   /** Sends the peer, without the usual delays, everything that this node's disk has of a function. */
   void deliver(String function, Consumer<SyncOutcome> over, long nowMs) {
-    if (stream.isOpen() && feeds.isFull(function)) {
+    if (stream.isOpen() && (feeds.isFull(function) || copies.withholdsTypes(function))) {
       over.accept(SyncOutcome.INCOMPLETE);
     } else if (!reachable(nowMs) || !feeds.isPeerKnown() || isUnwanted(function)) {
       over.accept(SyncOutcome.FAILED);

@@ -13,7 +13,6 @@ import io.miso.grpc.replication.v1.RelayRequest;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.engine.heap.Fullness;
 import io.miso.node.engine.replica.Published;
-import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.engine.table.Intake;
 import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.function.Topology;
@@ -277,6 +276,8 @@ public final class PeerCore implements Core<PeerCore.Command> {
   /** Null if the peer is a node of this site. */
   private final @Nullable PeerUplink uplink;
 
+  private PeerIdentity latestIdentity;
+
   /** The latest stream, which may have ended. */
   private @Nullable StreamLink stream;
 
@@ -308,7 +309,8 @@ public final class PeerCore implements Core<PeerCore.Command> {
         scope.durability(),
         fanout,
         uplink == null || uplink.isToParent() ? null : uplink::changedByChild);
-    this.copies = copiesFor(identity, scope.objects().table());
+    this.latestIdentity = identity;
+    this.copies = Copies.forPeer(scope.objects().table(), () -> latestIdentity);
     this.peer = new Peer(
         scope.settings(),
         identity,
@@ -330,13 +332,9 @@ public final class PeerCore implements Core<PeerCore.Command> {
     runner.tellEvery("heartbeat", scope.settings().peers().heartbeatInterval(), PeerCore::tick);
   }
 
-  private static Copies copiesFor(PeerIdentity identity, CrdtTable replicas) {
-    SiteLink link = identity.uplink();
-    return link == null ? Copies.in(replicas) : Copies.onUplink(replicas, link);
-  }
-
   private void attached(PeerIdentity identity, StreamLink link) {
     stream = link;
+    latestIdentity = identity;
     if (!isStreamCounted) {
       isStreamCounted = true;
       table.streams.opened();
@@ -772,8 +770,10 @@ public final class PeerCore implements Core<PeerCore.Command> {
     public void readDigests(Set<String> functions, Consumer<DigestTable> then) {
       SiteLink link = identity.uplink();
       Prefixes prefixes = link == null ? Prefixes.ALL : link.grant().readable();
+      Predicate<CrdtKey> isKnown = latestIdentity::knows;
       scope.objects().runAudit(() -> {
-        DigestTable digests = new DigestTable(scope.objects().table(), functions, prefixes);
+        DigestTable digests =
+            new DigestTable(scope.objects().table(), functions, isKnown.and(prefixes::matches));
         runner.tell(core -> then.accept(digests));
       });
     }

@@ -103,7 +103,10 @@ final class PeerRelays {
   }
 
   void ask(RelayRequest request, Consumer<Optional<SyncReport>> then) {
-    if (stream == null) {
+    boolean isDecodable = peer.identity().knowsDocuments()
+        || request.getCoveredList().stream()
+            .noneMatch(each -> each.getType() == CrdtType.DOCUMENT.number());
+    if (stream == null || !isDecodable) {
       then.accept(Optional.empty());
       return;
     }

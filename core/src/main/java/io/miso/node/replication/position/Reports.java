@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * The {@link PositionReport}s between this node and one peer. As a receiver of changes, this node says where to continue, and stores the positions that the peer
  * grants. As a sender, it grants the peer's {@link Progress}. A report describes the present, and is repeated until the peer has seen it, so frames may be lost,
  * duplicated or reordered. Pure; time is an input.
+ *
+ * <p>A peer that cannot decode some of a function's replicas is granted no position in it. Its last position therefore precedes them all, so it gets them
+ * after its upgrade, and neither it nor a node that inherits its positions is taken to have had them.
  */
 public final class Reports {
   /** The limit for each list in a report, so that it fits into the smallest frame. Further inherited positions follow in later reports. */
@@ -132,7 +135,11 @@ public final class Reports {
     this.scope = scope;
     this.pauseMs = pauseMs;
     this.resendMs = feeds.outbox().bounds().resendMs();
-    feeds.whenSaved(progress -> positions.noteAcknowledged(this.peer, scope, progress));
+    feeds.whenSaved(progress -> {
+      if (!feeds.copies().withholdsTypes(progress.function)) {
+        positions.noteAcknowledged(this.peer, scope, progress);
+      }
+    });
   }
 
   /**
@@ -288,7 +295,7 @@ public final class Reports {
 
   private void addDelivered(Feed feed, PositionReport previous, PositionReport.Builder news) {
     Progress progress = feed.progress;
-    if (!progress.hasAdvanced()) {
+    if (!progress.hasAdvanced() || feeds.copies().withholdsTypes(progress.function)) {
       return;
     }
     // On an uplink, changes outside the grant are not worth a report.

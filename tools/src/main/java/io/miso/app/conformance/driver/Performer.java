@@ -72,6 +72,7 @@ final class Performer {
       case "List" -> CollectionPerformer.list(object.getList(name, ANY), deed);
       case "Log" -> CollectionPerformer.log(object.getLog(name, deed.maxLength, ANY), deed);
       case "HyperLogLog" -> CollectionPerformer.hyperLogLog(object.getHyperLogLog(name, ANY), deed);
+      case "Document" -> DocumentPerformer.perform(object.getDocument(name, ANY), deed);
       default -> inside(object, type, name, path, deed);
     };
   }

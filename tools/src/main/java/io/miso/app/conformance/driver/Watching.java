@@ -117,6 +117,7 @@ record Watching(
       case "List" -> Performer.values(change.getList(ANY).items());
       case "Log" -> CollectionPerformer.elements(change.getLog(ANY).items());
       case "HyperLogLog" -> Protocol.number(change.getHyperLogLog());
+      case "Document" -> Performer.value(change.getDocument(ANY));
       default -> throw new IllegalArgumentException("unknown type: " + type);
     };
   }
