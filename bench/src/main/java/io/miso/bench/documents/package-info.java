@@ -1,0 +1,5 @@
+/** The cost of editing documents. */
+@NullMarked
+package io.miso.bench.documents;
+
+import org.jspecify.annotations.NullMarked;
