@@ -29,6 +29,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -148,6 +149,12 @@ public final class SimulatedActors {
   /** The heap of the machine: whether it is full is what a test says. */
   public HeapRoom heap() {
     return node.heap();
+  }
+
+  /** Keeps a follower from applying a function's commits until a future completes. */
+  public void holdReplays(String function, CompletableFuture<?> until) {
+    Objects.requireNonNull(node.crdts().ordered().all().get(function))
+        .enqueueReplay(until, () -> {});
   }
 
   /** The id that the node lives under now. */

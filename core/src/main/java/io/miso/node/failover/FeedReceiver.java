@@ -69,6 +69,7 @@ final class FeedReceiver {
 
   void advance() {
     isSettled |= copy.isIdle();
+    copy.noteProgress();
     while (copy.isIdle() && !isBroken && !queue.isEmpty() && !waitsForEviction()) {
       switch (queue.element().getKind()) {
         case SCAN_START -> startScan(next());
@@ -156,7 +157,7 @@ final class FeedReceiver {
         .setTakenBytes(takenBytes)
         .setIsSettled(isSettled)
         .setIsBroken(isBroken)
-        .setErasureSteps(copy.erasureSteps());
+        .setErasureSteps(copy.steps());
     StoredCopy saved = copy.saved();
     return isSettled && saved.getIsComplete() && copy.isComplete()
         ? report.setPosition(saved.getPosition()).setConfirmed(saved.getConfirmed())

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The changes to this node's copy of a function, one at a time. Each ends once it is on disk.
@@ -32,7 +33,8 @@ final class LocalCopy {
   private final Runnable progressed;
   private StoredCopy saved = StoredCopy.getDefaultInstance();
   private int openChanges;
-  private long erasureSteps;
+  private long steps;
+  private @Nullable ReplayPace replaying;
 
   /** @param progressed runs after each change, and after each recorded commit */
   LocalCopy(FailoverScope scope, Roles roles, Runnable progressed) {
@@ -74,8 +76,16 @@ final class LocalCopy {
         : CopyQuality.COPY_QUALITY_PARTIAL;
   }
 
-  long erasureSteps() {
-    return erasureSteps;
+  /** Returns a number that rises during work whose end the primary has to await: an erasure, or the replay of a large removal. */
+  long steps() {
+    return steps;
+  }
+
+  /** Counts a step if a large removal is being replayed. */
+  void noteProgress() {
+    if (replaying != null && replaying.isBusy(scope.host().nowMs())) {
+      steps++;
+    }
   }
 
   void setFollowerFull(boolean isFull) {
@@ -225,7 +235,7 @@ final class LocalCopy {
   }
 
   private void eraseRest(ScanPages replicas) {
-    erasureSteps++;
+    steps++;
     if (replicas.isDone()) {
       endChange();
       return;
@@ -240,7 +250,11 @@ final class LocalCopy {
   private void replay(List<Incoming> records, Consumer<Boolean> next) {
     CompletableFuture<Boolean> result = new CompletableFuture<>();
     copy.enqueueReplay(result, () -> scope.engine().replay(records, result));
-    scope.then(result, next);
+    replaying = new ReplayPace(records, scope.host().nowMs());
+    scope.then(result, isWhole -> {
+      replaying = null;
+      next.accept(isWhole);
+    });
   }
 
   private void update(UnaryOperator<StoredCopy.Builder> change) {

@@ -189,6 +189,11 @@ public final class SimulatedNode implements LocalNode {
     actors.heap().functions().setDisk(Fullness.ALL, Fullness.NONE);
   }
 
+  /** Makes this follower's replay of a function's next commits last until a future completes. */
+  public void holdReplays(String function, CompletableFuture<?> until) {
+    actors.holdReplays(function, until);
+  }
+
   /** Makes exactly these functions exceed their disk quotas. */
   public void exceedQuotas(String... functions) {
     actors.heap().functions().setDisk(Fullness.NONE, Fullness.of(List.of(functions)));

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -373,6 +374,31 @@ final class FailoverSimTest {
       assertThat(nodes.call(full, "SET second value"))
           .startsWith("-OOM this node's disk is nearly full");
       assertThat(nodes.call(full, "DEL first")).isEqualTo(":1");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void slowReplay_costsTheStandbyItsRole_unlessItRemovesManyElements(boolean isLarge) {
+    try (FailoverCluster nodes =
+        new FailoverCluster(1, index -> Map.of("miso.failover.timeout", "1 s"))) {
+      int primary = nodes.awaitCopies(2);
+      int standby = nodes.standby();
+      for (int part = 0; part < (isLarge ? 4 : 1); part++) {
+        nodes.call(primary, "RPUSH list" + " x".repeat(5_000));
+      }
+      CompletableFuture<Void> replayed = new CompletableFuture<>();
+      nodes.cluster.node(standby).holdReplays(FailoverCluster.FUNCTION, replayed);
+      SimulatedSocket client = nodes.connect(primary);
+
+      client.send("LTRIM list 0 4989");
+      nodes.pass(Duration.ofMillis(2_500));
+
+      assertThat(nodes.standby() == standby && nodes.status(primary).getFault().isEmpty())
+          .isEqualTo(isLarge);
+      nodes.cluster.call(() -> replayed.complete(null));
+      nodes.pass(Duration.ofMillis(500));
+      assertThat(client.takeReplies()).containsExactly("+OK");
     }
   }
 

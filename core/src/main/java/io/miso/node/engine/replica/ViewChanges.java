@@ -65,6 +65,9 @@ record ViewChanges(CrdtType view, Changes owner, ReplicaUpdater.Scope scope) {
   }
 
   private @Nullable Refused edit(Update update) {
+    if (update instanceof Update.MapClear) {
+      return owner.make(new Update.Delete());
+    }
     Refused refused;
     try {
       refused = owner.edit(scope.rules().ofViews(owner.nowMs()).edit(owner.visible(), update));

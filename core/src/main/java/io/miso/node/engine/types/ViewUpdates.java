@@ -1,6 +1,5 @@
 package io.miso.node.engine.types;
 
-import io.miso.crdt.CellBased;
 import io.miso.crdt.CountingMap;
 import io.miso.crdt.CountingRegister;
 import io.miso.crdt.Crdt;
@@ -27,16 +26,13 @@ public final class ViewUpdates {
 
   /**
    * Returns the edit for an update of the content. The view's type must accept the update, and it must not be
-   * {@linkplain UpdateRules#isDeclined declined}.
+   * {@linkplain UpdateRules#isDeclined declined}. Clearing a map is a deletion, and has no edit.
    *
    * @throws RefusedException if the state's type has no such write, or the update is beyond a limit
    */
   public Edit<Crdt<?>> edit(Crdt<?> state, Update update) throws RefusedException {
     if (state instanceof CountingRegister register) {
       return ofRegister(register, update);
-    }
-    if (update instanceof Update.MapClear) {
-      return (same, writer) -> ((CellBased) state).clear(writer);
     }
     if (update instanceof Update.MapRemove remove) {
       ValueLimits.checkNotNull("key", remove.key());
