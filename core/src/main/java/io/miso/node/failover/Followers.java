@@ -37,6 +37,15 @@ final class Followers {
     return node == null ? null : feeds.get(node);
   }
 
+  boolean hasFullDisk() {
+    for (CommitFeed feed : feeds.values()) {
+      if (feed.report().getIsDiskFull()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Gives each open stream a session. */
   void refresh() {
     feeds.values().removeIf(CommitFeed::isOver);

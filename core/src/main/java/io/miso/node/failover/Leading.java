@@ -55,6 +55,7 @@ final class Leading implements FailoverState {
 
   private @Nullable PlannedMove move;
   private long nextDiskMoveMs = Long.MIN_VALUE;
+  private boolean canLeaveFullDisk;
   private boolean hasDiskMoveFailed;
   private boolean hasServed;
   private long discardable;
@@ -124,11 +125,17 @@ final class Leading implements FailoverState {
   /** If two nodes have disk space, they become the primary and the standby. Otherwise the roles stay, because clients need both to delete data. */
   private void avoidFullDisks() {
     boolean isFullHere = scope.engine().isDiskFull(role.function);
-    long withSpace = followers.all().stream().filter(CommitFeed::hasDiskSpace).count();
+    boolean isAnyFull = isFullHere || followers.hasFullDisk();
     hasDiskMoveFailed &= isFullHere;
+    // An outdated "can leave" admits only the writes until the next advance that finds a full disk.
+    if (!isAnyFull && (canLeaveFullDisk || followers.all().size() < 2)) {
+      return;
+    }
+    long withSpace = followers.all().stream().filter(CommitFeed::hasDiskSpace).count();
+    canLeaveFullDisk = withSpace > 1 && !hasDiskMoveFailed;
     // Set in advance, because writes notice a full disk before this method does.
-    role.copy.setCanLeaveFullDisk(withSpace > 1 && !hasDiskMoveFailed);
-    if (!isFullHere && followers.all().stream().noneMatch(feed -> feed.report().getIsDiskFull())) {
+    role.copy.setCanLeaveFullDisk(canLeaveFullDisk);
+    if (!isAnyFull) {
       return;
     }
     followers.all().forEach(feed -> feed.setExcludesFullDisk(!isFullHere && withSpace > 0));

@@ -20,7 +20,17 @@ public final class LimitCounts {
    * is counted.
    */
   public String refusedBy(Limit limit) {
+    count(limit);
+    return mention(limit);
+  }
+
+  /** Counts a refusal. */
+  public void count(Limit limit) {
     refusals.computeIfAbsent(limit, first -> new LongAdder()).increment();
+  }
+
+  /** Returns the words with which a refusal names its limit. */
+  public static String mention(Limit limit) {
     return "(setting " + limit.documentedName() + ")";
   }
 

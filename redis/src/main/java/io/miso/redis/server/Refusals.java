@@ -23,7 +23,7 @@ final class Refusals {
     if (refused.equals(Listing.CATCHING_UP)) {
       return new Reply.Failure("LOADING " + refused.message());
     }
-    return reply(refused.reason(), refused.message(), isHeapFull);
+    return error(refused, isHeapFull);
   }
 
   /** Returns the error for a failure of deferred work, or empty if the failure is not a refusal. */
@@ -41,18 +41,19 @@ final class Refusals {
     } else {
       return Optional.empty();
     }
-    return Optional.of(reply(reason, String.valueOf(failure.getMessage()), isHeapFull));
+    return Optional.of(
+        error(new Refused(reason, "", String.valueOf(failure.getMessage())), isHeapFull));
   }
 
-  private static Reply reply(Reason reason, String message, boolean isHeapFull) {
-    String code = switch (reason) {
+  private static Reply error(Refused refused, boolean isHeapFull) {
+    String code = switch (refused.reason()) {
       case BUSY, LATE, UNAVAILABLE -> "TRYAGAIN ";
-      case LIMIT -> isHeapFull || Shortage.isCauseOf(message) ? "OOM " : "ERR ";
+      case LIMIT -> isHeapFull || Shortage.isCauseOf(refused) ? "OOM " : "ERR ";
       case NOT_ALLOWED -> "NOPERM ";
       case WRONG_TYPE -> "WRONGTYPE ";
       case INVALID, OUT_OF_RANGE, RIGHTS, INTERNAL, CONDITION -> "ERR ";
     };
-    byte[] bytes = message.getBytes(StandardCharsets.UTF_8);
+    byte[] bytes = refused.message().getBytes(StandardCharsets.UTF_8);
     return new Reply.Failure(code + new String(bytes, StandardCharsets.ISO_8859_1));
   }
 }

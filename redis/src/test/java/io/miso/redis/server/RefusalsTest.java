@@ -2,10 +2,14 @@ package io.miso.redis.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miso.node.engine.heap.Shortage;
 import io.miso.node.engine.object.Listing;
+import io.miso.node.operation.Outcome.Reason;
+import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.UnavailableException;
 import io.miso.node.operation.UnsavedException;
 import io.miso.node.security.NotAllowedException;
+import io.miso.node.settings.LimitCounts;
 import io.miso.redis.resp.Reply;
 import org.junit.jupiter.api.Test;
 
@@ -30,5 +34,14 @@ class RefusalsTest {
   void nodeThatIsCatchingUp_isLoading() {
     assertThat(((Reply.Failure) Refusals.reply(Listing.CATCHING_UP, false)).text())
         .startsWith("LOADING ");
+  }
+
+  @Test
+  void onlyAShortage_isOutOfMemory() {
+    Refused shortage = Shortage.QUOTA.refuse(new LimitCounts());
+    Refused other = new Refused(Reason.LIMIT, "", shortage.message().substring(0, 60));
+
+    assertThat(((Reply.Failure) Refusals.reply(shortage, false)).text()).startsWith("OOM ");
+    assertThat(((Reply.Failure) Refusals.reply(other, false)).text()).startsWith("ERR ");
   }
 }

@@ -122,7 +122,7 @@ final class HeapGauge {
     return asked;
   }
 
-  /** The interval doubles, because one large read may have filled the heap, and its end leaves only garbage. */
+  /** Returns the wait for the next collection of a full heap. It starts short and doubles, because a large read fills the heap only until it ends. */
   private long intervalMs() {
     return Math.min(LOOK_AGAIN_MS, Math.max(SOON_MS, collectedMs - fullSinceMs));
   }

@@ -1,5 +1,6 @@
 package io.miso.node.engine.heap;
 
+import io.miso.crdt.FullCollections;
 import io.miso.crdt.page.PageCache;
 import io.miso.node.identity.NodeClock;
 import java.lang.management.GarbageCollectorMXBean;
@@ -92,7 +93,7 @@ public final class HeapWatch implements Runnable {
     HeapUse use = use();
     if (gauge.look(use, clock.steadyMillis(), room.isEmptying())
         || (isUrgent && gauge.askIfWorthwhile())) {
-      System.gc();
+      FullCollections.run();
       use = use();
       gauge.look(use, clock.steadyMillis(), room.isEmptying());
     }

@@ -1,5 +1,7 @@
 package io.miso.node.engine.heap;
 
+import io.miso.node.operation.Outcome.Reason;
+import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.settings.Limit;
 import io.miso.node.settings.LimitCounts;
 import java.util.stream.Stream;
@@ -15,23 +17,28 @@ public enum Shortage {
   QUOTA(Limit.DISK_QUOTA, "the function has used its disk quota on this node", "raise the quota");
 
   private final Limit limit;
-  private final String cause;
-  private final String remedy;
+
+  @SuppressWarnings("ImmutableEnumChecker") // a record of constants
+  private final Refused refusal;
 
   Shortage(Limit limit, String cause, String remedy) {
     this.limit = limit;
-    this.cause = cause;
-    this.remedy = remedy;
+    this.refusal = new Refused(
+        Reason.LIMIT,
+        "",
+        cause + " " + LimitCounts.mention(limit)
+            + "; nothing was applied. Reads and removals still work. Delete data or " + remedy
+            + ".");
   }
 
-  /** Returns true if a refusal has a message of {@link #refuse}. */
-  public static boolean isCauseOf(String message) {
-    return Stream.of(values()).anyMatch(shortage -> message.startsWith(shortage.cause));
+  /** Returns true for a result of {@link #refuse}. */
+  public static boolean isCauseOf(Refused refused) {
+    return Stream.of(values()).anyMatch(shortage -> shortage.refusal.equals(refused));
   }
 
-  /** Counts a refused write, and returns its message. */
-  public String refuse(LimitCounts counts) {
-    return cause + " " + counts.refusedBy(limit)
-        + "; nothing was applied. Reads and removals still work. Delete data or " + remedy + ".";
+  /** Counts a refused write, and returns its refusal. */
+  public Refused refuse(LimitCounts counts) {
+    counts.count(limit);
+    return refusal;
   }
 }

@@ -34,30 +34,21 @@ public interface Request {
 
   /** Returns the same request in a client's mode. */
   default Request in(@Nullable RestoreMode mode) {
-    return mode == null ? this : new InMode(this, mode);
+    return mode == null ? this : new Derived(this, this::run, mode);
   }
 
   /** Returns a request that does other work, and is refused like this one. */
   default Request running(Consumer<ObjectCore> work) {
-    Request original = this;
-    return new Request() {
-      @Override
-      public void run(ObjectCore object) {
-        work.accept(object);
-      }
-
-      @Override
-      public void refuse(Refused refused) {
-        original.refuse(refused);
-      }
-    };
+    return new Derived(this, work, null);
   }
 
-  /** See {@link #in}. */
-  record InMode(Request request, RestoreMode restoreMode) implements Request {
+  /** See {@link #in} and {@link #running}. */
+  record Derived(
+      Request request, Consumer<ObjectCore> work, @Nullable RestoreMode restoreMode)
+      implements Request {
     @Override
     public void run(ObjectCore object) {
-      request.run(object);
+      work.accept(object);
     }
 
     @Override

@@ -153,7 +153,7 @@ public final class UpdateRules {
   }
 
   private Refused noRoom(Shortage cause) {
-    return new Refused(Reason.LIMIT, "", cause.refuse(scope.limits().counts()));
+    return cause.refuse(scope.limits().counts());
   }
 
   /** Returns the refusal, if any, of an update of the empty state. Another state may have the {@link Reason#RIGHTS} that the empty one lacks. */
