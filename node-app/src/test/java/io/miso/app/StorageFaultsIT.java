@@ -5,18 +5,27 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miso.app.DaemonCluster.Daemon;
 import io.miso.grpc.node.v1.NodeLabel;
+import io.miso.node.storage.DataDirectory;
+import io.miso.node.storage.format.Keys;
+import io.miso.node.storage.format.Scans;
+import io.miso.node.storage.store.Batch;
+import io.miso.node.storage.store.KeyValueStore;
 import io.miso.sdk.Miso;
 import io.miso.sdk.MisoException;
+import io.miso.sdk.ORSet;
 import io.miso.sdk.PNCounter;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -27,6 +36,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A daemon in mode sync loses no acknowledged write if it is killed under load, or if its disk fills up. */
 @Tag("system")
@@ -138,6 +149,107 @@ final class StorageFaultsIT {
     } finally {
       run("umount", "--lazy", disk.toString());
     }
+  }
+
+  @Test
+  void journalThatIsLargerThanTheReserve_allowsARestart_andTheDeletionThatFreesIt()
+      throws Exception {
+    Path disk = Files.createDirectory(directory.resolve("disk"));
+    run("mount", "-t", "tmpfs", "-o", "size=64m", "tmpfs", disk.toString());
+    try (DaemonCluster cluster = start(disk.resolve("data"))) {
+      MisoProcess.await(
+          "a reserve", () -> disk.resolve("data/miso.reserve").toFile().length() >= 8 << 20);
+      List<String> elements = fillSet(cluster.daemon(0), 1_100);
+      cluster.daemon(0).process().kill();
+      cluster.daemon(0).process().awaitExit();
+      fill(disk.resolve("filler"));
+
+      Daemon restarted = cluster.restart(cluster.daemon(0));
+      try (Miso miso = restarted.open(FUNCTION)) {
+        assertThat(set(miso).getValue().containsAll(elements)).isTrue();
+        miso.statefulObject("object-0").delete();
+        MisoProcess.await(
+            "free space",
+            () -> disk.toFile().getUsableSpace() > 14 << 20
+                || disk.resolve("data/miso.reserve").toFile().exists());
+        assertThat(set(miso).size()).isZero();
+      }
+      assertThat(restarted.process().output()).contains("so checkpoints such as that of");
+    } finally {
+      run("umount", "--lazy", disk.toString());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void lostPage_affectsOnlyItsCollection(boolean hasElements) throws Exception {
+    Path data = directory.resolve("data");
+    try (DaemonCluster cluster = start(data)) {
+      List<String> elements = fillSet(cluster.daemon(0), 200);
+      cluster.daemon(0).process().terminate();
+      cluster.daemon(0).process().awaitExit();
+      deletePage(data, hasElements ? elements.get(100) : "");
+
+      Daemon restarted = cluster.restart(cluster.daemon(0));
+      try (Miso miso = restarted.open(FUNCTION)) {
+        if (hasElements) {
+          assertThatThrownBy(set(miso)::getValue)
+              .isInstanceOf(MisoException.Unavailable.class)
+              .hasMessageContaining("is damaged");
+          assertThat(restarted.status().getStorage().getDamagedCrdts()).isOne();
+          assertThat(counter(miso, 1).add(1)).isOne();
+          miso.statefulObject("object-0").delete();
+          assertThat(set(miso).size()).isZero();
+        } else {
+          MisoProcess.await("the repair", () -> canRemove(set(miso), elements.get(0)));
+          assertThat(set(miso).getValue().equals(Set.copyOf(elements.subList(1, 200))))
+              .isTrue();
+          assertThat(restarted.process().output()).contains("rebuilding the indexes");
+        }
+        assertThat(restarted.status().getStorage().getDamagedCrdts()).isZero();
+      }
+    }
+  }
+
+  private static boolean canRemove(ORSet<String> set, String element) {
+    try {
+      set.remove(element);
+      return true;
+    } catch (MisoException.Unavailable repairing) {
+      return false;
+    }
+  }
+
+  /** Deletes the last page that contains a text. The last of all is the root of an index. */
+  private static void deletePage(Path data, String text) throws IOException {
+    try (DataDirectory taken = DataDirectory.take(data);
+        KeyValueStore store = taken.openStore(8 << 20)) {
+      List<byte[]> found = new ArrayList<>();
+      Scans.forEach(store, Keys.ofAllLives(Keys.Family.PAGE), (key, page) -> {
+        if (new String(page, StandardCharsets.ISO_8859_1).contains(text)) {
+          found.add(key);
+        }
+      });
+      store.write(new Batch().delete(found.get(found.size() - 1)));
+    }
+  }
+
+  /** Adds elements of 10 kB that cannot be compressed. */
+  private List<String> fillSet(Daemon daemon, int count) {
+    List<String> elements = new ArrayList<>();
+    byte[] bytes = new byte[7_500];
+    try (Miso miso = daemon.open(FUNCTION)) {
+      while (elements.size() < count) {
+        random.nextBytes(bytes);
+        elements.add(Base64.getEncoder().encodeToString(bytes));
+        set(miso).add(elements.get(elements.size() - 1));
+      }
+    }
+    return elements;
+  }
+
+  private static ORSet<String> set(Miso miso) {
+    return miso.statefulObject("object-0").getORSet("large");
   }
 
   @Test

@@ -3,7 +3,6 @@ package io.miso.node.storage;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.DeltaSeries;
 import io.miso.crdt.PagedState;
-import io.miso.crdt.page.PageLimits;
 import io.miso.crdt.page.PageTree;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.DamagedReplicaException;
@@ -99,10 +98,11 @@ final class PageRepairs implements LostPages {
         : Failure.LOST;
   }
 
-  /** Small indexes can wait in the heap for their checkpoint. */
+  /** Indexes can wait in the heap for their checkpoint if they are no larger than the changes that do so anyway. */
   private boolean hasSpaceForIndexes(PagedState state) {
     long bytes = indexBytes(state);
-    return bytes < PageLimits.UNSAVED_BYTES / 2 || checkpoints.headroom.budget().take(bytes, true);
+    return bytes < storage.journal().maxHalfBytes()
+        || checkpoints.headroom.budget().take(bytes, true);
   }
 
   private static long indexBytes(PagedState state) {

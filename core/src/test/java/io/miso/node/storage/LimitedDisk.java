@@ -27,6 +27,10 @@ final class LimitedDisk {
 
   /** Starts a node. The previous one crashes. */
   NodeOnStorage start() throws IOException {
+    return start(LONG_JOURNAL);
+  }
+
+  NodeOnStorage start(Journal.Limits limits) throws IOException {
     Disk mounted = new ForwardingDisk(memory.mount()) {
       @Override
       public void commit(Map<Long, byte[]> records, Collection<Long> removed) throws IOException {
@@ -37,7 +41,6 @@ final class LimitedDisk {
       }
     };
     Headroom headroom = Headroom.of(8 * RESERVE_BYTES, this::freeBytes);
-    return new NodeOnStorage(
-        new Storage(mounted, true, TestNodes.id(1), 0, LONG_JOURNAL, headroom));
+    return new NodeOnStorage(new Storage(mounted, true, TestNodes.id(1), 0, limits, headroom));
   }
 }

@@ -1,6 +1,7 @@
 package io.miso.node.storage;
 
 import static io.miso.node.storage.NodeOnStorage.OBJECT;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,6 +16,7 @@ import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Update;
 import io.miso.node.replication.exchange.Copies;
 import io.miso.node.storage.format.ReplicaCodec;
+import io.miso.node.storage.journal.Journal;
 import io.miso.node.storage.store.Batch;
 import io.miso.node.storage.store.KeyValueStore;
 import java.io.IOException;
@@ -24,6 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A large set loses pages. The node keeps running, and only that set is affected. */
 final class LostPageCoreTest {
@@ -78,6 +82,35 @@ final class LostPageCoreTest {
       assertThat(scanned(node)).hasSize(SIZE + 1).doesNotContain(FIRST);
       assertThat(node.storage.damage()).isEqualTo(Storage.Damage.NONE);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void indexThatFitsNowhere_waitsForSpaceOrADeletion(boolean deletes) throws IOException {
+    NodeOnStorage before = disk.start();
+    before.addElements(SET, "late", 2);
+    before.storage.commit();
+    loseIndexes();
+    disk.leave(30_000);
+    NodeOnStorage node = disk.start(new Journal.Limits(5_000, 1_000));
+    node.add(OTHER, 1);
+    node.pass(20_000);
+
+    assertRefused(node, new Update.SetRemove(FIRST), "needs free disk space");
+    assertThat(requireNonNull(node.objects.table().here(SET)).readable(() -> 0)).isEmpty();
+    assertThat(node.storage.damage().examples()).containsExactly(SET);
+    assertThat(node.value(OTHER)).isEqualTo(2);
+
+    if (deletes) {
+      var unused = node.objects.way().deleteDamaged(OBJECT, SET.name());
+    } else {
+      disk.leave(8 * LimitedDisk.RESERVE_BYTES);
+    }
+    node.pass(10_000);
+
+    assertThat(node.storage.damage()).isEqualTo(Storage.Damage.NONE);
+    assertThat(node.storage.isShorteningJournal()).isFalse();
+    assertThat(scanned(disk.start()).size()).isEqualTo(deletes ? 0 : SIZE + 2);
   }
 
   @Test

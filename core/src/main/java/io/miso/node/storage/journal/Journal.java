@@ -101,6 +101,11 @@ public final class Journal {
     this.retiredBefore = next;
   }
 
+  /** See {@link Limits#maxBytes}. Thread-safe. */
+  public long maxHalfBytes() {
+    return limits.maxBytes();
+  }
+
   public long first() {
     return first;
   }

@@ -1,5 +1,6 @@
 package io.miso.node.storage.pages;
 
+import io.miso.crdt.FullCollections;
 import io.miso.node.identity.NodeClock;
 import java.util.function.BooleanSupplier;
 
@@ -12,6 +13,7 @@ public final class HeapCollector implements PageSweeper.Collector {
   private final NodeClock clock;
   private long nextMs = Long.MIN_VALUE;
   private long lastGarbageBytes;
+  private long collections = FullCollections.count();
   private long intervalMs = MIN_INTERVAL_MS;
 
   public HeapCollector(BooleanSupplier isSpaceShort, NodeClock clock) {
@@ -21,13 +23,14 @@ public final class HeapCollector implements PageSweeper.Collector {
 
   @Override
   public boolean collectFor(long garbageBytes) {
-    Runtime jvm = Runtime.getRuntime();
+
     boolean isWorthIt =
-        isSpaceShort.getAsBoolean() || garbageBytes > (jvm.totalMemory() - jvm.freeMemory()) / 2;
+        isSpaceShort.getAsBoolean() || garbageBytes > FullCollections.usedBytes() / 2;
     if (!isWorthIt || clock.steadyMillis() < nextMs) {
       return false;
     }
-    System.gc();
+    FullCollections.runUnlessSince(collections);
+    collections = FullCollections.count();
     // A reader may hold the pages for a long time.
     intervalMs = garbageBytes == lastGarbageBytes
         ? Math.min(MAX_INTERVAL_MS, 2 * intervalMs)
