@@ -83,7 +83,7 @@ final class PageRepairs implements LostPages {
       LOG.warn(
           "cannot rebuild the indexes of {}, because the disk is nearly full. Free {} MB or more, or delete the CRDT.",
           key,
-          (2 * indexBytes(paged) >> 20) + 1);
+          ((2 * indexBytes(paged)) >> 20) + 1);
       return Failure.POSTPONED;
     }
     LOG.warn("rebuilding the indexes of {}; no data is lost", key);

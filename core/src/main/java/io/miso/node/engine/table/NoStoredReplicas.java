@@ -84,4 +84,9 @@ final class NoStoredReplicas implements StoredReplicas {
   public Optional<CrdtKey> liveKey(ObjectKey object, String name, long timeMs) {
     return Optional.empty();
   }
+
+  @Override
+  public LostPages lostPages() {
+    return LostPages.NONE;
+  }
 }

@@ -207,7 +207,5 @@ public interface StoredReplicas {
    */
   void discard(CrdtKey key);
 
-  default LostPages lostPages() {
-    return LostPages.NONE;
-  }
+  LostPages lostPages();
 }
