@@ -56,8 +56,7 @@ public final class PageRepair {
     object
         .shard()
         .offload(worker, () -> stored.lostPages().repair(key, snapshot.state()), verdict -> {
-          // Otherwise a deletion or a primary's record has replaced the state, or a join was
-          // already under way.
+          // Otherwise a deletion or a primary's record has replaced the state meanwhile.
           if (replica.isDamaged() && replica.published().version() == snapshot.version()) {
             conclude(replica, verdict);
           }

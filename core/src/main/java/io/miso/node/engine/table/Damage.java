@@ -1,6 +1,6 @@
 package io.miso.node.engine.table;
 
-/** What is known about the stored pages of a replica in memory. */
+/** The condition of the stored pages of a replica in memory. */
 public enum Damage {
   NONE,
 
