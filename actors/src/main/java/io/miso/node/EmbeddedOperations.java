@@ -14,16 +14,20 @@ import io.miso.node.operation.BatchOutcome;
 import io.miso.node.operation.BatchStep;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Deadline;
+import io.miso.node.operation.IndexStatus;
 import io.miso.node.operation.NamePage;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.ObjectPage;
 import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Outcome;
+import io.miso.node.operation.Query;
+import io.miso.node.operation.QueryResult;
 import io.miso.node.operation.Question;
 import io.miso.node.operation.RestoreMode;
 import io.miso.node.operation.SessionId;
 import io.miso.node.operation.SessionRequest;
+import io.miso.node.operation.SortField;
 import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Steps;
@@ -206,6 +210,22 @@ final class EmbeddedOperations implements NodeOperations {
   public CompletionStage<ObjectPage> objectIds(
       String function, String prefix, String cursor, int limit) {
     return callbacks.relay(node.objectIds(function, prefix, cursor, limit));
+  }
+
+  @Override
+  public CompletionStage<QueryResult> query(String function, Query query) {
+    return callbacks.relay(node.query(function, query));
+  }
+
+  @Override
+  public CompletionStage<List<IndexStatus>> indexes(String function, String name) {
+    return callbacks.relay(node.indexes(function, name));
+  }
+
+  @Override
+  public CompletionStage<List<IndexStatus>> defineIndex(
+      String function, String name, List<SortField> fields, boolean exists) {
+    return callbacks.relay(node.defineIndex(function, name, fields, exists));
   }
 
   @Override

@@ -23,6 +23,7 @@ import io.miso.node.operation.BatchOutcome;
 import io.miso.node.operation.BatchStep;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Deadline;
+import io.miso.node.operation.IndexStatus;
 import io.miso.node.operation.LimitException;
 import io.miso.node.operation.NamePage;
 import io.miso.node.operation.NodeLeftException;
@@ -33,10 +34,13 @@ import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
+import io.miso.node.operation.Query;
+import io.miso.node.operation.QueryResult;
 import io.miso.node.operation.Question;
 import io.miso.node.operation.RestoreMode;
 import io.miso.node.operation.SessionId;
 import io.miso.node.operation.SessionRequest;
+import io.miso.node.operation.SortField;
 import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Steps;
@@ -49,6 +53,7 @@ import io.miso.node.operation.Update;
 import io.miso.node.operation.Watched;
 import io.miso.node.operation.WatchedNames;
 import io.miso.node.primary.Route;
+import io.miso.node.query.IndexChange;
 import io.miso.node.recovery.aside.Restorer;
 import io.miso.node.relay.Call;
 import io.miso.node.relay.Call.Access;
@@ -73,6 +78,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -600,6 +606,38 @@ public final class LocalOperations implements NodeOperations {
     return isRouted
         ? lives.objects().scan(() -> objects(function, after, limit))
         : CompletableFuture.completedStage(objects(function, after, limit));
+  }
+
+  @Override
+  public CompletionStage<QueryResult> query(String function, Query query) {
+    if (needsRouter(function, Access.READ)) {
+      return route(Call.query(function, query));
+    }
+    return whenCaughtUp(function, () -> router.queries().query(function, query));
+  }
+
+  @Override
+  public CompletionStage<List<IndexStatus>> indexes(String function, String name) {
+    if (needsRouter(function, Access.READ)) {
+      return route(Call.indexes(function, name));
+    }
+    return whenCaughtUp(function, () -> router.queries().indexes(function, name));
+  }
+
+  @Override
+  public CompletionStage<List<IndexStatus>> defineIndex(
+      String function, String name, List<SortField> fields, boolean exists) {
+    return IndexChange.apply(this, function, name, fields, exists)
+        .thenCompose(changed -> indexes(function, name));
+  }
+
+  private <T> CompletionStage<T> whenCaughtUp(String function, Supplier<CompletionStage<T>> read) {
+    if (switches.leaving) {
+      return left();
+    }
+    operations.increment();
+    renew(function);
+    return lives.objects().ensureCaughtUp(function).thenCompose(arrived -> read.get());
   }
 
   @Override

@@ -78,6 +78,15 @@ public interface Miso extends AutoCloseable {
   }
 
   /**
+   * Returns the documents of one name in all objects of the function, for queries and indexes. Sends no request.
+   *
+   * @param type converts each document, as in {@link StatefulObject#getDocument}
+   */
+  default <T> Documents<T> documents(String name, ElementType<T> type) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /**
    * Waits until the node has all data of this function that its reachable peers have. A new instance can call this before it reports ready. Operations work
    * without it, but are slower while the node is catching up.
    *

@@ -10,6 +10,7 @@ import io.miso.node.function.FunctionScope;
 import io.miso.node.function.FunctionsCore;
 import io.miso.node.membership.NodesCore;
 import io.miso.node.membership.OverlayScope;
+import io.miso.node.query.Queries;
 import io.miso.node.recovery.RecoveryCore;
 import io.miso.node.recovery.RecoveryScope;
 import io.miso.node.relay.Router;
@@ -18,6 +19,7 @@ import io.miso.node.replication.peer.PeersCore;
 import io.miso.node.runtime.Core;
 import io.miso.node.runtime.Mailbox;
 import io.miso.node.runtime.Runner;
+import io.miso.node.storage.Storage;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -53,10 +55,18 @@ public record Life(
       Host host,
       Function<FunctionRow, CompletionStage<Mailbox<DiscoveryCommand>>> forgotten) {
     Engine objects = new Engine(scope, node.uses(), host);
+    Queries queries = new Queries(
+        objects,
+        node.durability(),
+        node.storage().map(Storage::documentIndexes).orElse(null),
+        node.clock(),
+        node.limits().clientMemory(),
+        host);
     objects.load(node.kept().copies().take());
+    queries.start();
     return around(
         objects,
-        new Router(node.settings(), node.clock(), node.limits(), objects, host),
+        new Router(node.settings(), node.clock(), node.limits(), objects, queries, host),
         node,
         host,
         forgotten);

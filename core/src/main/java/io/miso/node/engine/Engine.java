@@ -478,6 +478,11 @@ public final class Engine {
     }
   }
 
+  /** Runs an action, which must only send a message, once every change that has been announced is on disk, and has its number. */
+  public void whenNumbered(Runnable action) {
+    afterRunningWork(() -> scope.durability().whenSaved(action));
+  }
+
   /** Runs the long work of an audit, on a worker that no caller waits for. */
   public void runAudit(Runnable work) {
     auditor.tell(() -> {

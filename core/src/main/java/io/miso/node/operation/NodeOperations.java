@@ -265,6 +265,32 @@ public interface NodeOperations {
   }
 
   /**
+   * Returns one page of the documents that match a query, or their number (docs/queries.md). It reflects all writes that this node has acknowledged. Fails with a {@link
+   * LimitException} if there are too many documents to sort.
+   */
+  default CompletionStage<QueryResult> query(String function, Query query) {
+    return CompletableFuture.failedStage(
+        new UnsupportedOperationException("this implementation has no queries"));
+  }
+
+  /** Returns the indexes on a function's documents of one name. Waits up to a second for those that are not ready. */
+  default CompletionStage<List<IndexStatus>> indexes(String function, String name) {
+    return CompletableFuture.failedStage(
+        new UnsupportedOperationException("this implementation has no queries"));
+  }
+
+  /**
+   * Creates or drops an index on all nodes of a function, unless that is done already, and then returns the {@link #indexes}.
+   *
+   * @param fields see {@link SortField#ofIndex}
+   */
+  default CompletionStage<List<IndexStatus>> defineIndex(
+      String function, String name, List<SortField> fields, boolean exists) {
+    return CompletableFuture.failedStage(
+        new UnsupportedOperationException("this implementation has no queries"));
+  }
+
+  /**
    * Watches CRDTs of an object. The watch delivers the current states after the initial fetch, and
    * then every CRDT that changes or is created.
    *

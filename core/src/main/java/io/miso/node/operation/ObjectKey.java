@@ -27,6 +27,7 @@ public record ObjectKey(String function, String objectId) {
   private static final String DATABASE_PREFIX = "db";
   private static final String LIBRARIES_ID = "redis-libraries";
   private static final String POP_REPLIES_ID = "redis-pop-replies";
+  private static final String INDEXES_ID = "miso:indexes";
   private static final int DEFAULT_ID_CHARS = 64;
 
   /** The result of the latest {@link #defaultOf}. Replication asks for it once per CRDT, and hashing costs more than most operations. */
@@ -60,6 +61,16 @@ public record ObjectKey(String function, String objectId) {
   /** Returns the object in which the Redis port stores the replies to recent pops, if the function has failover. */
   public static ObjectKey popReplies(String function) {
     return new ObjectKey(function, POP_REPLIES_ID);
+  }
+
+  /** Returns the reserved object that has the definitions of a function's indexes. */
+  public static ObjectKey indexes(String function) {
+    return new ObjectKey(function, INDEXES_ID);
+  }
+
+  /** Returns true for the object of the {@link #indexes}. */
+  public boolean isIndexes() {
+    return objectId.equals(INDEXES_ID);
   }
 
   /** Returns true if the id is one of {@code db0} to {@code db15}. */

@@ -30,6 +30,19 @@ public sealed interface WatchedNames {
     }
   }
 
+  /**
+   * The documents that a query returns, in all objects of the watched object's function. An event without a state means that a document has left the result.
+   *
+   * @param query without a cursor, and not a count
+   */
+  record Matching(Query query) implements WatchedNames {
+    public Matching {
+      if (query.isCount() || !query.cursor().isEmpty()) {
+        throw new IllegalArgumentException("a live query can neither count nor have a cursor");
+      }
+    }
+  }
+
   /** Returns the type under which the watch reports a CRDT of the stored type. Read the state as that type. */
   default CrdtType reportedType(CrdtType stored) {
     if (this instanceof One one) {
@@ -37,7 +50,9 @@ public sealed interface WatchedNames {
     }
     return TypeViews.listed(
         stored,
-        this instanceof Prefix prefix ? prefix.collections() : ((Everything) this).collections());
+        this instanceof Prefix prefix
+            ? prefix.collections()
+            : this instanceof Everything all && all.collections());
   }
 
   /** Returns the watched name, or empty if the watch can cover several. */

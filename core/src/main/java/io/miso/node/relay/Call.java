@@ -7,11 +7,14 @@ import io.miso.node.operation.BatchOutcome;
 import io.miso.node.operation.BatchStep;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Deadline;
+import io.miso.node.operation.IndexStatus;
 import io.miso.node.operation.NamePage;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.ObjectPage;
 import io.miso.node.operation.Outcome;
+import io.miso.node.operation.Query;
+import io.miso.node.operation.QueryResult;
 import io.miso.node.operation.SessionRequest;
 import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
@@ -20,6 +23,7 @@ import io.miso.node.operation.SyncResult;
 import io.miso.node.operation.SyncScope;
 import io.miso.node.operation.Transaction;
 import io.miso.node.operation.Update;
+import io.miso.node.session.frame.QueryCodec;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -218,6 +222,20 @@ public final class Call<T> {
         new Wire<>(Kind.OBJECT_SIZES, page("", after, limit), ResultType.OBJECT_SIZES));
   }
 
+  public static Call<QueryResult> query(String function, Query query) {
+    return listing(
+        ObjectKey.defaultOf(function),
+        node -> node.query(function, query),
+        new Wire<>(Kind.QUERY, call -> call.setQuery(QueryCodec.encode(query)), ResultType.QUERY));
+  }
+
+  public static Call<List<IndexStatus>> indexes(String function, String name) {
+    return listing(
+        ObjectKey.defaultOf(function),
+        node -> node.indexes(function, name),
+        new Wire<>(Kind.INDEXES, call -> call.setName(name), ResultType.INDEXES));
+  }
+
   /** Creates a delivery of some keys, or without any a sync of the whole object. */
   public static Call<SyncResult> sync(
       ObjectKey object, List<CrdtKey> keys, SyncScope scope, int nodes, Duration timeout) {
@@ -291,7 +309,9 @@ public final class Call<T> {
             call.getLimit(),
             Duration.ofMillis(
                 Math.min(call.getSyncTimeoutMs(), SyncResult.LONGEST_WAIT.toMillis())));
-      case WATCH, KIND_UNSPECIFIED, UNRECOGNIZED ->
+      case QUERY -> query(object.function(), QueryCodec.decode(call.getQuery()));
+      case INDEXES -> indexes(object.function(), call.getName());
+      case WATCH, LIVE_QUERY, KIND_UNSPECIFIED, UNRECOGNIZED ->
         throw new IllegalArgumentException("unknown kind of call");
     };
   }

@@ -70,7 +70,8 @@ final class GuestCalls {
       return;
     }
     try {
-      if (call.getKind() == RelayedCall.Kind.WATCH) {
+      if (call.getKind() == RelayedCall.Kind.WATCH
+          || call.getKind() == RelayedCall.Kind.LIVE_QUERY) {
         watch(number, call);
       } else {
         run(number, call, Call.decode(call));
@@ -113,12 +114,20 @@ final class GuestCalls {
       return;
     }
     long maxBytes = call.getMaxAnswerBytes();
+    boolean isQuery = call.getKind() == RelayedCall.Kind.LIVE_QUERY;
     PageEncoder encoder = new PageEncoder(core.router.memory, call.getAcceptsExcerpts());
     LocalPages pages = new LocalPages(
         core, route, object, RemotePages.names(object, call), null, new Pages.Reader() {
           @Override
           public void page(Pages.Page page) {
-            send(number, encode(maxBytes, false, out -> encoder.encode(page, out)));
+            send(number, encode(maxBytes, false, out -> {
+              encoder.encode(page, out);
+              if (isQuery) {
+                page.events()
+                    .forEach(
+                        event -> out.answer.addObjectIds(event.key().object().objectId()));
+              }
+            }));
           }
 
           @Override

@@ -36,7 +36,9 @@ final class LocalPages implements Pages {
     this.route = route;
     this.function = object.function();
     this.reader = reader;
-    this.watched = core.router.engine.watch(object, names, mode, () -> core.execute(this::poll));
+    this.watched = core.router
+        .watchOwnCopy(object, names, mode, () -> core.execute(this::poll))
+        .watched();
   }
 
   @Override

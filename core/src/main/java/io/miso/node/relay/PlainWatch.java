@@ -1,18 +1,19 @@
 package io.miso.node.relay;
 
-import io.miso.node.engine.watch.Watch;
 import io.miso.node.operation.UnavailableException;
 import io.miso.node.operation.Watched;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A watch on this node's own copy. It ends if other nodes give its function failover. */
-record PlainWatch(Router router, Watch watch) implements Watched {
+record PlainWatch(Router router, String function, Watched watch, Consumer<Throwable> end)
+    implements Watched {
   /** Returns false if the copy must not be read. Thread-safe. */
   boolean check() {
-    String function = watch.object().function();
+
     boolean hasFailover = router.hasFailover(function);
     if (hasFailover && router.plainWatches.remove(this)) {
-      watch.end(new UnavailableException(
+      end.accept(new UnavailableException(
           "function '" + function + "' has changed to automatic failover; start the watch again"));
     }
     return !hasFailover;

@@ -12,6 +12,7 @@ import io.miso.node.operation.StepResult;
 import io.miso.node.operation.UnavailableException;
 import io.miso.node.operation.WatchedNames;
 import io.miso.node.primary.PeerLink;
+import io.miso.node.session.frame.QueryCodec;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -35,6 +36,8 @@ final class RemotePages implements Pages {
         primary.newCall(RelayedCall.Kind.WATCH, object).setAcceptsExcerpts(true);
     if (names instanceof WatchedNames.One one) {
       call.addAllKeys(PartCodec.encode(List.of(new CrdtKey(object, one.name(), one.type()))));
+    } else if (names instanceof WatchedNames.Matching matching) {
+      call.setKind(RelayedCall.Kind.LIVE_QUERY).setQuery(QueryCodec.encode(matching.query()));
     } else if (names instanceof WatchedNames.Prefix prefix) {
       call.setName(prefix.prefix()).setKnowsCollections(prefix.collections());
     } else {
@@ -45,6 +48,9 @@ final class RemotePages implements Pages {
 
   /** Decodes the names that the constructor has sent. */
   static WatchedNames names(ObjectKey object, RelayedCall call) {
+    if (call.getKind() == RelayedCall.Kind.LIVE_QUERY) {
+      return new WatchedNames.Matching(QueryCodec.decode(call.getQuery()));
+    }
     if (call.getKeysCount() == 0) {
       return new WatchedNames.Prefix(call.getName(), call.getKnowsCollections());
     }
@@ -57,7 +63,13 @@ final class RemotePages implements Pages {
     List<CallResult> results = PartCodec.exactly(keys.size(), answer.getResultsList());
     List<WatchEvent> events = new ArrayList<>();
     for (int i = 0; i < keys.size(); i++) {
-      events.add(event(keys.get(i), results.get(i), received));
+      CrdtKey key = keys.get(i);
+      if (answer.getObjectIdsCount() > 0) {
+        String objectId =
+            PartCodec.exactly(keys.size(), answer.getObjectIdsList()).get(i);
+        key = new CrdtKey(new ObjectKey(object.function(), objectId), key.name(), key.type());
+      }
+      events.add(event(key, results.get(i), received));
     }
     return new Page(events, answer.getIsComplete());
   }

@@ -9,15 +9,18 @@ import io.miso.node.codec.SyncCodec;
 import io.miso.node.operation.BatchOutcome;
 import io.miso.node.operation.BatchStep;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.IndexStatus;
 import io.miso.node.operation.NamePage;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.ObjectPage;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Outcome.Refused;
+import io.miso.node.operation.QueryResult;
 import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.SyncResult;
 import io.miso.node.operation.SyncResult.NodeInfo;
+import io.miso.node.session.frame.QueryCodec;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -72,6 +75,14 @@ record ResultType<T>(
             .mapToObj(i -> Map.entry(answer.getObjectIds(i), sizes.get(i)))
             .toList();
       });
+
+  static final ResultType<QueryResult> QUERY = new ResultType<>(
+      (page, out) -> out.answer.setQueryPage(QueryCodec.encode(page)),
+      answer -> QueryCodec.decode(answer.getQueryPage()));
+
+  static final ResultType<List<IndexStatus>> INDEXES = new ResultType<>(
+      (indexes, out) -> out.answer.setIndexes(QueryCodec.encode(indexes)),
+      answer -> QueryCodec.decode(answer.getIndexes()));
 
   static final ResultType<SyncResult> SYNC = new ResultType<>(
       (result, out) -> out.answer.setSync(SyncCodec.response(result)),

@@ -2,6 +2,7 @@ package io.miso.node.relay;
 
 import io.miso.grpc.replication.v1.CallFrame;
 import io.miso.node.engine.Engine;
+import io.miso.node.engine.watch.Watch;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.Deadline;
@@ -17,6 +18,8 @@ import io.miso.node.operation.WatchedNames;
 import io.miso.node.primary.PeerLink;
 import io.miso.node.primary.Primaries;
 import io.miso.node.primary.Route;
+import io.miso.node.query.LiveFeed;
+import io.miso.node.query.Queries;
 import io.miso.node.replication.peer.PeersCore;
 import io.miso.node.runtime.Core;
 import io.miso.node.runtime.Mailbox;
@@ -55,6 +58,7 @@ public final class Router implements Primaries.Calls {
   final NodeClock clock;
   final LimitCounts limits;
   final Engine engine;
+  private final Queries queries;
   final ClientMemory.Account memory;
   final Set<PlainWatch> plainWatches = ConcurrentHashMap.newKeySet();
   final Mailbox<Consumer<RouterCore>> core;
@@ -72,11 +76,17 @@ public final class Router implements Primaries.Calls {
 
   /** Starts the actor. {@link #attach} must follow. */
   public Router(
-      NodeSettings settings, NodeClock clock, LimitCounts limits, Engine engine, Host host) {
+      NodeSettings settings,
+      NodeClock clock,
+      LimitCounts limits,
+      Engine engine,
+      Queries queries,
+      Host host) {
     this.settings = settings;
     this.clock = clock;
     this.limits = limits;
     this.engine = engine;
+    this.queries = queries;
     this.memory = limits.clientMemory().open(Runtime.getRuntime().maxMemory() / HEAP_SHARE);
     for (String function : settings.functions().waitForNear()) {
       ObjectKey databases = ObjectKey.database(function, 0);
@@ -96,6 +106,11 @@ public final class Router implements Primaries.Calls {
   /** Sets the operations that use this node's engine, whatever the route. */
   public void runWith(NodeOperations direct) {
     operations = direct;
+  }
+
+  /** Returns the queries over this node's own replicas. */
+  public Queries queries() {
+    return queries;
   }
 
   /** Returns false if all calls may go straight to the engine. */
@@ -169,10 +184,24 @@ public final class Router implements Primaries.Calls {
       core.tell(watch::start);
       return watch;
     }
-    PlainWatch watch = new PlainWatch(this, engine.watch(object, names, mode, ready));
+    OwnWatch own = watchOwnCopy(object, names, mode, ready);
+    PlainWatch watch = new PlainWatch(this, object.function(), own.watched(), own.end());
     plainWatches.add(watch);
     watch.check();
     return watch;
+  }
+
+  /** A watch on this node's own copy, and the means to end it with a failure. */
+  record OwnWatch(Watched watched, Consumer<Throwable> end) {}
+
+  OwnWatch watchOwnCopy(
+      ObjectKey object, WatchedNames names, @Nullable RestoreMode mode, Runnable ready) {
+    if (names instanceof WatchedNames.Matching matching) {
+      LiveFeed feed = queries.watch(object.function(), matching.query(), ready);
+      return new OwnWatch(feed, feed::end);
+    }
+    Watch watch = engine.watch(object, names, mode, ready);
+    return new OwnWatch(watch, watch::end);
   }
 
   @Override

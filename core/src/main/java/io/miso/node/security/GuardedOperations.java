@@ -14,6 +14,7 @@ import io.miso.node.operation.BatchOutcome;
 import io.miso.node.operation.BatchStep;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Deadline;
+import io.miso.node.operation.IndexStatus;
 import io.miso.node.operation.NamePage;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
@@ -21,9 +22,12 @@ import io.miso.node.operation.ObjectPage;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
+import io.miso.node.operation.Query;
+import io.miso.node.operation.QueryResult;
 import io.miso.node.operation.RestoreMode;
 import io.miso.node.operation.SessionId;
 import io.miso.node.operation.SessionRequest;
+import io.miso.node.operation.SortField;
 import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Steps;
@@ -255,6 +259,22 @@ final class GuardedOperations implements NodeOperations {
   public CompletionStage<ObjectPage> objectIds(
       String function, String prefix, String cursor, int limit) {
     return allowed(Right.READ, function, () -> node.objectIds(function, prefix, cursor, limit));
+  }
+
+  @Override
+  public CompletionStage<QueryResult> query(String function, Query query) {
+    return allowed(Right.READ, function, () -> node.query(function, query));
+  }
+
+  @Override
+  public CompletionStage<List<IndexStatus>> indexes(String function, String name) {
+    return allowed(Right.READ, function, () -> node.indexes(function, name));
+  }
+
+  @Override
+  public CompletionStage<List<IndexStatus>> defineIndex(
+      String function, String name, List<SortField> fields, boolean exists) {
+    return allowed(Right.WRITE, function, () -> node.defineIndex(function, name, fields, exists));
   }
 
   @Override

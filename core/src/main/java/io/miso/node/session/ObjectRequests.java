@@ -1,6 +1,7 @@
 package io.miso.node.session;
 
 import io.miso.grpc.session.v1.Delivery;
+import io.miso.grpc.session.v1.IndexRequest;
 import io.miso.grpc.session.v1.Refusal;
 import io.miso.grpc.session.v1.Request;
 import io.miso.grpc.session.v1.Response;
@@ -62,7 +63,8 @@ final class ObjectRequests {
    */
   static boolean isRead(Request request) {
     return switch (request.getKindCase()) {
-      case LIST, LIST_OBJECTS, SYNC -> true;
+      case LIST, LIST_OBJECTS, SYNC, QUERY -> true;
+      case INDEX -> request.getIndex().getAction() == IndexRequest.Action.LIST;
       case BATCH -> BatchRequest.isRead(request.getBatch());
       default -> false;
     };
@@ -154,6 +156,14 @@ final class ObjectRequests {
         delete(request, asked, keys.object(request.getDeleteObject().getObjectId()), "")
             .thenApply(deleted -> Response.newBuilder().setDeletedCount(deleted));
       case SYNC -> sync(request.getSync());
+      case QUERY ->
+        new QueryRequests(node, keys)
+            .query(request.getQuery())
+            .thenApply(page -> Response.newBuilder().setQueryPage(page));
+      case INDEX ->
+        new QueryRequests(node, keys)
+            .indexes(request.getIndex())
+            .thenApply(indexes -> Response.newBuilder().setIndexes(indexes));
       case REGISTER ->
         sessions
             .clients()

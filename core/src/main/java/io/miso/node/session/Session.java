@@ -332,7 +332,9 @@ final class Session {
      * unconfirmed.
      */
     static int weight(Request request) {
-      return Math.max(1, request.getBatch().getOperationsCount());
+      return request.hasQuery()
+          ? QueryRequests.WEIGHT
+          : Math.max(1, request.getBatch().getOperationsCount());
     }
   }
 }

@@ -68,8 +68,10 @@ final class SessionWatches {
     private final Map<CrdtKey, Following> followed = new HashMap<>();
 
     private final SentEntries sent;
+    private final boolean isQuery;
 
-    Open(long number, Watched watched, SentEntries sent) {
+    Open(long number, Watched watched, SentEntries sent, boolean isQuery) {
+      this.isQuery = isQuery;
       this.sent = sent;
       this.number = number;
       this.watched = watched;
@@ -160,7 +162,9 @@ final class SessionWatches {
         WatchedNames names = names(watch);
         // A late signal from an earlier watch with this number is harmless: it finds no change.
         Watched watched = node.watch(object, names, () -> inStream.accept(() -> ready.add(number)));
-        open.put(number, new Open(number, watched, new SentEntries(sentEntriesBudget)));
+        open.put(
+            number,
+            new Open(number, watched, new SentEntries(sentEntriesBudget), watch.hasQuery()));
       } catch (FieldFault fault) {
         ofFunction.give(function, 1);
         refuse(number, fault.refused());
@@ -291,7 +295,9 @@ final class SessionWatches {
     if (seen == null) {
       return null;
     }
-    Change change = change(seen.key());
+    Change change = from.isQuery
+        ? change(seen.key()).toBuilder().setName(seen.key().object().objectId()).build()
+        : change(seen.key());
     CrdtType type = seen.key().type();
     DifferencePart part = seen.part();
     if (part != null && takesDifferences(seen.key())) {
@@ -395,6 +401,7 @@ final class SessionWatches {
       }
       case PREFIX ->
         new WatchedNames.Prefix(keys.checked("prefix", watch.getPrefix()), room.knowsCollections());
+      case QUERY -> QueryRequests.live(watch.getQuery(), keys);
       case EVERYTHING, WHAT_NOT_SET -> new WatchedNames.Everything(room.knowsCollections());
     };
   }

@@ -81,6 +81,7 @@ final class LifeStorage implements Durability {
   final OrderedCommits ordered;
   final PageRepairs repairs;
   final ReplayedReplicas replayed;
+  final IndexStore documentIndexes;
 
   private final Storage storage;
   private final Journal journal;
@@ -126,6 +127,7 @@ final class LifeStorage implements Durability {
     this.repairs = new PageRepairs(storage, this);
     this.replayed = new ReplayedReplicas(storage, this);
     this.index = new CheckpointIndex(storage, this, checkpoints);
+    this.documentIndexes = new IndexStore(storage, checkpoints.keys);
     this.checkpointer = new Checkpointer(this, dirty, journal);
     checkpoints.pages.onDamage(storage::checkpointSoon);
     this.ordered = new OrderedCommits(storage.incarnation(), storage::commitSoon);
@@ -408,9 +410,13 @@ final class LifeStorage implements Durability {
   void stage(JournalEntry entry, PendingWrite write) throws IOException {
 
     ordered.beginStaging();
+    documentIndexes.beginStaging();
     // Removals come first, because a new replica may have the same key.
     CheckpointBatch changed = stageRemovals(entry, write);
     for (QueuedChange change : taken.changed) {
+      if (isRecorded(change) || hasExpired(change)) {
+        documentIndexes.stage(change.key());
+      }
       if (isRecorded(change) && change.needsCheckpoint()) {
         changed = changed == null ? new CheckpointBatch(checkpoints, write.batch) : changed;
         stageCheckpoint(change, changed);
@@ -432,6 +438,7 @@ final class LifeStorage implements Durability {
       finish(changed, write);
     }
     long position = journal.next();
+    documentIndexes.finishStaging(position, write.batch);
     write.whenWritten(() -> committed(position));
     ordered.stage(storage.store(), write);
   }
@@ -510,6 +517,7 @@ final class LifeStorage implements Durability {
 
   private void stageRemoval(CrdtKey key, JournalEntry entry) {
     entry.addRemoval(number, key);
+    documentIndexes.stage(key);
     JournalEntry shipped = ordered.recordsFor(key);
     if (shipped != null) {
       shipped.addRemoval(0, key);

@@ -382,6 +382,27 @@ public final class Storage implements AutoCloseable {
     return sizes;
   }
 
+  /** Returns the storage of the indexes on documents. */
+  public IndexStore documentIndexes() {
+    return present().documentIndexes;
+  }
+
+  /** Returns false if the write has failed. The next commit then reports the fault, if it persists. */
+  boolean writeIndexRows(IndexStore.Stager rows) {
+    synchronized (writer) {
+      if (closed || fault != null) {
+        return false;
+      }
+      try {
+        writer.writeIndexRows(rows);
+        return true;
+      } catch (IOException e) {
+        commitSoon();
+        return false;
+      }
+    }
+  }
+
   /** Frees the space of unused pages. It takes as long as that needs, beside the commits. */
   public void sweepPages(PageSweeper.Collector collector) {
     synchronized (sweeper) {

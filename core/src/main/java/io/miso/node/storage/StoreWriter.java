@@ -164,6 +164,14 @@ final class StoreWriter {
     });
   }
 
+  void writeIndexRows(IndexStore.Stager rows) throws IOException {
+    var unused = repairing(() -> {
+      PendingWrite write = new PendingWrite();
+      rows.stage(write.batch);
+      return write(write);
+    });
+  }
+
   int dirtyReplicas() {
     int count = 0;
     for (LifeStorage life : lives) {

@@ -54,6 +54,7 @@ final class Selection {
     return objects == null
         ? object.isDatabase() && names.matches(KeyNames.bytes(name))
         : !object.isOnDatabaseLoop()
+            && !object.isIndexes()
             && objects.matches(object.objectId().getBytes(UTF_8))
             && names.matches(name.getBytes(UTF_8));
   }

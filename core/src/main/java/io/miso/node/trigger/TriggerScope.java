@@ -93,7 +93,7 @@ public final class TriggerScope {
 
   /** Runs a task once every change that has been announced is on disk, and has its number. */
   void whenNumbered(Runnable task) {
-    host.engine().afterRunningWork(() -> durability.whenSaved(inActor(task)));
+    host.engine().whenNumbered(inActor(task));
   }
 
   /** Returns the time of the monotonic clock. Thread-safe. */

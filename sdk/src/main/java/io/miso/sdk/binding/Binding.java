@@ -1,6 +1,7 @@
 package io.miso.sdk.binding;
 
 import io.miso.sdk.CrdtEntry;
+import io.miso.sdk.IndexInfo;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.SyncResult;
 import io.miso.sdk.SyncScope;
@@ -126,6 +127,14 @@ public interface Binding {
 
     /** The CRDTs of an object whose names start with the prefix. An empty prefix matches all. */
     record Prefix(String objectId, String prefix) implements Scope {}
+
+    /** The documents that a query returns, in any object. A change without a value means that a document has left the result. */
+    record Matching(QuerySpec query) implements Scope {
+      @Override
+      public String objectId() {
+        return "";
+      }
+    }
   }
 
   /** Deletes the CRDT with this name, of any type. Returns true if it existed. */
@@ -145,6 +154,13 @@ public interface Binding {
 
   /** Like {@link #names}, for the ids of the function's objects. */
   CompletionStage<Listing<String>> objects(String prefix, String cursor);
+
+  /** Returns one page of a query. */
+  CompletionStage<QuerySpec.Result> query(QuerySpec query);
+
+  /** Performs an action on the indexes of the documents with a name, and returns those indexes. */
+  CompletionStage<List<IndexInfo>> indexes(
+      QuerySpec.IndexAction action, String name, List<String> fields);
 
   /**
    * One page of names or ids. It can be empty even if it is not the last.

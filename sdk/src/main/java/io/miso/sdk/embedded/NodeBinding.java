@@ -9,11 +9,13 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.OperationResult;
+import io.miso.node.operation.Query;
 import io.miso.node.operation.Question;
 import io.miso.node.operation.Step;
 import io.miso.node.operation.TypeViews;
 import io.miso.node.operation.WatchedNames;
 import io.miso.sdk.CrdtEntry;
+import io.miso.sdk.IndexInfo;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.NodeInfo;
 import io.miso.sdk.RestoreMode;
@@ -24,6 +26,7 @@ import io.miso.sdk.binding.CrdtRef;
 import io.miso.sdk.binding.Feed;
 import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.OpResult;
+import io.miso.sdk.binding.QuerySpec;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -198,6 +201,9 @@ final class NodeBinding implements Binding {
       CrdtKey key = key(one.crdt());
       return new WatchedNames.One(key.name(), key.type());
     }
+    if (scope instanceof Scope.Matching matching) {
+      return new WatchedNames.Matching(checked(matching.query()));
+    }
     String prefix = ((Scope.Prefix) scope).prefix();
     return new WatchedNames.Prefix(fitting("prefix", prefix), true);
   }
@@ -236,6 +242,38 @@ final class NodeBinding implements Binding {
         .map(key -> new CrdtEntry(
             key.name(), NodeUpdates.kind(TypeViews.listed(key.type(), true)).name()))
         .toList();
+  }
+
+  @Override
+  public CompletionStage<QuerySpec.Result> query(QuerySpec query) {
+    try {
+      return NodeCall.READ.told(
+          open().query(instance.function(), checked(query)), NodeQueries::result);
+    } catch (MisoException.InvalidRequest refused) {
+      return CompletableFuture.failedFuture(refused);
+    }
+  }
+
+  @Override
+  public CompletionStage<List<IndexInfo>> indexes(
+      QuerySpec.IndexAction action, String name, List<String> fields) {
+    fitting(CrdtRef.NAME, name);
+    return action == QuerySpec.IndexAction.LIST
+        ? NodeCall.READ.told(open().indexes(instance.function(), name), NodeQueries::indexes)
+        : NodeCall.CHANGE.told(
+            open()
+                .defineIndex(
+                    instance.function(),
+                    name,
+                    NodeQueries.indexFields(fields),
+                    action == QuerySpec.IndexAction.CREATE),
+            NodeQueries::indexes);
+  }
+
+  private Query checked(QuerySpec query) {
+    fitting(CrdtRef.NAME, query.name());
+    fitting("id_prefix", query.idPrefix());
+    return NodeQueries.query(query);
   }
 
   @Override

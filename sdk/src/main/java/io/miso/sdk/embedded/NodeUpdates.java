@@ -226,7 +226,7 @@ final class NodeUpdates {
     return inner(PlainValues.of(element));
   }
 
-  private static Value inner(@Nullable Object item) {
+  static Value inner(@Nullable Object item) {
     if (item == null) {
       return Value.nullValue();
     }

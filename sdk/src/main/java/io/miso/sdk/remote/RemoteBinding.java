@@ -5,6 +5,7 @@ import io.miso.grpc.session.v1.BatchResults;
 import io.miso.grpc.session.v1.DeleteName;
 import io.miso.grpc.session.v1.DeleteObject;
 import io.miso.grpc.session.v1.Delivery;
+import io.miso.grpc.session.v1.IndexRequest;
 import io.miso.grpc.session.v1.ListObject;
 import io.miso.grpc.session.v1.ListObjects;
 import io.miso.grpc.session.v1.ObjectList;
@@ -17,6 +18,7 @@ import io.miso.grpc.session.v1.Sync;
 import io.miso.grpc.session.v1.Unregister;
 import io.miso.sdk.ConnectionSettings;
 import io.miso.sdk.CrdtEntry;
+import io.miso.sdk.IndexInfo;
 import io.miso.sdk.NodeInfo;
 import io.miso.sdk.SyncResult;
 import io.miso.sdk.SyncScope;
@@ -25,11 +27,13 @@ import io.miso.sdk.binding.CrdtRef;
 import io.miso.sdk.binding.Feed;
 import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.OpResult;
+import io.miso.sdk.binding.QuerySpec;
 import io.miso.sdk.remote.session.Call;
 import io.miso.sdk.remote.session.Call.OperationCall;
 import io.miso.sdk.remote.session.Call.RequestCall;
 import io.miso.sdk.remote.session.OpResultCodec;
 import io.miso.sdk.remote.session.OperationCodec;
+import io.miso.sdk.remote.session.QueryCodec;
 import io.miso.sdk.remote.session.WatchFeed;
 import java.time.Clock;
 import java.time.Duration;
@@ -220,6 +224,29 @@ final class RemoteBinding implements Binding {
     return list.getCrdtsList().stream()
         .map(entry -> new CrdtEntry(entry.getName(), entry.getType().name()))
         .toList();
+  }
+
+  @Override
+  public CompletionStage<QuerySpec.Result> query(QuerySpec query) {
+    return ask(
+        Request.newBuilder().setQuery(QueryCodec.encode(query)),
+        false,
+        settings.callTimeout(),
+        response -> QueryCodec.decode(response.getQueryPage()));
+  }
+
+  @Override
+  public CompletionStage<List<IndexInfo>> indexes(
+      QuerySpec.IndexAction action, String name, List<String> fields) {
+    IndexRequest.Builder request = IndexRequest.newBuilder()
+        .setAction(IndexRequest.Action.valueOf(action.name()))
+        .setName(name)
+        .addAllFields(fields);
+    return ask(
+        Request.newBuilder().setIndex(request),
+        action != QuerySpec.IndexAction.LIST,
+        settings.callTimeout(),
+        response -> QueryCodec.decode(response.getIndexes()));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.miso.sdk.tracing;
 
 import io.miso.sdk.CrdtEntry;
+import io.miso.sdk.IndexInfo;
 import io.miso.sdk.SyncResult;
 import io.miso.sdk.SyncScope;
 import io.miso.sdk.binding.Binding;
@@ -8,6 +9,7 @@ import io.miso.sdk.binding.CrdtRef;
 import io.miso.sdk.binding.Feed;
 import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.OpResult;
+import io.miso.sdk.binding.QuerySpec;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.StatusCode;
@@ -110,6 +112,20 @@ record TracedBinding(Binding binding, Tracer tracer) implements Binding {
   @Override
   public CompletionStage<Listing<String>> objects(String prefix, String cursor) {
     return traced(span("list objects"), () -> binding.objects(prefix, cursor));
+  }
+
+  @Override
+  public CompletionStage<QuerySpec.Result> query(QuerySpec query) {
+    return traced(
+        span("query").setAttribute("miso.crdt", query.name()), () -> binding.query(query));
+  }
+
+  @Override
+  public CompletionStage<List<IndexInfo>> indexes(
+      QuerySpec.IndexAction action, String name, List<String> fields) {
+    return traced(
+        span("indexes").setAttribute("miso.crdt", name),
+        () -> binding.indexes(action, name, fields));
   }
 
   @Override

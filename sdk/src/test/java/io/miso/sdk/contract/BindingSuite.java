@@ -34,6 +34,7 @@ abstract class BindingSuite
         DocumentContract,
         WatchContract,
         ObjectWatchContract,
+        QueryContract,
         ExpiryContract {
 
   static final String REPLICA_ID = "one-for-all";

@@ -510,6 +510,7 @@ public final class ObjectCore implements CrdtHandle.Owner {
     for (Digest each : evicted) {
       forgetEvicted(each);
       shard().dropped.add(this, each.key());
+      scope().table().listeners().changed(each.key());
     }
   }
 

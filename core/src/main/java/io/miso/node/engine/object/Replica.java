@@ -147,15 +147,17 @@ public final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
       }
     }
     ChangeListeners listeners = object().scope().table().listeners();
-    if (listeners.hasAny()) {
-      listeners.publishing(this, key, before, next, object().shard().clock.millis());
-    }
+    boolean isAnnounced = listeners.hasAny()
+        && listeners.publishing(this, key, before, next, object().shard().clock.millis());
     boolean isChange = next.version() != before.version() || (before.isLive() && !next.isLive());
     if (isChange && !object().scope().durability().keeps()) {
       setNumber(object().scope().table().numbers().open(), next);
     }
     Shard shard = object().shard();
     super.publish(key, actor() == null ? shard.records.encode(key, hashCode(), next) : next, delta);
+    if (isAnnounced) {
+      listeners.changed(key);
+    }
     if (next.version() == 0) {
       return;
     }

@@ -4,9 +4,11 @@ import io.miso.crdt.AppendLog;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.Transition;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The listeners that follow all changes of a function. Thread-safe. */
@@ -25,6 +27,9 @@ public final class ChangeListeners {
     /** Announces a change before it is published, and so before it gets its number. */
     void changing(CrdtHandle replica, CrdtKey key, Cause cause);
 
+    /** Reports an announced change once it is published, or the removal of an evicted replica. */
+    default void changed(CrdtKey key) {}
+
     /** Announces the purge of expired entries from a log that this listener {@link #needs}. */
     default void purging(CrdtKey key, AppendLog before, AppendLog after) {}
 
@@ -39,6 +44,19 @@ public final class ChangeListeners {
 
   /** It is replaced, and never changed. */
   private volatile Map<String, List<Listener>> byFunction = new HashMap<>();
+
+  private volatile Consumer<String> firstIndex = function -> {};
+
+  /** Sets the action for a function that gets the set of its index definitions. It must only send a message. */
+  public void onFirstIndex(Consumer<String> action) {
+    firstIndex = action;
+  }
+
+  void created(ObjectKey object) {
+    if (object.isIndexes()) {
+      firstIndex.accept(object.function());
+    }
+  }
 
   public synchronized void add(String function, Listener listener) {
     set(function, Stream.concat(of(function).stream(), Stream.of(listener)).toList());
@@ -62,14 +80,23 @@ public final class ChangeListeners {
     return !byFunction.isEmpty();
   }
 
-  /** Announces a replica's next version, unless that only purges a tombstone or has the same content. */
-  public void publishing(
+  /** Announces a replica's next version, unless that only purges a tombstone or has the same content. Returns true if {@link #changed} must follow. */
+  public boolean publishing(
       CrdtHandle replica, CrdtKey key, Published before, Published next, long nowMs) {
-    switch (Transition.between(before, next, nowMs)) {
+    Transition transition = Transition.between(before, next, nowMs);
+    switch (transition) {
       case JOINED -> announce(replica, key, Cause.PEER);
       case WRITTEN, EXPIRED -> announce(replica, key, Cause.LOCAL);
       case PARTLY_EXPIRED, REAPPEARED -> announce(replica, key, Cause.UNNUMBERED);
       case NONE -> {}
+    }
+    return transition != Transition.NONE;
+  }
+
+  public void changed(CrdtKey key) {
+    List<Listener> listeners = of(key.object().function());
+    for (int i = 0; i < listeners.size(); i++) {
+      listeners.get(i).changed(key);
     }
   }
 

@@ -428,6 +428,7 @@ public final class CrdtTable implements ReplicaHeap {
     object.function().heap.count(replica, 1);
     names.add(replica.key());
     watches.came(replica);
+    listeners.created(object.key());
     return isFirst;
   }
 

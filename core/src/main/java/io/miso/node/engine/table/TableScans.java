@@ -229,6 +229,7 @@ public final class TableScans {
         first.entrySet().stream().limit(limit).toList();
     return new ObjectPage(
         examined.stream()
+            .filter(each -> !new ObjectKey(function, each.getKey()).isIndexes())
             .filter(each -> count(new ObjectKey(function, each.getKey()), each.getValue()) > 0)
             .map(Map.Entry::getKey)
             .toList(),
@@ -286,8 +287,22 @@ public final class TableScans {
 
   /** Returns the ids with a prefix of the given objects and of those that have indexed checkpoints. */
   Iterator<String> objectIds(String function, String prefix, List<String> inMemory) {
-    return new MergedCursor(
+    return objectIds(function, prefix, prefix, inMemory);
+  }
+
+  /** Returns the ids with a prefix of a function's objects, from a given one on, in the order of their UTF-8 bytes. Some objects may have no content. */
+  public Iterator<String> objectIdsFrom(String function, String prefix, String first) {
+    return objectIds(
+        function,
         prefix,
+        MergedCursor.ORDER.compare(first, prefix) < 0 ? prefix : first,
+        table.objectsHere(function).stream().filter(id -> id.startsWith(prefix)).toList());
+  }
+
+  private Iterator<String> objectIds(
+      String function, String prefix, String first, List<String> inMemory) {
+    return new MergedCursor(
+        first,
         inMemory,
         (from, limit) -> storedObjects(function, from, limit).stream()
             .map(StoredObject::objectId)

@@ -51,7 +51,9 @@ public final class Keys {
     /** Replica: the {@code CatalogEntry} of a replica that is loaded at startup. */
     RESIDENT(0x21),
     /** Replica: the {@code CatalogEntry} of an indexed tombstone. Format 2 has none. */
-    TOMBSTONE(0x22);
+    TOMBSTONE(0x22),
+    /** Function, row: the indexes on documents. Releases without documents ignore this family. */
+    INDEX(0x30);
 
     private final int prefix;
 
@@ -146,7 +148,8 @@ public final class Keys {
             Family.OBJECT,
             Family.DIGEST,
             Family.RESIDENT,
-            Family.TOMBSTONE)
+            Family.TOMBSTONE,
+            Family.INDEX)
         .map(family -> all(family, function))
         .toList();
   }

@@ -79,6 +79,10 @@ public final class Repair {
 
   /** Repairs the life, and returns the latest journal position that a checkpoint includes, or 0 if it read none. */
   public long run() throws IOException {
+    if (!loss.isEmpty()) {
+      // Any loss may have changed a document, or its index. The running node builds them again.
+      store.write(new Batch().deleteRange(keys.all(Family.INDEX)));
+    }
     if (!Metadata.isLost(store, loss) && Stream.of(Family.values()).noneMatch(this::isLost)) {
       return 0;
     }

@@ -1,5 +1,7 @@
 package io.miso.sdk.binding.proxy;
 
+import io.miso.sdk.Documents;
+import io.miso.sdk.ElementType;
 import io.miso.sdk.Miso;
 import io.miso.sdk.Names;
 import io.miso.sdk.Paged;
@@ -53,6 +55,11 @@ public class BoundMiso implements Miso {
   public Paged<String> scanObjects(String prefix) {
     Names.requireWellFormed("prefix", prefix);
     return PageIterator.listing(way, cursor -> binding.objects(prefix, cursor));
+  }
+
+  @Override
+  public <T> Documents<T> documents(String name, ElementType<T> type) {
+    return new BoundQuery<>(way, name, type);
   }
 
   @Override

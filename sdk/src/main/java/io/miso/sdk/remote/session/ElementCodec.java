@@ -36,7 +36,7 @@ public final class ElementCodec {
     return PlainValues.element(plain);
   }
 
-  private static Value value(@Nullable Object item) {
+  static Value value(@Nullable Object item) {
     Value.Builder value = Value.newBuilder();
     if (item == null) {
       value.setNull(NullValue.getDefaultInstance());

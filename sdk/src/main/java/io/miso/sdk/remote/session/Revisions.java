@@ -72,6 +72,9 @@ final class Revisions {
     if (request.hasBatch()) {
       return of(request.getBatch());
     }
+    if (request.hasQuery() || request.hasIndex()) {
+      return QueryCodec.REVISION;
+    }
     if (request.hasSync()) {
       return of(request.getSync().getScope());
     }

@@ -9,6 +9,7 @@ import io.miso.grpc.session.v1.Result;
 import io.miso.grpc.session.v1.Watch;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.binding.Binding.Scope;
+import io.miso.sdk.binding.CrdtKind;
 import io.miso.sdk.binding.CrdtRef;
 import io.miso.sdk.binding.Feed;
 import java.util.HashMap;
@@ -57,6 +58,10 @@ public final class WatchFeed implements Feed {
 
   // Guarded by this.
   private final Map<Object, Supplier<Event>> waiting = new LinkedHashMap<>();
+
+  /** The documents of a live query that the reader has taken a value of, and not yet their removal. */
+  private final Set<Key> given = new HashSet<>();
+
   private boolean isReaderTold;
 
   /** @param unwatch ends the watch of a number, or does nothing once its session is closed */
@@ -78,6 +83,9 @@ public final class WatchFeed implements Feed {
               CrdtName.newBuilder().setName(crdt.name()).setType(OperationCodec.type(crdt.kind())))
           .build();
     }
+    if (scope instanceof Scope.Matching matching) {
+      return watch.setQuery(QueryCodec.encode(matching.query())).build();
+    }
     Scope.Prefix names = (Scope.Prefix) scope;
     watch.setObjectId(names.objectId());
     return names.prefix().isEmpty()
@@ -91,6 +99,9 @@ public final class WatchFeed implements Feed {
 
   /** Returns the protocol revision that the node must support. */
   int revision() {
+    if (watch.hasQuery()) {
+      return QueryCodec.REVISION;
+    }
     return watch.hasCrdt() ? Revisions.of(OperationCodec.kind(watch.getCrdt().getType())) : 0;
   }
 
@@ -179,8 +190,13 @@ public final class WatchFeed implements Feed {
     unfinished.remove(key);
     synchronized (this) {
       waiting.remove(new Untaken(key)); // these differences predate the value
+      // Otherwise a slow reader's queue would grow with each document that enters and leaves.
+      if (watch.hasQuery() && change.getValue().hasDone() && !given.contains(key)) {
+        waiting.remove(key);
+        return;
+      }
     }
-    put(key, () -> event(change));
+    put(key, new Pending(key, change));
   }
 
   /** Signals, once, that all initial values have been reported. */
@@ -216,6 +232,9 @@ public final class WatchFeed implements Feed {
       }
       first = all.next();
       all.remove();
+      if (watch.hasQuery() && first instanceof Pending pending) {
+        pending.noteTaken();
+      }
     }
     return first.get();
   }
@@ -230,8 +249,34 @@ public final class WatchFeed implements Feed {
       return new Untold(new MisoException.WrongType("'" + change.getName()
           + "' has a CRDT type that this SDK does not support; upgrade the SDK"));
     }
-    CrdtRef crdt =
-        new CrdtRef(watch.getObjectId(), change.getName(), OperationCodec.kind(change.getType()));
+    CrdtKind kind = OperationCodec.kind(change.getType());
+    CrdtRef crdt = watch.hasQuery()
+        ? new CrdtRef(change.getName(), watch.getQuery().getName(), kind)
+        : new CrdtRef(watch.getObjectId(), change.getName(), kind);
     return new Changed(crdt, change.getValue().hasDone() ? null : codec.value(change.getValue()));
+  }
+
+  /** A value or a deletion that waits for the reader. */
+  private final class Pending implements Supplier<Event> {
+    private final Key key;
+    private final Change change;
+
+    private Pending(Key key, Change change) {
+      this.key = key;
+      this.change = change;
+    }
+
+    private void noteTaken() {
+      if (change.getValue().hasDone()) {
+        given.remove(key);
+      } else {
+        given.add(key);
+      }
+    }
+
+    @Override
+    public Event get() {
+      return event(change);
+    }
   }
 }

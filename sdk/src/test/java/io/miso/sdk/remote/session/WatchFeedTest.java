@@ -6,12 +6,14 @@ import io.miso.grpc.session.v1.ArrayValue;
 import io.miso.grpc.session.v1.Change;
 import io.miso.grpc.session.v1.CrdtType;
 import io.miso.grpc.session.v1.Difference;
+import io.miso.grpc.session.v1.Done;
 import io.miso.grpc.session.v1.Entry;
 import io.miso.grpc.session.v1.Field;
 import io.miso.grpc.session.v1.Refusal;
 import io.miso.grpc.session.v1.Result;
 import io.miso.grpc.session.v1.Value;
 import io.miso.sdk.Element;
+import io.miso.sdk.Filter;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.binding.Binding.Scope;
 import io.miso.sdk.binding.CrdtKind;
@@ -19,6 +21,7 @@ import io.miso.sdk.binding.CrdtRef;
 import io.miso.sdk.binding.Feed;
 import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.OpResult;
+import io.miso.sdk.binding.QuerySpec;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -58,6 +61,28 @@ final class WatchFeedTest {
 
     feed.changed(count("a", 3));
     assertThat(calls).isEqualTo(2);
+  }
+
+  @Test
+  void slowReaderOfALiveQuery_getsNothingOfADocumentThatEnteredAndLeft() {
+    QuerySpec query = new QuerySpec("n", "", Filter.allOf(), List.of(), 0, false, "");
+    WatchFeed live = new WatchFeed(
+        new OpResultCodec(new Endings("127.0.0.1:5001")),
+        8,
+        new Scope.Matching(query),
+        () -> {},
+        wanted::add);
+    Result left = Result.newBuilder().setDone(Done.getDefaultInstance()).build();
+    live.changed(count("seen", 1));
+    assertThat(live.next()).isNotNull();
+
+    live.changed(count("unseen", 1));
+    live.changed(change("unseen", left));
+    live.changed(change("seen", left));
+
+    assertThat(live.next())
+        .isEqualTo(new Feed.Changed(new CrdtRef("seen", "n", CrdtKind.PNCOUNTER), null));
+    assertThat(live.next()).isNull();
   }
 
   @Test
