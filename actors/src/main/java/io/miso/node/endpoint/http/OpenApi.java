@@ -116,10 +116,14 @@ final class OpenApi {
   }
 
   private static Object parameter(Parameter<?> parameter, String in) {
-    return parameter(parameter.name(), in, parameter.type().schema(), parameter.description());
+    Map<String, Object> described =
+        parameter(parameter.name(), in, parameter.type().schema(), parameter.description());
+    described.put("required", parameter.isRequired());
+    return described;
   }
 
-  private static Object parameter(String name, String in, Object schema, String description) {
+  private static Map<String, Object> parameter(
+      String name, String in, Object schema, String description) {
     return object(
         "name",
         name,

@@ -25,8 +25,11 @@ record Request(
     return variable(Route.FUNCTION);
   }
 
+  /** Returns the default object if the route concerns the whole function. */
   ObjectKey object() {
-    return ObjectIds.parse(function(), variable(Route.OBJECT));
+    return route.template().contains(Route.OBJECT)
+        ? ObjectIds.parse(function(), variable(Route.OBJECT))
+        : ObjectKey.defaultOf(function());
   }
 
   String name() {

@@ -26,6 +26,7 @@ final class Routes {
     all.addAll(new ObjectRoutes(deliveries).routes());
     all.addAll(new LockRoutes(names).routes());
     all.addAll(watches.routes());
+    all.addAll(new QueryRoutes(names, responses, watches).routes());
   }
 
   List<Route> all() {

@@ -55,24 +55,34 @@ final class Schemas {
   static Map<String, Object> components() {
     Object nodes = arrayOf(record(object("id", STRING, "name", STRING, "address", STRING)));
     return object(
-        "Element", element(),
-        "Member", anyOf(STRING, specialForm(Elements.BASE64, "pattern", BASE64_PATTERN)),
-        "Score", score(),
-        "Type", object("type", "string", "enum", Types.labels(Types.ALL)),
-        "ScoredMember", record(object("member", ELEMENT, "score", SCORE, "rank", INTEGER)),
-        "LogEntry", record(object("id", STRING, "element", ELEMENT)),
-        "CrdtValue", crdtValue(),
+        "Element",
+        element(),
+        "Member",
+        anyOf(STRING, specialForm(Elements.BASE64, "pattern", BASE64_PATTERN)),
+        "Score",
+        score(),
+        "Type",
+        object("type", "string", "enum", Types.labels(Types.ALL)),
+        "ScoredMember",
+        record(object("member", ELEMENT, "score", SCORE, "rank", INTEGER)),
+        "LogEntry",
+        record(object("id", STRING, "element", ELEMENT)),
+        "CrdtValue",
+        crdtValue(),
+        Filters.SCHEMA_NAME,
+        Filters.schema(),
         "Report",
-            record(
-                object(
-                    "enough", BOOLEAN,
-                    "complete", BOOLEAN,
-                    "acknowledged", nodes,
-                    "missing", nodes,
-                    "unreachable", nodes,
-                    "problem", PROBLEM),
-                "problem"),
-        "Problem", problem());
+        record(
+            object(
+                "enough", BOOLEAN,
+                "complete", BOOLEAN,
+                "acknowledged", nodes,
+                "missing", nodes,
+                "unreachable", nodes,
+                "problem", PROBLEM),
+            "problem"),
+        "Problem",
+        problem());
   }
 
   private static Object element() {

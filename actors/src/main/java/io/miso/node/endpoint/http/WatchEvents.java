@@ -28,7 +28,7 @@ final class WatchEvents {
         "type", "string",
         "contentMediaType", "application/json",
         "description",
-            "For change: name, type, exists, and the members of a get or a problem. For error: a problem.");
+            "For change: name, type, exists, and the members of a get or a problem. A live query has object and kind instead of name, type and exists. For error: a problem.");
     Object name = object("type", "string", "enum", List.of("change", "ready", "error"));
     return Schemas.record(object("event", name, "data", data));
   }
@@ -49,6 +49,21 @@ final class WatchEvents {
           return ResultValues.whole(type, seen.value());
         },
         () -> {});
+  }
+
+  /**
+   * Returns the event for a document of a live query.
+   *
+   * @param wasInResult true if an earlier event had the document, and it has not left since
+   */
+  static ByteString match(WatchEvent seen, boolean wasInResult) {
+    Map<String, Object> data = object("object", ObjectIds.format(seen.key().object()));
+    if (!seen.exists()) {
+      data.put("kind", "left");
+      return change(data, Map::of, () -> {});
+    }
+    data.put("kind", wasInResult ? "changed" : "entered");
+    return change(data, () -> ResultValues.whole(seen.key().type(), seen.value()), () -> {});
   }
 
   /** Returns the event for a log's latest state, without the entries that earlier events had. */
@@ -78,7 +93,11 @@ final class WatchEvents {
       boolean exists,
       Supplier<Map<String, Object>> value,
       Runnable ifUnsent) {
-    Map<String, Object> data = object("name", name, "type", type.label(), "exists", exists);
+    return change(object("name", name, "type", type.label(), "exists", exists), value, ifUnsent);
+  }
+
+  private static ByteString change(
+      Map<String, Object> data, Supplier<Map<String, Object>> value, Runnable ifUnsent) {
     try {
       Map<String, Object> withValue = object();
       withValue.putAll(data);

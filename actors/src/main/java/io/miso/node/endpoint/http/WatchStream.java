@@ -17,7 +17,9 @@ import io.miso.node.engine.watch.SentEntries;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Watched;
 import io.miso.node.operation.WatchedNames;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +67,10 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
 
     private ByteString unsent = ByteString.emptyByteString();
     private final @Nullable SentEntries sent = watches.sentEntries(request);
+
+    /** The objects whose documents are in the result of a live query, as far as the client knows. */
+    private final Set<String> matching = new HashSet<>();
+
     private long chargedBytes;
     private boolean isEncoding;
     private boolean hasSentChange;
@@ -159,7 +165,9 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
         hold(WatchEvents.newEntries(seen, sent));
         return;
       }
-      Supplier<ByteString> event = () -> WatchEvents.change(seen);
+      Supplier<ByteString> event = names instanceof WatchedNames.Matching
+          ? matchEvent(seen)
+          : () -> WatchEvents.change(seen);
       if (state == null || !Reads.isLarge(state, List.of())) {
         hold(event.get());
         return;
@@ -175,6 +183,12 @@ final class WatchStream extends GraphStage<SourceShape<ByteString>> {
             }
             advance();
           }));
+    }
+
+    private Supplier<ByteString> matchEvent(WatchEvent seen) {
+      String objectId = seen.key().object().objectId();
+      boolean wasInResult = seen.exists() ? !matching.add(objectId) : matching.remove(objectId);
+      return () -> WatchEvents.match(seen, wasInResult);
     }
 
     private void hold(ByteString event) {

@@ -80,7 +80,7 @@ final class Watches {
             }));
   }
 
-  private Route route(
+  Route route(
       String id,
       List<String> template,
       List<CrdtType> types,

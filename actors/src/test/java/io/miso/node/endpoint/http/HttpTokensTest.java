@@ -42,9 +42,19 @@ final class HttpTokensTest {
           .isEqualTo(200);
       assertThat(node.post(COUNTER + "/add", "", reader, KEY).status()).isEqualTo(403);
       assertThat(node.get(COUNTER, reader).body()).isEqualTo("{'value':1}");
-      for (String path : List.of(COUNTER, COUNTER + "/watch", "orders/objects")) {
+      for (String path : List.of(
+          COUNTER,
+          COUNTER + "/watch",
+          "orders/objects",
+          "orders/watch?name=s",
+          "orders/indexes?name=s")) {
         assertThat(node.get(path, stranger).status()).isEqualTo(403);
       }
+      assertThat(node.post("orders/query", "{'name':'s'}", stranger).status()).isEqualTo(403);
+      assertThat(node.post("orders/query", "{'name':'s'}", reader).status()).isEqualTo(200);
+      assertThat(node.post("orders/createIndex", "{'name':'s','fields':['/a']}", reader)
+              .status())
+          .isEqualTo(403);
 
       try (Events revoked = node.watch(COUNTER + "/watch", reader);
           Events remaining = node.watch(COUNTER + "/watch", owner)) {
