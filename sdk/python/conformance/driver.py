@@ -51,7 +51,7 @@ GETTERS = {
 }
 WORDS = [
     *("elements", "errors", "large", "daemon", "session"),
-    *("watches", "deliveries", "batches", "scans", "expiry", "revision1"),
+    *("watches", "deliveries", "batches", "scans", "expiry", "revision1", "conditions"),
 ]
 EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 THREADS = 200
@@ -137,6 +137,7 @@ class Driver:
         self._form = form
         self._miso = form.connect()
         self._watches: dict[int, Any] = {}
+        self._leases: dict[tuple[str, str, int], Any] = {}
         self._printing = threading.Lock()
         self._later: list[Callable[[], None]] = []
 
@@ -152,6 +153,8 @@ class Driver:
                 answer["error"] = {"kind": type(error).__name__, "message": str(error)}
                 if isinstance(error, miso.InvalidRequest):
                     answer["error"]["field"] = error.field
+                if isinstance(error, miso.ConditionFailed):
+                    answer["error"] |= {"condition": error.condition, "name": error.name}
             self._print(answer)
             while self._later:
                 self._later.pop()()
@@ -186,6 +189,12 @@ class Driver:
         verb: str = command["do"]
         if verb == "scan":
             return scanned(located(target, command), from_json(command["value"]))
+        if verb.startswith("require"):
+            expected = [from_json(command["value"])] if "value" in command else []
+            getattr(target, snake_case(verb))(located(target, command), *expected)
+            return None
+        if verb == "version":
+            verb = "versioned"
         if verb == "read":
             verb = "count" if command["type"] == "HyperLogLog" else "value"
         method = getattr(located(target, command), snake_case(verb))
@@ -224,8 +233,29 @@ class Driver:
     def _batch(self, target: Any, command: Command) -> Any:
         batch = target.batch()
         outcomes = [self._call(batch, operation) for operation in command["operations"]]
+        if "once" in command:
+            batch.once(command["once"]["id"], command["once"]["ttlMs"] / 1000)
+        if "lock" in command:
+            batch.require_held(self._lease_of(command))
         self._form.run(batch.apply)
-        return [to_json(each.result()) for each in outcomes]
+        return [None if each is None else to_json(each.result()) for each in outcomes]
+
+    def _acquire(self, target: Any, command: Command) -> Any:
+        lock = target.lock(command["lock"])
+        lease = self._form.run(lambda: lock.try_acquire(command["value"] / 1000))
+        if lease is None:
+            return None
+        self._leases[command["object"], command["lock"], lease.token] = lease
+        return lease.token
+
+    def _renew(self, _target: Any, command: Command) -> Any:
+        return self._form.run(lambda: self._lease_of(command).renew(command["value"] / 1000))
+
+    def _release(self, _target: Any, command: Command) -> Any:
+        return self._form.run(self._lease_of(command).release)
+
+    def _lease_of(self, command: Command) -> Any:
+        return self._leases[command["object"], command["lock"], command["token"]]
 
     def _watch(self, target: Any, command: Command) -> None:
         number = command["watch"]
@@ -314,6 +344,8 @@ def to_json(value: Any) -> Any:
         return (value - EPOCH) // timedelta(milliseconds=1)
     if isinstance(value, timedelta):
         return value // timedelta(milliseconds=1)
+    if isinstance(value, miso.Versioned):
+        return value.version
     if isinstance(value, miso.LogEntry):
         return to_json(value.value)
     if isinstance(value, (list, tuple, miso.MapValue)):  # the kit expects the keys of a map

@@ -11,9 +11,8 @@ from contextlib import suppress
 from h2.config import H2Configuration
 from h2.connection import H2Connection
 from h2.events import DataReceived, StreamEnded
-from model import NodeModel
-
 from miso._wire import session_pb2 as wire
+from model import NodeModel
 
 GREETING = b"MISO greeting of the node"
 TICKET = b"ticket"

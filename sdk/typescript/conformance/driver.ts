@@ -2,6 +2,7 @@
 // of the repository explains the commands.
 import {
   BoundedCounter,
+  type Conditional,
   type CrdtChange,
   type Crdts,
   type Holders,
@@ -19,6 +20,7 @@ import {
   type Watch,
 } from "@miso/sdk";
 import { all, onHyperLogLog, onList, onLog, onSortedSet, wholeValue } from "./collections";
+import { type Guarded, guard, onCondition, onLock } from "./conditions";
 import { say, serve } from "./serve";
 import { type Json, fromJson, toJson } from "./values";
 
@@ -33,7 +35,7 @@ interface Doing {
   readonly maxLength?: number;
 }
 
-interface Command extends Doing {
+interface Command extends Doing, Guarded {
   readonly id: number;
   readonly object?: string;
   readonly times?: number;
@@ -76,11 +78,14 @@ async function main(): Promise<void> {
     callTimeoutMs: PATIENCE_MS,
     whileAway: { waitMs: PATIENCE_MS },
   });
-  const words = ["elements", "errors", "large", "daemon", "session", "watches", "deliveries", "batches", "scans", "expiry", "revision1"];
+  const words = ["elements", "errors", "large", "daemon", "session", "watches", "deliveries", "batches", "scans", "expiry", "revision1", "conditions"];
   await serve<Command>([...TYPES, ...words], (command) => {
     const object = command.object ? miso.statefulObject(command.object) : miso.statefulObject();
     if (command.do === "scanObjects") {
       return all(miso.scanObjects(command.value as string), toJson);
+    }
+    if (command.lock && command.do !== "batch") {
+      return onLock(object, command);
     }
     const isOperation = command.do === "batch" || (Object.hasOwn(command, "type") && command.do !== "watch");
     return isOperation ? change(object, command) : ask(object, command);
@@ -101,7 +106,14 @@ async function change(object: StatefulObject, command: Command): Promise<Json> {
 
 function perform(view: ObjectView, command: Command): Promise<Json> {
   const { operations } = command;
-  return operations ? view.batch((batch) => operations.map((doing) => operate(batch, doing))) : operate(view, command);
+  if (!operations) {
+    return operate(view, command);
+  }
+  return view.batch((batch) => {
+    const answers = operations.map((doing) => operate(batch, doing));
+    guard(batch, command);
+    return answers;
+  });
 }
 
 async function ask(object: StatefulObject, command: Command): Promise<Json> {
@@ -148,6 +160,11 @@ function operate(object: ObjectCrdts, doing: Doing): Promise<Json> {
   const { crdts, type, key } = innermost(object, doing);
   const value = fromJson(doing.value ?? null);
   const amount = (): bigint => BigInt(value as number | bigint);
+  const handle = (): Conditional<unknown> => (crdts as ObjectCrdts)[`get${type}`](key as string);
+  const tested = onCondition(object, handle, doing.do, value);
+  if (tested) {
+    return tested;
+  }
   switch (type) {
     case "GCounter":
     case "PNCounter":

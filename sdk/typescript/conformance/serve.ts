@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { createInterface } from "node:readline";
-import { InvalidRequest, MisoError } from "@miso/sdk";
+import { ConditionFailed, InvalidRequest, MisoError } from "@miso/sdk";
 import type { Json } from "./values";
 
 export function say(line: Json): void {
@@ -23,12 +23,15 @@ export async function serve<C extends { id: number; times?: number }>(
   await once(lines, "close"); // even while a command is under way: the runner is gone then
 }
 
-type Outcome = { answer: Json } | { error: { kind: string; message: string; field: string } };
+type Outcome = { answer: Json } | { error: { kind: string; [member: string]: string } };
 
 async function outcome(perform: () => Promise<Json>): Promise<Outcome> {
   try {
     return { answer: await perform() };
   } catch (error) {
+    if (error instanceof ConditionFailed) {
+      return { error: { kind: error.name, message: error.message, condition: error.condition, name: error.subject } };
+    }
     if (error instanceof MisoError) {
       return { error: { kind: error.name, message: error.message, field: error instanceof InvalidRequest ? error.field : "" } };
     }

@@ -1,3 +1,4 @@
+import { conditionFailed } from "./conditions";
 import type { MisoError } from "./errors";
 import { type BatchOperation, type Delivered, type Delivery, type Refusal, Refusal_Reason, type Result } from "./generated/miso/session/v1/session";
 import { unexpected } from "./reading";
@@ -24,6 +25,15 @@ export class Gathering implements Way {
   private readonly lookups: Promise<unknown>[] = [];
 
   constructor(readonly direct: Direct) {}
+
+  /** Gathers one batch, applies it, and returns the result of `gather`. */
+  static async run<T>(direct: Direct, gather: (batch: Way) => Promise<T>, apply: (batch: Gathering) => Promise<unknown>): Promise<T> {
+    const batch = new Gathering(direct);
+    const result = gather(batch);
+    result.catch(() => {}); // applying the batch reports the error
+    await batch.whenReady(() => apply(batch));
+    return result;
+  }
 
   get endings(): Way["endings"] {
     return this.direct.endings;
@@ -69,6 +79,16 @@ export class Gathering implements Way {
       ),
     );
     return promise;
+  }
+
+  inBatch<T>(_objectId: string, gather: (batch: Way) => Promise<T>): Promise<T> {
+    return gather(this);
+  }
+
+  /** Moves the last operation before all others. */
+  prioritizeLast(): void {
+    this.requireUnsent();
+    this.gathered.unshift(...this.gathered.splice(-1));
   }
 
   /** Closes the batch, and calls `apply` once its lookups are complete and all earlier calls are sent. */
@@ -171,7 +191,11 @@ export class Gathering implements Way {
     if (!refusal) {
       throw new Error("the node rejected a batch without naming the operation that caused it");
     }
-    const { name, type } = this.gathered[at]!.operation;
+    const { operation: refused } = this.gathered[at]!;
+    const { name, type, operation } = refused;
+    if (refusal.reason === Refusal_Reason.CONDITION && operation?.kind?.$case === "condition") {
+      return conditionFailed(refused, operation.kind.value, refusal.message);
+    }
     const isAtomic = refusals.every((each) => each && !each.applied);
     const message = `${typeName(type)} '${name}': ${refusal.message}${isAtomic ? "; nothing of the batch was applied" : ""}`;
     return this.endings.refused({ ...refusal, message }, true);

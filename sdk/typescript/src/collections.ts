@@ -1,3 +1,4 @@
+import type { Subject } from "./conditions";
 import { type ElementType, fromWire, toWire } from "./element";
 import { elements } from "./elements";
 import { Placed } from "./expiry";
@@ -17,6 +18,11 @@ abstract class Holder<E, V> extends Placed<V> {
     protected readonly type: ElementType<E>,
   ) {
     super(place);
+  }
+
+  /** @internal */
+  override get subject(): Subject {
+    return { place: this.place, type: this.type };
   }
 
   /** @internal */

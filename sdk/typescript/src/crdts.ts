@@ -1,4 +1,5 @@
 import { EWFlag, DWFlag, GSet, LWWRegister, MVRegister, MaxRegister, MinRegister, ORSet, RWSet } from "./collections";
+import type { Conditional, Subject, Versioned } from "./conditions";
 import { BoundedCounter, GCounter, PNCounter } from "./counters";
 import { type ElementType, fromWire, untyped } from "./element";
 import { type Renewable, after, at, endOf, expire, never, ttlOf } from "./expiry";
@@ -162,7 +163,7 @@ export class ObjectCrdts extends Crdts<string> implements Record<`get${TypeName}
  * A key exists as long as a CRDT under it has content. CRDTs of different types under the same key are independent. Removing a
  * key removes the writes that this node has seen; concurrent writes on other nodes survive.
  */
-export class ORMap<K> extends Crdts<K> implements Renewable<MapEntry<K>[]> {
+export class ORMap<K> extends Crdts<K> implements Renewable<MapEntry<K>[]>, Conditional<MapEntry<K>[]> {
   /** @internal */
   constructor(
     private readonly map: Place,
@@ -220,6 +221,15 @@ export class ORMap<K> extends Crdts<K> implements Renewable<MapEntry<K>[]> {
   /** Returns a snapshot of all entries on this node. */
   getValue(): Promise<MapEntry<K>[]> {
     return this.map.read((result) => this.entries(result));
+  }
+
+  getVersioned(): Promise<Versioned<MapEntry<K>[]>> {
+    return this.map.readVersioned((result) => this.entries(result));
+  }
+
+  /** @internal */
+  get subject(): Subject {
+    return { place: this.map };
   }
 
   /** Yields all entries now, and again after each change. */

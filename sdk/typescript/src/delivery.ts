@@ -1,4 +1,4 @@
-import type { Gathering } from "./batch";
+import { Gathering } from "./batch";
 import type { Delivered, Delivery, Watch as WatchRequest } from "./generated/miso/session/v1/session";
 import { type Holders, type NodeInfo, holdersOf } from "./nodes";
 import type { CrdtRef } from "./types";
@@ -40,6 +40,10 @@ export class Delivering implements Way {
   performPlan<T>(crdt: CrdtRef, plan: Promise<Doing[]>, read: Reader<T>): Promise<T> {
     plan.catch((error: unknown) => this.expect(Promise.reject(error))); // the write is never sent
     return performInOrder(this, crdt, plan, read);
+  }
+
+  inBatch<T>(objectId: string, gather: (batch: Way) => Promise<T>): Promise<T> {
+    return Gathering.run(this.direct, gather, (batch) => this.applyBatch(batch, objectId, this.direct.callTimeoutMs));
   }
 
   /** Applies a batch. If it has writes, the node responds when the peers have acknowledged them, or the timeout has passed. */

@@ -11,6 +11,7 @@ export abstract class MisoError extends Error {
 }
 
 export type ErrorName =
+  | "ConditionFailed"
   | "InvalidRequest"
   | "WrongType"
   | "InsufficientRights"
@@ -41,6 +42,24 @@ export class WrongType extends MisoError {
   override readonly name = "WrongType";
   /** The stored value that a pop removed, if it could neither be decoded nor put back. */
   declare readonly removed?: unknown;
+}
+
+/** The conditions of a batch. */
+export type ConditionKind = "absent" | "equal" | "unchanged" | "once" | "held";
+
+/** A condition of a batch does not hold. Nothing was applied. Read again, and decide anew. */
+export class ConditionFailed extends MisoError {
+  override readonly name = "ConditionFailed";
+
+  constructor(
+    /** The kind of the first condition that failed. */
+    readonly condition: ConditionKind,
+    /** The name of the condition's CRDT or lock, or the id that was passed to `once`. */
+    readonly subject: string,
+    message: string,
+  ) {
+    super(message);
+  }
 }
 
 /**

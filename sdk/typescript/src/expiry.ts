@@ -1,4 +1,5 @@
 import { types } from "node:util";
+import type { Conditional, Subject, Versioned } from "./conditions";
 import { InvalidRequest } from "./errors";
 import type { Expire, Result } from "./generated/miso/session/v1/session";
 import { describe, requirePositive } from "./names";
@@ -35,7 +36,7 @@ export interface Renewable<V> extends Expiring {
 }
 
 /** Base class of the CRDT handles. `V` is the type of the whole value. */
-export abstract class Placed<V> implements Renewable<V> {
+export abstract class Placed<V> implements Renewable<V>, Conditional<V> {
   /** @internal */
   constructor(protected readonly place: Place) {}
 
@@ -61,6 +62,15 @@ export abstract class Placed<V> implements Renewable<V> {
 
   getAndRenew(ttlMs: number): Promise<V> {
     return this.place.renew(() => after(ttlMs), (result) => this.valueIn(result));
+  }
+
+  getVersioned(): Promise<Versioned<V>> {
+    return this.place.readVersioned((result) => this.valueIn(result));
+  }
+
+  /** @internal */
+  get subject(): Subject {
+    return { place: this.place };
   }
 
   /**

@@ -1,11 +1,14 @@
 /** The MISO SDK for Node.js: shared state for serverless functions, held on the machine that runs them. */
 export { DWFlag, EWFlag, GSet, LWWRegister, MVRegister, MaxRegister, MinRegister, ORSet, RWSet } from "./collections";
+export type { Conditional, Versioned } from "./conditions";
 export { BoundedCounter, type Count, type Exact, GCounter, PNCounter } from "./counters";
 export { Crdts, ORMap, ObjectCrdts } from "./crdts";
 export type { DeliveryReport } from "./delivery";
 export type { ElementType, Value } from "./element";
 export { elements } from "./elements";
 export {
+  ConditionFailed,
+  type ConditionKind,
   type ErrorName,
   InsufficientRights,
   InvalidRequest,
@@ -21,6 +24,7 @@ export type { Expiring, Renewable } from "./expiry";
 export { HyperLogLog } from "./hyper-log-log";
 export { List } from "./list";
 export type { CrdtEntry } from "./listing";
+export { Lease, Lock } from "./lock";
 export { Log, type LogRange } from "./log";
 export type { MapChange } from "./maps";
 export { Miso } from "./miso";

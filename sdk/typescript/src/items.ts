@@ -1,3 +1,4 @@
+import type { Subject } from "./conditions";
 import { type ElementType, fromWire } from "./element";
 import { LimitExceeded } from "./errors";
 import { Placed } from "./expiry";
@@ -31,6 +32,11 @@ export abstract class Sliced<E, I> extends Placed<Page<I>> {
   /** Yields the result of {@link getValue} now, and again whenever it changes. */
   watch(): Watch<Page<I>> {
     return this.place.watch((result) => this.valueIn(result));
+  }
+
+  /** @internal */
+  override get subject(): Subject {
+    return { place: this.place, type: this.type };
   }
 
   /** @internal */

@@ -30,6 +30,10 @@ export class Renewing implements Way {
     return this.next.performPlan(crdt, plan.then((doings) => doings.map((doing) => lasting(doing, this.end))), read);
   }
 
+  inBatch<T>(objectId: string, gather: (batch: Way) => Promise<T>): Promise<T> {
+    return this.next.inBatch(objectId, (batch) => gather(new Renewing(batch, this.end)));
+  }
+
   reject(error: unknown): Promise<never> {
     return this.next.reject(error);
   }
@@ -39,7 +43,7 @@ export class Renewing implements Way {
   }
 }
 
-const OTHERS: ReadonlySet<string> = new Set(["expire", "lasting", "renewing", "spread", "transfer"]);
+const OTHERS: ReadonlySet<string> = new Set(["condition", "expire", "lasting", "renewing", "spread", "transfer"]);
 
 /** With an end, where it is a change of content. */
 export function lasting(doing: Doing, end: Expire): Doing {

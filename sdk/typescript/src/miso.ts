@@ -35,7 +35,7 @@ export class Miso implements AsyncDisposable {
   /** Returns immediately, and connects in the background. The option `whileAway` determines how long calls wait. */
   static open(options: MisoOptions = {}): Miso {
     const settings = settingsFrom(options);
-    return new Miso(new Direct(new Session(settings, settings.tokenFile, settings)), settings.callTimeoutMs, settings.function);
+    return new Miso(new Direct(new Session(settings, settings.tokenFile, settings), settings.callTimeoutMs), settings.callTimeoutMs, settings.function);
   }
 
   /** Returns the object with the given id, or the function's default object. */

@@ -1,6 +1,7 @@
 import { after, at, endOf, expire, never } from "./expiry";
 import type { Expire, ListedCrdt, Response } from "./generated/miso/session/v1/session";
 import { type CrdtEntry, scanNames } from "./listing";
+import { Lock } from "./lock";
 import { requireName, requireText } from "./names";
 import { type Holders, holdersOf } from "./nodes";
 import { Place } from "./place";
@@ -58,6 +59,11 @@ export class StatefulObject extends ObjectView {
     return this.ask({ $case: "deleteObject", value: { objectId: this.id } }, true, ({ kind }) =>
       kind?.$case === "deletedCount" ? kind.value : unexpected("deletedCount", kind),
     );
+  }
+
+  /** Returns a lock. It uses the CRDTs `miso:lock:NAME` and `miso:fence:NAME`. Deleting the object restarts the fencing tokens. */
+  getLock(name: string): Lock {
+    return new Lock(this.direct, this.id, requireName("name", name));
   }
 
   /** Alias of {@link withTtl}. */

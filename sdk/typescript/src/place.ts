@@ -1,4 +1,5 @@
 import { inspect } from "node:util";
+import type { Test, Versioned } from "./conditions";
 import { type ElementType, type Value, fromWire, toWire, untyped } from "./element";
 import { WrongType } from "./errors";
 import { extremumForm } from "./extremum";
@@ -6,7 +7,7 @@ import { EvolvingType } from "./forms";
 import { CrdtType, type Expire, type Field, type Read, type Result, type Value as WireValue } from "./generated/miso/session/v1/session";
 import { lasting } from "./lasting";
 import { type Step, resolvePath, storedForms } from "./lookup";
-import { absent, countOf, elementsOf, requireDone } from "./reading";
+import { absent, countOf, elementsOf, requireDone, versionOf } from "./reading";
 import { type CrdtRef, typeName } from "./types";
 import type { Told } from "./told";
 import type { FormList, Forms } from "./variants";
@@ -36,6 +37,15 @@ export class Place {
   /** The map that is here, of which each field that is changed is over at an end. */
   lasting(end: Expire): Place {
     return new Place(this.way, this.root, this.path, { level: this.path.length, end });
+  }
+
+  /** Returns this place with another way of sending its operations. */
+  via(way: Way): Place {
+    return new Place(way, this.root, this.path, this.renewal);
+  }
+
+  get objectId(): string {
+    return this.root.objectId;
   }
 
   get endings(): Way["endings"] {
@@ -146,6 +156,28 @@ export class Place {
   /** Reads all of it. */
   read<T>(read: Reader<T>): Promise<T> {
     return this.ask(() => undefined, read);
+  }
+
+  /** Reads the whole value and its version atomically. */
+  readVersioned<T>(read: Reader<T>): Promise<Versioned<T>> {
+    const versioned = this.inBatch(async (queued) => {
+      const [value, version] = await Promise.all([queued.read(read), queued.way.perform(this.root, { $case: "readVersion", value: {} }, versionOf)]);
+      return { value, version };
+    });
+    if (this.isInBatch) {
+      versioned.catch(() => {}); // the batch reports the error
+    }
+    return versioned;
+  }
+
+  /** Applies the operations that `gather` adds atomically. */
+  inBatch<T>(gather: (queued: Place) => Promise<T>): Promise<T> {
+    return this.way.inBatch(this.objectId, (batch) => gather(this.via(batch)));
+  }
+
+  /** Queues a condition in this place's batch, which reports its failure. */
+  require(test: () => Test): void {
+    void this.perform(test, (path, kind) => ({ $case: "condition", value: { path, kind } }), requireDone);
   }
 
   /** @param read makes a value of what reading would answer */

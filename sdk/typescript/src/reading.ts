@@ -106,6 +106,11 @@ export function valuesOf(result: Result): Value[] {
   return elementsOf(result).map(fromWire);
 }
 
+export function versionOf(result: Result): string {
+  const kind = elementsOf(result)[0]?.kind;
+  return kind?.$case === "text" ? kind.value : unexpected("version", result.kind);
+}
+
 /** As they came from the node. */
 export function elementsOf({ kind }: Result): WireValue[] {
   return kind?.$case === "values" ? kind.value.elements : unexpected("values", kind);

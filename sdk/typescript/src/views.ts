@@ -1,12 +1,20 @@
 import { Gathering } from "./batch";
-import { ObjectCrdts } from "./crdts";
+import type { EWFlag, GSet, LWWRegister, MVRegister } from "./collections";
+import { type Conditional, IS_ABSENT, PREFIXES, hasVersion, isEqual, unlessConditionFailed } from "./conditions";
+import { type ORMap, ObjectCrdts } from "./crdts";
 import { Delivering, type DeliveryReport } from "./delivery";
+import type { Value } from "./element";
 import { InvalidRequest } from "./errors";
 import { after } from "./expiry";
-import type { Expire } from "./generated/miso/session/v1/session";
+import { CrdtType, type Expire } from "./generated/miso/session/v1/session";
 import { Renewing } from "./lasting";
-import { requirePositive } from "./names";
+import type { List } from "./list";
+import type { Lease } from "./lock";
+import type { Log } from "./log";
+import { requireName, requirePositive } from "./names";
+import { Place } from "./place";
 import { type SyncScope, encodeScope } from "./scope";
+import type { SortedSet } from "./sorted-set";
 import type { Direct, Way } from "./way";
 
 /** The results of the operations of a batch. */
@@ -74,6 +82,11 @@ export class ObjectView extends ObjectCrdts {
     return answers;
   }
 
+  /** Like {@link batch}, but returns whether the batch was applied instead of failing with `ConditionFailed`. */
+  async tryBatch(gather: (batch: Batch) => void): Promise<boolean> {
+    return (await unlessConditionFailed(this.batch(gather).then(() => true))) ?? false;
+  }
+
   /** Returns a view of this object whose writes are replicated immediately, with a report of the nodes that received them. */
   delivery(options: DeliveryOptions): Delivery {
     const delivering = newDelivering(this.direct, options);
@@ -100,7 +113,12 @@ export class Delivery extends ObjectView {
   }
 }
 
-/** The CRDTs of an object, for operations that are applied together. See {@link ObjectView.batch}. */
+/**
+ * The CRDTs of an object, for operations that are applied together. See {@link ObjectView.batch}.
+ *
+ * The methods `require…` and {@link once} add a condition, which sees the writes that were added before it. If it fails, the batch
+ * applies nothing, and fails with `ConditionFailed`. Its CRDT can be any handle of the batch's object.
+ */
 export class Batch extends ObjectCrdts {
   /** @internal */
   constructor(
@@ -114,6 +132,56 @@ export class Batch extends ObjectCrdts {
   /** Returns a view of the same batch in which every write also sets a TTL. */
   override withTtl(ttlMs: number): Batch {
     return new Batch(this.draft, this.objectId, after(ttlMs));
+  }
+
+  /**
+   * Requires that no batch with this id was applied to the object within the TTL, so that a retried invocation applies nothing.
+   * The node tests this before all other conditions. Without a primary, two nodes can both pass this condition.
+   */
+  once(id: string, ttlMs: number): this {
+    const { gathering } = this.draft;
+    const test = { $case: "onceTtlMs", value: after(ttlMs).afterMs } as const;
+    Place.of(gathering, this.objectId, PREFIXES.once + requireName("id", id), CrdtType.EW_FLAG).require(() => test);
+    gathering.prioritizeLast();
+    return this;
+  }
+
+  /** Requires that a CRDT or map field has no content. Without a primary, two nodes can both pass this condition. */
+  requireAbsent(crdt: Conditional<unknown>): this {
+    this.queued("crdt", crdt.subject.place).require(() => IS_ABSENT);
+    return this;
+  }
+
+  /** Requires that a CRDT has not changed since `getVersioned` returned the version. Without a primary, two nodes can both pass this condition. */
+  requireUnchanged(crdt: Conditional<unknown>, version: string): this {
+    this.queued("crdt", crdt.subject.place).require(() => hasVersion(version));
+    return this;
+  }
+
+  /** Requires that a CRDT or map field has a value. Without a primary, two nodes can both pass this condition. */
+  requireEqual<E>(register: LWWRegister<E>, value: E): this;
+  requireEqual<E>(collection: GSet<E> | MVRegister<E> | List<E> | Log<E>, elements: readonly E[]): this;
+  requireEqual(counter: Conditional<number>, value: number | bigint): this;
+  requireEqual(flag: EWFlag, value: boolean): this;
+  requireEqual<K>(crdt: SortedSet<K> | ORMap<K>, values: Readonly<Record<string, Value>>): this;
+  requireEqual({ subject }: Conditional<unknown>, value: unknown): this {
+    this.queued("crdt", subject.place).require(() => isEqual(subject, value));
+    return this;
+  }
+
+  /** Requires that a lease on a lock of this object has neither expired nor been released. */
+  requireHeld(lease: Lease): this {
+    lease.require(this.queued("lease", lease.holder));
+    return this;
+  }
+
+  /** Returns a place of this object as part of the batch. Throws if the batch is gone, so that no condition is lost. */
+  private queued(field: string, place: Place): Place {
+    this.draft.gathering.requireUnsent();
+    if (place.objectId !== this.objectId) {
+      throw new InvalidRequest(field, `${field}: must belong to the batch's object, because a batch is atomic only within one object`);
+    }
+    return place.via(this.draft.gathering);
   }
 
   /** Makes the whole batch wait for other nodes, and returns a view of it with a report. A batch can have one delivery. */

@@ -1,3 +1,4 @@
+import { Gathering } from "./batch";
 import { CallOrder } from "./call-order";
 import type { MisoError } from "./errors";
 import type { Delivered, Delivery, Operation, Response, Result, Watch as WatchRequest } from "./generated/miso/session/v1/session";
@@ -27,6 +28,8 @@ export interface Way {
   perform<T>(crdt: CrdtRef, doing: Doing, read: Reader<T>): Promise<T>;
   /** Performs operations that depend on a lookup. The result is that of the first one. */
   performPlan<T>(crdt: CrdtRef, plan: Promise<Doing[]>, read: Reader<T>): Promise<T>;
+  /** Applies the operations that `gather` adds as one batch, or adds them to the batch that this way belongs to. */
+  inBatch<T>(objectId: string, gather: (batch: Way) => Promise<T>): Promise<T>;
   /** Fails an operation that is invalid and will not be sent. */
   reject(error: unknown): Promise<never>;
   watch<T>(request: Omit<WatchRequest, "watch">, lens: Lens<T>): Watch<T>;
@@ -43,7 +46,7 @@ export function operationOf(doing: Doing): Operation {
   return { kind, delivery: undefined, variants: typeof doing === "object" ? doing.variants : undefined };
 }
 
-const LOOKS: ReadonlySet<string> = new Set(["read", "readRights", "readEnd"]);
+const LOOKS: ReadonlySet<string> = new Set(["read", "readRights", "readEnd", "readVersion"]);
 
 /** Whether it may change something. */
 export function changes(doing: Doing): boolean {
@@ -85,7 +88,10 @@ export class Direct implements Way {
   private readonly watches = new Set<{ close(): void }>();
   private lastWatch = 0n;
 
-  constructor(readonly session: Session) {
+  constructor(
+    readonly session: Session,
+    readonly callTimeoutMs: number,
+  ) {
     this.endings = session.endings;
   }
 
@@ -95,6 +101,10 @@ export class Direct implements Way {
 
   performPlan<T>(crdt: CrdtRef, plan: Promise<Doing[]>, read: Reader<T>): Promise<T> {
     return performInOrder(this, crdt, plan, read);
+  }
+
+  inBatch<T>(objectId: string, gather: (batch: Way) => Promise<T>): Promise<T> {
+    return Gathering.run(this, gather, (batch) => batch.apply(objectId, this.callTimeoutMs));
   }
 
   /** Sends an operation ahead of the calls that wait for a lookup. */

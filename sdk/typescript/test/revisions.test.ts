@@ -25,7 +25,7 @@ class Client {
     ask: (question) => this.core.ask(question, 0),
     watch: (watch, watcher) => this.core.watch(watch, watcher),
     unwatch: (number) => this.core.unwatch(number),
-  } satisfies Partial<Session> as Partial<Session> as Session);
+  } satisfies Partial<Session> as Partial<Session> as Session, 1_000);
   readonly object = new StatefulObject(this.direct, 1_000, "f", "o");
 
   welcome(revision: number, sequence = true, resumed = false): void {
@@ -72,6 +72,20 @@ for (const sequence of [true, false]) {
     await Promise.all(calls.map((call) => assert.rejects(call, { name: "InvalidRequest", message: /Upgrade the node/ })));
   });
 }
+
+test("a node of revision 2 gets no condition and no read of a version", async () => {
+  const client = new Client();
+  const { object } = client;
+  client.welcome(2);
+  const calls = [
+    object.getPNCounter("n").getVersioned(),
+    object.getLock("job").tryAcquire(1),
+    object.batch((batch) => [batch.getList("l").pushBack("a"), batch.requireAbsent(batch.getGCounter("n"))]),
+    object.delivery({ timeoutMs: 1 }).tryBatch((batch) => batch.once("id", 1)),
+  ];
+  assert.deepEqual(client.sent(), []);
+  await Promise.all(calls.map((call) => assert.rejects(call, { name: "InvalidRequest", message: /Upgrade the node/ })));
+});
 
 test("an older node gets the calls that it knows", () => {
   const client = new Client();

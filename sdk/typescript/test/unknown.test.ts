@@ -27,7 +27,7 @@ function objectWith(result: Result, response?: Response["kind"], type: CrdtType 
     watch: (_: unknown, watcher: Watcher) => watcher.changed({ name: "n", type, value: result, unfinished: false, difference: undefined, known: [] }),
     unwatch: () => {},
   };
-  return new StatefulObject(new Direct(session as Session), 1_000, "f", "o");
+  return new StatefulObject(new Direct(session as Session, 1_000), 1_000, "f", "o");
 }
 
 function batchOf(...results: Result[]): Promise<void> {

@@ -11,6 +11,7 @@
 
 from __future__ import annotations
 
+from ._conditions import Versioned
 from ._items import LogEntry, Page, ScoredMember
 from ._places import Outcome
 from ._settings import Options, WhileAway
@@ -25,7 +26,9 @@ from .blocking import (
     GSet,
     HyperLogLog,
     Lasting,
+    Lease,
     List,
+    Lock,
     Log,
     LWWRegister,
     MaxRegister,
@@ -45,6 +48,7 @@ from .blocking import (
 )
 from .elements import Elements, ElementType, element_type
 from .errors import (
+    ConditionFailed,
     InsufficientRights,
     InvalidRequest,
     LimitExceeded,
@@ -71,6 +75,7 @@ __all__ = [
     "Batch",
     "BoundedCounter",
     "Change",
+    "ConditionFailed",
     "CrdtEntry",
     "DWFlag",
     "Delivery",
@@ -85,8 +90,10 @@ __all__ = [
     "InvalidRequest",
     "LWWRegister",
     "Lasting",
+    "Lease",
     "LimitExceeded",
     "List",
+    "Lock",
     "Log",
     "LogEntry",
     "MVRegister",
@@ -115,6 +122,7 @@ __all__ = [
     "SyncScope",
     "Unavailable",
     "Unconfirmed",
+    "Versioned",
     "Watch",
     "WhileAway",
     "WithTtl",

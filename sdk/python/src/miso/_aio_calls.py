@@ -19,7 +19,7 @@ from ._aio import plans
 from ._core.watches import Watching
 from ._feeds import INHERITED, Feed, Mark, ObjectFeed, value_feed, watching_object, watching_value
 from ._looped import Connection, LoopedSession, Wakeup
-from ._pipelines import Execution
+from ._pipelines import Execution, TtlCollector
 from ._places import Ask, Place
 from ._wire import session_pb2 as wire
 from .elements import ElementType
@@ -81,6 +81,10 @@ class _Way(ABC):
     def direct(self) -> _Direct:
         """The way to the same node without a TTL or a delivery."""
 
+    @abstractmethod
+    def new_batch(self, object_id: str) -> requests.NewBatch:
+        """Starts a batch with this way's TTL and delivery."""
+
     async def ask(self, ask: Ask[T]) -> T:
         if ask.is_planned:
             return await plans.perform(self, ask)
@@ -111,6 +115,10 @@ class _Direct(_Way):
     @property
     def finds_variants(self) -> bool:
         return self.session.connection().finds_variants
+
+    def new_batch(self, object_id: str) -> requests.NewBatch:
+        batch = requests.Gathering(object_id)
+        return batch, batch
 
     def send(self, ask: Ask[Any]) -> asyncio.Future[Any]:
         return self.session.connection().send(ask)
@@ -163,6 +171,10 @@ class _Renewing(_Way):
     @property
     def direct(self) -> _Direct:
         return self._way.direct
+
+    def new_batch(self, object_id: str) -> requests.NewBatch:
+        batch, collector = self._way.new_batch(object_id)
+        return batch, TtlCollector(collector, self._renewal)
 
     def send(self, ask: Ask[Any]) -> asyncio.Future[Any]:
         self._renewal.ask(ask)
@@ -217,6 +229,10 @@ class _Delivering(_Way):
         self, place: Place, of: ElementType[Any], complete: _Complete | None, changes: bool = False
     ) -> Watch[Any]:
         return self.direct.watch(place, of, complete, changes)
+
+    def new_batch(self, object_id: str) -> requests.NewBatch:
+        batch = requests.Gathering(object_id, self.reporting)
+        return batch, batch
 
     async def report(self) -> DeliveryReport:
         return self.reporting.combined([await each.wait() for each in self._reports])

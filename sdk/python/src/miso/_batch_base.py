@@ -6,6 +6,7 @@ from datetime import datetime, timedelta
 from typing import Any
 
 from . import _ends as ends
+from ._conditions import Versioned, read_versioned
 from ._durations import Duration
 from ._places import Outcome, Place
 from ._requests import Collector
@@ -24,6 +25,11 @@ class _Gathered:
         """Reads the value as part of the batch or the pipeline."""
         kind, of = self._place.kind, self._of
         return self._gathering.add(self._place.value(lambda told: kind.read(told, of)))
+
+    def versioned(self) -> Outcome[Versioned[Any]]:
+        """Reads the value together with its version. A pipeline rejects this operation."""
+        kind, of = self._place.kind, self._of
+        return read_versioned(self._gathering, self._place, lambda told: kind.read(told, of))
 
     def expire_after(self, seconds: Duration) -> Outcome[bool]:
         """Sets the TTL. A BoundedCounter rejects this operation."""

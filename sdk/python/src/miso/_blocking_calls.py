@@ -17,7 +17,7 @@ from ._blocking import plans
 from ._core.watches import Watching
 from ._durations import Duration, seconds_of
 from ._feeds import INHERITED, Feed, Mark, ObjectFeed, value_feed, watching_object, watching_value
-from ._pipelines import Execution
+from ._pipelines import Execution, TtlCollector
 from ._places import Ask, Place
 from ._worker import Answer, ThreadedSession, Wakeup, Worker
 from .elements import ElementType
@@ -97,6 +97,9 @@ class _Way(Protocol):
     def direct(self) -> _Direct:
         """The way to the same node without a TTL or a delivery."""
 
+    def new_batch(self, object_id: str) -> requests.NewBatch:
+        """Starts a batch with this way's TTL and delivery."""
+
     def ask(self, ask: Ask[T]) -> T: ...
 
     def watch(
@@ -119,6 +122,10 @@ class _Direct:
     @property
     def finds_variants(self) -> bool:
         return self.session.worker().engine.finds_variants
+
+    def new_batch(self, object_id: str) -> requests.NewBatch:
+        batch = requests.Gathering(object_id)
+        return batch, batch
 
     def ask(self, ask: Ask[T]) -> T:
         if ask.is_planned:
@@ -186,6 +193,10 @@ class _Renewing:
     def direct(self) -> _Direct:
         return self._way.direct
 
+    def new_batch(self, object_id: str) -> requests.NewBatch:
+        batch, collector = self._way.new_batch(object_id)
+        return batch, TtlCollector(collector, self._renewal)
+
     def ask(self, ask: Ask[T]) -> T:
         self._renewal.ask(ask)
         return self._way.ask(ask)
@@ -223,6 +234,10 @@ class _Delivering:
         self, place: Place, of: ElementType[Any], complete: _Complete | None, changes: bool = False
     ) -> Watch[Any]:
         return self.direct.watch(place, of, complete, changes)
+
+    def new_batch(self, object_id: str) -> requests.NewBatch:
+        batch = requests.Gathering(object_id, self.reporting)
+        return batch, batch
 
     def report(self) -> DeliveryReport:
         if any(worker.is_inherited() and not each.is_done for worker, each in self._reports):

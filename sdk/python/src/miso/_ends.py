@@ -17,8 +17,8 @@ _LATEST = (datetime.max.replace(tzinfo=timezone.utc) - _EPOCH) // _MILLISECOND
 NEVER = b""
 
 #: The tags of the writes that change no content (the first byte of each): Operation.transfer,
-#: expire, lasting, renewing and spread.
-_WITHOUT_TTL = b"\x4a\x62\x6a\x92\xc2"
+#: expire, lasting, renewing, spread and condition.
+_WITHOUT_TTL = b"\x4a\x62\x6a\x92\xc2\xd2"
 
 
 def lasting(operation: bytes, end: bytes) -> bytes:

@@ -56,6 +56,7 @@ _PUSH, _VARIANTS = b"\xb2\x01", b"\xca\x01"
 
 _READ_WHOLE = wire.Operation(read=wire.Read()).SerializeToString()
 _READ_RIGHTS = wire.Operation(read_rights=wire.ReadRights()).SerializeToString()
+_DELETE = wire.Operation(delete=wire.Delete()).SerializeToString()
 
 
 class Outcome(Generic[T]):
@@ -136,6 +137,16 @@ class _Revision1Ask(Ask[T]):
     @property
     def revision(self) -> int:
         return 1
+
+
+class Revision3Ask(Ask[T]):
+    """An operation that revision 3 of the protocol introduced."""
+
+    __slots__ = ()
+
+    @property
+    def revision(self) -> int:
+        return 3
 
 
 #: Yields lookups, continues once they have results, and returns what it has found.
@@ -615,6 +626,9 @@ class Place:
         if asked.reverse or asked.limit:
             return self.query(wire.Read(range=asked), read, ("range",))
         return self._read(wire.Read(range=asked), read, ("range", self.kind.result))
+
+    def delete(self) -> Ask[bool]:
+        return self._change(_DELETE, read_flag, _FLAG)
 
     def expire(self, end: bytes) -> Ask[bool]:
         return self._change(delimited(_EXPIRE, end), read_flag, _FLAG)

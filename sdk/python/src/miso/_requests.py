@@ -6,6 +6,7 @@ import functools
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any, Generic, Protocol, TypeVar
 
+from . import _conditions as conditions
 from ._core.calls import Question
 from ._core.rules import refused, unexpected
 from ._durations import Duration, seconds_of
@@ -182,6 +183,10 @@ class Collector(Protocol):
     def add(self, ask: Ask[T]) -> Outcome[T]: ...
 
 
+#: A batch, and the collector through which its writes get the TTL of a view.
+NewBatch = tuple["Gathering", Collector]
+
+
 class Gathering:
     """Operations on CRDTs of one object, to be applied all or none."""
 
@@ -199,6 +204,11 @@ class Gathering:
         self._require_open()
         self._asks.append(ask)
         return ask
+
+    def prepend(self, ask: Ask[Any]) -> None:
+        """Queues an operation before all others."""
+        self._require_open()
+        self._asks.insert(0, ask)
 
     def deliver(self, reporting: Reporting) -> None:
         """Makes the batch request a delivery report."""
@@ -237,13 +247,13 @@ class Gathering:
                 add(name=name, type=kind).operation.add = ask.amount
             else:
                 add(name=name, type=kind).operation.MergeFromString(ask.operation)
-                revision = revision or ask.revision
+                revision = max(revision, ask.revision)
             changes = changes or ask.changes
         self._has_writes = changes
         if changes and self._reporting is not None:
             request.batch.delivery.CopyFrom(self._reporting.delivery)
             timeout += request.batch.delivery.timeout_ms / 1000
-            revision = max(1, self._reporting.revision)
+            revision = max(1, revision, self._reporting.revision)
         return Inquiry(request, "batch", self._settle, timeout, changes, revision)
 
     def fail(self, error: BaseException) -> None:
@@ -307,6 +317,8 @@ class Gathering:
 
     def _refusal(self, results: Sequence[wire.Result]) -> MisoError:
         for ask, result in zip(self._asks, results, strict=True):
+            if result.refusal.reason == wire.Refusal.CONDITION:
+                return conditions.failure(ask, result.refusal.message)
             if result.HasField("refusal") and result.refusal.reason != wire.Refusal.BATCH:
                 _, name, kind = ask.crdt
                 refusal = wire.Refusal()

@@ -37,6 +37,8 @@ from ._aio.crdts import ORMap as ORMap
 from ._aio.crdts import ORSet as ORSet
 from ._aio.crdts import PNCounter as PNCounter
 from ._aio.crdts import RWSet as RWSet
+from ._aio.locks import Lease as Lease
+from ._aio.locks import Lock as Lock
 from ._aio.objects import Batch as Batch
 from ._aio.objects import Delivery as Delivery
 from ._aio.objects import Lasting as Lasting
@@ -44,6 +46,7 @@ from ._aio.objects import StatefulObject as StatefulObject
 from ._aio.objects import WithTtl as WithTtl
 from ._aio_calls import Watch as Watch
 from ._aio_calls import _Direct
+from ._conditions import Versioned as Versioned
 from ._looped import LoopedSession
 from ._settings import Options, named, settings
 from .batches import BatchCrdts as BatchCrdts
@@ -52,6 +55,7 @@ from .elements import ANY as ANY
 from .elements import Elements as Elements
 from .elements import ElementType as ElementType
 from .elements import element_type as element_type
+from .errors import ConditionFailed as ConditionFailed
 from .errors import InsufficientRights as InsufficientRights
 from .errors import MisoError as MisoError
 from .results import Change as Change

@@ -5,10 +5,12 @@ from __future__ import annotations
 import copy
 from typing import Any, Generic, TypeVar
 
+from . import _conditions as conditions
 from . import _ends as ends
 from . import _places as places
 from ._batch_base import _Gathered
 from ._batch_collections import BatchHyperLogLog, BatchList, BatchLog, BatchSortedSet
+from ._conditions import Conditional, Held
 from ._durations import Duration
 from ._lasting import Renewal
 from ._pipelines import Queue, TtlCollector
@@ -16,6 +18,7 @@ from ._places import Kind, Outcome, Place
 from ._requests import Collector, Gathering, Reporting
 from ._settings import named
 from .elements import ANY, element_type
+from .errors import InvalidRequest
 from .results import SyncScope
 
 K = TypeVar("K")
@@ -204,7 +207,12 @@ class _ObjectCrdts(_Crdts[str]):
 
 
 class BatchCrdts(_ObjectCrdts):
-    """The CRDTs of an object, for operations that are applied atomically."""
+    """The CRDTs of an object, for operations that are applied atomically.
+
+    The methods ``require_...`` and :meth:`once` add a condition, which sees the writes that were
+    queued before it. If it fails, the batch applies nothing, and raises :class:`ConditionFailed`.
+    Its CRDT can be any handle of the batch's object.
+    """
 
     def __init__(
         self, object_id: str, renewal: Renewal | None = None, reporting: Reporting | None = None
@@ -217,6 +225,55 @@ class BatchCrdts(_ObjectCrdts):
         view = copy.copy(self)
         view._gathering = TtlCollector(self._batch, Renewal(ttl))
         return view
+
+    def once(self: B, id: str, ttl: Duration) -> B:
+        """Requires that no batch with this id was applied to the object within the TTL.
+
+        A retried invocation then applies nothing. The node tests this before all other conditions.
+        Without a primary, two nodes can both pass this condition.
+        """
+        self._batch.prepend(conditions.once(self._object_id, id, ttl))
+        return self
+
+    def require_absent(self: B, crdt: Conditional) -> B:
+        """Requires that a CRDT or map field has no content.
+
+        Without a primary, two nodes can both pass this condition.
+        """
+        self._batch.add(conditions.absent(self._own("crdt", crdt._place)))
+        return self
+
+    def require_equal(self: B, crdt: Conditional, value: Any) -> B:
+        """Requires that a CRDT or map field has a value.
+
+        The value of a set, MVRegister, list or log is a list of its elements, and that of a map or
+        sorted set is a dict. Without a primary, two nodes can both pass this condition.
+        """
+        self._batch.add(conditions.equal(self._own("crdt", crdt._place), crdt._of, value))
+        return self
+
+    def require_unchanged(self: B, crdt: Conditional, version: str) -> B:
+        """Requires that a CRDT has not changed since ``versioned`` returned the version.
+
+        Without a primary, two nodes can both pass this condition.
+        """
+        self._batch.add(conditions.unchanged(self._own("crdt", crdt._place), version))
+        return self
+
+    def require_held(self: B, lease: Held) -> B:
+        """Requires that a lease on a lock of this object has neither expired nor been released."""
+        self._own("lease", lease._claim.holder)
+        lease._claim.require(self._batch)
+        return self
+
+    def _own(self, field: str, place: Place) -> Place:
+        if place.crdt[0] != self._object_id:
+            raise InvalidRequest(
+                field,
+                f"{field}: must belong to the batch's object, because a batch is atomic only within"
+                " one object",
+            )
+        return place
 
     def delivery(
         self: B, nodes: int | None = None, timeout: Duration = 5.0, *, scope: SyncScope = "site"

@@ -27,6 +27,8 @@ from ._blocking.crdts import ORMap as ORMap
 from ._blocking.crdts import ORSet as ORSet
 from ._blocking.crdts import PNCounter as PNCounter
 from ._blocking.crdts import RWSet as RWSet
+from ._blocking.locks import Lease as Lease
+from ._blocking.locks import Lock as Lock
 from ._blocking.objects import Batch as Batch
 from ._blocking.objects import Delivery as Delivery
 from ._blocking.objects import Lasting as Lasting
@@ -34,6 +36,7 @@ from ._blocking.objects import StatefulObject as StatefulObject
 from ._blocking.objects import WithTtl as WithTtl
 from ._blocking_calls import Watch as Watch
 from ._blocking_calls import _Direct
+from ._conditions import Versioned as Versioned
 from ._settings import Options, named, settings
 from ._worker import ThreadedSession
 from .batches import BatchCrdts as BatchCrdts
@@ -42,6 +45,7 @@ from .elements import ANY as ANY
 from .elements import Elements as Elements
 from .elements import ElementType as ElementType
 from .elements import element_type as element_type
+from .errors import ConditionFailed as ConditionFailed
 from .errors import InsufficientRights as InsufficientRights
 from .results import Change as Change
 from .results import CrdtEntry as CrdtEntry

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Literal
+
 
 class MisoError(Exception):
     """The base class of the SDK's errors.
@@ -37,6 +39,24 @@ class WrongType(MisoError):
 
     #: The stored element that a pop removed, if it could neither be decoded nor put back.
     removed: object = None
+
+
+#: The conditions of a batch.
+ConditionKind = Literal["absent", "equal", "unchanged", "once", "held"]
+
+
+class ConditionFailed(MisoError):
+    """A condition of a batch does not hold. Nothing was applied. Read again, and decide anew."""
+
+    def __init__(self, condition: ConditionKind, name: str, message: str) -> None:
+        super().__init__(message)
+        #: The kind of the first condition that failed.
+        self.condition = condition
+        #: The name of the condition's CRDT or lock, or the id that was passed to ``once``.
+        self.name = name
+
+    def __reduce__(self) -> tuple[type[ConditionFailed], tuple[ConditionKind, str, str]]:
+        return type(self), (self.condition, self.name, self.message)
 
 
 class NotAllowed(MisoError):

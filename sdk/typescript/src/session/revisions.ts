@@ -3,7 +3,7 @@
 import { CrdtType, type Delivery, type Operation, type Read, type Request, type Sync, type Watch } from "../generated/miso/session/v1/session";
 
 /** The highest revision that this SDK uses. */
-export const LATEST_REVISION = 2;
+export const LATEST_REVISION = 3;
 
 const NODE_ID = /^[0-9a-f]{32}$/;
 
@@ -16,7 +16,7 @@ const KINDS_OF_REVISION_1: ReadonlySet<string> = new Set<NonNullable<Operation["
 ]);
 
 export function revisionOfOperation(type: CrdtType, kind: Operation["kind"]): number {
-  return Number(isCollection(type) || isOfRevision1(kind));
+  return kind?.$case === "condition" || kind?.$case === "readVersion" ? 3 : Number(isCollection(type) || isOfRevision1(kind));
 }
 
 /** Revision 2 introduced the scopes beyond the node's own site. */
@@ -27,10 +27,8 @@ export function revisionOfScope({ scope }: Delivery | Sync): number {
 export function revisionOfRequest(kind: NonNullable<Request["kind"]>): number {
   if (kind.$case === "batch") {
     const { delivery, operations } = kind.value;
-    if (delivery) {
-      return Math.max(1, revisionOfScope(delivery));
-    }
-    return Number(operations.some(({ type, operation }) => revisionOfOperation(type, operation?.kind) > 0));
+    const least = delivery ? Math.max(1, revisionOfScope(delivery)) : 0;
+    return operations.reduce((highest, { type, operation }) => Math.max(highest, revisionOfOperation(type, operation?.kind)), least);
   }
   if (kind.$case === "sync") {
     return revisionOfScope(kind.value);

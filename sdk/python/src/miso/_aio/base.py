@@ -8,10 +8,12 @@ from typing import Any, Generic, TypeVar
 
 from .. import _ends as ends
 from .._aio_calls import _Way
+from .._conditions import Versioned, read_versioned
 from .._durations import Duration
 from .._places import Place
 from .._scans import Pages
 from ..elements import ANY, ElementType
+from . import plans
 
 E = TypeVar("E")
 V = TypeVar("V")
@@ -77,6 +79,17 @@ class _Expiring(_Bound, Generic[V]):
         """
         value: V = await self._way.ask(self._place.renew(ends.after(ttl), self._of))
         return value
+
+    async def versioned(self) -> Versioned[V]:
+        """Returns the value together with its version, for ``require_unchanged`` of a batch.
+
+        A map field has the version of its outermost map.
+        """
+        place, of = self._place, self._of
+        batch, collector = self._way.new_batch(place.crdt[0])
+        read = read_versioned(collector, place, lambda told: place.kind.read(told, of))
+        await plans.apply_batch(self._way.direct, batch)
+        return read.result()
 
 
 class _Typed(_Expiring[V], Generic[E, V]):

@@ -30,6 +30,7 @@ from ..results import (
 from . import plans
 from .collections import HyperLogLog, List, Log, SortedSet
 from .crdts import BoundedCounter, Crdts
+from .locks import Lock
 
 E = TypeVar("E")
 
@@ -152,17 +153,11 @@ class Batch(BatchCrdts, AbstractAsyncContextManager["Batch"]):
 
     async def apply(self) -> None:
         """Applies all operations. If the node rejects one, applies none and raises its error."""
-        calls = self._batch.planned()
-        try:
-            if calls and (lookup_error := await plans.look_up(self._direct, calls)):
-                raise lookup_error
-            inquiry = self._batch.inquiry(self._direct.session.settings.call_timeout)
-            if inquiry is not None:
-                await self._direct.inquire(inquiry)
-        except BaseException as error:
-            self._batch.fail(error)
-            raise
-        await plans.finish(self._direct, calls)
+        await plans.apply_batch(self._direct, self._batch)
+
+    async def try_apply(self) -> bool:
+        """Like :meth:`apply`, but returns False instead of raising :class:`ConditionFailed`."""
+        return await plans.try_batch(self._direct, self._batch)
 
     async def report(self) -> DeliveryReport:
         """Returns which nodes have the writes, after a batch with a delivery was applied."""
@@ -284,6 +279,13 @@ class StatefulObject(_Named):
     async def unregister(self) -> bool:
         """Unregisters this instance from the node; returns whether it was registered."""
         return await self._way.inquire(requests.unregister(self._timeout))
+
+    def lock(self, name: str) -> Lock:
+        """Returns a lock, which uses the CRDTs ``miso:lock:NAME`` and ``miso:fence:NAME``.
+
+        Deleting the object restarts the fencing tokens.
+        """
+        return Lock(self._way, self._object_id, named("name", name))
 
     def batch(self) -> Batch:
         """Starts a batch, whose operations are applied atomically: all of them or none."""

@@ -6,7 +6,8 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any, TypeVar
 
 from .._places import Ask, Planned
-from ..errors import MisoError
+from .._requests import Gathering
+from ..errors import ConditionFailed, MisoError
 
 if TYPE_CHECKING:
     from .._aio_calls import _Direct, _Way
@@ -42,6 +43,30 @@ async def pipeline(direct: _Direct, asks: list[Ask[Any]]) -> MisoError | None:
     )
     await finish(direct, calls)
     return lookup_error or error
+
+
+async def apply_batch(direct: _Direct, batch: Gathering) -> None:
+    """Applies all operations. If the node rejects one, applies none and raises its error."""
+    calls = batch.planned()
+    try:
+        if calls and (lookup_error := await look_up(direct, calls)):
+            raise lookup_error
+        inquiry = batch.inquiry(direct.session.settings.call_timeout)
+        if inquiry is not None:
+            await direct.inquire(inquiry)
+    except BaseException as error:
+        batch.fail(error)
+        raise
+    await finish(direct, calls)
+
+
+async def try_batch(direct: _Direct, batch: Gathering) -> bool:
+    """Like :func:`apply_batch`, but returns False if a condition fails."""
+    try:
+        await apply_batch(direct, batch)
+    except ConditionFailed:
+        return False
+    return True
 
 
 async def look_up(direct: _Direct, calls: Sequence[Planned[Any]]) -> MisoError | None:

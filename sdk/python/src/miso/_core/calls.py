@@ -23,7 +23,7 @@ MAX_CALLS_PER_WRITE = 128
 
 #: The highest revision of the protocol that this SDK uses. An older node would ignore some fields
 #: of a later revision and return a wrong result, so the session does not send them.
-LATEST_REVISION = 2
+LATEST_REVISION = 3
 
 
 def revision_of_type(crdt_type: wire.CrdtType) -> int:

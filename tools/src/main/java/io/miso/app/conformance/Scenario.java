@@ -52,7 +52,9 @@ record Scenario(
       /** The node is stopped cleanly, and sends its pending changes. */
       STOP,
       /** A stopped node restarts, with the data that it had on disk. */
-      START
+      START,
+      /** The node becomes the primary of the instance's function, for the rest of the run. */
+      PROMOTE
     }
   }
 }

@@ -24,7 +24,7 @@ final class ScenarioRun {
   /** Like {@code to}, but the driver gets the node's name instead of its id. */
   static final String TO_NAME = "toName";
 
-  /** The label under which a step's answer is kept, for the {@code after} of a later scan. */
+  /** The label under which a step's answer is kept, for the {@code after} of a later scan, or for a {@code requireUnchanged}. */
   static final String REMEMBER = "remember";
 
   private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -111,6 +111,7 @@ final class ScenarioRun {
       case KILL -> bed.kill(of.host());
       case STOP -> bed.stop(of.host());
       case START -> bed.prepare(List.of(of.host()));
+      case PROMOTE -> Promotion.force(bed.node(of.host()), of);
       default -> throw new IllegalArgumentException("unknown incident: " + incident.kind());
     }
   }
@@ -184,12 +185,24 @@ final class ScenarioRun {
       command.put("to", node);
     }
     command.remove(REMEMBER);
+    if (command.get("operations") instanceof List<?> operations) {
+      command.put("operations", operations.stream().map(this::withVersion).toList());
+    }
     if ("scan".equals(command.get("do")) && command.get("value") instanceof Map<?, ?> range) {
       Map<Object, Object> resolved = new HashMap<>(range);
       resolved.computeIfPresent("after", (key, label) -> remembered.getOrDefault(label, label));
       command.put("value", resolved);
     }
     return command;
+  }
+
+  /** Replaces the label in a {@code requireUnchanged} by the version that was remembered. */
+  private Map<?, ?> withVersion(Object operation) {
+    Map<Object, Object> resolved = new HashMap<>((Map<?, ?>) operation);
+    if ("requireUnchanged".equals(resolved.get("do"))) {
+      resolved.computeIfPresent("value", (key, label) -> remembered.getOrDefault(label, label));
+    }
+    return resolved;
   }
 
   private static String other(Instance instance) {

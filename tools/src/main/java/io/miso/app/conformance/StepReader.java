@@ -48,6 +48,9 @@ final class StepReader {
   /** The SDK supports expiry. */
   private static final String EXPIRY = "expiry";
 
+  /** The SDK supports conditions, versions, {@code once} and locks. */
+  private static final String CONDITIONS = "conditions";
+
   /** The member with which a write also sets a TTL. */
   private static final String LASTING = "lasting";
 
@@ -68,6 +71,9 @@ final class StepReader {
       "to",
       "maxLength",
       LASTING,
+      "once",
+      "lock",
+      "token",
       ScenarioRun.TO_NAME,
       ScenarioRun.REMEMBER);
 
@@ -103,7 +109,11 @@ final class StepReader {
       "pushFront",
       "append",
       "scanNames",
-      "scanObjects");
+      "scanObjects",
+      "requireEqual",
+      "requireUnchanged",
+      "acquire",
+      "renew");
 
   private static final Map<String, Expectation.Kind> EXPECTED = Map.of(
       "gives",
@@ -250,6 +260,13 @@ final class StepReader {
     boolean isAboutAnEnd = ENDS.contains(String.valueOf(command.get("do")));
     if (isAboutAnEnd || command.containsKey(LASTING)) {
       needs.add(EXPIRY);
+    }
+    String verb = String.valueOf(command.get("do"));
+    if (verb.startsWith("require")
+        || verb.equals("version")
+        || command.containsKey("once")
+        || command.containsKey("lock")) {
+      needs.add(CONDITIONS);
     }
     if (!isAboutAnEnd && isMoreThanText(command)) {
       needs.add(ELEMENTS);

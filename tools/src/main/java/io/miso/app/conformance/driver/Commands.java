@@ -15,6 +15,7 @@ import io.miso.sdk.Watch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +32,7 @@ public final class Commands {
   private final Miso miso;
   private final Consumer<Map<String, @Nullable Object>> lines;
   private final ConcurrentHashMap<Object, Watch> watches = new ConcurrentHashMap<>();
+  private final ConditionPerformer conditions = new ConditionPerformer();
 
   /**
    * Creates the executor of one driver.
@@ -54,7 +56,8 @@ public final class Commands {
         "batches",
         "scans",
         "expiry",
-        "revision1"));
+        "revision1",
+        "conditions"));
     if (!isEmbedded) {
       features.addAll(List.of("daemon", "session"));
     }
@@ -136,6 +139,12 @@ public final class Commands {
         CompletableFuture.completedFuture(entries(object.scanNames(prefix).stream()));
       case "scanObjects" ->
         CompletableFuture.completedFuture(miso.scanObjects(prefix).stream().toList());
+      case "acquire" -> conditions.acquire(object, command);
+      case "renew" ->
+        conditions
+            .lease(command)
+            .renewAsync(Duration.ofMillis(Elements.whole(command.get("value"))));
+      case "release" -> conditions.lease(command).releaseAsync();
       case "delete" -> object.deleteCrdtAsync(name);
       case "deleteObject" -> object.deleteAsync();
       case "expireObject" ->
@@ -146,7 +155,12 @@ public final class Commands {
 
   private CompletionStage<?> perform(ObjectCrdts crdts, Map<String, @Nullable Object> command) {
     if (command.get("operations") instanceof List<?> operations) {
-      return batch(crdts.batch(), operations);
+      Batch batch = crdts.batch();
+      conditions.guard(batch, command);
+      return batch(batch, operations);
+    }
+    if (ConditionPerformer.takes(String.valueOf(command.get("do")))) {
+      return ConditionPerformer.perform(crdts, command);
     }
     return Performer.perform(
         crdts,
@@ -206,6 +220,10 @@ public final class Commands {
     error.put("message", String.valueOf(e.getMessage()));
     if (e instanceof MisoException.InvalidRequest invalid) {
       error.put("field", invalid.field());
+    }
+    if (e instanceof MisoException.ConditionFailed failed) {
+      error.put("condition", failed.condition().name().toLowerCase(Locale.ROOT));
+      error.put("name", failed.name());
     }
     return error;
   }
