@@ -48,11 +48,22 @@ GETTERS = {
     "List": "list_",
     "Log": "log",
     "HyperLogLog": "hyper_log_log",
+    "Document": "document",
 }
 WORDS = [
     *("elements", "errors", "large", "daemon", "session"),
     *("watches", "deliveries", "batches", "scans", "expiry", "revision1", "conditions"),
 ]
+DOCUMENT_VERBS: dict[str, Callable[[Any, Any], Any]] = {
+    "get": lambda document, path: document.get_at(path),
+    "assign": lambda document, value: document.set(value),
+    "set": lambda document, given: document.set_at(*given),
+    "append": lambda document, given: document.append(*given),
+    "insert": lambda document, given: document.insert(*given),
+    "increment": lambda document, given: document.increment(*given),
+    "update": lambda document, members: document.update(lambda old: old | members),
+    "updateOrCreate": lambda document, given: document.update(lambda old: old | given[1], given[0]),
+}
 EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 THREADS = 200
 
@@ -193,6 +204,8 @@ class Driver:
             expected = [from_json(command["value"])] if "value" in command else []
             getattr(target, snake_case(verb))(located(target, command), *expected)
             return None
+        if command["type"] == "Document" and verb in DOCUMENT_VERBS:
+            return DOCUMENT_VERBS[verb](located(target, command), from_json(command["value"]))
         if verb == "version":
             verb = "versioned"
         if verb == "read":

@@ -11,8 +11,9 @@ from contextlib import suppress
 from h2.config import H2Configuration
 from h2.connection import H2Connection
 from h2.events import DataReceived, StreamEnded
-from miso._wire import session_pb2 as wire
 from model import NodeModel
+
+from miso._wire import session_pb2 as wire
 
 GREETING = b"MISO greeting of the node"
 TICKET = b"ticket"

@@ -5,9 +5,8 @@ from __future__ import annotations
 from collections import defaultdict
 from dataclasses import dataclass, field
 
-from miso._wire import session_pb2 as wire
-
 from miso._core.calls import Crdt
+from miso._wire import session_pb2 as wire
 
 UNANSWERED = 5
 REFERENCES = 2

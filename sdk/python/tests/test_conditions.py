@@ -11,9 +11,11 @@ import pytest
 from mock_node import MockNode
 
 import miso
+from miso import _patches as patches
 from miso._conditions import absent
-from miso._places import PN_COUNTER, Place
+from miso._places import DOCUMENT, PN_COUNTER, Place
 from miso._requests import Gathering, Reporting
+from miso.elements import ANY
 
 
 @dataclass(frozen=True)
@@ -70,6 +72,12 @@ def test_an_older_node_gets_no_condition(mock_node: MockNode) -> None:
         for call in (shop.batch().once("id", 1).try_apply, shop.pn_counter("n").versioned):
             with pytest.raises(miso.InvalidRequest, match="upgrade the node"):
                 call()
+
+
+def test_documents_need_revision_3() -> None:
+    place = Place.of("", "d", DOCUMENT)
+    asks = [place.expire(b""), place.renew(b"", ANY), patches.read_at(place, "", ANY)]
+    assert {ask.revision for ask in asks} == {3}
 
 
 def test_a_condition_raises_the_revision_of_any_batch() -> None:

@@ -10,7 +10,6 @@ import tempfile
 from collections.abc import Callable
 
 import pytest
-from miso._wire import session_pb2 as wire
 from mock_node import GREETING, MockNode, framed
 from scale import seeds
 from test_engine import Line
@@ -19,6 +18,7 @@ import miso
 from miso import _sockets, aio
 from miso._direct import DirectStream
 from miso._stream import MAX_MESSAGE_BYTES
+from miso._wire import session_pb2 as wire
 
 Add = Callable[[MockNode], int]
 

@@ -6,13 +6,13 @@ from datetime import datetime, timedelta, timezone
 from typing import Any
 
 import pytest
-from miso._wire import session_pb2 as wire
 
 import miso
 from miso import _ends as ends
 from miso import _places as places
 from miso._lasting import Renewal, all_over
 from miso._places import Ask, Place
+from miso._wire import session_pb2 as wire
 
 PLACE = Place.of("o", "n", places.PN_COUNTER)
 END = wire.Expire(after_ms=500)

@@ -8,13 +8,13 @@ import pytest
 from h2.config import H2Configuration
 from h2.connection import H2Connection
 from h2.events import DataReceived
-from miso._wire import session_pb2 as wire
 from model import NodeModel, StreamModel
 
 import miso
 from miso._core.calls import Call
 from miso._engine import Engine
 from miso._settings import Options, settings
+from miso._wire import session_pb2 as wire
 
 
 class Line:

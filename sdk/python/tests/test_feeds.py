@@ -7,7 +7,6 @@ from random import Random
 from typing import Any
 
 import pytest
-from miso._wire import session_pb2 as wire
 from scale import seeds
 
 import miso
@@ -16,6 +15,7 @@ from miso._core.rules import Endings
 from miso._core.watches import Watches
 from miso._feeds import Feed, Mark, ObjectFeed, value_feed, watching_value
 from miso._places import Place
+from miso._wire import session_pb2 as wire
 from miso.elements import ANY, encode
 
 PLACE = Place.of("o", "s", places.OR_SET)

@@ -14,7 +14,6 @@ from types import FrameType
 from typing import Any
 
 import pytest
-from miso._wire import session_pb2 as wire
 from scale import SCALE
 
 import miso
@@ -23,6 +22,7 @@ from miso import aio
 from miso._core.differences import Differences
 from miso._feeds import Mark, ObjectFeed, value_feed
 from miso._places import Place
+from miso._wire import session_pb2 as wire
 from miso.elements import ANY, encode
 from pytest_miso import Function
 

@@ -9,12 +9,12 @@ from collections.abc import Iterator
 from types import FrameType
 
 import pytest
-from miso._wire import session_pb2 as wire
 from mock_node import MockNode, framed
 from test_interrupts import SDK, interrupted_at
 
 import miso
 from miso import _lease
+from miso._wire import session_pb2 as wire
 
 
 @pytest.fixture

@@ -14,13 +14,13 @@ from typing import Any
 
 import pytest
 from forwarder import Forwarder
-from miso._wire import session_pb2 as wire
 from mock_node import MockNode
 from scale import SCALE
 from test_interrupts import PROMPTLY, cancelled, interrupted_at
 
 import miso
 from miso import aio
+from miso._wire import session_pb2 as wire
 from miso.batches import PipelineObjects
 from pytest_miso import Function
 

@@ -16,12 +16,12 @@ from uuid import UUID, uuid4
 import numpy
 import pydantic
 import pytest
-from miso._wire import session_pb2 as wire
 
 import miso
 import miso.aio
 from miso._places import OR_SET, Place, Planned
 from miso._seen_forms import MAX_RECENT
+from miso._wire import session_pb2 as wire
 from miso.elements import decode, element_type
 
 AT = datetime(2027, 1, 2, 8, tzinfo=timezone.utc)

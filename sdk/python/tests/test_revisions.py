@@ -5,8 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable
 
 import pytest
-from miso._wire import node_pb2
-from miso._wire import session_pb2 as wire
 from mock_node import MockNode
 from test_session import Told, both_numberings, sent_by, session, welcome
 
@@ -15,6 +13,8 @@ from miso import _listings as listings
 from miso import _requests as requests
 from miso._core.rules import ProtocolFault
 from miso._places import Ask
+from miso._wire import node_pb2
+from miso._wire import session_pb2 as wire
 
 LIST = ("", "jobs", wire.LIST)
 

@@ -6,11 +6,11 @@ from itertools import pairwise
 from typing import Any
 
 import pytest
-from miso._wire import session_pb2 as wire
 
 from miso import _places as places
 from miso._places import Place
 from miso._scans import scan_of
+from miso._wire import session_pb2 as wire
 from miso.elements import ANY, encode, order
 
 #: In their order.

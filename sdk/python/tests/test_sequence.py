@@ -5,7 +5,6 @@ from __future__ import annotations
 import random
 
 import pytest
-from miso._wire import session_pb2 as wire
 from test_session import COUNTER, Told, sent_by, session, welcome
 
 import miso
@@ -13,6 +12,7 @@ from miso._core import encoding
 from miso._core.calls import Call, Question
 from miso._core.rules import ProtocolFault
 from miso._core.session import Session
+from miso._wire import session_pb2 as wire
 from miso.elements import encode, serialize
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import pytest
-from miso._wire import session_pb2 as wire
 from model import FRAME_BYTES
 
 import miso
@@ -13,6 +12,7 @@ from miso._core.rules import FATES, Event, Fate, ProtocolFault, refused
 from miso._core.session import Session
 from miso._core.watches import Watching
 from miso._settings import Options, settings
+from miso._wire import session_pb2 as wire
 
 COUNTER = ("", "sum", wire.PNCOUNTER)
 SET = ("", "tags", wire.OR_SET)

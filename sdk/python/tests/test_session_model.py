@@ -7,7 +7,6 @@ from collections import Counter, deque
 from dataclasses import dataclass, field
 
 import pytest
-from miso._wire import session_pb2 as wire
 from model import NodeModel, StreamModel
 from scale import seeds
 
@@ -15,6 +14,7 @@ from miso import MisoError, Unavailable, Unconfirmed, WhileAway
 from miso._core.calls import Call, Crdt, Question
 from miso._core.session import Session
 from miso._settings import Options, settings
+from miso._wire import session_pb2 as wire
 
 CRDTS: list[Crdt] = [("o", name, wire.PNCOUNTER) for name in ("a", "b", "c", "d")]
 

@@ -1,11 +1,11 @@
 """mypy cannot enumerate a protobuf enum, so these tests check that no data type is missing."""
 
 import pytest
-from miso._wire import session_pb2 as wire
 
 import miso
 from miso import aio, batches, blocking
 from miso._places import TYPES
+from miso._wire import session_pb2 as wire
 
 NAMES = [name for name, number in wire.CrdtType.items() if number != wire.CRDT_TYPE_UNSPECIFIED]
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from miso._wire import session_pb2 as wire
 
 import miso
 from miso import _ends as ends
@@ -17,6 +16,7 @@ from miso._core.watches import Watches
 from miso._feeds import Feed, ObjectFeed, value_feed, watching_value
 from miso._places import Ask, Place
 from miso._scans import scan_of
+from miso._wire import session_pb2 as wire
 from miso.elements import ANY, encode
 
 #: Field 99, a varint: a case that a later release might add to a oneof.

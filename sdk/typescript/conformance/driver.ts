@@ -21,6 +21,7 @@ import {
 } from "@miso/sdk";
 import { all, onHyperLogLog, onList, onLog, onSortedSet, wholeValue } from "./collections";
 import { type Guarded, guard, onCondition, onLock } from "./conditions";
+import { onDocument } from "./documents";
 import { say, serve } from "./serve";
 import { type Json, fromJson, toJson } from "./values";
 
@@ -68,6 +69,7 @@ const TYPES: TypeName[] = [
   "List",
   "Log",
   "HyperLogLog",
+  "Document",
 ];
 
 const watches = new Map<number, { close(): void }>();
@@ -270,6 +272,10 @@ function operate(object: ObjectCrdts, doing: Doing): Promise<Json> {
       const log = object.getLog<Value>(doing.name, doing.maxLength);
       return onLog(log, doing.do, value) ?? end(log, type, doing);
     }
+    case "Document": {
+      const document = object.getDocument(doing.name);
+      return onDocument(document, doing.do, value) ?? end(document, type, doing);
+    }
     case "HyperLogLog": {
       const counter = object.getHyperLogLog<Value>(doing.name);
       return onHyperLogLog(counter, doing.do, value) ?? end(counter, type, doing);
@@ -346,6 +352,7 @@ function watchOne(object: ObjectCrdts, command: Command): Watch<unknown> {
     case "List":
     case "Log":
     case "HyperLogLog":
+    case "Document":
       return object[`get${type}`](command.name).watch();
     case "GCounter":
     case "PNCounter":

@@ -1,7 +1,8 @@
 import { EWFlag, DWFlag, GSet, LWWRegister, MVRegister, MaxRegister, MinRegister, ORSet, RWSet } from "./collections";
 import type { Conditional, Subject, Versioned } from "./conditions";
 import { BoundedCounter, GCounter, PNCounter } from "./counters";
-import { type ElementType, fromWire, untyped } from "./element";
+import { Document } from "./document";
+import { type ElementType, type Value, fromWire } from "./element";
 import { type Renewable, after, at, endOf, expire, never, ttlOf } from "./expiry";
 import { formsOf } from "./forms";
 import { type CrdtType, type Result, CrdtType as Type } from "./generated/miso/session/v1/session";
@@ -14,7 +15,7 @@ import { requireName } from "./names";
 import { Place } from "./place";
 import { type MapEntry, countOf, flagOf, mapEntries, mapKeys, requireDone } from "./reading";
 import { type ScanRange, scan } from "./scan";
-import { type ElementSpec, schemaType } from "./schema";
+import { type ElementSpec, typed } from "./schema";
 import { SortedSet } from "./sorted-set";
 import type { TypeName } from "./types";
 import type { Watch } from "./watch";
@@ -92,12 +93,7 @@ export abstract class Crdts<K> {
   }
 }
 
-/** Without a type, values are what the caller says they are. */
-function typed<E>(type: ElementSpec<E> | undefined): ElementType<E> {
-  return type && "~standard" in type ? schemaType(type) : (type ?? (untyped as ElementType<E>));
-}
-
-/** The CRDTs of an object: all types that a map can hold, bounded counters, sorted sets, lists, logs and HyperLogLogs. */
+/** The CRDTs of an object: all types that a map can hold, bounded counters, sorted sets, lists, logs, HyperLogLogs and documents. */
 export class ObjectCrdts extends Crdts<string> implements Record<`get${TypeName}`, unknown> {
   /** @internal */
   constructor(
@@ -130,6 +126,11 @@ export class ObjectCrdts extends Crdts<string> implements Record<`get${TypeName}
    */
   getLog<E = string>(name: string, maxLength: number = 0, type?: ElementSpec<E>): Log<E> {
     return new Log(this.place(name, Type.APPEND_LOG), typed(type), maxLength);
+  }
+
+  /** Returns a JSON document whose fields merge. */
+  getDocument<T = Value>(name: string, type?: ElementSpec<T>): Document<T> {
+    return new Document(this.place(name, Type.DOCUMENT), typed(type));
   }
 
   /** Returns an estimator of the number of distinct elements. */

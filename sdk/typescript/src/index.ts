@@ -4,6 +4,7 @@ export type { Conditional, Versioned } from "./conditions";
 export { BoundedCounter, type Count, type Exact, GCounter, PNCounter } from "./counters";
 export { Crdts, ORMap, ObjectCrdts } from "./crdts";
 export type { DeliveryReport } from "./delivery";
+export { Document, type Updater } from "./document";
 export type { ElementType, Value } from "./element";
 export { elements } from "./elements";
 export {

@@ -44,6 +44,10 @@ export class Place {
     return new Place(way, this.root, this.path, this.renewal);
   }
 
+  get name(): string {
+    return this.root.name;
+  }
+
   get objectId(): string {
     return this.root.objectId;
   }

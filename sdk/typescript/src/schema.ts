@@ -1,5 +1,5 @@
 import { types } from "node:util";
-import { type ElementType, type Value, fromWire, toWire } from "./element";
+import { type ElementType, type Value, fromWire, toWire, untyped } from "./element";
 import { InvalidRequest, WrongType } from "./errors";
 import { EvolvingType } from "./forms";
 import { timeOf } from "./times";
@@ -35,6 +35,11 @@ type Container = Record<PropertyKey, unknown>;
 
 /** An element type learns the defaults of its schema, so each schema has only one. */
 const schemaTypes = new WeakMap<object, unknown>();
+
+/** Returns the element type of a specification. Without one, values are what the caller says they are. */
+export function typed<E>(type: ElementSpec<E> | undefined): ElementType<E> {
+  return type && "~standard" in type ? schemaType(type) : (type ?? (untyped as ElementType<E>));
+}
 
 /** Returns the element type of a validator. */
 export function schemaType<E>(schema: StandardSchema<E> & Extensions<E>): ElementType<E> {

@@ -31,6 +31,7 @@ const DATA_TYPES = {
   LIST: { name: "List", form: "list", canExpire: true },
   APPEND_LOG: { name: "Log", form: "log", canExpire: true },
   HYPER_LOG_LOG: { name: "HyperLogLog", form: "count", canExpire: true },
+  DOCUMENT: { name: "Document", form: "single", canExpire: true },
 } as const satisfies Record<WireName, DataType>;
 
 export type KnownType = (typeof DATA_TYPES)[WireName];

@@ -3,6 +3,7 @@ import type { EWFlag, GSet, LWWRegister, MVRegister } from "./collections";
 import { type Conditional, IS_ABSENT, PREFIXES, hasVersion, isEqual, unlessConditionFailed } from "./conditions";
 import { type ORMap, ObjectCrdts } from "./crdts";
 import { Delivering, type DeliveryReport } from "./delivery";
+import type { Document } from "./document";
 import type { Value } from "./element";
 import { InvalidRequest } from "./errors";
 import { after } from "./expiry";
@@ -159,7 +160,7 @@ export class Batch extends ObjectCrdts {
   }
 
   /** Requires that a CRDT or map field has a value. Without a primary, two nodes can both pass this condition. */
-  requireEqual<E>(register: LWWRegister<E>, value: E): this;
+  requireEqual<E>(register: LWWRegister<E> | Document<E>, value: E): this;
   requireEqual<E>(collection: GSet<E> | MVRegister<E> | List<E> | Log<E>, elements: readonly E[]): this;
   requireEqual(counter: Conditional<number>, value: number | bigint): this;
   requireEqual(flag: EWFlag, value: boolean): this;

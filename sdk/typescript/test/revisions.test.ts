@@ -73,13 +73,15 @@ for (const sequence of [true, false]) {
   });
 }
 
-test("a node of revision 2 gets no condition and no read of a version", async () => {
+test("a node of revision 2 gets no condition, no read of a version and no document", async () => {
   const client = new Client();
   const { object } = client;
   client.welcome(2);
   const calls = [
     object.getPNCounter("n").getVersioned(),
     object.getLock("job").tryAcquire(1),
+    object.getDocument("d").getValue(),
+    object.getDocument("d").watch().next(),
     object.batch((batch) => [batch.getList("l").pushBack("a"), batch.requireAbsent(batch.getGCounter("n"))]),
     object.delivery({ timeoutMs: 1 }).tryBatch((batch) => batch.once("id", 1)),
   ];

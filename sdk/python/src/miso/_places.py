@@ -136,7 +136,7 @@ class _Revision1Ask(Ask[T]):
 
     @property
     def revision(self) -> int:
-        return 1
+        return max(1, super().revision)
 
 
 class Revision3Ask(Ask[T]):
@@ -332,6 +332,7 @@ SORTED_SET = Kind("SortedSet", wire.SORTED_SET, page_reader(scored_member), "ite
 LIST = Kind("List", wire.LIST, page_reader(list_element), "items")
 LOG = Kind("Log", wire.APPEND_LOG, page_reader(log_entry), "items")
 HYPER_LOG_LOG = Kind("HyperLogLog", wire.HYPER_LOG_LOG, _count, "count")
+DOCUMENT = Kind("Document", wire.DOCUMENT, _single, "values")
 
 _COUNTERS = (G_COUNTER, PN_COUNTER, BOUNDED_COUNTER)
 SETS = (G_SET, OR_SET, RW_SET)
@@ -340,7 +341,7 @@ _COLLECTIONS = (SORTED_SET, LIST, LOG, HYPER_LOG_LOG)
 
 TYPES: dict[int, Kind] = {
     kind.type: kind
-    for kind in (*_COUNTERS, *SETS, *_REGISTERS, EW_FLAG, DW_FLAG, OR_MAP, *_COLLECTIONS)
+    for kind in (*_COUNTERS, *SETS, *_REGISTERS, EW_FLAG, DW_FLAG, OR_MAP, *_COLLECTIONS, DOCUMENT)
 }
 
 

@@ -37,6 +37,7 @@ from ._aio.crdts import ORMap as ORMap
 from ._aio.crdts import ORSet as ORSet
 from ._aio.crdts import PNCounter as PNCounter
 from ._aio.crdts import RWSet as RWSet
+from ._aio.documents import Document as Document
 from ._aio.locks import Lease as Lease
 from ._aio.locks import Lock as Lock
 from ._aio.objects import Batch as Batch

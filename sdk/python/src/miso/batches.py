@@ -7,6 +7,7 @@ from typing import Any, Generic, TypeVar
 
 from . import _conditions as conditions
 from . import _ends as ends
+from . import _patches as patches
 from . import _places as places
 from ._batch_base import _Gathered
 from ._batch_collections import BatchHyperLogLog, BatchList, BatchLog, BatchSortedSet
@@ -102,6 +103,34 @@ class BatchFlag(_Gathered):
 
     def assign(self, enabled: bool) -> Outcome[None]:
         return self._gathering.add(self._place.enable(enabled))
+
+
+class BatchDocument(_Gathered):
+    __slots__ = ()
+
+    def get_at(self, path: str, of: Any = None) -> Outcome[Any]:
+        return self._gathering.add(patches.read_at(self._place, path, element_type(of)))
+
+    def set(self, value: Any) -> Outcome[None]:
+        return self._gathering.add(patches.assign(self._place, "set", self._of, value))
+
+    def set_default(self, value: Any) -> Outcome[None]:
+        return self._gathering.add(patches.assign(self._place, "default", self._of, value))
+
+    def set_at(self, path: str, part: Any) -> Outcome[None]:
+        return self._gathering.add(patches.edit(self._place, "set", path, part))
+
+    def remove(self, path: str) -> Outcome[None]:
+        return self._gathering.add(patches.edit(self._place, "unset", path, None))
+
+    def increment(self, path: str, amount: float = 1) -> Outcome[float]:
+        return self._gathering.add(patches.increment(self._place, path, amount))
+
+    def append(self, path: str, part: Any) -> Outcome[None]:
+        return self._gathering.add(patches.edit(self._place, "append", path, part))
+
+    def insert(self, path: str, index: int, part: Any) -> Outcome[None]:
+        return self._gathering.add(patches.insert(self._place, path, index, part))
 
 
 class _Crdts(Generic[K]):
@@ -200,6 +229,9 @@ class _ObjectCrdts(_Crdts[str]):
     def hyper_log_log(self, key: str, of: Any = None) -> BatchHyperLogLog:
         place = self._at(key, places.HYPER_LOG_LOG)
         return BatchHyperLogLog(self._gathering, place, element_type(of))
+
+    def document(self, key: str, of: Any = None) -> BatchDocument:
+        return BatchDocument(self._gathering, self._at(key, places.DOCUMENT), element_type(of))
 
     def with_ttl(self, ttl: Duration) -> _ObjectCrdts:
         """Returns a view in which every write also sets the TTL of the CRDT that it changes."""

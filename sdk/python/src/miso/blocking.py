@@ -27,6 +27,7 @@ from ._blocking.crdts import ORMap as ORMap
 from ._blocking.crdts import ORSet as ORSet
 from ._blocking.crdts import PNCounter as PNCounter
 from ._blocking.crdts import RWSet as RWSet
+from ._blocking.documents import Document as Document
 from ._blocking.locks import Lease as Lease
 from ._blocking.locks import Lock as Lock
 from ._blocking.objects import Batch as Batch

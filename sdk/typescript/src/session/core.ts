@@ -128,7 +128,7 @@ export class SessionCore {
   hello(now: number, dialledPort: number = 0): Uint8Array {
     this.link.opened(now);
     const { function: name, replica, nodeName, restoreMode = RestoreMode.RESTORE_MODE_UNSPECIFIED } = this.options;
-    const knows = { messageDepth: MESSAGE_DEPTH, parts: true, moving: true, differences: true, mapDifferences: true, sequence: true, collections: true, knownEntries: true };
+    const knows = { messageDepth: MESSAGE_DEPTH, parts: true, moving: true, differences: true, mapDifferences: true, sequence: true, collections: true, knownEntries: true, documents: true };
     const session = { resume: this.token, commit: this.commit };
     const value = { protocolVersion: PROTOCOL_VERSION, function: name, replica, nodeName, restoreMode, dialledPort, ...session, ...knows };
     return encodeFrame({ $case: "hello", value });

@@ -16,7 +16,7 @@ const KINDS_OF_REVISION_1: ReadonlySet<string> = new Set<NonNullable<Operation["
 ]);
 
 export function revisionOfOperation(type: CrdtType, kind: Operation["kind"]): number {
-  return kind?.$case === "condition" || kind?.$case === "readVersion" ? 3 : Number(isCollection(type) || isOfRevision1(kind));
+  return kind?.$case === "condition" || kind?.$case === "readVersion" ? 3 : Math.max(revisionOfType(type), Number(isOfRevision1(kind)));
 }
 
 /** Revision 2 introduced the scopes beyond the node's own site. */
@@ -37,11 +37,11 @@ export function revisionOfRequest(kind: NonNullable<Request["kind"]>): number {
 }
 
 export function revisionOfWatch({ what }: Watch): number {
-  return Number(what?.$case === "crdt" && isCollection(what.value.type));
+  return what?.$case === "crdt" ? revisionOfType(what.value.type) : 0;
 }
 
-function isCollection(type: CrdtType): boolean {
-  return type >= CrdtType.SORTED_SET;
+function revisionOfType(type: CrdtType): number {
+  return type >= CrdtType.DOCUMENT ? 3 : Number(type >= CrdtType.SORTED_SET);
 }
 
 function isOfRevision1(kind: Operation["kind"]): boolean {

@@ -85,7 +85,10 @@ class _Expiring(_Bound, Generic[V]):
 
         A map field has the version of its outermost map.
         """
-        place, of = self._place, self._of
+        return await self._versioned(self._of)
+
+    async def _versioned(self, of: ElementType[Any]) -> Versioned[Any]:
+        place = self._place
         batch, collector = self._way.new_batch(place.crdt[0])
         read = read_versioned(collector, place, lambda told: place.kind.read(told, of))
         await plans.apply_batch(self._way.direct, batch)

@@ -30,6 +30,7 @@ from ..results import (
 from . import plans
 from .collections import HyperLogLog, List, Log, SortedSet
 from .crdts import BoundedCounter, Crdts
+from .documents import Document
 from .locks import Lock
 
 E = TypeVar("E")
@@ -79,6 +80,14 @@ class _Named(Crdts[str]):
     def hyper_log_log(self, key: str, of: type[E] | ElementType[E]) -> HyperLogLog[E]: ...
     def hyper_log_log(self, key: str, of: Any = None) -> HyperLogLog[Any]:
         return HyperLogLog(self._way, self._at(key, places.HYPER_LOG_LOG), element_type(of))
+
+    @overload
+    def document(self, key: str) -> Document[Any]: ...
+    @overload
+    def document(self, key: str, of: type[E] | ElementType[E]) -> Document[E]: ...
+    def document(self, key: str, of: Any = None) -> Document[Any]:
+        """Returns a JSON document whose fields merge."""
+        return Document(self._way, self._at(key, places.DOCUMENT), element_type(of))
 
 
 class WithTtl(_Named):

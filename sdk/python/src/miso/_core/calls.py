@@ -28,7 +28,7 @@ LATEST_REVISION = 3
 
 def revision_of_type(crdt_type: wire.CrdtType) -> int:
     """Returns the revision of the protocol that introduced a data type."""
-    return int(crdt_type >= wire.SORTED_SET)
+    return 3 if crdt_type >= wire.DOCUMENT else int(crdt_type >= wire.SORTED_SET)
 
 
 class Call:

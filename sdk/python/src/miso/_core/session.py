@@ -187,6 +187,7 @@ class Session:
                 known_entries=True,
                 sequence=True,
                 collections=True,
+                documents=True,
                 dialled_port=dialled_port,
                 restore_mode=f"RESTORE_MODE_{self._settings.restore_mode.upper() or 'UNSPECIFIED'}",
             )

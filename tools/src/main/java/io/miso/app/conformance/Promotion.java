@@ -27,7 +27,8 @@ final class Promotion {
           .setPrimary(SetPrimaryRequest.newBuilder()
               .setFunction(instance.function())
               .setNode(instance.host().label())
-              .setForce(true).setTimeoutMs((int) TimeUnit.SECONDS.toMillis(DEADLINE_SECONDS))
+              .setForce(true)
+              .setTimeoutMs((int) TimeUnit.SECONDS.toMillis(DEADLINE_SECONDS))
               .build());
     } catch (StatusRuntimeException e) {
       throw new UserFailure(

@@ -1,0 +1,116 @@
+"""The operations on a document; see ``Operation.patch`` in the session protocol."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable
+from typing import Any, TypeVar
+
+from ._core.encoding import delimited
+from ._numpy import native
+from ._places import DOCUMENT, Ask, Place
+from ._settings import well_formed
+from ._wire import session_pb2 as wire
+from .elements import ANY, ElementType, Plain, decode, element_type, encode, identity, serialize
+from .errors import InvalidRequest
+
+T = TypeVar("T")
+
+_PATCH = b"\xe2\x01"  # the tag of Operation.patch
+_BAD_ESCAPE = re.compile("~(?![01])")
+_MAX_TOKENS = 32
+_SCALARS = (str, int, float, bool, bytes, bytearray, memoryview, type(None))
+
+
+def _pointer(path: str) -> str:
+    """Returns the path if it is a JSON pointer."""
+    if not isinstance(path, str) or path[:1] not in ("", "/") or _BAD_ESCAPE.search(path):
+        raise InvalidRequest(
+            "path",
+            "path: must be a JSON pointer, such as '/owner/name', with ~0 for '~' and ~1 for '/'"
+            " in a name",
+        )
+    if path.count("/") > _MAX_TOKENS:
+        raise InvalidRequest("path", f"path: can have at most {_MAX_TOKENS} parts")
+    return well_formed("path", path)
+
+
+def _plain(part: Any, depth: int = 0) -> Plain:
+    """Converts a part by the classes of its values, such as dataclasses and datetime."""
+    part = native(part)
+    if part.__class__ in _SCALARS or depth > _MAX_TOKENS:  # serialize() refuses that depth
+        return part
+    if isinstance(part, dict):
+        return {name: _plain(member, depth + 1) for name, member in part.items()}
+    if isinstance(part, (list, tuple)) and not hasattr(part, "_fields"):
+        return [_plain(item, depth + 1) for item in part]
+    return element_type(part.__class__)._for_write(part)
+
+
+def _patch(
+    place: Place, operations: list[dict[str, Plain]], read: Callable[[Any], T], result: str
+) -> Ask[T]:
+    return Ask(place.crdt, read, (result,), 0, delimited(_PATCH, serialize(operations)))
+
+
+def _nothing(_told: object) -> None:
+    return None
+
+
+def edit(place: Place, op: str, path: str, part: Any) -> Ask[None]:
+    operation = {"op": op, "path": _pointer(path), "value": _plain(part)}
+    return _patch(place, [operation], _nothing, "done")
+
+
+def assign(place: Place, op: str, of: ElementType[Any], value: Any) -> Ask[None]:
+    return _patch(place, [{"op": op, "path": "", "value": copy_of(of, value)}], _nothing, "done")
+
+
+def increment(place: Place, path: str, amount: float) -> Ask[Any]:
+    operation = {"op": "increment", "path": _pointer(path), "value": amount}
+    return _patch(place, [operation], lambda told: DOCUMENT.read(told, ANY), "values")
+
+
+def insert(place: Place, path: str, index: int, part: Any) -> Ask[None]:
+    if (index := native(index)).__class__ is not int or index < 0:
+        raise InvalidRequest("index", "index: must be an int from 0 to the length of the list")
+    return edit(place, "insert", f"{_pointer(path)}/{index}", part)
+
+
+def read_at(place: Place, path: str, of: ElementType[Any]) -> Ask[Any]:
+    read = wire.Read(at=_pointer(path))
+    return place.query(read, lambda told: DOCUMENT.read(told, of), ("values",))
+
+
+def copy_of(of: ElementType[Any], value: Any) -> Plain:
+    """Encodes a whole document, as a copy that shares no list or dict with the value."""
+    return decode(encode(of._for_write(value)))
+
+
+def change(place: Place, stored: Plain, old: Plain, new: Plain) -> Ask[None]:
+    """Returns the patch that writes a program's change.
+
+    :param stored: the document as it was read; None to create it from the old value
+    :param old: the encoding of the decoded document
+    """
+    operations = [{"op": "default", "path": "", "value": old}] if stored is None else []
+    if identity(old) != identity(new):
+        old, new = _pruned(old if stored is None else stored, old, new)
+        operations.append({"op": "change", "path": "", "old": old, "value": new})
+    return _patch(place, operations, _nothing, "done")
+
+
+def _pruned(stored: Plain, old: Plain, new: Plain) -> tuple[Plain, Plain]:
+    """Drops the equal members of two dicts.
+
+    The node assigns the new value if it stores no object there, so that one stays whole.
+    """
+    if not all(isinstance(each, dict) for each in (stored, old, new)):
+        return old, new
+    before, after = dict(old), dict(new)
+    for name in old.keys() & new.keys():
+        if identity(old[name]) == identity(new[name]):
+            del before[name], after[name]
+        else:
+            before[name], after[name] = _pruned(stored.get(name), old[name], new[name])
+    return before, after

@@ -1,0 +1,74 @@
+// Builds the patches of a document; see Operation.patch in the session protocol.
+import { isDeepStrictEqual } from "node:util";
+import { toWire } from "./element";
+import { InvalidRequest } from "./errors";
+import type { Value as WireValue } from "./generated/miso/session/v1/session";
+import { requireText } from "./names";
+import type { Doing } from "./way";
+
+const MAX_TOKENS = 32;
+
+/** Returns the path if it is a JSON pointer. */
+export function requirePointer(path: string): string {
+  if (!/^(\/|$)/.test(requireText("path", path)) || /~(?![01])/.test(path)) {
+    throw new InvalidRequest("path", `path: must be a JSON pointer, such as "/owner/name", with ~0 for '~' and ~1 for '/' in a name`);
+  }
+  if (path.split("/").length - 1 > MAX_TOKENS) {
+    throw new InvalidRequest("path", `path: can have at most ${MAX_TOKENS} parts`);
+  }
+  return path;
+}
+
+/** Converts a part of a document, which may be null. */
+export function partOf(part: unknown): WireValue {
+  return part === null ? { kind: { $case: "null", value: {} } } : toWire(part);
+}
+
+/** Returns a patch with one operation. */
+export function edit(op: string, path: string, value: WireValue): Doing {
+  return patch([operation(op, requirePointer(path), { value })]);
+}
+
+/**
+ * Returns the patch that writes a program's change.
+ *
+ * @param stored the document as it was read; `undefined` to create it from the old value
+ * @param old the encoding of the decoded document
+ */
+export function change(stored: WireValue | undefined, old: WireValue, next: WireValue): Doing {
+  const creation = stored ? [] : [operation("default", "", { value: old })];
+  return patch(isDeepStrictEqual(old, next) ? creation : [...creation, operation("change", "", pruned(stored ?? old, old, next))]);
+}
+
+/** Drops the equal members of two objects. The node assigns the new value if it stores no object there, so that one stays whole. */
+function pruned(stored: WireValue | undefined, old: WireValue, value: WireValue): { old: WireValue; value: WireValue } {
+  const [present, before, after] = [stored, old, value].map((each) => (each?.kind?.$case === "object" ? each.kind.value.members : undefined));
+  if (!present || !before || !after) {
+    return { old, value };
+  }
+  const [from, to] = [new Map(before), new Map(after)];
+  for (const [name, member] of after) {
+    const earlier = before.get(name);
+    if (isDeepStrictEqual(earlier, member)) {
+      from.delete(name);
+      to.delete(name);
+    } else if (earlier) {
+      const inner = pruned(present.get(name), earlier, member);
+      from.set(name, inner.old);
+      to.set(name, inner.value);
+    }
+  }
+  return { old: objectOf(from), value: objectOf(to) };
+}
+
+function operation(op: string, path: string, values: Record<string, WireValue>): WireValue {
+  return objectOf(new Map(Object.entries({ op: toWire(op), path: toWire(path), ...values })));
+}
+
+function objectOf(members: Map<string, WireValue>): WireValue {
+  return { kind: { $case: "object", value: { members } } };
+}
+
+function patch(elements: WireValue[]): Doing {
+  return { $case: "patch", value: { kind: { $case: "array", value: { elements } } } };
+}

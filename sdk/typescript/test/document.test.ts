@@ -1,0 +1,77 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { z } from "zod";
+import type { StatefulObject } from "@miso/sdk";
+import { fromWire, toWire } from "../src/element";
+import type { Value } from "../src/generated/miso/session/v1/session";
+import { change } from "../src/patches";
+import { sharedNode } from "./daemon";
+
+const Device = z.object({ online: z.boolean(), restarts: z.number(), alarms: z.array(z.object({ text: z.string(), at: z.date() })) });
+const NEW = { online: true, restarts: 0, alarms: [] };
+
+async function objectOf(id: string): Promise<StatefulObject> {
+  return (await (await sharedNode()).connect("documents")).statefulObject(id);
+}
+
+test("an update sends only the members that differ", () => {
+  const old = toWire({ same: "x".repeat(100), inner: { same: 1, n: 1, gone: 1 }, fresh: { a: 1, b: 1 } });
+  const stored = toWire({ same: "x".repeat(100), inner: { same: 1, n: 1, gone: 1 } });
+  const patch = change(stored, old, toWire({ same: "x".repeat(100), inner: { same: 1, n: 2 }, fresh: { a: 1, b: 2 } }));
+  assert.deepEqual(fromWire((patch as { value: Value }).value), [
+    { op: "change", path: "", old: { inner: { n: 1, gone: 1 }, fresh: { a: 1, b: 1 } }, value: { inner: { n: 2 }, fresh: { a: 1, b: 2 } } },
+  ]);
+});
+
+test("an update keeps the fields that its schema drops, also in array elements", async () => {
+  const object = await objectOf("unknown");
+  const at = new Date(7);
+  await object.getDocument<unknown>("state").set({ ...NEW, firmware: "2", alarms: [{ text: "hot", at, level: 3 }] });
+  await object.getDocument("state", Device).update((device) => {
+    device.online = false;
+    device.alarms.unshift({ text: "cold", at });
+    return device;
+  });
+  const plain = object.getDocument("state");
+  assert.deepEqual(await Promise.all(["/online", "/firmware", "/alarms/0/text", "/alarms/1/level"].map((path) => plain.getAt(path))), [false, "2", "cold", 3]);
+  assert.deepEqual(await plain.getAt("/alarms/0/at", z.date()), at);
+});
+
+test("concurrent updates lose nothing, and one without an initial value creates nothing", async () => {
+  const object = await objectOf("race");
+  const device = object.withTtl(60_000).getDocument("state", Device);
+  assert.equal(await device.update(() => assert.fail("called")), undefined);
+  assert.deepEqual(await object.list(), []);
+  await Promise.all(Array.from({ length: 8 }, () => device.update(NEW, (d) => ({ ...d, restarts: d.restarts + 1 }))));
+  assert.deepEqual(await device.getValue(), { ...NEW, restarts: 8 });
+  assert.ok(await device.ttl());
+  assert.deepEqual(await object.list(), [{ name: "state", type: "Document" }]);
+});
+
+test("an update that always loses gives up, and one without a result writes nothing", async () => {
+  const device = (await objectOf("contended")).getDocument("state", Device);
+  await device.set(NEW);
+  const losing = device.update(async (d) => (await device.increment("/restarts"), { ...d, online: false }));
+  await assert.rejects(losing, { name: "ConditionFailed", condition: "unchanged", subject: "state" });
+  await assert.rejects(device.update(() => undefined as never), { name: "InvalidRequest" });
+  assert.deepEqual(await device.getValue(), { ...NEW, restarts: 100 });
+});
+
+test("paths are edited in a batch, which a watch sees as one change", async () => {
+  const object = await objectOf("paths");
+  const document = object.getDocument("state");
+  await document.set({ n: 1, tags: ["b"], old: true });
+  const watch = document.watch();
+  await watch.next();
+  const [sum] = await object.batch((batch) => {
+    const state = batch.requireEqual(document, { n: 1, tags: ["b"], old: true }).getDocument("state");
+    return [state.increment("/n", 1.5), state.append("/tags", "c"), state.insert("/tags", 0, "a"), state.setAt("/a~1b", null), state.remove("/old")];
+  });
+  assert.equal(sum, 2.5);
+  assert.deepEqual((await watch.next()).value, { "n": 2.5, "tags": ["a", "b", "c"], "a/b": null });
+  watch.close();
+  for (const bad of [() => document.setAt("n", 1), () => document.getAt("/~2"), () => document.setAt("/n", undefined), () => document.insert("/tags", -1, 1), () => document.setAt("/no/such", 1)]) {
+    await assert.rejects(bad, { name: "InvalidRequest" });
+  }
+  await assert.rejects(object.batch((batch) => [batch.getDocument("state").update((d) => d)]), /cannot contain an update/);
+});
