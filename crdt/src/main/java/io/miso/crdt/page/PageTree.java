@@ -17,15 +17,19 @@ public final class PageTree {
    * The properties that all versions of a tree share.
    *
    * @param hash returns a row's part of {@link #sum()}
+   * @param growsAtItsEnd false for an index, whose pages are all replaced as it grows
    */
-  public record Shape(int pageBytes, ToLongFunction<Row> hash) {
-    private static final ToLongFunction<Row> NO_SUM = row -> 0;
-
+  public record Shape(int pageBytes, ToLongFunction<Row> hash, boolean growsAtItsEnd) {
     /** For a tree that needs no sums. */
-    public static final Shape INDEX = new Shape(PageLimits.PAGE_BYTES, NO_SUM);
+    public static final Shape INDEX = new Shape(PageLimits.PAGE_BYTES, row -> 0, false);
 
     /** For the rows of a {@link Level}. Merges read and write all its pages, and the cost of each access depends little on its size. */
-    static final Shape LEVEL = new Shape(4 * PageLimits.PAGE_BYTES, NO_SUM);
+    static final Shape LEVEL = new Shape(4 * PageLimits.PAGE_BYTES, row -> 0, false);
+
+    /** For a tree that grows at its end. */
+    public Shape(int pageBytes, ToLongFunction<Row> hash) {
+      this(pageBytes, hash, true);
+    }
 
     long sum(byte[] rows, int from, int until) {
       long sum = 0;
@@ -77,9 +81,8 @@ public final class PageTree {
         rank == 0 ? null : rows.get(rank - 1), rank == rows.size() ? null : rows.get(rank));
   }
 
-  /** Returns false for an index, whose pages are all replaced as it grows. */
   boolean growsAtItsEnd() {
-    return !shape.hash.equals(Shape.NO_SUM);
+    return shape.growsAtItsEnd;
   }
 
   /** Returns the number of rows below a key. */
