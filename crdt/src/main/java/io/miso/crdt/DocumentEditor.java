@@ -24,7 +24,7 @@ final class DocumentEditor {
   private static final long WORK_FACTOR = 8;
 
   /**
-   * Where a value is, or can be assigned.
+   * A location that has a value, or can be assigned one.
    *
    * @param container null for the root
    * @param node null if the place is empty

@@ -69,7 +69,10 @@ class DigestTest {
             .state()
             .createGroup(B, "g", null, 1)
             .state(),
-        HyperLogLog.empty().add(A, List.of(new byte[] {1})).state());
+        HyperLogLog.empty().add(A, List.of(new byte[] {1})).state(),
+        Document.empty()
+            .set(A, 77, JsonPointer.ROOT, Value.object(Map.of("a", Value.array(List.of(X)))))
+            .state());
 
     assertThat(states)
         .map(state -> state.type().label() + " " + String.format("%016x", state.digest()))
@@ -79,7 +82,8 @@ class DigestTest {
             "SortedSet 8db91f92f9a75fd8",
             "List 0e33f3bb036055ce",
             "Log bdb23e241616a003",
-            "HyperLogLog f01367f4bfa73af9");
+            "HyperLogLog f01367f4bfa73af9",
+            "Document 35c84ad49e4e7469");
   }
 
   private static ORSet values() {

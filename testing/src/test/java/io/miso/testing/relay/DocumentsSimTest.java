@@ -78,6 +78,41 @@ final class DocumentsSimTest {
   }
 
   @Nested
+  final class Sites {
+    @RegisterExtension
+    final MisoNodes nodes = MisoNodes.of(1, Map.of("miso.site.name", "cloud"));
+
+    @Test
+    void editsOfTwoSites_mergeThroughTheirParent() {
+      for (String site : List.of("a", "b")) {
+        nodes
+            .cluster()
+            .startNode(Map.of(
+                "miso.site.name", site,
+                "miso.site.uplinks", List.of(SimulatedCluster.addressOf(0).toString()),
+                "miso.discovery.seeds", List.of()));
+      }
+      nodes.advance(SETTLED);
+      document(nodes, 1).set(NEW);
+      nodes.advance(SETTLED);
+      assertThat(document(nodes, 2).get()).contains(NEW);
+
+      nodes.isolate(1);
+      document(nodes, 1).increment("/count", 1);
+      document(nodes, 1).set("/owner/age", 7);
+      document(nodes, 2).increment("/count", 2);
+      document(nodes, 2).remove("/owner");
+      nodes.advance(SETTLED);
+      nodes.heal();
+      nodes.advance(Duration.ofMinutes(1));
+
+      for (int node = 0; node < 3; node++) {
+        assertThat(document(nodes, node).get()).contains(Map.of("count", 3L, "items", List.of()));
+      }
+    }
+  }
+
+  @Nested
   final class Writers {
     @RegisterExtension
     final MisoNodes nodes = withDisks(3, Map.of());

@@ -55,7 +55,7 @@ final class DocumentOperations {
   private static final Parameter<DocumentPatch> PATCH_BODY =
       optional("patch", JSON_PATCH, "A JSON Patch (RFC 6902).");
   private static final Parameter<DocumentPatch> MERGE_BODY =
-      optional("mergePatch", MERGE_PATCH, "A JSON Merge Patch (RFC 7386).");
+      optional("mergePatch", MERGE_PATCH, "A JSON Merge Patch (RFC 7396).");
 
   static final CrdtOperation PUT = operation("put", "Creates or replaces the document.", VALUE)
       .writes(NOTHING, given -> edit(Op.SET, JsonPointer.ROOT, given.get(VALUE)));

@@ -18,7 +18,8 @@ public final class ParsingErrors extends ParsingErrorHandler {
       StatusCode status, ErrorInfo error, LoggingAdapter log, ServerSettings settings) {
     // The default handler writes the log message.
     var unused = DefaultParsingErrorHandler.handle(status, error, log, settings);
-    // TRACE, HEAD or CONNECT with a body. The path is unknown here, but only POST accepts a body.
+    // TRACE, HEAD or CONNECT with a body. The path is unknown here, so name the usual method with a
+    // body.
     if (error.summary().endsWith("must not have an entity")) {
       return new Problem(ProblemType.METHOD_NOT_ALLOWED, error.summary())
           .response()

@@ -78,6 +78,48 @@ final class HttpApiTest {
   }
 
   @Test
+  void documents_areEditedByPointer() {
+    assertTranscript("edited", """
+        Document/d/get -> {'value':null}
+        Document/d/setDefault {'value':{'a':1}} -> {}
+        Document/d/setDefault {'value':{'b':1}} -> {}
+        Document/d/increment {'pointer':'/a','amount':2} -> {'value':3}
+        Document/d/append {'pointer':'/list','element':'y'} -> {}
+        Document/d/insert {'pointer':'/list','index':0,'element':'x'} -> {}
+        Document/d/set {'pointer':'/b','value':null} -> {}
+        Document/d/remove {'pointer':'/a'} -> {}
+        Document/d/getAt {'pointer':'/list/1'} -> {'value':'y'}
+        Document/d/get -> {'value':{'b':null,'list':['x','y']}}
+        """);
+    assertProblem(
+        NODE.post("edited/-/Document/d/set", "{'pointer':'/no/such','value':1}"),
+        409,
+        "rejected",
+        "/no");
+  }
+
+  @Test
+  void documents_arePutAndPatched_atomically() {
+    String path = "/v1/patched/-/Document/d";
+    String jsonPatch = "Content-Type: application/json-patch+json";
+    NODE.send("PUT", path, "{'a':1,'b':{'c':2}}", "Content-Type: application/json");
+    NODE.send(
+        "PATCH", path, "{'a':null,'b':{'d':3}}", "Content-Type: application/merge-patch+json");
+    NODE.send("PATCH", path, "[{'op':'move','from':'/b/c','path':'/c'}]", jsonPatch);
+
+    Reply failed = NODE.send(
+        "PATCH",
+        path,
+        "[{'op':'remove','path':'/b'},{'op':'test','path':'/c','value':0}]",
+        jsonPatch);
+
+    assertProblem(failed, 409, "rejected", "'applied':false");
+    assertThat(NODE.send("PATCH", path, "{}", "Content-Type: text/plain").status())
+        .isEqualTo(415);
+    assertThat(NODE.get("patched/-/Document/d").body()).isEqualTo("{'value':{'b':{'d':3},'c':2}}");
+  }
+
+  @Test
   void setsAndMaps_areWrittenAndScanned() {
     assertTranscript("sets", """
         ORSet/s/add {'element':'a'} -> {}
