@@ -22,6 +22,7 @@ export {
   WrongType,
 } from "./errors";
 export type { Expiring, Renewable } from "./expiry";
+export { Field, Filter, allOf, anyOf, field, not } from "./filter";
 export { HyperLogLog } from "./hyper-log-log";
 export { List } from "./list";
 export type { CrdtEntry } from "./listing";
@@ -31,6 +32,7 @@ export type { MapChange } from "./maps";
 export { Miso } from "./miso";
 export type { Holders, NodeInfo } from "./nodes";
 export { StatefulObject } from "./object";
+export { Documents, type IndexInfo, type Match, type MatchChange, Query, type QueryPage } from "./query";
 export type { CrdtChange, LogEntry, MapEntry, Page, Reading, ScoredMember } from "./reading";
 export type { ScanOrder, ScanRange } from "./scan";
 export type { ElementSpec, StandardSchema } from "./schema";

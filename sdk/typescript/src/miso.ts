@@ -1,7 +1,10 @@
 import { createHash } from "node:crypto";
+import type { Value } from "./element";
 import { scanObjects } from "./listing";
 import { requireName } from "./names";
 import { StatefulObject } from "./object";
+import { Documents } from "./query";
+import { type ElementSpec, typed } from "./schema";
 import { Session } from "./session/session";
 import { type MisoOptions, settingsFrom } from "./settings";
 import { Direct } from "./way";
@@ -51,6 +54,11 @@ export class Miso implements AsyncDisposable {
    */
   scanObjects(prefix: string = ""): AsyncIterableIterator<string> {
     return scanObjects(this.direct, this.callTimeoutMs, prefix);
+  }
+
+  /** Returns the documents of one name in all objects of the function, for queries and indexes. Sends no request. */
+  documents<T = Value>(name: string, type?: ElementSpec<T>): Documents<T> {
+    return new Documents(this.direct, this.callTimeoutMs, name, typed(type));
   }
 
   /**

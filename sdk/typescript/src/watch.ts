@@ -14,6 +14,8 @@ export const NOTHING = Symbol("nothing");
 
 /** What one who watches sees of what the node tells; a value that was told last is not told again. Throws what cannot be told. */
 export interface Lens<T> {
+  /** Returns true for the deletion of a value that the reader has not taken. Both are then dropped, which bounds the queue. */
+  isMoot?(change: Change): boolean;
   changed(change: Change): T | typeof NOTHING;
   /** What changed in a large set or map. */
   differs(change: Change, differences: Differences): T | typeof NOTHING;
@@ -60,6 +62,10 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined, undefined> 
         const key = `${change.type}/${change.name}`;
         this.differing.delete(key); // from what was before this value
         this.waiting.delete(`differs ${key}`);
+        if (lens.isMoot?.(change)) {
+          this.waiting.delete(key);
+          return;
+        }
         put(key, () => {
           const value = change.value?.kind;
           if (value?.$case === "refusal") {

@@ -12,8 +12,10 @@
 from __future__ import annotations
 
 from ._conditions import Versioned
+from ._filters import Field, Filter, all_of, any_of, field
 from ._items import LogEntry, Page, ScoredMember
 from ._places import Outcome
+from ._queries import IndexInfo, Match, MatchChange, QueryPage
 from ._settings import Options, WhileAway
 from ._version import VERSION as __version__
 from .blocking import (
@@ -21,6 +23,7 @@ from .blocking import (
     BoundedCounter,
     Delivery,
     Document,
+    Documents,
     DWFlag,
     EWFlag,
     GCounter,
@@ -40,6 +43,7 @@ from .blocking import (
     ORSet,
     Pipeline,
     PNCounter,
+    Query,
     RWSet,
     SortedSet,
     StatefulObject,
@@ -82,12 +86,16 @@ __all__ = [
     "Delivery",
     "DeliveryReport",
     "Document",
+    "Documents",
     "EWFlag",
     "ElementType",
     "Elements",
+    "Field",
+    "Filter",
     "GCounter",
     "GSet",
     "HyperLogLog",
+    "IndexInfo",
     "InsufficientRights",
     "InvalidRequest",
     "LWWRegister",
@@ -101,6 +109,8 @@ __all__ = [
     "MVRegister",
     "MapChange",
     "MapValue",
+    "Match",
+    "MatchChange",
     "MaxRegister",
     "MinRegister",
     "Miso",
@@ -115,6 +125,8 @@ __all__ = [
     "PNCounter",
     "Page",
     "Pipeline",
+    "Query",
+    "QueryPage",
     "RWSet",
     "ScoredMember",
     "SetChange",
@@ -130,6 +142,9 @@ __all__ = [
     "WithTtl",
     "WrongType",
     "__version__",
+    "all_of",
+    "any_of",
     "connect",
     "element_type",
+    "field",
 ]

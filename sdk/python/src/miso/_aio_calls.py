@@ -21,6 +21,7 @@ from ._feeds import INHERITED, Feed, Mark, ObjectFeed, value_feed, watching_obje
 from ._looped import Connection, LoopedSession, Wakeup
 from ._pipelines import Execution, TtlCollector
 from ._places import Ask, Place
+from ._queries import MatchChange, MatchFeed
 from ._wire import session_pb2 as wire
 from .elements import ElementType
 from .errors import MisoError
@@ -151,6 +152,14 @@ class _Direct(_Way):
         while (inquiry := listing.next(self.session.settings.call_timeout)) is not None:
             for item in await self.inquire(inquiry):
                 yield item
+
+    def watch_query(
+        self, query: wire.QueryRequest, of: ElementType[T], complete: _Complete | None
+    ) -> Watch[MatchChange[T]]:
+        ready = Wakeup()
+        feed = MatchFeed(of, ready, complete)
+        watching = Watching(wire.Watch(watch=next(self._numbers), query=query), feed)
+        return Watch(self.session, ready, feed, watching)
 
     def watch_object(
         self, object_id: str, prefix: str, complete: _Complete | None

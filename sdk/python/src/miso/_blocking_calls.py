@@ -19,6 +19,8 @@ from ._durations import Duration, seconds_of
 from ._feeds import INHERITED, Feed, Mark, ObjectFeed, value_feed, watching_object, watching_value
 from ._pipelines import Execution, TtlCollector
 from ._places import Ask, Place
+from ._queries import MatchChange, MatchFeed
+from ._wire import session_pb2 as wire
 from ._worker import Answer, ThreadedSession, Wakeup, Worker
 from .elements import ElementType
 from .errors import MisoError
@@ -172,6 +174,14 @@ class _Direct:
     def pages(self, listing: listings.Listing[T]) -> Iterator[T]:
         while (inquiry := listing.next(self.session.settings.call_timeout)) is not None:
             yield from self.inquire(inquiry)
+
+    def watch_query(
+        self, query: wire.QueryRequest, of: ElementType[T], complete: _Complete | None
+    ) -> Watch[MatchChange[T]]:
+        ready = Wakeup()
+        feed = MatchFeed(of, ready, complete)
+        watching = Watching(wire.Watch(watch=next(self._numbers), query=query), feed)
+        return Watch(self.session, ready, feed, watching)
 
     def watch_object(
         self, object_id: str, prefix: str, complete: _Complete | None

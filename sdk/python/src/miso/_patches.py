@@ -35,15 +35,15 @@ def _pointer(path: str) -> str:
     return well_formed("path", path)
 
 
-def _plain(part: Any, depth: int = 0) -> Plain:
+def plain_part(part: Any, depth: int = 0) -> Plain:
     """Converts a part by the classes of its values, such as dataclasses and datetime."""
     part = native(part)
     if part.__class__ in _SCALARS or depth > _MAX_TOKENS:  # serialize() refuses that depth
         return part
     if isinstance(part, dict):
-        return {name: _plain(member, depth + 1) for name, member in part.items()}
+        return {name: plain_part(member, depth + 1) for name, member in part.items()}
     if isinstance(part, (list, tuple)) and not hasattr(part, "_fields"):
-        return [_plain(item, depth + 1) for item in part]
+        return [plain_part(item, depth + 1) for item in part]
     return element_type(part.__class__)._for_write(part)
 
 
@@ -58,7 +58,7 @@ def _nothing(_told: object) -> None:
 
 
 def edit(place: Place, op: str, path: str, part: Any) -> Ask[None]:
-    operation = {"op": op, "path": _pointer(path), "value": _plain(part)}
+    operation = {"op": op, "path": _pointer(path), "value": plain_part(part)}
     return _patch(place, [operation], _nothing, "done")
 
 

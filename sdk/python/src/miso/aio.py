@@ -15,7 +15,7 @@ from __future__ import annotations
 from collections.abc import AsyncIterator, Generator
 from contextlib import AbstractAsyncContextManager
 from types import TracebackType
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, TypeVar, overload
 
 from . import _listings as listings
 from ._aio import plans
@@ -45,10 +45,21 @@ from ._aio.objects import Delivery as Delivery
 from ._aio.objects import Lasting as Lasting
 from ._aio.objects import StatefulObject as StatefulObject
 from ._aio.objects import WithTtl as WithTtl
+from ._aio.queries import Documents as Documents
+from ._aio.queries import Query as Query
 from ._aio_calls import Watch as Watch
 from ._aio_calls import _Direct
 from ._conditions import Versioned as Versioned
+from ._filters import Field as Field
+from ._filters import Filter as Filter
+from ._filters import all_of as all_of
+from ._filters import any_of as any_of
+from ._filters import field as field
 from ._looped import LoopedSession
+from ._queries import IndexInfo as IndexInfo
+from ._queries import Match as Match
+from ._queries import MatchChange as MatchChange
+from ._queries import QueryPage as QueryPage
 from ._settings import Options, named, settings
 from .batches import BatchCrdts as BatchCrdts
 from .batches import PipelineObjects
@@ -70,6 +81,8 @@ from .results import SyncScope as SyncScope
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
+
+_T = TypeVar("_T")
 
 
 class Pipeline(PipelineObjects, AbstractAsyncContextManager["Pipeline"]):
@@ -113,6 +126,13 @@ class Miso:
 
     def scan_objects(self, prefix: str = "") -> AsyncIterator[str]:
         return self._way.pages(listings.objects(prefix))
+
+    @overload
+    def documents(self, name: str) -> Documents[Any]: ...
+    @overload
+    def documents(self, name: str, of: type[_T] | ElementType[_T]) -> Documents[_T]: ...
+    def documents(self, name: str, of: Any = None) -> Documents[Any]:
+        return Documents(self._way, name, element_type(of))
 
     def pipeline(self, *, raise_on_error: bool = True) -> Pipeline:
         return Pipeline(self._session, raise_on_error)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import AbstractContextManager
 from types import TracebackType
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any, TypeVar, overload
 
 from . import _listings as listings
 from ._blocking import plans
@@ -35,6 +35,8 @@ from ._blocking.objects import Delivery as Delivery
 from ._blocking.objects import Lasting as Lasting
 from ._blocking.objects import StatefulObject as StatefulObject
 from ._blocking.objects import WithTtl as WithTtl
+from ._blocking.queries import Documents as Documents
+from ._blocking.queries import Query as Query
 from ._blocking_calls import Watch as Watch
 from ._blocking_calls import _Direct
 from ._conditions import Versioned as Versioned
@@ -59,6 +61,8 @@ from .results import SyncScope as SyncScope
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
+
+_T = TypeVar("_T")
 
 
 class Pipeline(PipelineObjects, AbstractContextManager["Pipeline"]):
@@ -119,6 +123,17 @@ class Miso:
         :param prefix: selects the ids that start with it
         """
         return self._way.pages(listings.objects(prefix))
+
+    @overload
+    def documents(self, name: str) -> Documents[Any]: ...
+    @overload
+    def documents(self, name: str, of: type[_T] | ElementType[_T]) -> Documents[_T]: ...
+    def documents(self, name: str, of: Any = None) -> Documents[Any]:
+        """Returns the documents of one name in all objects, for queries and indexes.
+
+        :param of: the type of each document, as in ``StatefulObject.document``
+        """
+        return Documents(self._way, name, element_type(of))
 
     def pipeline(self, *, raise_on_error: bool = True) -> Pipeline:
         """Starts a pipeline, which sends many operations together and is not atomic.

@@ -30,6 +30,9 @@ export function revisionOfRequest(kind: NonNullable<Request["kind"]>): number {
     const least = delivery ? Math.max(1, revisionOfScope(delivery)) : 0;
     return operations.reduce((highest, { type, operation }) => Math.max(highest, revisionOfOperation(type, operation?.kind)), least);
   }
+  if (kind.$case === "query" || kind.$case === "index") {
+    return 3;
+  }
   if (kind.$case === "sync") {
     return revisionOfScope(kind.value);
   }
@@ -37,6 +40,9 @@ export function revisionOfRequest(kind: NonNullable<Request["kind"]>): number {
 }
 
 export function revisionOfWatch({ what }: Watch): number {
+  if (what?.$case === "query") {
+    return revisionOfType(CrdtType.DOCUMENT);
+  }
   return what?.$case === "crdt" ? revisionOfType(what.value.type) : 0;
 }
 

@@ -158,7 +158,8 @@ class Watches:
         while self._to_begin:
             watching = self._to_begin.popleft()
             size = watching.watch.ByteSize()
-            if revision_of_type(watching.watch.crdt.type) > revision:
+            kind = wire.DOCUMENT if watching.watch.HasField("query") else watching.watch.crdt.type
+            if revision_of_type(kind) > revision:
                 refusal = self._endings.unsupported()
             elif self._sent >= most:
                 refusal = self._endings.too_many_watches(most)
