@@ -34,7 +34,7 @@ final class FirstRows {
    * Creates an instance without rows.
    *
    * @param maxBytes the first row stays even if it is larger
-   * @param changed receives the id of a row after it was added or removed
+   * @param changed receives the id of a row after it was added, replaced or removed
    */
   FirstRows(int maxRows, long maxBytes, Consumer<String> changed) {
     this.changed = changed;
@@ -56,8 +56,12 @@ final class FirstRows {
 
   /** Adds a document in place of an earlier version. */
   void offer(Row row) {
-    remove(row.objectId());
+    // The listener must not take a replacement for a removal.
+    boolean wasPresent = takeOut(row.objectId());
     if (excludes(row.sortKey())) {
+      if (wasPresent) {
+        changed.accept(row.objectId());
+      }
       return;
     }
     rows.put(row.sortKey(), row);
@@ -71,20 +75,27 @@ final class FirstRows {
   }
 
   void remove(String objectId) {
+    if (takeOut(objectId)) {
+      changed.accept(objectId);
+    }
+  }
+
+  private boolean takeOut(String objectId) {
     Row removed = byId.remove(objectId);
     if (removed != null) {
       rows.remove(removed.sortKey());
       bytes -= removed.bytes();
-      changed.accept(objectId);
     }
+    return removed != null;
   }
 
   boolean isFull() {
     return rows.size() >= maxRows;
   }
 
-  boolean contains(String objectId) {
-    return byId.containsKey(objectId);
+  @Nullable
+  Row find(String objectId) {
+    return byId.get(objectId);
   }
 
   /** Returns the rows in their order. */

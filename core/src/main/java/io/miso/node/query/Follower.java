@@ -179,7 +179,10 @@ final class Follower {
       touched.addAll(queries);
       return work + QueryScope.workOf(document) * (1 + queries.size() / TESTS_PER_READ);
     } catch (DamagedReplicaException damage) {
-      List.copyOf(queries).forEach(query -> query.end(damage));
+      queries.stream()
+          .filter(query -> query.covers(key.object().objectId()))
+          .toList()
+          .forEach(query -> query.end(damage));
       return work;
     }
   }

@@ -8,7 +8,9 @@ import io.miso.node.operation.Watched;
 import io.miso.node.settings.ClientMemory;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -44,6 +46,13 @@ final class LiveQuery {
   /** Invariant: these are in {@link #reported}, and not in the result. */
   private final Set<String> left = new LinkedHashSet<>();
 
+  /** The rows from {@link #fillsFrom} on, which the running selection may still displace. They are reported once it ends. */
+  private final Set<String> provisional = new LinkedHashSet<>();
+
+  /** The rows of the first result that are still in {@link #changed}. */
+  private final Set<String> initial = new HashSet<>();
+
+  private byte[] fillsFrom = {};
   private FirstRows result;
   private @Nullable Follower follower;
   private @Nullable Selection selection;
@@ -71,6 +80,10 @@ final class LiveQuery {
     return query.name();
   }
 
+  boolean covers(String objectId) {
+    return objectId.startsWith(query.idPrefix());
+  }
+
   boolean isOver() {
     return isOver;
   }
@@ -92,6 +105,8 @@ final class LiveQuery {
     }
     isLoaded = false;
     changed.clear();
+    provisional.clear();
+    initial.clear();
     left.addAll(reported.keySet());
     result = emptyResult();
     guarded(() -> fill(new byte[0]));
@@ -103,9 +118,7 @@ final class LiveQuery {
    * @param document null if the object has none
    */
   void changed(String objectId, @Nullable Document document) {
-    if (document != null
-        && objectId.startsWith(query.idPrefix())
-        && Fields.of(document).match(query.filter())) {
+    if (document != null && covers(objectId) && Fields.of(document).match(query.filter())) {
       result.offer(
           new FirstRows.Row(Plan.sortKey(order, objectId, Fields.of(document)), objectId, null));
     } else {
@@ -113,18 +126,19 @@ final class LiveQuery {
     }
   }
 
-  /** Replaces the documents that have left a limited result, or else reports the next changes. */
+  /** Replaces the documents that have left a limited result, and reports the next changes. */
   void advance() {
     guarded(() -> {
       requireRoom();
       byte[] ceiling = result.ceiling();
-      if (!isLoaded || selection != null) {
+      if (!isLoaded) {
         return;
       }
-      if (ceiling != null && !result.isFull()) {
+      if (selection == null && ceiling != null && !result.isFull()) {
         result.removeCeiling();
         fill(ceiling);
-      } else if (isPageWanted && !(isComplete && left.isEmpty() && changed.isEmpty())) {
+      }
+      if (isPageWanted && !(isComplete && left.isEmpty() && changed.isEmpty())) {
         report();
       }
     });
@@ -142,6 +156,7 @@ final class LiveQuery {
     }
     Selection next = new Selection(scope, source.indexes, function, query, from, result, false);
     selection = next;
+    fillsFrom = from;
     scope.execute(() -> step(next));
   }
 
@@ -157,11 +172,15 @@ final class LiveQuery {
         return;
       }
       selection = null;
-      if (!isLoaded) {
-        isLoaded = true;
-        changed.clear();
-        result.rows().forEach(row -> changed.add(row.objectId()));
+      result.rows().stream()
+          .map(FirstRows.Row::objectId)
+          .filter(provisional::contains)
+          .forEach(changed::add);
+      provisional.clear();
+      if (!isLoaded && !isComplete) {
+        initial.addAll(changed);
       }
+      isLoaded = true;
       advance();
     });
   }
@@ -175,8 +194,7 @@ final class LiveQuery {
             && !(left.isEmpty() && changed.isEmpty()); ) {
       work += left.isEmpty() ? addChanged(page) : addLeft(page);
     }
-    boolean needsFill = result.ceiling() != null && !result.isFull();
-    boolean completes = !isComplete && left.isEmpty() && changed.isEmpty() && !needsFill;
+    boolean completes = !isComplete && initial.isEmpty();
     requireRoom();
     if (!page.isEmpty() || completes) {
       isComplete |= completes;
@@ -199,6 +217,7 @@ final class LiveQuery {
     Document document = scope.visible(QueryScope.keyOf(function, objectId, name()));
     // The document may have a change that is still pending.
     changed(objectId, document);
+    initial.remove(objectId);
     if (changed.remove(objectId) && document != null) {
       long hash = document.value().orElseThrow().hash();
       Long before = reported.put(objectId, hash);
@@ -218,14 +237,23 @@ final class LiveQuery {
   }
 
   private void resultChanged(String objectId) {
-    if (result.contains(objectId)) {
-      left.remove(objectId);
-      changed.add(objectId);
+    FirstRows.Row row = result.find(objectId);
+    boolean isSettled =
+        row != null && (selection == null || Arrays.compareUnsigned(row.sortKey(), fillsFrom) < 0);
+    setMember(changed, objectId, isSettled);
+    setMember(provisional, objectId, row != null && !isSettled);
+    setMember(left, objectId, row == null && reported.containsKey(objectId));
+    if (!isSettled) {
+      initial.remove(objectId);
+    }
+  }
+
+  /** A member keeps its position, so a document that keeps changing still gets its turn. */
+  private static void setMember(Set<String> ids, String objectId, boolean isMember) {
+    if (isMember) {
+      ids.add(objectId);
     } else {
-      changed.remove(objectId);
-      if (reported.containsKey(objectId)) {
-        left.add(objectId);
-      }
+      ids.remove(objectId);
     }
   }
 
@@ -277,6 +305,8 @@ final class LiveQuery {
     reported.clear();
     changed.clear();
     left.clear();
+    provisional.clear();
+    initial.clear();
     result = emptyResult();
     ended.accept(this);
     if (follower != null) {

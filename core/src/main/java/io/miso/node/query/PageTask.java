@@ -66,6 +66,10 @@ sealed interface PageTask {
       if (!search.plan.isStreaming() || search.examined() < MAX_EXAMINED) {
         return null;
       }
+      byte[] ceiling = rows.ceiling();
+      if (ceiling != null && Arrays.compareUnsigned(ceiling, search.position()) <= 0) {
+        return result(found, lastKey(found));
+      }
       // An earlier plan, or a concurrent change, may have left rows beyond the position.
       return result(
           found.stream()

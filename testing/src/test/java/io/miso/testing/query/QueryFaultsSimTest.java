@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miso.node.operation.Filter;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.SortField;
 import io.miso.node.operation.Watched;
 import io.miso.node.operation.WatchedNames;
 import io.miso.node.simulation.SimulatedCluster;
@@ -138,6 +139,38 @@ final class QueryFaultsSimTest {
       }
     }
     assertThat(events).containsExactly("+o0", "-o0", "+o49");
+  }
+
+  @Test
+  void limitedLiveQuery_reportsADepartureWhileItStillLooksForTheNextDocument() {
+    Miso miso = start(1, STORED);
+    put(miso, 0, 600);
+    List<String> events = new ArrayList<>();
+    CompletableFuture<Watched> feed = new CompletableFuture<>();
+    List<SortField> order = SortField.parse(List.of(""));
+    cluster.call(() -> feed.complete(cluster
+        .node(0)
+        .operations()
+        .watch(
+            ObjectKey.defaultOf("f"),
+            new WatchedNames.Matching(
+                new io.miso.node.operation.Query("n", "", Filter.ALL, order, 1, false, "")),
+            () -> {
+              List<String> page = new ArrayList<>();
+              for (Watched.Seen seen = feed.join().take();
+                  seen != null;
+                  seen = feed.join().take()) {
+                page.add(
+                    (seen.state() == null ? "-" : "+") + seen.key().object().objectId());
+              }
+              events.add(String.join(" ", page));
+            })));
+    cluster.advance(Duration.ofSeconds(1));
+
+    miso.statefulObject("o0").deleteCrdt("n");
+    cluster.advance(Duration.ofSeconds(1));
+
+    assertThat(events).containsExactly("+o0", "-o0", "+o1");
   }
 
   @Test
