@@ -1,6 +1,7 @@
 package io.miso.bench.embedded;
 
 import io.miso.bench.comparison.Daemon;
+import io.miso.bench.comparison.HazelcastMembers;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +39,7 @@ enum Store {
   List<String> jvmOptions() {
     List<String> options = new ArrayList<>();
     if (this == IMAP) {
-      options.addAll(HazelcastProfiles.JVM_OPTIONS);
+      options.addAll(HazelcastMembers.JVM_OPTIONS);
     }
     if (Runtime.version().feature() >= 24) {
       options.add("--sun-misc-unsafe-memory-access=allow");
