@@ -103,8 +103,13 @@ public final class Document extends CausalCrdt<Document, DocumentCells>
   /** A hidden cell may have replaced a member of an object that is still on its way, so only the removal of its own root may remove it. */
   @Override
   public Mutation<Document> delete() {
-    Document rest = join(create(DocumentCells.EMPTY, CausalContext.of(store().roots())));
+    Document rest = join(removalOfRoots());
     return new Mutation<>(rest, rest.withDeadlines(Deadlines.NONE));
+  }
+
+  /** Returns the delta that removes the roots, and thus all their parts. */
+  Document removalOfRoots() {
+    return create(DocumentCells.EMPTY, CausalContext.of(store().roots()));
   }
 
   /** Returns true if a cell has waited for its parents for {@link Deadlines#RETENTION_MS}. */

@@ -24,6 +24,13 @@ final class DocumentDifference {
       return;
     }
     DocumentNode node = place.node();
+    boolean areContainers =
+        old.kind() == next.kind() && (old instanceof ObjectValue || old instanceof ArrayValue);
+    if (areContainers && (node == null || node.kind() == Value.Kind.NULL)) {
+      // The program saw its own default, which other nodes may be changing too.
+      write(editor.assignDefault(place, old), old, next);
+      return;
+    }
     if (node != null && node.kind() == old.kind() && node.kind() == next.kind()) {
       if (old instanceof ObjectValue object) {
         writeMembers(node, object.members(), ((ObjectValue) next).members());

@@ -118,20 +118,26 @@ final class DocumentEditor {
     }
     boolean isPinned = old != null && old.winner().write().isPinned();
     int flags = (isDefault ? DocumentCell.DEFAULT : 0) | (isPinned ? DocumentCell.PINNED : 0);
-    writeValue(
-        place.path,
-        value,
-        stamp,
-        flags,
-        isPinned ? old.winner().write().parents() : parents(place));
+    writeValue(place.path, value, stamp, flags, parents(place, isPinned));
+  }
+
+  /** Assigns a default, and returns the place with it. */
+  Place assignDefault(Place place, Value value) {
+    int first = written.size();
+    assign(place, value, true);
+    applyPending();
+    Live<DocumentCell> cell = written.get(first);
+    DocumentCells store = state.store();
+    return Place.of(
+        place.container, new DocumentNode(store, store.at(place.path), List.of(cell), cell));
   }
 
   /**
    * A cell takes the place of the overwritten ones under all their parents. Otherwise a replica that still has such a parent, or receives it later,
    * would show that parent without the member.
    */
-  private List<Dot> parents(Place place) {
-    List<Dot> markers = place.container == null ? List.of() : place.container.markers();
+  private List<Dot> parents(Place place, boolean isPinned) {
+    List<Dot> markers = place.container == null || isPinned ? List.of() : place.container.markers();
     Set<Dot> inherited = new TreeSet<>();
     if (place.node != null) {
       place.node.assigned().forEach(cell -> inherited.addAll(cell.write().parents()));

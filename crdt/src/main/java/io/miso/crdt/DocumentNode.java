@@ -26,6 +26,9 @@ record DocumentNode(
 
   static final Comparator<Live<DocumentCell>> PRECEDENCE =
       Comparator.<Live<DocumentCell>, Boolean>comparing(cell -> !cell.write().isDefault())
+          // A default null must not hide the array or number that has replaced another one.
+          .thenComparing(
+              cell -> !cell.write().isDefault() || cell.write().value().kind() != Value.Kind.NULL)
           .thenComparingLong(cell -> cell.write().stamp())
           .thenComparing(Live.BY_DOT);
 
@@ -65,7 +68,8 @@ record DocumentNode(
     List<Live<DocumentCell>> visible = new ArrayList<>(cells.size());
     for (Live<DocumentCell> each : cells) {
       DocumentCell cell = each.write();
-      if (cell.isPinned()
+      // The elements of default arrays merge by index, so that a later default hides no edit.
+      if (cell.isPinned() && !winner.write().isDefault()
           ? cell.parents().contains(winner.dot())
           : !cell.isIncrement() && !Collections.disjoint(cell.parents(), markers)) {
         visible.add(each);

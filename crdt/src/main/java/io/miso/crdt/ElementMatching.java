@@ -156,6 +156,14 @@ final class ElementMatching {
     }
   }
 
+  /** An element that only takes the place of another must not share its concurrent edits or its removal. */
+  private static boolean continues(Value old, Value next) {
+    if (old instanceof ObjectValue && next instanceof ObjectValue object) {
+      return 2L * similarity(old, next) >= object.members().size();
+    }
+    return old instanceof ArrayValue && next instanceof ArrayValue;
+  }
+
   /** In each gap between kept elements, pairs those that have no equal counterpart. */
   private static void pairChanged(
       List<Value> old, List<Value> next, boolean[] isOldKept, int[] equals, int[] sources) {
@@ -175,7 +183,7 @@ final class ElementMatching {
         int match = gone.length == come.length
             ? i
             : budget < 0 ? NONE : mostSimilar(candidates, from, gone.length, element, from);
-        if (match != NONE) {
+        if (match != NONE && continues(candidates.get(match), element)) {
           sources[come[i]] = gone[match];
           from = match + 1;
         }

@@ -325,6 +325,15 @@ public final class TimedChange<S extends Crdt<S>> {
         && log.deadlines().anyPassed(context.nowMs())) {
       change = log.withPredecessor((AppendLog) change, writer);
     }
+    if (writer != null && state instanceof Document old && old.isLive() && !visible.isLive()) {
+      // A node whose clock is behind would otherwise see both documents, and its next edit would
+      // tie the expired one to the new deadline.
+      Document removal = old.removalOfRoots();
+      removal = removal.withMetadata(Deadlines.NONE, relevantTimes(times, removal, null));
+      commit(cast(removal.join((Document) change)), cast(after));
+      visible = state.at(context.nowMs());
+      return;
+    }
     commit(cast(change), cast(after));
   }
 

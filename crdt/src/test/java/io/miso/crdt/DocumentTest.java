@@ -138,6 +138,14 @@ final class DocumentTest {
       {p:[1,2]}   | CHANGE /p [1,2] [2,1] | CHANGE /p [1,2] [5,6] | {p:[5,6]}
       [{n:1},{n:2}] | SET /1/n 3         | ADD /0 x             | [x,{n:1},{n:3}]
       [a,b]       | CHANGE . [a,b] [b,c] | CHANGE . [a,b] [a,b,d] | [b,c,d]
+                  | DEFAULT . {p:[0,0]}; CHANGE /p [0,0] [5,7] | DEFAULT . {p:[0,0]} | {p:[5,7]}
+                  | DEFAULT . {p:[0,0]}; SET /p/0 5 | SET . {p:[1]} | {p:[1]}
+                  | DEFAULT . {l:null,n:null}; APPEND /l 1; INCREMENT /n 1 | DEFAULT . {l:null,n:null} | {l:[1],n:1}
+      {}          | CHANGE . {l:[]} {l:[a]} | CHANGE . {l:[]} {l:[b]} | {l:[a,b]}
+      {o:null}    | CHANGE . {o:{x:0,y:0}} {o:{x:1,y:0}} | CHANGE . {o:{x:0,y:0}} {o:{x:0,y:2}} | {o:{x:1,y:2}}
+      [a]         | CHANGE . [a] [b]     | CHANGE . [a] [c]     | [b,c]
+      [{i:1,t:a,ok:0}] | CHANGE . [{i:1,t:a,ok:0}] [{i:2,t:b,ok:0}] | SET /0/ok 1 | [{i:2,t:b,ok:0}]
+      [{i:1,t:a,ok:0}] | CHANGE . [{i:1,t:a,ok:0}] [{i:1,t:b,ok:0}] | SET /0/ok 1 | [{i:1,t:b,ok:1}]
       {a:0}       | SET /a {x:1}         | SET /a [1]           | {a:[1]}
       {a:0}       | SET /a 5; INCREMENT /a 1 | SET /a x         | {a:x}
       """)
@@ -186,6 +194,25 @@ final class DocumentTest {
     Mutation<Document> second = edit(first.state(), A, 3, "INCREMENT /n 1");
     Mutation<Document> third = edit(second.state(), A, 4, "INCREMENT /n 1");
     assertThat(start.join(first.delta()).join(third.delta()).value()).contains(Json.of("{n:3}"));
+  }
+
+  @Test
+  void anExpiredDocument_staysAway_whenANodeWithASlowClockEditsItsSuccessor() {
+    TimedReplica fast = TimedReplica.of(0, CrdtType.DOCUMENT, false)
+        .change(1_000, timed(1_000, "SET . {n:7,old:1}"), 2_000);
+    TimedReplica slow = TimedReplica.of(1, CrdtType.DOCUMENT, false).join(fast.delta());
+    fast = fast.change(2_005, timed(2_005, "DEFAULT . {n:0}"), 3_000);
+    slow = slow.join(fast.delta()).change(1_950, timed(2_006, "INCREMENT /n 1"));
+    fast = fast.join(slow.delta());
+
+    for (TimedReplica node : List.of(fast, slow)) {
+      assertThat(((Document) node.at(2_500)).value()).contains(Json.of("{n:1}"));
+      assertThat(((Document) node.at(3_000)).value()).isEmpty();
+    }
+  }
+
+  private static TimedReplica.Edit timed(long timeMs, String edits) {
+    return (state, id) -> edit((Document) state, id, timeMs << Cell.LOGICAL_BITS, edits);
   }
 
   @Test
