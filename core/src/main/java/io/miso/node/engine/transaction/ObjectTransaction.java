@@ -18,6 +18,7 @@ import io.miso.node.operation.SessionRequest;
 import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Transaction;
+import io.miso.node.operation.UnavailableException;
 import io.miso.node.operation.UnsavedException;
 import io.miso.node.operation.Update;
 import java.util.ArrayList;
@@ -48,6 +49,9 @@ public final class ObjectTransaction implements Transaction {
 
   private Runnable atCommit = () -> {};
   private boolean open = true;
+
+  /** True if a condition has tested a state that was not on disk yet. */
+  private boolean dependsOnUnsaved;
 
   private ObjectTransaction(ObjectCore object, Set<String> names) {
     this.object = object;
@@ -117,6 +121,8 @@ public final class ObjectTransaction implements Transaction {
         counter.updates().add(change.update());
       }
     }
+    dependsOnUnsaved |= step instanceof Step.Require
+        && part.replica.published().version() != part.replica.durable().version();
     boolean wasLive = part.changes.visible().isLive();
     StepResult result = part.changes.perform(step);
     changes.count(wasLive, part.changes);
@@ -216,8 +222,12 @@ public final class ObjectTransaction implements Transaction {
       return;
     }
     durability.whenSafeToAnswer(isSafe -> {
-      if (isSafe || !changed) {
+      if (isSafe || !(changed || dependsOnUnsaved)) {
         reply.complete(result);
+      } else if (!changed) {
+        reply.completeExceptionally(
+            new UnavailableException(
+                "cannot decide the condition: it depends on a change that this node cannot write to its disk. Nothing was applied; try again later"));
       } else {
         reply.completeExceptionally(new UnsavedException(Operation.UNSAVED.message()));
       }
