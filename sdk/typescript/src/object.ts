@@ -1,3 +1,4 @@
+import { PREFIXES } from "./conditions";
 import { after, at, endOf, expire, never } from "./expiry";
 import type { Expire, ListedCrdt, Response } from "./generated/miso/session/v1/session";
 import { type CrdtEntry, scanNames } from "./listing";
@@ -73,7 +74,7 @@ export class StatefulObject extends ObjectView {
 
   /**
    * Sets a TTL on every existing CRDT of this object except bounded counters, and returns their number. CRDTs created later are
-   * not affected.
+   * not affected. All methods for the object's TTL ignore locks and the ids of `once`.
    */
   async expireAfter(timeMs: number): Promise<number> {
     return this.expireAll(after(timeMs));
@@ -94,7 +95,7 @@ export class StatefulObject extends ObjectView {
    * CRDTs has no expiry time, which is always true of a `BoundedCounter`.
    */
   async expiresAt(): Promise<Date | undefined> {
-    const crdts = await this.listed();
+    const crdts = await this.listedForExpiry();
     const ends = (await Promise.all(this.expiring(crdts).map(endOf))).filter((end) => end !== undefined);
     return ends.length === 0 || ends.length < crdts.length ? undefined : ends.reduce((latest, end) => (end > latest ? end : latest));
   }
@@ -150,7 +151,7 @@ export class StatefulObject extends ObjectView {
   }
 
   private async expireAll(end: Expire): Promise<number> {
-    const answers = this.expiring(await this.listed()).map((place) => expire(place, () => end));
+    const answers = this.expiring(await this.listedForExpiry()).map((place) => expire(place, () => end));
     return (await Promise.all(answers)).filter(Boolean).length;
   }
 
@@ -158,6 +159,11 @@ export class StatefulObject extends ObjectView {
     return this.ask({ $case: "list", value: { objectId: this.id, page: undefined } }, false, ({ kind }) =>
       kind?.$case === "list" ? kind.value.crdts : unexpected("list", kind),
     );
+  }
+
+  private async listedForExpiry(): Promise<ListedCrdt[]> {
+    const prefixes = Object.values(PREFIXES);
+    return (await this.listed()).filter(({ name }) => !prefixes.some((prefix) => name.startsWith(prefix)));
   }
 
   /** Returns the CRDTs that can expire. Types that this SDK does not know are included: the node decides about them. */

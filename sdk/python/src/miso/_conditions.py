@@ -22,6 +22,7 @@ V = TypeVar("V")
 
 # All SDKs and the HTTP API use the same prefixes.
 _ONCE, _LOCK, _FENCE = "miso:once:", "miso:lock:", "miso:fence:"
+PREFIXES = (_ONCE, _LOCK, _FENCE)
 
 _READ_VERSION = wire.Operation(read_version=wire.ReadVersion()).SerializeToString()
 _SEQUENCES = (*places.SETS, places.MV_REGISTER, places.LIST, places.LOG)

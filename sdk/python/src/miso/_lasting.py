@@ -6,6 +6,7 @@ from collections.abc import Iterable, Sequence
 from datetime import datetime
 from typing import Any
 
+from ._conditions import PREFIXES
 from ._durations import Duration
 from ._ends import after, lasting
 from ._places import TYPES, Ask, Place, Planned
@@ -30,11 +31,12 @@ class Renewal:
 
 def all_over(object_id: str, entries: Iterable[CrdtEntry], end: bytes) -> Sequence[Ask[bool]]:
     """Sets the end of those CRDTs of an object that can have one."""
-    return [place.expire(end) for place in _expiring(object_id, entries)]
+    return [place.expire(end) for place in _expiring(object_id, _ordinary(entries))]
 
 
 def all_ends(object_id: str, entries: Sequence[CrdtEntry]) -> Sequence[Ask[datetime | None]]:
     """Reads the ends of the CRDTs of an object; of none where one of them cannot have any."""
+    entries = _ordinary(entries)
     places = _expiring(object_id, entries)
     return [place.end() for place in places] if len(places) == len(entries) else []
 
@@ -42,6 +44,11 @@ def all_ends(object_id: str, entries: Sequence[CrdtEntry]) -> Sequence[Ask[datet
 def latest(moments: Sequence[datetime | None]) -> datetime | None:
     """The end of an object whose CRDTs have these."""
     return None if None in moments else max(filter(None, moments), default=None)
+
+
+def _ordinary(entries: Iterable[CrdtEntry]) -> Sequence[CrdtEntry]:
+    """Leaves out locks and the ids of ``once``, which keep their own TTLs."""
+    return [entry for entry in entries if not entry.name.startswith(PREFIXES)]
 
 
 def _expiring(object_id: str, entries: Iterable[CrdtEntry]) -> Sequence[Place]:

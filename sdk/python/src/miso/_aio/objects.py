@@ -238,6 +238,8 @@ class StatefulObject(_Named):
     async def expire_after(self, seconds: Duration) -> int:
         """Sets the TTL of every existing CRDT in the object, except BoundedCounters.
 
+        All methods for the object's TTL ignore locks and the ids of ``once``.
+
         :param seconds: the TTL, in seconds or as a ``timedelta``
         :return: the number of CRDTs that got the TTL
         """

@@ -5,6 +5,7 @@ import io.miso.node.engine.Engine;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.TableScans;
 import io.miso.node.engine.types.DataTypes;
+import io.miso.node.operation.Condition;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Deadline;
 import io.miso.node.operation.DeadlinePassedException;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 record Expiration(
     Life life, ObjectKey object, Update.Expire end, Deadline deadline, LongAdder operations) {
 
-  /** Returns the number of CRDTs that had content, excluding BoundedCounters. */
+  /** Returns the number of CRDTs that had content, excluding BoundedCounters, locks and ids of {@code once}. */
   CompletionStage<Integer> ofAll(@Nullable RestoreMode mode) {
     Engine engine = life.objects();
     return engine
@@ -53,8 +54,16 @@ record Expiration(
         .thenApply(done -> selected.get());
   }
 
+  /** Another TTL would change a lease, the time in which a retry is recognized, or let fencing tokens repeat. */
+  private static boolean keepsOwnTtl(String name) {
+    return name.startsWith(Condition.LOCK_PREFIX)
+        || name.startsWith(Condition.FENCE_PREFIX)
+        || name.startsWith(Condition.Once.PREFIX);
+  }
+
   private static boolean mayExpire(CrdtHandle handle, long nowMs) {
     return DataTypes.of(handle.key().type()).canExpire()
+        && !keepsOwnTtl(handle.key().name())
         && handle.ownsName()
         && handle.published().at(nowMs).isLive();
   }

@@ -62,6 +62,19 @@ final class EvictionClusterSimTest {
     }
   }
 
+  @Test
+  void expiryTime_isNotSetOnTheCounterOfALock() {
+    try (SimulatedCluster cluster = SimulatedCluster.of(1, 1, Map.of())) {
+      SimulatedNode node = cluster.node(0);
+      CrdtKey fence = new CrdtKey(OBJECT, "miso:fence:job", CrdtType.PNCOUNTER);
+      cluster.await(node.operations().add(fence, 1));
+
+      assertThat(cluster.await(
+              node.operations().expireObject(OBJECT, new Update.Expire(10, true), Deadline.NONE)))
+          .isZero();
+    }
+  }
+
   private static SimulatedCluster withEvictedCounters() {
     SimulatedCluster cluster = SimulatedCluster.of(
         1,

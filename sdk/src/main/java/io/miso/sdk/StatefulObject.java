@@ -144,7 +144,8 @@ public interface StatefulObject extends ObjectCrdts {
   /**
    * Sets a TTL on every existing CRDT of this object except bounded counters, as
    * {@link Expiring#expireAfter} does. CRDTs that are created later are not affected. Like
-   * {@link #delete}, this is not atomic.
+   * {@link #delete}, this is not atomic. All methods for the object's TTL ignore locks and the ids of
+   * {@link Batch#once}.
    *
    * @param time the TTL, at least 1 ms
    * @return the number of affected CRDTs

@@ -12,6 +12,12 @@ public sealed interface Condition {
   /** The maximum length of a version. */
   int MAX_VERSION_LENGTH = 64;
 
+  /** Precedes a lock's name in the name of its register. The SDKs use the same text. */
+  String LOCK_PREFIX = "miso:lock:";
+
+  /** Precedes a lock's name in the name of its counter. The SDKs use the same text. */
+  String FENCE_PREFIX = "miso:fence:";
+
   /**
    * The CRDT or map field has no content.
    *

@@ -222,7 +222,7 @@ public interface NodeOperations {
   CompletionStage<Integer> delete(ObjectKey object, String name, @Nullable SessionRequest request);
 
   /**
-   * Sets the expiry time of every CRDT of an object except BoundedCounters. Returns the number that
+   * Sets the expiry time of every CRDT of an object except BoundedCounters, locks and ids of {@code once}. Returns the number that
    * had content. Fails with {@link DeadlinePassedException} if it has not started by the deadline.
    */
   CompletionStage<Integer> expireObject(ObjectKey object, Update.Expire end, Deadline deadline);

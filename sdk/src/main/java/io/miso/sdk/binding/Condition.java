@@ -16,6 +16,13 @@ public sealed interface Condition {
   /** Precedes a lock's name in the name of the counter of its fencing tokens. */
   String FENCE_PREFIX = "miso:fence:";
 
+  /** Returns true if a CRDT belongs to a lock or to {@link Once}, so that the TTL of its object does not apply. */
+  static boolean keepsOwnTtl(String name) {
+    return name.startsWith(ONCE_PREFIX)
+        || name.startsWith(LOCK_PREFIX)
+        || name.startsWith(FENCE_PREFIX);
+  }
+
   /** The CRDT or map field has no content. */
   record Absent(List<Op.Field> path) implements Condition {}
 

@@ -90,6 +90,25 @@ final class ConditionsSimTest {
       assertThat(await(on(0).getLock("job").tryAcquireAsync(MINUTE)).map(Lease::token))
           .contains(3L);
     }
+
+    @Test
+    void ttlOfTheObject_leavesLeasesTokensAndIdsAlone() {
+      StatefulObject object = on(0);
+      assertThat(await(object.getLock("job").tryAcquireAsync(SETTLED))).isPresent();
+      assertThat(await(add(object.batch().once("call", MINUTE.multipliedBy(10)))))
+          .isTrue();
+
+      assertThat(await(object.persistAsync())).isOne();
+      assertThat(await(object.expireAfterAsync(SETTLED.multipliedBy(2)))).isOne();
+      assertThat(await(object.expiresAtAsync())).isPresent();
+      nodes().advance(SETTLED.plusSeconds(1));
+      assertThat(await(object.getLock("job").tryAcquireAsync(SETTLED))).isPresent();
+      nodes().advance(SETTLED.plusSeconds(1));
+
+      assertThat(await(object.getLock("job").tryAcquireAsync(MINUTE)).map(Lease::token))
+          .contains(3L);
+      assertThat(await(add(object.batch().once("call", MINUTE)))).isFalse();
+    }
   }
 
   @Nested

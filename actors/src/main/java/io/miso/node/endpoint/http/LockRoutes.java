@@ -25,9 +25,6 @@ import java.util.function.Function;
 
 /** The routes of locks, which apply the same batches as the SDKs (docs/adr/0060-conditions.md). */
 record LockRoutes(Names names) {
-  private static final String HOLDER_PREFIX = "miso:lock:";
-  private static final String FENCE_PREFIX = "miso:fence:";
-
   static final Parameter<String> OWNER = Parameter.required(
       "owner", JsonType.nonEmptyString(), "The owner that acquire has returned.");
 
@@ -74,7 +71,7 @@ record LockRoutes(Names names) {
 
   /** Returns the register that has the owner of a lock's lease. */
   static CrdtKey holder(Request request, Names names, String field, String lock) {
-    return Guards.key(request, names, field, HOLDER_PREFIX + lock, CrdtType.LWW_REGISTER);
+    return Guards.key(request, names, field, Condition.LOCK_PREFIX + lock, CrdtType.LWW_REGISTER);
   }
 
   /** Returns the conditions that a lease has not ended. */
@@ -90,8 +87,8 @@ record LockRoutes(Names names) {
 
   private CompletionStage<HttpResponse> acquire(Request request) {
     CrdtKey holder = holder(request, names, "name", request.name());
-    CrdtKey fence =
-        Guards.key(request, names, "name", FENCE_PREFIX + request.name(), CrdtType.GCOUNTER);
+    CrdtKey fence = Guards.key(
+        request, names, "name", Condition.FENCE_PREFIX + request.name(), CrdtType.GCOUNTER);
     String owner = UUID.randomUUID().toString();
     List<BatchStep> steps = new ArrayList<>(onPrimary(holder, new Condition.Absent(List.of())));
     steps.add(new BatchStep(

@@ -14,6 +14,7 @@ import io.miso.sdk.SyncScope;
 import io.miso.sdk.Watch;
 import io.miso.sdk.Watcher;
 import io.miso.sdk.binding.Binding;
+import io.miso.sdk.binding.Condition;
 import io.miso.sdk.binding.CrdtKind;
 import io.miso.sdk.binding.CrdtRef;
 import io.miso.sdk.binding.Op;
@@ -226,7 +227,7 @@ final class BoundObject extends BoundCrdts.OfObject implements StatefulObject {
   @Override
   public CompletionStage<Optional<Instant>> expiresAtAsync() {
     Op end = new Op.Read(List.of(), new Op.What.End());
-    return listAsync()
+    return listForExpiry()
         .thenCompose(crdts -> ofExpiring(crdts, end).thenApply(answers -> {
           LongSummaryStatistics endsMs =
               answers.stream().mapToLong(OpResult::count).summaryStatistics();
@@ -236,8 +237,14 @@ final class BoundObject extends BoundCrdts.OfObject implements StatefulObject {
   }
 
   private CompletionStage<Integer> expire(Op.Expire end) {
-    return listAsync().thenCompose(crdts -> ofExpiring(crdts, end)).thenApply(answers ->
+    return listForExpiry().thenCompose(crdts -> ofExpiring(crdts, end)).thenApply(answers ->
         (int) answers.stream().filter(OpResult::flag).count());
+  }
+
+  private CompletionStage<List<CrdtEntry>> listForExpiry() {
+    return listAsync()
+        .thenApply(crdts ->
+            crdts.stream().filter(crdt -> !Condition.keepsOwnTtl(crdt.name())).toList());
   }
 
   /** Performs the operation concurrently on all listed CRDTs that can expire. */
