@@ -130,7 +130,7 @@ public final class Engine {
   private @Nullable CrdtKey lastDamaged;
 
   /** The collections whose pages are being checked. */
-  private final Set<CrdtKey> repairing = ConcurrentHashMap.newKeySet();
+  private final Map<CrdtKey, CompletableFuture<Void>> repairing = new ConcurrentHashMap<>();
 
   private volatile boolean isLoaded;
 
@@ -231,12 +231,29 @@ public final class Engine {
   /** Starts the repair of each collection that may have lost a page. No caller waits for it, so it shares the worker of audits. */
   private void repairPages() {
     for (CrdtKey key : scope.durability().stored().lostPages().suspects()) {
-      if (isLoaded && repairing.add(key)) {
-        onObject(
-            key.object(),
-            object -> new PageRepair(object, key, auditor, () -> repairing.remove(key)).start());
+      if (isLoaded) {
+        repair(key, () -> {});
       }
     }
+  }
+
+  /** Starts an attempt unless one is running, and runs an action after it. */
+  private void repair(CrdtKey key, Runnable action) {
+    CompletableFuture<Void> fresh = new CompletableFuture<>();
+    CompletableFuture<Void> running = repairing.putIfAbsent(key, fresh);
+    var unused = (running == null ? fresh : running).thenRun(action);
+    if (running == null) {
+      Runnable done = () -> {
+        repairing.remove(key);
+        fresh.complete(null);
+      };
+      onObject(key.object(), object -> new PageRepair(object, key, auditor, done).start());
+    }
+  }
+
+  /** See {@link ObjectReplay.Repairs}. The action gets a message of its own, because a future would hide its failure. */
+  private void afterRepair(CrdtKey key, Runnable action) {
+    repair(key, () -> onObject(key.object(), same -> action.run()));
   }
 
   /** Rewrites damaged replicas from memory, or else fetches them from peers as a read would. */
@@ -583,8 +600,10 @@ public final class Engine {
     }
     AtomicBoolean isWhole = new AtomicBoolean(true);
     Runnable next = Countdowns.of(byObject.size() + 1, () -> result.complete(isWhole.get()));
-    byObject.forEach((key, own) ->
-        onObject(key, object -> ObjectReplay.start(object, own, () -> isWhole.set(false), next)));
+    byObject.forEach((key, own) -> onObject(
+        key,
+        object ->
+            ObjectReplay.start(object, own, this::afterRepair, () -> isWhole.set(false), next)));
     next.run();
   }
 

@@ -262,6 +262,7 @@ public final class FailoverCore {
   private Set<String> damagedFunctions() {
     Set<String> functions = new HashSet<>();
     StoredReplicas stored = scope.durability().stored();
+    stored.lostPages().postponed().forEach(key -> functions.add(key.object().function()));
     for (List<CrdtKey> page = stored.damaged(null, DAMAGE_PAGE);
         !page.isEmpty();
         page = stored.damaged(page.get(page.size() - 1), DAMAGE_PAGE)) {

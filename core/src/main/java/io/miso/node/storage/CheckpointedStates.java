@@ -2,14 +2,12 @@ package io.miso.node.storage;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.PagedState;
-import io.miso.node.engine.table.DamagedReplicaException;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.storage.checkpoint.Checkpoint;
 import io.miso.node.storage.checkpoint.Checkpoints;
 import io.miso.node.storage.format.Keys;
-import io.miso.node.storage.format.ReplicaCodec;
 import io.miso.node.storage.format.Scans;
-import io.miso.node.storage.store.DamageException;
+import io.miso.node.storage.pages.StoredPages;
 import io.miso.node.storage.store.KeyRange;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -72,21 +70,9 @@ final class CheckpointedStates implements Iterator<Map.Entry<CrdtKey, Crdt<?>>> 
     return new Page(found, names.rest());
   }
 
+  /** A state outlives the pages of its life. It fits into the heap, because the release that wrote it had no pages. The page store reports a lost one. */
   private Optional<Crdt<?>> read(Checkpoint checkpoint) throws IOException {
-    try {
-      return Optional.of(inHeap(checkpoints.load(checkpoint).state()));
-    } catch (DamagedReplicaException lostPage) {
-      if (lostPage.origin() instanceof DamageException damage) {
-        throw damage;
-      }
-      return Optional.empty(); // The page store has reported it.
-    }
-  }
-
-  /** A state outlives the pages of its life. It fits into the heap, because the release that wrote it had no pages. */
-  private static Crdt<?> inHeap(Crdt<?> state) throws IOException {
-    return PagedState.appliesTo(state)
-        ? ReplicaCodec.decodePart(ReplicaCodec.encodePart(state), state.type())
-        : state;
+    Crdt<?> state = checkpoints.load(checkpoint).state();
+    return Optional.ofNullable(PagedState.appliesTo(state) ? StoredPages.copyToHeap(state) : state);
   }
 }

@@ -12,11 +12,12 @@ import io.miso.node.storage.checkpoint.Checkpoint;
 import io.miso.node.storage.checkpoint.CheckpointBatch;
 import io.miso.node.storage.checkpoint.DirtyReplicas;
 import io.miso.node.storage.journal.Journal;
+import io.miso.node.storage.journal.JournalEntry;
 import io.miso.node.storage.pages.StoredPages;
+import io.miso.node.storage.recovery.JournalReplay;
 import io.miso.node.storage.space.Headroom;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -71,7 +72,7 @@ final class Checkpointer {
   private final List<Runnable> completed = new ArrayList<>();
 
   /** The versions that must not be checkpointed, because they have lost pages. A repair publishes another version. */
-  private final Map<CrdtHandle, Long> withheld = new HashMap<>();
+  private final Map<CrdtHandle, Long> withheld = new LinkedHashMap<>();
 
   private boolean hasReportedFullDisk;
 
@@ -113,6 +114,37 @@ final class Checkpointer {
         && withheld.computeIfPresent(
                 replica, (same, version) -> version == replica.durable().version() ? version : null)
             != null;
+  }
+
+  /** Copies the records of withheld replicas that need an entry before a position into the next entry, so that they do not keep the journal from being shortened. */
+  void copyWithheld(long neededBefore, JournalEntry entry, PendingWrite write) throws IOException {
+    long position = journal.next();
+    Map<CrdtKey, CrdtHandle> due = new LinkedHashMap<>();
+    for (CrdtHandle replica : List.copyOf(withheld.keySet())) {
+      if (isWithheld(replica)
+          && dirty.contains(replica)
+          && dirty.neededEntry(replica) < neededBefore) {
+        due.put(replica.key(), replica);
+      }
+    }
+    if (due.isEmpty()) {
+      return;
+    }
+    long first = due.values().stream().mapToLong(dirty::neededEntry).min().orElseThrow();
+    JournalReplay records = JournalReplay.read(life.checkpoints.store, first, due.keySet());
+    for (CrdtHandle replica : due.values()) {
+      CrdtKey key = replica.key();
+      Published durable = replica.durable();
+      records.copy(
+          life.number,
+          key,
+          life.checkpoints.find(key),
+          durable.replica(),
+          life.sessionsOf(replica, durable),
+          entry);
+      write.whenWritten(() -> dirty.copiedTo(replica, position));
+    }
+    entry.keep();
   }
 
   /**

@@ -34,14 +34,37 @@ final class PageRepairs implements LostPages {
   /** The suspects that are known to lack only indexes. A further attempt need not read all their pages to find that the disk is still full. */
   private final Set<CrdtKey> awaitingSpace = ConcurrentHashMap.newKeySet();
 
+  /** See {@link #takeUnappliedContext}. */
+  private final Map<CrdtKey, Crdt<?>> unappliedContexts = new ConcurrentHashMap<>();
+
+  private final Set<CrdtKey> postponed = ConcurrentHashMap.newKeySet();
+
   PageRepairs(Storage storage, LifeStorage life) {
     this.storage = storage;
     this.life = life;
     this.checkpoints = life.checkpoints;
   }
 
-  void applyLater(CrdtKey key, List<ReplicaCodec.LazyState> deltas) {
+  void applyLater(CrdtKey key, List<ReplicaCodec.LazyState> deltas) throws IOException {
+    DeltaSeries contexts = DeltaSeries.plus(null, key.type().empty());
+    for (ReplicaCodec.LazyState delta : deltas) {
+      contexts = DeltaSeries.plus(contexts, PagedState.withoutContent(delta.get()));
+    }
     unapplied.put(key, deltas);
+    unappliedContexts.put(key, contexts.join());
+  }
+
+  @Override
+  public Crdt<?> takeUnappliedContext(CrdtKey key) {
+    Crdt<?> context = unappliedContexts.remove(key);
+    return context == null ? key.type().empty() : context;
+  }
+
+  @Override
+  public List<CrdtKey> postponed() {
+    // A deletion may have resolved a suspect during its repair.
+    postponed.retainAll(suspects());
+    return List.copyOf(postponed);
   }
 
   @Override
@@ -56,6 +79,14 @@ final class PageRepairs implements LostPages {
 
   @Override
   public Verdict repair(CrdtKey key, Crdt<?> state) {
+    Verdict verdict = attempt(key, state);
+    if (verdict == Failure.POSTPONED) {
+      postponed.add(key);
+    }
+    return verdict;
+  }
+
+  private Verdict attempt(CrdtKey key, Crdt<?> state) {
     try {
       return storage.read(
           () -> PagedState.appliesTo(state) ? repairPaged(key, state) : repairSmall(key, state));
@@ -90,12 +121,10 @@ final class PageRepairs implements LostPages {
     return withUnapplied(key, paged.reindexed());
   }
 
-  /** A collection that has shrunk keeps its pages while it is in memory. Its encoding has only the dots. */
+  /** A collection that has shrunk keeps its pages while it is in memory. */
   private Verdict repairSmall(CrdtKey key, Crdt<?> state) throws IOException {
-    byte[][] encoded = new byte[1][];
-    return StoredPages.isReadable(() -> encoded[0] = ReplicaCodec.encodePart(state))
-        ? withUnapplied(key, ReplicaCodec.decodePart(encoded[0], key.type()))
-        : Failure.LOST;
+    Crdt<?> copy = StoredPages.copyToHeap(state);
+    return copy == null ? Failure.LOST : withUnapplied(key, copy);
   }
 
   /** Indexes can wait in the heap for their checkpoint if they are no larger than the changes that do so anyway. */
@@ -126,6 +155,7 @@ final class PageRepairs implements LostPages {
   public void resolved(CrdtKey key) {
     unapplied.remove(key);
     awaitingSpace.remove(key);
+    postponed.remove(key);
     checkpoints.pages.resolved(key);
   }
 

@@ -9,6 +9,7 @@ import io.miso.node.storage.checkpoint.DirtyReplicas;
 import io.miso.node.storage.format.ReplicaCodec;
 import io.miso.node.storage.format.StoredState;
 import io.miso.node.storage.recovery.JournalReplay;
+import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
@@ -34,7 +35,7 @@ final class ReplayedReplicas {
   }
 
   /** Returns a replica for the engine. Call this before the first commit. */
-  SavedCrdt add(CrdtKey key, JournalReplay.Outcome outcome) {
+  SavedCrdt add(CrdtKey key, JournalReplay.Outcome outcome) throws IOException {
     StoredState stored = Objects.requireNonNull(outcome.state());
     List<ReplicaCodec.LazyState> unapplied = outcome.unapplied();
     boolean lacksDeltas = !unapplied.isEmpty();

@@ -329,14 +329,17 @@ public final class Storage implements AutoCloseable {
     }
   }
 
-  private SavedCopies load(LifeStorage life, Map<CrdtKey, JournalReplay.Outcome> unsaved) {
+  private SavedCopies load(LifeStorage life, Map<CrdtKey, JournalReplay.Outcome> unsaved)
+      throws IOException {
     SavedCopies saved = read(() -> {
       life.index.loadDamaged();
       return new SavedCopies(
           life.index.loadResident(unsaved.keySet()),
           new LinkedHashSet<>(life.index.totals().keySet()));
     });
-    unsaved.forEach((key, outcome) -> saved.copies().add(life.replayed.add(key, outcome)));
+    for (Map.Entry<CrdtKey, JournalReplay.Outcome> each : unsaved.entrySet()) {
+      saved.copies().add(life.replayed.add(each.getKey(), each.getValue()));
+    }
     unsaved.clear();
     return saved;
   }

@@ -150,7 +150,7 @@ final class StoreWriter {
       if (journal.isFull()
           || journal.hasRetiredEntries()
           || journal.isWasteful(this::checkpointBytes)) {
-        return shorten(journal.youngStart());
+        return shorten(journal.youngStart()) || copyWithheld();
       } else if (journal.isCrowded(dirty)) {
         Progress progress = checkpoint(journal.youngStart());
         return progress.anyDue() && !progress.isBlocked();
@@ -204,6 +204,28 @@ final class StoreWriter {
     deleteEntriesBefore(position);
     lives.forEach(life -> life.checkpointer.caughtUp());
     return true;
+  }
+
+  /** Moves the records of replicas that await a repair out of the old half. Returns false if it has none, or if the disk lacks the space. */
+  private boolean copyWithheld() throws IOException {
+    LifeStorage present = lives.get(lives.size() - 1);
+    PendingWrite write = new PendingWrite();
+    JournalEntry entry = new JournalEntry();
+    present.checkpointer.copyWithheld(journal.youngStart(), entry, write);
+    if (entry.isEmpty()) {
+      return false;
+    }
+    byte[] encoded = entry.encode();
+    // Without the copy, the journal would soon grow by another half.
+    if (encoded.length > journal.maxHalfBytes()
+        && !present.checkpoints.headroom.budget().take(encoded.length, false)) {
+      return false;
+    }
+    write.batch.put(Keys.entry(journal.next()), encoded);
+    // A copy that counted towards the young half could fill it, and be copied again at once.
+    write.whenWritten(() -> journal.appended(0, 0, 0));
+    stageMetadata(List.copyOf(lives), journal.first(), journal.next() + 1, 0, write);
+    return write(write);
   }
 
   private Progress checkpoint(long neededBefore) throws IOException {

@@ -9,6 +9,7 @@ import io.miso.crdt.Crdt;
 import io.miso.crdt.Deadlines;
 import io.miso.crdt.ORSet;
 import io.miso.crdt.Value;
+import io.miso.node.TestNodes;
 import io.miso.node.engine.table.DamagedReplicaException;
 import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.operation.CrdtKey;
@@ -25,6 +26,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,6 +40,7 @@ final class LostPageCoreTest {
   private static final String TEXT = "x".repeat(2_000);
   private static final Value FIRST = Value.of(0 + TEXT + 0);
   private static final int SIZE = 600;
+  private static final Journal.Limits SHORT_JOURNAL = new Journal.Limits(5_000, 1_000);
 
   private final LimitedDisk disk = new LimitedDisk();
 
@@ -92,7 +97,7 @@ final class LostPageCoreTest {
     before.storage.commit();
     loseIndexes();
     disk.leave(30_000);
-    NodeOnStorage node = disk.start(new Journal.Limits(5_000, 1_000));
+    NodeOnStorage node = disk.start(SHORT_JOURNAL);
     node.add(OTHER, 1);
     node.pass(20_000);
 
@@ -111,6 +116,114 @@ final class LostPageCoreTest {
     assertThat(node.storage.damage()).isEqualTo(Storage.Damage.NONE);
     assertThat(node.storage.isShorteningJournal()).isFalse();
     assertThat(scanned(disk.start()).size()).isEqualTo(deletes ? 0 : SIZE + 2);
+  }
+
+  @Test
+  void postponedRepair_letsTheJournalBeShortened_andKeepsItsChanges() throws IOException {
+    NodeOnStorage node = withPostponedRepair();
+    for (int i = 0; i < 1_000; i++) {
+      node.add(OTHER, 1);
+      node.storage.commit();
+    }
+
+    assertThat(node.stored().lostPages().postponed()).containsExactly(SET);
+    assertThat(node.storage.journal().first()).isGreaterThan(500);
+    assertThat(node.storage.node().durability().unsaved()).isZero();
+
+    disk.leave(8 * LimitedDisk.RESERVE_BYTES);
+    NodeOnStorage restarted = disk.start();
+    restarted.idle();
+    assertThat(restarted.value(OTHER)).isEqualTo(1_001);
+    assertThat(restarted.stored().lostPages().postponed()).isEmpty();
+    assertThat(scanned(restarted)).hasSize(SIZE + 1).doesNotContain(FIRST);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void deletion_coversTheChangesThatTheStartCouldNotApply(boolean losesDots) throws IOException {
+    Crdt<?> ofPeer = journalChanges();
+    lose(losesDots);
+    disk.leave(30_000);
+    NodeOnStorage node = disk.start(SHORT_JOURNAL);
+    node.pass(5_000);
+
+    var deleted = node.objects.way().deleteDamaged(OBJECT, SET.name());
+    node.pass(5_000);
+
+    assertThat(deleted).isCompletedWithValue(true);
+    assertThat(node.replication.published.stream().reduce(ofPeer, Crdt::join).isLive())
+        .isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void replayOfAPrimarysRecord_waitsForTheRepair(boolean losesDots) throws IOException {
+    lose(losesDots);
+    NodeOnStorage node = disk.start();
+    CompletableFuture<Boolean> isWhole = new CompletableFuture<>();
+
+    node.objects
+        .way()
+        .replay(List.of(new Incoming(SET, written.remove(FIRST).delta(), false)), isWhole);
+    node.pass(1_000);
+
+    assertThat(isWhole).isCompletedWithValue(!losesDots);
+    assertThat(scanned(node)).hasSize(losesDots ? 0 : SIZE - 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void earlierLifeWithLostPages_keepsWhatCanBeRead(boolean losesDots) throws IOException {
+    var unused = journalChanges();
+    lose(losesDots);
+    InterruptedRejoin.leaveOn(disk.memory.mount(), TestNodes.id(2));
+
+    assertThat(disk.start().storage.takeLeft().get(0).states())
+        .filteredOn(each -> each.getKey().equals(SET))
+        .singleElement()
+        .satisfies(set ->
+            assertThat(((ORSet) set.getValue()).elements()).hasSize(losesDots ? 2 : SIZE + 1));
+  }
+
+  @Test
+  void temporaryReadError_doesNotDropASetOfAnEarlierLife() throws IOException {
+    Disk raw = disk.memory.mount();
+    byte[] page = StoredPageKeys.ofDots(DiskStore.open(raw), SET).get(0);
+    InterruptedRejoin.leaveOn(raw, TestNodes.id(2));
+    AtomicBoolean fails = new AtomicBoolean(true);
+    Disk flaky = new ForwardingDisk(disk.memory.mount()) {
+      @Override
+      public byte @Nullable [] record(long number) throws IOException {
+        byte[] record = super.record(number);
+        if (fails.get() && record != null && Arrays.equals(new DiskEntry(record).key(), page)) {
+          throw new IOException("try again");
+        }
+        return record;
+      }
+    };
+
+    assertThatThrownBy(() -> new NodeOnStorage(flaky)).hasMessageContaining("try again");
+    fails.set(false);
+
+    assertThat(new NodeOnStorage(flaky).storage.takeLeft().get(0).states()).hasSize(2);
+  }
+
+  /** Leaves a removal and two additions in the journal, and returns the set as a peer then has it. */
+  private Crdt<?> journalChanges() throws IOException {
+    NodeOnStorage node = disk.start();
+    node.update(SET, new Update.SetRemove(FIRST));
+    node.addElements(SET, "late", 2);
+    node.storage.commit();
+    return ReplicaCodec.decodePart(ReplicaCodec.encodePart(node.state(SET)), SET.type());
+  }
+
+  private NodeOnStorage withPostponedRepair() throws IOException {
+    var unused = journalChanges();
+    loseIndexes();
+    disk.leave(60_000);
+    NodeOnStorage node = disk.start(SHORT_JOURNAL);
+    node.pass(5_000);
+    return node;
   }
 
   @Test

@@ -480,7 +480,11 @@ public final class ObjectCore implements CrdtHandle.Owner {
 
   /** Like {@link #replaceDamaged}. A replica in memory still has its causal context, so its deletion reaches the peers. */
   public boolean deleteDamaged(String name) {
-    return replaceDamaged(name, each -> each.updater().deleteUnread(), () -> {});
+    return replaceDamaged(
+        name,
+        each -> each.updater()
+            .deleteUnread(durability().stored().lostPages().takeUnappliedContext(each.key())),
+        () -> {});
   }
 
   /** @param inMemory gives a damaged replica in memory its next state */

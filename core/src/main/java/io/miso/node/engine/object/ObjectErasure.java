@@ -77,6 +77,6 @@ public final class ObjectErasure {
         .map(key -> new Incoming(key, key.type().empty(), true))
         .toList();
     // A replay removes damaged replicas too, which is no failure here.
-    ObjectReplay.start(object, removals, () -> {}, done);
+    ObjectReplay.start(object, removals, null, () -> {}, done);
   }
 }

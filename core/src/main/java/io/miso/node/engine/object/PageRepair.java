@@ -74,7 +74,7 @@ public final class PageRepair {
       }
       replica.setDamage(Damage.NONE);
       unblock(replica);
-      stored.lostPages().resolved(key);
+      forget(stored.lostPages(), key);
       object.durability().whenSaved(() -> stored.checkpoint(List.of(replica), () -> {}));
     } else if (verdict == LostPages.Failure.LOST) {
       block(replica, Damage.LOST);
@@ -114,9 +114,15 @@ public final class PageRepair {
         stored.discard(each.key());
         replacement.accept((Replica) each);
         each.setDamage(Damage.NONE);
-        stored.lostPages().resolved(each.key());
+        forget(stored.lostPages(), each.key());
       }
     }
+  }
+
+  /** Ends storage's part for a replica that is intact again. */
+  private static void forget(LostPages lostPages, CrdtKey key) {
+    var unused = lostPages.takeUnappliedContext(key);
+    lostPages.resolved(key);
   }
 
   /** Asks the peers for a lost replica again, on the object's loop. */

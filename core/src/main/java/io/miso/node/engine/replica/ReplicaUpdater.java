@@ -378,10 +378,14 @@ public final class ReplicaUpdater {
     sendAsNextVersion(state, delta, target.published().replica());
   }
 
-  /** Deletes a state that has lost pages, without reading it. Increments of other nodes get no resets. The next local write takes a new replica id. */
-  public void deleteUnread() {
+  /**
+   * Deletes a state that has lost pages, without reading it. Increments of other nodes get no resets. The next local write takes a new replica id.
+   *
+   * @param unapplied has no content, and has observed the changes that the state lacks because of the loss
+   */
+  public void deleteUnread(Crdt<?> unapplied) {
     Published before = target.published();
-    Crdt<?> hollow = PagedState.withoutContent(before.state());
+    Crdt<?> hollow = Crdt.join(PagedState.withoutContent(before.state()), unapplied);
     TimedChange<?> deletion = TimedChange.of(
         hollow, hollow, new TimedChange.Context(scope.clock().millis(), target.isShared(), false));
     deletion.delete(hollow.delete());

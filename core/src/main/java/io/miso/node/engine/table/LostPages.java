@@ -14,6 +14,16 @@ public interface LostPages {
     }
 
     @Override
+    public List<CrdtKey> postponed() {
+      return List.of();
+    }
+
+    @Override
+    public Crdt<?> takeUnappliedContext(CrdtKey key) {
+      return key.type().empty();
+    }
+
+    @Override
     public void onSuspect(Runnable listener) {
       // There will be none.
     }
@@ -53,6 +63,12 @@ public interface LostPages {
 
   /** Returns the collections of which a page may be lost. */
   List<CrdtKey> suspects();
+
+  /** Returns the suspects whose latest repair was {@linkplain Failure#POSTPONED postponed}. */
+  List<CrdtKey> postponed();
+
+  /** Returns and forgets a state without content that has observed the journal's changes which the start could not apply. It outlasts {@link #resolved}. */
+  Crdt<?> takeUnappliedContext(CrdtKey key);
 
   /** Sets the action that runs after each new suspect. It must only send a message. */
   void onSuspect(Runnable listener);

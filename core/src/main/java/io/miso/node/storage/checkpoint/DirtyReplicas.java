@@ -111,6 +111,11 @@ public final class DirtyReplicas {
     addIfAbsent(replica, entry);
   }
 
+  /** Notes an entry that repeats all records that a dirty replica needs. */
+  public void copiedTo(CrdtHandle replica, long entry) {
+    neededEntries[replica.dirtyIndex()] = entry;
+  }
+
   /** Notes a checkpoint that lacks the entries from one on, and by how much those have changed the weight. */
   public void checkpointedUpTo(CrdtHandle replica, long firstLacking, long laterGrowth) {
     long needed = Math.max(firstLacking, neededEntry(replica));

@@ -14,6 +14,7 @@ import io.miso.node.engine.table.DamagedReplicaException;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.NodeLeftException;
 import io.miso.node.storage.format.Keys;
+import io.miso.node.storage.format.ReplicaCodec;
 import io.miso.node.storage.store.Batch;
 import io.miso.node.storage.store.DamageException;
 import io.miso.node.storage.store.KeyRange;
@@ -157,6 +158,18 @@ public final class StoredPages implements PageMedium {
       }
       return false;
     }
+  }
+
+  /**
+   * Returns a copy of a state that needs no stored page, or null if dots are lost. It reads no index.
+   *
+   * @throws IOException if the store cannot tell whether a page is lost
+   */
+  public static @Nullable Crdt<?> copyToHeap(Crdt<?> state) throws IOException {
+    byte[][] encoded = new byte[1][];
+    return isReadable(() -> encoded[0] = ReplicaCodec.encodePart(state))
+        ? ReplicaCodec.decodePart(encoded[0], state.type())
+        : null;
   }
 
   private boolean areStored(List<PageTree> trees) throws IOException {

@@ -2,7 +2,10 @@ package io.miso.node.storage.recovery;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.DeltaSeries;
+import io.miso.crdt.ReplicaId;
 import io.miso.crdt.page.PageLimits;
+import io.miso.node.codec.record.Encodable;
+import io.miso.node.engine.replica.SessionRecords;
 import io.miso.node.engine.table.DamagedReplicaException;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.storage.checkpoint.Checkpoint;
@@ -23,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The journal as it is read at startup: for each replica, its last state or removal and the deltas after it. */
@@ -77,18 +81,35 @@ public final class JournalReplay {
 
   public static JournalReplay read(KeyValueStore store, Head head) throws IOException {
     JournalReplay replay = new JournalReplay(head.firstEntry());
-    Scans.forEach(store, Keys.entries(head.firstEntry(), Long.MAX_VALUE), replay::add);
+    Scans.forEach(
+        store,
+        Keys.entries(head.firstEntry(), Long.MAX_VALUE),
+        (position, entry) -> replay.add(position, entry, key -> true));
     replay.hasGaps |= replay.nextEntry < head.nextEntry();
     replay.nextEntry = Math.max(replay.nextEntry, head.nextEntry());
     return replay;
   }
 
-  private void add(byte[] entryKey, byte[] entry) throws IOException {
+  /** Reads the records of some replicas from an entry on, for {@link #copy}. */
+  public static JournalReplay read(KeyValueStore store, long firstEntry, Set<CrdtKey> keys)
+      throws IOException {
+    JournalReplay replay = new JournalReplay(firstEntry);
+    Scans.forEach(
+        store,
+        Keys.entries(firstEntry, Long.MAX_VALUE),
+        (position, entry) -> replay.add(position, entry, keys::contains));
+    return replay;
+  }
+
+  private void add(byte[] entryKey, byte[] entry, Predicate<CrdtKey> isWanted) throws IOException {
     long position = Keys.positionOf(entryKey);
     hasGaps |= position != nextEntry;
     nextEntry = position + 1;
     bytes += entry.length;
     JournalEntry.decode(entry, (life, key, kind, body) -> {
+      if (!isWanted.test(key)) {
+        return;
+      }
       Map<CrdtKey, Change> changes = lives.computeIfAbsent(life, same -> new HashMap<>());
       Change previous = kind == JournalEntry.Kind.DELTA ? changes.get(key) : null;
       changes.put(key, new Change(position, kind, body, previous));
@@ -127,8 +148,7 @@ public final class JournalReplay {
   public @Nullable Outcome apply(
       long life, CrdtKey key, Checkpoints checkpoints, @Nullable Checkpoint checkpoint)
       throws IOException {
-    long included =
-        checkpoint == null || checkpoint.isDamaged() ? 0 : checkpoint.entry().position();
+    long included = lastIncluded(checkpoint);
     Change last = Objects.requireNonNull(lives.get(life)).remove(key);
     if (last == null || last.position() <= included) {
       return null;
@@ -144,7 +164,7 @@ public final class JournalReplay {
     for (Change each = last; each != null && each.position() > included; each = each.previous()) {
       replaces |= each.kind() != JournalEntry.Kind.DELTA;
       if (each.body() != null) {
-        oldestFirst.push(Objects.requireNonNull(each.body().state()));
+        oldestFirst.push(stateOf(each));
       }
     }
     if (checkpoint == null || replaces) {
@@ -160,6 +180,42 @@ public final class JournalReplay {
     } catch (DamagedReplicaException lostPage) {
       return new Outcome(stateAfter(last, stored), null, last.position(), 0, records);
     }
+  }
+
+  private static long lastIncluded(@Nullable Checkpoint checkpoint) {
+    return checkpoint == null || checkpoint.isDamaged() ? 0 : checkpoint.entry().position();
+  }
+
+  /** Adds the records that a replica's checkpoint lacks to a new entry, which makes the earlier ones unnecessary. It reads no page. */
+  public void copy(
+      long life,
+      CrdtKey key,
+      @Nullable Checkpoint checkpoint,
+      @Nullable ReplicaId writer,
+      List<SessionRecords.Saved> sessions,
+      JournalEntry entry)
+      throws IOException {
+    long included = lastIncluded(checkpoint);
+    Deque<ReplicaCodec.LazyState> deltas = new ArrayDeque<>();
+    Change each = lives.getOrDefault(life, Map.of()).get(key);
+    for (; each != null && each.position() > included; each = each.previous()) {
+      // Only the oldest record can be other than a delta, so the entry has it before the deltas.
+      switch (each.kind()) {
+        case DELTA -> deltas.push(stateOf(each));
+        case STATE ->
+          entry.add(life, key, each.kind(), Encodable.of(stateOf(each).get()), writer, sessions);
+        case REMOVAL -> entry.addRemoval(life, key);
+        case CHECKPOINT -> entry.addCheckpoint(life, key);
+      }
+    }
+    while (!deltas.isEmpty()) {
+      entry.add(
+          life, key, JournalEntry.Kind.DELTA, Encodable.of(nextGroup(deltas)), writer, sessions);
+    }
+  }
+
+  private static ReplicaCodec.LazyState stateOf(Change change) {
+    return Objects.requireNonNull(Objects.requireNonNull(change.body()).state());
   }
 
   /** @param stored null if the first record replaces the checkpoint */

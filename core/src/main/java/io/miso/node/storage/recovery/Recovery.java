@@ -1,5 +1,6 @@
 package io.miso.node.storage.recovery;
 
+import io.miso.crdt.Crdt;
 import io.miso.grpc.storage.v1.NodeRecord;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.DamagedReplicaException;
@@ -12,8 +13,10 @@ import io.miso.node.storage.checkpoint.ChunkWriter;
 import io.miso.node.storage.format.Head;
 import io.miso.node.storage.format.Keys;
 import io.miso.node.storage.format.Metadata;
+import io.miso.node.storage.format.ReplicaCodec;
 import io.miso.node.storage.format.Scans;
 import io.miso.node.storage.format.StoredState;
+import io.miso.node.storage.pages.StoredPages;
 import io.miso.node.storage.space.Headroom;
 import io.miso.node.storage.store.Batch;
 import io.miso.node.storage.store.KeyRange;
@@ -221,13 +224,36 @@ public final class Recovery {
       if (state == null) {
         batch.remove(key);
       } else if (!save(batch, budget, key, state, outcome)) {
-        if (!isPresent) {
-          throw new IOException("cannot read the pages of " + key + " in an earlier life");
+        if (isPresent) {
+          unsaved.put(key, outcome.withoutDelta());
+        } else {
+          saveReadable(batch, key, state, outcome);
         }
-        unsaved.put(key, outcome.withoutDelta());
       }
     }
     loader.flush();
+  }
+
+  /** Rewrites a collection of an earlier life that has lost a page. It fits into the heap, because the release that wrote it had no pages. */
+  private static void saveReadable(
+      CheckpointBatch batch, CrdtKey key, StoredState stored, JournalReplay.Outcome outcome)
+      throws IOException {
+    Crdt<?> state = StoredPages.copyToHeap(stored.state());
+    if (state == null) {
+      LOG.error(
+          "{} has lost data that this node wrote under an earlier id; only peers may still have it",
+          key);
+      state = key.type().empty();
+    }
+    for (ReplicaCodec.LazyState delta : outcome.unapplied()) {
+      state = Crdt.join(state, delta.get());
+    }
+    if (state.isEmpty()) {
+      batch.remove(key);
+    } else {
+      Published readable = new StoredState(state, stored.writer(), stored.sessions()).published();
+      batch.put(key, readable, stored.sessions(), null, outcome.position());
+    }
   }
 
   /** Returns false if the checkpoint has to wait. */
