@@ -101,6 +101,10 @@ public final class Relay implements Closeable {
     closedOff = false;
   }
 
+  public boolean isOpen() {
+    return !closedOff;
+  }
+
   /** Drops all further bytes from the node on the current connections. */
   public synchronized void silence() {
     links.forEach(link -> link.silent = true);

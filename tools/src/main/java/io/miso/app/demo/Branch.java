@@ -22,6 +22,7 @@ final class Branch implements AutoCloseable {
         .host(node.host())
         .port(node.port())
         .function(FUNCTION)
+        .connectTimeout(FunctionCommand.CONNECT_TIMEOUT)
         .connect();
   }
 

@@ -92,15 +92,16 @@ final class Cluster implements AutoCloseable {
    * Starts daemons in parallel, without seeds or functions.
    *
    * @param variables the further variables of each daemon, by its name
-   * @return their gRPC addresses, in the order of their names
+   * @return their gRPC addresses, by name
    */
-  List<Address> startDaemons(Map<String, Map<String, String>> variables) {
+  Map<String, Address> startDaemons(Map<String, Map<String, String>> variables) {
     List<ChildProcess> daemons = new ArrayList<>();
     new TreeMap<>(variables)
         .forEach((name, further) -> daemons.add(launchDaemon(name, "", further)));
-    return daemons.stream()
-        .map(daemon -> Address.parse(ready(daemon, AllReduce.GRPC)))
-        .toList();
+    Map<String, Address> addresses = new TreeMap<>();
+    daemons.forEach(
+        daemon -> addresses.put(daemon.name(), Address.parse(ready(daemon, AllReduce.GRPC))));
+    return addresses;
   }
 
   private List<Member> startDaemons(int nodes) {

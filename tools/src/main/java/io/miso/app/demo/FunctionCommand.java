@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
     description = "Serve one instance of the demo's function.")
 public final class FunctionCommand implements Tool, Callable<Integer> {
   /** Generous, because a running node's first response is slow on a busy machine. */
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
+  static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
 
   @Option(names = "--supervised", required = true, paramLabel = "BASE")
   private Path supervised = Path.of("");

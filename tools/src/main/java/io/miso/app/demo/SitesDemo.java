@@ -1,6 +1,5 @@
 package io.miso.app.demo;
 
-import io.miso.app.child.Relay;
 import io.miso.app.connection.NodeConnection;
 import io.miso.app.demo.Cluster.Member;
 import io.miso.app.process.Stopwatch;
@@ -13,7 +12,6 @@ import io.miso.sdk.NodeInfo;
 import io.miso.sdk.SyncResult;
 import io.miso.sdk.SyncScope;
 import io.miso.surroundings.Address;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -21,12 +19,12 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Shows a cloud and two shops, one of which goes offline, sells its share of the stock and catches
- * up. A trigger posts all sales to a function in the cloud. That shop's uplink passes through a relay in this process. Every claim is checked before it
+ * up. A trigger posts all sales to a function in the cloud. Every claim is checked before it
  * is printed.
  */
 record SitesDemo(Progress progress) {
   private static final Duration LIMIT = Duration.ofSeconds(60);
-  private static final String CLOUD = "cloud";
+  private static final String CLOUD = LocalSites.CLOUD;
   private static final String FIRST = "shop-1";
   private static final String SECOND = "shop-2";
   private static final int SHARE = 10;
@@ -48,45 +46,23 @@ record SitesDemo(Progress progress) {
 
   private void play(Cluster cluster, InvoiceFunction function) {
     Map<String, String> variables = Map.of(
-        "MISO_SITE",
-        CLOUD,
-        "MISO_TRIGGERS",
-        function.trigger(),
-        "MISO_TRIGGER_SECRET",
-        TriggerSpecs.newSecret());
-    Address hub = cluster.startDaemons(Map.of(CLOUD, variables)).get(0);
-    try (Relay uplink = new Relay(hub.port())) {
-      List<Address> shops = cluster.startDaemons(Map.of(
-          FIRST, shop(FIRST, new Address(uplink.host(), uplink.port())),
-          SECOND, shop(SECOND, hub)));
-      try (Branch cloud = new Branch(CLOUD, hub);
-          Branch first = new Branch(FIRST, shops.get(0));
-          Branch second = new Branch(SECOND, shops.get(1))) {
-        Play play = new Play(progress, hub, cloud, first, second);
+        "MISO_TRIGGERS", function.trigger(), "MISO_TRIGGER_SECRET", TriggerSpecs.newSecret());
+    try (LocalSites sites = new LocalSites(cluster)) {
+      sites.start(variables, Branch.FUNCTION, List.of(FIRST, SECOND));
+      try (Branch cloud = new Branch(CLOUD, sites.node(CLOUD));
+          Branch first = new Branch(FIRST, sites.node(FIRST));
+          Branch second = new Branch(SECOND, sites.node(SECOND))) {
+        Play play = new Play(progress, sites.node(CLOUD), cloud, first, second);
         play.stockUp();
-        uplink.closeOff();
+        sites.uplink(FIRST).closeOff();
         play.sellOffline();
-        uplink.open();
+        sites.uplink(FIRST).open();
         play.catchUp();
         play.invoice(function);
       }
     } catch (MisoException e) {
       throw UserFailure.from(e);
-    } catch (IOException e) {
-      throw new UserFailure("cannot close the relay of the uplink: " + e.getMessage(), e);
     }
-  }
-
-  private static Map<String, String> shop(String name, Address parent) {
-    return Map.of(
-        "MISO_SITE",
-        name,
-        "MISO_UPLINKS",
-        parent.toString(),
-        "MISO_SITE_PREFIXES",
-        Branch.SHARED_PREFIX + "," + name + "/",
-        "MISO_SITE_FUNCTIONS",
-        Branch.FUNCTION);
   }
 
   /** The steps of the demo, in order. */
