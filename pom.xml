@@ -542,6 +542,7 @@
           <java>
             <includes>
               <include>src/*/java/**/*.java</include>
+              <include>examples/alarms/src/**/*.java</include>
               <include>examples/guides/java/src/**/*.java</include>
             </includes>
             <palantirJavaFormat>

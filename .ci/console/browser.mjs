@@ -1,3 +1,4 @@
+import axe from 'axe-core';
 import { chromium } from 'playwright-core';
 
 /** Starts a browser with one page. `faults` collects the page's uncaught errors, and `sees` waits for a text in an element. */
@@ -9,4 +10,11 @@ export async function openPage(executablePath, timeoutMs) {
   page.on('pageerror', (error) => faults.push(String(error)));
   const sees = (selector, text) => page.locator(selector).filter({ hasText: text }).first().waitFor();
   return { browser, page, faults, sees };
+}
+
+/** Returns the page's violations of the accessibility rules of axe-core. */
+export async function accessibilityViolations(page) {
+  await page.evaluate(axe.source);
+  const { violations } = await page.evaluate(() => window.axe.run());
+  return violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`));
 }
