@@ -8,6 +8,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -156,7 +157,7 @@ final class DocumentCells extends LiveStore<DocumentCells, DocumentCell> {
 
     Deque<Live<DocumentCell>> doubtful = new ArrayDeque<>(added);
     for (Live<DocumentCell> orphan : orphans()) {
-      if (orphan.equals(joined.dots().get(orphan.dot()))) {
+      if (Objects.equals(orphan, joined.dots().get(orphan.dot()))) {
         doubtful.add(orphan);
       }
     }

@@ -249,7 +249,7 @@ final class DocumentEditor {
   void increment(DocumentNode number, Value amount) {
     Value exact = number.exactNumber();
     Value sum = Amounts.add(exact, amount);
-    if (exact instanceof Value.Whole && amount instanceof Value.Whole
+    if ((exact instanceof Value.Whole && amount instanceof Value.Whole)
         ? !(sum instanceof Value.Whole)
         : !Amounts.isNumber(DocumentNode.rounded(sum))) {
       throw new DocumentException(Reason.OUT_OF_RANGE, "the sum does not fit into 64 bits");

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,9 +70,9 @@ record DocumentNode(
     for (Live<DocumentCell> each : cells) {
       DocumentCell cell = each.write();
       // The elements of default arrays merge by index, so that a later default hides no edit.
-      if (cell.isPinned() && !winner.write().isDefault()
+      if ((cell.isPinned() && !winner.write().isDefault())
           ? cell.parents().contains(winner.dot())
-          : !cell.isIncrement() && !Collections.disjoint(cell.parents(), markers)) {
+          : (!cell.isIncrement() && !Collections.disjoint(cell.parents(), markers))) {
         visible.add(each);
       }
     }
@@ -154,7 +155,8 @@ record DocumentNode(
     for (Live<DocumentCell> cell : stored) {
       if (cell.write().isIncrement()
           && !Collections.disjoint(cell.write().parents(), markers)
-          && cell.equals(latestIncrement(cell.dot().replica(), cell.write().parents()))) {
+          && Objects.equals(
+              cell, latestIncrement(cell.dot().replica(), cell.write().parents()))) {
         sum = Amounts.add(sum, cell.write().value());
       }
     }

@@ -7,7 +7,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -17,9 +19,15 @@ final class DocumentHistoriesTest {
 
   /** Each adds operations to the one before it. */
   enum Workload {
-    EDITS,
-    REMOVALS,
-    EXPIRY
+    EDITS(9),
+    REMOVALS(13),
+    EXPIRY(16);
+
+    private final int operations;
+
+    Workload(int operations) {
+      this.operations = operations;
+    }
   }
 
   @ParameterizedTest
@@ -68,7 +76,7 @@ final class DocumentHistoriesTest {
         assertThat(state).isEqualTo(all == null ? state : all);
         all = state;
       }
-      checkEnd((Document) all);
+      checkEnd((Document) Objects.requireNonNull(all));
     }
 
     private void checkEnd(Document all) {
@@ -79,7 +87,7 @@ final class DocumentHistoriesTest {
       for (Crdt<?> delta : deltas) {
         series = DeltaSeries.plus(series, delta);
       }
-      assertThat(series.join()).isEqualTo(all);
+      assertThat(Objects.requireNonNull(series).join()).isEqualTo(all);
       for (long timeMs = 1_000;
           timeMs < nowMs + 50;
           timeMs += workload == Workload.EXPIRY ? 11 : 100) {
@@ -129,7 +137,7 @@ final class DocumentHistoriesTest {
 
     private TimedReplica write(TimedReplica node) {
       Document visible = (Document) node.at(nowMs);
-      int choice = random.nextInt(List.of(9, 13, 16).get(workload.ordinal()));
+      int choice = random.nextInt(workload.operations);
       TimedReplica next;
       if (!visible.isLive() || choice == 9) {
         boolean isDefault = !visible.isLive() && random.nextBoolean();
@@ -194,7 +202,7 @@ final class DocumentHistoriesTest {
       assertWhole(visible.value().orElse(null));
     }
 
-    private static void assertWhole(Value value) {
+    private static void assertWhole(@Nullable Value value) {
       if (value != null && !isWhole(((ObjectValue) value).members())) {
         throw new AssertionError("a reader sees " + value);
       }
@@ -213,13 +221,13 @@ final class DocumentHistoriesTest {
               || hasMembers(any, "age", "id"));
     }
 
-    private static boolean isPair(Value value) {
+    private static boolean isPair(@Nullable Value value) {
       return value instanceof ArrayValue pair
           && pair.elements().size() == 2
           && pair.elements().get(0).equals(pair.elements().get(1));
     }
 
-    private static boolean hasMembers(Value value, String... names) {
+    private static boolean hasMembers(@Nullable Value value, String... names) {
       return value instanceof ObjectValue object
           && List.copyOf(object.members().keySet()).equals(List.of(names));
     }

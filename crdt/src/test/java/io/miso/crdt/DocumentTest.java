@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -308,7 +309,7 @@ final class DocumentTest {
     Cases.forAll(getClass(), "aDamagedCell_isRefusedOrHarmless", random -> {
       Map<Dot, DocumentCell> cells = new HashMap<>(state.liveDots());
       Dot dot = List.copyOf(state.liveDots().keySet()).get(random.nextInt(cells.size()));
-      DocumentCell cell = cells.get(dot);
+      DocumentCell cell = Objects.requireNonNull(cells.get(dot));
       byte[] path =
           Arrays.copyOf(cell.path().bytes(), cell.path().length() + random.nextInt(5) / 4);
       path[random.nextInt(path.length)] = (byte) (random.nextInt(8) - 2);

@@ -167,7 +167,8 @@ interface DocumentContract {
     device(pair().objectThere()).set(NEW);
     pair().converge();
     Recorder<Optional<Device>> told = new Recorder<>();
-    try (Watch watch = device(pair().objectHere()).watch(told)) {
+    Watch watch = device(pair().objectHere()).watch(told);
+    try (watch) {
       assertThat(told.until(COMPLETE)).containsExactly(Optional.of(NEW), COMPLETE);
       device(pair().objectThere()).update(Device::offline);
       pair().syncThere();

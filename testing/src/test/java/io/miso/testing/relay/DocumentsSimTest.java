@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Nested;
@@ -175,7 +176,7 @@ final class DocumentsSimTest {
     private void assertWhole(Map<String, Object> record) {
       assertThat(record).containsOnlyKeys(NEW.keySet());
       assertThat((List<?>) record.get("items")).allSatisfy(this::assertPerson);
-      assertPerson(record.get("owner"));
+      assertPerson(Objects.requireNonNull(record.get("owner")));
     }
 
     private void assertPerson(Object person) {
@@ -226,7 +227,9 @@ final class DocumentsSimTest {
       pretendRelease05(nodes, 2);
       List.of(0, 1, 0, 1).stream()
           .map(node -> document(nodes, node)
-              .updateAsync(NEW, old -> with(old, "count", (Long) old.get("count") + 1)))
+              .updateAsync(
+                  NEW,
+                  old -> with(old, "count", (Long) Objects.requireNonNull(old.get("count")) + 1)))
           .toList()
           .forEach(nodes.cluster()::await);
       assertThat(document(nodes, 1).increment("/count", 10)).isEqualTo(14L);

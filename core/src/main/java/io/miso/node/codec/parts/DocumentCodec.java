@@ -16,7 +16,11 @@ public final class DocumentCodec {
     return writer.causal(state.liveDots(), new CellForm(writer.table()));
   }
 
-  /** @throws IllegalArgumentException if the message is not canonical */
+  /**
+   * Decodes a state or delta.
+   *
+   * @throws IllegalArgumentException if the message is not canonical
+   */
   public static Document decode(CausalState encoded, StateReader reader) {
     ReplicaTable table = reader.table();
     return Document.of(
