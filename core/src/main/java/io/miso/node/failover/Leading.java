@@ -71,7 +71,7 @@ final class Leading implements FailoverState {
     this.firstSequence = recent.head().getSequence();
     this.sinceMs = role.time.nowMs();
     rolesChanged();
-    role.copy.record(role.term());
+    role.copy.record(role.term(), () -> role.invalidate("has lost a page that a commit needs"));
   }
 
   /** Adopts a decision within this epoch, which voids all earlier proposals. */

@@ -146,14 +146,15 @@ final class LocalCopy {
     update(state -> state.setIsReleased(true).setIsComplete(false).clearWasComplete());
   }
 
-  /** Lets the engine change the replicas, and adds its commits to {@link #recent}. */
-  void record(long term) {
+  /** Lets the engine change the replicas, and adds its commits to {@link #recent}. The action runs if a commit cannot be recorded. */
+  void record(long term, Runnable broken) {
     OrderedCopy.Recording recording = new OrderedCopy.Recording(
         term,
         commit -> scope.host().execute(() -> {
           recent.add(commit);
           progressed.run();
-        }));
+        }),
+        () -> scope.host().execute(broken));
     scope.durability().atOnce(() -> copy.startRecording(recording));
   }
 

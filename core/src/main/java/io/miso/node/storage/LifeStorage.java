@@ -12,6 +12,7 @@ import io.miso.node.codec.record.Encodable;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.SessionRecords;
 import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.table.DamagedReplicaException;
 import io.miso.node.engine.table.Durability;
 import io.miso.node.engine.table.LostPages;
 import io.miso.node.engine.table.OrderedCopies;
@@ -471,19 +472,24 @@ final class LifeStorage implements Durability {
         null,
         journal.next());
     JournalEntry shipped = ordered.recordsFor(change.key());
-    if (shipped != null) {
-      Crdt<?> state = change.latest().transientState();
-      // A follower that gets a purge as a delta keeps a tombstone, until it purges that as a
-      // primary.
-      boolean isWhole = state.weight() <= MAX_SHIPPED_STATE;
-      shipped.addForPeers(
-          change.key(),
-          Encodable.of(
-              isWhole
-                  ? state
-                  : PagedState.changes(change.replica().durable().transientState(), state)),
-          isWhole);
+    try {
+      if (shipped != null) {
+        ship(change, shipped);
+      }
+    } catch (DamagedReplicaException lostPage) {
+      if (!ordered.giveUp(change.key())) {
+        throw lostPage;
+      }
     }
+  }
+
+  /** A follower that gets a purge as a delta keeps a tombstone, until it purges that as a primary. */
+  private static void ship(QueuedChange change, JournalEntry shipped) {
+    Crdt<?> state = change.latest().transientState();
+    boolean isWhole = state.weight() <= MAX_SHIPPED_STATE;
+    Crdt<?> body =
+        isWhole ? state : PagedState.changes(change.replica().durable().transientState(), state);
+    shipped.addForPeers(change.key(), Encodable.of(body), isWhole);
   }
 
   /** Returns the unfinished changes to checkpoints, or null if there are none. */

@@ -1,5 +1,7 @@
 package io.miso.node.storage;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.UnsafeByteOperations;
 import io.miso.grpc.replication.v1.CommitLogExtent;
 import io.miso.grpc.replication.v1.CommitPosition;
@@ -26,6 +28,7 @@ final class OrderedCommits {
     private final OrderedCopy.@Nullable Recording recording;
     private final List<FeedItem> applied;
     private @Nullable JournalEntry records;
+    private boolean isBroken;
 
     private Share(OrderedCopy copy) {
       this.copy = copy;
@@ -77,6 +80,16 @@ final class OrderedCommits {
     return share == null ? null : share.records;
   }
 
+  /**
+   * Gives up a recorded function's copy, because a replica's record cannot be encoded. The followers get neither this commit nor a later one. Returns false, and
+   * does nothing, if no standby can take over.
+   */
+  boolean giveUp(CrdtKey key) {
+    Share share = requireNonNull(shares.get(key.object().function()));
+    share.isBroken = share.state.getRoles().hasStandby();
+    return share.isBroken;
+  }
+
   /** Adds the changed states to the commit. The replicas' effects must precede this, so that a scan sees each commit that was handed on. */
   void stage(KeyValueStore store, PendingWrite write) throws IOException {
     long logBytes = 0;
@@ -111,8 +124,11 @@ final class OrderedCommits {
       write.whenWritten(commitSoon);
     }
 
-    StoredCopy state =
-        share.state.toBuilder().setPosition(position).setLog(log.extent()).build();
+    StoredCopy state = share.state.toBuilder()
+        .setPosition(position)
+        .setLog(log.extent())
+        .setIsComplete(share.state.getIsComplete() && !share.isBroken)
+        .build();
     if (!state.equals(written.get(function))) {
       put(function, state, write);
       write.whenWritten(() -> written.put(function, state));
@@ -124,7 +140,17 @@ final class OrderedCommits {
     OrderedCopy.Recording recording = share.recording;
     JournalEntry records = share.records;
     share.records = null;
-    if (recording == null || records == null || records.isEmpty()) {
+    if (recording == null
+        || records == null
+        || !share.state.getIsComplete()
+        || (records.isEmpty() && !share.isBroken)) {
+      return null;
+    }
+    if (share.isBroken) {
+      write.whenWritten(() -> {
+        share.copy.update(state -> state.setIsComplete(false));
+        recording.broken().run();
+      });
       return null;
     }
     CommitPosition previous = share.state.getPosition();

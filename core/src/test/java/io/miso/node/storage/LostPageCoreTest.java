@@ -9,9 +9,13 @@ import io.miso.crdt.Crdt;
 import io.miso.crdt.Deadlines;
 import io.miso.crdt.ORSet;
 import io.miso.crdt.Value;
+import io.miso.grpc.replication.v1.FailoverRoles;
+import io.miso.grpc.replication.v1.FeedItem;
+import io.miso.grpc.replication.v1.StoredCopy;
 import io.miso.node.TestNodes;
 import io.miso.node.engine.table.DamagedReplicaException;
 import io.miso.node.engine.table.Intake.Incoming;
+import io.miso.node.engine.table.OrderedCopy;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Update;
@@ -206,6 +210,33 @@ final class LostPageCoreTest {
     fails.set(false);
 
     assertThat(new NodeOnStorage(flaky).storage.takeLeft().get(0).states()).hasSize(2);
+  }
+
+  @Test
+  void commitThatNeedsALostPage_endsThePrimarysTerm_andReachesNoFollower() throws IOException {
+    lose(true);
+    NodeOnStorage node = disk.start();
+    FailoverRoles.Builder roles = FailoverRoles.newBuilder().setFunction("f");
+    roles.getStandbyBuilder().setName("standby");
+    OrderedCopy copy = node.objects
+        .table()
+        .ordered()
+        .obtain(StoredCopy.newBuilder().setIsComplete(true).setRoles(roles).build());
+    List<FeedItem> shipped = new ArrayList<>();
+    AtomicBoolean isBroken = new AtomicBoolean();
+    copy.startRecording(new OrderedCopy.Recording(1, shipped::add, () -> isBroken.set(true)));
+
+    // As in a purge, no delta describes this change.
+    Incoming replacement = new Incoming(SET, written.remove(FIRST).state(), true);
+    node.objects.way().replay(List.of(replacement), new CompletableFuture<>());
+    node.storage.commit();
+    node.add(OTHER, 1);
+    node.storage.commit();
+
+    assertThat(isBroken).isTrue();
+    assertThat(shipped).isEmpty();
+    assertThat(copy.state().getIsComplete()).isFalse();
+    assertThat(node.value(OTHER)).isEqualTo(2);
   }
 
   /** Leaves a removal and two additions in the journal, and returns the set as a peer then has it. */

@@ -26,8 +26,9 @@ public final class OrderedCopy {
    * The term of a primary.
    *
    * @param sink receives each commit once it is on disk, on the thread that commits
+   * @param broken runs instead if a commit cannot be encoded for the followers. The copy is then incomplete, and the term must end without a further reply.
    */
-  public record Recording(long term, Consumer<FeedItem> sink) {}
+  public record Recording(long term, Consumer<FeedItem> sink, Runnable broken) {}
 
   private final Runnable changed;
   private final Runnable releaseChanged;

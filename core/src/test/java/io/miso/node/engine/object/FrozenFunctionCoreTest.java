@@ -73,7 +73,7 @@ final class FrozenFunctionCoreTest {
     idle();
     assertThat(disk.states()).containsOnlyKeys(KEY);
 
-    copy.startRecording(new OrderedCopy.Recording(1, commit -> {}));
+    copy.startRecording(new OrderedCopy.Recording(1, commit -> {}, () -> {}));
     idle();
     assertThat(disk.states()).isEmpty();
   }

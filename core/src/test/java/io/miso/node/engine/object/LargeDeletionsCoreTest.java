@@ -65,7 +65,7 @@ final class LargeDeletionsCoreTest {
             .setIsComplete(true)
             .setRoles(FailoverRoles.newBuilder().setFunction("f"))
             .build())
-        .startRecording(new OrderedCopy.Recording(1, commit -> {}));
+        .startRecording(new OrderedCopy.Recording(1, commit -> {}, () -> {}));
     node.apply(key, deletion);
 
     assertThat(node.replica(HASH).hasContent()).isFalse();
