@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class MisoStore implements Store {
   private static final String NAME = "state";
   private static final int WRITES_IN_FLIGHT = 256;
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   final double buildSeconds;
   private final MeasuredProcess daemon;
@@ -29,7 +30,7 @@ final class MisoStore implements Store {
   MisoStore(int size) throws Exception {
     Path directory = Daemon.directory().resolve("data");
     try (MeasuredProcess first = start(directory);
-        Miso writer = Daemon.connect("127.0.0.1", first.port())) {
+        Miso writer = connect(first)) {
       fill(writer, size);
       long began = System.nanoTime();
       Documents<?> written = writer.documents(NAME, ElementType.OBJECT);
@@ -37,7 +38,7 @@ final class MisoStore implements Store {
       buildSeconds = Wait.millisSince(began) / 1e3;
     }
     daemon = start(directory);
-    miso = Daemon.connect("127.0.0.1", daemon.port());
+    miso = connect(daemon);
     documents = miso.documents(NAME, ElementType.OBJECT);
     Wait.until("the index is ready", Duration.ofMillis(10), () -> documents.createIndex("/group"));
   }
@@ -47,6 +48,18 @@ final class MisoStore implements Store {
         new ProcessBuilder(Daemon.command()),
         directory,
         Map.of("MISO_JAVA_OPTS", "-Xmx256m", "MISO_WARM_UP", "off"));
+  }
+
+  /** A daemon without a warm-up is slow at first. */
+  private static Miso connect(MeasuredProcess daemon) {
+    return Miso.builder()
+        .environment(Map.of())
+        .host("127.0.0.1")
+        .port(daemon.port())
+        .function("bench")
+        .connectTimeout(PATIENCE)
+        .callTimeout(PATIENCE)
+        .connect();
   }
 
   private static void fill(Miso writer, int size) throws InterruptedException {
