@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -175,7 +176,7 @@ final class RandomQueriesSimTest {
           assertThat(results.get(i))
               .as("%s", query)
               .isEqualTo(oracle.ids(query).stream()
-                  .map(id -> new Match<>(id, stored.get(id)))
+                  .map(id -> new Match<>(id, Objects.requireNonNull(stored.get(id))))
                   .toList());
           assertThat(counts.get(i))
               .as("count of %s", query)
