@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Two nodes write random documents through partitions, crashes, expiry and eviction.  */
 final class RandomQueriesSimTest {
   private static final String NAME = "state";
-  private static final int ROUNDS = 10;
+  private static final int ROUNDS = Effort.of(3, 10);
   private static final List<String> IDS =
       IntStream.range(0, 40).mapToObj(i -> (i % 4 == 0 ? "p/" : "o/") + i).toList();
 
