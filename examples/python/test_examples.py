@@ -31,6 +31,10 @@ def test_allreduce():
         assert call(name="sum", values=[4]) == {"part": 4}
         assert call(name="sum") == {"total": 10}
 
+        for chunk in [*range(5), *range(5)]:
+            assert call(name="twice", chunk=chunk, values=[chunk, 10]) == {"part": chunk + 10}
+        assert call(name="twice") == {"total": 60}
+
 
 @pytest.mark.usefixtures("miso_function")
 def test_a_frozen_lambda():
