@@ -29,7 +29,8 @@ def main(released: str, current: str) -> None:
     voters = Voters(WORK, CHECKOUT=released)
     voters.await_voters()
     voters.await_copies(list(NAMES))
-    clients = Clients([voters.hosts[name] for name in NAMES], "jobs")
+    # The earlier release may lack conditions.
+    clients = Clients([voters.hosts[name] for name in NAMES], "jobs", has_conditions=False)
     start = time.monotonic()
     for name in NAMES:
         voters.nodes[name].configure(CHECKOUT=current)

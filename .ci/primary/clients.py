@@ -1,4 +1,4 @@
-"""Redis clients that record a history of their operations."""
+"""Redis and HTTP clients that record a history of their operations."""
 
 import itertools
 import random
@@ -6,7 +6,11 @@ import socket
 import threading
 import time
 from collections import Counter
+from collections.abc import Callable
 from typing import Any
+
+import conditions
+from conditions import HttpConnection, RefusedError, UnexpectedError
 
 KINDS = ("lock", "counter", "register", "queue")
 
@@ -14,14 +18,6 @@ KINDS = ("lock", "counter", "register", "queue")
 REPLIES_PER_KEY = 400
 PAUSE_SECONDS = 0.01
 TIMEOUT_SECONDS = 30
-
-
-class RefusedError(Exception):
-    """The node has replied that the command had no effect."""
-
-
-class UnexpectedError(Exception):
-    """The node has replied with an error that no fault should cause."""
 
 
 class Connection:
@@ -60,9 +56,10 @@ class Connection:
 
 
 class Clients:
-    """Two clients on each node, which use the same keys until they are stopped."""
+    """Two Redis clients and an HTTP client on each node, which all use the same keys."""
 
-    def __init__(self, hosts: list[str], function: str) -> None:
+    def __init__(self, hosts: list[str], function: str, *, has_conditions: bool = True) -> None:
+        self.kinds = KINDS + conditions.KINDS if has_conditions else KINDS
         self.history: list[dict[str, Any]] = []
         self.refusals = 0
         self.unexpected_errors: list[str] = []
@@ -70,9 +67,11 @@ class Clients:
         self._replies: Counter[str] = Counter()
         self._values = itertools.count()
         self._stop = threading.Event()
+        clients = [(host, False) for host in hosts * 2]
+        clients += [(host, True) for host in hosts if has_conditions]
         self._threads = [
-            threading.Thread(target=self._run, args=(host, random.Random(seed)), daemon=True)
-            for seed, host in enumerate(hosts * 2)
+            threading.Thread(target=self._run, args=(*client, random.Random(seed)), daemon=True)
+            for seed, client in enumerate(clients)
         ]
         for thread in self._threads:
             thread.start()
@@ -84,10 +83,14 @@ class Clients:
         for thread in self._threads:
             thread.join()
 
-    def _run(self, host: str, chance: random.Random) -> None:
+    def _run(self, host: str, is_http: bool, chance: random.Random) -> None:
         while not self._stop.wait(10 * PAUSE_SECONDS):
             try:
-                connection = Connection(host, self._function)
+                connection = (
+                    HttpConnection(host, self._function, TIMEOUT_SECONDS)
+                    if is_http
+                    else Connection(host, self._function)
+                )
             except OSError:
                 continue
             try:
@@ -106,16 +109,16 @@ class Clients:
             finally:
                 connection.close()
 
-    def _operate(self, connection: Connection, chance: random.Random) -> None:
-        kind = chance.choice(KINDS)
+    def _operate(self, connection: Connection | HttpConnection, chance: random.Random) -> None:
+        kind = chance.choice(KINDS if isinstance(connection, Connection) else conditions.KINDS)
         key = f"{kind}:{self._replies[kind] // REPLIES_PER_KEY}"
         value = f"v{next(self._values)}"
 
-        def record(command: str, line: str, expected: str = "") -> str:
+        def record_call(command: str, call: Callable[[], str], expected: str) -> str:
             operation = {"Key": key, "Command": command, "Value": value, "Expected": expected}
             start = time.monotonic_ns()
             try:
-                result = connection.call(line)
+                result = call()
             except (OSError, UnexpectedError):
                 self.history.append({**operation, "Start": start, "Unknown": True})
                 raise
@@ -123,6 +126,13 @@ class Clients:
             self.history.append({**operation, "Start": start, "End": end, "Result": result})
             self._replies[kind] += 1
             return result
+
+        if isinstance(connection, HttpConnection):
+            connection.operate(key, value, self._replies[kind], record_call)
+            return
+
+        def record(command: str, line: str, expected: str = "") -> str:
+            return record_call(command, lambda: connection.call(line), expected)
 
         if kind == "lock":
             record(*chance.choice([("setnx", f"SET {key} {value} NX"), ("del", f"DEL {key}")]))

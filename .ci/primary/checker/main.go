@@ -1,4 +1,4 @@
-// Command checker reads a history of Redis operations as JSON from its standard input, and prints
+// Command checker reads a history of Redis and HTTP operations as JSON from its standard input, and prints
 // for each kind of key whether its operations are linearizable.
 package main
 
@@ -46,12 +46,18 @@ func execute(value string, op operation) (string, string) {
 	case "incr":
 		count := strconv.Itoa(number(value) + 1)
 		return count, count
-	case "exec":
+	case "exec", "cas":
 		// Values are unique, so an equal value means that the watched key is unchanged.
 		if value != op.Expected {
 			return "", value
 		}
 		return "OK", op.Value
+	case "once":
+		// The value lists the ids that were applied, and the reply counts them.
+		if strings.Contains(" "+value, " "+op.Expected+" ") {
+			return "", value
+		}
+		return strconv.Itoa(strings.Count(value, " ") + 1), value + op.Expected + " "
 	case "push":
 		return strconv.Itoa(strings.Count(value, " ") + 1), value + op.Value + " "
 	case "pop":
@@ -77,7 +83,8 @@ var model = porcupine.Model{
 	Step: func(state, input, _ any) (bool, any) {
 		op := input.(operation)
 		if op.Command == "exec" && op.Result == "" && !op.Unknown {
-			// EXEC may also fail because the primary has moved.
+			// EXEC may also fail because the primary has moved, and If-Match because the version is of a
+			// node's own copy. A comparison of values (cas) has no such excuse.
 			return true, state
 		}
 		result, next := execute(state.(string), op)
