@@ -1,4 +1,4 @@
-import { Batch, type Conditional, type LWWRegister, type Lease, type ObjectCrdts, type StatefulObject, type Value } from "@miso/sdk";
+import { Batch, type Conditional, type Lease, type ObjectCrdts, type StatefulObject, type Value } from "@miso/sdk";
 import type { Json } from "./values";
 
 /** The members of a command that concern locks and `once`. */
@@ -55,7 +55,7 @@ export function onCondition(batch: ObjectCrdts, crdt: () => Conditional<unknown>
       batch.requireAbsent(crdt());
       break;
     case "requireEqual":
-      batch.requireEqual(crdt() as LWWRegister<Value>, value);
+      batch.requireEqual(crdt() as Conditional<number>, value as number); // the overloads differ only in their types
       break;
     case "requireUnchanged":
       batch.requireUnchanged(crdt(), value as string);

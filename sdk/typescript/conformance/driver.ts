@@ -162,7 +162,7 @@ function operate(object: ObjectCrdts, doing: Doing): Promise<Json> {
   const { crdts, type, key } = innermost(object, doing);
   const value = fromJson(doing.value ?? null);
   const amount = (): bigint => BigInt(value as number | bigint);
-  const handle = (): Conditional<unknown> => (crdts as ObjectCrdts)[`get${type}`](key as string);
+  const handle = (): Conditional<unknown> => (doing.at ? crdts[`get${type}` as keyof Crdts<Value>](key) : object[`get${type}`](doing.name));
   const tested = onCondition(object, handle, doing.do, value);
   if (tested) {
     return tested;

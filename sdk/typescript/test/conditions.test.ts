@@ -14,7 +14,7 @@ test("concurrent read-modify-writes lose nothing", async () => {
   const text = object.getLWWRegister("text");
   const append = async (): Promise<void> => {
     const { value = "", version } = await text.getVersioned();
-    const isApplied = await object.tryBatch((batch) => batch.requireUnchanged(text, version).getLWWRegister("text").assign(`${value}x`));
+    const isApplied = await object.tryBatch((batch) => void batch.requireUnchanged(text, version).getLWWRegister("text").assign(`${value}x`));
     return isApplied ? undefined : append();
   };
   await Promise.all(Array.from({ length: 10 }, append));
@@ -36,7 +36,7 @@ test("an invalid condition fails its whole batch", async () => {
   const [object, other] = [await objectOf("invalid"), await objectOf("other")];
   const sum = object.getPNCounter("sum");
   await assert.rejects(object.tryBatch((batch) => batch.requireAbsent(other.getPNCounter("sum"))), { name: "InvalidRequest", field: "crdt" });
-  await assert.rejects(object.tryBatch((batch) => batch.requireUnchanged(sum, "").getPNCounter("sum").add(1)), { name: "InvalidRequest" });
-  await assert.rejects(object.tryBatch((batch) => batch.once("id", 0).getPNCounter("sum").add(1)), { name: "InvalidRequest" });
+  await assert.rejects(object.tryBatch((batch) => void batch.requireUnchanged(sum, "").getPNCounter("sum").add(1)), { name: "InvalidRequest" });
+  await assert.rejects(object.tryBatch((batch) => void batch.once("id", 0).getPNCounter("sum").add(1)), { name: "InvalidRequest" });
   assert.deepEqual(await object.list(), []);
 });
