@@ -71,6 +71,10 @@ final class Leading implements FailoverState {
     this.firstSequence = recent.head().getSequence();
     this.sinceMs = role.time.nowMs();
     rolesChanged();
+    startRecording();
+  }
+
+  void startRecording() {
     role.copy.record(role.term(), () -> role.invalidate("has lost a page that a commit needs"));
   }
 

@@ -49,7 +49,7 @@ final class PlannedMove {
     Optional<String> fault = fault();
     if (fault.isPresent()) {
       step = Step.OVER;
-      role.copy.record(role.term());
+      term.startRecording();
       outcome.accept("'" + successor.identity().name() + "' " + fault.get());
     } else if (successor.identity().id().equals(role.roles().standby())) {
       if (step == Step.PREPARING) {
