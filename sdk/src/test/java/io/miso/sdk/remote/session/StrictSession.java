@@ -175,7 +175,7 @@ final class StrictSession {
         response.setUnregistered(isRegistered);
         isRegistered = false;
       }
-      case LIST_OBJECTS -> throw new AssertionError("a request of a later revision");
+      case LIST_OBJECTS, QUERY, INDEX -> throw new AssertionError("a request of a later revision");
       case KIND_NOT_SET -> throw new AssertionError("an empty request");
     }
     return response.build();
