@@ -1,5 +1,6 @@
 package io.miso.crdt;
 
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -23,6 +24,15 @@ public final class Reissue {
       }
     }
     return false;
+  }
+
+  /** Adds the later edits of a document that still has the same root. They depend on that root, and would otherwise be deleted with it. */
+  public static Crdt<?> withDependents(Crdt<?> state, Crdt<?> current) {
+    return state instanceof Document document
+            && current instanceof Document later
+            && !Collections.disjoint(document.store().roots(), later.store().roots())
+        ? document.join(later)
+        : state;
   }
 
   /** Forgets the replicas whose writes were all removed. Under other ids, those removals could hit writes that were reissued earlier. */

@@ -40,8 +40,18 @@ final class ReviewRuleTest {
     assertThat(reviewed(state, 201, 200, CONNECTED)).isEqualTo(state);
   }
 
+  @Test
+  void editSinceARestore_isSetAsideWithItsDeletedDocument() {
+    Crdt<?> state = SampleValues.write(
+        SampleValues.write(CrdtType.DOCUMENT.empty(), OLD, 3, NOW_MS), NEW, 4, NOW_MS);
+
+    assertThat(reviewed(state, 201, 200, ISOLATED).isLive()).isFalse();
+    assertThat(WriterParts.writtenBy(state, WriterParts.separable(state, Set.of(OLD))))
+        .isEqualTo(state);
+  }
+
   @ParameterizedTest
-  @EnumSource(CrdtType.class)
+  @EnumSource(value = CrdtType.class, names = "DOCUMENT", mode = EnumSource.Mode.EXCLUDE)
   void writeSinceARestore_stays_andIsSeparatedUnlessTheValueHasRightsOrATtl(CrdtType type) {
     Crdt<?> state = SampleValues.write(
         SampleValues.write(type.empty(), OLD, 3, NOW_MS),

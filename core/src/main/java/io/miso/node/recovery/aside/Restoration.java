@@ -24,9 +24,9 @@ record Restoration(Crdt<?> copy, Crdt<?> delta) {
    * @throws NotRestoredException if the change would erase other writes
    */
   static Restoration of(Crdt<?> value, Crdt<?> current, long nowMs) {
-    Crdt<?> original = value.at(nowMs);
     Crdt<?> visible = current.at(nowMs);
-    requireSameWrites(original, visible);
+    requireSameWrites(value.at(nowMs), visible);
+    Crdt<?> original = Reissue.withDependents(value.at(nowMs), visible);
     Crdt<?> deletion = deletion(original, visible);
     Crdt<?> copy = SuccessorIds.applyTo(Reissue.withoutRemovedReplicas(original));
     while (areUsedUp(copy.writers(), current, visible)) {
