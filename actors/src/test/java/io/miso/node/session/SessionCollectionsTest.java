@@ -140,7 +140,7 @@ final class SessionCollectionsTest {
             .setParts(true)
             .setKnownEntries(keepsEntries)
             .setCollections(collections)));
-    assertThat(client.next().getWelcome().getRevision()).isEqualTo(2);
+    assertThat(client.next().getWelcome().getRevision()).isEqualTo(3);
     return client;
   }
 
