@@ -54,6 +54,7 @@ final class ScenarioRun {
       bed.prepare(scenario.instances());
       if (scenario.instances().containsAll(Instance.PAIR)) {
         acquaint();
+        awaitCatchUp();
       }
       scenario.steps().forEach(this::perform);
       return new Outcome.Passed();
@@ -75,6 +76,22 @@ final class ScenarioRun {
       throw new UserFailure("the nodes did not learn that both run '" + Instance.LEFT.function()
           + "'. A driver must register its instance before it writes its first line");
     }
+  }
+
+  /**
+   * Waits until the nodes have caught up with each other after a start. Until then, writes also replicate without a sync: a node fetches even the names
+   * that it has, and its peer flushes unsent changes to finish the catch-up.
+   */
+  private void awaitCatchUp() {
+    if (!bed.await(
+        PATIENCE,
+        () -> Instance.PAIR.stream().map(this::control).noneMatch(NodeControl::isCatchingUp))) {
+      throw new UserFailure("the nodes did not catch up with each other");
+    }
+  }
+
+  private NodeControl control(Instance instance) {
+    return new NodeControl(bed.node(instance.host()), instance);
   }
 
   /**
@@ -111,7 +128,7 @@ final class ScenarioRun {
       case KILL -> bed.kill(of.host());
       case STOP -> bed.stop(of.host());
       case START -> bed.prepare(List.of(of.host()));
-      case PROMOTE -> Promotion.force(bed.node(of.host()), of);
+      case PROMOTE -> control(of).promote();
       default -> throw new IllegalArgumentException("unknown incident: " + incident.kind());
     }
   }
