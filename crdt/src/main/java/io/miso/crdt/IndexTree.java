@@ -25,9 +25,6 @@ record IndexTree(LeveledTree tree, boolean hasLongKeys) {
   /** Keys up to this length are never truncated. That covers UUIDs, and the keys of log entries. */
   static final int MAX_WHOLE_KEY = 56;
 
-  /** With these further bytes, a new neighbour rarely forces a key to be extended. */
-  private static final int SPARE_BYTES = 3;
-
   /** Derives a row's whole key from its live dots. */
   interface WholeKeys {
     byte[] of(Row row);
@@ -36,13 +33,15 @@ record IndexTree(LeveledTree tree, boolean hasLongKeys) {
   /** Returns the only row that can have a key, or null. If there are long keys, the caller has to compare the row's live dots. */
   @Nullable
   Row candidate(byte[] key) {
-    return key.length <= MAX_WHOLE_KEY || !hasLongKeys ? tree.get(key) : tree.prefixOf(key);
+    return key.length <= MAX_WHOLE_KEY || !hasLongKeys
+        ? tree.get(key)
+        : tree.placeOf(key).prefix();
   }
 
   /** Returns the number of rows whose whole keys are below some bytes. */
   int rank(byte[] bound, WholeKeys wholeKeys) {
     int rank = tree.rank(bound);
-    Row prefix = hasLongKeys ? tree.prefixOf(bound) : null;
+    Row prefix = hasLongKeys ? tree.placeOf(bound).prefix() : null;
     return prefix != null
             && prefix.key().remaining() < bound.length
             && Arrays.compareUnsigned(wholeKeys.of(prefix), bound) >= 0
@@ -55,7 +54,7 @@ record IndexTree(LeveledTree tree, boolean hasLongKeys) {
     if (key.length <= MAX_WHOLE_KEY && !hasLongKeys) {
       return new IndexTree(tree.insert(key, references), false);
     }
-    LeveledTree.Place place = tree.placeOf(key, SPARE_BYTES);
+    LeveledTree.Place place = tree.placeOf(key);
     LeveledTree separated = tree;
     int length = place.keyBytes();
     Row prefix = place.prefix();
@@ -63,10 +62,10 @@ record IndexTree(LeveledTree tree, boolean hasLongKeys) {
       byte[] neighbour = wholeKeys.of(prefix);
       int common = Arrays.mismatch(neighbour, key);
       assert common >= 0 : "a key is inserted twice";
-      int separating = common + 1 + SPARE_BYTES;
+      // No other row or bound starts with the prefix, so only these two keys need separating.
+      length = common + 1 + LeveledTree.SPARE_BYTES;
       separated = tree.remove(prefix.key().readRest())
-          .insert(truncated(neighbour, separating), prefix.value().readRest());
-      length = Math.max(length, separating);
+          .insert(truncated(neighbour, length), prefix.value().readRest());
     }
     return new IndexTree(separated.insert(truncated(key, length), references), true);
   }

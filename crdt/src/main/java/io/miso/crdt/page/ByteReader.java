@@ -2,10 +2,16 @@ package io.miso.crdt.page;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /** Reads the output of a {@link ByteWriter}. It validates nothing, because pages have checksums. Not thread-safe. */
 public final class ByteReader {
+  private static final VarHandle WORDS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
   private final byte[] bytes;
   private final int end;
   private int position;
@@ -32,6 +38,16 @@ public final class ByteReader {
   /** Returns the byte at a distance from the next one, without advancing. */
   byte peekByte(int distance) {
     return bytes[position + distance];
+  }
+
+  /** Reads one to eight bytes as a little-endian number, faster than {@link #readFixed} does. */
+  long readWord(int width) {
+    if (position + Long.BYTES > bytes.length) {
+      return Long.reverseBytes(readFixed(width)) >>> (Long.SIZE - Byte.SIZE * width);
+    }
+    long word = (long) WORDS.get(bytes, position);
+    position += width;
+    return word & (-1L >>> (Long.SIZE - Byte.SIZE * width));
   }
 
   public byte[] readBytes(int length) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariants: each row is in the filter of the first segment whose bound is not below it. No row is a proper prefix of a bound.
  */
 record KeyFilter(PageTree segments) {
-  static final KeyFilter EMPTY = new KeyFilter(PageTree.empty(PageTree.Shape.INDEX));
+  static final KeyFilter EMPTY = new KeyFilter(PageTree.empty(PageTree.Shape.LEVEL));
 
   /** Segments are combined if on average they have less than this fraction of their capacity. */
   private static final int SPARSE_PARTS = 8;
@@ -39,7 +39,7 @@ record KeyFilter(PageTree segments) {
         || (own != null && PrefixBloom.mayContain(own.value(), key));
   }
 
-  Clearance clearance(byte[] key, int spareBytes) {
+  Clearance clearance(byte[] key) {
     Neighbours bounds = segments.neighbours(key);
     int beyondBounds = bounds.commonBytes(key) + 1;
     Row own = bounds.above();
@@ -47,7 +47,7 @@ record KeyFilter(PageTree segments) {
     // A bound is further away than a neighbour, which shares about one more byte with the key.
     return filtered == PrefixBloom.WHOLE_KEYS || mayHavePrefixOf(key, bounds)
         ? new Clearance(beyondBounds, false)
-        : new Clearance(Math.max(filtered, beyondBounds + 1 + spareBytes), true);
+        : new Clearance(Math.max(filtered, beyondBounds + 1 + LeveledTree.SPARE_BYTES), true);
   }
 
   /** Returns the highest key that one step may insert together with another, or null if there is no limit. */

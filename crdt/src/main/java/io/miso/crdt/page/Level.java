@@ -20,15 +20,10 @@ record Level(PageTree rows, KeyFilter filter, byte[] cursor) {
     return filter.mayHavePrefixOf(key) ? rows.get(key) : null;
   }
 
-  @Nullable
-  Row prefixOf(byte[] key) {
-    return filter.mayHavePrefixOf(key) ? rows.neighbours(key).prefixOf(key) : null;
-  }
-
-  LeveledTree.Place placeOf(byte[] key, int spareBytes) {
-    KeyFilter.Clearance clearance = filter.clearance(key, spareBytes);
+  LeveledTree.Place placeOf(byte[] key) {
+    KeyFilter.Clearance clearance = filter.clearance(key);
     LeveledTree.Place place = new LeveledTree.Place(null, clearance.keyBytes());
-    return clearance.isCertain() ? place : place.and(LeveledTree.Place.in(rows, key, spareBytes));
+    return clearance.isCertain() ? place : place.and(LeveledTree.Place.in(rows, key));
   }
 
   Level replace(byte[] key, byte[] value) {
@@ -67,7 +62,7 @@ record Level(PageTree rows, KeyFilter filter, byte[] cursor) {
   static Level readRoot(PageFile file, ByteReader in) {
     return new Level(
         file.readRoot(PageTree.Shape.LEVEL, in),
-        new KeyFilter(file.readRoot(PageTree.Shape.INDEX, in)),
+        new KeyFilter(file.readRoot(PageTree.Shape.LEVEL, in)),
         in.readBytes(in.readCount()));
   }
 }

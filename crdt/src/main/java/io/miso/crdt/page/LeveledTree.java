@@ -17,18 +17,22 @@ public final class LeveledTree {
   public static final LeveledTree EMPTY =
       new LeveledTree(PageTree.empty(PageTree.Shape.INDEX), new Level[0]);
 
+  /** A truncated key keeps this many bytes after the first one that separates it from its neighbours, so a new neighbour rarely forces an extension. */
+  public static final int SPARE_BYTES = 3;
+
   private static final int TOP = -1;
+  private static final int MAX_REMEMBERED_BYTES = 1_024;
 
   /**
    * How a key relates to the rows.
    *
-   * @param prefix the row whose key is a prefix of that key, or null
-   * @param keyBytes a prefix of that key with this length may be inserted instead of it
+   * @param prefix the row whose key is equal to that key or a prefix of it, or null
+   * @param keyBytes if there is no such row, a prefix of that key with this length may be inserted instead of it
    */
   public record Place(@Nullable Row prefix, int keyBytes) {
-    static Place in(PageTree tree, byte[] key, int spareBytes) {
+    static Place in(PageTree tree, byte[] key) {
       Neighbours neighbours = tree.neighbours(key);
-      return new Place(neighbours.prefixOf(key), neighbours.commonBytes(key) + 1 + spareBytes);
+      return new Place(neighbours.prefixOf(key), neighbours.commonBytes(key) + 1 + SPARE_BYTES);
     }
 
     Place and(Place other) {
@@ -36,10 +40,17 @@ public final class LeveledTree {
     }
   }
 
+  /** The place of an absent key. */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Vacancy(byte[] key, Place place) {}
+
   private final PageTree top;
 
   /** In the order of their capacities. The last one is not empty. */
   private final Level[] levels;
+
+  /** A write looks its key up before it inserts it. Threads that race only repeat work. */
+  private @Nullable Vacancy latest;
 
   private LeveledTree(PageTree top, Level[] levels) {
     this.top = top;
@@ -63,29 +74,23 @@ public final class LeveledTree {
     return row;
   }
 
-  /** Returns the row whose key is equal to some bytes or a prefix of them, or null. */
-  public @Nullable Row prefixOf(byte[] key) {
-    Row row = top.neighbours(key).prefixOf(key);
-    for (int i = 0; row == null && i < levels.length; i++) {
-      row = levels[i].prefixOf(key);
-    }
-    return row;
-  }
-
   /** Returns the number of rows up to and including a key. */
   static int rankAfter(PageTree tree, byte[] key) {
     return tree.rank(Arrays.copyOf(key, key.length + 1));
   }
 
-  /**
-   * Finds the place of a new key. For most keys that reads no rows of the levels.
-   *
-   * @param spareBytes the bytes to keep after the first one that separates the key from its neighbours
-   */
-  public Place placeOf(byte[] key, int spareBytes) {
-    Place place = Place.in(top, key, spareBytes);
-    for (Level level : levels) {
-      place = place.and(level.placeOf(key, spareBytes));
+  /** Finds the place of a key, whose array must not change. For most new keys that reads no rows of the levels. */
+  public Place placeOf(byte[] key) {
+    Vacancy known = latest;
+    if (known != null && Arrays.equals(known.key, key)) {
+      return known.place;
+    }
+    Place place = Place.in(top, key);
+    for (int i = 0; place.prefix == null && i < levels.length; i++) {
+      place = place.and(levels[i].placeOf(key));
+    }
+    if (place.prefix == null && key.length <= MAX_REMEMBERED_BYTES) {
+      latest = new Vacancy(key, place);
     }
     return place;
   }

@@ -39,7 +39,8 @@ public final class PageCache {
     return resident.evictions;
   }
 
-  synchronized void admit(Page page, PageAddress address, Object content) {
+  /** @param isPreferred true if the page may displace others before it has proved to be hot */
+  synchronized void admit(Page page, PageAddress address, Object content, boolean isPreferred) {
     if (address.cachedBytes > 0) {
       return; // Another thread has loaded it too.
     }
@@ -51,9 +52,8 @@ public final class PageCache {
     address.cachedBytes = Page.heapBytes(content);
     page.wasUsed = false;
     page.setCached(content);
-    // A branch or a patch saves a read as a leaf does, for more readers or for less heap.
-    boolean isLeaf = content instanceof byte[];
-    (!isLeaf || isHot || resident.makesRoom(address.cachedBytes) ? resident : passing).add(address);
+    (isPreferred || isHot || resident.makesRoom(address.cachedBytes) ? resident : passing)
+        .add(address);
   }
 
   /** A queue of cached pages, the oldest first. */

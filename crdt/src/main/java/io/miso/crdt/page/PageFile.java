@@ -67,7 +67,9 @@ public final class PageFile {
   }
 
   void saved(Page page, PageLink link, Object content) {
-    cache.admit(page, open.add(page, this, link), content);
+    // Appends do not return to the pages that they have filled.
+    boolean isPreferred = link.hasChildren() && !PageIds.isLasting(link.id());
+    cache.admit(page, open.add(page, this, link), content, isPreferred);
   }
 
   /** Reads the content of an evicted page. */
@@ -77,7 +79,8 @@ public final class PageFile {
       Object content = page.height == 0 && address.patchBytes == 0
           ? stored
           : openChildren(page, new ByteReader(stored));
-      cache.admit(page, address, content);
+      // A branch or a patch saves a read as a leaf does, for more readers or for less heap.
+      cache.admit(page, address, content, !(content instanceof byte[]));
       return content;
     } catch (IOException e) {
       throw medium.unreadable(e);

@@ -20,6 +20,10 @@ public final class PageIds {
     nextTransient = firstNumber;
   }
 
+  public static boolean isLasting(long id) {
+    return id < FIRST_TRANSIENT;
+  }
+
   long next(boolean isLasting) {
     return isLasting ? nextLasting++ : FIRST_TRANSIENT + nextTransient++;
   }

@@ -24,13 +24,13 @@ public final class PageLimits {
   public static final long TOP_ROWS = TINY ? 6 : HEAP_BYTES / 4_096;
 
   /** Each level of an index has room for this many times the rows of the one above. */
-  static final int LEVEL_GROWTH = TINY ? 3 : 10;
+  static final int LEVEL_GROWTH = TINY ? 3 : 4;
 
   /** The most rows that one filter covers. */
-  static final int SEGMENT_ROWS = TINY ? 4 : 256;
+  static final int SEGMENT_ROWS = TINY ? 4 : 1_024;
 
   /** One step of a merge moves at most the rows of this many filters, and into at most as many. */
-  static final int STEP_SEGMENTS = TINY ? 2 : 24;
+  static final int STEP_SEGMENTS = TINY ? 2 : 6;
 
   /** The heap for saved pages. */
   public static final long CACHE_BYTES = TINY ? 2_048 : HEAP_BYTES / 8;

@@ -23,7 +23,7 @@ public final class PageTree {
     /** For a tree that needs no sums. */
     public static final Shape INDEX = new Shape(PageLimits.PAGE_BYTES, row -> 0, false);
 
-    /** For the rows of a {@link Level}. Merges read and write all its pages, and the cost of each access depends little on its size. */
+    /** For the rows and filters of a {@link Level}. Merges read and write all its pages, and the cost of each access depends little on its size. */
     static final Shape LEVEL = new Shape(4 * PageLimits.PAGE_BYTES, row -> 0, false);
 
     /** For a tree that grows at its end. */
