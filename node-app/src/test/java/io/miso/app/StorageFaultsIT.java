@@ -225,11 +225,13 @@ final class StorageFaultsIT {
     try (DataDirectory taken = DataDirectory.take(data);
         KeyValueStore store = taken.openStore(8 << 20)) {
       List<byte[]> found = new ArrayList<>();
-      Scans.forEach(store, Keys.ofAllLives(Keys.Family.PAGE), (key, page) -> {
-        if (new String(page, StandardCharsets.ISO_8859_1).contains(text)) {
-          found.add(key);
-        }
-      });
+      for (Keys.Family family : List.of(Keys.Family.PAGE, Keys.Family.TRANSIENT_PAGE)) {
+        Scans.forEach(store, Keys.ofAllLives(family), (key, page) -> {
+          if (new String(page, StandardCharsets.ISO_8859_1).contains(text)) {
+            found.add(key);
+          }
+        });
+      }
       store.write(new Batch().delete(found.get(found.size() - 1)));
     }
   }

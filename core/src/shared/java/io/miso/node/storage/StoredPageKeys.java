@@ -55,7 +55,7 @@ public final class StoredPageKeys implements PageMedium {
 
   @Override
   public byte @Nullable [] read(long id) throws IOException {
-    byte[] page = Keys.page(new Keys(0).pages(key), id);
+    byte[] page = new Keys(0).pages(key).of(id);
     found.add(page);
     return store.get(page);
   }

@@ -74,8 +74,9 @@ final class PagedCheckpointCoreTest {
 
   private static List<byte[]> pages(NodeOnStorage node) throws IOException {
     List<byte[]> keys = new ArrayList<>();
-    Scans.forEach(
-        node.storage.store(), Keys.ofAllLives(Keys.Family.PAGE), (key, page) -> keys.add(key));
+    for (Keys.Family family : List.of(Keys.Family.PAGE, Keys.Family.TRANSIENT_PAGE)) {
+      Scans.forEach(node.storage.store(), Keys.ofAllLives(family), (key, page) -> keys.add(key));
+    }
     return keys;
   }
 }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Keys {
 
-  /** The families of keys that belong to a life. STATE, PART and PAGE are primary data; the others can be rebuilt from them. */
+  /** The families of keys that belong to a life. STATE, PART and the pages are primary data; the others can be rebuilt from them. */
   public enum Family {
     /** Function, object, name: the {@code Checkpoint}s of all types under the name. */
     STATE(0x10),
@@ -41,10 +41,12 @@ public final class Keys {
     DAMAGED(0x15),
     /** Replica: no value. Lists the replicas that may have chunks to which no checkpoint refers yet. */
     UNFINISHED(0x16),
-    /** Replica, id: one page of a collection. Format 4 adds this family and the next. */
+    /** Replica, id: one lasting page of a collection. Format 4 adds this family and the next two. */
     PAGE(0x17),
     /** Replica: its {@code PageUsage}. */
     PAGE_USAGE(0x18),
+    /** Replica, id: a page that further insertions will replace. */
+    TRANSIENT_PAGE(0x19),
 
     /** Function, key hash, object, name, type: the {@code CatalogEntry} of an indexed replica with content. */
     DIGEST(0x20),
@@ -145,6 +147,7 @@ public final class Keys {
             Family.STATE,
             Family.PART,
             Family.PAGE,
+            Family.TRANSIENT_PAGE,
             Family.OBJECT,
             Family.DIGEST,
             Family.RESIDENT,
@@ -217,17 +220,10 @@ public final class Keys {
     return KeyRange.prefix(put(start(Family.PART), key).toArray());
   }
 
-  public KeyRange pages(CrdtKey key) {
-    return KeyRange.prefix(put(start(Family.PAGE), key).toArray());
-  }
-
-  /** Returns the key of a page, given the range of its replica. */
-  public static byte[] page(KeyRange pages, long id) {
-    byte[] prefix = pages.from();
-    return ByteBuffer.allocate(prefix.length + Long.BYTES)
-        .put(prefix)
-        .putLong(id)
-        .array();
+  public PageKeys pages(CrdtKey key) {
+    return new PageKeys(
+        KeyRange.prefix(put(start(Family.PAGE), key).toArray()),
+        KeyRange.prefix(put(start(Family.TRANSIENT_PAGE), key).toArray()));
   }
 
   public byte[] pageUsage(CrdtKey key) {

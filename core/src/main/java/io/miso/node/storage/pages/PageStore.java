@@ -93,7 +93,7 @@ public final class PageStore {
     for (StoredPages pages : openCollections()) {
       PageUsage usage = pages.usage();
       if (usage.garbageBytes() > 0 && pages.key.object().function().equals(function)) {
-        bytes += (long) (store.estimateBytes(List.of(pages.range))
+        bytes += (long) (store.estimateBytes(pages.pageKeys.ranges())
             * ((double) usage.garbageBytes() / usage.storedBytes()));
       }
     }
@@ -103,7 +103,7 @@ public final class PageStore {
   /** Suspects the collections of which a state in memory may need a lost page. */
   public void suspectOpen(Loss loss) {
     openCollections().stream()
-        .filter(pages -> loss.overlaps(pages.range))
+        .filter(pages -> pages.pageKeys.ranges().stream().anyMatch(loss::overlaps))
         .forEach(pages -> suspect(pages.key, "the store has lost some of its keys"));
   }
 

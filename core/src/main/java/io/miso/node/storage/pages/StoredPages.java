@@ -13,11 +13,10 @@ import io.miso.crdt.page.ReachablePages;
 import io.miso.node.engine.table.DamagedReplicaException;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.NodeLeftException;
-import io.miso.node.storage.format.Keys;
+import io.miso.node.storage.format.PageKeys;
 import io.miso.node.storage.format.ReplicaCodec;
 import io.miso.node.storage.store.Batch;
 import io.miso.node.storage.store.DamageException;
-import io.miso.node.storage.store.KeyRange;
 import java.io.IOException;
 import java.lang.ref.Reference;
 import java.util.List;
@@ -37,7 +36,7 @@ public final class StoredPages implements PageMedium {
   private static final Logger LOG = LoggerFactory.getLogger(StoredPages.class);
 
   final CrdtKey key;
-  final KeyRange range;
+  final PageKeys pageKeys;
   final PageFile file;
   private final PageStore owner;
 
@@ -50,7 +49,7 @@ public final class StoredPages implements PageMedium {
   StoredPages(PageStore owner, CrdtKey key, PageUsage usage) {
     this.owner = owner;
     this.key = key;
-    this.range = owner.keys.pages(key);
+    this.pageKeys = owner.keys.pages(key);
     this.usage = usage;
     this.file = new PageFile(this, PageCache.SHARED, usage.nextId());
   }
@@ -228,7 +227,7 @@ public final class StoredPages implements PageMedium {
 
   @Override
   public byte @Nullable [] read(long id) throws IOException {
-    return owner.store.get(Keys.page(range, id));
+    return owner.store.get(pageKeys.of(id));
   }
 
   @Override
@@ -240,7 +239,7 @@ public final class StoredPages implements PageMedium {
     // A write that fails may still take effect.
     usage = new PageUsage(nextNumber, usage.storedBytes() + storedBytes, usage.liveBytes());
     Batch batch = new Batch();
-    pages.forEach((id, page) -> batch.put(Keys.page(range, id), page));
+    pages.forEach((id, page) -> batch.put(pageKeys.of(id), page));
     owner.store.write(batch.put(owner.keys.pageUsage(key), usage.encode()));
   }
 

@@ -3,7 +3,6 @@ package io.miso.node.storage.pages;
 import io.miso.crdt.page.LostPageException;
 import io.miso.crdt.page.PageIds;
 import io.miso.crdt.page.ReachablePages;
-import io.miso.node.storage.format.Keys;
 import io.miso.node.storage.store.Batch;
 import io.miso.node.storage.store.KeyRange;
 import io.miso.node.storage.store.KeyValueStore;
@@ -73,7 +72,7 @@ final class Sweep {
 
   /** Stages the deletion of a gap. Earlier sweeps have emptied most gaps, so it looks first. */
   private void deleteUntil(long untilId, Batch deletions) throws IOException {
-    KeyRange gap = KeyRange.of(Keys.page(pages.range, nextId), Keys.page(pages.range, untilId));
+    KeyRange gap = KeyRange.of(pages.pageKeys.of(nextId), pages.pageKeys.of(untilId));
     boolean isWide = untilId - nextId >= MIN_RANGE_DELETION;
     List<byte[]> found = new ArrayList<>();
     store.scan(gap, (key, value) -> found.add(key) && !isWide);

@@ -44,7 +44,7 @@ public final class Repair {
       List.of(Family.DIGEST, Family.RESIDENT, Family.TOMBSTONE);
 
   private static final Set<Family> NOT_REBUILT =
-      Set.of(Family.STATE, Family.PART, Family.PAGE, Family.PAGE_USAGE);
+      Set.of(Family.STATE, Family.PART, Family.PAGE, Family.TRANSIENT_PAGE, Family.PAGE_USAGE);
 
   private final Checkpoints checkpoints;
   private final KeyValueStore store;
@@ -136,7 +136,7 @@ public final class Repair {
         .delete(keys.due(key, lost.dueMs()));
     batch.put(keys.digest(key), marker.entry().encode()).put(keys.damaged(key), NO_VALUE);
     Scans.forEach(store, keys.parts(key), (part, value) -> batch.delete(part));
-    if (!Scans.page(store, keys.pages(key), 1).entries().isEmpty()) {
+    if (hasPages(key)) {
       whenWritten.add(checkpoints.pages.of(key).stageUsage(null, batch));
     }
     replace(key, marker);
@@ -144,6 +144,15 @@ public final class Repair {
       LOG.error("the stored state of {} is damaged; the node fetches it from a peer", key);
     }
     return marker;
+  }
+
+  private boolean hasPages(CrdtKey key) throws IOException {
+    for (KeyRange range : keys.pages(key).ranges()) {
+      if (!Scans.page(store, range, 1).entries().isEmpty()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private void deleteDoubtfulIndexEntries() {
@@ -170,7 +179,8 @@ public final class Repair {
     }
     Checkpoint checkpoint =
         hasAllParts(found) ? found : markDamaged(key, found.entry(), found.isTombstone());
-    if (checkpoint.parts().pages() != null && loss.overlaps(keys.pages(key))) {
+    if (checkpoint.parts().pages() != null
+        && keys.pages(key).ranges().stream().anyMatch(loss::overlaps)) {
       checkpoints.pages.suspect(key, "the store has lost some of its keys");
     }
     lastPosition = Math.max(lastPosition, checkpoint.entry().position());

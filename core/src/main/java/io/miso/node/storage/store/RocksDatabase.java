@@ -129,7 +129,9 @@ final class RocksDatabase implements Database {
 
   @Override
   public void write(Batch batch) throws IOException {
-    try (WriteBatch changes = new WriteBatch()) {
+    // With room for RocksDB's framing, the native buffer rarely has to grow and be copied.
+    int capacity = (int) Math.min(Integer.MAX_VALUE, batch.bytes() + batch.bytes() / 8);
+    try (WriteBatch changes = new WriteBatch(capacity)) {
       BatchTarget target = new BatchTarget(changes);
       batch.applyInKeyOrder(target);
       if (target.deletesFromQueue && families.queueTableBytes() >= LONG_QUEUE_BYTES) {

@@ -82,7 +82,9 @@ final class RocksOptions implements AutoCloseable {
         .setCompressionOptions(own(new CompressionOptions()).setLevel(-LZ4_ACCELERATION))
         // Small files keep a damaged index local, and a compaction's need for space low.
         .setTargetFileSizeBase(8 * MIB)
-        .setMaxBytesForLevelBase(64 * MIB)
+        // Pages move through the deeper levels without being rewritten, so they should leave this
+        // one soon.
+        .setMaxBytesForLevelBase(16 * MIB)
         // A table that went on into the next family of keys would overlap all later pages.
         .setSstPartitionerFactory(own(new SstPartitionerFixedPrefixFactory(1)))
         // Each compaction of level 0 rewrites the whole next level, because key hashes are random.
