@@ -13,6 +13,14 @@ import org.jspecify.annotations.Nullable;
 record KeyFilter(PageTree segments) {
   static final KeyFilter EMPTY = new KeyFilter(PageTree.empty(PageTree.Shape.LEVEL));
 
+  // These bits per key give about 0.1 % and 0.4 % false positives.
+  private static final int SMALL_LEVEL_BITS = 16;
+  private static final int LARGE_LEVEL_BITS = 12;
+
+  /** The filters of such a level take a twelfth of the cache. */
+  private static final long SMALL_LEVEL_ROWS =
+      PageLimits.CACHE_BYTES / 12 * Byte.SIZE / SMALL_LEVEL_BITS;
+
   /** Segments are combined if on average they have less than this fraction of their capacity. */
   private static final int SPARSE_PARTS = 8;
 
@@ -106,12 +114,17 @@ record KeyFilter(PageTree segments) {
           ? Math.min(shortestKey(part), last.commonBytes(below) + DISTINCTIVE_BYTES)
           : PrefixBloom.WHOLE_KEYS;
       below = last.key().readRest();
-      built.add(new Row(Rows.of(below, PrefixBloom.of(part, prefixBytes)), 0));
+      built.add(new Row(Rows.of(below, PrefixBloom.of(part, prefixBytes, bitsPerKey(rows))), 0));
       first += part.size();
     }
     List<byte[]> replaced = Row.keys(segments.rows().subList(from, until));
     return new KeyFilter(
         segments.removeAll(replaced, index -> 0).insertAll(built, Row.keys(built)));
+  }
+
+  /** A false positive costs a read in any level, but avoiding it takes less cache in a small one (Dayan et al. 2017). */
+  private static int bitsPerKey(PageTree rows) {
+    return rows.size() <= SMALL_LEVEL_ROWS ? SMALL_LEVEL_BITS : LARGE_LEVEL_BITS;
   }
 
   private static int shortestKey(List<Row> rows) {

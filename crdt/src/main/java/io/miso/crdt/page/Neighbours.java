@@ -1,5 +1,6 @@
 package io.miso.crdt.page;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +14,15 @@ record Neighbours(@Nullable Row below, @Nullable Row above) {
     return new Neighbours(
         rank == 0 ? null : new Row(rows, rank - 1),
         rank == Rows.size(rows) ? null : new Row(rows, rank));
+  }
+
+  static Neighbours around(List<Row> rows, int rank) {
+    return new Neighbours(
+        rank == 0 ? null : rows.get(rank - 1), rank == rows.size() ? null : rows.get(rank));
+  }
+
+  boolean isComplete() {
+    return below != null && above != null;
   }
 
   /** Combines the neighbours in a leaf with those in its patch. A side becomes null if its nearest row is removed. */

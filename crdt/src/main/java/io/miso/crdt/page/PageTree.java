@@ -71,14 +71,28 @@ public final class PageTree {
   }
 
   Neighbours neighbours(byte[] key) {
-    Neighbours inLeaf = leafWith(key).neighbours(key);
-    if (inLeaf.below() != null && inLeaf.above() != null) {
-      return inLeaf;
+    return neighbours(root, key);
+  }
+
+  /** Returns the neighbours among the rows below a page. */
+  private static Neighbours neighbours(Page page, byte[] key) {
+    if (page.height == 0) {
+      Neighbours found = page.neighbours(key);
+      return found.isComplete() || page.patched() == null
+          ? found
+          : Neighbours.around(new RowList(page), page.rank(key));
     }
-    int rank = rank(key);
-    List<Row> rows = rows();
-    return new Neighbours(
-        rank == 0 ? null : rows.get(rank - 1), rank == rows.size() ? null : rows.get(rank));
+    Branch branch = page.branch();
+    int child = branch.childWithKey(key);
+    Neighbours found = neighbours(branch.children[child], key);
+    if (found.below() == null && child > 0) {
+      Page before = branch.children[child - 1];
+      return new Neighbours(new RowList(before).get(before.count - 1), found.above());
+    }
+    if (found.above() == null && child + 1 < branch.children.length) {
+      return new Neighbours(found.below(), new RowList(branch.children[child + 1]).get(0));
+    }
+    return found;
   }
 
   boolean growsAtItsEnd() {

@@ -3,7 +3,7 @@ package io.miso.crdt.page;
 import java.util.List;
 
 /**
- * A Bloom filter of the first bytes of some keys, with about 0.4 % false positives. The bits of one key are in one block, so a probe costs one miss of
+ * A Bloom filter of the first bytes of some keys. The bits of one key are in one block, so a probe costs one miss of
  * the CPU's cache (Putze, Sanders and Singler 2007). Filters are stored, so the hash must never change.
  *
  * <pre>
@@ -14,7 +14,6 @@ final class PrefixBloom {
   /** The length of the prefixes if the filter has whole keys. */
   static final int WHOLE_KEYS = Integer.MAX_VALUE;
 
-  private static final int BITS_PER_KEY = 12;
   private static final int PROBES = 6;
 
   /** This many bits of a hash select a bit in a block. */
@@ -26,9 +25,8 @@ final class PrefixBloom {
   private PrefixBloom() {}
 
   /** There must be a row. */
-  static byte[] of(List<Row> rows, int prefixBytes) {
-    byte[] bits =
-        new byte[(rows.size() * BITS_PER_KEY + BLOCK_BITS - 1) / BLOCK_BITS * BLOCK_BYTES];
+  static byte[] of(List<Row> rows, int prefixBytes, int bitsPerKey) {
+    byte[] bits = new byte[(rows.size() * bitsPerKey + BLOCK_BITS - 1) / BLOCK_BITS * BLOCK_BYTES];
     for (int i = 0; i < rows.size(); i++) {
       long hash = hash(rows.get(i).key(), prefixBytes);
       int block = blockStart(hash, bits.length);

@@ -17,7 +17,7 @@ class PrefixBloomTest {
     List<Row> rows = IntStream.range(0, count)
         .mapToObj(i -> new Row(Rows.of(key(i), "a following value".getBytes(UTF_8)), 0))
         .toList();
-    return PrefixBloom.of(rows, PrefixBloom.WHOLE_KEYS);
+    return PrefixBloom.of(rows, PrefixBloom.WHOLE_KEYS, 12);
   }
 
   private static long matches(byte[] filter, int from, int until) {
