@@ -2,11 +2,13 @@ package io.miso.crdt;
 
 import io.miso.crdt.DocumentEditor.Place;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
  * Writes the difference between two values into a {@link Document}. The old value is a program's view of the stored one: it may lack members that the
@@ -21,6 +23,12 @@ final class DocumentDifference {
 
   void write(Place place, Value old, Value next) {
     if (old.equals(next)) {
+      return;
+    }
+    if (old instanceof ArrayValue before
+        && next instanceof ArrayValue after
+        && LocalTimes.isReplacement(before.elements(), after.elements())) {
+      editor.assign(place, next, false);
       return;
     }
     DocumentNode node = place.node();
@@ -125,22 +133,31 @@ final class DocumentDifference {
       List<Value> old,
       List<Value> next) {
     Set<Value> remaining = new TreeSet<>(next);
-    Set<Value> removed = new TreeSet<>();
-    for (int i = 0; i < old.size(); i++) {
-      if (!remaining.contains(old.get(i))) {
-        removed.add(stored.get(origins[i]));
-      }
-    }
-    for (int i = 0; i < stored.size(); i++) {
-      if (removed.contains(stored.get(i))) {
-        editor.remove(nodes.get(i));
-      }
-    }
     Set<Value> known = new TreeSet<>(old);
+    int[] gone = IntStream.range(0, old.size())
+        .filter(i -> !remaining.contains(old.get(i)))
+        .toArray();
+    List<Value> added =
+        next.stream().filter(element -> !known.contains(element)).toList();
+    int[] sources =
+        ElementMatching.pairUnordered(Arrays.stream(gone).mapToObj(old::get).toList(), added);
+    boolean[] isEdited = new boolean[stored.size()];
     ByteValue last = nodes.isEmpty() ? null : nodes.get(nodes.size() - 1).path();
-    for (Value element : next) {
-      if (!known.contains(element)) {
-        last = editor.insert(array, last, null, false, element);
+    for (int i = 0; i < added.size(); i++) {
+      if (sources[i] < 0) {
+        last = editor.insert(array, last, null, false, added.get(i));
+      } else {
+        int view = gone[sources[i]];
+        isEdited[origins[view]] = true;
+        write(Place.of(array, nodes.get(origins[view])), old.get(view), added.get(i));
+      }
+    }
+    // By value, because concurrent additions may have stored an element twice.
+    Set<Value> removed = new TreeSet<>();
+    Arrays.stream(gone).forEach(view -> removed.add(stored.get(origins[view])));
+    for (int i = 0; i < stored.size(); i++) {
+      if (!isEdited[i] && removed.contains(stored.get(i))) {
+        editor.remove(nodes.get(i));
       }
     }
   }

@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,12 +36,52 @@ final class ElementMatching {
       budget -= equal == null ? view.weight() * stored.size() : 0;
       origins[i] = equal != null
           ? equal.getFirst()
-          : budget < 0 ? NONE : mostSimilar(stored, 0, stored.size(), view, i);
+          : budget < 0
+              ? NONE
+              : mostSimilar(0, stored.size(), i, each -> similarityOfView(stored.get(each), view));
       if (origins[i] == NONE) {
         return null;
       }
     }
-    return origins;
+    return Arrays.stream(origins).distinct().count() == origins.length ? origins : null;
+  }
+
+  /** Like {@link #similarity}, but also counts the members that the stored value lacks, because the view has defaults for them. */
+  private static int similarityOfView(Value stored, Value view) {
+    int similarity = similarity(stored, view);
+    if (similarity == 0 || similarity == SAME) {
+      return similarity;
+    }
+    Map<String, Value> members = ((ObjectValue) stored).members();
+    return similarity
+        + (int) ((ObjectValue) view)
+            .members().keySet().stream()
+                .filter(name -> !members.containsKey(name))
+                .count();
+  }
+
+  /** Returns for each added element of a set the index of the removed one that it continues, or -1. No index occurs twice. */
+  static int[] pairUnordered(List<Value> removed, List<Value> added) {
+    int[] sources = new int[added.size()];
+    Arrays.fill(sources, NONE);
+    boolean[] isTaken = new boolean[removed.size()];
+    long budget = MAX_COMPARED_WEIGHT;
+    for (int i = 0; i < sources.length; i++) {
+      Value element = added.get(i);
+      budget -= element.weight() * removed.size();
+      int match = budget < 0
+          ? NONE
+          : mostSimilar(
+              0,
+              removed.size(),
+              i,
+              each -> isTaken[each] ? 0 : similarity(removed.get(each), element));
+      if (match != NONE && continues(removed.get(match), element)) {
+        sources[i] = match;
+        isTaken[match] = true;
+      }
+    }
+    return sources;
   }
 
   /** Returns true if two values differ only in members that one of them lacks. */
@@ -77,11 +118,11 @@ final class ElementMatching {
   }
 
   private static int mostSimilar(
-      List<Value> candidates, int from, int until, Value value, int preferred) {
+      int from, int until, int preferred, IntUnaryOperator similarities) {
     int best = NONE;
     int highest = 0;
     for (int i = from; i < until; i++) {
-      int similarity = similarity(candidates.get(i), value);
+      int similarity = similarities.applyAsInt(i);
       if (similarity > highest || (similarity > 0 && similarity == highest && i == preferred)) {
         best = i;
         highest = similarity;
@@ -182,7 +223,10 @@ final class ElementMatching {
         budget -= gone.length == come.length ? 0 : element.weight() * gone.length;
         int match = gone.length == come.length
             ? i
-            : budget < 0 ? NONE : mostSimilar(candidates, from, gone.length, element, from);
+            : budget < 0
+                ? NONE
+                : mostSimilar(
+                    from, gone.length, from, each -> similarity(candidates.get(each), element));
         if (match != NONE && continues(candidates.get(match), element)) {
           sources[come[i]] = gone[match];
           from = match + 1;

@@ -35,7 +35,7 @@ final class PatchApplication {
       case DEFAULT -> fill(place(path), value);
       case INCREMENT -> increment(path, value);
       case APPEND -> editor.append(orEmpty(path, DocumentEditor.EMPTY_ARRAY), value);
-      case INSERT -> add(inArray(path), value);
+      case INSERT -> insert(arrayAround(path), path, value);
       case MERGE -> merge(place(path), value);
       case CHANGE -> new DocumentDifference(editor).write(occupied(path), edit.old(), value);
     }
@@ -97,25 +97,23 @@ final class PatchApplication {
     DocumentNode container = path.isRoot() ? null : existing(path.parent());
     if (container == null || container.kind() != Value.Kind.ARRAY) {
       editor.assign(container == null ? editor.root() : place(container, path), value, false);
-    } else if (path.last().equals(JsonPointer.END)) {
-      editor.append(container, value);
     } else {
       insert(container, path, value);
     }
   }
 
-  private JsonPointer inArray(JsonPointer path) {
+  private DocumentNode arrayAround(JsonPointer path) {
     if (path.isRoot()) {
       throw new DocumentException(Reason.INVALID, "the path of an insertion must end in an index");
     }
-    DocumentNode container = existing(path.parent());
-    if (container.kind() != Value.Kind.ARRAY) {
-      throw wrongKind(path.parent(), container, "an array");
-    }
-    return path;
+    return orEmpty(path.parent(), DocumentEditor.EMPTY_ARRAY);
   }
 
   private void insert(DocumentNode array, JsonPointer path, Value value) {
+    if (path.last().equals(JsonPointer.END)) {
+      editor.append(array, value);
+      return;
+    }
     List<DocumentNode> elements = editor.elements(array);
     int index = JsonPointer.index(path.last());
     if (index < 0 || index > elements.size()) {

@@ -85,6 +85,9 @@ final class DocumentTest {
       [{id:1,new:1},{id:2,new:2}] | CHANGE . [{id:1},{id:2}] [{id:2},{id:1}] | [{id:2,new:2},{id:1,new:1}]
       [{id:1,n:1,new:1},{id:2,n:1,new:2}] | CHANGE . [{id:1,n:1},{id:2,n:1}] [{id:2,n:5}] | [{id:2,n:5,new:2}]
       [b,a,b,c]    | CHANGE . [a,b,c] [a,c,d]          | [a,c,d]
+      {a:null}     | INSERT /a/0 1; INSERT /b/0 2; INSERT /b/- 3 | {a:[1],b:[2,3]}
+      [{t:hot,at:11},{t:hot,at:21,ok:0}] | CHANGE . [{t:hot,at:10,ok:0},{t:hot,at:20,ok:0}] [{t:hot,at:20,ok:0}] | [{t:hot,at:21,ok:0}]
+      [{id:2,n:0,new:2},{id:1,n:0,new:1}] | CHANGE . [{id:1,n:0},{id:2,n:0}] [{id:1,n:5},{id:2,n:0}] | [{id:2,n:0,new:2},{id:1,n:5,new:1}]
       [x,y]        | CHANGE . [X,Y] [Y,Z]              | [Y,Z]
       """)
   void anEdit_hasItsResult(String before, String edits, String after) {
@@ -137,6 +140,11 @@ final class DocumentTest {
       {}          | APPEND /l 1          | APPEND /l 2          | {l:[1,2]}
       {p:[0,0]}   | SET /p [1,1]         | SET /p [2,2]         | {p:[2,2]}
       {p:[1,2]}   | CHANGE /p [1,2] [2,1] | CHANGE /p [1,2] [5,6] | {p:[5,6]}
+      {p:[70,70]} | CHANGE /p [70,70] [80,70] | CHANGE /p [70,70] [70,90] | {p:[80,90]}
+      {d:[2027,1,15]} | CHANGE /d [2027,1,15] [2027,1,31] | CHANGE /d [2027,1,15] [2027,2,15] | {d:[2027,2,15]}
+      [[2027,1,2,8,0]] | CHANGE /0 [2027,1,2,8,0] [2027,1,2,8,0,5] | CHANGE /0 [2027,1,2,8,0] [2027,1,2,8,0,6] | [[2027,1,2,8,0,6]]
+      {t:[8,0]}   | CHANGE /t [8,0] [9,0,30] | CHANGE /t [8,0] [8,15] | {t:[8,15]}
+      {l:[5,4]}   | CHANGE /l [5,4] [5,4,3] | CHANGE /l [5,4] [5,4,2] | {l:[5,4,3,2]}
       [{n:1},{n:2}] | SET /1/n 3         | ADD /0 x             | [x,{n:1},{n:3}]
       [a,b]       | CHANGE . [a,b] [b,c] | CHANGE . [a,b] [a,b,d] | [b,c,d]
                   | DEFAULT . {p:[0,0]}; CHANGE /p [0,0] [5,7] | DEFAULT . {p:[0,0]} | {p:[5,7]}
