@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  * field("/site").is("vienna").and(field("/restarts").greaterThan(3))
  * }</pre>
  *
- * <p>A filter is true or false for every document. Each test of a missing field is false, so its negation is true. A value can be a string, a number, a boolean, null, a byte array,
- * a list or a map of these, an {@link Element}, or an enum constant, which stands for its name.
+ * <p>A filter is true or false for every document. Each test of a missing field is false, so its negation is true. {@link Query#where} encodes a value as
+ * the query's type encodes a field, so with a record it can be an {@code Instant}, a {@code UUID} or an enum constant. With any type, it can be a string, a number, a boolean, null,
+ * a byte array, a list or a map of these, or an {@link Element}.
  */
 public final class Filter {
   private static final int MAX_DEPTH = 16;
@@ -93,7 +95,7 @@ public final class Filter {
     return path;
   }
 
-  /** Returns the values of a test, in the forms of {@link Element.Array#items}. */
+  /** Returns the values of a test. */
   public List<@Nullable Object> operands() {
     return operands;
   }
@@ -101,6 +103,21 @@ public final class Filter {
   /** Returns the filters of a combination. */
   public List<Filter> parts() {
     return parts;
+  }
+
+  /**
+   * Returns this filter with its values in the forms of {@link Element.Array#items}.
+   *
+   * @param encoder converts each value that is not null
+   */
+  public Filter encoded(UnaryOperator<Object> encoder) {
+    List<@Nullable Object> values = new ArrayList<>();
+    operands.forEach(value -> values.add(value == null ? null : encoder.apply(value)));
+    return new Filter(
+        kind,
+        path,
+        Canonical.array(values, 0),
+        parts.stream().map(part -> part.encoded(encoder)).toList());
   }
 
   @Override
@@ -136,9 +153,8 @@ public final class Filter {
 
     /** Tests whether the field equals one of the values. */
     public Filter in(Collection<? extends @Nullable Object> values) {
-      List<@Nullable Object> plain = new ArrayList<>();
-      values.forEach(value -> plain.add(plain(value)));
-      return new Filter(Kind.IN, path, Collections.unmodifiableList(plain), List.of());
+      List<@Nullable Object> copy = new ArrayList<>(values);
+      return new Filter(Kind.IN, path, Collections.unmodifiableList(copy), List.of());
     }
 
     /** Tests whether the field equals one of the values. */
@@ -178,23 +194,7 @@ public final class Filter {
     }
 
     private Filter test(Kind kind, @Nullable Object value) {
-      return new Filter(kind, path, Collections.singletonList(plain(value)), List.of());
-    }
-
-    private static @Nullable Object plain(@Nullable Object value) {
-      if (value instanceof Element element) {
-        return switch (element.kind()) {
-          case STRING -> element.asString();
-          case NUMBER -> element.asNumber();
-          case BOOLEAN -> element.asBoolean();
-          case BYTES -> element;
-          case ARRAY -> element.asArray();
-          case OBJECT -> element.asObject();
-        };
-      }
-      return value instanceof Enum<?> constant
-          ? constant.name()
-          : Canonical.array(Collections.singletonList(value), 0).get(0);
+      return new Filter(kind, path, Collections.singletonList(value), List.of());
     }
   }
 }

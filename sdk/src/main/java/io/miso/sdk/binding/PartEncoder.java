@@ -1,8 +1,9 @@
 package io.miso.sdk.binding;
 
 import io.miso.sdk.Element;
+import io.miso.sdk.ElementType;
 
-/** An element type that can also encode the parts of its values, for the writes to a path in a document. */
+/** An element type that can also encode the parts of its values, for filters and for the writes to a path in a document. */
 public interface PartEncoder {
   /**
    * Encodes a part of a document.
@@ -10,4 +11,15 @@ public interface PartEncoder {
    * @throws io.miso.sdk.MisoException.InvalidRequest if the part cannot be represented as an element
    */
   Element encodePart(Object part);
+
+  /** Converts a part of a document of any type to a {@linkplain PlainValues plain value}. If the type has no encoder, an enum constant stands for its name. */
+  static Object plain(ElementType<?> type, Object part) {
+    if (part instanceof Element element) {
+      return PlainValues.of(element);
+    }
+    if (type instanceof PartEncoder encoder) {
+      return PlainValues.of(encoder.encodePart(part));
+    }
+    return part instanceof Enum<?> constant ? constant.name() : part;
+  }
 }

@@ -17,7 +17,11 @@ import io.miso.sdk.Query;
 import io.miso.sdk.QueryPage;
 import io.miso.sdk.Watch;
 import io.miso.sdk.jackson.JacksonElements;
+import java.math.BigDecimal;
+import java.time.DayOfWeek;
+import java.time.Instant;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -48,6 +52,27 @@ interface QueryContract {
     assertThat(indexed.cursor()).isEmpty();
     assertThat(worst.countAsync().toCompletableFuture().join()).isEqualTo(3);
     assertThat(pair().here().scanObjects("").stream()).doesNotContain("miso:indexes");
+  }
+
+  @Test
+  default void filter_encodesItsValuesLikeTheFieldsOfTheRecord() {
+    record Order(UUID id, Instant at, BigDecimal price, DayOfWeek day) {}
+    ElementType<Order> type = JacksonElements.of(Order.class);
+    Order order = new Order(
+        new UUID(1, 2),
+        Instant.parse("2027-01-02T08:00:00.5Z"),
+        new BigDecimal("19.9"),
+        DayOfWeek.MONDAY);
+    pair().here().statefulObject("o").getDocument("order", type).set(order);
+    Documents<Order> orders = pair().here().documents("order", type);
+
+    Filter all = Filter.allOf(
+        field("/id").in(order.id(), null),
+        field("/at").atLeast(Instant.parse("2027-01-02T08:00:00Z")),
+        field("/price").is(new BigDecimal("19.90")),
+        field("/day").is(DayOfWeek.MONDAY));
+    assertThat(orders.where(all).list()).containsExactly(new Match<>("o", order));
+    assertThat(orders.where(field("/at").greaterThan(order.at())).list()).isEmpty();
   }
 
   @Test

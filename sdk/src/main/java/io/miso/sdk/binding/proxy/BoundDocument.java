@@ -125,12 +125,7 @@ record BoundDocument<T>(Place place, ElementType<T> type)
   }
 
   private @Nullable Object plain(@Nullable Object part) {
-    if (part instanceof Element element) {
-      return PlainValues.of(element);
-    }
-    return part != null && type instanceof PartEncoder encoder
-        ? PlainValues.of(encoder.encodePart(part))
-        : part;
+    return part == null ? null : PartEncoder.plain(type, part);
   }
 
   @Override

@@ -15,6 +15,7 @@ import io.miso.sdk.Watch;
 import io.miso.sdk.Watcher;
 import io.miso.sdk.binding.Binding;
 import io.miso.sdk.binding.CrdtRef;
+import io.miso.sdk.binding.PartEncoder;
 import io.miso.sdk.binding.QuerySpec;
 import io.miso.sdk.binding.QuerySpec.IndexAction;
 import io.miso.sdk.binding.proxy.Place.Way;
@@ -51,7 +52,8 @@ final class BoundQuery<T> implements Documents<T> {
 
   @Override
   public Query<T> where(Filter filter) {
-    return with(spec.idPrefix(), spec.filter().and(filter), spec.order());
+    Filter encoded = filter.encoded(value -> PartEncoder.plain(type, value));
+    return with(spec.idPrefix(), spec.filter().and(encoded), spec.order());
   }
 
   @Override
