@@ -7,6 +7,7 @@ import pytest
 from mock_node import MockNode
 
 import miso
+from miso import _sockets
 from pytest_miso import Function
 
 
@@ -17,6 +18,8 @@ def node(miso_function: Function) -> Iterator[miso.Miso]:  # noqa: ARG001
 
 
 @pytest.fixture
-def mock_node() -> Iterator[MockNode]:
+def mock_node(monkeypatch: pytest.MonkeyPatch) -> Iterator[MockNode]:
+    # On a busy machine, a late greeting would move the client to gRPC.
+    monkeypatch.setattr(_sockets, "_GREETING_TIMEOUT", 30)
     with closing(MockNode()) as node:
         yield node
