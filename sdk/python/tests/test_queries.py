@@ -70,6 +70,19 @@ def test_a_live_query_yields_what_enters_changes_and_leaves() -> None:
     asyncio.run(run())
 
 
+def test_an_unreadable_document_leaves_a_live_query(
+    node: miso.Miso, caplog: pytest.LogCaptureFixture
+) -> None:
+    put(node, "s", "a", 1)
+    with node.documents("state", Sensor).watch() as changes:
+        assert next(changes).kind == "entered"
+        node.stateful_object("s").document("state").set({"site": "a", "restarts": "many"})
+        assert next(changes) == MatchChange("left", "s", Sensor("a", 1))
+        assert "object 's'" in caplog.text
+        put(node, "s", "a", 2)
+        assert next(changes) == MatchChange("entered", "s", Sensor("a", 2))
+
+
 def test_a_slow_reader_holds_nothing_of_a_document_that_entered_and_left() -> None:
     feed = MatchFeed(ANY, lambda: None, None)
     value = wire.Result(values=wire.ArrayValue(elements=[encode(1)]))

@@ -210,12 +210,29 @@ class MatchLens<T> implements Lens<MatchChange<T>> {
   changed({ name, value }: Change): MatchChange<T> | typeof NOTHING {
     const before = this.told.get(name);
     const now = value?.kind?.$case === "done" ? undefined : elementsOf(value!)[0];
-    if (!now) {
+    if (isDeepStrictEqual(before, now)) {
+      return NOTHING;
+    }
+    const match = now && this.readable(name, now);
+    if (!match) {
       this.told.delete(name);
       return before ? { kind: "left", ...matchOf(this.type, name, before) } : NOTHING;
     }
     this.told.set(name, now);
-    return isDeepStrictEqual(before, now) ? NOTHING : { kind: before ? "changed" : "entered", ...matchOf(this.type, name, now) };
+    return { kind: before ? "changed" : "entered", ...match };
+  }
+
+  /** An error would end the loop over all documents, and each later one. */
+  private readable(objectId: string, value: WireValue): Match<T> | undefined {
+    try {
+      return matchOf(this.type, objectId, value);
+    } catch (error) {
+      if (!(error instanceof WrongType)) {
+        throw error;
+      }
+      process.emitWarning(`a live query omits a document: ${error.message}`, "MisoWarning");
+      return undefined;
+    }
   }
 
   differs(): never {

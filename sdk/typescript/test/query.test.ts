@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { test } from "node:test";
 import { z } from "zod";
 import { InvalidRequest, type Miso, WrongType, elements, field, not } from "@miso/sdk";
@@ -58,5 +59,20 @@ test("a live query yields what enters, changes and leaves", async () => {
   assert.deepEqual(await next(), { kind: "changed", objectId: "first", value: { site: "a", restarts: 2 } });
   await put(miso, "first", "b", 3);
   assert.deepEqual(await next(), { kind: "left", objectId: "first", value: { site: "a", restarts: 2 } });
+  watch.close();
+});
+
+test("an unreadable document leaves a live query, which continues", async () => {
+  const miso = await connect("unreadable-documents");
+  await put(miso, "first", "a", 1);
+  const watch = miso.documents("state", Sensor).watch();
+  const next = async (): Promise<unknown> => (await watch.next()).value;
+  await next();
+  const warned = once(process, "warning");
+  await miso.statefulObject("first").getDocument("state").set({ site: "a", restarts: "many" });
+  assert.deepEqual(await next(), { kind: "left", objectId: "first", value: { site: "a", restarts: 1 } });
+  assert.match(String(await warned), /object 'first'/);
+  await put(miso, "first", "a", 2);
+  assert.deepEqual(await next(), { kind: "entered", objectId: "first", value: { site: "a", restarts: 2 } });
   watch.close();
 });

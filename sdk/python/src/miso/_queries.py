@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from typing import Generic, Literal, TypeVar
@@ -16,6 +17,8 @@ from .elements import ElementType
 from .errors import WrongType
 
 T = TypeVar("T")
+
+_LOG = logging.getLogger("miso")
 
 #: The revision of the protocol that has queries.
 _REVISION = 3
@@ -144,15 +147,23 @@ class MatchFeed(Feed[MatchChange[T]]):
             self._before = self._taken, self._told.get(object_id)
         before = self._before[1]
         if change.value.HasField("done"):
-            self._told.pop(object_id, None)
-            if before is None:
-                return Mark.NOTHING
-            return MatchChange("left", object_id, _decoded(object_id, before, self._of))
+            return self._leave(object_id, before)
         if change.value == before:
             return Mark.NOTHING
-        value: T = _decoded(object_id, change.value, self._of)
+        try:
+            value: T = _decoded(object_id, change.value, self._of)
+        except WrongType as error:
+            # An exception would end the loop over all documents, and each later one.
+            _LOG.warning("a live query omits a document: %s", error)
+            return self._leave(object_id, before)
         self._told[object_id] = change.value
         return MatchChange("entered" if before is None else "changed", object_id, value)
+
+    def _leave(self, object_id: str, before: wire.Result | None) -> MatchChange[T] | Mark:
+        self._told.pop(object_id, None)
+        if before is None:
+            return Mark.NOTHING
+        return MatchChange("left", object_id, _decoded(object_id, before, self._of))
 
 
 def _result(value: wire.Value) -> wire.Result:
