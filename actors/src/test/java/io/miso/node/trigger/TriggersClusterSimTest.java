@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miso.crdt.CrdtType;
+import io.miso.crdt.DocumentPatch;
 import io.miso.crdt.Field;
+import io.miso.crdt.JsonPointer;
 import io.miso.crdt.Value;
 import io.miso.grpc.node.v1.DeadLetter;
 import io.miso.grpc.node.v1.TriggerFigures;
 import io.miso.grpc.node.v1.TriggerRequest;
 import io.miso.grpc.node.v1.TriggerRequest.Action;
 import io.miso.grpc.node.v1.TriggerStatus;
+import io.miso.node.codec.JsonText;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Update;
@@ -45,6 +48,21 @@ final class TriggersClusterSimTest {
       assertThat(chain.figures().getTrimmed()).isZero();
       assertThat(chain.triggers(2)).isEmpty();
       assertThat(chain.cluster.node(2).copies(ObjectKey.TRIGGER_FUNCTION)).isZero();
+    }
+  }
+
+  @Test
+  void editOfADocument_deliversItsWholeValue() {
+    try (Chain chain = new Chain(1, 0)) {
+      chain.add(Chain.spec());
+      for (String edit : List.of("{\"a\":1}", "{\"b\":2}")) {
+        DocumentPatch patch =
+            DocumentPatch.of(DocumentPatch.Op.MERGE, JsonPointer.ROOT, JsonText.object(edit));
+        chain.write(0, "state", CrdtType.DOCUMENT, new Update.Patch(patch));
+        chain.pass(4_000);
+      }
+
+      assertThat(chain.receiver.values("state")).containsExactly("{\"a\":1}", "{\"a\":1,\"b\":2}");
     }
   }
 

@@ -48,6 +48,7 @@ final class TransferTest {
       "{\"name\":\"=1+1\",\"type\":\"PNCounter\",\"value\":-9223372036854775807}",
       "{\"name\":\"BoundedCounter\",\"type\":\"BoundedCounter\",\"value\":3}",
       "{\"name\":\"DWFlag\",\"type\":\"DWFlag\",\"value\":true}",
+      "{\"name\":\"Document\",\"type\":\"Document\",\"value\":{\"a\":[1,{\"b\":null}],\"c\":{}}}",
       "{\"name\":\"EWFlag\",\"type\":\"EWFlag\",\"value\":true}",
       "{\"name\":\"GCounter\",\"type\":\"GCounter\",\"value\":9223372036854775807}",
       "{\"name\":\"GSet\",\"type\":\"GSet\",\"value\":[true,{\"number\":\"-Infinity\"},-5,0.5,9007199254740993,{\"number\":\"NaN\"},\"NaN\",{\"base64\":\"AAEC\"},[1,null,{\"a\":[{\"base64\":\"\"}]}],{\"object\":{\"base64\":\"AAEC\"}}]}",
@@ -153,13 +154,13 @@ final class TransferTest {
   @Test
   void everyType_isTheSameOnAnotherNode_andCountsNothingTwice() throws IOException {
     String file = file("every", EVERY_TYPE);
-    assertThat(give(source, USUAL, file)).startsWith("14 in the file: 14 changed");
+    assertThat(give(source, USUAL, file)).startsWith("15 in the file: 15 changed");
     String exported = taken(source, "every");
     assertThat(exported).isEqualTo(file);
     give(target, USUAL, exported);
     assertThat(taken(target, "every")).isEqualTo(file);
-    assertThat(give(target, USUAL, exported)).startsWith("14 in the file: 0 changed, 14 already");
-    assertThat(give(target, EXACT, exported)).startsWith("14 in the file: 0 changed, 14 already");
+    assertThat(give(target, USUAL, exported)).startsWith("15 in the file: 0 changed, 15 already");
+    assertThat(give(target, EXACT, exported)).startsWith("15 in the file: 0 changed, 15 already");
     assertThat(notes).isEmpty();
   }
 
@@ -167,6 +168,7 @@ final class TransferTest {
       "{\"name\":\"0\",\"type\":\"PNCounter\",\"value\":9}",
       "{\"name\":\"=1+1\",\"type\":\"PNCounter\",\"value\":-9}",
       "{\"name\":\"BoundedCounter\",\"type\":\"BoundedCounter\",\"value\":9}",
+      "{\"name\":\"Document\",\"type\":\"Document\",\"value\":{\"more\":9}}",
       "{\"name\":\"GSet\",\"type\":\"GSet\",\"value\":[\"more\"]}",
       "{\"name\":\"LWWRegister\",\"type\":\"LWWRegister\",\"value\":\"more\"}",
       "{\"name\":\"MVRegister\",\"type\":\"PNCounter\",\"value\":9}",
@@ -182,11 +184,11 @@ final class TransferTest {
     String file = file("exact", EVERY_TYPE);
     assertThat(give(target, new ObjectImport.Choice(true, true), file))
         .isEqualTo(
-            "14 in the file: 14 to change, 0 already the same; 1 more on the node to delete");
-    assertThat(planned).hasSize(15).contains("delete 'more' in object 'o' of 'exact'");
+            "15 in the file: 15 to change, 0 already the same; 1 more on the node to delete");
+    assertThat(planned).hasSize(16).contains("delete 'more' in object 'o' of 'exact'");
     assertThat(taken(target, "exact")).isEqualTo(file("exact", OTHER_VALUES));
     assertThat(give(target, EXACT, file))
-        .isEqualTo("14 in the file: 14 changed, 0 already the same; 1 more on the node deleted");
+        .isEqualTo("15 in the file: 15 changed, 0 already the same; 1 more on the node deleted");
     assertThat(taken(target, "exact")).isEqualTo(file);
   }
 
