@@ -78,9 +78,7 @@ public final class PageTree {
   private static Neighbours neighbours(Page page, byte[] key) {
     if (page.height == 0) {
       Neighbours found = page.neighbours(key);
-      return found.isComplete() || page.patched() == null
-          ? found
-          : Neighbours.around(new RowList(page), page.rank(key));
+      return found.isComplete() ? found : Neighbours.around(new RowList(page), page.rank(key));
     }
     Branch branch = page.branch();
     int child = branch.childWithKey(key);
