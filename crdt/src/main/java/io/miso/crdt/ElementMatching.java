@@ -22,28 +22,50 @@ final class ElementMatching {
 
   /** Returns the index of the stored element of which each given one is a view, or null if that is unclear for any. */
   static int @Nullable [] origins(List<Value> stored, List<Value> views) {
-    Map<Value, Deque<Integer>> byValue = null;
-    int[] origins = new int[views.size()];
-    long budget = MAX_COMPARED_WEIGHT;
-    for (int i = 0; i < origins.length; i++) {
-      Value view = views.get(i);
-      if (i < stored.size() && agree(stored.get(i), view)) {
-        origins[i] = i;
-        continue;
-      }
-      byValue = byValue == null ? indexes(stored, 0, stored.size()) : byValue;
-      Deque<Integer> equal = byValue.get(view);
-      budget -= equal == null ? view.weight() * stored.size() : 0;
-      origins[i] = equal != null
-          ? equal.getFirst()
-          : budget < 0
-              ? NONE
-              : mostSimilar(0, stored.size(), i, each -> similarityOfView(stored.get(each), view));
-      if (origins[i] == NONE) {
-        return null;
+    int[] origins = exactOrigins(stored, views);
+    boolean[] isTaken = new boolean[stored.size()];
+    for (int origin : origins) {
+      if (origin != NONE) {
+        if (isTaken[origin]) {
+          return null;
+        }
+        isTaken[origin] = true;
       }
     }
-    return Arrays.stream(origins).distinct().count() == origins.length ? origins : null;
+    long budget = MAX_COMPARED_WEIGHT;
+    for (int i = 0; i < origins.length; i++) {
+      if (origins[i] == NONE) {
+        Value view = views.get(i);
+        budget -= view.weight() * stored.size();
+        origins[i] = budget < 0
+            ? NONE
+            : mostSimilar(
+                stored.size(),
+                i,
+                each -> isTaken[each] ? 0 : similarityOfView(stored.get(each), view));
+        if (origins[i] == NONE) {
+          return null;
+        }
+        isTaken[origins[i]] = true;
+      }
+    }
+    return origins;
+  }
+
+  /** Returns for each view the index of the stored element that agrees with it in the same place, or is equal to it; otherwise -1. */
+  private static int[] exactOrigins(List<Value> stored, List<Value> views) {
+    Map<Value, Deque<Integer>> byValue = null;
+    int[] origins = new int[views.size()];
+    for (int i = 0; i < origins.length; i++) {
+      if (i < stored.size() && agree(stored.get(i), views.get(i))) {
+        origins[i] = i;
+      } else {
+        byValue = byValue == null ? indexes(stored, 0, stored.size()) : byValue;
+        Deque<Integer> equal = byValue.get(views.get(i));
+        origins[i] = equal == null ? NONE : equal.getFirst();
+      }
+    }
+    return origins;
   }
 
   /** Like {@link #similarity}, but also counts the members that the stored value lacks, because the view has defaults for them. */
@@ -64,24 +86,41 @@ final class ElementMatching {
   static int[] pairUnordered(List<Value> removed, List<Value> added) {
     int[] sources = new int[added.size()];
     Arrays.fill(sources, NONE);
-    boolean[] isTaken = new boolean[removed.size()];
     long budget = MAX_COMPARED_WEIGHT;
     for (int i = 0; i < sources.length; i++) {
       Value element = added.get(i);
-      budget -= element.weight() * removed.size();
-      int match = budget < 0
-          ? NONE
-          : mostSimilar(
-              0,
-              removed.size(),
-              i,
-              each -> isTaken[each] ? 0 : similarity(removed.get(each), element));
+      budget -= element.weight() * (removed.size() + added.size());
+      int match = budget < 0 ? NONE : partnerOf(i, added, removed);
       if (match != NONE && continues(removed.get(match), element)) {
         sources[i] = match;
-        isTaken[match] = true;
       }
     }
     return sources;
+  }
+
+  /**
+   * Returns the index of the old value that is more similar to a new one than any other, and vice versa; otherwise -1. A guess could give an element
+   * the unknown members of another.
+   */
+  private static int partnerOf(int index, List<Value> next, List<Value> old) {
+    int match = onlyMostSimilar(old.size(), each -> similarity(old.get(each), next.get(index)));
+    boolean isMutual = match != NONE
+        && onlyMostSimilar(next.size(), each -> similarity(old.get(match), next.get(each)))
+            == index;
+    return isMutual ? match : NONE;
+  }
+
+  private static int onlyMostSimilar(int count, IntUnaryOperator similarities) {
+    int best = NONE;
+    int highest = 0;
+    for (int i = 0; i < count; i++) {
+      int similarity = similarities.applyAsInt(i);
+      if (similarity >= highest) {
+        best = similarity > highest ? i : NONE;
+        highest = similarity;
+      }
+    }
+    return best;
   }
 
   /** Returns true if two values differ only in members that one of them lacks. */
@@ -117,11 +156,10 @@ final class ElementMatching {
     return count;
   }
 
-  private static int mostSimilar(
-      int from, int until, int preferred, IntUnaryOperator similarities) {
+  private static int mostSimilar(int count, int preferred, IntUnaryOperator similarities) {
     int best = NONE;
     int highest = 0;
-    for (int i = from; i < until; i++) {
+    for (int i = 0; i < count; i++) {
       int similarity = similarities.applyAsInt(i);
       if (similarity > highest || (similarity > 0 && similarity == highest && i == preferred)) {
         best = i;
@@ -218,16 +256,15 @@ final class ElementMatching {
       int[] gone = IntStream.range(oldStart, oldEnd).filter(i -> !isOldKept[i]).toArray();
       int[] come = IntStream.range(start, end).filter(i -> equals[i] == NONE).toArray();
       List<Value> candidates = Arrays.stream(gone).mapToObj(old::get).toList();
+      List<Value> elements = Arrays.stream(come).mapToObj(next::get).toList();
       for (int i = 0, from = 0; i < come.length && from < gone.length; i++) {
-        Value element = next.get(come[i]);
-        budget -= gone.length == come.length ? 0 : element.weight() * gone.length;
-        int match = gone.length == come.length
-            ? i
-            : budget < 0
-                ? NONE
-                : mostSimilar(
-                    from, gone.length, from, each -> similarity(candidates.get(each), element));
-        if (match != NONE && continues(candidates.get(match), element)) {
+        Value element = elements.get(i);
+        int match = i;
+        if (gone.length != come.length) {
+          budget -= element.weight() * (gone.length + come.length);
+          match = budget < 0 ? NONE : partnerOf(i, elements, candidates);
+        }
+        if (match >= from && continues(candidates.get(match), element)) {
           sources[come[i]] = gone[match];
           from = match + 1;
         }

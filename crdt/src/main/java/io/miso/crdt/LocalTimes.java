@@ -21,10 +21,10 @@ final class LocalTimes {
 
   private LocalTimes() {}
 
-  /** Returns true if a change replaces one date or time with another. A short list of small numbers looks like a time, so it may still grow and shrink. */
+  /** Returns true if a change replaces one date or time with another. A short list of small numbers looks like a time, so it may still grow and shrink at its end. */
   static boolean isReplacement(List<Value> old, List<Value> next) {
     return (isDate(old) && isDate(next))
-        || (isTime(old) && isTime(next) && !isSubsequence(old, next) && !isSubsequence(next, old));
+        || (isTime(old) && isTime(next) && !startsWith(old, next) && !startsWith(next, old));
   }
 
   private static boolean isDate(List<Value> values) {
@@ -49,13 +49,7 @@ final class LocalTimes {
     return true;
   }
 
-  private static boolean isSubsequence(List<Value> part, List<Value> whole) {
-    int found = 0;
-    for (Value value : whole) {
-      if (found < part.size() && part.get(found).equals(value)) {
-        found++;
-      }
-    }
-    return found == part.size();
+  private static boolean startsWith(List<Value> whole, List<Value> start) {
+    return whole.size() >= start.size() && whole.subList(0, start.size()).equals(start);
   }
 }

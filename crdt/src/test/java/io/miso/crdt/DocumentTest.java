@@ -88,6 +88,9 @@ final class DocumentTest {
       {a:null}     | INSERT /a/0 1; INSERT /b/0 2; INSERT /b/- 3 | {a:[1],b:[2,3]}
       [{t:hot,at:11},{t:hot,at:21,ok:0}] | CHANGE . [{t:hot,at:10,ok:0},{t:hot,at:20,ok:0}] [{t:hot,at:20,ok:0}] | [{t:hot,at:21,ok:0}]
       [{id:2,n:0,new:2},{id:1,n:0,new:1}] | CHANGE . [{id:1,n:0},{id:2,n:0}] [{id:1,n:5},{id:2,n:0}] | [{id:2,n:0,new:2},{id:1,n:5,new:1}]
+      [{t:a,x:11,y:21,new:1},{t:a}] | CHANGE . [{t:a,x:10,y:20},{t:a,x:0,y:0}] [{t:a,x:10,y:20}] | [{t:a,x:11,y:21,new:1}]
+      [{id:a,n:1,new:1},{id:b,n:2,new:2}] | CHANGE . [{id:a,n:1},{id:b,n:2}] [{id:b,n:1}] | [{id:b,n:1}]
+      [{id:a,n:1,new:1}] | CHANGE . [{id:a,n:1}] [{id:b,n:1},{id:a,n:2}] | [{id:b,n:1},{id:a,n:2}]
       [x,y]        | CHANGE . [X,Y] [Y,Z]              | [Y,Z]
       """)
   void anEdit_hasItsResult(String before, String edits, String after) {
@@ -144,6 +147,7 @@ final class DocumentTest {
       {d:[2027,1,15]} | CHANGE /d [2027,1,15] [2027,1,31] | CHANGE /d [2027,1,15] [2027,2,15] | {d:[2027,2,15]}
       [[2027,1,2,8,0]] | CHANGE /0 [2027,1,2,8,0] [2027,1,2,8,0,5] | CHANGE /0 [2027,1,2,8,0] [2027,1,2,8,0,6] | [[2027,1,2,8,0,6]]
       {t:[8,0]}   | CHANGE /t [8,0] [9,0,30] | CHANGE /t [8,0] [8,15] | {t:[8,15]}
+      {t:[8,15,30]} | CHANGE /t [8,15,30] [15,30] | CHANGE /t [8,15,30] [8,30] | {t:[8,30]}
       {l:[5,4]}   | CHANGE /l [5,4] [5,4,3] | CHANGE /l [5,4] [5,4,2] | {l:[5,4,3,2]}
       [{n:1},{n:2}] | SET /1/n 3         | ADD /0 x             | [x,{n:1},{n:3}]
       [a,b]       | CHANGE . [a,b] [b,c] | CHANGE . [a,b] [a,b,d] | [b,c,d]
