@@ -53,6 +53,9 @@ public final class ObjectTransaction implements Transaction {
   /** True if a condition has tested a state that was not on disk yet. */
   private boolean dependsOnUnsaved;
 
+  /** True if an earlier attempt of the request was applied, and may not be on disk yet. */
+  private boolean repeatsUnsaved;
+
   private ObjectTransaction(ObjectCore object, Set<String> names) {
     this.object = object;
     this.names = names;
@@ -87,7 +90,7 @@ public final class ObjectTransaction implements Transaction {
       List<CompletableFuture<Void>> rights = missingRights();
       if (rights.isEmpty()) {
         boolean changed = commit();
-        whenRightsAreDelivered(() -> respond(changed, result, reply));
+        whenRightsAreDelivered(() -> respond(changed || repeatsUnsaved, result, reply));
       } else {
         CompletableFuture.allOf(rights.toArray(CompletableFuture[]::new))
             .thenRun(() ->
@@ -121,8 +124,7 @@ public final class ObjectTransaction implements Transaction {
         counter.updates().add(change.update());
       }
     }
-    dependsOnUnsaved |= step instanceof Step.Require
-        && part.replica.published().version() != part.replica.durable().version();
+    dependsOnUnsaved |= step instanceof Step.Require && isUnsaved(part.replica);
     boolean wasLive = part.changes.visible().isLive();
     StepResult result = part.changes.perform(step);
     changes.count(wasLive, part.changes);
@@ -141,7 +143,13 @@ public final class ObjectTransaction implements Transaction {
   public List<StepResult> recorded(CrdtKey key, SessionRequest request) {
     Replica replica = object.find(key);
     SessionRecords records = replica == null ? null : replica.sessions();
-    return records == null ? null : records.answerTo(request);
+    List<StepResult> results = records == null ? null : records.answerTo(request);
+    repeatsUnsaved |= replica != null && results != null && isUnsaved(replica);
+    return results;
+  }
+
+  private static boolean isUnsaved(Replica replica) {
+    return replica.published().version() != replica.durable().version();
   }
 
   /** Records a request's results with a CRDT, in the same commit as the changes. The body must not discard them afterwards. */
