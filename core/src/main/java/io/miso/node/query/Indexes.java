@@ -63,6 +63,9 @@ final class Indexes implements Catalog {
   private boolean isCatchingUp = true;
   private boolean hasMissedMore;
 
+  /** The document that a build has last waited for. The log names it once. */
+  private @Nullable CrdtKey lastDamaged;
+
   /** The rows in memory include the listed changes up to this commit. */
   private long includedNumber = ChangeNumbers.NONE;
 
@@ -162,7 +165,7 @@ final class Indexes implements Catalog {
       catchUp();
       return 1;
     }
-    return update(indexes, key);
+    return applyChange(key);
   }
 
   /** Finds the changes that were not passed to {@link #changed}. */
@@ -195,7 +198,7 @@ final class Indexes implements Catalog {
         reached = next.number();
         saveSoon();
       }
-      work += update(indexes, keys.remove());
+      work += applyChange(keys.remove());
     }
     long continued = reached;
     proceed(() -> replay(keys, continued));
@@ -224,8 +227,18 @@ final class Indexes implements Catalog {
     if (keys.isEmpty()) {
       keys.addAll(cursor.next(QueryScope.STEP, BUILD_WORK));
     }
-    for (int work = 0; work < QueryScope.STEP && !keys.isEmpty(); ) {
-      work += update(unbuilt, keys.remove());
+    try {
+      for (int work = 0; work < QueryScope.STEP && !keys.isEmpty(); keys.remove()) {
+        work += update(unbuilt, keys.element());
+      }
+    } catch (DamagedReplicaException damage) {
+      // Without its entries, queries would silently omit the document.
+      if (!keys.element().equals(lastDamaged)) {
+        lastDamaged = keys.element();
+        LOG.warn("an index of function '{}' is not ready: {}", function, damage.getMessage());
+      }
+      scope.later(cursor, RETRY_DELAY, () -> build(unbuilt, cursor, keys));
+      return;
     }
     if (keys.isEmpty() && cursor.isDone()) {
       unbuilt.forEach(Index::setBuilt);
@@ -233,6 +246,16 @@ final class Indexes implements Catalog {
       follower.review();
     } else {
       proceed(() -> build(unbuilt, cursor, keys));
+    }
+  }
+
+  private int applyChange(CrdtKey key) {
+    try {
+      return update(indexes, key);
+    } catch (DamagedReplicaException damage) {
+      // Its entries stay. Its repair is a change.
+      LOG.debug("cannot index a damaged document", damage);
+      return 1;
     }
   }
 
@@ -244,18 +267,12 @@ final class Indexes implements Catalog {
     if (affected.isEmpty()) {
       return 1;
     }
-    try {
-      Document document = scope.stored(key);
-      for (Index index : affected) {
-        index.update(key.object().objectId(), document == null ? null : Fields.of(document));
-      }
-      saveSoon();
-      return QueryScope.workOf(document) * affected.size();
-    } catch (DamagedReplicaException damage) {
-      // Its entries stay. Its repair is a change.
-      LOG.debug("cannot index a damaged document", damage);
-      return 1;
+    Document document = scope.stored(key);
+    for (Index index : affected) {
+      index.update(key.object().objectId(), document == null ? null : Fields.of(document));
     }
+    saveSoon();
+    return QueryScope.workOf(document) * affected.size();
   }
 
   private void drop(Index index) {

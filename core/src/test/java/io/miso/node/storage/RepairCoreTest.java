@@ -3,6 +3,7 @@ package io.miso.node.storage;
 import static io.miso.node.storage.NodeOnStorage.OBJECT;
 import static io.miso.node.storage.NodeOnStorage.counter;
 import static io.miso.node.storage.NodeOnStorage.set;
+import static io.miso.node.storage.RecordDamage.flipValue;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,7 +22,6 @@ import io.miso.node.storage.format.Keys;
 import io.miso.node.storage.format.Metadata;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -267,19 +267,6 @@ final class RepairCoreTest {
   }
 
   private long numberOf(byte[] key) throws IOException {
-    List<Long> found = new ArrayList<>();
-    disk.copied().mount().read((number, record) -> {
-      if (Arrays.equals(new DiskEntry(record).key(), key)) {
-        found.add(number);
-      }
-    });
-    assertThat(found).hasSize(1);
-    return found.get(0);
-  }
-
-  private static void flipValue(Disk disk, long number) throws IOException {
-    byte[] record = Objects.requireNonNull(disk.record(number)).clone();
-    record[record.length - 1] ^= 1;
-    disk.commit(Map.of(number, record), List.of());
+    return RecordDamage.numberOf(disk.copied().mount(), key);
   }
 }

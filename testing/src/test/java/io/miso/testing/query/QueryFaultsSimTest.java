@@ -4,12 +4,17 @@ import static io.miso.sdk.Filter.field;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.miso.crdt.CrdtType;
+import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Filter;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.SortField;
 import io.miso.node.operation.Watched;
 import io.miso.node.operation.WatchedNames;
 import io.miso.node.simulation.SimulatedCluster;
+import io.miso.node.storage.Disk;
+import io.miso.node.storage.RecordDamage;
+import io.miso.node.storage.format.Keys;
 import io.miso.sdk.Document;
 import io.miso.sdk.Documents;
 import io.miso.sdk.ElementType;
@@ -20,6 +25,7 @@ import io.miso.sdk.MisoException;
 import io.miso.sdk.Query;
 import io.miso.sdk.QueryPage;
 import io.miso.sdk.embedded.EmbeddedMiso;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,6 +66,33 @@ final class QueryFaultsSimTest {
     assertThat(page.usedIndex()).isTrue();
     assertThat(ids(page.matches())).containsExactly("o5", "o6", "o7", "o8", "o9", "o3");
     assertThat(page.examined()).isEqualTo(6);
+  }
+
+  @Test
+  void afterARepair_theIndexIsRebuilt_andOmitsNoDamagedDocument() throws IOException {
+    Miso miso = start(1, STORED);
+    put(miso, 0, 3);
+    numbers(miso).createIndex("");
+    cluster.advance(Duration.ofMinutes(2));
+    cluster.stop(0);
+    CrdtKey damaged = new CrdtKey(new ObjectKey("f", "o1"), "n", CrdtType.DOCUMENT);
+    Disk disk = cluster.disk(0).mount();
+    RecordDamage.flipValue(disk, RecordDamage.numberOf(disk, new Keys(0).state(damaged)));
+    cluster.restart(0);
+    Miso restarted = open(0);
+    Query<Number> all = numbers(restarted).orderBy("");
+    assertThatThrownBy(all::list).isInstanceOf(MisoException.Unavailable.class);
+
+    cluster.advance(Duration.ofSeconds(10));
+    assertThatThrownBy(all::list)
+        .isInstanceOf(MisoException.Unavailable.class)
+        .hasMessageContaining("o1");
+
+    restarted.statefulObject("o1").deleteCrdt("n");
+    cluster.advance(Duration.ofSeconds(3));
+    QueryPage<Number> page = all.page();
+    assertThat(ids(page.matches())).containsExactly("o0", "o2");
+    assertThat(page.usedIndex()).isTrue();
   }
 
   @Test
