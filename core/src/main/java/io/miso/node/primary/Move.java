@@ -121,7 +121,7 @@ final class Move {
       nextDeliveryMs = host.nowMs() + REPEAT_MS;
     } else if (result == Delivery.IMPOSSIBLE) {
       fail(
-          "cannot get all data: its heap, disk or quota is full, or it or the primary cannot write to its disk");
+          "cannot get all data: its heap, disk or quota is full, its release is too old for the function's documents, or it or the primary cannot write to its disk");
     } else if (step == Step.COPYING) {
       enter(Step.FENCED, Math.min(deadlineMs, host.nowMs() + MAX_FENCED_MS));
     } else {
