@@ -9,7 +9,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable condition on the fields of a document, for a {@link Query}.
+ * A condition on the fields of a document, for a {@link Query}. It is immutable, but does not copy its values; {@link Query#where} reads them.
  *
  * <pre>{@code
  * field("/site").is("vienna").and(field("/restarts").greaterThan(3))
