@@ -1,4 +1,4 @@
-"""The scenario of .ci/neighbours/records."""
+"""A scenario of .ci/neighbours/records."""
 
 import sys
 import time
