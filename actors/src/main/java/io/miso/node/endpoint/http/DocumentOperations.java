@@ -23,7 +23,7 @@ final class DocumentOperations {
   private static final List<CrdtType> TYPES = List.of(CrdtType.DOCUMENT);
 
   private static final JsonType<JsonPointer> POINTER_TYPE = new JsonType<>(
-      Schemas.STRING,
+      Schemas.POINTER,
       (tree, field) ->
           checked(field, () -> JsonPointer.parse(JsonType.STRING.decoder().decode(tree, field))));
 
@@ -40,7 +40,7 @@ final class DocumentOperations {
       });
 
   private static final JsonType<DocumentPatch> JSON_PATCH = new JsonType<>(
-      Schemas.arrayOf(Map.of("type", "object")),
+      Schemas.arrayOf(Schemas.PATCH_OPERATION),
       (tree, field) -> checked(field, () -> DocumentPatch.parse(Elements.decode(tree))));
 
   private static final JsonType<DocumentPatch> MERGE_PATCH = new JsonType<>(

@@ -19,14 +19,18 @@ import java.util.Optional;
 final class EntityTags {
   static final String VERSION_PATTERN = "[!#-+.-~-]{1," + Condition.MAX_VERSION_LENGTH + "}";
 
+  /** A shell removes the quotes of a pasted tag, and the operation {@code version} returns none. */
+  private static final String UNQUOTED_PATTERN = "[0-9a-f]{1," + Condition.MAX_VERSION_LENGTH + "}";
+
   static final Parameter<String> IF_MATCH = Parameter.optional(
       "If-Match",
       JsonType.matching(
-          "\"" + VERSION_PATTERN + "\"", "one entity tag in quotes, as in the ETag of a GET"),
+          "(\"" + VERSION_PATTERN + "\"|" + UNQUOTED_PATTERN + ")",
+          "one entity tag, as in the ETag of a GET"),
       "Applies the write only if the CRDT still has this ETag.");
   static final Parameter<String> IF_NONE_MATCH = Parameter.optional(
       "If-None-Match",
-      JsonType.matching("[*]", "* on a write"),
+      JsonType.matching("[*]", "* on a write").describedBy("enum", List.of("*")),
       "With *, applies the write only if the CRDT or map field is absent.");
 
   private EntityTags() {}
@@ -65,7 +69,7 @@ final class EntityTags {
   /** Adds the conditions of a write. */
   static void addConditions(HttpRequest request, CrdtCall call, Guards guards) {
     decoded(request, IF_MATCH)
-        .map(tag -> new Condition.Unchanged(tag.substring(1, tag.length() - 1)))
+        .map(tag -> new Condition.Unchanged(tag.replace("\"", "")))
         .ifPresent(unchanged -> guards.add(IF_MATCH.name(), require(call, unchanged)));
     decoded(request, IF_NONE_MATCH)
         .ifPresent(any ->
@@ -98,7 +102,9 @@ final class EntityTags {
   private static boolean matches(String list, Optional<String> tag) {
     return tag.filter(own -> list.equals("*")
             ? !own.equals(quoted(Condition.ABSENT_VERSION))
-            : Arrays.stream(list.split(",")).map(String::strip).anyMatch(own::equals))
+            : Arrays.stream(list.split(","))
+                .map(String::strip)
+                .anyMatch(each -> own.equals(each) || own.equals(quoted(each))))
         .isPresent();
   }
 

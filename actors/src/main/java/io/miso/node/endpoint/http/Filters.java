@@ -1,5 +1,6 @@
 package io.miso.node.endpoint.http;
 
+import static io.miso.node.endpoint.http.JsonWriter.object;
 import static io.miso.node.endpoint.http.Parameter.optional;
 
 import io.miso.crdt.JsonPointer;
@@ -18,10 +19,14 @@ final class Filters {
 
   private static final JsonType<Value> OPERAND = new JsonType<>(
       Schemas.orNull(Schemas.ELEMENT), (tree, field) -> valid(field, () -> Elements.decode(tree)));
+  private static final Object COMPARABLE =
+      Schemas.anyOf(Schemas.MEMBER, Schemas.SCORE, Schemas.BOOLEAN);
   private static final JsonType<List<Filter>> PARTS = TYPE.array(0, Filter.MAX_TERMS);
 
-  private static final Parameter<String> FIELD =
-      optional("field", JsonType.STRING, "The JSON pointer of the field that the tests apply to.");
+  private static final Parameter<String> FIELD = optional(
+      "field",
+      new JsonType<>(Schemas.POINTER, JsonType.STRING.decoder()),
+      "The JSON pointer of the field that the tests apply to.");
   private static final Parameter<Value> IS_NOT =
       optional("isNot", OPERAND, "The field is missing, or differs from this value.");
   private static final Parameter<List<Value>> IN = optional(
@@ -47,7 +52,14 @@ final class Filters {
   private Filters() {}
 
   static Object schema() {
-    return MEMBERS.schema();
+    Object[] tests = fieldTests().stream()
+        .map(test -> object("required", List.of(test.name())))
+        .toArray();
+    return Schemas.anyOf(
+        JsonType.objectOf(List.of(AND, OR, NOT)).schema(),
+        MEMBERS
+            .describedBy("required", List.of(FIELD.name()), "anyOf", List.of(tests))
+            .schema());
   }
 
   /** Converts the failure of a check in the node's types. */
@@ -59,15 +71,26 @@ final class Filters {
     }
   }
 
+  /** Like {@link #valid}, for the rules that a schema cannot state. The request is then well-formed. */
+  static <T> T accepted(String field, Supplier<T> convert) {
+    try {
+      return convert.get();
+    } catch (IllegalArgumentException e) {
+      throw new Problem(
+          ProblemType.REJECTED, field, String.valueOf(e.getMessage()), Problem.Effect.NONE);
+    }
+  }
+
   private static Filter decode(Object tree, String field) {
     Arguments given = MEMBERS.decoder().decode(tree, field);
-    return valid(field, () -> {
-      String path = given.find(FIELD);
-      List<Filter> all = tests(given, path == null ? JsonPointer.ROOT : JsonPointer.parse(path));
-      if (all.isEmpty() != (path == null)) {
-        throw Problem.invalid(
-            field, "needs both a field and a test, as in {\"field\":\"/online\",\"is\":true}");
-      }
+    String path = given.find(FIELD);
+    List<Filter> all =
+        valid(field, () -> tests(given, path == null ? JsonPointer.ROOT : JsonPointer.parse(path)));
+    if (all.isEmpty() != (path == null)) {
+      throw Problem.invalid(
+          field, "needs both a field and a test, as in {\"field\":\"/online\",\"is\":true}");
+    }
+    return accepted(field, () -> {
       all.addAll(given.get(AND, List.of()));
       List<Filter> alternatives = given.find(OR);
       if (alternatives != null) {
@@ -111,13 +134,25 @@ final class Filters {
 
   private static Map.Entry<Kind, Parameter<Value>> test(
       Kind kind, String name, String description) {
-    return Map.entry(kind, optional(name, OPERAND, description));
+    Object schema = switch (kind) {
+      case LESS, AT_MOST, GREATER, AT_LEAST -> COMPARABLE;
+      case PREFIX -> Schemas.STRING;
+      default -> OPERAND.schema();
+    };
+    return Map.entry(kind, optional(name, new JsonType<>(schema, OPERAND.decoder()), description));
+  }
+
+  private static List<Parameter<?>> fieldTests() {
+    List<Parameter<?>> all = new ArrayList<>();
+    TESTS.forEach(test -> all.add(test.getValue()));
+    all.addAll(List.of(IS_NOT, IN, EXISTS));
+    return all;
   }
 
   private static List<Parameter<?>> members() {
     List<Parameter<?>> all = new ArrayList<>(List.of(FIELD));
-    TESTS.forEach(test -> all.add(test.getValue()));
-    all.addAll(List.of(IS_NOT, IN, EXISTS, AND, OR, NOT));
+    all.addAll(fieldTests());
+    all.addAll(List.of(AND, OR, NOT));
     return all;
   }
 }

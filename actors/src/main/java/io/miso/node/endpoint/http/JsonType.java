@@ -4,6 +4,7 @@ import static io.miso.node.endpoint.http.JsonWriter.object;
 
 import io.miso.crdt.Value;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -146,6 +147,13 @@ record JsonType<T>(Object schema, Decoder<T> decoder) {
       }
       return decoded;
     });
+  }
+
+  /** Adds keywords to the schema. The decoder must enforce them already. */
+  JsonType<T> describedBy(Object... keywordsAndValues) {
+    Map<Object, Object> extended = new LinkedHashMap<>((Map<?, ?>) schema);
+    extended.putAll(object(keywordsAndValues));
+    return new JsonType<>(extended, decoder);
   }
 
   <R> JsonType<R> map(Function<T, R> conversion) {

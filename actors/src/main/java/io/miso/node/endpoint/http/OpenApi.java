@@ -16,6 +16,9 @@ final class OpenApi {
   static final String FILE = "openapi.json";
   static final String PATH = "/v1/" + FILE;
 
+  /** The keyword that gives the schema of the JSON in a string. */
+  static final String CONTENT_SCHEMA = "contentSchema";
+
   private static final String JSON = "application/json";
   private static final String BEARER = "bearer";
 
@@ -119,6 +122,11 @@ final class OpenApi {
     Map<String, Object> described =
         parameter(parameter.name(), in, parameter.type().schema(), parameter.description());
     described.put("required", parameter.isRequired());
+    Object json = ((Map<?, ?>) parameter.type().schema()).get(CONTENT_SCHEMA);
+    if (json != null) {
+      described.remove("schema");
+      described.put("content", content(JSON, json));
+    }
     return described;
   }
 

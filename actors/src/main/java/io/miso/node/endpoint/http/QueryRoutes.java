@@ -189,7 +189,7 @@ record QueryRoutes(Names names, Responses responses, Watches watches) {
       int limit,
       boolean isCount) {
     Arguments given = request.arguments();
-    return Filters.valid(
+    return Filters.accepted(
         CURSOR.name(),
         () -> new Query(
             name(request, NAME),
@@ -215,17 +215,31 @@ record QueryRoutes(Names names, Responses responses, Watches watches) {
   }
 
   private static JsonType<List<SortField>> sortFields(int min) {
-    JsonType<List<String>> texts = JsonType.STRING.array(min, SortField.MAX_FIELDS);
+    JsonType<String> text =
+        new JsonType<>(Schemas.anyOf(sortField(""), sortField("-")), (tree, field) -> {
+          String given = JsonType.STRING.decoder().decode(tree, field);
+          var unused = Filters.valid(field, () -> SortField.parse(List.of(given)));
+          return given;
+        });
+    JsonType<List<String>> texts =
+        text.array(min, SortField.MAX_FIELDS).describedBy("uniqueItems", true);
     return new JsonType<>(
         texts.schema(),
         (tree, field) ->
-            Filters.valid(field, () -> SortField.parse(texts.decoder().decode(tree, field))));
+            Filters.accepted(field, () -> SortField.parse(texts.decoder().decode(tree, field))));
+  }
+
+  private static Object sortField(String sign) {
+    return object(
+        "type", "string",
+        "pattern", "^" + sign + Schemas.POINTER_PATTERN + "$",
+        "maxLength", sign.length() + SortField.MAX_LENGTH);
   }
 
   /** Returns the query parameter whose text is the JSON of a body's member. A browser's EventSource cannot send a body. */
   private static <T> Parameter<T> asText(Parameter<T> member) {
     JsonType<T> type = new JsonType<>(
-        object("type", "string", "contentMediaType", "application/json"), (tree, field) -> {
+        object("type", "string", OpenApi.CONTENT_SCHEMA, member.type().schema()), (tree, field) -> {
           String text = JsonType.STRING.decoder().decode(tree, field);
           RequestArguments.requireUtf8(field, text);
           return member.type().decoder().decode(parse(text, field), field);

@@ -2,7 +2,10 @@ package io.miso.node.endpoint.http;
 
 import static io.miso.node.endpoint.http.JsonWriter.object;
 
+import io.miso.crdt.DocumentPatch;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -12,6 +15,11 @@ final class Schemas {
   static final Object STRING = object("type", "string");
   static final Object INTEGER = object("type", "integer", "format", "int64");
 
+  /** A JSON pointer (RFC 6901). */
+  static final String POINTER_PATTERN = "(/([^~]|~[01])*)?";
+
+  static final Object POINTER = object("type", "string", "pattern", "^" + POINTER_PATTERN + "$");
+
   static final Object ELEMENT = ref("Element");
   static final Object MEMBER = ref("Member");
   static final Object SCORE = ref("Score");
@@ -19,6 +27,7 @@ final class Schemas {
   static final Object SCORED_MEMBER = ref("ScoredMember");
   static final Object LOG_ENTRY = ref("LogEntry");
   static final Object CRDT_VALUE = ref("CrdtValue");
+  static final Object PATCH_OPERATION = ref("PatchOperation");
   static final Object REPORT = ref("Report");
   static final Object PROBLEM = ref("Problem");
 
@@ -69,6 +78,8 @@ final class Schemas {
         record(object("id", STRING, "element", ELEMENT)),
         "CrdtValue",
         crdtValue(),
+        "PatchOperation",
+        patchOperation(),
         Filters.SCHEMA_NAME,
         Filters.schema(),
         "Report",
@@ -104,6 +115,29 @@ final class Schemas {
     Map<String, Object> form = record(object(name, object("type", "string", keyword, constraint)));
     form.put("additionalProperties", false);
     return form;
+  }
+
+  private static Object patchOperation() {
+    Object part = orNull(ELEMENT);
+    Map<Map<String, Object>, List<String>> labelsByMembers = new LinkedHashMap<>();
+    for (DocumentPatch.Op op : DocumentPatch.Op.values()) {
+      Map<String, Object> members = switch (op) {
+        case REMOVE, UNSET -> object();
+        case MOVE, COPY -> object("from", POINTER);
+        case CHANGE -> object("old", part, "value", part);
+        case ADD, REPLACE, TEST, SET, DEFAULT, INCREMENT, APPEND, INSERT, MERGE ->
+          object("value", part);
+      };
+      labelsByMembers.computeIfAbsent(members, same -> new ArrayList<>()).add(op.label());
+    }
+    List<Object> forms = new ArrayList<>();
+    labelsByMembers.forEach((members, labels) -> {
+      Map<String, Object> all =
+          object("op", object("type", "string", "enum", labels), "path", POINTER);
+      all.putAll(members);
+      forms.add(record(all));
+    });
+    return anyOf(forms.toArray());
   }
 
   private static Object crdtValue() {

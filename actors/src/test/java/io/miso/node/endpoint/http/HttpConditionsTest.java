@@ -40,16 +40,17 @@ final class HttpConditionsTest {
     Reply cached = NODE.get(url, "If-None-Match: " + first + ", W/" + second);
     assertThat(cached.status()).isEqualTo(304);
     assertThat(tag(cached)).isEqualTo(second);
-    assertThat(tag(NODE.send("DELETE", "/v1/" + url, "", "If-Match: " + second)))
+    assertThat(tag(NODE.send("DELETE", "/v1/" + url, "", "If-Match: " + second.replace("\"", ""))))
         .isEqualTo(absent);
   }
 
   @Test
   void conditionThatARouteCannotTest_isNeverIgnored() {
     String add = "strict/-/PNCounter/n/add";
-    for (String value : new String[] {"*", "abc", "W/\"0\"", "\"0\", \"1\"", ""}) {
+    for (String value : new String[] {"*", "xyz", "W/\"0\"", "\"0\", \"1\"", ""}) {
       assertProblem(NODE.post(add, "", "If-Match: " + value), 400, "If-Match");
     }
+    assertProblem(NODE.post(add, "", "If-Match: abc"), 412, "If-Match");
     assertProblem(NODE.post(add, "", "If-Match: \"0\"", "If-Match: \"1\""), 400, "If-Match");
     assertProblem(NODE.post(add, "", "If-None-Match: \"0\""), 400, "If-None-Match");
     assertProblem(

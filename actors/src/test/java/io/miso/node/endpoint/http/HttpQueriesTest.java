@@ -73,11 +73,15 @@ final class HttpQueriesTest {
         "{'field':'n','is':1}",
         "{'field':'/n','equals':1}",
         "{'field':'/n','lessThan':null}",
-        "{'field':'/n','startsWith':1}",
-        "{'not':".repeat(17) + "{}" + "}".repeat(17))) {
+        "{'field':'/n','startsWith':1}")) {
       Reply reply = NODE.post("bad/query", "{'name':'s','filter':" + filter + "}");
       assertThat(reply.status()).as(filter).isEqualTo(400);
       assertThat(reply.body()).contains("'field':'filter");
+    }
+    for (String wellFormed : List.of(
+        "'filter':" + "{'not':".repeat(17) + "{}" + "}".repeat(17), "'order':['/n','-/n']")) {
+      Reply reply = NODE.post("bad/query", "{'name':'s'," + wellFormed + "}");
+      assertThat(reply.status()).as(wellFormed).isEqualTo(409);
     }
     assertThat(NODE.post("bad/query", "{'name':'s','cursor':'?'}").body())
         .contains("'field':'cursor'");
