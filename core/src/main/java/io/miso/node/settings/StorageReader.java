@@ -62,7 +62,8 @@ final class StorageReader extends SectionReader {
       try {
         bytes = ConfigFactory.parseMap(Map.of("size", pair.substring(sign + 1))).getBytes("size");
       } catch (ConfigException e) {
-        throw new InvalidSettingsException(invalid, e);
+        throw new InvalidSettingsException(
+            invalid + "; the units are kB, MB, GB, KiB, MiB and GiB", e);
       }
       if (function.isEmpty() || bytes < MIN_QUOTA_BYTES) {
         throw new InvalidSettingsException(invalid);
