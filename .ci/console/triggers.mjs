@@ -6,6 +6,7 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
+import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { openPage } from './browser.mjs';
 
@@ -13,7 +14,7 @@ const [browserPath, address, command, node, pictures] = process.argv.slice(2);
 const miso = (line) => promisify(execFile)(command, [...line.split(' '), '--node', node]);
 
 let status = 503;
-const receiver = createServer((request, response) => request.resume().on('end', () => response.writeHead(status).end())).listen(0, '127.0.0.1');
+const receiver = createServer(async (request, response) => response.writeHead((await text(request)).includes('sold') ? status : 204).end()).listen(0, '127.0.0.1');
 await once(receiver, 'listening');
 
 const { browser, page, faults, sees } = await openPage(browserPath, 60_000);
@@ -32,11 +33,13 @@ try {
   }
 
   status = 400;
+  // A failure counts only if the receiver accepts another event.
+  await miso('add pos returned 1 -o <img>2');
   await sees('#verdict', 'Trigger sales has 1 dead letter');
 
   status = 204;
   await miso('trigger retry sales');
-  await sees('#triggers td[data-label=Delivered]', /^1$/);
+  await sees('#triggers td[data-label=Delivered]', /^2$/);
   await page.locator('#verdict').filter({ hasNotText: 'Trigger' }).waitFor();
   assert.deepEqual(faults, []);
   console.log('a trigger is shown failing, with a dead letter, and recovered');
