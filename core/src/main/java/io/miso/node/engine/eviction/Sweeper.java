@@ -201,12 +201,21 @@ public final class Sweeper implements Eviction {
         walksNames = !skipsIdle || isOffered(holders);
 
       } else {
-        object = null;
+        forgetPosition();
         end();
         return;
       }
     }
     nextSlice();
+  }
+
+  /** An exhausted iterator still refers to its replicas, whose pages would stay on disk after a deletion. */
+  private void forgetPosition() {
+    object = null;
+    functions = Collections.emptyIterator();
+    objects = Collections.emptyIterator();
+    names = Collections.emptyIterator();
+    collectable = Collections.emptyIterator();
   }
 
   /** Ends the pass once its last evictions are done. */

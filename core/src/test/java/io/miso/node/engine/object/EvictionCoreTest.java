@@ -34,6 +34,7 @@ import io.miso.node.site.Prefixes;
 import io.miso.node.storage.MemoryDisk;
 import io.miso.node.storage.Storage;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -62,6 +63,19 @@ final class EvictionCoreTest {
 
   EvictionCoreTest() throws IOException {
     start("");
+  }
+
+  @Test
+  void evictedReplica_isGarbage_soThatItKeepsNoPagesOnDisk() throws IOException {
+    update(COUNTER, new Update.CounterAdd(5));
+    WeakReference<Object> replica =
+        new WeakReference<>(requireNonNull(objects.table().here(COUNTER)));
+
+    passes(120);
+    replication.calls.clear();
+    System.gc();
+
+    assertThat(replica.refersTo(null)).isTrue();
   }
 
   @Test
