@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The membership records on one uplink: this node's, cut down to what the other end may know, and the other end's. They form a table of their own, so
@@ -39,6 +41,9 @@ public final class UplinkRows {
   /** Enough for the outline of 20,000 nodes. */
   private static final int MAX_ROW_BYTES = 1 << 20;
 
+  /** The limit for each record of the other end. Two nodes of a site that do not know each other would otherwise take turns for ever. */
+  private static final int MAX_CORRECTIONS = 3;
+
   /** Whether an uplink may carry states. */
   public enum Standing {
     /** The other end's record has not arrived. */
@@ -58,6 +63,11 @@ public final class UplinkRows {
 
   /** What {@link #refresh} last used. */
   private List<Object> inputs = List.of();
+
+  /** What {@link #countsCorrection} last checked. */
+  private SiteRecord checkedRecord = SiteRecord.getDefaultInstance();
+
+  private int correctionsLeft;
 
   public UplinkRows(NodeId self, NodeId other, SiteLink link, NodeSettings settings) {
     this.self = self;
@@ -209,6 +219,7 @@ public final class UplinkRows {
         .addRows(row.toBuilder().setNodeId(other.toBytes()))
         .build());
     inputs = List.of();
+    correctionsLeft = MAX_CORRECTIONS;
   }
 
   /** Returns the granted functions that the other end replicates. */
@@ -272,16 +283,20 @@ public final class UplinkRows {
   }
 
   /**
-   * Returns the site's record with the other end's functions added, if it lacks any. Another node of that site has then written it, which
-   * does not know all nodes of its site.
+   * Returns a replacement for the site's record if that contradicts the other end. An outdated record can win a merge, for example against one of a node
+   * that has lost its disk. Or another node of that site has written it, which does not know all nodes of its site.
    */
   public Optional<SiteRecord> correctedRecord(FunctionView site, Set<String> functions) {
     NeighbourSite known = site.sites().get(link.key());
-    if (known == null
-        || known.isParent()
-        || isUninformed(site)
-        || known.functions().containsAll(functions)) {
+    if (known == null || isUninformed(site)) {
       return Optional.empty();
+    }
+    boolean lacksFunctions = !known.isParent() && !known.functions().containsAll(functions);
+    if (!lacksFunctions && !countsCorrection(known.record())) {
+      return Optional.empty();
+    }
+    if (known.isParent()) {
+      return Optional.of(siteRecord());
     }
     Set<String> all = new TreeSet<>(known.functions());
     all.addAll(functions);
@@ -289,6 +304,29 @@ public final class UplinkRows {
         ? Optional.empty()
         : Optional.of(
             siteRecord().toBuilder().clearFunctions().addAllFunctions(all).build());
+  }
+
+  /** Returns true, and uses up one correction, if a record is outdated. */
+  private boolean countsCorrection(SiteRecord known) {
+    if (correctionsLeft == 0 || known.equals(checkedRecord)) {
+      return false;
+    }
+    checkedRecord = known;
+    SiteRecord own = siteRecord();
+    Set<ByteString> listed = members(known.getOutline()).collect(Collectors.toSet());
+    boolean isOutdated = known.getIsRemoved()
+        || !known.getGrant().equals(own.getGrant())
+        || members(own.getOutline())
+            .anyMatch(node -> !listed.contains(node) && !known.getRemovedList().contains(node));
+    correctionsLeft -= isOutdated ? 1 : 0;
+    return isOutdated;
+  }
+
+  /** Returns the nodes of a site and of the sites below it. */
+  private static Stream<ByteString> members(SiteOutline outline) {
+    return Stream.concat(
+        outline.getMembersList().stream().map(SiteMember::getNodeId),
+        outline.getChildrenList().stream().flatMap(UplinkRows::members));
   }
 
   /** Returns true if a site was removed, and has not connected since. Its nodes may have passed their data on to others meanwhile. */
