@@ -30,6 +30,7 @@ final class Keepers {
 
   private final NodeId self;
   private final int minCopies;
+  private final Set<String> declined;
 
   /** The present nodes that run or hold one function. */
   private static final class Copies {
@@ -37,9 +38,11 @@ final class Keepers {
     private final Set<NodeId> holders = new HashSet<>();
   }
 
-  Keepers(NodeId self, int minCopies) {
+  /** @param declined the functions that this node keeps only for a leaving peer */
+  Keepers(NodeId self, int minCopies, Set<String> declined) {
     this.self = self;
     this.minCopies = minCopies;
+    this.declined = declined;
   }
 
   /**
@@ -75,7 +78,7 @@ final class Keepers {
   }
 
   private boolean isChosen(String function, Copies copies, Set<NodeId> present) {
-    if (copies.runners.contains(self)) {
+    if (copies.runners.contains(self) || declined.contains(function)) {
       return false;
     }
     long name = HASH.hashCharsToLong(function);

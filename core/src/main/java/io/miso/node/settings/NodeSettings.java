@@ -1082,6 +1082,11 @@ public record NodeSettings(
       this(voters, functions, isWitness, servesAlone, timeout, Set.of());
     }
 
+    /** Returns the functions of which this node wants no data, even before they have failover. */
+    public Set<String> witnessed() {
+      return isWitness ? functions : Set.of();
+    }
+
     /** Returns the defaults of {@code reference.conf}. */
     public static Failover defaults() {
       return new FailoverReader(ConfigFactory.defaultReference().getConfig("miso")).read("");

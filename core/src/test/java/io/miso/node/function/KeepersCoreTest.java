@@ -43,7 +43,7 @@ final class KeepersCoreTest {
     }
 
     for (int i = 2; i <= NODES; i++) {
-      assertThat(new Keepers(id(i), 2).chosen(rows, Set.of())).hasSizeBetween(60, 140);
+      assertThat(new Keepers(id(i), 2, Set.of()).chosen(rows, Set.of())).hasSizeBetween(60, 140);
     }
   }
 
@@ -162,7 +162,7 @@ final class KeepersCoreTest {
     Set<NodeId> keepers = new HashSet<>();
     for (NodeId node : rows.keySet()) {
       if (!absent.contains(node)
-          && new Keepers(node, copies).chosen(rows, absent).contains(function)) {
+          && new Keepers(node, copies, Set.of()).chosen(rows, absent).contains(function)) {
         keepers.add(node);
       }
     }

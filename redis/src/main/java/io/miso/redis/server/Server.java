@@ -91,7 +91,10 @@ public final class Server {
         .observe(
             "proto-max-bulk-len",
             (function, value) -> maxBulkBytes.put(function, Long.parseLong(value)));
-    node.pin(node.settings().redis().function());
+    String portFunction = node.settings().redis().function();
+    if (!node.settings().failover().witnessed().contains(portFunction)) {
+      node.pin(portFunction);
+    }
     context.start(node, loop, port);
     this.connections = new Connections(context, this::open);
     context.setPoller(this::poll);

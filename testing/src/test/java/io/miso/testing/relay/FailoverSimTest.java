@@ -470,6 +470,28 @@ final class FailoverSimTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void newWitness_copiesNothing_whileTheFunctionHasNoFailoverYet(int witness) {
+    Map<String, ?> named = Map.of("miso.failover.witness", "node-" + witness);
+    int writer = (witness + 1) % FailoverCluster.NODES;
+    int other = (witness + 2) % FailoverCluster.NODES;
+    try (FailoverCluster nodes =
+        new FailoverCluster(2, index -> index == witness ? named : NO_FAILOVER)) {
+      assertThat(nodes.call(writer, "INCR ids")).isEqualTo(":1");
+      // The witness is the only node that could be a second replica.
+      nodes.kill(other);
+      nodes.pass(Duration.ofMinutes(3));
+      assertThat(nodes.stored(witness)).isEmpty();
+
+      nodes.start(other);
+      rollOut(nodes, named);
+      nodes.awaitCopies(1);
+      assertThat(nodes.call(witness, "GET ids")).isEqualTo("1");
+      assertThat(nodes.stored(witness)).isEmpty();
+    }
+  }
+
   @Test
   void watchedKeyThatExpiresWithoutAStandby_failsItsTransaction() {
     try (FailoverCluster nodes =
