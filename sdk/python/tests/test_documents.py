@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from dataclasses import dataclass, field, replace
-from datetime import datetime, timezone
+from datetime import date, datetime, time, timezone
 from typing import Any
 
 import pydantic
@@ -15,7 +15,7 @@ from miso import _patches as patches
 from miso import aio
 from miso._places import DOCUMENT, Place
 from miso._wire import session_pb2 as wire
-from miso.elements import decode
+from miso.elements import ANY, decode, element_type
 from pytest_miso import Function
 
 AT = datetime(2027, 1, 2, tzinfo=timezone.utc)
@@ -49,10 +49,32 @@ def test_an_update_sends_only_the_members_that_differ() -> None:
     stored = {"same": "x", "inner": {"same": 1, "n": 1, "gone": 1}}
     old = stored | {"fresh": {"a": 1, "b": 1}}
     new = {"same": "x", "inner": {"same": 1.0, "n": True}, "fresh": {"a": 1, "b": 2}}
-    ask = patches.change(Place.of("", "d", DOCUMENT), stored, old, new)
+    ask = patches.change(Place.of("", "d", DOCUMENT), ANY, stored, old, new)
     [operation] = decode(wire.Operation.FromString(ask.encoded()).patch)
     assert operation["old"] == {"inner": {"n": 1, "gone": 1}, "fresh": {"a": 1, "b": 1}}
     assert operation["value"] == {"inner": {"n": True}, "fresh": {"a": 1, "b": 2}}
+
+
+@dataclass
+class Shift:
+    day: date
+    breaks: dict[str, list[time]]
+    desks: list[int]
+
+
+class ShiftModel(pydantic.BaseModel):
+    day: date
+    breaks: dict[str, list[time]]
+    desks: list[int]
+
+
+@pytest.mark.parametrize("of", [Shift, ShiftModel])
+def test_an_update_marks_local_times_but_no_list_of_numbers(of: Any) -> None:
+    old = {"day": [2027, 1, 15], "breaks": {"a/b": [[8, 0]]}, "desks": [8, 0]}
+    result = of(day=date(2027, 1, 31), breaks={"a/b": [time(9)]}, desks=[9, 0])
+    ask = patches.change(Place.of("", "d", DOCUMENT), element_type(of), old, old, result)
+    [operation] = decode(wire.Operation.FromString(ask.encoded()).patch)
+    assert sorted(operation["whole"]) == ["/breaks/a~1b/0", "/day"]
 
 
 @pytest.mark.parametrize(("of", "alarm"), [(Device, Alarm), (DeviceModel, AlarmModel)])

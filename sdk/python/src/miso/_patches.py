@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from typing import Any, TypeVar
 
 from ._core.encoding import delimited
 from ._numpy import native
 from ._places import DOCUMENT, Ask, Place
+from ._scalars import LocalParts
 from ._settings import well_formed
 from ._wire import session_pb2 as wire
 from .elements import ANY, ElementType, Plain, decode, element_type, encode, identity, serialize
@@ -87,17 +88,37 @@ def copy_of(of: ElementType[Any], value: Any) -> Plain:
     return decode(encode(of._for_write(value)))
 
 
-def change(place: Place, stored: Plain, old: Plain, new: Plain) -> Ask[None]:
+def change(place: Place, of: ElementType[Any], stored: Plain, old: Plain, result: Any) -> Ask[None]:
     """Returns the patch that writes a program's change.
 
     :param stored: the document as it was read; None to create it from the old value
     :param old: the encoding of the decoded document
     """
+    encoded = of._for_write(result)
+    new = decode(encode(encoded))
     operations = [{"op": "default", "path": "", "value": old}] if stored is None else []
     if identity(old) != identity(new):
         old, new = _pruned(old if stored is None else stored, old, new)
         operations.append({"op": "change", "path": "", "old": old, "value": new})
+        if times := list(_local_times(new, encoded, "")):
+            operations[-1]["whole"] = times
     return _patch(place, operations, _nothing, "done")
+
+
+def _local_times(changed: Plain, encoded: Plain, path: str) -> Iterator[str]:
+    """Yields the paths of the local dates and times.
+
+    Their numbers must not merge separately: 31 January and 15 February would give 31 February.
+    """
+    if isinstance(encoded, LocalParts):
+        yield path
+    elif isinstance(changed, list):
+        for index, item in enumerate(changed):
+            yield from _local_times(item, encoded[index], f"{path}/{index}")
+    elif isinstance(changed, dict):
+        for name, member in changed.items():
+            token = name.replace("~", "~0").replace("/", "~1")
+            yield from _local_times(member, encoded[name], f"{path}/{token}")
 
 
 def _pruned(stored: Plain, old: Plain, new: Plain) -> tuple[Plain, Plain]:

@@ -28,9 +28,15 @@ class TimeText(str):
     __slots__ = ()
 
 
+class LocalParts(list[int]):
+    """An encoded local date or time, as distinct from a list of numbers."""
+
+    __slots__ = ()
+
+
 def _store_datetime(value: datetime) -> str | list[int]:
     if value.utcoffset() is None:
-        return _store_date(value.date()) + _store_time(value.time())
+        return LocalParts(_store_date(value.date()) + _store_time(value.time()))
     utc = value.astimezone(timezone.utc).replace(tzinfo=None)
     return TimeText(utc.isoformat(timespec="microseconds") + "000Z")
 
@@ -52,7 +58,7 @@ def read_datetime(plain: Any) -> datetime:
 def _store_date(value: date) -> list[int]:
     if isinstance(value, datetime):
         raise ValueError("the time of day would be lost")
-    return [value.year, value.month, value.day]
+    return LocalParts([value.year, value.month, value.day])
 
 
 def _read_date(plain: Any) -> date:
@@ -63,7 +69,7 @@ def _store_time(value: time) -> list[int]:
     if value.tzinfo is not None:
         raise ValueError("the time zone would be lost")
     parts = [value.hour, value.minute, value.second, value.microsecond * 1000]
-    return parts[: 4 if value.microsecond else 3 if value.second else 2]
+    return LocalParts(parts[: 4 if value.microsecond else 3 if value.second else 2])
 
 
 def _read_time(plain: Any) -> time:

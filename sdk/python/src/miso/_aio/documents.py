@@ -119,7 +119,7 @@ class Document(_Typed[T, T | None]):
                 )
             batch, collector = self._way.new_batch(place.crdt[0])
             batch.add(conditions.unchanged(place, stored.version))
-            collector.add(patches.change(place, stored.value, old, patches.copy_of(of, result)))
+            collector.add(patches.change(place, of, stored.value, old, result))
             if await plans.try_batch(self._way.direct, batch):
                 return result
         raise ConditionFailed(

@@ -1,12 +1,10 @@
 package io.miso.crdt;
 
 import io.miso.crdt.DocumentEditor.Place;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
@@ -16,18 +14,20 @@ import java.util.stream.IntStream;
  */
 final class DocumentDifference {
   private final DocumentEditor editor;
+  private final Set<JsonPointer> whole;
 
-  DocumentDifference(DocumentEditor editor) {
+  /** @param whole see {@link DocumentPatch.Edit#whole} */
+  DocumentDifference(DocumentEditor editor, Set<JsonPointer> whole) {
     this.editor = editor;
+    this.whole = whole;
   }
 
-  void write(Place place, Value old, Value next) {
+  /** @param at the path of the new value within that of the edit */
+  void write(Place place, JsonPointer at, Value old, Value next) {
     if (old.equals(next)) {
       return;
     }
-    if (old instanceof ArrayValue before
-        && next instanceof ArrayValue after
-        && LocalTimes.isReplacement(before.elements(), after.elements())) {
+    if (whole.contains(at)) {
       editor.assign(place, next, false);
       return;
     }
@@ -36,23 +36,24 @@ final class DocumentDifference {
         old.kind() == next.kind() && (old instanceof ObjectValue || old instanceof ArrayValue);
     if (areContainers && (node == null || node.kind() == Value.Kind.NULL)) {
       // The program saw its own default, which other nodes may be changing too.
-      write(editor.assignDefault(place, old), old, next);
+      write(editor.assignDefault(place, old), at, old, next);
       return;
     }
     if (node != null && node.kind() == old.kind() && node.kind() == next.kind()) {
       if (old instanceof ObjectValue object) {
-        writeMembers(node, object.members(), ((ObjectValue) next).members());
+        writeMembers(node, at, object.members(), ((ObjectValue) next).members());
         return;
       }
       if (old instanceof ArrayValue array
-          && tryWriteElements(node, array.elements(), ((ArrayValue) next).elements())) {
+          && tryWriteElements(node, at, array.elements(), ((ArrayValue) next).elements())) {
         return;
       }
     }
     editor.assign(place, next, false);
   }
 
-  private void writeMembers(DocumentNode object, Map<String, Value> old, Map<String, Value> next) {
+  private void writeMembers(
+      DocumentNode object, JsonPointer at, Map<String, Value> old, Map<String, Value> next) {
     for (String name : old.keySet()) {
       DocumentNode removed = next.containsKey(name) ? null : object.child(name);
       if (removed != null) {
@@ -64,13 +65,14 @@ final class DocumentDifference {
       if (before == null) {
         editor.assign(Place.ofMember(object, name), member, false);
       } else if (!before.equals(member)) {
-        write(Place.ofMember(object, name), before, member);
+        write(Place.ofMember(object, name), at.child(name), before, member);
       }
     });
   }
 
   /** Returns false, and writes nothing, if it cannot tell which stored elements the old ones are. */
-  private boolean tryWriteElements(DocumentNode array, List<Value> old, List<Value> next) {
+  private boolean tryWriteElements(
+      DocumentNode array, JsonPointer at, List<Value> old, List<Value> next) {
     List<DocumentNode> nodes = List.copyOf(editor.elements(array));
     List<Value> stored = nodes.stream().map(editor::read).toList();
     int[] origins = ElementMatching.origins(stored, old);
@@ -82,51 +84,58 @@ final class DocumentDifference {
       isInOrder &= origins[i] == i;
     }
     if (isInOrder) {
-      writeList(array, nodes, stored, old, next);
+      writeList(array, at, nodes, stored, old, next);
     } else {
-      writeSet(array, nodes, stored, origins, old, next);
+      writeSet(array, at, nodes, stored, origins, old, next);
     }
     return true;
   }
 
   private void writeList(
       DocumentNode array,
+      JsonPointer at,
       List<DocumentNode> nodes,
       List<Value> stored,
       List<Value> old,
       List<Value> next) {
-    int[] sources = ElementMatching.align(old, next);
+    ElementMatching.Pairs pairs = ElementMatching.align(old, next);
     boolean[] stays = new boolean[old.size()];
     ByteValue[] following = new ByteValue[next.size() + 1];
     for (int i = next.size() - 1; i >= 0; i--) {
-      following[i] = sources[i] < 0 ? following[i + 1] : nodes.get(sources[i]).path();
-      if (sources[i] >= 0) {
-        stays[sources[i]] = true;
+      following[i] = pairs.stays(i) ? nodes.get(pairs.partner(i)).path() : following[i + 1];
+      if (pairs.stays(i)) {
+        stays[pairs.partner(i)] = true;
       }
     }
-    // An element that moves takes its unknown members along.
-    Map<Value, List<Value>> moved = new TreeMap<>();
     for (int i = old.size() - 1; i >= 0; i--) {
       if (!stays[i]) {
         editor.remove(nodes.get(i));
-        moved.computeIfAbsent(old.get(i), same -> new ArrayList<>(1)).add(stored.get(i));
       }
     }
     ByteValue previous = null;
     for (int i = 0; i < next.size(); i++) {
-      if (sources[i] >= 0) {
-        write(Place.of(array, nodes.get(sources[i])), old.get(sources[i]), next.get(i));
-        previous = following[i];
-      } else {
-        List<Value> same = moved.getOrDefault(next.get(i), List.of());
-        Value element = same.isEmpty() ? next.get(i) : same.remove(same.size() - 1);
-        previous = editor.insert(array, previous, following[i], false, element);
+      int partner = pairs.partner(i);
+      boolean isChanged = partner >= 0 && !old.get(partner).equals(next.get(i));
+      // An element that moves takes its unknown members along.
+      previous = pairs.stays(i)
+          ? following[i]
+          : editor.insert(
+              array,
+              previous,
+              following[i],
+              false,
+              partner < 0 ? next.get(i) : stored.get(partner));
+      if (isChanged) {
+        Place place =
+            pairs.stays(i) ? Place.of(array, nodes.get(partner)) : editor.written(array, previous);
+        write(place, at.child(Integer.toString(i)), old.get(partner), next.get(i));
       }
     }
   }
 
   private void writeSet(
       DocumentNode array,
+      JsonPointer at,
       List<DocumentNode> nodes,
       List<Value> stored,
       int[] origins,
@@ -137,10 +146,12 @@ final class DocumentDifference {
     int[] gone = IntStream.range(0, old.size())
         .filter(i -> !remaining.contains(old.get(i)))
         .toArray();
-    List<Value> added =
-        next.stream().filter(element -> !known.contains(element)).toList();
-    int[] sources =
-        ElementMatching.pairUnordered(Arrays.stream(gone).mapToObj(old::get).toList(), added);
+    int[] come = IntStream.range(0, next.size())
+        .filter(i -> !known.contains(next.get(i)))
+        .toArray();
+    List<Value> added = Arrays.stream(come).mapToObj(next::get).toList();
+    int[] sources = ElementMatching.pairUnordered(
+        Arrays.stream(gone).mapToObj(old::get).toList(), added, new ElementIdentity(old));
     boolean[] isEdited = new boolean[stored.size()];
     ByteValue last = nodes.isEmpty() ? null : nodes.get(nodes.size() - 1).path();
     for (int i = 0; i < added.size(); i++) {
@@ -149,7 +160,11 @@ final class DocumentDifference {
       } else {
         int view = gone[sources[i]];
         isEdited[origins[view]] = true;
-        write(Place.of(array, nodes.get(origins[view])), old.get(view), added.get(i));
+        write(
+            Place.of(array, nodes.get(origins[view])),
+            at.child(Integer.toString(come[i])),
+            old.get(view),
+            added.get(i));
       }
     }
     // By value, because concurrent additions may have stored an element twice.

@@ -123,13 +123,20 @@ final class DocumentEditor {
 
   /** Assigns a default, and returns the place with it. */
   Place assignDefault(Place place, Value value) {
-    int first = written.size();
     assign(place, value, true);
+    return written(place.container, place.path);
+  }
+
+  /** Returns the place of the value that this editor has just written at a path. */
+  Place written(@Nullable DocumentNode container, ByteValue path) {
+    int index = written.size() - 1;
+    while (!written.get(index).write().path().equals(path)) {
+      index--;
+    }
     applyPending();
-    Live<DocumentCell> cell = written.get(first);
+    Live<DocumentCell> cell = written.get(index);
     DocumentCells store = state.store();
-    return Place.of(
-        place.container, new DocumentNode(store, store.at(place.path), List.of(cell), cell));
+    return Place.of(container, new DocumentNode(store, store.at(path), List.of(cell), cell));
   }
 
   /**

@@ -1,10 +1,14 @@
 package io.miso.crdt;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Edits of a {@link Document} that are applied in order, and all or none. As a value it is a JSON Patch (RFC 6902) with some further operations. */
@@ -69,8 +73,14 @@ public record DocumentPatch(List<Edit> edits) {
    * One operation. The parts that it does not use are the root and the JSON null.
    *
    * @param old what the writer read at the path before it computed the value
+   * @param whole the paths within the value that a {@link Op#CHANGE} assigns as a whole, such as the array of a date
    */
-  public record Edit(Op op, JsonPointer path, Value value, JsonPointer from, Value old) {
+  public record Edit(
+      Op op, JsonPointer path, Value value, JsonPointer from, Value old, Set<JsonPointer> whole) {
+    public Edit(Op op, JsonPointer path, Value value, JsonPointer from, Value old) {
+      this(op, path, value, from, old, Set.of());
+    }
+
     public Edit(Op op, JsonPointer path, Value value) {
       this(op, path, value, JsonPointer.ROOT, Value.nullValue());
     }
@@ -81,6 +91,8 @@ public record DocumentPatch(List<Edit> edits) {
         throw new IllegalArgumentException(
             "a document can be nested at most " + Document.MAX_DEPTH + " levels deep");
       }
+      // Sorted, because clients can choose paths whose hashes collide.
+      whole = whole.isEmpty() ? Set.of() : Collections.unmodifiableSet(new TreeSet<>(whole));
     }
   }
 
@@ -135,7 +147,19 @@ public record DocumentPatch(List<Edit> edits) {
         pointer(object, "path"),
         op.hasValue() ? member(object, "value") : Value.nullValue(),
         op.hasSource() ? pointer(object, "from") : JsonPointer.ROOT,
-        op == Op.CHANGE ? member(object, "old") : Value.nullValue());
+        op == Op.CHANGE ? member(object, "old") : Value.nullValue(),
+        op == Op.CHANGE ? wholePaths(object) : Set.of());
+  }
+
+  private static Set<JsonPointer> wholePaths(ObjectValue operation) {
+    Value paths = operation.members().getOrDefault("whole", DocumentEditor.EMPTY_ARRAY);
+    if (!(paths instanceof ArrayValue array)
+        || !array.elements().stream().allMatch(Value.Text.class::isInstance)) {
+      throw new IllegalArgumentException("'whole' must be an array of strings");
+    }
+    return array.elements().stream()
+        .map(path -> JsonPointer.parse(((Value.Text) path).value()))
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   private static Value member(ObjectValue operation, String name) {
@@ -170,6 +194,11 @@ public record DocumentPatch(List<Edit> edits) {
     }
     if (edit.op == Op.CHANGE) {
       members.put("old", edit.old);
+    }
+    if (!edit.whole.isEmpty()) {
+      members.put(
+          "whole",
+          Value.array(edit.whole.stream().map(path -> Value.of(path.toString())).toList()));
     }
     return Value.object(members);
   }

@@ -1,11 +1,14 @@
 package io.miso.crdt;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -37,15 +40,15 @@ final class ElementMatching {
       if (origins[i] == NONE) {
         Value view = views.get(i);
         budget -= view.weight() * stored.size();
-        origins[i] = budget < 0
-            ? NONE
+        List<Integer> best = budget < 0
+            ? List.of()
             : mostSimilar(
                 stored.size(),
-                i,
                 each -> isTaken[each] ? 0 : similarityOfView(stored.get(each), view));
-        if (origins[i] == NONE) {
+        if (best.isEmpty()) {
           return null;
         }
+        origins[i] = best.contains(i) ? i : best.get(0);
         isTaken[origins[i]] = true;
       }
     }
@@ -60,7 +63,7 @@ final class ElementMatching {
       if (i < stored.size() && agree(stored.get(i), views.get(i))) {
         origins[i] = i;
       } else {
-        byValue = byValue == null ? indexes(stored, 0, stored.size()) : byValue;
+        byValue = byValue == null ? indexes(stored.size(), stored::get) : byValue;
         Deque<Integer> equal = byValue.get(views.get(i));
         origins[i] = equal == null ? NONE : equal.getFirst();
       }
@@ -83,19 +86,23 @@ final class ElementMatching {
   }
 
   /** Returns for each added element of a set the index of the removed one that it continues, or -1. No index occurs twice. */
-  static int[] pairUnordered(List<Value> removed, List<Value> added) {
-    int[] sources = new int[added.size()];
-    Arrays.fill(sources, NONE);
+  static int[] pairUnordered(List<Value> removed, List<Value> added, ElementIdentity identity) {
+    Pairs pairs = new Pairs(removed, added);
+    pairs.addByKey(ElementIdentity::idOf);
     long budget = MAX_COMPARED_WEIGHT;
-    for (int i = 0; i < sources.length; i++) {
-      Value element = added.get(i);
-      budget -= element.weight() * (removed.size() + added.size());
-      int match = budget < 0 ? NONE : partnerOf(i, added, removed);
-      if (match != NONE && continues(removed.get(match), element)) {
-        sources[i] = match;
+    for (int i = 0; i < added.size(); i++) {
+      if (pairs.partners[i] == NONE) {
+        Value element = added.get(i);
+        budget -= element.weight() * (removed.size() + added.size());
+        int match = budget < 0 ? NONE : partnerOf(i, added, removed);
+        if (match != NONE
+            && !pairs.isTaken[match]
+            && identity.continues(removed.get(match), element)) {
+          pairs.add(match, i);
+        }
       }
     }
-    return sources;
+    return pairs.partners;
   }
 
   /**
@@ -103,24 +110,12 @@ final class ElementMatching {
    * the unknown members of another.
    */
   private static int partnerOf(int index, List<Value> next, List<Value> old) {
-    int match = onlyMostSimilar(old.size(), each -> similarity(old.get(each), next.get(index)));
-    boolean isMutual = match != NONE
-        && onlyMostSimilar(next.size(), each -> similarity(old.get(match), next.get(each)))
-            == index;
-    return isMutual ? match : NONE;
-  }
-
-  private static int onlyMostSimilar(int count, IntUnaryOperator similarities) {
-    int best = NONE;
-    int highest = 0;
-    for (int i = 0; i < count; i++) {
-      int similarity = similarities.applyAsInt(i);
-      if (similarity >= highest) {
-        best = similarity > highest ? i : NONE;
-        highest = similarity;
-      }
-    }
-    return best;
+    List<Integer> best =
+        mostSimilar(old.size(), each -> similarity(old.get(each), next.get(index)));
+    boolean isMutual = best.size() == 1
+        && mostSimilar(next.size(), each -> similarity(old.get(best.get(0)), next.get(each)))
+            .equals(List.of(index));
+    return isMutual ? best.get(0) : NONE;
   }
 
   /** Returns true if two values differ only in members that one of them lacks. */
@@ -142,7 +137,7 @@ final class ElementMatching {
   }
 
   /** Returns {@link #SAME} if the values agree, and otherwise the number of members that do. */
-  private static int similarity(Value one, Value other) {
+  static int similarity(Value one, Value other) {
     if (agree(one, other)) {
       return SAME;
     }
@@ -156,67 +151,108 @@ final class ElementMatching {
     return count;
   }
 
-  private static int mostSimilar(int count, int preferred, IntUnaryOperator similarities) {
-    int best = NONE;
-    int highest = 0;
+  /** Returns the indexes that have the highest similarity, unless that is 0. */
+  private static List<Integer> mostSimilar(int count, IntUnaryOperator similarities) {
+    List<Integer> best = new ArrayList<>(1);
+    int highest = 1;
     for (int i = 0; i < count; i++) {
       int similarity = similarities.applyAsInt(i);
-      if (similarity > highest || (similarity > 0 && similarity == highest && i == preferred)) {
-        best = i;
+      if (similarity > highest) {
+        best.clear();
         highest = similarity;
+      }
+      if (similarity == highest) {
+        best.add(i);
       }
     }
     return best;
   }
 
   /** A sorted map, because clients can choose values whose hashes collide. */
-  private static Map<Value, Deque<Integer>> indexes(List<Value> values, int from, int until) {
+  private static Map<Value, Deque<Integer>> indexes(int count, IntFunction<@Nullable Value> keys) {
     Map<Value, Deque<Integer>> indexes = new TreeMap<>();
-    for (int i = from; i < until; i++) {
-      indexes.computeIfAbsent(values.get(i), value -> new ArrayDeque<>(1)).add(i);
+    for (int i = 0; i < count; i++) {
+      Value key = keys.apply(i);
+      if (key != null) {
+        indexes.computeIfAbsent(key, same -> new ArrayDeque<>(1)).add(i);
+      }
     }
     return indexes;
   }
 
-  /** Returns for each new element the index of the old one that it continues, or -1 if it is inserted. The indexes ascend. */
-  static int[] align(List<Value> old, List<Value> next) {
-    int[] sources = new int[next.size()];
-    if (old.size() == next.size() && areNumbers(old) && areNumbers(next)) {
-      // Concurrent changes of a pair of coordinates must leave a pair.
-      Arrays.setAll(sources, index -> index);
-      return sources;
+  /** For each new element, the index of the old one that it continues, or -1 if it is inserted. */
+  static final class Pairs {
+    private final List<Value> old;
+    private final List<Value> next;
+    private final int[] partners;
+    private final boolean[] isTaken;
+
+    /** The partners that keep their place. They ascend. */
+    private final int[] staying;
+
+    private Pairs(List<Value> old, List<Value> next) {
+      this.old = old;
+      this.next = next;
+      this.partners = new int[next.size()];
+      this.isTaken = new boolean[old.size()];
+      Arrays.fill(partners, NONE);
+      this.staying = partners.clone();
     }
-    Arrays.fill(sources, NONE);
+
+    int partner(int index) {
+      return partners[index];
+    }
+
+    boolean stays(int index) {
+      return staying[index] != NONE;
+    }
+
+    private void add(int oldIndex, int index) {
+      partners[index] = oldIndex;
+      isTaken[oldIndex] = true;
+    }
+
+    /** Pairs the remaining elements that have equal keys, in order. */
+    private void addByKey(Function<Value, @Nullable Value> keyOf) {
+      Map<Value, Deque<Integer>> unused =
+          indexes(old.size(), each -> isTaken[each] ? null : keyOf.apply(old.get(each)));
+      for (int i = 0; i < next.size(); i++) {
+        Value key = partners[i] == NONE ? keyOf.apply(next.get(i)) : null;
+        Deque<Integer> equal = key == null ? null : unused.get(key);
+        if (equal != null && !equal.isEmpty()) {
+          add(equal.remove(), i);
+        }
+      }
+    }
+  }
+
+  /** Pairs the elements of two versions of a list. */
+  static Pairs align(List<Value> old, List<Value> next) {
+    Pairs pairs = new Pairs(old, next);
+    // Concurrent changes of a pair of coordinates must leave a pair.
+    boolean isByIndex = old.size() == next.size() && areNumbers(old) && areNumbers(next);
     int start = 0;
     int oldEnd = old.size();
     int end = next.size();
-    for (; start < Math.min(oldEnd, end) && old.get(start).equals(next.get(start)); start++) {
-      sources[start] = start;
+    while (start < Math.min(oldEnd, end) && (isByIndex || old.get(start).equals(next.get(start)))) {
+      pairs.add(start, start);
+      start++;
     }
     while (start < Math.min(oldEnd, end) && old.get(oldEnd - 1).equals(next.get(end - 1))) {
-      sources[--end] = --oldEnd;
+      pairs.add(--oldEnd, --end);
     }
-    boolean[] isOldKept = new boolean[old.size()];
-    int[] equals = new int[next.size()];
-    Arrays.fill(equals, NONE);
-    Map<Value, Deque<Integer>> unused = indexes(old, start, oldEnd);
-    for (int i = start; i < end; i++) {
-      Deque<Integer> equal = unused.get(next.get(i));
-      if (equal != null && !equal.isEmpty()) {
-        equals[i] = equal.remove();
-        isOldKept[equals[i]] = true;
-      }
-    }
-    keepLongestAscending(equals, sources);
-    pairChanged(old, next, isOldKept, equals, sources);
-    return sources;
+    pairs.addByKey(element -> element);
+    pairs.addByKey(ElementIdentity::idOf);
+    keepLongestAscending(pairs.partners, pairs.staying);
+    pairChanged(pairs);
+    return pairs;
   }
 
   private static boolean areNumbers(List<Value> values) {
     return values.stream().allMatch(value -> value.kind() == Value.Kind.NUMBER);
   }
 
-  /** Copies a longest ascending subsequence of the pairs, by patience sorting. The other equal elements have moved. */
+  /** Copies a longest ascending subsequence of the pairs, by patience sorting. The other elements have moved. */
   private static void keepLongestAscending(int[] pairs, int[] sources) {
     int[] tails = new int[pairs.length];
     int[] previous = new int[pairs.length];
@@ -235,26 +271,22 @@ final class ElementMatching {
     }
   }
 
-  /** An element that only takes the place of another must not share its concurrent edits or its removal. */
-  private static boolean continues(Value old, Value next) {
-    if (old instanceof ObjectValue && next instanceof ObjectValue object) {
-      return 2L * similarity(old, next) >= object.members().size();
-    }
-    return old instanceof ArrayValue && next instanceof ArrayValue;
-  }
-
-  /** In each gap between kept elements, pairs those that have no equal counterpart. */
-  private static void pairChanged(
-      List<Value> old, List<Value> next, boolean[] isOldKept, int[] equals, int[] sources) {
+  /** In each gap between the elements that stay, pairs those that have no partner yet. */
+  private static void pairChanged(Pairs pairs) {
+    List<Value> old = pairs.old;
+    List<Value> next = pairs.next;
+    ElementIdentity identity = new ElementIdentity(old);
     long budget = MAX_COMPARED_WEIGHT;
     int oldStart = 0;
     for (int start = 0, end = 0; start <= next.size(); start = ++end) {
-      while (end < next.size() && sources[end] == NONE) {
+      while (end < next.size() && !pairs.stays(end)) {
         end++;
       }
-      int oldEnd = end == next.size() ? old.size() : sources[end];
-      int[] gone = IntStream.range(oldStart, oldEnd).filter(i -> !isOldKept[i]).toArray();
-      int[] come = IntStream.range(start, end).filter(i -> equals[i] == NONE).toArray();
+      int oldEnd = end == next.size() ? old.size() : pairs.staying[end];
+      int[] gone =
+          IntStream.range(oldStart, oldEnd).filter(i -> !pairs.isTaken[i]).toArray();
+      int[] come =
+          IntStream.range(start, end).filter(i -> pairs.partners[i] == NONE).toArray();
       List<Value> candidates = Arrays.stream(gone).mapToObj(old::get).toList();
       List<Value> elements = Arrays.stream(come).mapToObj(next::get).toList();
       for (int i = 0, from = 0; i < come.length && from < gone.length; i++) {
@@ -264,8 +296,9 @@ final class ElementMatching {
           budget -= element.weight() * (gone.length + come.length);
           match = budget < 0 ? NONE : partnerOf(i, elements, candidates);
         }
-        if (match >= from && continues(candidates.get(match), element)) {
-          sources[come[i]] = gone[match];
+        if (match >= from && identity.continues(candidates.get(match), element)) {
+          pairs.add(gone[match], come[i]);
+          pairs.staying[come[i]] = gone[match];
           from = match + 1;
         }
       }

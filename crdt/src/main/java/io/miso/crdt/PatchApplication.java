@@ -37,7 +37,9 @@ final class PatchApplication {
       case APPEND -> editor.append(orEmpty(path, DocumentEditor.EMPTY_ARRAY), value);
       case INSERT -> insert(arrayAround(path), path, value);
       case MERGE -> merge(place(path), value);
-      case CHANGE -> new DocumentDifference(editor).write(occupied(path), edit.old(), value);
+      case CHANGE ->
+        new DocumentDifference(editor, edit.whole())
+            .write(occupied(path), JsonPointer.ROOT, edit.old(), value);
     }
   }
 

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,7 +39,11 @@ final class DocumentTest {
             new Edit(op, path, Value.nullValue(), JsonPointer.parse(parts[2]), Value.nullValue()));
       } else if (op == Op.CHANGE) {
         List<Value> both = ((ArrayValue) Json.of("[" + parts[2] + "]")).elements();
-        parsed.add(new Edit(op, path, both.get(1), JsonPointer.ROOT, both.get(0)));
+        Set<JsonPointer> whole = both.stream()
+            .skip(2)
+            .map(each -> JsonPointer.parse(((Value.Text) each).value()))
+            .collect(Collectors.toSet());
+        parsed.add(new Edit(op, path, both.get(1), JsonPointer.ROOT, both.get(0), whole));
       } else {
         parsed.add(new Edit(op, path, parts.length < 3 ? Value.nullValue() : Json.of(parts[2])));
       }
@@ -89,8 +94,16 @@ final class DocumentTest {
       [{t:hot,at:11},{t:hot,at:21,ok:0}] | CHANGE . [{t:hot,at:10,ok:0},{t:hot,at:20,ok:0}] [{t:hot,at:20,ok:0}] | [{t:hot,at:21,ok:0}]
       [{id:2,n:0,new:2},{id:1,n:0,new:1}] | CHANGE . [{id:1,n:0},{id:2,n:0}] [{id:1,n:5},{id:2,n:0}] | [{id:2,n:0,new:2},{id:1,n:5,new:1}]
       [{t:a,x:11,y:21,new:1},{t:a}] | CHANGE . [{t:a,x:10,y:20},{t:a,x:0,y:0}] [{t:a,x:10,y:20}] | [{t:a,x:11,y:21,new:1}]
-      [{id:a,n:1,new:1},{id:b,n:2,new:2}] | CHANGE . [{id:a,n:1},{id:b,n:2}] [{id:b,n:1}] | [{id:b,n:1}]
-      [{id:a,n:1,new:1}] | CHANGE . [{id:a,n:1}] [{id:b,n:1},{id:a,n:2}] | [{id:b,n:1},{id:a,n:2}]
+      [{k:a,n:1,new:1},{k:b,n:2,new:2}] | CHANGE . [{k:a,n:1},{k:b,n:2}] [{k:b,n:1}] | [{k:b,n:1}]
+      [{k:a,n:1,new:1}] | CHANGE . [{k:a,n:1}] [{k:b,n:1},{k:a,n:2}] | [{k:b,n:1},{k:a,n:2}]
+      [{id:a,n:1,new:1},{id:b,n:2,new:2}] | CHANGE . [{id:a,n:1},{id:b,n:2}] [{id:b,n:1}] | [{id:b,n:1,new:2}]
+      [{id:a,n:1,new:1}] | CHANGE . [{id:a,n:1}] [{id:b,n:1},{id:a,n:2}] | [{id:b,n:1},{id:a,n:2,new:1}]
+      [{id:1,n:1,m:1,new:1}] | CHANGE . [{id:1,n:1,m:1}] [{id:1,n:2,m:2}] | [{id:1,n:2,m:2,new:1}]
+      [{id:1,n:1,m:1,new:1}] | CHANGE . [{id:1,n:1,m:1}] [{id:2,n:1,m:1}] | [{id:2,n:1,m:1}]
+      [{id:1,n:2,new:1},{id:2,n:1,new:2}] | CHANGE . [{id:1,n:2},{id:2,n:1}] [{id:2,n:4},{id:1,n:3}] | [{id:2,n:4,new:2},{id:1,n:3,new:1}]
+      [{id:2,n:0,m:0,new:2},{id:1,n:0,m:0}] | CHANGE . [{id:1,n:0,m:0},{id:2,n:0,m:0}] [{id:1,n:0,m:0},{id:2,n:5,m:5}] | [{id:2,n:5,m:5,new:2},{id:1,n:0,m:0}]
+      [{sku:a,n:1,m:1,new:1}] | CHANGE . [{sku:a,n:1,m:1}] [{sku:a,n:2,m:2}] | [{sku:a,n:2,m:2,new:1}]
+      [{u:c,n:1,m:1,new:1},{u:c,n:2,m:2}] | CHANGE . [{u:c,n:1,m:1},{u:c,n:2,m:2}] [{u:c,n:3,m:3},{u:c,n:4,m:4}] | [{u:c,n:3,m:3},{u:c,n:4,m:4}]
       [x,y]        | CHANGE . [X,Y] [Y,Z]              | [Y,Z]
       """)
   void anEdit_hasItsResult(String before, String edits, String after) {
@@ -144,10 +157,11 @@ final class DocumentTest {
       {p:[0,0]}   | SET /p [1,1]         | SET /p [2,2]         | {p:[2,2]}
       {p:[1,2]}   | CHANGE /p [1,2] [2,1] | CHANGE /p [1,2] [5,6] | {p:[5,6]}
       {p:[70,70]} | CHANGE /p [70,70] [80,70] | CHANGE /p [70,70] [70,90] | {p:[80,90]}
-      {d:[2027,1,15]} | CHANGE /d [2027,1,15] [2027,1,31] | CHANGE /d [2027,1,15] [2027,2,15] | {d:[2027,2,15]}
-      [[2027,1,2,8,0]] | CHANGE /0 [2027,1,2,8,0] [2027,1,2,8,0,5] | CHANGE /0 [2027,1,2,8,0] [2027,1,2,8,0,6] | [[2027,1,2,8,0,6]]
-      {t:[8,0]}   | CHANGE /t [8,0] [9,0,30] | CHANGE /t [8,0] [8,15] | {t:[8,15]}
-      {t:[8,15,30]} | CHANGE /t [8,15,30] [15,30] | CHANGE /t [8,15,30] [8,30] | {t:[8,30]}
+      {d:[2027,1,15]} | CHANGE . {d:[2027,1,15]} {d:[2027,1,31]} /d | CHANGE . {d:[2027,1,15]} {d:[2027,2,15]} /d | {d:[2027,2,15]}
+      [[8,0]]     | CHANGE . [[8,0]] [[8,0,5]] /0 | CHANGE . [[8,0]] [[8,0,6]] /0 | [[8,0,6]]
+      [{id:1,t:[8,0]}] | CHANGE . [{id:1,t:[8,0]}] [x,{id:1,t:[9,0]}] /1/t | CHANGE . [{id:1,t:[8,0]}] [{id:1,t:[8,15]}] /0/t | [x,{id:1,t:[8,15]}]
+      {p:[10,20]} | CHANGE /p [10,20] [11,20] | CHANGE /p [10,20] [10,21] | {p:[11,21]}
+      {l:[1,2,3]} | CHANGE /l [1,2,3] [1,3] | APPEND /l 4         | {l:[1,3,4]}
       {l:[5,4]}   | CHANGE /l [5,4] [5,4,3] | CHANGE /l [5,4] [5,4,2] | {l:[5,4,3,2]}
       [{n:1},{n:2}] | SET /1/n 3         | ADD /0 x             | [x,{n:1},{n:3}]
       [a,b]       | CHANGE . [a,b] [b,c] | CHANGE . [a,b] [a,b,d] | [b,c,d]
@@ -195,7 +209,8 @@ final class DocumentTest {
     }
     Map<String, Value> parts = new HashMap<>();
     for (int i = random.nextInt(8); i > 0; i--) {
-      parts.put("m" + random.nextInt(6), randomValue(random, depth - 1));
+      parts.put(
+          random.nextInt(5) == 0 ? "id" : "m" + random.nextInt(6), randomValue(random, depth - 1));
     }
     return kind == 2 ? Value.array(List.copyOf(parts.values())) : Value.object(parts);
   }

@@ -4,7 +4,7 @@ import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
 
 /** An element type that can also encode the parts of its values, for filters and for the writes to a path in a document. */
-public interface PartEncoder {
+public interface PartEncoder<E> extends ElementType<E> {
   /**
    * Encodes a part of a document.
    *
@@ -12,12 +12,15 @@ public interface PartEncoder {
    */
   Element encodePart(Object part);
 
+  /** Returns an encoding that is never stored. It has a string in place of each array that stands for a local date or time. */
+  Element encodeWithTimesAsText(E value);
+
   /** Converts a part of a document of any type to a {@linkplain PlainValues plain value}. If the type has no encoder, an enum constant stands for its name. */
   static Object plain(ElementType<?> type, Object part) {
     if (part instanceof Element element) {
       return PlainValues.of(element);
     }
-    if (type instanceof PartEncoder encoder) {
+    if (type instanceof PartEncoder<?> encoder) {
       return PlainValues.of(encoder.encodePart(part));
     }
     return part instanceof Enum<?> constant ? constant.name() : part;

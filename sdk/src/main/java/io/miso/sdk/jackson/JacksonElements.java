@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.util.TokenBuffer;
 import io.miso.sdk.Element;
@@ -86,16 +87,19 @@ public final class JacksonElements {
   public static <E> ElementType<E> of(ObjectMapper mapper, Type type) {
     return MappedType.ofOwnMapper(
         mapper.constructType(type).getRawClass(),
-        codec(mapper, type, Times.Format.CURRENT),
+        times -> codec(mapper, type, times),
         () -> codec(mapper, Object.class, Times.Format.CURRENT));
   }
 
   private static <E> ElementType<E> codec(ObjectMapper mapper, Type type, Times.Format times) {
     JavaType known = mapper.constructType(type);
+    ObjectWriter writer = mapper.writerFor(known).withAttribute(Times.Format.class, times);
     return new Codec<>(
         mapper,
         known,
-        mapper.writerFor(known).withAttribute(Times.Format.class, times),
+        times == Times.Format.LOCAL_AS_TEXT
+            ? writer.without(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
+            : writer,
         mapper.readerFor(known));
   }
 

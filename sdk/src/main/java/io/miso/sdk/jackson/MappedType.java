@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The element type of a class that either version of Jackson maps. It knows the other forms of a value. */
-final class MappedType<E> implements EvolvingType<E>, PartEncoder {
+final class MappedType<E> implements EvolvingType<E>, PartEncoder<E> {
 
   /** By class, because programs often create a new element type for each call. */
   private static final ClassValue<SeenForms> SEEN = new ClassValue<>() {
@@ -36,6 +36,7 @@ final class MappedType<E> implements EvolvingType<E>, PartEncoder {
   };
 
   private final Class<?> type;
+  private final Function<Times.Format, ElementType<E>> codecs;
   private final ElementType<E> codec;
   private final @Nullable ElementType<E> legacy;
   private final @Nullable ElementType<E> marked;
@@ -45,13 +46,14 @@ final class MappedType<E> implements EvolvingType<E>, PartEncoder {
 
   private MappedType(
       Class<?> type,
-      ElementType<E> codec,
+      Function<Times.Format, ElementType<E>> codecs,
       @Nullable ElementType<E> legacy,
       @Nullable ElementType<E> marked,
       Supplier<ElementType<Object>> anyClass,
       DefaultMembers defaults) {
     this.type = type;
-    this.codec = codec;
+    this.codecs = codecs;
+    this.codec = codecs.apply(Times.Format.CURRENT);
     this.legacy = legacy;
     this.marked = marked;
     this.anyClass = anyClass;
@@ -65,7 +67,7 @@ final class MappedType<E> implements EvolvingType<E>, PartEncoder {
       Supplier<ElementType<Object>> anyClass) {
     return new MappedType<>(
         type,
-        codecs.apply(Times.Format.CURRENT),
+        codecs,
         codecs.apply(Times.Format.LEGACY),
         codecs.apply(Times.Format.MARKED),
         anyClass,
@@ -74,8 +76,10 @@ final class MappedType<E> implements EvolvingType<E>, PartEncoder {
 
   /** A user's mapper has one form of times, and its own defaults. */
   static <E> ElementType<E> ofOwnMapper(
-      Class<?> type, ElementType<E> codec, Supplier<ElementType<Object>> anyClass) {
-    return new MappedType<>(type, codec, null, null, anyClass, new DefaultMembers());
+      Class<?> type,
+      Function<Times.Format, ElementType<E>> codecs,
+      Supplier<ElementType<Object>> anyClass) {
+    return new MappedType<>(type, codecs, null, null, anyClass, new DefaultMembers());
   }
 
   @Override
@@ -86,6 +90,11 @@ final class MappedType<E> implements EvolvingType<E>, PartEncoder {
   @Override
   public Element encodePart(Object part) {
     return anyClass.get().encode(part);
+  }
+
+  @Override
+  public Element encodeWithTimesAsText(E value) {
+    return codecs.apply(Times.Format.LOCAL_AS_TEXT).encode(value);
   }
 
   @Override

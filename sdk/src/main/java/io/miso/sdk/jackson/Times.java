@@ -38,7 +38,9 @@ final class Times {
     /** As in release 0.5: a number if that loses nothing, and otherwise {@code toString()}. */
     LEGACY,
     /** Never stored: lets {@link #fieldsOf} distinguish times from strings. */
-    MARKED
+    MARKED,
+    /** Never stored: local dates and times are strings, which distinguishes them from lists of numbers. */
+    LOCAL_AS_TEXT
   }
 
   /** Random, so that no user's text starts with it. */

@@ -124,7 +124,7 @@ final class Schemas {
       Map<String, Object> members = switch (op) {
         case REMOVE, UNSET -> object();
         case MOVE, COPY -> object("from", POINTER);
-        case CHANGE -> object("old", part, "value", part);
+        case CHANGE -> object("old", part, "value", part, "whole", arrayOf(POINTER));
         case ADD, REPLACE, TEST, SET, DEFAULT, INCREMENT, APPEND, INSERT, MERGE ->
           object("value", part);
       };
@@ -135,7 +135,7 @@ final class Schemas {
       Map<String, Object> all =
           object("op", object("type", "string", "enum", labels), "path", POINTER);
       all.putAll(members);
-      forms.add(record(all));
+      forms.add(record(all, "whole"));
     });
     return anyOf(forms.toArray());
   }

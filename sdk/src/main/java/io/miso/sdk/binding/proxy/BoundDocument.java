@@ -198,7 +198,7 @@ record BoundDocument<T>(Place place, ElementType<T> type)
     // Before the call, because the function may change its argument.
     Element old = type.encode(value);
     T result = Objects.requireNonNull(change.apply(value), "the update's function returned null");
-    return new Step<>(read.version(), Patches.change(stored, old, type.encode(result)), result);
+    return new Step<>(read.version(), Patches.change(stored, old, result, type), result);
   }
 
   private CompletionStage<Boolean> tryWrite(Step<T> step) {

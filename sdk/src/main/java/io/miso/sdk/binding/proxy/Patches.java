@@ -1,9 +1,11 @@
 package io.miso.sdk.binding.proxy;
 
 import io.miso.sdk.Element;
+import io.miso.sdk.ElementType;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.Names;
 import io.miso.sdk.binding.Op;
+import io.miso.sdk.binding.PartEncoder;
 import io.miso.sdk.binding.PlainValues;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -54,7 +56,8 @@ final class Patches {
    * @param stored the document as it was read; null to create it from the old value
    * @param old the encoding of the decoded document
    */
-  static Op change(@Nullable Element stored, Element old, Element next) {
+  static <T> Op change(@Nullable Element stored, Element old, T result, ElementType<T> type) {
+    Element next = type.encode(result);
     List<Map<String, @Nullable Object>> operations = new ArrayList<>(2);
     if (stored == null) {
       operations.add(operation("default", "", PlainValues.of(old)));
@@ -64,9 +67,38 @@ final class Patches {
           .pruned(PlainValues.of(stored == null ? old : stored));
       Map<String, @Nullable Object> operation = operation("change", "", change.next);
       operation.put("old", change.old);
+      if (type instanceof PartEncoder<T> encoder && hasNumberList(change.next)) {
+        List<String> times = new ArrayList<>();
+        findTimes(change.next, PlainValues.of(encoder.encodeWithTimesAsText(result)), "", times);
+        operation.put("whole", times);
+      }
       operations.add(operation);
     }
     return new Op.Patch(Element.ofArray(operations));
+  }
+
+  private static boolean hasNumberList(@Nullable Object part) {
+    return part instanceof List<?> items
+        ? items.stream().anyMatch(item -> item instanceof Number || hasNumberList(item))
+        : part instanceof Map<?, ?> members
+            && members.values().stream().anyMatch(Patches::hasNumberList);
+  }
+
+  /** Adds the paths of the local dates and times. Their numbers must not merge separately: 31 January and 15 February would give 31 February. */
+  private static void findTimes(
+      @Nullable Object part, @Nullable Object withText, String path, List<String> found) {
+    if (part instanceof List<?> && withText instanceof String) {
+      found.add(path);
+    } else if (part instanceof List<?> items && withText instanceof List<?> others) {
+      for (int i = 0; i < Math.min(items.size(), others.size()); i++) {
+        findTimes(items.get(i), others.get(i), path + "/" + i, found);
+      }
+    } else if (part instanceof Map<?, ?> members && withText instanceof Map<?, ?> others) {
+      members.forEach((name, member) -> {
+        String token = String.valueOf(name).replace("~", "~0").replace("/", "~1");
+        findTimes(member, others.get(name), path + "/" + token, found);
+      });
+    }
   }
 
   private record Change(@Nullable Object old, @Nullable Object next) {

@@ -1,0 +1,56 @@
+package io.miso.sdk.binding.proxy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.miso.sdk.Element;
+import io.miso.sdk.ElementType;
+import io.miso.sdk.binding.Op;
+import io.miso.sdk.binding.PlainValues;
+import io.miso.sdk.jackson.Jackson3Elements;
+import io.miso.sdk.jackson.JacksonElements;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+final class PatchesTest {
+  record Shift(
+      LocalDate day,
+      LocalDateTime planned,
+      Map<String, List<LocalTime>> breaks,
+      List<Integer> desks) {}
+
+  static Stream<ElementType<Shift>> types() {
+    return Stream.of(
+        JacksonElements.of(Shift.class),
+        Jackson3Elements.of(Shift.class),
+        JacksonElements.of(new ObjectMapper().findAndRegisterModules(), Shift.class));
+  }
+
+  private static Shift shift(int hour) {
+    return new Shift(
+        LocalDate.of(2027, 1, hour),
+        LocalDateTime.of(2027, 1, 1, 0, 0),
+        Map.of("a/b", List.of(LocalTime.of(hour, 0))),
+        List.of(hour, 0));
+  }
+
+  @ParameterizedTest
+  @MethodSource("types")
+  void change_marksTheChangedLocalTimes_butNoListOfNumbers(ElementType<Shift> type) {
+    Element old = type.encode(shift(8));
+
+    Op.Patch patch = (Op.Patch) Patches.change(old, old, shift(9), type);
+
+    Map<?, ?> operation = (Map<?, ?>) ((List<?>) PlainValues.of(patch.operations())).get(0);
+    assertThat(operation.get("whole"))
+        .asInstanceOf(LIST)
+        .containsExactlyInAnyOrder("/day", "/breaks/a~1b/0");
+  }
+}
