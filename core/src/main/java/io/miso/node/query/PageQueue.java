@@ -2,6 +2,8 @@ package io.miso.node.query;
 
 import io.miso.node.operation.BusyException;
 import io.miso.node.operation.QueryResult;
+import io.miso.node.operation.UnavailableException;
+import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
@@ -48,7 +50,7 @@ final class PageQueue {
         running++;
         scope.execute(() -> step(task, next.reply()));
       } catch (RuntimeException failure) {
-        next.reply().completeExceptionally(failure);
+        next.reply().completeExceptionally(forCaller(failure));
       }
     }
     if (running == 0) {
@@ -65,10 +67,18 @@ final class PageQueue {
       }
       scope.whenVisible(() -> reply.complete(result));
     } catch (RuntimeException failure) {
-      reply.completeExceptionally(failure);
+      reply.completeExceptionally(forCaller(failure));
     }
     running--;
     startNext();
+  }
+
+  /** A disk that cannot be read is no fault of the query, and another node can answer it. */
+  static RuntimeException forCaller(RuntimeException failure) {
+    return failure instanceof UncheckedIOException unreadable
+        ? new UnavailableException(
+            "this node cannot read its data directory: " + unreadable.getCause())
+        : failure;
   }
 
   private static BusyException busy() {
