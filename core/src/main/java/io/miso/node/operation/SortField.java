@@ -41,7 +41,12 @@ public record SortField(JsonPointer path, boolean isDescending) {
     return checked(fields);
   }
 
-  static List<SortField> checked(List<SortField> fields) {
+  /**
+   * Returns the fields of an order.
+   *
+   * @throws IllegalArgumentException if there are too many, or one is too long or occurs twice
+   */
+  public static List<SortField> checked(List<SortField> fields) {
     if (fields.size() > MAX_FIELDS) {
       throw new IllegalArgumentException("an order or an index can have " + MAX_FIELDS + " fields");
     }

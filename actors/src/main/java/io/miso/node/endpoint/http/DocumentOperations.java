@@ -16,7 +16,6 @@ import io.miso.node.operation.Update;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 
 /** The rows of {@link CrdtOperations} for documents, and the operations of PUT and PATCH, whose body is one argument. */
 final class DocumentOperations {
@@ -24,12 +23,12 @@ final class DocumentOperations {
 
   private static final JsonType<JsonPointer> POINTER_TYPE = new JsonType<>(
       Schemas.POINTER,
-      (tree, field) ->
-          checked(field, () -> JsonPointer.parse(JsonType.STRING.decoder().decode(tree, field))));
+      (tree, field) -> Problem.checked(
+          field, () -> JsonPointer.parse(JsonType.STRING.decoder().decode(tree, field))));
 
   private static final JsonType<Value> PART = new JsonType<>(
       Schemas.orNull(Schemas.ELEMENT),
-      (tree, field) -> checked(field, () -> Elements.decode(tree)));
+      (tree, field) -> Problem.checked(field, () -> Elements.decode(tree)));
 
   private static final JsonType<Value> NUMBER =
       new JsonType<>(Map.of("type", "number"), (tree, field) -> {
@@ -41,12 +40,12 @@ final class DocumentOperations {
 
   private static final JsonType<DocumentPatch> JSON_PATCH = new JsonType<>(
       Schemas.arrayOf(Schemas.PATCH_OPERATION),
-      (tree, field) -> checked(field, () -> DocumentPatch.parse(Elements.decode(tree))));
+      (tree, field) -> Problem.checked(field, () -> DocumentPatch.parse(Elements.decode(tree))));
 
   private static final JsonType<DocumentPatch> MERGE_PATCH = new JsonType<>(
       Schemas.ELEMENT,
-      (tree, field) ->
-          checked(field, () -> DocumentPatch.of(Op.MERGE, JsonPointer.ROOT, mergePatch(tree))));
+      (tree, field) -> Problem.checked(
+          field, () -> DocumentPatch.of(Op.MERGE, JsonPointer.ROOT, mergePatch(tree))));
 
   private static final Parameter<JsonPointer> POINTER =
       required("pointer", POINTER_TYPE, "A JSON pointer, such as /owner/name.");
@@ -113,7 +112,7 @@ final class DocumentOperations {
                 NOTHING,
                 given -> edit(
                     Op.INSERT,
-                    checked(
+                    Problem.checked(
                         "pointer",
                         () -> given.get(POINTER).child(given.get(index).toString())),
                     given.get(ELEMENT))),
@@ -129,7 +128,7 @@ final class DocumentOperations {
   }
 
   private static Update edit(Op op, JsonPointer path, Value value) {
-    return new Update.Patch(checked("value", () -> DocumentPatch.of(op, path, value)));
+    return new Update.Patch(Problem.checked("value", () -> DocumentPatch.of(op, path, value)));
   }
 
   /** An object that names one member to change must not be taken for a special form of {@link Elements}. */
@@ -140,13 +139,5 @@ final class DocumentOperations {
     Map<String, Value> decoded = new LinkedHashMap<>();
     members.forEach((name, member) -> decoded.put((String) name, mergePatch(member)));
     return Value.object(decoded);
-  }
-
-  private static <T> T checked(String field, Supplier<T> decoder) {
-    try {
-      return decoder.get();
-    } catch (IllegalArgumentException e) {
-      throw Problem.invalid(field, String.valueOf(e.getMessage()));
-    }
   }
 }

@@ -18,7 +18,8 @@ final class Filters {
   static final JsonType<Filter> TYPE = new JsonType<>(Schemas.ref(SCHEMA_NAME), Filters::decode);
 
   private static final JsonType<Value> OPERAND = new JsonType<>(
-      Schemas.orNull(Schemas.ELEMENT), (tree, field) -> valid(field, () -> Elements.decode(tree)));
+      Schemas.orNull(Schemas.ELEMENT),
+      (tree, field) -> Problem.checked(field, () -> Elements.decode(tree)));
   private static final Object COMPARABLE =
       Schemas.anyOf(Schemas.MEMBER, Schemas.SCORE, Schemas.BOOLEAN);
   private static final JsonType<List<Filter>> PARTS = TYPE.array(0, Filter.MAX_TERMS);
@@ -62,16 +63,7 @@ final class Filters {
             .schema());
   }
 
-  /** Converts the failure of a check in the node's types. */
-  static <T> T valid(String field, Supplier<T> convert) {
-    try {
-      return convert.get();
-    } catch (IllegalArgumentException e) {
-      throw Problem.invalid(field, String.valueOf(e.getMessage()));
-    }
-  }
-
-  /** Like {@link #valid}, for the rules that a schema cannot state. The request is then well-formed. */
+  /** Like {@link Problem#checked}, for the rules that a schema cannot state. The request is then well-formed. */
   static <T> T accepted(String field, Supplier<T> convert) {
     try {
       return convert.get();
@@ -84,8 +76,8 @@ final class Filters {
   private static Filter decode(Object tree, String field) {
     Arguments given = MEMBERS.decoder().decode(tree, field);
     String path = given.find(FIELD);
-    List<Filter> all =
-        valid(field, () -> tests(given, path == null ? JsonPointer.ROOT : JsonPointer.parse(path)));
+    List<Filter> all = Problem.checked(
+        field, () -> tests(given, path == null ? JsonPointer.ROOT : JsonPointer.parse(path)));
     if (all.isEmpty() != (path == null)) {
       throw Problem.invalid(
           field, "needs both a field and a test, as in {\"field\":\"/online\",\"is\":true}");

@@ -17,6 +17,7 @@ import io.miso.node.security.NotAllowedException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,6 +60,15 @@ final class Problem extends RuntimeException {
 
   static Problem invalid(String field, String detail) {
     return new Problem(ProblemType.INVALID_REQUEST, field, detail, Effect.NONE);
+  }
+
+  /** Runs the conversion of a field, and reports an {@link IllegalArgumentException} as an invalid request. */
+  static <T> T checked(String field, Supplier<T> conversion) {
+    try {
+      return conversion.get();
+    } catch (IllegalArgumentException e) {
+      throw invalid(field, String.valueOf(e.getMessage()));
+    }
   }
 
   /** Quotes text from a request for a message, and shortens it if it is long. */

@@ -215,18 +215,18 @@ record QueryRoutes(Names names, Responses responses, Watches watches) {
   }
 
   private static JsonType<List<SortField>> sortFields(int min) {
-    JsonType<String> text =
-        new JsonType<>(Schemas.anyOf(sortField(""), sortField("-")), (tree, field) -> {
-          String given = JsonType.STRING.decoder().decode(tree, field);
-          var unused = Filters.valid(field, () -> SortField.parse(List.of(given)));
-          return given;
-        });
-    JsonType<List<String>> texts =
-        text.array(min, SortField.MAX_FIELDS).describedBy("uniqueItems", true);
+    JsonType<SortField> one = new JsonType<>(
+        Schemas.anyOf(sortField(""), sortField("-")),
+        (tree, field) -> Problem.checked(
+            field,
+            () -> SortField.parse(List.of(JsonType.STRING.decoder().decode(tree, field)))
+                .get(0)));
+    JsonType<List<SortField>> all =
+        one.array(min, SortField.MAX_FIELDS).describedBy("uniqueItems", true);
     return new JsonType<>(
-        texts.schema(),
+        all.schema(),
         (tree, field) ->
-            Filters.accepted(field, () -> SortField.parse(texts.decoder().decode(tree, field))));
+            Filters.accepted(field, () -> SortField.checked(all.decoder().decode(tree, field))));
   }
 
   private static Object sortField(String sign) {

@@ -82,6 +82,8 @@ final class HttpQueriesTest {
         "'filter':" + "{'not':".repeat(17) + "{}" + "}".repeat(17), "'order':['/n','-/n']")) {
       Reply reply = NODE.post("bad/query", "{'name':'s'," + wellFormed + "}");
       assertThat(reply.status()).as(wellFormed).isEqualTo(409);
+      assertThat(reply.body())
+          .contains("'field':" + wellFormed.substring(0, wellFormed.indexOf("':")));
     }
     assertThat(NODE.post("bad/query", "{'name':'s','cursor':'?'}").body())
         .contains("'field':'cursor'");

@@ -347,7 +347,7 @@ public final class ObjectCore implements CrdtHandle.Owner {
       }
     });
     for (Consumer<Boolean> respond : responses) {
-      if (durability.isStrict() && (isUnsaved(viewed) || isUnsaved(addressed))) {
+      if (durability.isStrict() && (viewed.isUnsaved() || addressed.isUnsaved())) {
         durability.whenSafeToAnswer(respond);
       } else {
         respond.accept(true);
@@ -355,10 +355,6 @@ public final class ObjectCore implements CrdtHandle.Owner {
     }
     countUse(viewed, 1, false);
     settle(viewed);
-  }
-
-  private static boolean isUnsaved(Replica replica) {
-    return replica.published().version() != replica.durable().version();
   }
 
   void perform(Replica replica, Operation operation) {
@@ -369,7 +365,7 @@ public final class ObjectCore implements CrdtHandle.Owner {
       failed(replica, operation, bug);
       return;
     }
-    if (scope().durability().isStrict() && isUnsaved(replica)) {
+    if (scope().durability().isStrict() && replica.isUnsaved()) {
       scope().durability().whenSafeToAnswer(respond);
     } else {
       respond.accept(true);

@@ -196,6 +196,11 @@ public final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
     packIfSmall();
   }
 
+  /** Returns true if the disk lacks the latest change. */
+  public boolean isUnsaved() {
+    return published().version() != durable().version();
+  }
+
   /** Keeps a small state as a record. The replica must not be active. */
   void packIfSmall() {
     represent(object().shard().records.encode(key(), hashCode(), published()));

@@ -124,7 +124,7 @@ public final class ObjectTransaction implements Transaction {
         counter.updates().add(change.update());
       }
     }
-    dependsOnUnsaved |= step instanceof Step.Require && isUnsaved(part.replica);
+    dependsOnUnsaved |= step instanceof Step.Require && part.replica.isUnsaved();
     boolean wasLive = part.changes.visible().isLive();
     StepResult result = part.changes.perform(step);
     changes.count(wasLive, part.changes);
@@ -144,12 +144,8 @@ public final class ObjectTransaction implements Transaction {
     Replica replica = object.find(key);
     SessionRecords records = replica == null ? null : replica.sessions();
     List<StepResult> results = records == null ? null : records.answerTo(request);
-    repeatsUnsaved |= replica != null && results != null && isUnsaved(replica);
+    repeatsUnsaved |= replica != null && results != null && replica.isUnsaved();
     return results;
-  }
-
-  private static boolean isUnsaved(Replica replica) {
-    return replica.published().version() != replica.durable().version();
   }
 
   /** Records a request's results with a CRDT, in the same commit as the changes. The body must not discard them afterwards. */
