@@ -63,7 +63,7 @@ function localDates({ kind }: WireValue, path: string): string[] {
 }
 
 function isLocalDate(items: WireValue[]): boolean {
-  const fits = ({ kind }: WireValue, [min, max]: Range = [1, 0]) => kind?.$case === "whole" && kind.value >= min && kind.value <= max;
+  const fits = ({ kind }: WireValue, [min, max]: Range = [1, 0]): boolean => kind?.$case === "whole" && kind.value >= min && kind.value <= max;
   return (items.length === 3 || items.length >= 5) && items.every((item, index) => fits(item, DATE_PARTS[index]));
 }
 
