@@ -8,11 +8,6 @@ import type { Doing } from "./way";
 
 const MAX_TOKENS = 32;
 
-type Range = [min: number, max: number];
-
-/** From the year to the nanoseconds. An hour comes with its minute. */
-const DATE_PARTS: Range[] = [[1_000, 9_999], [1, 12], [1, 31], [0, 23], [0, 59], [0, 59], [0, 999_999_999]];
-
 /** Returns the path if it is a JSON pointer. */
 export function requirePointer(path: string): string {
   if (!/^(\/|$)/.test(requireText("path", path)) || /~(?![01])/.test(path)) {
@@ -42,29 +37,7 @@ export function edit(op: string, path: string, value: WireValue): Doing {
  */
 export function change(stored: WireValue | undefined, old: WireValue, next: WireValue): Doing {
   const creation = stored ? [] : [operation("default", "", { value: old })];
-  if (isDeepStrictEqual(old, next)) {
-    return patch(creation);
-  }
-  const changed = pruned(stored ?? old, old, next);
-  const dates = localDates(changed.value, "");
-  return patch([...creation, operation("change", "", dates.length > 0 ? { ...changed, whole: toWire(dates) } : changed)]);
-}
-
-/**
- * Returns the paths of the arrays that have the stored form of a local date, with or without a time. Their numbers must not merge
- * separately: 31 January and 15 February would give 31 February.
- */
-function localDates({ kind }: WireValue, path: string): string[] {
-  if (kind?.$case === "object") {
-    return [...kind.value.members].flatMap(([name, member]) => localDates(member, `${path}/${name.replaceAll("~", "~0").replaceAll("/", "~1")}`));
-  }
-  const items = kind?.$case === "array" ? kind.value.elements : [];
-  return isLocalDate(items) ? [path] : items.flatMap((item, index) => localDates(item, `${path}/${index}`));
-}
-
-function isLocalDate(items: WireValue[]): boolean {
-  const fits = ({ kind }: WireValue, [min, max]: Range = [1, 0]): boolean => kind?.$case === "whole" && kind.value >= min && kind.value <= max;
-  return (items.length === 3 || items.length >= 5) && items.every((item, index) => fits(item, DATE_PARTS[index]));
+  return patch(isDeepStrictEqual(old, next) ? creation : [...creation, operation("change", "", pruned(stored ?? old, old, next))]);
 }
 
 /** Drops the equal members of two objects. The node assigns the new value if it stores no object there, so that one stays whole. */

@@ -23,12 +23,6 @@ test("an update sends only the members that differ", () => {
   ]);
 });
 
-test("an update marks local dates, but no other list of numbers", () => {
-  const value = { "a/b": [[2027, 1, 31], [2027, 1, 31, 8, 0]], "pair": [10, 20], "sizes": [1920, 1080, 24] };
-  const patch = change(toWire({}), toWire({}), toWire(value));
-  assert.deepEqual(fromWire((patch as { value: Value }).value), [{ op: "change", path: "", old: {}, value, whole: ["/a~1b/0", "/a~1b/1"] }]);
-});
-
 test("an update keeps the fields that its schema drops, also in array elements", async () => {
   const object = await objectOf("unknown");
   const at = new Date(7);

@@ -27,7 +27,7 @@ final class DocumentDifference {
     if (old.equals(next)) {
       return;
     }
-    if (whole.contains(at)) {
+    if (whole.contains(at) || (LocalDates.isDate(old) && LocalDates.isDate(next))) {
       editor.assign(place, next, false);
       return;
     }
@@ -151,7 +151,7 @@ final class DocumentDifference {
         .toArray();
     List<Value> added = Arrays.stream(come).mapToObj(next::get).toList();
     int[] sources = ElementMatching.pairUnordered(
-        Arrays.stream(gone).mapToObj(old::get).toList(), added, new ElementIdentity(old));
+        Arrays.stream(gone).mapToObj(old::get).toList(), added, new ElementIdentity(old, next));
     boolean[] isEdited = new boolean[stored.size()];
     ByteValue last = nodes.isEmpty() ? null : nodes.get(nodes.size() - 1).path();
     for (int i = 0; i < added.size(); i++) {

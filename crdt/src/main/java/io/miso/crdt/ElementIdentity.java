@@ -2,7 +2,10 @@ package io.miso.crdt;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,15 +20,28 @@ final class ElementIdentity {
   /** How often each text is a member of an old element. Built lazily, because most edits keep half of the members. */
   private @Nullable Map<Value, Integer> textCounts;
 
-  /** @param elements the whole old array */
-  ElementIdentity(List<Value> elements) {
-    this.elements = elements;
+  /** The ids that occur twice in one of the arrays, such as a sensor's id in its readings. They identify no element. */
+  private final Set<Value> sharedIds = new TreeSet<>();
+
+  /** Takes both versions of the whole array. */
+  ElementIdentity(List<Value> old, List<Value> next) {
+    this.elements = old;
+    for (List<Value> array : List.of(old, next)) {
+      Set<Value> seen = new TreeSet<>();
+      for (Value element : array) {
+        Value id = idOf(element);
+        if (id != null && !seen.add(id)) {
+          sharedIds.add(id);
+        }
+      }
+    }
   }
 
   /** Returns the member that identifies an element, or null if it has none. */
-  static @Nullable Value idOf(Value element) {
+  @Nullable
+  Value idOf(Value element) {
     Value id = element instanceof ObjectValue object ? object.members().get(ID) : null;
-    return id instanceof Value.Null ? null : id;
+    return id == null || id instanceof Value.Null || sharedIds.contains(id) ? null : id;
   }
 
   boolean continues(Value old, Value next) {
@@ -55,9 +71,10 @@ final class ElementIdentity {
       Map<Value, Integer> counts = new TreeMap<>();
       for (Value element : elements) {
         if (element instanceof ObjectValue object) {
+          // Sorted, because clients can choose texts whose hashes collide.
           object.members().values().stream()
               .filter(Value.Text.class::isInstance)
-              .distinct()
+              .collect(Collectors.toCollection(TreeSet::new))
               .forEach(text -> counts.merge(text, 1, Integer::sum));
         }
       }

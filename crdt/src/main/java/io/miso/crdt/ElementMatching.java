@@ -4,8 +4,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -25,15 +27,20 @@ final class ElementMatching {
 
   /** Returns the index of the stored element of which each given one is a view, or null if that is unclear for any. */
   static int @Nullable [] origins(List<Value> stored, List<Value> views) {
-    int[] origins = exactOrigins(stored, views);
-    boolean[] isTaken = new boolean[stored.size()];
-    for (int origin : origins) {
-      if (origin != NONE) {
-        if (isTaken[origin]) {
+    Pairs pairs = new Pairs(stored, views);
+    int[] origins = pairs.partners;
+    boolean[] isTaken = pairs.isTaken;
+    int[] exact = exactOrigins(stored, views);
+    for (int i = 0; i < exact.length; i++) {
+      if (exact[i] != NONE) {
+        if (isTaken[exact[i]]) {
           return null;
         }
-        isTaken[origin] = true;
+        pairs.add(exact[i], i);
       }
+    }
+    if (Arrays.stream(origins).anyMatch(origin -> origin == NONE)) {
+      pairs.addByKey(new ElementIdentity(stored, views)::idOf);
     }
     long budget = MAX_COMPARED_WEIGHT;
     for (int i = 0; i < origins.length; i++) {
@@ -48,8 +55,7 @@ final class ElementMatching {
         if (best.isEmpty()) {
           return null;
         }
-        origins[i] = best.contains(i) ? i : best.get(0);
-        isTaken[origins[i]] = true;
+        pairs.add(best.contains(i) ? i : best.get(0), i);
       }
     }
     return origins;
@@ -88,7 +94,7 @@ final class ElementMatching {
   /** Returns for each added element of a set the index of the removed one that it continues, or -1. No index occurs twice. */
   static int[] pairUnordered(List<Value> removed, List<Value> added, ElementIdentity identity) {
     Pairs pairs = new Pairs(removed, added);
-    pairs.addByKey(ElementIdentity::idOf);
+    pairs.addByKey(identity::idOf);
     long budget = MAX_COMPARED_WEIGHT;
     for (int i = 0; i < added.size(); i++) {
       if (pairs.partners[i] == NONE) {
@@ -241,10 +247,11 @@ final class ElementMatching {
     while (start < Math.min(oldEnd, end) && old.get(oldEnd - 1).equals(next.get(end - 1))) {
       pairs.add(--oldEnd, --end);
     }
+    ElementIdentity identity = new ElementIdentity(old, next);
     pairs.addByKey(element -> element);
-    pairs.addByKey(ElementIdentity::idOf);
-    keepLongestAscending(pairs.partners, pairs.staying);
-    pairChanged(pairs);
+    pairs.addByKey(identity::idOf);
+    keepLongestAscending(pairs);
+    pairChanged(pairs, identity);
     return pairs;
   }
 
@@ -252,30 +259,41 @@ final class ElementMatching {
     return values.stream().allMatch(value -> value.kind() == Value.Kind.NUMBER);
   }
 
-  /** Copies a longest ascending subsequence of the pairs, by patience sorting. The other elements have moved. */
-  private static void keepLongestAscending(int[] pairs, int[] sources) {
-    int[] tails = new int[pairs.length];
-    int[] previous = new int[pairs.length];
-    int length = 0;
-    for (int i = 0; i < pairs.length; i++) {
-      int source = pairs[i];
-      if (source != NONE) {
-        int pile = LazyList.countWhile(length, each -> pairs[tails[each]] < source);
-        previous[i] = pile == 0 ? NONE : tails[pile - 1];
-        tails[pile] = i;
-        length = Math.max(length, pile + 1);
+  /**
+   * Lets a longest ascending subsequence of the pairs stay, and of those the one with the most unchanged elements. The other elements have moved, which
+   * drops their concurrent edits.
+   */
+  private static void keepLongestAscending(Pairs pairs) {
+    int count = pairs.partners.length;
+    long[] scores = new long[count];
+    int[] previous = new int[count];
+    // The last element of the best subsequence up to each old index. The scores ascend with the
+    // keys.
+    NavigableMap<Integer, Integer> ends = new TreeMap<>();
+    for (int i = 0; i < count; i++) {
+      int partner = pairs.partners[i];
+      if (partner != NONE) {
+        Map.Entry<Integer, Integer> before = ends.lowerEntry(partner);
+        previous[i] = before == null ? NONE : before.getValue();
+        scores[i] = (before == null ? 0 : scores[previous[i]])
+            + count
+            + (pairs.old.get(partner).equals(pairs.next.get(i)) ? 1 : 0);
+        Iterator<Integer> later = ends.tailMap(partner, false).values().iterator();
+        while (later.hasNext() && scores[later.next()] <= scores[i]) {
+          later.remove();
+        }
+        ends.put(partner, i);
       }
     }
-    for (int i = length == 0 ? NONE : tails[length - 1]; i != NONE; i = previous[i]) {
-      sources[i] = pairs[i];
+    for (int i = ends.isEmpty() ? NONE : ends.lastEntry().getValue(); i != NONE; i = previous[i]) {
+      pairs.staying[i] = pairs.partners[i];
     }
   }
 
   /** In each gap between the elements that stay, pairs those that have no partner yet. */
-  private static void pairChanged(Pairs pairs) {
+  private static void pairChanged(Pairs pairs, ElementIdentity identity) {
     List<Value> old = pairs.old;
     List<Value> next = pairs.next;
-    ElementIdentity identity = new ElementIdentity(old);
     long budget = MAX_COMPARED_WEIGHT;
     int oldStart = 0;
     for (int start = 0, end = 0; start <= next.size(); start = ++end) {

@@ -16,7 +16,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -157,9 +159,12 @@ final class DocumentTest {
       {p:[0,0]}   | SET /p [1,1]         | SET /p [2,2]         | {p:[2,2]}
       {p:[1,2]}   | CHANGE /p [1,2] [2,1] | CHANGE /p [1,2] [5,6] | {p:[5,6]}
       {p:[70,70]} | CHANGE /p [70,70] [80,70] | CHANGE /p [70,70] [70,90] | {p:[80,90]}
-      {d:[2027,1,15]} | CHANGE . {d:[2027,1,15]} {d:[2027,1,31]} /d | CHANGE . {d:[2027,1,15]} {d:[2027,2,15]} /d | {d:[2027,2,15]}
+      {d:[2027,1,15]} | CHANGE . {d:[2027,1,15]} {d:[2027,1,31]} | CHANGE . {d:[2027,1,15]} {d:[2027,2,15]} | {d:[2027,2,15]}
       [[8,0]]     | CHANGE . [[8,0]] [[8,0,5]] /0 | CHANGE . [[8,0]] [[8,0,6]] /0 | [[8,0,6]]
       [{id:1,t:[8,0]}] | CHANGE . [{id:1,t:[8,0]}] [x,{id:1,t:[9,0]}] /1/t | CHANGE . [{id:1,t:[8,0]}] [{id:1,t:[8,15]}] /0/t | [x,{id:1,t:[8,15]}]
+      [{id:1,n:1},{id:2,n:1}] | CHANGE . [{id:1,n:1},{id:2,n:1}] [{id:2,n:1},{id:1,n:2}] | SET /1/n 9 | [{id:2,n:9},{id:1,n:2}]
+      [{id:1,n:1},{id:2,n:1}] | CHANGE . [{id:1,n:1},{id:2,n:1}] [{id:2,n:2},{id:1,n:1}] | SET /0/n 9 | [{id:2,n:2},{id:1,n:9}]
+      [{id:s,n:1},{id:s,n:2}] | CHANGE . [{id:s,n:1},{id:s,n:2}] [{id:s,n:2},{id:s,n:3}] | CHANGE . [{id:s,n:1},{id:s,n:2}] [{id:s,n:2},{id:s,n:4}] | [{id:s,n:2},{id:s,n:3},{id:s,n:4}]
       {p:[10,20]} | CHANGE /p [10,20] [11,20] | CHANGE /p [10,20] [10,21] | {p:[11,21]}
       {l:[1,2,3]} | CHANGE /l [1,2,3] [1,3] | APPEND /l 4         | {l:[1,3,4]}
       {l:[5,4]}   | CHANGE /l [5,4] [5,4,3] | CHANGE /l [5,4] [5,4,2] | {l:[5,4,3,2]}
@@ -183,6 +188,27 @@ final class DocumentTest {
     assertThat(one.join(other)).isEqualTo(other.join(one));
     assertThat(one.join(other).value().orElse(null))
         .isEqualTo(merged == null ? null : Json.of(merged));
+  }
+
+  @Test
+  void changeOfALargeSet_keepsTheUnknownMembersOfElementsWithAnId() {
+    int size = 1_000;
+    IntFunction<Value> stored = id -> Json.of("{id:" + id + ",n:0,new:1}");
+    IntFunction<Value> view = index -> Json.of("{id:" + (size - 1 - index) + ",n:0}");
+    List<Value> old = IntStream.range(0, size).mapToObj(view).toList();
+    List<Value> next = new ArrayList<>(old);
+    next.set(size - 1, Json.of("{id:0,n:5}"));
+    List<Value> elements =
+        new ArrayList<>(IntStream.range(0, size).mapToObj(stored).toList());
+    Edit change = new Edit(
+        Op.CHANGE, JsonPointer.ROOT, Value.array(next), JsonPointer.ROOT, Value.array(old));
+
+    Document changed = document(Value.array(elements))
+        .edit(A, 2, new DocumentPatch(List.of(change)), Document.MAX_WEIGHT)
+        .state();
+
+    elements.set(0, Json.of("{id:0,n:5,new:1}"));
+    assertThat(changed.value()).contains(Value.array(elements));
   }
 
   @Test
