@@ -86,8 +86,7 @@ public final class FunctionRows {
     this.view = known;
     this.topology = topology;
     this.passedMs = nowMs;
-    this.keepers =
-        new Keepers(self, settings.functions().minCopies(), settings.failover().witnessed());
+    this.keepers = new Keepers(self, settings.functions().minCopies());
     this.sites = new SiteRecords(() -> view, settings.peers().forgetAfter(), this::siteWritten);
     own.describe(settings);
     ownChanged(nowMs);

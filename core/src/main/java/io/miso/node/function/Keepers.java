@@ -30,7 +30,6 @@ final class Keepers {
 
   private final NodeId self;
   private final int minCopies;
-  private final Set<String> declined;
 
   /** The present nodes that run or hold one function. */
   private static final class Copies {
@@ -38,11 +37,9 @@ final class Keepers {
     private final Set<NodeId> holders = new HashSet<>();
   }
 
-  /** @param declined the functions that this node keeps only for a leaving peer */
-  Keepers(NodeId self, int minCopies, Set<String> declined) {
+  Keepers(NodeId self, int minCopies) {
     this.self = self;
     this.minCopies = minCopies;
-    this.declined = declined;
   }
 
   /**
@@ -56,7 +53,7 @@ final class Keepers {
       Map<NodeId, FunctionRow> present = new TreeMap<>(rows);
       present.keySet().removeIf(node -> away.contains(node) && !node.equals(self));
       copies(present).forEach((function, copies) -> {
-        if (isChosen(function, copies, present.keySet())) {
+        if (isChosen(function, copies, present)) {
           chosen.add(function);
         }
       });
@@ -77,13 +74,15 @@ final class Keepers {
     return requested;
   }
 
-  private boolean isChosen(String function, Copies copies, Set<NodeId> present) {
-    if (copies.runners.contains(self) || declined.contains(function)) {
+  private boolean isChosen(String function, Copies copies, Map<NodeId, FunctionRow> present) {
+    if (copies.runners.contains(self)) {
       return false;
     }
     long name = HASH.hashCharsToLong(function);
     Comparator<NodeId> holdersFirst = Comparator.comparing(node -> !copies.holders.contains(node));
-    Stream<NodeId> candidates = present.stream()
+    Stream<NodeId> candidates = present.entrySet().stream()
+        .filter(row -> !row.getValue().getWitnessedList().contains(function))
+        .map(Map.Entry::getKey)
         .filter(node -> !copies.runners.contains(node))
         .sorted(holdersFirst
             .thenComparing(node -> HASH.hashLongLongLongToLong(node.high(), node.low(), name))

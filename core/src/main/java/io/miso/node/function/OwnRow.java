@@ -44,6 +44,7 @@ public final class OwnRow {
   private boolean hasStorage;
   private boolean hasSiteTombstones;
   private String name = "";
+  private Set<String> witnessed = Set.of();
 
   public OwnRow(NodeId node, long incarnation, int instancesLimit) {
     this(node, incarnation, instancesLimit, FunctionRow.getDefaultInstance());
@@ -74,6 +75,7 @@ public final class OwnRow {
   void describe(NodeSettings settings) {
     hasUplinks = !settings.site().uplinks().isEmpty();
     name = settings.nodeName();
+    witnessed = new TreeSet<>(settings.failover().witnessed());
     if (!settings.site().name().isEmpty()) {
       hasStorage = settings.storage().mode() != NodeSettings.Storage.Mode.NONE;
     }
@@ -234,6 +236,7 @@ public final class OwnRow {
         .setName(name)
         .setHasStorage(hasStorage)
         .setHasSiteTombstones(hasSiteTombstones)
+        .addAllWitnessed(witnessed)
         .build();
   }
 

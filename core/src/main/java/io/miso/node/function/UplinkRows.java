@@ -41,7 +41,7 @@ public final class UplinkRows {
   /** Enough for the outline of 20,000 nodes. */
   private static final int MAX_ROW_BYTES = 1 << 20;
 
-  /** The limit for each record of the other end. Two nodes of a site that do not know each other would otherwise take turns for ever. */
+  /** The limit for each record of the other end. Two nodes of a site that disagree would otherwise take turns for ever; the one with the later record has the last turn. */
   private static final int MAX_CORRECTIONS = 3;
 
   /** Whether an uplink may carry states. */
@@ -295,15 +295,20 @@ public final class UplinkRows {
     if (!lacksFunctions && !countsCorrection(known.record())) {
       return Optional.empty();
     }
+    SiteRecord.Builder corrected = siteRecord().toBuilder();
+    known.record().getRemovedList().stream()
+        .filter(node -> !corrected.getRemovedList().contains(node))
+        .limit(Math.max(0, MAX_REMOVED - corrected.getRemovedCount()))
+        .toList()
+        .forEach(corrected::addRemoved);
     if (known.isParent()) {
-      return Optional.of(siteRecord());
+      return Optional.of(corrected.build());
     }
     Set<String> all = new TreeSet<>(known.functions());
     all.addAll(functions);
     return all.size() > maxFunctions(site)
         ? Optional.empty()
-        : Optional.of(
-            siteRecord().toBuilder().clearFunctions().addAllFunctions(all).build());
+        : Optional.of(corrected.clearFunctions().addAllFunctions(all).build());
   }
 
   /** Returns true, and uses up one correction, if a record is outdated. */
@@ -313,11 +318,12 @@ public final class UplinkRows {
     }
     checkedRecord = known;
     SiteRecord own = siteRecord();
-    Set<ByteString> listed = members(known.getOutline()).collect(Collectors.toSet());
-    boolean isOutdated = known.getIsRemoved()
-        || !known.getGrant().equals(own.getGrant())
-        || members(own.getOutline())
-            .anyMatch(node -> !listed.contains(node) && !known.getRemovedList().contains(node));
+    Set<ByteString> nodes = members(own.getOutline()).collect(Collectors.toSet());
+    // The other end lags behind its site if it still lists a removed node.
+    boolean isOutdated = known.getRemovedList().stream().noneMatch(nodes::contains)
+        && (known.getIsRemoved()
+            || !known.getGrant().equals(own.getGrant())
+            || !members(known.getOutline()).collect(Collectors.toSet()).equals(nodes));
     correctionsLeft -= isOutdated ? 1 : 0;
     return isOutdated;
   }

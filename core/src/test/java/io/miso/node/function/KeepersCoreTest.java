@@ -36,6 +36,17 @@ final class KeepersCoreTest {
   }
 
   @Test
+  void witness_leavesItsPlaceToAnotherNode() {
+    nodes(3);
+    runs(1, "f");
+    holds(2, "f");
+    rows.computeIfPresent(id(2), (node, row) -> row.toBuilder().addWitnessed("f").build());
+
+    assertThat(keepersOf("f", 2)).containsExactly(id(3));
+    assertThat(keepersOf("f", 3)).containsExactly(id(3));
+  }
+
+  @Test
   void functions_areSpreadOverTheNodes() {
     nodes(NODES);
     for (int i = 0; i < 500; i++) {
@@ -43,7 +54,7 @@ final class KeepersCoreTest {
     }
 
     for (int i = 2; i <= NODES; i++) {
-      assertThat(new Keepers(id(i), 2, Set.of()).chosen(rows, Set.of())).hasSizeBetween(60, 140);
+      assertThat(new Keepers(id(i), 2).chosen(rows, Set.of())).hasSizeBetween(60, 140);
     }
   }
 
@@ -162,7 +173,7 @@ final class KeepersCoreTest {
     Set<NodeId> keepers = new HashSet<>();
     for (NodeId node : rows.keySet()) {
       if (!absent.contains(node)
-          && new Keepers(node, copies, Set.of()).chosen(rows, absent).contains(function)) {
+          && new Keepers(node, copies).chosen(rows, absent).contains(function)) {
         keepers.add(node);
       }
     }

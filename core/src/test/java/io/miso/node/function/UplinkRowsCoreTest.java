@@ -68,6 +68,16 @@ final class UplinkRowsCoreTest {
   }
 
   @Test
+  void recordWithADepartedNode_isReplaced_andKeepsItsRemovals() {
+    UplinkRows rows = uplink(false);
+    SiteRecord current =
+        rows.siteRecord().toBuilder().addRemoved(TestNodes.id(5).toBytes()).build();
+    SiteOutline.Builder larger = current.getOutline().toBuilder().addChildren(outline(FORMER));
+
+    assertThat(correction(rows, current.toBuilder().setOutline(larger))).contains(current);
+  }
+
+  @Test
   void parentsRecord_isReplaced_ifItIsRemovedOrHasAnotherGrant() {
     UplinkRows rows = uplink(true);
     SiteRecord current = rows.siteRecord();
