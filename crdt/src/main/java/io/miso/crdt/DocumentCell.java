@@ -7,7 +7,7 @@ import java.util.List;
  * (docs/adr/0059-documents.md).
  *
  * @param path the encoded place in the document
- * @param value a scalar, an empty object or array as a marker, or the total of the increments
+ * @param value a scalar, an empty object or array as a marker, or the total of the increments. The marker of a default array has the hash of its elements.
  * @param stamp a timestamp of a hybrid logical clock; at least 0
  * @param flags a sum of {@link #INCREMENT}, {@link #DEFAULT} and {@link #PINNED}
  * @param parents in ascending order, the markers of the enclosing value, or the assignments to which increments add. Only a root has none.
@@ -37,12 +37,21 @@ public record DocumentCell(ByteValue path, Value value, long stamp, int flags, L
     require(stamp >= 0, "a negative stamp");
     require(flags == INCREMENT || (flags & ~(DEFAULT | PINNED)) == 0, "an unknown set of flags");
     require(
-        isIncrement() ? Amounts.isTotal(value) : value.equals(DocumentEditor.contentOf(value)),
+        isIncrement()
+            ? Amounts.isTotal(value)
+            : (value.equals(DocumentEditor.contentOf(value)) || hasArrayHash()),
         "a value that does not fit its kind");
     require(parents.isEmpty() == isRoot(), "no parents, or is a root with parents");
     for (int i = 1; i < parents.size(); i++) {
       require(parents.get(i - 1).compareTo(parents.get(i)) < 0, "unordered parents");
     }
+  }
+
+  private boolean hasArrayHash() {
+    return isDefault()
+        && value instanceof ArrayValue array
+        && array.elements().size() == 1
+        && array.elements().get(0) instanceof Value.Whole;
   }
 
   private static void require(boolean condition, String defect) {

@@ -169,9 +169,12 @@ final class DocumentEditor {
       throw new DocumentException(
           Reason.LIMIT, "a document can be nested at most " + Document.MAX_DEPTH + " levels deep");
     }
-    List<Dot> marker =
-        List.of(write(new DocumentCell(path, contentOf(value), stamp, flags, parents)));
     int inherited = flags & DocumentCell.DEFAULT;
+    Value content =
+        inherited != 0 && value instanceof ArrayValue array && !array.elements().isEmpty()
+            ? Value.array(List.of(Value.of(value.hash())))
+            : contentOf(value);
+    List<Dot> marker = List.of(write(new DocumentCell(path, content, stamp, flags, parents)));
     if (value instanceof ObjectValue object) {
       object
           .members()

@@ -30,6 +30,9 @@ record DocumentNode(
           // A default null must not hide the array or number that has replaced another one.
           .thenComparing(
               cell -> !cell.write().isDefault() || cell.write().value().kind() != Value.Kind.NULL)
+          // Nor must the empty array of an append hide the elements of another default.
+          .thenComparing(cell ->
+              !cell.write().isDefault() || !cell.write().value().equals(DocumentEditor.EMPTY_ARRAY))
           .thenComparingLong(cell -> cell.write().stamp())
           .thenComparing(Live.BY_DOT);
 
@@ -69,14 +72,23 @@ record DocumentNode(
     List<Live<DocumentCell>> visible = new ArrayList<>(cells.size());
     for (Live<DocumentCell> each : cells) {
       DocumentCell cell = each.write();
-      // The elements of default arrays merge by index, so that a later default hides no edit.
-      if ((cell.isPinned() && !winner.write().isDefault())
-          ? cell.parents().contains(winner.dot())
+      if (cell.isPinned()
+          ? belongsToWinner(cell)
           : (!cell.isIncrement() && !Collections.disjoint(cell.parents(), markers))) {
         visible.add(each);
       }
     }
     return of(store, cells, visible);
+  }
+
+  /** Equal default arrays count as one, so that the later one hides no edit of the other's elements. */
+  private boolean belongsToWinner(DocumentCell element) {
+    DocumentCell shown = winner.write();
+    return element.parents().contains(winner.dot())
+        || (shown.isDefault()
+            && assigned.stream()
+                .anyMatch(marker -> marker.write().value().equals(shown.value())
+                    && element.parents().contains(marker.dot())));
   }
 
   /** Returns the member or element that a token of a pointer selects, or null. */

@@ -173,6 +173,9 @@ final class DocumentTest {
                   | DEFAULT . {p:[0,0]}; CHANGE /p [0,0] [5,7] | DEFAULT . {p:[0,0]} | {p:[5,7]}
                   | DEFAULT . {p:[0,0]}; SET /p/0 5 | SET . {p:[1]} | {p:[1]}
                   | DEFAULT . {l:null,n:null}; APPEND /l 1; INCREMENT /n 1 | DEFAULT . {l:null,n:null} | {l:[1],n:1}
+                  | DEFAULT . {t:[8,0,30]} | DEFAULT . {t:[9,15]} | {t:[9,15]}
+                  | DEFAULT . [{id:a,n:0}]; SET /0/n 9; APPEND . x | DEFAULT . [{id:b,n:0}] | [{id:b,n:0},x]
+                  | DEFAULT . {l:[a]}    | DEFAULT . {}; APPEND /l b | {l:[a,b]}
       {}          | CHANGE . {l:[]} {l:[a]} | CHANGE . {l:[]} {l:[b]} | {l:[a,b]}
       {o:null}    | CHANGE . {o:{x:0,y:0}} {o:{x:1,y:0}} | CHANGE . {o:{x:0,y:0}} {o:{x:0,y:2}} | {o:{x:1,y:2}}
       [a]         | CHANGE . [a] [b]     | CHANGE . [a] [c]     | [b,c]
