@@ -40,7 +40,8 @@ final class KeepersCoreTest {
     nodes(3);
     runs(1, "f");
     holds(2, "f");
-    rows.computeIfPresent(id(2), (node, row) -> row.toBuilder().addWitnessed("f").build());
+    rows.computeIfPresent(
+        id(2), (node, row) -> row.toBuilder().addWitnessed("f").build());
 
     assertThat(keepersOf("f", 2)).containsExactly(id(3));
     assertThat(keepersOf("f", 3)).containsExactly(id(3));
