@@ -292,10 +292,14 @@ public final class UplinkRows {
       return Optional.empty();
     }
     boolean lacksFunctions = !known.isParent() && !known.functions().containsAll(functions);
-    if (!lacksFunctions && !countsCorrection(known.record())) {
+    if (!lacksFunctions && !countsCorrection(known)) {
       return Optional.empty();
     }
     SiteRecord.Builder corrected = siteRecord().toBuilder();
+    if (known.grant().includes(link.grant())) {
+      // Another gateway of that site may have replicas within the wider grant.
+      corrected.setGrant(known.record().getGrant());
+    }
     known.record().getRemovedList().stream()
         .filter(node -> !corrected.getRemovedList().contains(node))
         .limit(Math.max(0, MAX_REMOVED - corrected.getRemovedCount()))
@@ -312,17 +316,17 @@ public final class UplinkRows {
   }
 
   /** Returns true, and uses up one correction, if a record is outdated. */
-  private boolean countsCorrection(SiteRecord known) {
+  private boolean countsCorrection(NeighbourSite site) {
+    SiteRecord known = site.record();
     if (correctionsLeft == 0 || known.equals(checkedRecord)) {
       return false;
     }
     checkedRecord = known;
-    SiteRecord own = siteRecord();
-    Set<ByteString> nodes = members(own.getOutline()).collect(Collectors.toSet());
+    Set<ByteString> nodes = members(siteRecord().getOutline()).collect(Collectors.toSet());
     // The other end lags behind its site if it still lists a removed node.
     boolean isOutdated = known.getRemovedList().stream().noneMatch(nodes::contains)
         && (known.getIsRemoved()
-            || !known.getGrant().equals(own.getGrant())
+            || !site.grant().includes(link.grant())
             || !members(known.getOutline()).collect(Collectors.toSet()).equals(nodes));
     correctionsLeft -= isOutdated ? 1 : 0;
     return isOutdated;

@@ -30,10 +30,14 @@ final class UplinkRowsCoreTest {
       Duration.ofSeconds(1), Duration.ofSeconds(5), Duration.ofSeconds(15), 0, false);
 
   private static UplinkRows uplink(boolean isToParent) {
+    return uplink(isToParent, Grant.ALL);
+  }
+
+  private static UplinkRows uplink(boolean isToParent, Grant grant) {
     UplinkRows rows = new UplinkRows(
         SELF,
         GATEWAY,
-        new SiteLink(isToParent, "region", Grant.ALL, TERMS),
+        new SiteLink(isToParent, "region", grant, TERMS),
         TestNodes.settings("site.name = a"));
     rows.merge(FunctionRow.newBuilder()
         .setSummary(
@@ -78,7 +82,7 @@ final class UplinkRowsCoreTest {
   }
 
   @Test
-  void parentsRecord_isReplaced_ifItIsRemovedOrHasAnotherGrant() {
+  void parentsRecord_isReplaced_ifItIsRemovedOrHasANarrowerGrant() {
     UplinkRows rows = uplink(true);
     SiteRecord current = rows.siteRecord();
 
@@ -87,6 +91,16 @@ final class UplinkRowsCoreTest {
     assertThat(correction(
             rows, current.toBuilder().setGrant(Grant.of(Prefixes.NONE).encode())))
         .contains(current);
+  }
+
+  @Test
+  void widerGrantOfAnotherGateway_isKept() {
+    UplinkRows rows = uplink(false, Grant.of(Prefixes.NONE));
+    SiteRecord wider =
+        rows.siteRecord().toBuilder().setGrant(Grant.ALL.encode()).build();
+
+    assertThat(correction(rows, wider.toBuilder())).isEmpty();
+    assertThat(correction(rows, wider.toBuilder().setOutline(outline(FORMER)))).contains(wider);
   }
 
   @Test
