@@ -4,6 +4,7 @@ import com.github.davidmoten.aws.lw.client.HttpMethod;
 import io.miso.bench.allreduce.SummingFunction.Store;
 import io.miso.bench.comparison.Arguments;
 import io.miso.bench.comparison.Daemon;
+import io.miso.bench.comparison.Directories;
 import io.miso.bench.comparison.Machine;
 import io.miso.bench.comparison.MeasuredProcess;
 import io.miso.bench.comparison.Series;
@@ -170,7 +171,7 @@ public final class AllReduceBenchmark {
               "server",
               "--address",
               ":" + SummingFunction.S3_PORT,
-              Daemon.directory().toString()))
+              Directories.create().toString()))
           .redirectErrorStream(true);
       minio
           .environment()
@@ -184,7 +185,7 @@ public final class AllReduceBenchmark {
               "MINIO_BROWSER",
               "off",
               "HOME",
-              Daemon.directory().toString()));
+              Directories.create().toString()));
       servers.add(
           MeasuredProcess.start("MinIO", minio, Pattern.compile("API: ")).telling(line -> {}));
       SummingFunction.s3(stores.nearAddress())
@@ -198,10 +199,7 @@ public final class AllReduceBenchmark {
     Machine machine = Machine.create(machines.size() + 1);
     machines.add(machine);
     report.progress("starting machine " + machine.number());
-    servers.add(Daemon.start(
-        machine.run(Daemon.command()),
-        Daemon.directory(),
-        machine.node(machines.get(0), Machine.PORT)));
+    servers.add(new Daemon().on(machine, machines.get(0)).start().process());
     List<String> flags = ManagementFactory.getRuntimeMXBean().getInputArguments();
     List<String> function = MeasuredProcess.java(
         flags,

@@ -1,5 +1,6 @@
 package io.miso.bench.collections;
 
+import io.miso.bench.comparison.Daemon;
 import io.miso.bench.comparison.Wait;
 import io.miso.bench.report.Report;
 import io.miso.sdk.Miso;
@@ -16,13 +17,13 @@ import java.util.concurrent.atomic.AtomicLong;
 final class Bystander implements AutoCloseable {
   private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
   private final AtomicLong writes = new AtomicLong();
-  private final Node node;
+  private final Daemon node;
   private final Miso miso;
   private final Future<?> calls;
 
-  Bystander(Node node) {
+  Bystander(Daemon node) {
     this.node = node;
-    this.miso = node.connect("bystander");
+    this.miso = node.client("bystander").connect();
     this.calls = timer.scheduleWithFixedDelay(this::call, 0, 100, TimeUnit.MILLISECONDS);
   }
 
@@ -34,7 +35,7 @@ final class Bystander implements AutoCloseable {
     miso.statefulObject().getORSet(node.name() + " login " + count).add("user");
   }
 
-  private PNCounter counterOf(Node writer) {
+  private PNCounter counterOf(Daemon writer) {
     return miso.statefulObject().getPNCounter(writer.name());
   }
 

@@ -1,6 +1,7 @@
 package io.miso.bench.collections;
 
 import io.miso.bench.comparison.Arguments;
+import io.miso.bench.comparison.Daemon;
 import io.miso.bench.comparison.Wait;
 import io.miso.bench.report.Report;
 import io.miso.bench.report.Table;
@@ -64,7 +65,7 @@ public final class CollectionsBenchmark {
   private void runType(CollectionType type) throws Exception {
     int entries = type.isSequence() ? size : size / 2;
     Progress progress = new Progress(report, type.toString());
-    try (Node node = new Node("origin")) {
+    try (Daemon node = SmallDaemons.named("origin")) {
       node.start();
       progress.print("filling with " + Table.text(entries) + " entries");
       Load load = new Load(type, node.redisPort(), progress);

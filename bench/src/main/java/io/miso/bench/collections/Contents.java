@@ -1,5 +1,6 @@
 package io.miso.bench.collections;
 
+import io.miso.bench.comparison.Daemon;
 import io.miso.bench.report.Report;
 import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
@@ -24,8 +25,8 @@ final class Contents implements AutoCloseable {
   private final CollectionType type;
   private final String name;
 
-  Contents(Node node, CollectionType type) {
-    this.miso = node.connect(FUNCTION);
+  Contents(Daemon node, CollectionType type) {
+    this.miso = node.client(FUNCTION).connect();
     this.object = miso.statefulObject("db0");
     this.type = type;
     this.name = type.toString();

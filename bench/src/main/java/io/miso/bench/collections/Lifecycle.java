@@ -2,6 +2,8 @@ package io.miso.bench.collections;
 
 import com.google.gson.JsonArray;
 import io.miso.bench.comparison.Checkout;
+import io.miso.bench.comparison.Daemon;
+import io.miso.bench.comparison.Directories;
 import io.miso.bench.comparison.MeasuredProcess;
 import io.miso.bench.comparison.Wait;
 import io.miso.bench.report.Table;
@@ -26,13 +28,13 @@ final class Lifecycle implements AutoCloseable {
   private final CollectionType type;
   private final int size;
   private final Progress progress;
-  private final Node origin;
-  private final Node peer = new Node("peer");
-  private final Node witness = new Node("witness");
-  private final List<Node> nodes;
+  private final Daemon origin;
+  private final Daemon peer = SmallDaemons.named("peer");
+  private final Daemon witness = SmallDaemons.named("witness");
+  private final List<Daemon> nodes;
   private double restoredPeakMegabytes;
 
-  Lifecycle(Node origin, CollectionType type, int size, Progress progress) throws IOException {
+  Lifecycle(Daemon origin, CollectionType type, int size, Progress progress) throws IOException {
     this.origin = origin;
     this.type = type;
     this.size = size;
@@ -49,7 +51,7 @@ final class Lifecycle implements AutoCloseable {
   }
 
   void isRestoredFromBackup() throws Exception {
-    try (Node restored = new Node(origin.name())) {
+    try (Daemon restored = SmallDaemons.named(origin.name())) {
       String launcher = Checkout.workingTree().root().resolve("miso").toString();
       MeasuredProcess.output(
           List.of(launcher, "backup", restored.directory().toString(), "--node", origin.address()));
@@ -62,7 +64,7 @@ final class Lifecycle implements AutoCloseable {
   }
 
   void reachesEmptyPeer() throws Exception {
-    peer.set("MISO_SEEDS", origin.address());
+    peer.withSeeds(List.of(origin));
     peer.start();
     awaitSize(peer, size);
     origin.kill();
@@ -75,8 +77,8 @@ final class Lifecycle implements AutoCloseable {
     enableFailover();
     await("the function has a standby", () -> isProtected(origin));
     boolean isOriginPrimary = role(origin, "primary").equals(origin.name());
-    Node primary = isOriginPrimary ? origin : peer;
-    Node standby = isOriginPrimary ? peer : origin;
+    Daemon primary = isOriginPrimary ? origin : peer;
+    Daemon standby = isOriginPrimary ? peer : origin;
 
     standby.erase();
     await("the primary is alone", () -> role(primary, "standby").isEmpty());
@@ -93,9 +95,11 @@ final class Lifecycle implements AutoCloseable {
   }
 
   void freesDiskSpace() throws Exception {
-    List<Node> holders = Stream.of(origin, peer).filter(Node::isStarted).toList();
-    LongSupplier largest =
-        () -> holders.stream().mapToLong(Node::diskBytes).max().orElseThrow();
+    List<Daemon> holders = Stream.of(origin, peer).filter(Daemon::isStarted).toList();
+    LongSupplier largest = () -> holders.stream()
+        .mapToLong(node -> Directories.bytes(node.directory()))
+        .max()
+        .orElseThrow();
     long allowed = Math.max(EMPTY_NODE_BYTES, (long) size * Entries.BYTES / 10);
     progress.print(Table.text(largest.getAsLong()) + " bytes on disk, of which "
         + Table.text(allowed) + " may remain");
@@ -111,7 +115,7 @@ final class Lifecycle implements AutoCloseable {
       }
       return bytes <= allowed;
     });
-    for (Node node : holders) {
+    for (Daemon node : holders) {
       awaitSize(node, 0);
     }
   }
@@ -119,7 +123,7 @@ final class Lifecycle implements AutoCloseable {
   /** Returns the highest peak of any node's resident memory, in MiB. */
   double peakMegabytes() throws IOException {
     double peak = restoredPeakMegabytes;
-    for (Node node : nodes) {
+    for (Daemon node : nodes) {
       peak = Math.max(peak, node.peakMegabytes());
     }
     return peak;
@@ -128,16 +132,16 @@ final class Lifecycle implements AutoCloseable {
   private void enableFailover() throws IOException {
     witness.set("MISO_WITNESS", "true");
     witness.set("MISO_REDIS_PORT", "off");
-    for (Node node : nodes) {
-      node.set("MISO_SEEDS", nodes.stream().map(Node::address).collect(Collectors.joining(",")));
-      node.set("MISO_VOTERS", nodes.stream().map(Node::name).collect(Collectors.joining(",")));
+    for (Daemon node : nodes) {
+      node.withSeeds(nodes);
+      node.set("MISO_VOTERS", nodes.stream().map(Daemon::name).collect(Collectors.joining(",")));
       node.set("MISO_FAILOVER", Contents.FUNCTION);
       node.set("MISO_FAILOVER_ALONE", "true");
       node.start();
     }
   }
 
-  private static boolean isProtected(Node asked) throws IOException {
+  private static boolean isProtected(Daemon asked) throws IOException {
     return !role(asked, "standby").isEmpty()
         && role(asked, "fault").isEmpty()
         && asked.consolePage().getAsJsonObject("voters").getAsJsonArray("nodes").asList().stream()
@@ -145,14 +149,14 @@ final class Lifecycle implements AutoCloseable {
                 voter -> voter.getAsJsonObject().get("state").getAsString().equals("voting"));
   }
 
-  private static String role(Node asked, String field) throws IOException {
+  private static String role(Daemon asked, String field) throws IOException {
     JsonArray functions = asked.consolePage().getAsJsonArray("primaries");
     return functions.isEmpty()
         ? ""
         : functions.get(0).getAsJsonObject().get(field).getAsString();
   }
 
-  private void awaitSize(Node node, int expected) throws Exception {
+  private void awaitSize(Daemon node, int expected) throws Exception {
     try (Contents contents = new Contents(node, type)) {
       await(node.name() + " has " + Table.text(expected) + " entries", () -> {
         try {
@@ -171,12 +175,12 @@ final class Lifecycle implements AutoCloseable {
   private void await(String what, Callable<Boolean> condition) throws Exception {
     progress.print("waiting until " + what);
     Wait.until(what, POLL, () -> {
-      nodes.forEach(Node::requireNoExit);
+      nodes.forEach(Daemon::requireNoExit);
       return condition.call();
     });
   }
 
-  private void verify(Node node) throws IOException {
+  private void verify(Daemon node) throws IOException {
     try (Contents contents = new Contents(node, type)) {
       contents.verify(size, progress);
     }
@@ -185,7 +189,7 @@ final class Lifecycle implements AutoCloseable {
   }
 
   @Override
-  public void close() throws IOException {
+  public void close() {
     try (witness) {
       peer.close();
     }

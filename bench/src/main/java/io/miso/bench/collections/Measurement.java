@@ -1,5 +1,6 @@
 package io.miso.bench.collections;
 
+import io.miso.bench.comparison.Daemon;
 import io.miso.bench.comparison.MeasuredProcess;
 import io.miso.bench.comparison.RedisServer;
 import io.miso.bench.comparison.Series;
@@ -56,7 +57,7 @@ final class Measurement {
     }
   }
 
-  void measure(CollectionType type, int size, Node node, Load load) throws Exception {
+  void measure(CollectionType type, int size, Daemon node, Load load) throws Exception {
     Cost tenth = grow(type, node, load, size / 10, size / 20);
     Cost full = grow(type, node, load, size, size / 20);
     addRates(type, "MISO", load, tenth.writtenBytes() + full.writtenBytes(), node::peakMegabytes);
@@ -76,7 +77,7 @@ final class Measurement {
   }
 
   /** Measures the last appends up to a size, after the earlier ones have warmed the JVM, and then restarts. */
-  private Cost grow(CollectionType type, Node node, Load load, int size, int appends)
+  private Cost grow(CollectionType type, Daemon node, Load load, int size, int appends)
       throws IOException {
     load.fillTo(size - appends);
     double before = cpuMicros(node.process());
@@ -90,7 +91,7 @@ final class Measurement {
     return new Cost(cpuMicros, written, restartMs);
   }
 
-  private static Series timeRestarts(Node node, Load load) throws IOException {
+  private static Series timeRestarts(Daemon node, Load load) throws IOException {
     double[] millis = new double[RESTARTS];
     for (int i = 0; i < RESTARTS; i++) {
       node.stop();

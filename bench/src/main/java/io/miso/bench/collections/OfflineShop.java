@@ -1,6 +1,8 @@
 package io.miso.bench.collections;
 
+import io.miso.bench.comparison.Daemon;
 import io.miso.bench.comparison.Wait;
+import io.miso.bench.load.Window;
 import io.miso.bench.report.Report;
 import io.miso.bench.report.Table;
 import io.miso.node.settings.TriggerSpecs;
@@ -9,12 +11,11 @@ import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
 import io.miso.sdk.Miso;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 
 /** A shop records sales while its hub is down. The hub then starts, and its trigger delivers each sale. */
 final class OfflineShop {
-  private static final int APPENDS_IN_FLIGHT = 200;
+  private static final Window APPENDS = new Window(200);
+  private static final int SALES_PER_CHECK = 10_000;
   private static final String TRIGGER =
       "{sales {function = pos, objects = shop, batch = 100, existing = true, url = \"%s\"}}";
 
@@ -29,15 +30,15 @@ final class OfflineShop {
   /** Returns the higher peak of the two nodes' resident memory, in MiB. */
   double run() throws Exception {
     try (SalesReceiver receiver = new SalesReceiver();
-        Node hub = new Node("hub");
-        Node shop = new Node("shop")) {
+        Daemon hub = SmallDaemons.named("hub");
+        Daemon shop = SmallDaemons.named("shop")) {
       hub.set("MISO_TRIGGERS", TRIGGER.formatted(receiver.url()));
       hub.set("MISO_TRIGGER_SECRET", TriggerSpecs.newSecret());
       shop.set("MISO_SITE", "shop");
       shop.set("MISO_UPLINKS", hub.address());
       shop.start();
       try (Bystander atShop = new Bystander(shop);
-          Miso till = shop.connect("pos")) {
+          Miso till = shop.client("pos").connect()) {
         sell(till.statefulObject("shop").getLog("sales", ElementType.BYTES), atShop);
         hub.start();
         try (Bystander atHub = new Bystander(hub)) {
@@ -55,14 +56,13 @@ final class OfflineShop {
     }
   }
 
-  private void sell(CrdtLog<Element.Bytes> log, Bystander atShop) throws InterruptedException {
-    for (int sold = 0; sold < sales; sold += APPENDS_IN_FLIGHT) {
+  private void sell(CrdtLog<Element.Bytes> log, Bystander atShop) throws Exception {
+    for (int sold = 0; sold < sales; sold += SALES_PER_CHECK) {
+      int first = sold;
       progress.count("recorded", sold);
-      CompletableFuture.allOf(IntStream.range(sold, Math.min(sales, sold + APPENDS_IN_FLIGHT))
-              .mapToObj(number ->
-                  log.appendAsync(Element.of(Entries.entry(number))).toCompletableFuture())
-              .toArray(CompletableFuture<?>[]::new))
-          .join();
+      APPENDS.send(
+          Math.min(SALES_PER_CHECK, sales - sold),
+          number -> log.appendAsync(Element.of(Entries.entry(first + number))));
       atShop.requireNoError();
     }
     Report.require("the number of sales in the shop", log.size(), sales);

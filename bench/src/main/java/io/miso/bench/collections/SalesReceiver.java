@@ -5,6 +5,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.miso.bench.comparison.Daemon;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -26,7 +27,7 @@ final class SalesReceiver implements AutoCloseable {
   }
 
   String url() {
-    return "http://" + Node.HOST + ":" + server.getAddress().getPort() + "/";
+    return "http://" + Daemon.LOOPBACK + ":" + server.getAddress().getPort() + "/";
   }
 
   /** Returns the number of the first sale that has not arrived, or throws if an event was wrong. */

@@ -15,7 +15,7 @@ public record Checkout(String name, Path root) {
     return new Checkout(variable("BENCH_AGAINST_NAME"), Path.of(variable("BENCH_AGAINST")));
   }
 
-  public List<String> nodeCommand() {
+  List<String> nodeCommand() {
     return List.of(root.resolve("miso").toString(), "node");
   }
 

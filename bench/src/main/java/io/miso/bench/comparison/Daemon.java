@@ -1,71 +1,234 @@
 package io.miso.bench.comparison;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import io.miso.sdk.Miso;
+import io.miso.sdk.MisoBuilder;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import redis.clients.jedis.Jedis;
 
-/** A daemon as users start it, without peers. It keeps nothing on disk unless the variable {@code MISO_STORAGE_MODE} of this process says so. */
-public final class Daemon {
-  private static final Pattern READY = Pattern.compile("is ready: gRPC \\S+:(\\d+)");
-  private static final String STORAGE = "MISO_STORAGE_MODE";
+/**
+ * Launches a daemon with {@code ./miso node}. It has the default settings, including storage, and finds only its seeds. It keeps its ports and its data
+ * across restarts. A changed setting applies from the next start.
+ */
+public final class Daemon implements AutoCloseable {
+  public static final String LOOPBACK = "127.0.0.1";
+  public static final int REDIS_TIMEOUT_MS = 600_000;
 
-  private Daemon() {}
+  /** The function of experiments that need only one. */
+  public static final String FUNCTION = "bench";
 
-  /**
-   * Blocks until it listens.
-   *
-   * @param launcher {@code ./miso}, which builds first where it has to
-   */
-  public static MeasuredProcess start(Path launcher) throws IOException {
-    System.out.println("storage mode of the daemon: " + storage());
-    return start(new ProcessBuilder(launcher.toString(), "node"));
+  private static final Pattern READY = Pattern.compile("is ready: gRPC");
+  private static final boolean HAS_PROC = Files.exists(Path.of("/proc/self/status"));
+
+  private final Checkout checkout;
+  private final Map<String, String> variables = new HashMap<>();
+  private final int redisPort = Ports.free();
+  private final int managementPort = Ports.free();
+  private final Path directory = Directories.create().resolve("data");
+  private int port = Ports.free();
+  private @Nullable Machine machine;
+  private @Nullable MeasuredProcess process;
+  private double peakMegabytes;
+
+  public Daemon() throws IOException {
+    this(Checkout.workingTree());
   }
 
-  /** Blocks until what this command starts listens. */
-  public static MeasuredProcess start(ProcessBuilder command) throws IOException {
-    return start(command, directory(), Map.of(STORAGE, storage()));
-  }
-
-  /** One with the settings that users have, its disk among them, but for these variables; it finds only the peers that they name. */
-  public static MeasuredProcess start(
-      ProcessBuilder command, Path data, Map<String, String> variables) throws IOException {
-    Map<String, String> environment = command.environment();
-    environment.put("JAVA_HOME", System.getProperty("java.home"));
-    environment.put("MISO_GRPC_PORT", "0");
-    environment.putIfAbsent("MISO_MANAGEMENT_PORT", "0");
+  public Daemon(Checkout checkout) throws IOException {
+    this.checkout = checkout;
+    set("JAVA_HOME", System.getProperty("java.home"));
+    set("MISO_JAVA_OPTS", System.getenv().getOrDefault("MISO_JAVA_OPTS", ""));
+    set("MISO_GRPC_PORT", Integer.toString(port));
+    set("MISO_MANAGEMENT_PORT", Integer.toString(managementPort));
+    set("MISO_DATA_DIR", directory.toString());
+    set("MISO_OVERLAY_DISCOVERY_NODE_TYPE", "config");
+    set("MISO_SEEDS", "");
     // Releases differ in their default, and a comparison needs the same for each.
-    environment.putIfAbsent("MISO_WARM_UP", "30s");
-    environment.put("MISO_OVERLAY_DISCOVERY_NODE_TYPE", "config");
-    environment.put("MISO_DATA_DIR", data.toString());
-    environment.putAll(variables);
-    return MeasuredProcess.start("daemon", command, READY).telling(System.err::println);
+    set("MISO_WARM_UP", System.getenv().getOrDefault("MISO_WARM_UP", "30s"));
   }
 
-  /** The command for one of this checkout. */
-  public static List<String> command() {
-    return Checkout.workingTree().nodeCommand();
+  /** Returns the storage mode of the experiments that run without storage by default. */
+  public static String optionalStorageMode() {
+    return System.getenv().getOrDefault("MISO_STORAGE_MODE", "none");
   }
 
-  /** An empty directory, which {@code bench/prepare} removes at the end. */
-  public static Path directory() throws IOException {
-    return Files.createTempDirectory(Path.of(System.getenv("BENCH_WORK")), "data");
+  /** Sets an environment variable. */
+  public Daemon set(String variable, String value) {
+    variables.put(variable, value);
+    return this;
   }
 
-  /** The function of all experiments, in this process. */
-  public static Miso connect(String host, int port) {
+  public Daemon set(Map<String, String> more) {
+    variables.putAll(more);
+    return this;
+  }
+
+  public Daemon named(String name) {
+    return set("MISO_NODE_NAME", name);
+  }
+
+  public Daemon withSeeds(List<Daemon> seeds) {
+    return set("MISO_SEEDS", seeds.stream().map(Daemon::address).collect(Collectors.joining(",")));
+  }
+
+  public Daemon withRedisPort() {
+    return set("MISO_REDIS_PORT", Integer.toString(redisPort));
+  }
+
+  public Daemon withoutWarmUp() {
+    return set("MISO_WARM_UP", "off");
+  }
+
+  /** Adds options for its JVM. Those in this process's {@code MISO_JAVA_OPTS} override them. */
+  public Daemon withJavaOptions(String options) {
+    variables.merge("MISO_JAVA_OPTS", options, (present, added) -> added + " " + present);
+    return this;
+  }
+
+  /** Runs it on a machine, where it joins the daemon of the seed machine. */
+  public Daemon on(Machine host, Machine seed) {
+    machine = host;
+    port = Machine.PORT;
+    return set(host.node(seed, port));
+  }
+
+  /** Starts the daemon, after stopping it if it runs, and blocks until it is ready. */
+  public Daemon start() throws IOException {
+    stop();
+    ProcessBuilder command = machine == null
+        ? new ProcessBuilder(checkout.nodeCommand())
+        : machine.run(checkout.nodeCommand());
+    command.environment().putAll(variables);
+    process = MeasuredProcess.start(name(), command, READY).telling(System.err::println);
+    return this;
+  }
+
+  public void stop() throws IOException {
+    end(false);
+  }
+
+  public void kill() throws IOException {
+    end(true);
+  }
+
+  private void end(boolean isCrash) throws IOException {
+    if (process == null) {
+      return;
+    }
+    try (MeasuredProcess ending = process) {
+      if (HAS_PROC && ending.isAlive()) {
+        peakMegabytes = peakMegabytes();
+      }
+      process = null;
+      if (isCrash) {
+        ending.kill();
+      }
+    }
+  }
+
+  /** Kills the daemon and deletes its data. */
+  public void erase() throws IOException {
+    kill();
+    Directories.delete(directory);
+  }
+
+  public boolean isStarted() {
+    return process != null;
+  }
+
+  /** Throws if the daemon has exited by itself. */
+  public void requireNoExit() {
+    if (process != null && !process.isAlive()) {
+      throw new IllegalStateException("node " + name() + " has exited");
+    }
+  }
+
+  public MeasuredProcess process() {
+    requireNoExit();
+    return Objects.requireNonNull(process, "the node is stopped");
+  }
+
+  /** Returns the peak resident memory of all starts, in MiB. Linux only. */
+  public double peakMegabytes() throws IOException {
+    return Math.max(peakMegabytes, isStarted() ? process().mostResidentMegabytes() : 0);
+  }
+
+  public String name() {
+    return variables.getOrDefault("MISO_NODE_NAME", "daemon");
+  }
+
+  /** Returns the address at which this process reaches the daemon. */
+  public String host() {
+    return machine == null ? LOOPBACK : machine.nearAddress();
+  }
+
+  public int port() {
+    return port;
+  }
+
+  /** Returns the host and port at which other daemons reach it. */
+  public String address() {
+    return (machine == null ? LOOPBACK : machine.address()) + ":" + port;
+  }
+
+  public int redisPort() {
+    return redisPort;
+  }
+
+  public Path directory() {
+    return directory;
+  }
+
+  /** Returns a client's settings. It waits long for its connection, because a new JVM is slow. */
+  public MisoBuilder client(String function) {
     return Miso.builder()
         .environment(Map.of())
-        .host(host)
+        .host(host())
         .port(port)
-        .function("bench")
-        .connect();
+        .function(function)
+        .connectTimeout(Duration.ofMinutes(1));
   }
 
-  public static String storage() {
-    return System.getenv().getOrDefault(STORAGE, "none");
+  public Miso connect() {
+    return client(FUNCTION).connect();
+  }
+
+  public Jedis connectRedis() {
+    return new Jedis(host(), redisPort, REDIS_TIMEOUT_MS);
+  }
+
+  /** Returns the data of the console's first page. */
+  public JsonObject consolePage() throws IOException {
+    URI uri = URI.create("http://" + host() + ":" + managementPort + "/console/data/node");
+    try (Reader page = new InputStreamReader(uri.toURL().openStream(), StandardCharsets.UTF_8)) {
+      return JsonParser.parseReader(page).getAsJsonObject();
+    }
+  }
+
+  /** Stops the daemon and deletes its data. */
+  @Override
+  public void close() {
+    try {
+      stop();
+      Directories.delete(directory);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

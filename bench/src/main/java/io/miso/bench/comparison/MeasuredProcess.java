@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -26,22 +25,15 @@ public final class MeasuredProcess implements AutoCloseable {
   private final Process process;
   private final BufferedReader output;
   private final Writer input;
-  private final String ready;
   private final Runnable ending;
   private final Thread hook;
 
   private MeasuredProcess(
-      String name,
-      Process process,
-      BufferedReader output,
-      String ready,
-      Runnable ending,
-      Thread hook) {
+      String name, Process process, BufferedReader output, Runnable ending, Thread hook) {
     this.name = name;
     this.process = process;
     this.output = output;
     this.input = process.outputWriter(StandardCharsets.UTF_8);
-    this.ready = ready;
     this.ending = ending;
     this.hook = hook;
   }
@@ -65,7 +57,7 @@ public final class MeasuredProcess implements AutoCloseable {
   /**
    * Blocks until the process is ready.
    *
-   * @param ready finds the line that says so; its first group, if any, is the port that it listens on
+   * @param ready finds the line that says so
    */
   public static MeasuredProcess start(String name, ProcessBuilder command, Pattern ready)
       throws IOException {
@@ -76,10 +68,8 @@ public final class MeasuredProcess implements AutoCloseable {
     BufferedReader output = process.inputReader(StandardCharsets.UTF_8);
     StringBuilder before = new StringBuilder();
     for (String line = output.readLine(); line != null; line = output.readLine()) {
-      Matcher found = ready.matcher(line);
-      if (found.find()) {
-        return new MeasuredProcess(
-            name, process, output, found.groupCount() == 0 ? "" : found.group(1), ending, hook);
+      if (ready.matcher(line).find()) {
+        return new MeasuredProcess(name, process, output, ending, hook);
       }
       before.append(line).append('\n');
     }
@@ -108,9 +98,13 @@ public final class MeasuredProcess implements AutoCloseable {
     return process.pid();
   }
 
-  /** The port that it said it listens on. */
-  public int port() {
-    return Integer.parseInt(ready);
+  public boolean isAlive() {
+    return process.isAlive();
+  }
+
+  /** Sends a signal, such as {@code STOP}. */
+  public void signal(String signal) throws IOException, InterruptedException {
+    output(List.of("sh", "-c", "kill -" + signal + " " + pid()));
   }
 
   /** Tells it what to do and waits for the line that it answers with. */
@@ -195,6 +189,6 @@ public final class MeasuredProcess implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    process.destroyForcibly();
+    process.destroyForcibly().onExit().join();
   }
 }

@@ -46,7 +46,7 @@ public final class RedisServer implements AutoCloseable {
     command.addAll(
         program.equals(KVROCKS) ? List.of("--log-dir", "stdout") : List.of("--save", ""));
     command.addAll(List.of("--port", Integer.toString(port)));
-    command.addAll(List.of("--dir", Daemon.directory().toString()));
+    command.addAll(List.of("--dir", Directories.create().toString()));
     command.addAll(options);
     return new RedisServer(
         MeasuredProcess.start(program, launcher.apply(command), READY).telling(line -> {}), port);

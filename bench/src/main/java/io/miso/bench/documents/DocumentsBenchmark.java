@@ -1,7 +1,7 @@
 package io.miso.bench.documents;
 
 import io.miso.bench.comparison.Arguments;
-import io.miso.bench.comparison.Daemon;
+import io.miso.bench.comparison.Directories;
 import io.miso.bench.comparison.LocalNodes;
 import io.miso.bench.comparison.Series;
 import io.miso.bench.comparison.Wait;
@@ -74,7 +74,7 @@ public final class DocumentsBenchmark {
                   "miso.storage.mode",
                   "async",
                   "miso.storage.directory",
-                  Daemon.directory().toString()));
+                  Directories.create().toString()));
         }
         DocumentsBenchmark benchmark = new DocumentsBenchmark(
             report,

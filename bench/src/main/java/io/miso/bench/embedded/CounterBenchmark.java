@@ -4,6 +4,9 @@ import io.miso.bench.comparison.Latencies;
 import io.miso.bench.comparison.LocalNodes;
 import io.miso.bench.comparison.Options;
 import io.miso.bench.comparison.Series;
+import io.miso.bench.comparison.Wait;
+import io.miso.bench.load.CallerThreads;
+import io.miso.bench.load.Window;
 import io.miso.bench.report.Report;
 import io.miso.bench.report.Turns;
 import io.miso.node.MisoNode;
@@ -13,6 +16,7 @@ import io.miso.sdk.embedded.EmbeddedMiso;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.DoubleStream;
@@ -23,7 +27,8 @@ import java.util.stream.DoubleStream;
  */
 public final class CounterBenchmark {
   private static final Options DEFAULTS = new Options(31, 4, 50_000, 1_000_000);
-  private static final Callers CALLERS = new Callers(2, 64);
+  private static final int THREADS = 2;
+  private static final Window WINDOW = new Window(64);
   private static final int READS = 1_000_000;
   private static final String MISO = "MISO";
   private static final String ACTOR = "empty actor";
@@ -51,7 +56,7 @@ public final class CounterBenchmark {
             .add(DDATA, () -> turn(options, () -> ddata.add().join(), ddata::add))
             .run(report, options.warmupRounds(), options.rounds());
         long added = (options.warmupRounds() + options.rounds())
-            * (options.calls() + (long) CALLERS.threads() * options.operations());
+            * (options.calls() + (long) THREADS * options.operations());
         Report.require(DDATA, ddata.value(), added);
         summary(report, turns);
         report.atMost(
@@ -66,14 +71,20 @@ public final class CounterBenchmark {
 
   private static Turn turn(
       Options options, Latencies.Call blocking, Supplier<CompletionStage<Long>> addition)
-      throws InterruptedException {
+      throws ExecutionException, InterruptedException {
     Latencies latencies = Latencies.of(options.calls(), blocking);
     long cpu = LocalNodes.processorNanos();
-    double perSecond = CALLERS.add(addition, options.operations());
+    long began = System.nanoTime();
+    var unused = CallerThreads.start(THREADS, caller -> {
+          WINDOW.send(options.operations(), number -> addition.get());
+          return caller;
+        })
+        .await();
+    double perSecond = THREADS * 1e3 * options.operations() / Wait.millisSince(began);
     return new Turn(
         latencies,
         perSecond,
-        (double) (LocalNodes.processorNanos() - cpu) / options.operations() / CALLERS.threads());
+        (double) (LocalNodes.processorNanos() - cpu) / options.operations() / THREADS);
   }
 
   private static double readNanos(PNCounter counter, long added) {

@@ -1,14 +1,16 @@
 package io.miso.bench.embedded;
 
 import io.miso.bench.comparison.LocalNodes;
+import io.miso.bench.load.CallerThreads;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /** One of the two JVMs of a {@link UsersRun}. It reads a {@link Command} from each line of its input, and responds with a number. */
 public final class Member {
@@ -38,7 +40,7 @@ public final class Member {
   private final int users;
   private final LongAdder operations = new LongAdder();
   private final LongAdder emptyReads = new LongAdder();
-  private final List<Thread> callers = new ArrayList<>();
+  private @Nullable CallerThreads<Long> callers;
   private volatile boolean isStopped;
 
   private Member(Profiles profiles, int index, int users) {
@@ -48,7 +50,8 @@ public final class Member {
   }
 
   /** Takes the store, this member's port, the first member's port, and the number of users. */
-  public static void main(String[] args) throws IOException, InterruptedException {
+  public static void main(String[] args)
+      throws IOException, ExecutionException, InterruptedException {
     Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
       failure.printStackTrace(System.err);
       Runtime.getRuntime().halt(1);
@@ -68,7 +71,7 @@ public final class Member {
     System.exit(0);
   }
 
-  private long run(Command command) throws InterruptedException {
+  private long run(Command command) throws ExecutionException, InterruptedException {
     return switch (command) {
       case HAS_PEER -> profiles.hasPeer() ? 1 : 0;
       case CREATE_USERS -> createUsers();
@@ -91,14 +94,11 @@ public final class Member {
   }
 
   private long startLoad() {
-    while (callers.size() < THREADS) {
-      callers.add(new Thread(this::load, "caller"));
-    }
-    callers.forEach(Thread::start);
+    callers = CallerThreads.start(THREADS, caller -> load());
     return operations.sum();
   }
 
-  private void load() {
+  private long load() {
     ThreadLocalRandom random = ThreadLocalRandom.current();
     while (!isStopped) {
       String user = id(random.nextInt(users));
@@ -109,13 +109,12 @@ public final class Member {
       }
       operations.increment();
     }
+    return operations.sum();
   }
 
-  private long stopLoad() throws InterruptedException {
+  private long stopLoad() throws ExecutionException, InterruptedException {
     isStopped = true;
-    for (Thread caller : callers) {
-      caller.join();
-    }
+    var unused = Objects.requireNonNull(callers, "the load has not started").await();
     return operations.sum();
   }
 

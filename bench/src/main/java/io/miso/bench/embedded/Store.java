@@ -1,6 +1,6 @@
 package io.miso.bench.embedded;
 
-import io.miso.bench.comparison.Daemon;
+import io.miso.bench.comparison.Directories;
 import io.miso.bench.comparison.HazelcastMembers;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ enum Store {
       case MISO_READS -> new MisoProfiles(port, seedPort, Map.of("MISO_RESTORE_MODE", "reads"));
       case MISO_STORAGE ->
         new MisoProfiles(
-            port, seedPort, Map.of("MISO_DATA_DIR", Daemon.directory().toString()));
+            port, seedPort, Map.of("MISO_DATA_DIR", Directories.create().toString()));
       case IMAP -> new HazelcastProfiles(port, seedPort);
       case DDATA -> new DistributedProfiles(port, seedPort);
     };

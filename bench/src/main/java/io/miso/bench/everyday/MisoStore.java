@@ -1,12 +1,13 @@
 package io.miso.bench.everyday;
 
 import io.miso.bench.comparison.Daemon;
+import io.miso.bench.comparison.Directories;
 import io.miso.bench.comparison.LocalNodes;
-import io.miso.bench.comparison.MeasuredProcess;
 import io.miso.bench.comparison.Wait;
 import io.miso.bench.everyday.Workload.Action;
 import io.miso.bench.everyday.Workload.Callers;
 import io.miso.bench.everyday.Workload.Keys;
+import io.miso.bench.load.Window;
 import io.miso.node.MisoNode;
 import io.miso.sdk.Crdts;
 import io.miso.sdk.Miso;
@@ -21,41 +22,31 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** One or two MISO nodes that run the same function. All load goes to the first node. */
 final class MisoStore implements Store {
   static final String FUNCTION = "everyday";
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final Window WINDOW = new Window(Workload.IN_FLIGHT);
 
   /** Null if the nodes are embedded. */
-  private final @Nullable MeasuredProcess daemon;
+  private final @Nullable Daemon daemon;
 
   private final List<MisoNode> embedded = new ArrayList<>();
   private final List<Miso> sessions = new ArrayList<>();
 
-  private MisoStore(@Nullable MeasuredProcess daemon) {
+  private MisoStore(@Nullable Daemon daemon) {
     this.daemon = daemon;
   }
 
   /** Starts a daemon through the launcher, with the default settings, which include storage. */
   static MisoStore daemon() throws Exception {
-    MeasuredProcess daemon = Daemon.start(
-        new ProcessBuilder(Daemon.command()), Daemon.directory(), Map.of("MISO_SEEDS", ""));
+    Daemon daemon = new Daemon().start();
     MisoStore store = new MisoStore(daemon);
-    store.sessions.add(Miso.builder()
-        .environment(Map.of())
-        .host("127.0.0.1")
-        .port(daemon.port())
-        .function(FUNCTION)
-        .connectTimeout(TIMEOUT)
-        .callTimeout(TIMEOUT)
-        .connect());
+    store.sessions.add(daemon.client(FUNCTION).callTimeout(TIMEOUT).connect());
     return store.whenConnected();
   }
 
@@ -70,7 +61,9 @@ final class MisoStore implements Store {
   }
 
   private static Map<String, String> storageSettings(boolean withStorage) throws IOException {
-    return withStorage ? Map.of("miso.storage.directory", Daemon.directory().toString()) : Map.of();
+    return withStorage
+        ? Map.of("miso.storage.directory", Directories.create().toString())
+        : Map.of();
   }
 
   private MisoStore whenConnected() throws Exception {
@@ -88,18 +81,16 @@ final class MisoStore implements Store {
     try {
       return turn.workload().callers == Callers.PIPELINED
           ? List.of(pipelined(turn))
-          : BlockingCallers.run(turn, blockingCall(turn));
+          : turn.runBlocking(blockingCall(turn));
     } catch (ExecutionException e) {
-      Throwable cause =
-          e.getCause() instanceof CompletionException wrapper ? wrapper.getCause() : e.getCause();
-      if (cause instanceof MisoException.LimitExceeded limit) {
+      if (e.getCause() instanceof MisoException.LimitExceeded limit) {
         throw new Refused(String.valueOf(limit.getMessage()));
       }
       throw e;
     }
   }
 
-  private BlockingCallers.Call blockingCall(Turn turn) {
+  private Turn.Call blockingCall(Turn turn) {
     if (turn.workload().keys == Keys.ONE) {
       PNCounter counter = writable(turn, 0).getPNCounter(turn.crdtName(0));
       return (caller, key, isRead) -> counter.add(1);
@@ -117,26 +108,8 @@ final class MisoStore implements Store {
   }
 
   private long pipelined(Turn turn) throws InterruptedException, ExecutionException {
-    Semaphore window = new Semaphore(Workload.IN_FLIGHT);
-    AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     Turn.Operations operations = turn.operations(0);
-    long end = System.nanoTime() + turn.length().toNanos();
-    long sent = 0;
-    do {
-      window.acquire();
-      write(turn, operations.nextKey()).whenComplete((result, error) -> {
-        if (error != null) {
-          failure.compareAndSet(null, error);
-        }
-        window.release();
-      });
-      sent++;
-    } while (failure.get() == null && System.nanoTime() - end < 0);
-    window.acquire(Workload.IN_FLIGHT);
-    if (failure.get() != null) {
-      throw new ExecutionException(failure.get());
-    }
-    return sent;
+    return WINDOW.sendFor(turn.length(), number -> write(turn, operations.nextKey()));
   }
 
   private CompletionStage<?> write(Turn turn, int key) {
@@ -201,7 +174,7 @@ final class MisoStore implements Store {
 
   @Override
   public Duration serverCpu() {
-    return daemon == null ? Duration.ZERO : daemon.cpu();
+    return daemon == null ? Duration.ZERO : daemon.process().cpu();
   }
 
   @Override

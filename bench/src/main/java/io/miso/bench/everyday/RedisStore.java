@@ -41,8 +41,8 @@ final class RedisStore implements Store {
   public List<Long> run(Turn turn) throws Exception {
     return turn.workload().callers == Callers.PIPELINED
         ? List.of(pipelined(turn))
-        : BlockingCallers.run(
-            turn, (caller, key, isRead) -> call(connections.get(caller), turn, key, isRead));
+        : turn.runBlocking(
+            (caller, key, isRead) -> call(connections.get(caller), turn, key, isRead));
   }
 
   private static void call(Jedis redis, Turn turn, int key, boolean isRead) {

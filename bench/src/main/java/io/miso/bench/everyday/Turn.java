@@ -1,8 +1,10 @@
 package io.miso.bench.everyday;
 
 import io.miso.bench.everyday.Workload.Action;
+import io.miso.bench.load.LoadDriver;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 
 /**
  * One timed run of a workload on one store. The seeds determine all operations, so the {@link Ledger} can replay them from the number of
@@ -36,6 +38,19 @@ record Turn(
 
   Operations operations(int caller) {
     return new Operations(caller);
+  }
+
+  /** One blocking request. */
+  interface Call {
+    void make(int caller, int key, boolean isRead);
+  }
+
+  /** Runs the turn at full speed, and returns how many calls each caller completed. */
+  List<Long> runBlocking(Call call) throws ExecutionException, InterruptedException {
+    return new LoadDriver(seeds.size(), 0, length).run(caller -> {
+      Operations operations = operations(caller);
+      return () -> call.make(caller, operations.nextKey(), operations.isRead());
+    });
   }
 
   /** The operations of one caller. It uses the MINSTD generator, which the Python and Node.js clients reproduce exactly. */

@@ -41,17 +41,17 @@ final class CatchUpComparison {
 
   private static Round measure(MisoSet servers, int keys, String value) throws Exception {
     Server primary = servers.awaitPrimary();
-    Server returning =
+    MisoSet.Member returning =
         servers.named(servers.roles(primary).getAsJsonArray("candidates").get(0).getAsString());
-    returning.stop();
+    returning.daemon().stop();
     try (Jedis client = primary.connect()) {
       for (int key = 0; key < keys; key += KEYS_PER_CHANGE) {
         client.set("key:" + key, value);
       }
     }
     // Afterwards, the missed commits are only on disk.
-    for (Server server : servers.servers()) {
-      if (server != returning) {
+    for (MisoSet.Member server : servers.servers()) {
+      if (!server.equals(returning)) {
         server.restart();
         awaitPair(servers, server);
       }
@@ -60,7 +60,7 @@ final class CatchUpComparison {
     returning.restart();
     double catchUpMs = catchUp.get();
 
-    returning.stop();
+    returning.daemon().stop();
     FutureTask<Double> copy = timeReturn(servers, primary);
     returning.replace();
     return new Round(catchUpMs, copy.get());

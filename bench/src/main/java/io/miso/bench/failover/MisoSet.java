@@ -2,16 +2,10 @@ package io.miso.bench.failover;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import io.miso.bench.comparison.Daemon;
-import io.miso.bench.comparison.Ports;
+import io.miso.bench.comparison.MeasuredProcess;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.Reader;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,38 +21,49 @@ final class MisoSet implements ServerSet {
 
   private static final List<String> NAMES = List.of("a", "b", "c");
 
-  private final List<Server> servers = new ArrayList<>();
-  private final List<URI> consoles = new ArrayList<>();
+  /** A daemon of the set. */
+  record Member(Daemon daemon) implements Server {
+    @Override
+    public int port() {
+      return daemon.redisPort();
+    }
 
-  MisoSet(Map<String, String> settings) throws Exception {
-    List<Integer> peerPorts = List.of(Ports.free(), Ports.free(), Ports.free());
-    List<String> seeds =
-        peerPorts.stream().map(port -> Server.HOST + ":" + port).toList();
+    @Override
+    public MeasuredProcess process() {
+      return daemon.process();
+    }
+
+    @Override
+    public void replace() throws IOException {
+      daemon.erase();
+      daemon.start();
+    }
+
+    /** Kills the daemon if it runs, and starts it with its data. */
+    void restart() throws IOException {
+      daemon.kill();
+      daemon.start();
+    }
+  }
+
+  private final List<Member> servers = new ArrayList<>();
+
+  MisoSet(Map<String, String> settings) throws IOException {
+    List<Daemon> daemons = new ArrayList<>();
     for (String name : NAMES) {
-      int redis = Ports.free();
-      int grpc = peerPorts.get(servers.size());
-      int management = Ports.free();
-
-      Map<String, String> variables = new HashMap<>(settings);
-      variables.put("MISO_NODE_NAME", name);
       // A returning daemon would warm up on the cores of the serving ones.
-      variables.put("MISO_WARM_UP", "off");
-      variables.put("MISO_SEEDS", String.join(",", seeds));
-      variables.put("MISO_REDIS_PORT", Integer.toString(redis));
-      variables.put("MISO_GRPC_PORT", Integer.toString(grpc));
-      variables.put("MISO_MANAGEMENT_PORT", Integer.toString(management));
-      servers.add(new Server(
-          redis, data -> Daemon.start(new ProcessBuilder(Daemon.command()), data, variables)));
-
-      consoles.add(URI.create("http://" + Server.HOST + ":" + management + "/console/data/node"));
+      daemons.add(new Daemon().named(name).withRedisPort().withoutWarmUp().set(settings));
+    }
+    for (Daemon daemon : daemons) {
+      servers.add(new Member(daemon.withSeeds(daemons).start()));
     }
   }
 
   @Override
   public Optional<Server> settledPrimary() throws IOException {
     Set<Optional<String>> views = new HashSet<>();
-    for (URI console : consoles) {
-      JsonObject node = read(console);
+    for (Member server : servers) {
+      JsonObject node = server.daemon().consolePage();
       views.add(node.getAsJsonArray("primaries").asList().stream()
           .map(JsonElement::getAsJsonObject)
           .filter(roles -> isSettled(roles) && hasAllVoters(node))
@@ -68,27 +73,23 @@ final class MisoSet implements ServerSet {
     return views.size() == 1 ? views.iterator().next().map(this::named) : Optional.empty();
   }
 
-  List<Server> servers() {
+  List<Member> servers() {
     return List.copyOf(servers);
   }
 
   /** Returns the function's roles as one server reports them. */
   JsonObject roles(Server asked) throws IOException {
-    return read(consoles.get(servers.indexOf(asked)))
+    return servers
+        .get(servers.indexOf(asked))
+        .daemon()
+        .consolePage()
         .getAsJsonArray("primaries")
         .get(0)
         .getAsJsonObject();
   }
 
-  Server named(String name) {
+  Member named(String name) {
     return servers.get(NAMES.indexOf(name));
-  }
-
-  private static JsonObject read(URI console) throws IOException {
-    try (Reader page =
-        new InputStreamReader(console.toURL().openStream(), StandardCharsets.UTF_8)) {
-      return JsonParser.parseReader(page).getAsJsonObject();
-    }
   }
 
   private static boolean hasAllVoters(JsonObject node) {
@@ -108,7 +109,7 @@ final class MisoSet implements ServerSet {
   @Override
   public int clientPort(int client, Server failing) {
     return servers.stream()
-        .filter(server -> server != failing)
+        .filter(server -> !server.equals(failing))
         .toList()
         .get(client % 2)
         .port();
@@ -121,6 +122,6 @@ final class MisoSet implements ServerSet {
 
   @Override
   public void close() {
-    servers.forEach(Server::close);
+    servers.forEach(server -> server.daemon().close());
   }
 }

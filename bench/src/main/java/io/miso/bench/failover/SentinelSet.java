@@ -1,5 +1,6 @@
 package io.miso.bench.failover;
 
+import io.miso.bench.comparison.Directories;
 import io.miso.bench.comparison.MeasuredProcess;
 import io.miso.bench.comparison.Ports;
 import java.io.IOException;
@@ -19,29 +20,62 @@ final class SentinelSet implements ServerSet {
   private static final String MASTER = "bench";
   private static final Pattern READY = Pattern.compile("Ready to accept connections|\\+monitor");
 
-  private final List<Server> servers = new ArrayList<>();
-  private final List<Server> sentinels = new ArrayList<>();
+  /** The default of {@code MISO_FAILOVER_TIMEOUT}. */
+  private static final int DOWN_AFTER_MS = 3_000;
+
+  /** A Valkey server or a Sentinel. */
+  private static final class Member implements Server {
+    private final int port = Ports.free();
+    private final List<String> settings;
+    private final List<String> options;
+    private MeasuredProcess process;
+
+    Member(List<String> settings, List<String> options) throws IOException {
+      this.settings = settings;
+      this.options = options;
+      this.process = launch(port, Directories.create(), settings, options);
+    }
+
+    @Override
+    public int port() {
+      return port;
+    }
+
+    @Override
+    public MeasuredProcess process() {
+      return process;
+    }
+
+    @Override
+    public void replace() throws IOException {
+      kill();
+      process = launch(port, Directories.create(), settings, options);
+    }
+
+    void kill() {
+      process.kill();
+      process.close();
+    }
+  }
+
+  private final List<Member> servers = new ArrayList<>();
+  private final List<Member> sentinels = new ArrayList<>();
 
   SentinelSet() throws Exception {
     for (int i = 0; i < SIZE; i++) {
-      servers.add(
-          start(List.of("save ''", "appendonly yes", "repl-diskless-sync-delay 0"), List.of()));
+      servers.add(new Member(
+          List.of("save ''", "appendonly yes", "repl-diskless-sync-delay 0"), List.of()));
     }
     int primary = servers.get(0).port();
     servers.subList(1, SIZE).forEach(replica -> follow(replica, primary));
     // After a split vote, the default failover-timeout would delay the next attempt by six minutes.
     List<String> monitoring = List.of(
         "sentinel monitor " + MASTER + " " + Server.HOST + " " + primary + " 2",
-        "sentinel down-after-milliseconds " + MASTER + " 5000",
-        "sentinel failover-timeout " + MASTER + " 10000");
+        "sentinel down-after-milliseconds " + MASTER + " " + DOWN_AFTER_MS,
+        "sentinel failover-timeout " + MASTER + " " + 2 * DOWN_AFTER_MS);
     for (int i = 0; i < SIZE; i++) {
-      sentinels.add(start(monitoring, List.of("--sentinel")));
+      sentinels.add(new Member(monitoring, List.of("--sentinel")));
     }
-  }
-
-  private static Server start(List<String> settings, List<String> options) throws Exception {
-    int port = Ports.free();
-    return new Server(port, data -> launch(port, data, settings, options));
   }
 
   private static MeasuredProcess launch(
@@ -70,7 +104,10 @@ final class SentinelSet implements ServerSet {
     int port = primaryPort(sentinels.get(0));
     return sentinels.stream()
             .allMatch(sentinel -> primaryPort(sentinel) == port && isSettled(sentinel))
-        ? servers.stream().filter(server -> server.port() == port).findFirst()
+        ? servers.stream()
+            .filter(server -> server.port() == port)
+            .map(Server.class::cast)
+            .findFirst()
         : Optional.empty();
   }
 
@@ -105,7 +142,7 @@ final class SentinelSet implements ServerSet {
 
   @Override
   public void close() {
-    sentinels.forEach(Server::close);
-    servers.forEach(Server::close);
+    sentinels.forEach(Member::kill);
+    servers.forEach(Member::kill);
   }
 }

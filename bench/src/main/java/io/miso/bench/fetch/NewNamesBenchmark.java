@@ -10,9 +10,7 @@ import io.miso.bench.report.Report;
 import io.miso.bench.report.Turns;
 import io.miso.sdk.Miso;
 import io.miso.sdk.RestoreMode;
-import java.io.IOException;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -51,12 +49,12 @@ public final class NewNamesBenchmark {
   }
 
   private void nearPeer() throws Exception {
-    try (MeasuredProcess peer = daemon(Map.of());
-        MeasuredProcess node = daemon(Map.of("MISO_SEEDS", "127.0.0.1:" + peer.port()));
+    try (Daemon peer = new Daemon().start();
+        Daemon node = new Daemon().withSeeds(List.of(peer)).start();
         Miso atPeer = connect(peer, RestoreMode.NODE_DEFAULT);
         Miso miso = connect(node, RestoreMode.NODE_DEFAULT)) {
       awaitPeer(miso, atPeer);
-      frozenPeer(miso, peer);
+      frozenPeer(miso, peer.process());
     }
   }
 
@@ -65,7 +63,7 @@ public final class NewNamesBenchmark {
     double[] waits = new double[rounds];
     for (int round = 0; round < rounds; round++) {
       var unused = Latencies.of(CALLS, () -> addToNewName(miso, "frozen"));
-      signal("STOP", peer);
+      peer.signal("STOP");
       try {
         for (int call = 0; call < FROZEN_CALLS; call++) {
           long began = System.nanoTime();
@@ -75,7 +73,7 @@ public final class NewNamesBenchmark {
           waits[round] += ms > WAIT_MS ? 1 : 0;
         }
       } finally {
-        signal("CONT", peer);
+        peer.signal("CONT");
       }
       if (waits[round] == 0) {
         throw new IllegalStateException(
@@ -95,9 +93,12 @@ public final class NewNamesBenchmark {
     // The nodes advertise an address at which neither listens, so their only stream is the delayed
     // one.
     Map<String, String> hidden = Map.of("MISO_GRPC_HOST", "127.0.0.1", "MISO_NODE_IP", "127.0.0.2");
-    try (MeasuredProcess peer = daemon(hidden);
+    try (Daemon peer = new Daemon().set(hidden).start();
         DelayProxy proxy = new DelayProxy(peer.port(), ONE_WAY_MS);
-        MeasuredProcess node = daemon(with(hidden, "MISO_SEEDS", "127.0.0.1:" + proxy.port()));
+        Daemon node = new Daemon()
+            .set(hidden)
+            .set("MISO_SEEDS", "127.0.0.1:" + proxy.port())
+            .start();
         Miso atPeer = connect(peer, RestoreMode.NODE_DEFAULT);
         Miso miso = connect(node, RestoreMode.NODE_DEFAULT);
         Miso asking = connect(node, RestoreMode.ALWAYS)) {
@@ -140,28 +141,7 @@ public final class NewNamesBenchmark {
     }
   }
 
-  private static void signal(String signal, MeasuredProcess process)
-      throws IOException, InterruptedException {
-    MeasuredProcess.output(List.of("sh", "-c", "kill -" + signal + " " + process.pid()));
-  }
-
-  private static Map<String, String> with(
-      Map<String, String> variables, String name, String value) {
-    Map<String, String> all = new HashMap<>(variables);
-    all.put(name, value);
-    return all;
-  }
-
-  private static MeasuredProcess daemon(Map<String, String> variables) throws IOException {
-    return Daemon.start(new ProcessBuilder(Daemon.command()), Daemon.directory(), variables);
-  }
-
-  private static Miso connect(MeasuredProcess daemon, RestoreMode mode) {
-    return Miso.builder()
-        .environment(Map.of())
-        .port(daemon.port())
-        .function("bench")
-        .restoreMode(mode)
-        .connect();
+  private static Miso connect(Daemon daemon, RestoreMode mode) {
+    return daemon.client(Daemon.FUNCTION).restoreMode(mode).connect();
   }
 }

@@ -3,6 +3,7 @@ package io.miso.bench.memory;
 import io.miso.bench.comparison.Arguments;
 import io.miso.bench.comparison.Checkout;
 import io.miso.bench.comparison.Daemon;
+import io.miso.bench.comparison.Directories;
 import io.miso.bench.comparison.MeasuredProcess;
 import io.miso.bench.comparison.RedisServer;
 import io.miso.bench.comparison.Series;
@@ -42,7 +43,7 @@ public final class BulkBenchmark {
     this.report = report;
     this.keys = report.setting(
         "keys", new Arguments(Set.of("--keys"), args).number("--keys", 1, 2_000_000));
-    this.commands = Daemon.directory().resolve("commands");
+    this.commands = Directories.create().resolve("commands");
     this.table = report.table(
         "server",
         "load, s",
@@ -100,15 +101,15 @@ public final class BulkBenchmark {
   }
 
   private Outcome measure(Checkout checkout) throws IOException {
-    try (RedisDaemon daemon = RedisDaemon.start(checkout, "")) {
+    try (Daemon daemon = new Daemon(checkout).withRedisPort().start()) {
       return measure("MISO, " + checkout.name(), daemon.process(), daemon.redisPort());
     }
   }
 
   private Outcome measure(String name, MeasuredProcess server, int port) throws IOException {
     report.progress(name);
-    try (Jedis client = new Jedis("127.0.0.1", port, RedisDaemon.TIMEOUT_MS);
-        Jedis other = new Jedis("127.0.0.1", port, RedisDaemon.TIMEOUT_MS)) {
+    try (Jedis client = new Jedis("127.0.0.1", port, Daemon.REDIS_TIMEOUT_MS);
+        Jedis other = new Jedis("127.0.0.1", port, Daemon.REDIS_TIMEOUT_MS)) {
       other.select(1);
       // The first use of a database is no stall.
       other.get("probe");

@@ -1,6 +1,7 @@
 package io.miso.bench.memory;
 
 import io.miso.bench.comparison.Arguments;
+import io.miso.bench.comparison.Daemon;
 import io.miso.bench.comparison.RedisServer;
 import io.miso.bench.comparison.Series;
 import io.miso.bench.comparison.Wait;
@@ -9,6 +10,7 @@ import io.miso.bench.report.Table;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -48,19 +50,19 @@ public final class KeysBenchmark {
     Table table = report.table(versus, "bytes");
     try (RedisServer server = RedisServer.start(program, List.of());
         Jedis baseline = new Jedis("127.0.0.1", server.port());
-        RedisDaemon measured = RedisDaemon.start("");
-        RedisDaemon peer = RedisDaemon.start("127.0.0.1:" + measured.process().port());
-        Jedis first = measured.connect();
-        Jedis second = peer.connect()) {
+        Daemon measured = new Daemon().withRedisPort().start();
+        Daemon peer = new Daemon().withRedisPort().withSeeds(List.of(measured)).start();
+        Jedis first = measured.connectRedis();
+        Jedis second = peer.connectRedis()) {
       List<Jedis> writers = List.of(first, second);
       write(KeyShape.STRING, writers, keys, keys + WARM_UP_KEYS);
       for (KeyShape shape : KeyShape.values()) {
         report.progress(shape.label);
-        long before = measured.heapBytes();
+        long before = heapBytes(measured);
         long baselineBefore = usedMemory(baseline);
         write(shape, writers, 0, keys);
         shape.write(baseline, 0, keys);
-        double bytes = (double) (measured.heapBytes() - before) / keys;
+        double bytes = (double) (heapBytes(measured) - before) / keys;
         double baselineBytes = (double) (usedMemory(baseline) - baselineBefore) / keys;
         table.row(shape.label, Table.text(bytes) + " / " + Table.text(baselineBytes));
         report.atMost(
@@ -89,6 +91,16 @@ public final class KeysBenchmark {
     TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
   }
 
+  /** Returns the live heap after a full collection. */
+  private static long heapBytes(Daemon daemon) throws IOException, InterruptedException {
+    // The collector fills some gaps with dead objects instead of compacting them.
+    return new JvmMemory(daemon.process().pid())
+        .heapByClass().entrySet().stream()
+            .filter(each -> !each.getKey().contains("jdk.internal.vm.Filler"))
+            .mapToLong(Map.Entry::getValue)
+            .sum();
+  }
+
   private static long usedMemory(Jedis server) {
     String field = "used_memory:";
     return server
@@ -101,9 +113,9 @@ public final class KeysBenchmark {
   }
 
   private void compareWaits() throws IOException {
-    try (RedisDaemon daemon = RedisDaemon.start("");
-        Jedis client = daemon.connect();
-        Jedis other = daemon.connect()) {
+    try (Daemon daemon = new Daemon().withRedisPort().start();
+        Jedis client = daemon.connectRedis();
+        Jedis other = daemon.connectRedis()) {
       other.select(1);
       var unusedWarmUp = waits(client, other, keys);
       Waits few = waits(client, other, keys);

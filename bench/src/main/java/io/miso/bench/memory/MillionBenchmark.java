@@ -6,15 +6,14 @@ import io.miso.bench.comparison.Machine;
 import io.miso.bench.comparison.MeasuredProcess;
 import io.miso.bench.comparison.Series;
 import io.miso.bench.comparison.Wait;
+import io.miso.bench.load.Window;
 import io.miso.bench.report.Plot;
 import io.miso.bench.report.Report;
 import io.miso.bench.report.Table;
-import io.miso.bench.session.Outstanding;
 import io.miso.sdk.Miso;
 import io.miso.sdk.PNCounter;
 import io.miso.sdk.StatefulObject;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -25,8 +24,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
@@ -88,10 +87,10 @@ public final class MillionBenchmark {
   private void run(boolean withPeer) throws Exception {
     // First, so that no daemon competes with Redis for the processors.
     Series redis = withPeer ? measureRedis() : null;
-    Path data = Daemon.directory();
+    Daemon filled = daemon(first);
     double resident;
-    try (MeasuredProcess daemon = start(first, data);
-        Miso miso = connect(first)) {
+    try (MeasuredProcess daemon = filled.start().process();
+        Miso miso = filled.connect()) {
       miso.statefulObject().getPNCounter("first").add(1);
       JvmMemory jvm = new JvmMemory(daemon.pid());
       JvmMemory.Resident atFirst = jvm.resident();
@@ -120,9 +119,9 @@ public final class MillionBenchmark {
       TimeUnit.SECONDS.sleep(1); // in mode async, the last additions may not be on disk yet
       daemon.kill();
     }
-    restarts(data);
-    try (MeasuredProcess daemon = start(first, data);
-        Miso miso = connect(first)) {
+    restarts(filled);
+    try (MeasuredProcess daemon = filled.start().process();
+        Miso miso = filled.connect()) {
       stepBegan = System.nanoTime();
       Table reads = report.table(
           "reads of " + Table.text(LOOKS) + " counters, ms",
@@ -167,16 +166,16 @@ public final class MillionBenchmark {
   }
 
   /** The first start follows a kill, the others a clean stop. A start with an empty directory shows the share of the JVM. */
-  private void restarts(Path data) throws IOException {
+  private void restarts(Daemon filled) throws IOException {
     report.atMost(
         "restart after kill -9, until a client is connected, s",
-        Series.of(secondsToStart(data)),
+        Series.of(secondsToStart(filled)),
         10);
     double[] full = new double[RESTARTS];
     double[] empty = new double[RESTARTS];
     for (int i = 0; i < RESTARTS; i++) {
-      full[i] = secondsToStart(data);
-      empty[i] = secondsToStart(Daemon.directory());
+      full[i] = secondsToStart(filled);
+      empty[i] = secondsToStart(daemon(first));
     }
     report.atMost(
         "restart with many counters, until a client is connected, s", Series.of(full[0]), 5);
@@ -188,10 +187,10 @@ public final class MillionBenchmark {
   }
 
   @SuppressWarnings("try") // both only have to be there
-  private double secondsToStart(Path data) throws IOException {
+  private double secondsToStart(Daemon daemon) throws IOException {
     long began = System.nanoTime();
-    try (MeasuredProcess daemon = start(first, data);
-        Miso miso = connect(first)) {
+    try (MeasuredProcess process = daemon.start().process();
+        Miso miso = daemon.connect()) {
       return Wait.millisSince(began) / 1e3;
     }
   }
@@ -218,12 +217,13 @@ public final class MillionBenchmark {
   private double cutAndHeal(MeasuredProcess daemon, Miso here, Series redis) throws Exception {
 
     Machine second = Machine.create(2);
+    Daemon empty = daemon(second);
     stepBegan = System.nanoTime();
-    try (MeasuredProcess peer = start(second, Daemon.directory());
+    try (MeasuredProcess peer = empty.start().process();
         StatusClient status = new StatusClient(second)) {
       done("start the peer", daemon, peer);
       long began = System.nanoTime();
-      try (Miso there = connect(second)) {
+      try (Miso there = empty.connect()) {
         there.statefulObject().registerServerlessFunction();
         Wait.until(
             "the peer has all counters", POLL, () -> status.crdts() > (before == 0 ? 0 : counters));
@@ -262,7 +262,7 @@ public final class MillionBenchmark {
 
   private void requireAll(
       List<Miso> functions, Function<PNCounter, CompletionStage<Long>> call, long sum)
-      throws InterruptedException {
+      throws ExecutionException, InterruptedException {
     forAll(
         functions,
         (counter, number) -> call.apply(counter)
@@ -299,24 +299,19 @@ public final class MillionBenchmark {
   }
 
   /** A single refusal ends the experiment. */
-  private void addToAll(Miso... functions) throws InterruptedException {
+  private void addToAll(Miso... functions) throws ExecutionException, InterruptedException {
     forAll(List.of(functions), (counter, number) -> counter.addAsync(1));
   }
 
   private void forAll(
       List<Miso> functions, BiFunction<PNCounter, Integer, CompletionStage<?>> operation)
-      throws InterruptedException {
-    AtomicInteger next = new AtomicInteger();
-    var unused = new Outstanding(
-            () -> {
-              int number = next.getAndIncrement();
-              tell(number + 1);
-              return CompletableFuture.allOf(functions.stream()
-                  .map(miso -> operation.apply(counter(miso, number), number).toCompletableFuture())
-                  .toArray(CompletableFuture[]::new));
-            },
-            counters)
-        .run(UNDER_WAY);
+      throws ExecutionException, InterruptedException {
+    new Window(UNDER_WAY).send(counters, number -> {
+      tell(number + 1);
+      return CompletableFuture.allOf(functions.stream()
+          .map(miso -> operation.apply(counter(miso, number), number).toCompletableFuture())
+          .toArray(CompletableFuture[]::new));
+    });
   }
 
   private void tell(int done) {
@@ -339,18 +334,10 @@ public final class MillionBenchmark {
     return resident;
   }
 
-  private MeasuredProcess start(Machine machine, Path data) throws IOException {
-    ProcessBuilder command = machine.run(Daemon.command());
-    if (heap > 0) {
-      command.environment().merge("MISO_JAVA_OPTS", " -Xmx" + heap + "m", String::concat);
-    }
+  private Daemon daemon(Machine machine) throws IOException {
     // A restart counts until the node serves, which it does during a warm-up too.
-    command.environment().put("MISO_WARM_UP", "off");
-    return Daemon.start(command, data, machine.node(first, Machine.PORT));
-  }
-
-  private static Miso connect(Machine machine) {
-    return Daemon.connect(machine.nearAddress(), Machine.PORT);
+    Daemon daemon = new Daemon().on(machine, first).withoutWarmUp();
+    return heap > 0 ? daemon.withJavaOptions("-Xmx" + heap + "m") : daemon;
   }
 
   private static StatefulObject object(Miso miso, int number) {

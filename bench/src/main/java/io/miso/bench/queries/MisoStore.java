@@ -5,16 +5,14 @@ import static io.miso.sdk.Filter.field;
 import io.miso.bench.comparison.Daemon;
 import io.miso.bench.comparison.MeasuredProcess;
 import io.miso.bench.comparison.Wait;
-import io.miso.bench.session.Outstanding;
+import io.miso.bench.load.Window;
 import io.miso.sdk.Documents;
 import io.miso.sdk.ElementType;
 import io.miso.sdk.Miso;
 import io.miso.sdk.QueryPage;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.ExecutionException;
 
 /** A daemon with a heap of 256 MB. It restarts after it is filled, so all its documents are on disk, and queries leave them there. */
 final class MisoStore implements Store {
@@ -23,57 +21,36 @@ final class MisoStore implements Store {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   final double buildSeconds;
-  private final MeasuredProcess daemon;
+  private final Daemon daemon = new Daemon().withJavaOptions("-Xmx256m").withoutWarmUp();
   private final Miso miso;
   private final Documents<?> documents;
 
   MisoStore(int size) throws Exception {
-    Path directory = Daemon.directory().resolve("data");
-    try (MeasuredProcess first = start(directory);
-        Miso writer = connect(first)) {
+    try (Miso writer = startAndConnect()) {
       fill(writer, size);
       long began = System.nanoTime();
       Documents<?> written = writer.documents(NAME, ElementType.OBJECT);
       Wait.until("the index is built", Duration.ofMillis(10), () -> written.createIndex("/group"));
       buildSeconds = Wait.millisSince(began) / 1e3;
     }
-    daemon = start(directory);
-    miso = connect(daemon);
+    miso = startAndConnect();
     documents = miso.documents(NAME, ElementType.OBJECT);
     Wait.until("the index is ready", Duration.ofMillis(10), () -> documents.createIndex("/group"));
   }
 
-  private static MeasuredProcess start(Path directory) throws IOException {
-    return Daemon.start(
-        new ProcessBuilder(Daemon.command()),
-        directory,
-        Map.of("MISO_JAVA_OPTS", "-Xmx256m", "MISO_WARM_UP", "off"));
-  }
-
   /** A daemon without a warm-up is slow at first. */
-  private static Miso connect(MeasuredProcess daemon) {
-    return Miso.builder()
-        .environment(Map.of())
-        .host("127.0.0.1")
-        .port(daemon.port())
-        .function("bench")
-        .connectTimeout(PATIENCE)
-        .callTimeout(PATIENCE)
-        .connect();
+  private Miso startAndConnect() throws IOException {
+    return daemon.start().client(Daemon.FUNCTION).callTimeout(PATIENCE).connect();
   }
 
-  private static void fill(Miso writer, int size) throws InterruptedException {
-    AtomicInteger next = new AtomicInteger();
-    var unused = new Outstanding(
-            () -> {
-              int index = next.getAndIncrement();
-              return writer
-                  .statefulObject(Store.id(index))
-                  .getDocument(NAME, ElementType.OBJECT)
-                  .setAsync(Store.document(index, size));
-            },
-            size)
-        .run(WRITES_IN_FLIGHT);
+  private static void fill(Miso writer, int size) throws ExecutionException, InterruptedException {
+    new Window(WRITES_IN_FLIGHT)
+        .send(
+            size,
+            index -> writer
+                .statefulObject(Store.id(index))
+                .getDocument(NAME, ElementType.OBJECT)
+                .setAsync(Store.document(index, size)));
   }
 
   @Override
@@ -87,7 +64,7 @@ final class MisoStore implements Store {
 
   @Override
   public MeasuredProcess server() {
-    return daemon;
+    return daemon.process();
   }
 
   @Override

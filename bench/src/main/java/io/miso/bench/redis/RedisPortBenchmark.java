@@ -2,8 +2,6 @@ package io.miso.bench.redis;
 
 import io.miso.bench.comparison.Arguments;
 import io.miso.bench.comparison.Daemon;
-import io.miso.bench.comparison.MeasuredProcess;
-import io.miso.bench.comparison.Ports;
 import io.miso.bench.comparison.RedisServer;
 import io.miso.bench.report.Report;
 import io.miso.bench.report.Turns;
@@ -46,14 +44,10 @@ public final class RedisPortBenchmark {
 
   private void run() throws Exception {
     report.setting("Redis", RedisServer.version("redis-server"));
-    int port = Ports.free();
     try (RedisServer redis = RedisServer.start(
             "redis-server", List.of("--appendonly", "yes", "--appendfsync", "everysec"));
-        MeasuredProcess daemon = Daemon.start(
-            new ProcessBuilder(Daemon.command()),
-            Daemon.directory(),
-            Map.of("MISO_REDIS_PORT", Integer.toString(port)))) {
-      report.progress("started " + daemon.name());
+        Daemon daemon = new Daemon().withRedisPort().start()) {
+      int port = daemon.redisPort();
       // redis-benchmark would wait for ever if the port were closed.
       checkCounters(port);
       for (String command : commands) {

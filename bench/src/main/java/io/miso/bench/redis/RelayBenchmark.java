@@ -2,8 +2,6 @@ package io.miso.bench.redis;
 
 import io.miso.bench.comparison.Arguments;
 import io.miso.bench.comparison.Daemon;
-import io.miso.bench.comparison.MeasuredProcess;
-import io.miso.bench.comparison.Ports;
 import io.miso.bench.comparison.Wait;
 import io.miso.bench.report.Report;
 import io.miso.bench.report.Turns;
@@ -32,8 +30,8 @@ public final class RelayBenchmark {
   private final Report report;
   private final int warmup;
   private final int rounds;
-  private final int primaryPort = Ports.free();
-  private final int relayPort = Ports.free();
+  private final Daemon primary = daemon("primary");
+  private final Daemon relay = daemon("relay").withSeeds(List.of(primary));
   private long increments;
 
   private RelayBenchmark(Report report, Arguments arguments) throws IOException {
@@ -48,35 +46,27 @@ public final class RelayBenchmark {
   }
 
   private void run() throws Exception {
-    try (MeasuredProcess primary = start("primary", primaryPort, "");
-        MeasuredProcess relay = start("relay", relayPort, "127.0.0.1:" + primary.port())) {
-      report.progress("started " + relay.name());
+    try (primary;
+        relay) {
+      primary.start();
+      relay.start();
       Wait.until("the primary serves", Duration.ofMillis(50), this::isServed);
       for (Load load : LOADS) {
         compare(load);
       }
       Report.require(
-          "the sum of the counters", RedisBenchmarkTool.sumOfCounters(relayPort), increments);
+          "the sum of the counters",
+          RedisBenchmarkTool.sumOfCounters(relay.redisPort()),
+          increments);
     }
   }
 
-  private static MeasuredProcess start(String name, int port, String seeds) throws IOException {
-    return Daemon.start(
-        new ProcessBuilder(Daemon.command()),
-        Daemon.directory(),
-        Map.of(
-            "MISO_NODE_NAME",
-            name,
-            "MISO_REDIS_PORT",
-            Integer.toString(port),
-            "MISO_SEEDS",
-            seeds,
-            "MISO_PRIMARY",
-            "redis=primary"));
+  private static Daemon daemon(String name) throws IOException {
+    return new Daemon().named(name).withRedisPort().set("MISO_PRIMARY", "redis=primary");
   }
 
   private boolean isServed() {
-    try (Jedis client = new Jedis("127.0.0.1", relayPort, 60_000)) {
+    try (Jedis client = relay.connectRedis()) {
       return client.ping().equals("PONG");
     } catch (JedisDataException unavailable) {
       return false;
@@ -86,8 +76,8 @@ public final class RelayBenchmark {
   private void compare(Load load) throws Exception {
     report.progress(load.label());
     Turns<String, Double> turns = new Turns<String, Double>()
-        .add(RELAYED, () -> requestsPerSecond(relayPort, load))
-        .add(DIRECT, () -> requestsPerSecond(primaryPort, load))
+        .add(RELAYED, () -> requestsPerSecond(relay.redisPort(), load))
+        .add(DIRECT, () -> requestsPerSecond(primary.redisPort(), load))
         .run(report, warmup, rounds);
     turns.table(report, load.label(), load.label(), Map.of("requests/s", Double::doubleValue));
     report.atLeast(

@@ -2,8 +2,8 @@ package io.miso.bench.scaling;
 
 import io.miso.bench.comparison.LocalNodes;
 import io.miso.bench.comparison.Wait;
+import io.miso.bench.load.Window;
 import io.miso.bench.report.Report;
-import io.miso.bench.session.Outstanding;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.node.MisoNode;
 import io.miso.sdk.PNCounter;
@@ -11,9 +11,6 @@ import io.miso.sdk.StatefulObject;
 import io.miso.sdk.embedded.EmbeddedMiso;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
@@ -95,15 +92,12 @@ final class Deployment {
       throws Exception {
     setInterval(intervalMs);
     List<PeerStatus> before = peers();
-    AtomicInteger next = new AtomicInteger();
-    Outstanding calls = new Outstanding(
-        () -> called.get(next.getAndIncrement() % called.size()).addAsync(name), most);
-    CompletableFuture.delayedExecutor(time.toMillis(), TimeUnit.MILLISECONDS).execute(calls::stop);
     long began = System.nanoTime();
     long processor = LocalNodes.processorNanos();
-    double seconds = calls.run(UNDER_WAY);
+    int requests = new Window(UNDER_WAY)
+        .sendFor(time, most, number -> called.get(number % called.size()).addAsync(name));
+    double seconds = Wait.millisSince(began) / 1e3;
     double processorMicros = (LocalNodes.processorNanos() - processor) / 1e3;
-    int requests = next.get();
     added += requests;
     thenSynced.forEach(object -> object.sync(Duration.ofMinutes(1)));
     awaitSum();

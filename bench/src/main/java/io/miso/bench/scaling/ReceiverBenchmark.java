@@ -52,15 +52,12 @@ public final class ReceiverBenchmark {
       LocalNodes.joinInOneSystem(peers, Map.of());
       writers.add(EmbeddedMiso.of(peers.get(peers.size() - 1), "bench").statefulObject());
     }
-    daemon = Daemon.start(
-        new ProcessBuilder(Daemon.command()),
-        Daemon.directory(),
-        Map.of(
-            "MISO_NODE_NAME",
-            "receiver",
-            "MISO_SEEDS",
-            "127.0.0.1:" + peers.get(0).port()));
-    received = Daemon.connect("127.0.0.1", daemon.port()).statefulObject();
+    Daemon receiver = new Daemon()
+        .named("receiver")
+        .set("MISO_SEEDS", Daemon.LOOPBACK + ":" + peers.get(0).port())
+        .start();
+    daemon = receiver.process();
+    received = receiver.connect().statefulObject();
     received.registerServerlessFunction();
     writers.forEach(StatefulObject::registerServerlessFunction);
     for (StatefulObject writer : writers) {

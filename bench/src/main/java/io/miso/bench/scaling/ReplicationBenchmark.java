@@ -2,6 +2,7 @@ package io.miso.bench.scaling;
 
 import io.miso.bench.comparison.Arguments;
 import io.miso.bench.comparison.Daemon;
+import io.miso.bench.comparison.Directories;
 import io.miso.bench.comparison.LocalNodes;
 import io.miso.bench.comparison.MeasuredProcess;
 import io.miso.bench.comparison.Series;
@@ -106,9 +107,9 @@ public final class ReplicationBenchmark {
           nodes,
           Map.of(
               "miso.storage.mode",
-              Daemon.storage(),
+              Daemon.optionalStorageMode(),
               "miso.storage.directory",
-              Daemon.directory().toString()));
+              Directories.create().toString()));
       clients.add(new CounterClient(nodes.get(nodes.size() - 1).port()));
     }
     functions.put(

@@ -2,12 +2,9 @@ package io.miso.bench.sites;
 
 import io.miso.bench.comparison.Daemon;
 import io.miso.bench.comparison.Machine;
-import io.miso.bench.comparison.Ports;
 import io.miso.bench.comparison.RedisServer;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import redis.clients.jedis.HostAndPort;
 
 /**
@@ -22,31 +19,25 @@ record Deployment(
     HostAndPort cloud,
     HostAndPort shopReads,
     HostAndPort shopWrites) {
-  private static final String LOOPBACK = "127.0.0.1";
-  private static final int HUB_REDIS_PORT = 6380;
   private static final List<String> PRIMARY =
       List.of("--appendonly", "yes", "--repl-diskless-sync-delay", "0");
 
   static Deployment miso(Machine machine) throws IOException {
-    Map<String, String> hub = new HashMap<>(machine.node(machine, Machine.PORT));
-    hub.put("MISO_SITE", "cloud");
-    hub.put("MISO_OPEN_TO", "peers,functions");
-    hub.put("MISO_REDIS_HOST", machine.nearAddress());
-    hub.put("MISO_REDIS_PORT", Integer.toString(HUB_REDIS_PORT));
-    Daemon.start(machine.run(Daemon.command()), Daemon.directory(), hub);
-
-    HostAndPort shop = new HostAndPort(LOOPBACK, Ports.free());
-    Daemon.start(
-        new ProcessBuilder(Daemon.command()),
-        Daemon.directory(),
-        Map.of(
-            "MISO_NODE_NAME", "till",
-            "MISO_SITE", "shop",
-            "MISO_SITE_KEYS", "shop:,catalog:",
-            "MISO_UPLINKS", machine.address() + ":" + Machine.PORT,
-            "MISO_REDIS_PORT", Integer.toString(shop.getPort())));
+    Daemon hub = new Daemon().on(machine, machine).withRedisPort();
+    hub.set("MISO_SITE", "cloud")
+        .set("MISO_OPEN_TO", "peers,functions")
+        .set("MISO_REDIS_HOST", hub.host())
+        .start();
+    Daemon till = new Daemon()
+        .named("till")
+        .withRedisPort()
+        .set("MISO_SITE", "shop")
+        .set("MISO_SITE_KEYS", "shop:,catalog:")
+        .set("MISO_UPLINKS", hub.address())
+        .start();
+    HostAndPort shop = new HostAndPort(till.host(), till.redisPort());
     return new Deployment(
-        "MISO", machine, new HostAndPort(machine.nearAddress(), HUB_REDIS_PORT), shop, shop);
+        "MISO", machine, new HostAndPort(hub.host(), hub.redisPort()), shop, shop);
   }
 
   static Deployment central(Machine machine, String program) throws IOException {
@@ -75,7 +66,7 @@ record Deployment(
         RedisServer.product(program) + " with a local replica",
         machine,
         central.cloud(),
-        new HostAndPort(LOOPBACK, replica.port()),
+        new HostAndPort(Daemon.LOOPBACK, replica.port()),
         primary);
   }
 }

@@ -1,15 +1,15 @@
 package io.miso.bench.sites;
 
 import io.miso.bench.comparison.Wait;
+import io.miso.bench.load.CallerThreads;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisConnectionException;
@@ -24,7 +24,7 @@ final class Load {
 
   private final long originNanos;
   private final Phase run;
-  private final Map<Request, List<Future<List<Served>>>> callers = new EnumMap<>(Request.class);
+  private final Map<Request, CallerThreads<List<Served>>> callers = new EnumMap<>(Request.class);
   private final AtomicLong salesSent = new AtomicLong();
 
   /** @param originNanos the value of {@link System#nanoTime} at the end of the warm-up */
@@ -33,17 +33,18 @@ final class Load {
     this.run = run;
   }
 
-  void start(Deployment deployment, ExecutorService threads) {
+  void start(Deployment deployment) {
     SplittableRandom seeds = new SplittableRandom(deployment.machine().number());
     for (Request request : Request.values()) {
-      List<Future<List<Served>>> started = new ArrayList<>();
-      for (int i = 0; i < request.perSecond * PERIOD_MS / 1_000; i++) {
-        SplittableRandom random = seeds.split();
-        double offsetMs = (i % 2) * PERIOD_MS / 2.0;
-        started.add(
-            threads.submit(() -> call(request, request.server(deployment), offsetMs, random)));
-      }
-      callers.put(request, started);
+      List<SplittableRandom> randoms = Stream.generate(seeds::split)
+          .limit(request.perSecond * PERIOD_MS / 1_000)
+          .toList();
+      callers.put(
+          request,
+          CallerThreads.start(
+              randoms.size(),
+              i -> call(
+                  request, request.server(deployment), (i % 2) * PERIOD_MS / 2.0, randoms.get(i))));
     }
   }
 
@@ -51,11 +52,8 @@ final class Load {
   Map<Request, List<Served>> await() throws ExecutionException, InterruptedException {
     Map<Request, List<Served>> all = new EnumMap<>(Request.class);
     for (var kind : callers.entrySet()) {
-      List<Served> served = new ArrayList<>();
-      for (Future<List<Served>> caller : kind.getValue()) {
-        served.addAll(caller.get());
-      }
-      all.put(kind.getKey(), served);
+      all.put(
+          kind.getKey(), kind.getValue().await().stream().flatMap(List::stream).toList());
     }
     return all;
   }

@@ -11,8 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -44,9 +42,7 @@ public final class SitesBenchmark {
     List<Contender> contenders = deployments.stream()
         .map(each -> new Contender(each, new Load(origin, whole), new ArrayList<>()))
         .toList();
-    ExecutorService threads = Executors.newCachedThreadPool();
-    contenders.forEach(each -> each.load().start(each.deployment(), threads));
-    threads.shutdown();
+    contenders.forEach(each -> each.load().start(each.deployment()));
 
     report.progress("warming up");
     Wait.untilNanoTime(origin);

@@ -2,6 +2,7 @@ package io.miso.bench.startup;
 
 import io.miso.bench.comparison.Arguments;
 import io.miso.bench.comparison.Daemon;
+import io.miso.bench.comparison.Directories;
 import io.miso.bench.comparison.Series;
 import io.miso.bench.report.Report;
 import io.miso.bench.report.Turns;
@@ -38,17 +39,19 @@ public final class StartupBenchmark {
     this.archives = archives;
   }
 
-  /** Takes the launcher of a daemon, the jars that a function has, then options. */
+  /** Takes the jars that a function has, then options. */
   public static void main(String[] args) {
     Report.of(report -> {
       Arguments arguments =
-          new Arguments(Set.of("--rounds"), Arrays.copyOfRange(args, 2, args.length));
+          new Arguments(Set.of("--rounds"), Arrays.copyOfRange(args, 1, args.length));
       int rounds = report.setting("rounds", arguments.number("--rounds", 1, 21));
-      new StartupBenchmark(args[1], Daemon.start(Path.of(args[0])).port(), Daemon.directory())
-          .run(report, rounds);
+      String storage = report.setting("storage mode", Daemon.optionalStorageMode());
+      try (Daemon daemon = new Daemon().set("MISO_STORAGE_MODE", storage).start()) {
+        new StartupBenchmark(args[0], daemon.port(), Directories.create()).run(report, rounds);
+      }
       report.atMost(
           "size of the SDK with its dependencies, MB",
-          Series.of(megabytes(args[1])),
+          Series.of(megabytes(args[0])),
           MOST_MEGABYTES);
     });
   }

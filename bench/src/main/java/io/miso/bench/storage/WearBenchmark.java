@@ -4,19 +4,17 @@ import io.miso.bench.comparison.Arguments;
 import io.miso.bench.comparison.Daemon;
 import io.miso.bench.comparison.MeasuredProcess;
 import io.miso.bench.comparison.Series;
+import io.miso.bench.load.Window;
 import io.miso.bench.report.Report;
-import io.miso.bench.session.Outstanding;
 import io.miso.sdk.Miso;
 import io.miso.sdk.PNCounter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** How much a daemon with default settings writes under a gateway's steady load, and at rest. */
 public final class WearBenchmark {
@@ -59,25 +57,21 @@ public final class WearBenchmark {
     Report.of(report -> {
       int seconds = report.setting(
           "seconds", new Arguments(Set.of("--seconds"), args).number("--seconds", 1, 120));
-      ProcessBuilder command = new ProcessBuilder(Daemon.command());
-      // Or the JVM's statistics file in the temporary directory would count as writes.
-      command.environment().merge("MISO_JAVA_OPTS", " -XX:-UsePerfData", String::concat);
-      try (MeasuredProcess daemon =
-              Daemon.start(command, Daemon.directory(), Map.of("MISO_WARM_UP", "off"));
-          Miso miso = Daemon.connect("127.0.0.1", daemon.port())) {
-        AtomicInteger next = new AtomicInteger();
-        var unused = new Outstanding(
-                () -> counter(miso, next.getAndIncrement()).addAsync(1), COUNTERS)
-            .run(100);
+      // Otherwise the JVM's statistics file in the temporary directory would count as writes.
+      try (Daemon daemon =
+              new Daemon().withJavaOptions("-XX:-UsePerfData").withoutWarmUp().start();
+          Miso miso = daemon.connect()) {
+        new Window(100).send(COUNTERS, number -> counter(miso, number).addAsync(1));
         settle(report);
-        Written before = Written.by(daemon);
+        Written before = Written.by(daemon.process());
         int changes = seconds * CHANGES_PER_SECOND;
         report.progress("changing counters for " + seconds + " s");
         change(miso, changes);
         settle(report);
-        Written settled = Written.by(daemon);
+        Written settled = Written.by(daemon.process());
         TimeUnit.SECONDS.sleep(REST_SECONDS);
-        summarize(report, settled.since(before), changes, Written.by(daemon).since(settled));
+        summarize(
+            report, settled.since(before), changes, Written.by(daemon.process()).since(settled));
       }
     });
   }

@@ -3,8 +3,6 @@ package io.miso.bench.triggers;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.miso.bench.comparison.Daemon;
-import io.miso.bench.comparison.MeasuredProcess;
-import io.miso.bench.comparison.Ports;
 import io.miso.bench.report.Report;
 import io.miso.grpc.node.v1.NodeServiceGrpc;
 import io.miso.grpc.node.v1.TriggerRequest;
@@ -25,29 +23,23 @@ final class Hub implements AutoCloseable {
   private static final int PIPELINE = 1_000;
   private static final Map<String, String> SALE = Map.of("receipt", "x".repeat(200));
 
-  private final MeasuredProcess daemon;
+  private final Daemon daemon;
   private final ManagedChannel channel;
   private final Jedis redis;
   private final int otherKeys;
 
   Hub(int otherKeys, URI receiver) throws IOException {
-    int port = Ports.free();
     String trigger = "{sales {function = redis, keys = \"shop-*:sales\", batch = %d, url = \"%s\"}}"
         .formatted(BATCH, receiver);
-    this.daemon = Daemon.start(
-        new ProcessBuilder(Daemon.command()),
-        Daemon.directory(),
-        Map.of(
-            "MISO_REDIS_PORT",
-            Integer.toString(port),
-            "MISO_TRIGGERS",
-            trigger,
-            "MISO_TRIGGER_SECRET",
-            TriggerSpecs.newSecret()));
-    this.channel = NettyChannelBuilder.forAddress("127.0.0.1", daemon.port())
+    this.daemon = new Daemon()
+        .withRedisPort()
+        .set("MISO_TRIGGERS", trigger)
+        .set("MISO_TRIGGER_SECRET", TriggerSpecs.newSecret())
+        .start();
+    this.channel = NettyChannelBuilder.forAddress(daemon.host(), daemon.port())
         .usePlaintext()
         .build();
-    this.redis = new Jedis("127.0.0.1", port, 120_000);
+    this.redis = daemon.connectRedis();
     this.otherKeys = otherKeys;
     // These keys share the pattern's prefix, so an index of names cannot skip them.
     send(otherKeys, (pipeline, i) -> pipeline.set("shop-" + i + ":stock", "1"));
@@ -59,7 +51,7 @@ final class Hub implements AutoCloseable {
   }
 
   Duration cpu() {
-    return daemon.cpu();
+    return daemon.process().cpu();
   }
 
   void sell(String key, int count) {

@@ -1,6 +1,6 @@
 package io.miso.bench.writers;
 
-import io.miso.bench.comparison.Daemon;
+import io.miso.bench.comparison.Directories;
 import io.miso.node.security.Authority;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,7 +15,7 @@ import java.util.Map;
  */
 record Certificates(Path directory, Path token) {
   static Certificates create() throws IOException {
-    Path home = Daemon.directory();
+    Path home = Directories.create();
     Authority authority = Authority.create(home, "miso");
     Path token = home.resolve("token");
     Authority.write(token, authority.function(Client.FUNCTION, List.of(), List.of(), null));

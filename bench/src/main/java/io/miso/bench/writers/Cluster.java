@@ -9,9 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** Fresh servers for one run: daemons that all take writes, or a primary with its replicas. */
@@ -22,13 +20,13 @@ final class Cluster implements AutoCloseable {
   private final Product product;
   private final Workload workload;
   private final List<Server> servers = new ArrayList<>();
-  private final List<Path> directories = new ArrayList<>();
+  private final List<Daemon> daemons = new ArrayList<>();
   private final Optional<Certificates> certificates;
 
   Cluster(Product product, Workload workload) throws IOException {
     this.product = product;
     this.workload = workload;
-    this.certificates = product instanceof Product.Daemons daemons && daemons.hasCertificates()
+    this.certificates = product instanceof Product.Daemons kind && kind.hasCertificates()
         ? Optional.of(Certificates.create())
         : Optional.empty();
   }
@@ -45,37 +43,33 @@ final class Cluster implements AutoCloseable {
   }
 
   private Server startNext() throws IOException {
-    return product instanceof Product.Daemons daemons
-        ? startDaemon(daemons)
+    return product instanceof Product.Daemons kind
+        ? startDaemon(kind)
         : startBaseline((Product.Baseline) product);
   }
 
-  private Server startDaemon(Product.Daemons daemons) throws IOException {
+  private Server startDaemon(Product.Daemons kind) throws IOException {
     int index = servers.size();
-    if (index == directories.size()) {
-      directories.add(Daemon.directory());
+    if (index == daemons.size()) {
+      daemons.add(new Daemon(kind.checkout()).named("writer-" + index));
+      daemons.get(index).withJavaOptions(gcLog(index).javaOption());
     }
-    int redisPort = Ports.free();
+    Daemon daemon = daemons.get(index);
+    if (kind.api() == Api.REDIS) {
+      daemon.withRedisPort();
+    }
+    if (index > 0) {
+      daemon.set("MISO_SEEDS", Daemon.LOOPBACK + ":" + servers.get(0).port());
+    }
     int tlsPort = Ports.free();
-    Map<String, String> variables = new HashMap<>();
-    variables.put("MISO_NODE_NAME", "writer-" + index);
-    variables.put(
-        "MISO_REDIS_PORT", daemons.api() == Api.REDIS ? Integer.toString(redisPort) : "off");
-    variables.put("MISO_SEEDS", index == 0 ? "" : "127.0.0.1:" + servers.get(0).port());
-    variables.put(
-        "MISO_JAVA_OPTS",
-        System.getenv().getOrDefault("MISO_JAVA_OPTS", "") + " " + gcLog(index).javaOption());
-    certificates.ifPresent(files -> variables.putAll(files.nodeVariables(tlsPort)));
-    MeasuredProcess daemon = Daemon.start(
-        new ProcessBuilder(daemons.checkout().nodeCommand()),
-        directories.get(index).resolve("data"),
-        variables);
+    certificates.ifPresent(files -> daemon.set(files.nodeVariables(tlsPort)));
+    daemon.start();
     Optional<Path> token = certificates.map(Certificates::token);
-    Client client = daemons.api() == Api.REDIS
-        ? new RedisClient(redisPort, workload, token)
-        : new SdkClient(daemon.port(), daemons.api(), workload, token);
+    Client client = kind.api() == Api.REDIS
+        ? new RedisClient(daemon.redisPort(), workload, token)
+        : new SdkClient(daemon.port(), kind.api(), workload, token);
     client.touch();
-    return new Server(daemon, certificates.isPresent() ? tlsPort : daemon.port(), client);
+    return new Server(daemon.process(), certificates.isPresent() ? tlsPort : daemon.port(), client);
   }
 
   private Server startBaseline(Product.Baseline baseline) throws IOException {
@@ -100,7 +94,7 @@ final class Cluster implements AutoCloseable {
 
   /** Returns false if writes may be on their way after {@link #synchronize}, because an SDK syncs only one object at a time. */
   boolean syncsAllKeys() {
-    return !(product instanceof Product.Daemons daemons && daemons.api() == Api.SDK_OBJECTS);
+    return !(product instanceof Product.Daemons kind && kind.api() == Api.SDK_OBJECTS);
   }
 
   List<Client> clients() {
@@ -120,12 +114,13 @@ final class Cluster implements AutoCloseable {
   }
 
   GcLog gcLog(int daemon) {
-    return new GcLog(directories.get(daemon).resolve("gc.log"));
+    return new GcLog(daemons.get(daemon).directory().resolveSibling("gc.log"));
   }
 
   @Override
   public void close() {
     clients().forEach(Client::close);
     servers.parallelStream().forEach(server -> server.process().close());
+    daemons.forEach(Daemon::close);
   }
 }

@@ -1,10 +1,10 @@
 package io.miso.bench.writers;
 
+import io.miso.bench.load.CallerThreads;
+import io.miso.bench.load.Timer;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 import redis.clients.jedis.Jedis;
@@ -37,17 +37,16 @@ final class LagProbe {
   }
 
   /** Returns the lags during the warm measurement, in nanoseconds from the time a write was due. */
-  Histogram run(ExecutorService threads, Schedule.Timer timer)
-      throws ExecutionException, InterruptedException {
-    Future<Histogram> reading = threads.submit(() -> read(timer));
+  Histogram run(Timer timer) throws ExecutionException, InterruptedException {
+    CallerThreads<Histogram> reading = CallerThreads.start(1, caller -> read(timer));
     write(timer);
-    Histogram lags = reading.get();
+    Histogram lags = reading.await().get(0);
     // The check of the workload's keys cannot read a stream.
     writer.del(KEY);
     return lags;
   }
 
-  private void write(Schedule.Timer timer) {
+  private void write(Timer timer) {
     for (long i = 0; i < writes; i++) {
       long due = i * PERIOD_NANOS;
       timer.sleepUntil(due);
@@ -55,7 +54,7 @@ final class LagProbe {
     }
   }
 
-  private Histogram read(Schedule.Timer timer) {
+  private Histogram read(Timer timer) {
     Histogram lags = new Histogram(3);
     XReadParams blocking = XReadParams.xReadParams().block((int) Client.TIMEOUT.toMillis() / 2);
     StreamEntryID last = new StreamEntryID();

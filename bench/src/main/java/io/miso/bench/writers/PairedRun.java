@@ -1,12 +1,10 @@
 package io.miso.bench.writers;
 
+import io.miso.bench.load.CallerThreads;
+import io.miso.bench.load.LoadDriver;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.stream.IntStream;
 
 /**
  * Two clusters that get the same requests at the same time and rate, so that a change in the machine's speed affects both alike.
@@ -18,41 +16,31 @@ record PairedRun(Cost candidate, Cost reference, double servedShare) {
   private static final int WARMUP_STEP_SECONDS = 5;
 
   static PairedRun of(CostOptions.Case subject, CostOptions options) throws Exception {
-    ExecutorService threads = Executors.newCachedThreadPool();
     try (Cluster candidate = new Cluster(subject.variant().candidate(), subject.workload());
         Cluster reference = new Cluster(subject.variant().reference(), subject.workload())) {
-      List<Side> sides = List.of(
-          new Side(candidate, subject, options, threads),
-          new Side(reference, subject, options, threads));
-      together(threads, sides, Side::start);
+      List<Side> sides =
+          List.of(new Side(candidate, subject, options), new Side(reference, subject, options));
+      together(sides, Side::start);
       for (int left = options.warmup(); left > 0; left -= WARMUP_STEP_SECONDS) {
         int seconds = Math.min(left, WARMUP_STEP_SECONDS);
-        together(threads, sides, side -> side.load(seconds));
+        together(sides, side -> side.load(seconds));
       }
-      List<Cost> costs = together(threads, sides, Side::measure);
-      together(threads, sides, Side::check);
+      List<Cost> costs = together(sides, Side::measure);
+      together(sides, Side::check);
       double served = Math.min(costs.get(0).requests(), costs.get(1).requests());
       int depth = subject.variant().depth();
       int roundTrips = options.rate() / depth;
       return new PairedRun(
           costs.get(0), costs.get(1), served / depth / roundTrips / options.seconds());
-    } finally {
-      threads.shutdownNow();
     }
   }
 
-  private interface Step<T, R> {
-    R run(T subject) throws Exception;
+  private interface Step<R> {
+    R run(Side side) throws Exception;
   }
 
-  private static <T, R> List<R> together(ExecutorService threads, List<T> subjects, Step<T, R> step)
-      throws Exception {
-    List<R> results = new ArrayList<>();
-    for (Future<R> result : threads.invokeAll(
-        subjects.stream().<Callable<R>>map(each -> () -> step.run(each)).toList())) {
-      results.add(result.get());
-    }
-    return results;
+  private static <R> List<R> together(List<Side> sides, Step<R> step) throws Exception {
+    return CallerThreads.start(sides.size(), i -> step.run(sides.get(i))).await();
   }
 
   /** One cluster with its callers. */
@@ -61,16 +49,14 @@ record PairedRun(Cost candidate, Cost reference, double servedShare) {
     private final Workload workload;
     private final int depth;
     private final CostOptions options;
-    private final ExecutorService threads;
     private final List<Runnable> callers = new ArrayList<>();
     private final Tally total = new Tally();
 
-    Side(Cluster cluster, CostOptions.Case subject, CostOptions options, ExecutorService threads) {
+    Side(Cluster cluster, CostOptions.Case subject, CostOptions options) {
       this.cluster = cluster;
       this.workload = subject.workload();
       this.depth = subject.variant().depth();
       this.options = options;
-      this.threads = threads;
     }
 
     Side start() throws Exception {
@@ -88,15 +74,11 @@ record PairedRun(Cost candidate, Cost reference, double servedShare) {
 
     /** Returns the number of requests served. */
     long load(int seconds) throws Exception {
-      Schedule schedule = new Schedule(callers.size(), options.rate() / depth, 0, 0, seconds);
-      SystemTimer timer = new SystemTimer(System.nanoTime());
-      long requests = together(
-              threads,
-              IntStream.range(0, callers.size()).boxed().toList(),
-              i -> schedule.runUntilEnd(i, callers.get(i), timer))
-          .stream()
-          .mapToLong(roundTrips -> roundTrips * depth)
-          .sum();
+      long requests = new LoadDriver(
+              callers.size(), options.rate() / depth, Duration.ofSeconds(seconds))
+          .run(callers::get).stream()
+              .mapToLong(roundTrips -> roundTrips * depth)
+              .sum();
       total.successes += requests;
       return requests;
     }

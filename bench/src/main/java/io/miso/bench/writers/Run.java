@@ -1,14 +1,13 @@
 package io.miso.bench.writers;
 
 import io.miso.bench.comparison.Wait;
+import io.miso.bench.load.CallerThreads;
+import io.miso.bench.load.Timer;
 import io.miso.bench.report.Report;
 import io.miso.sdk.MisoException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
@@ -67,27 +66,17 @@ record Run(Schedule schedule, Tally tally, Usage usage, double syncSeconds, int 
     // The garbage of the previous check must not pause this run's callers.
     System.gc();
     Optional<LagProbe> probe = lagProbe(cluster.clients(), schedule);
-    ExecutorService threads = Executors.newCachedThreadPool();
-    try {
-      SystemTimer timer = new SystemTimer(System.nanoTime());
-      List<Future<Tally>> tallies = IntStream.range(0, callers.size())
-          .mapToObj(i -> threads.submit(() -> schedule.run(i, callers.get(i), timer)))
-          .toList();
-      Optional<Future<Histogram>> lags =
-          probe.map(each -> threads.submit(() -> each.run(threads, timer)));
-      timer.sleepUntil(TimeUnit.SECONDS.toNanos(schedule.warmupSeconds()));
-      Usage before = cluster.usage();
-      for (Future<Tally> tally : tallies) {
-        total.add(tally.get());
-      }
-      Usage usage = cluster.usage().since(before);
-      if (lags.isPresent()) {
-        total.lag.add(lags.get().get());
-      }
-      return usage;
-    } finally {
-      threads.shutdownNow();
-    }
+    Timer timer = Timer.start();
+    CallerThreads<Tally> tallies =
+        CallerThreads.start(callers.size(), i -> schedule.run(i, callers.get(i), timer));
+    CallerThreads<Histogram> lags =
+        CallerThreads.start(probe.isPresent() ? 1 : 0, i -> probe.orElseThrow().run(timer));
+    timer.sleepUntil(TimeUnit.SECONDS.toNanos(schedule.warmupSeconds()));
+    Usage before = cluster.usage();
+    tallies.await().forEach(total::add);
+    Usage usage = cluster.usage().since(before);
+    lags.await().forEach(total.lag::add);
+    return usage;
   }
 
   /** Only a run at a fixed rate on the Redis protocol has a probe, and only if a second server is online. */

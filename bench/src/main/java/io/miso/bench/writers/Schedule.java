@@ -1,7 +1,11 @@
 package io.miso.bench.writers;
 
+import io.miso.bench.load.LoadDriver;
+import io.miso.bench.load.Timer;
 import io.miso.sdk.MisoException;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
@@ -13,13 +17,6 @@ import redis.clients.jedis.exceptions.JedisDataException;
  */
 record Schedule(int callers, int rate, int coldSeconds, int warmupSeconds, int totalSeconds) {
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
-
-  /** The nanoseconds since the start of the run. */
-  interface Timer {
-    long now();
-
-    void sleepUntil(long nanos);
-  }
 
   static Schedule of(Options options, boolean isPaced) {
     int total = options.warmup() + options.seconds();
@@ -34,12 +31,7 @@ record Schedule(int callers, int rate, int coldSeconds, int warmupSeconds, int t
   /** Runs one caller. A latency counts from the time the request was due, so a stall counts for every request that it delays. */
   Tally run(int caller, Runnable request, Timer timer) {
     Tally tally = new Tally();
-    for (long number = caller; ; number += callers) {
-      long due = due(number, timer);
-      if (due >= totalSeconds * SECOND) {
-        return tally;
-      }
-      timer.sleepUntil(due);
+    LongConsumer timed = due -> {
       try {
         request.run();
         tally.succeeded(
@@ -47,22 +39,9 @@ record Schedule(int callers, int rate, int coldSeconds, int warmupSeconds, int t
       } catch (JedisDataException | MisoException e) {
         tally.failed(e);
       }
-    }
-  }
-
-  /** Runs one caller, but drops the requests that are overdue at the end, and throws at the first error. Returns the number of requests sent. */
-  long runUntilEnd(int caller, Runnable request, Timer timer) {
-    for (long sent = 0; ; sent++) {
-      long due = due(caller + sent * callers, timer);
-      if (Math.max(due, timer.now()) >= totalSeconds * SECOND) {
-        return sent;
-      }
-      timer.sleepUntil(due);
-      request.run();
-    }
-  }
-
-  private long due(long number, Timer timer) {
-    return rate == 0 ? timer.now() : number * SECOND / rate;
+    };
+    var unused = new LoadDriver(callers, rate, Duration.ofSeconds(totalSeconds))
+        .runCaller(caller, timed, LoadDriver.Backlog.SEND, timer);
+    return tally;
   }
 }

@@ -2,6 +2,7 @@ package io.miso.bench.writers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miso.bench.load.Timer;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.exceptions.JedisDataException;
 
@@ -9,7 +10,7 @@ final class ScheduleTest {
   private static final long MILLI = 1_000_000;
 
   private long nanos;
-  private final Schedule.Timer timer = new Schedule.Timer() {
+  private final Timer timer = new Timer() {
     @Override
     public long now() {
       return nanos;

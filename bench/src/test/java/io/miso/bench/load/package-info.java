@@ -1,0 +1,4 @@
+@NullMarked
+package io.miso.bench.load;
+
+import org.jspecify.annotations.NullMarked;
