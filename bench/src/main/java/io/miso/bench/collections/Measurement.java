@@ -12,15 +12,20 @@ import io.miso.bench.writers.Usage;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
 
 /** Fills collections, and compares their cost at the full size with that at a tenth. */
 final class Measurement {
   private static final double MAX_GROWTH = 1.3;
   private static final int MAX_RESIDENT_MEGABYTES = 450;
   private static final int MAX_RANDOM_REQUESTS = 50_000;
-  private static final int RESTARTS = 3;
+  private static final int RESTARTS = 5;
+  private static final int APPEND_TURNS = 10;
 
-  private record Cost(double cpuMicros, long writtenBytes, Series restartMs) {}
+  /** A daemon with its collection. */
+  private record Subject(Daemon node, Load load, int size) {}
+
+  private record Cost(double cpuMicros, Series restartMs) {}
 
   private final Report report;
   private final boolean hasKvrocks = Boolean.parseBoolean(System.getenv("BENCH_KVROCKS"));
@@ -57,10 +62,24 @@ final class Measurement {
     }
   }
 
+  /** Fills a daemon's collection, and a tenth of it in another daemon. The two take turns, so a change in the machine's speed affects both alike. */
   void measure(CollectionType type, int size, Daemon node, Load load) throws Exception {
-    Cost tenth = grow(type, node, load, size / 10, size / 20);
-    Cost full = grow(type, node, load, size, size / 20);
-    addRates(type, "MISO", load, tenth.writtenBytes() + full.writtenBytes(), node::peakMegabytes);
+    List<Cost> compared;
+    long written;
+    try (Daemon small = SmallDaemons.named("tenth").start()) {
+      Load smallLoad = new Load(type, small.redisPort(), new Progress(report, type + ", a tenth"));
+      List<Subject> subjects =
+          List.of(new Subject(node, load, size), new Subject(small, smallLoad, size / 10));
+      double[] cpuMicros = timeAppends(subjects, size / 20);
+      written = writtenBytes(node.process());
+      compared = withRestarts(subjects, cpuMicros);
+    }
+    Cost full = compared.get(0);
+    Cost tenth = compared.get(1);
+    addCost(type, size / 10, tenth);
+    addCost(type, size, full);
+    node.start();
+    addRates(type, "MISO", load, written, node::peakMegabytes);
     addPeak(type.toString(), node.peakMegabytes());
     report.atMost(
         type + ", CPU per append: full size / a tenth",
@@ -76,31 +95,54 @@ final class Measurement {
     report.atMost(subject + ", peak resident MB", Series.of(megabytes), MAX_RESIDENT_MEGABYTES);
   }
 
-  /** Measures the last appends up to a size, after the earlier ones have warmed the JVM, and then restarts. */
-  private Cost grow(CollectionType type, Daemon node, Load load, int size, int appends)
-      throws IOException {
-    load.fillTo(size - appends);
-    double before = cpuMicros(node.process());
-    load.fillTo(size);
-    double cpuMicros = (cpuMicros(node.process()) - before) / appends;
-    long written = writtenBytes(node.process());
-    Series restartMs = timeRestarts(node, load);
-    costs.row(type, size, cpuMicros, restartMs);
-    report.progress("%s: at %s entries, an append takes %s µs of CPU time and a restart %s ms"
-        .formatted(type, Table.text(size), Table.text(cpuMicros), Table.text(restartMs)));
-    return new Cost(cpuMicros, written, restartMs);
+  /** Fills the collections, and returns the CPU time of their last appends. The earlier ones have warmed the JVMs. */
+  private static double[] timeAppends(List<Subject> subjects, int appends) throws IOException {
+    subjects.forEach(each -> each.load().fillTo(each.size() - 2 * appends));
+    // Both daemons start the timed turns with the usual backlog of checkpoints and compactions.
+    appendInTurns(subjects, appends);
+    double[] micros = new double[subjects.size()];
+    for (int i = 0; i < micros.length; i++) {
+      micros[i] = cpuMicros(subjects.get(i).node().process());
+    }
+    appendInTurns(subjects, appends);
+    for (int i = 0; i < micros.length; i++) {
+      micros[i] = (cpuMicros(subjects.get(i).node().process()) - micros[i]) / appends;
+    }
+    return micros;
   }
 
-  private static Series timeRestarts(Daemon node, Load load) throws IOException {
-    double[] millis = new double[RESTARTS];
-    for (int i = 0; i < RESTARTS; i++) {
-      node.stop();
-      long began = System.nanoTime();
-      node.start();
-      load.readRandomly(1);
-      millis[i] = Wait.millisSince(began);
+  private static void appendInTurns(List<Subject> subjects, int appends) {
+    for (int turn = 0; turn < APPEND_TURNS; turn++) {
+      int count = appends / APPEND_TURNS + (turn == 0 ? appends % APPEND_TURNS : 0);
+      subjects.forEach(each -> each.load().fillTo(each.load().size() + count));
     }
-    return Series.of(millis);
+  }
+
+  private static List<Cost> withRestarts(List<Subject> subjects, double[] cpuMicros)
+      throws IOException {
+    for (Subject each : subjects) {
+      each.node().stop();
+    }
+    double[][] millis = new double[subjects.size()][RESTARTS];
+    for (int round = 0; round < RESTARTS; round++) {
+      for (int i = 0; i < millis.length; i++) {
+        long began = System.nanoTime();
+        subjects.get(i).node().start();
+        subjects.get(i).load().readRandomly(1);
+        millis[i][round] = Wait.millisSince(began);
+        subjects.get(i).node().stop();
+      }
+    }
+    return IntStream.range(0, millis.length)
+        .mapToObj(i -> new Cost(cpuMicros[i], Series.of(millis[i])))
+        .toList();
+  }
+
+  private void addCost(CollectionType type, int size, Cost cost) {
+    costs.row(type, size, cost.cpuMicros(), cost.restartMs());
+    report.progress("%s: at %s entries, an append takes %s µs of CPU time and a restart %s ms"
+        .formatted(
+            type, Table.text(size), Table.text(cost.cpuMicros()), Table.text(cost.restartMs())));
   }
 
   private void addRates(
