@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Window(int size) {
 
-  /** @param request gets its number, which starts at 0 */
+  /** Sends a number of requests. The function gets the index of each, which starts at 0. */
   public void send(int count, IntFunction<CompletionStage<?>> request)
       throws ExecutionException, InterruptedException {
     var unused = sendWhile(sent -> sent < count, request);
