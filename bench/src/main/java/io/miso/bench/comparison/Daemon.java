@@ -40,7 +40,8 @@ public final class Daemon implements AutoCloseable {
   private final Map<String, String> variables = new HashMap<>();
   private final int redisPort = Ports.free();
   private final int managementPort = Ports.free();
-  private final Path directory = Directories.create().resolve("data");
+  private final Path root = Directories.create();
+  private int erasures;
   private int port = Ports.free();
   private @Nullable Machine machine;
   private @Nullable MeasuredProcess process;
@@ -56,7 +57,6 @@ public final class Daemon implements AutoCloseable {
     set("MISO_JAVA_OPTS", System.getenv().getOrDefault("MISO_JAVA_OPTS", ""));
     set("MISO_GRPC_PORT", Integer.toString(port));
     set("MISO_MANAGEMENT_PORT", Integer.toString(managementPort));
-    set("MISO_DATA_DIR", directory.toString());
     set("MISO_OVERLAY_DISCOVERY_NODE_TYPE", "config");
     set("MISO_SEEDS", "");
     // Releases differ in their default, and a comparison needs the same for each.
@@ -95,9 +95,9 @@ public final class Daemon implements AutoCloseable {
     return set("MISO_WARM_UP", "off");
   }
 
-  /** Adds options for its JVM. Those in this process's {@code MISO_JAVA_OPTS} override them. */
+  /** Adds options for its JVM. They override those in this process's {@code MISO_JAVA_OPTS}, because reports state them. */
   public Daemon withJavaOptions(String options) {
-    variables.merge("MISO_JAVA_OPTS", options, (present, added) -> added + " " + present);
+    variables.merge("MISO_JAVA_OPTS", options, (present, added) -> present + " " + added);
     return this;
   }
 
@@ -115,6 +115,7 @@ public final class Daemon implements AutoCloseable {
         ? new ProcessBuilder(checkout.nodeCommand())
         : machine.run(checkout.nodeCommand());
     command.environment().putAll(variables);
+    command.environment().put("MISO_DATA_DIR", directory().toString());
     process = MeasuredProcess.start(name(), command, READY).telling(System.err::println);
     return this;
   }
@@ -127,25 +128,28 @@ public final class Daemon implements AutoCloseable {
     end(true);
   }
 
+  /** Throws if the daemon has already exited by itself. */
   private void end(boolean isCrash) throws IOException {
     if (process == null) {
       return;
     }
     try (MeasuredProcess ending = process) {
+      requireNoExit();
       if (HAS_PROC && ending.isAlive()) {
         peakMegabytes = peakMegabytes();
       }
-      process = null;
       if (isCrash) {
         ending.kill();
       }
+    } finally {
+      process = null;
     }
   }
 
-  /** Kills the daemon and deletes its data. */
+  /** Kills the daemon and gives it an empty directory. The old one stays until {@link #close}, because its deletion would load the disk. */
   public void erase() throws IOException {
     kill();
-    Directories.delete(directory);
+    erasures++;
   }
 
   public boolean isStarted() {
@@ -154,7 +158,7 @@ public final class Daemon implements AutoCloseable {
 
   /** Throws if the daemon has exited by itself. */
   public void requireNoExit() {
-    if (process != null && !process.isAlive()) {
+    if (process != null && process.hasCrashed()) {
       throw new IllegalStateException("node " + name() + " has exited");
     }
   }
@@ -192,7 +196,7 @@ public final class Daemon implements AutoCloseable {
   }
 
   public Path directory() {
-    return directory;
+    return root.resolve("data-" + erasures);
   }
 
   /** Returns a client's settings. It waits long for its connection, because a new JVM is slow. */
@@ -226,7 +230,7 @@ public final class Daemon implements AutoCloseable {
   public void close() {
     try {
       stop();
-      Directories.delete(directory);
+      Directories.delete(root);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

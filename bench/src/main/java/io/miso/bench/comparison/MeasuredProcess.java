@@ -27,6 +27,7 @@ public final class MeasuredProcess implements AutoCloseable {
   private final Writer input;
   private final Runnable ending;
   private final Thread hook;
+  private volatile boolean isExitExpected;
 
   private MeasuredProcess(
       String name, Process process, BufferedReader output, Runnable ending, Thread hook) {
@@ -102,6 +103,11 @@ public final class MeasuredProcess implements AutoCloseable {
     return process.isAlive();
   }
 
+  /** Returns whether it has exited without a call of {@link #kill} or {@link #close}. */
+  public boolean hasCrashed() {
+    return !process.isAlive() && !isExitExpected;
+  }
+
   /** Sends a signal, such as {@code STOP}. */
   public void signal(String signal) throws IOException, InterruptedException {
     output(List.of("sh", "-c", "kill -" + signal + " " + pid()));
@@ -169,12 +175,14 @@ public final class MeasuredProcess implements AutoCloseable {
 
   /** Ends it with SIGKILL, and waits until it is gone. */
   public void kill() {
+    isExitExpected = true;
     process.destroyForcibly().onExit().join();
   }
 
   /** Ends it before this JVM does. */
   @Override
   public void close() {
+    isExitExpected = true;
     Runtime.getRuntime().removeShutdownHook(hook);
     ending.run();
   }

@@ -22,6 +22,10 @@ interface Server {
   }
 
   default void fail(Fault fault) throws IOException, InterruptedException {
-    process().signal(fault == Fault.KILL ? "KILL" : "STOP");
+    if (fault == Fault.KILL) {
+      process().kill();
+    } else {
+      process().signal("STOP");
+    }
   }
 }

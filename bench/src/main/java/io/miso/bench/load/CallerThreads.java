@@ -13,6 +13,7 @@ public final class CallerThreads<R> {
   }
 
   private final List<FutureTask<R>> tasks = new ArrayList<>();
+  private final List<Thread> threads = new ArrayList<>();
 
   private CallerThreads() {}
 
@@ -25,11 +26,12 @@ public final class CallerThreads<R> {
       Thread thread = new Thread(task, "caller-" + caller);
       thread.setDaemon(true);
       thread.start();
+      started.threads.add(thread);
     }
     return started;
   }
 
-  /** Returns the callers' results in their order. If one has failed, it interrupts the later ones. */
+  /** Returns the callers' results in their order. If one has failed, it interrupts the later ones and waits for their end. */
   public List<R> await() throws ExecutionException, InterruptedException {
     try {
       List<R> results = new ArrayList<>();
@@ -39,6 +41,9 @@ public final class CallerThreads<R> {
       return results;
     } finally {
       tasks.forEach(task -> task.cancel(true));
+      for (Thread thread : threads) {
+        thread.join();
+      }
     }
   }
 }
