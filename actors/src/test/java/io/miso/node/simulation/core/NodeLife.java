@@ -1,6 +1,7 @@
 package io.miso.node.simulation.core;
 
 import io.miso.crdt.Crdt;
+import io.miso.crdt.PagedState;
 import io.miso.grpc.replication.v1.CrdtAddress;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.GoneNode;
@@ -43,11 +44,15 @@ import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.storage.Committing;
 import io.miso.node.storage.Storage;
+import io.miso.node.storage.pages.StoredPages;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -241,11 +246,23 @@ final class NodeLife {
     return objects;
   }
 
-  /** A copy is no more. */
-  void dropped(CrdtKey key, Crdt<?> last) {
+  /** Notes that the node has removed a replica. */
+  void dropped(CrdtKey key, Crdt<?> state) {
+    Crdt<?> last = withoutPages(state);
     identity.dropped().put(key, last);
     if (!last.isLive()) {
       world.collected().merge(key, last, Crdt::join);
+    }
+  }
+
+  /** The checks keep a state beyond this life, whose pages the next life may delete. */
+  private static Crdt<?> withoutPages(Crdt<?> state) {
+    try {
+      return PagedState.appliesTo(state)
+          ? Objects.requireNonNull(StoredPages.copyToHeap(state), "a page is lost")
+          : state;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
