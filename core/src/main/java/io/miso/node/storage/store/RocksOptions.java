@@ -83,8 +83,8 @@ final class RocksOptions implements AutoCloseable {
         // Small files keep a damaged index local, and a compaction's need for space low.
         .setTargetFileSizeBase(8 * MIB)
         // Pages move through the deeper levels without being rewritten, so they should leave this
-        // one soon.
-        .setMaxBytesForLevelBase(16 * MIB)
+        // one soon. But level 0 is compacted at this size too, which rewrites often changed keys.
+        .setMaxBytesForLevelBase(32 * MIB)
         // A table that went on into the next family of keys would overlap all later pages.
         .setSstPartitionerFactory(own(new SstPartitionerFixedPrefixFactory(1)))
         // Each compaction of level 0 rewrites the whole next level, because key hashes are random.
