@@ -13,18 +13,7 @@ import org.junit.jupiter.api.Test;
 final class LoadDriverTest {
   private static final long MILLI = 1_000_000;
 
-  private long nanos;
-  private final Timer timer = new Timer() {
-    @Override
-    public long now() {
-      return nanos;
-    }
-
-    @Override
-    public void sleepUntil(long due) {
-      nanos = due;
-    }
-  };
+  private final FakeTimer timer = new FakeTimer();
 
   private List<Long> dueMillis(Backlog backlog, long requestMillis) {
     List<Long> due = new ArrayList<>();
@@ -33,7 +22,7 @@ final class LoadDriverTest {
             1,
             time -> {
               due.add(time / MILLI);
-              nanos += requestMillis * MILLI;
+              timer.advance(requestMillis * MILLI);
             },
             backlog,
             timer);

@@ -2,30 +2,19 @@ package io.miso.bench.writers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miso.bench.load.Timer;
+import io.miso.bench.load.FakeTimer;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 final class ScheduleTest {
   private static final long MILLI = 1_000_000;
 
-  private long nanos;
-  private final Timer timer = new Timer() {
-    @Override
-    public long now() {
-      return nanos;
-    }
-
-    @Override
-    public void sleepUntil(long due) {
-      nanos = Math.max(nanos, due);
-    }
-  };
+  private final FakeTimer timer = new FakeTimer();
 
   @Test
   void stall_countsForEveryRequestThatWasDueDuringIt() {
-    Tally tally =
-        new Schedule(1, 100, 1, 1, 3).run(0, () -> nanos += nanos == 0 ? 1_000 * MILLI : 0, timer);
+    Tally tally = new Schedule(1, 100, 1, 1, 3)
+        .run(0, () -> timer.advance(timer.now() == 0 ? 1_000 * MILLI : 0), timer);
 
     assertThat(tally.cold.getTotalCount()).isEqualTo(100);
     assertThat(tally.cold.getValueAtPercentile(50) / MILLI).isEqualTo(500);
@@ -36,7 +25,7 @@ final class ScheduleTest {
   @Test
   void refusedRequests_areNoThroughput() {
     Runnable refused = () -> {
-      nanos += 100 * MILLI;
+      timer.advance(100 * MILLI);
       throw new JedisDataException("OOM");
     };
     Tally tally = new Schedule(1, 0, 1, 0, 1).run(0, refused, timer);
