@@ -31,7 +31,7 @@ public final class CallerThreads<R> {
     return started;
   }
 
-  /** Returns the callers' results in their order. If one has failed, it interrupts the later ones and waits for their end. */
+  /** Returns the callers' results in their order. If a caller has failed, this method interrupts the remaining callers and joins their threads. */
   public List<R> await() throws ExecutionException, InterruptedException {
     try {
       List<R> results = new ArrayList<>();

@@ -15,7 +15,7 @@ import java.util.function.LongConsumer;
 public record LoadDriver(int callers, int rate, Duration length) {
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
-  /** What happens to the requests that are overdue at the end of a run. */
+  /** The policy for requests that are overdue at the end of a run. */
   public enum Backlog {
     SEND,
     DROP
