@@ -339,9 +339,13 @@ final class GatedCallsSimTest {
     SessionStream first = open(sessions, hello);
     hello.setResume(welcome(first).getToken());
 
-    first.take(addition(false));
+    // On the actors' thread, so that the write cannot finish before the second handshake.
+    Welcome duringTheWrite = cluster.call(() -> {
+      first.take(addition(false));
+      return greet(sessions, hello);
+    });
 
-    assertThat(greet(sessions, hello).getResumed()).isFalse();
+    assertThat(duringTheWrite.getResumed()).isFalse();
     cluster.advance(SECOND);
     assertThat(greet(sessions, hello).getResumed()).isTrue();
   }
@@ -375,7 +379,11 @@ final class GatedCallsSimTest {
     deletion.getRequestBuilder().setNumber(2).getDeleteNameBuilder().setName("doomed");
     List<ServerFrame> answers = new ArrayList<>();
     for (ClientFrame frame : List.of(addition(hasSequence), batch.build(), deletion.build())) {
-      stream.take(frame);
+      // A stream is not thread-safe, and the actors' thread delivers its answers.
+      cluster.call(() -> {
+        stream.take(frame);
+        return stream;
+      });
       cluster.advance(SECOND);
       answers.add(Objects.requireNonNull(stream.next()));
     }
