@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /**
  * A JSON value whose parts merge (docs/adr/0059-documents.md). Concurrent writes have these results:
@@ -100,16 +101,20 @@ public final class Document extends CausalCrdt<Document, DocumentCells>
     return edit(replica, clock, DocumentPatch.of(DocumentPatch.Op.SET, path, value), MAX_WEIGHT);
   }
 
-  /** A hidden cell may have replaced a member of an object that is still on its way, so only the removal of its own root may remove it. */
+  /**
+   * The delta names only the roots. Any other dot, whether hidden or already removed, may be a member of a record that a peer still has, and whose root
+   * this state has not received or has dropped as expired.
+   */
   @Override
   public Mutation<Document> delete() {
-    Document rest = join(removalOfRoots());
-    return new Mutation<>(rest, rest.withDeadlines(Deadlines.NONE));
+    return mutationBy(removalOfRoots(writer -> true));
   }
 
-  /** Returns the delta that removes the roots, and thus all their parts. */
-  Document removalOfRoots() {
-    return create(DocumentCells.EMPTY, CausalContext.of(store().roots()));
+  /** Returns the delta that removes the roots of some writers, and thus all their parts. */
+  Document removalOfRoots(Predicate<ReplicaId> isRemoved) {
+    List<Dot> roots =
+        store().roots().stream().filter(root -> isRemoved.test(root.replica())).toList();
+    return create(DocumentCells.EMPTY, CausalContext.of(roots));
   }
 
   /** Returns true if a cell has waited for its parents for {@link Deadlines#RETENTION_MS}. */

@@ -188,7 +188,7 @@ public final class TimedChange<S extends Crdt<S>> {
     if (!exists()) {
       return;
     }
-    List<ReplicaId> replicas = causal(visible).replicaList();
+    List<ReplicaId> replicas = visibleReplicas();
     List<ReplicaId> newMembers = newMembers(replicas, setter);
     Lifetime first =
         pending.isEmpty() ? Lifetime.create(setter) : pending.lifetimes().get(0);
@@ -211,6 +211,20 @@ public final class TimedChange<S extends Crdt<S>> {
         newMembers.isEmpty() && times.size() == 0 && renewed.observed().isEmpty();
     assert !onlyRenews || withRenewed.join(change).equals(withRenewed) : "a renewal has content";
     commit(change, onlyRenews ? withRenewed : withRenewed.join(change));
+  }
+
+  /**
+   * Returns the replicas to which a new deadline applies. In a document, these exclude late writers that have no part in it: deleting their expired writes
+   * could leave an older record incomplete on a peer.
+   */
+  private List<ReplicaId> visibleReplicas() {
+    List<ReplicaId> replicas = causal(visible).replicaList();
+    if (!(state instanceof Document document) || !state.deadlines().anyPassed(context.nowMs())) {
+      return replicas;
+    }
+    return replicas.stream()
+        .filter(replica -> document.expiration().memberDeadlineOf(replica) > context.nowMs())
+        .toList();
   }
 
   /** Returns those of the replicas and the setter that are in no pending lifetime. */
@@ -328,7 +342,7 @@ public final class TimedChange<S extends Crdt<S>> {
     if (writer != null && state instanceof Document old && old.isLive() && !visible.isLive()) {
       // A node whose clock is behind would otherwise see both documents, and its next edit would
       // tie the expired one to the new deadline.
-      Document removal = old.removalOfRoots();
+      Document removal = old.removalOfRoots(any -> true);
       removal = removal.withMetadata(Deadlines.NONE, relevantTimes(times, removal, null));
       commit(cast(removal.join((Document) change)), cast(after));
       visible = state.at(context.nowMs());

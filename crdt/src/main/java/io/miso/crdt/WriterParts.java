@@ -43,11 +43,14 @@ public final class WriterParts {
 
   /** Returns the delta that deletes the result of {@link #writtenBy}. If that is all content, it also cancels the deadlines, including those that have passed. */
   public static Crdt<?> deletionOf(Crdt<?> state, Set<ReplicaId> writers) {
-    return isWhole(state, writers)
-        ? state
-            .delete()
-            .delta()
-            .withMetadata(state.deadlines().map(Lifetime::deleted), state.writeTimes())
+    if (isWhole(state, writers)) {
+      return state
+          .delete()
+          .delta()
+          .withMetadata(state.deadlines().map(Lifetime::deleted), state.writeTimes());
+    }
+    return state instanceof Document document
+        ? document.removalOfRoots(writers::contains)
         : ((CausalCrdt<?, ?>) state).deletionOf(writers);
   }
 

@@ -17,11 +17,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class DocumentHistoriesTest {
   private static final int STEPS = 60;
 
-  /** Each adds operations to the one before it. */
+  /** Each adds to the one before it. */
   enum Workload {
     EDITS(9),
     REMOVALS(13),
-    EXPIRY(16);
+    EXPIRY(16),
+    CLOCK_SKEW(16);
 
     private final int operations;
 
@@ -44,6 +45,7 @@ final class DocumentHistoriesTest {
     private final Random random;
     private final List<TimedReplica> nodes = new ArrayList<>();
     private final List<Crdt<?>> deltas = new ArrayList<>();
+    private final List<Crdt<?>> earlierStates = new ArrayList<>();
     private long nowMs = 1_000;
     private long increments;
     private int insertions;
@@ -60,8 +62,10 @@ final class DocumentHistoriesTest {
       for (int step = 0; step < STEPS; step++, nowMs++) {
         int node = random.nextInt(nodes.size());
         boolean receives = !deltas.isEmpty() && random.nextInt(100) < 45;
-        nodes.set(node, receives ? receive(nodes.get(node)) : write(nodes.get(node)));
+        long localMs = workload == Workload.CLOCK_SKEW ? nowMs + 4L * node - 6 : nowMs;
+        nodes.set(node, receives ? receive(nodes.get(node)) : write(nodes.get(node), localMs));
         assertWhole(nodes.get(node).state());
+        earlierStates.add(nodes.get(node).state());
       }
       Crdt<?> all = null;
       for (TimedReplica node : nodes) {
@@ -88,9 +92,7 @@ final class DocumentHistoriesTest {
         series = DeltaSeries.plus(series, delta);
       }
       assertThat(Objects.requireNonNull(series).join()).isEqualTo(all);
-      for (long timeMs = 1_000;
-          timeMs < nowMs + 50;
-          timeMs += workload == Workload.EXPIRY ? 11 : 100) {
+      for (long timeMs = 1_000; timeMs < nowMs + 50; timeMs += all.expires() ? 11 : 100) {
         assertThat(all.at(timeMs)).isEqualTo(rebuilt.at(timeMs));
         if (timeMs >= nowMs) {
           assertWhole(all.cleared(timeMs).at(timeMs).value().orElse(null));
@@ -135,25 +137,32 @@ final class DocumentHistoriesTest {
       return joined;
     }
 
-    private TimedReplica write(TimedReplica node) {
-      Document visible = (Document) node.at(nowMs);
+    private TimedReplica write(TimedReplica node, long localMs) {
+      Document visible = (Document) node.at(localMs);
       int choice = random.nextInt(workload.operations);
       TimedReplica next;
       if (!visible.isLive() || choice == 9) {
         boolean isDefault = !visible.isLive() && random.nextBoolean();
-        next = node.change(nowMs, edit(isDefault ? Op.DEFAULT : Op.SET, "", record()));
+        next = node.change(localMs, edit(isDefault ? Op.DEFAULT : Op.SET, "", record()));
       } else if (choice == 10) {
-        next = node.delete(nowMs);
+        next = node.delete(localMs);
+        assertMayOvertake(next.delta());
       } else if (choice >= 13) {
-        long deadlineMs = nowMs + 1 + random.nextInt(12);
+        long deadlineMs = localMs + 1 + random.nextInt(12);
         next = choice == 13
-            ? node.change(nowMs, edit(Op.SET, "/owner/age", Value.of(nowMs)), deadlineMs)
-            : node.expireAt(nowMs, deadlineMs);
+            ? node.change(localMs, edit(Op.SET, "/owner/age", Value.of(nowMs)), deadlineMs)
+            : node.expireAt(localMs, deadlineMs);
+        assertMayOvertake(next.delta());
       } else {
-        next = node.change(nowMs, edit(choice, items(visible).size()));
+        next = node.change(localMs, edit(choice, items(visible).size()));
       }
       deltas.add(next.delta());
       return next;
+    }
+
+    /** Deletions and deadlines name the writes of other replicas, so their order matters most. */
+    private void assertMayOvertake(Crdt<?> delta) {
+      earlierStates.forEach(state -> assertWhole(Crdt.join(state, delta)));
     }
 
     private TimedReplica.Edit edit(int choice, int items) {
@@ -200,6 +209,8 @@ final class DocumentHistoriesTest {
       Document visible = (Document) state.at(nowMs);
       assertThat(visible.value().isPresent()).isEqualTo(visible.isLive());
       assertWhole(visible.value().orElse(null));
+      // A reader whose clock is behind still sees the expired writes.
+      assertWhole(((Document) state).value().orElse(null));
     }
 
     private static void assertWhole(@Nullable Value value) {

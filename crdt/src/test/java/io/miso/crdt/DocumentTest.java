@@ -268,6 +268,48 @@ final class DocumentTest {
     }
   }
 
+  @Test
+  void aDeletionAfterAnExpiry_leavesTheOldRecordWhole_onANodeThatIsBehind() {
+    Successor history = Successor.ofAnExpiredDocument();
+    TimedReplica deleted = history.current.delete(2_020);
+
+    assertThat(((Document) history.behind.join(deleted.delta()).at(2_020)).value())
+        .contains(Json.of("{id:1,age:2}"));
+    assertThat(history.behind.join(deleted).at(2_020).isLive()).isFalse();
+  }
+
+  @Test
+  void aTtlAfterAnExpiry_leavesTheOldRecordWhole_onANodeThatIsBehind() {
+    Successor history = Successor.ofAnExpiredDocument();
+    TimedReplica renewed = history.current.expireAt(2_020, 3_000);
+
+    assertThat(((Document) history.behind.join(renewed.delta()).at(2_020)).value())
+        .contains(Json.of("{id:1,age:2}"));
+    Crdt<?> merged = history.behind.join(renewed).state();
+    assertThat(((Document) merged.at(2_020)).value()).contains(Json.of("{id:2,age:9}"));
+    assertThat(merged.at(3_000).isEmpty()).isTrue();
+  }
+
+  /**
+   * A document that was created after an expiry. An editor of the expired one also wrote after the deadline, so its dots outlast those of the old root.
+   *
+   * @param behind has the old document without its TTL
+   */
+  private record Successor(TimedReplica current, TimedReplica behind) {
+    static Successor ofAnExpiredDocument() {
+      TimedReplica creator = TimedReplica.of(0, CrdtType.DOCUMENT, false)
+          .change(1_000, timed(1_000, "SET . {id:1,age:1}"));
+      TimedReplica editor = TimedReplica.of(1, CrdtType.DOCUMENT, false)
+          .join(creator)
+          .change(1_001, timed(1_001, "SET /age 2"));
+      TimedReplica behind = TimedReplica.of(2, CrdtType.DOCUMENT, false).join(editor);
+      creator = creator.join(editor).expireAt(1_002, 2_000);
+      editor = editor.change(2_005, timed(2_005, "SET /age 3"));
+      return new Successor(
+          creator.join(editor).change(2_010, timed(2_010, "SET . {id:2,age:9}")), behind);
+    }
+  }
+
   private static TimedReplica.Edit timed(long timeMs, String edits) {
     return (state, id) -> edit((Document) state, id, timeMs << Cell.LOGICAL_BITS, edits);
   }
@@ -294,6 +336,18 @@ final class DocumentTest {
     Document edited = edit(document("{a:0,b:0}"), A, 2, "SET /a 1").state();
     assertThat(WriterParts.separable(edited, Set.of(C))).containsOnly(A, C);
     assertThat(WriterParts.separable(edited, Set.of(A))).isEmpty();
+  }
+
+  @Test
+  void settingAsideAWriter_leavesTheOldRecordWhole_onANodeThatIsBehind() {
+    Document behind = edit(document("{id:1,age:1}"), A, 2, "SET /age 2").state();
+    Document replaced = edit(behind, A, 3, "SET . {id:2,age:9}").state();
+    Document other = edit(Document.empty(), B, 4, "SET . {id:3,age:7}").state();
+    Document both = replaced.join(other);
+    Document deletion = (Document) WriterParts.deletionOf(both, Set.of(A));
+
+    assertThat(both.join(deletion).liveDots()).isEqualTo(other.liveDots());
+    assertThat(behind.join(deletion).value()).isEqualTo(behind.value());
   }
 
   private static Value wide(int members) {
