@@ -11,7 +11,7 @@ import java.util.List;
  */
 public record DifferenceChunks(
     Iterator<? extends Crdt<?>> writes, Iterator<? extends Crdt<?>> removals) {
-  /** Returns no chunks if the peer lacks nothing. The summary must have the state's type. */
+  /** Returns no chunks if the peer lacks nothing. Of a {@link Document}, it gets the whole state if it lacks any write or removal. The summary must have the state's type. */
   public static DifferenceChunks of(Crdt<?> state, Summary peer, long weight) {
     return state.digest() == peer.digest()
         ? new DifferenceChunks(Collections.emptyIterator(), Collections.emptyIterator())
@@ -21,8 +21,10 @@ public record DifferenceChunks(
   private static <S extends CausalCrdt<S, T>, T extends Store<T>> DifferenceChunks split(
       CausalCrdt<S, T> state, Summary peer, long weight) {
     if (state.travelsWhole()) {
-      return new DifferenceChunks(
-          state.difference(peer).chunks(weight), Collections.emptyIterator());
+      // The peer may forward it to a node that lacks the replacement of a removed write.
+      S difference = state.difference(peer);
+      S whole = difference.context().isEmpty() ? difference : state.self();
+      return new DifferenceChunks(whole.chunks(weight), Collections.emptyIterator());
     }
     Iterator<S> writes = new Chunks<>(
         state,

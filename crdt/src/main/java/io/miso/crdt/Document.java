@@ -101,16 +101,17 @@ public final class Document extends CausalCrdt<Document, DocumentCells>
     return edit(replica, clock, DocumentPatch.of(DocumentPatch.Op.SET, path, value), MAX_WEIGHT);
   }
 
-  /**
-   * The delta names only the roots. Any other dot, whether hidden or already removed, may be a member of a record that a peer still has, and whose root
-   * this state has not received or has dropped as expired.
-   */
+  /** A hidden cell may have replaced a member of an object that is still on its way, so only the removal of its own root may remove it. */
   @Override
   public Mutation<Document> delete() {
-    return mutationBy(removalOfRoots(writer -> true));
+    Document rest = join(removalOfRoots(any -> true));
+    return new Mutation<>(rest, rest.withDeadlines(Deadlines.NONE));
   }
 
-  /** Returns the delta that removes the roots of some writers, and thus all their parts. */
+  /**
+   * Returns the delta that removes the roots of some writers, and thus all their parts. The context of those writers would not do: it can remove a member
+   * of another writer's record, which a peer still has.
+   */
   Document removalOfRoots(Predicate<ReplicaId> isRemoved) {
     List<Dot> roots =
         store().roots().stream().filter(root -> isRemoved.test(root.replica())).toList();

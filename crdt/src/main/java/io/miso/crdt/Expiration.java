@@ -77,7 +77,12 @@ record Expiration<S extends CausalCrdt<S, T>, T extends Store<T>>(S state) {
   /** Returns the late writers whose observed writes have expired at the given time, but not yet their other writes. */
   Set<ReplicaId> partlyExpiredAt(long timeMs) {
     return select(replica ->
-        hasPassed(memberDeadlineOf(replica), timeMs) && !hasPassed(deadlineOf(replica), timeMs));
+        hasPassed(observedDeadlineOf(replica), timeMs) && !hasPassed(deadlineOf(replica), timeMs));
+  }
+
+  /** Returns when the observed writes of a late writer expire without its others. In a document they never do, because a renewal would lack them. */
+  long observedDeadlineOf(ReplicaId replica) {
+    return state instanceof Document ? Deadlines.NEVER : memberDeadlineOf(replica);
   }
 
   private Set<ReplicaId> select(Predicate<ReplicaId> test) {

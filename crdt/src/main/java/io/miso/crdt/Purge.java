@@ -128,7 +128,7 @@ final class Purge<S extends CausalCrdt<S, T>, T extends Store<T>> {
     if (deadlines.observed().isEmpty()) {
       return allMs;
     }
-    long observedMs = expiration.memberDeadlineOf(replica);
+    long observedMs = expiration.observedDeadlineOf(replica);
     return observedMs < allMs
             && !state.join(expiration.observedOf(Set.of(replica))).equals(state)
         ? observedMs

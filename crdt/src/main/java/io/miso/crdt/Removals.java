@@ -13,10 +13,16 @@ import java.util.Map;
 public final class Removals {
   private Removals() {}
 
-  /** Returns the received state without the writes that a replica of the same type has removed. */
+  /**
+   * Returns the received state without the writes that a replica of the same type has removed. If there are any in a document, the result includes the whole
+   * replica, because a reader must not lose a member without getting its replacement.
+   */
   public static Crdt<?> apply(Crdt<?> replica, Crdt<?> received) {
     Crdt<?> removals = delta((CausalCrdt<?, ?>) replica, (CausalCrdt<?, ?>) received);
-    return removals.isEmpty() ? received : Crdt.join(received, removals);
+    if (removals.isEmpty()) {
+      return received;
+    }
+    return Crdt.join(received, replica instanceof Document ? replica : removals);
   }
 
   @SuppressWarnings("unchecked") // a part of a store has the store's type

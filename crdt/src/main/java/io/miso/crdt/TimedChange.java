@@ -167,8 +167,14 @@ public final class TimedChange<S extends Crdt<S>> {
    */
   public void delete(Mutation<? extends Crdt<?>> mutation, @Nullable ReplicaId writer) {
     Deadlines deleted = visible.deadlines().map(Lifetime::deleted);
-    if (!mutation.delta().isEmpty() || !deleted.isEmpty()) {
-      apply(mutation, writer, deleted);
+    // The visible context lacks the expired writers, so it must not travel with a document's
+    // deletion.
+    Mutation<? extends Crdt<?>> deletion =
+        visible instanceof Document document && state.deadlines().anyPassed(context.nowMs())
+            ? document.mutationBy(document.removalOfRoots(any -> true))
+            : mutation;
+    if (!deletion.delta().isEmpty() || !deleted.isEmpty()) {
+      apply(deletion, writer, deleted);
     }
   }
 

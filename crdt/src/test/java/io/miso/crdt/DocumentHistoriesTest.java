@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Four replicas edit a nested record, and exchange states, differences and deltas in any order. No reader ever sees a part of a record. */
+/** Four replicas edit a nested record, and exchange and forward states, differences and deltas in any order. No reader ever sees a part of a record. */
 final class DocumentHistoriesTest {
   private static final int STEPS = 60;
 
@@ -118,7 +118,7 @@ final class DocumentHistoriesTest {
       Crdt<?> other = nodes.get(random.nextInt(nodes.size())).state();
       int way = random.nextInt(4);
       if (way < 2) {
-        return node.join(deltas.get(random.nextInt(deltas.size())));
+        return relay(node, deltas.get(random.nextInt(deltas.size())));
       }
       List<Crdt<?>> parts = new ArrayList<>();
       if (way == 2) {
@@ -131,10 +131,17 @@ final class DocumentHistoriesTest {
       Collections.shuffle(parts, random);
       TimedReplica joined = node;
       for (Crdt<?> part : parts) {
-        joined = joined.join(part);
+        joined = relay(joined, part);
         assertWhole(joined.state());
       }
       return joined;
+    }
+
+    /** Joins a message, which a gateway would also forward. */
+    private TimedReplica relay(TimedReplica node, Crdt<?> received) {
+      Crdt<?> forwarded = Removals.apply(node.state(), received);
+      nodes.forEach(next -> assertWhole(Crdt.join(next.state(), forwarded)));
+      return node.join(received);
     }
 
     private TimedReplica write(TimedReplica node, long localMs) {

@@ -290,6 +290,25 @@ final class DocumentTest {
     assertThat(merged.at(3_000).isEmpty()).isTrue();
   }
 
+  @Test
+  void aRenewalAfterThePurge_restoresTheWholeRecord_evenIfAnEditArrivesFirst() {
+    TimedReplica creator = TimedReplica.of(0, CrdtType.DOCUMENT, false)
+        .change(1_000, timed(1_000, "SET . {id:1,age:1}"));
+    TimedReplica editor = TimedReplica.of(1, CrdtType.DOCUMENT, false)
+        .join(creator)
+        .change(1_001, timed(1_001, "SET /age 2"));
+    creator = creator.join(editor).expireAt(1_002, 2_000);
+    TimedReplica edited = editor.change(2_005, timed(2_005, "SET /id 7"));
+    long laterMs = 2_000 + Deadlines.RETENTION_MS;
+    TimedReplica renewed = edited.expireAt(2_010, 2 * laterMs);
+
+    creator = creator.purged(laterMs, false).join(edited.delta()).purged(laterMs, false);
+
+    assertThat(creator.state().purgeDueMs(false)).isGreaterThan(laterMs);
+    assertThat(((Document) creator.join(renewed).at(laterMs)).value())
+        .contains(Json.of("{id:7,age:2}"));
+  }
+
   /**
    * A document that was created after an expiry. An editor of the expired one also wrote after the deadline, so its dots outlast those of the old root.
    *
@@ -348,6 +367,26 @@ final class DocumentTest {
 
     assertThat(both.join(deletion).liveDots()).isEqualTo(other.liveDots());
     assertThat(behind.join(deletion).value()).isEqualTo(behind.value());
+  }
+
+  @Test
+  void aForwardedCreation_isWhole_ifAnEditHasOvertakenIt() {
+    Document created = document("{id:1,age:1}");
+    Document gateway = edit(created, A, 2, "SET /age 2").delta();
+    assertThat(((Document) Removals.apply(gateway, created)).value())
+        .contains(Json.of("{id:1,age:2}"));
+  }
+
+  @Test
+  void aForwardedRepair_hasTheReplacementOfWhatItRemoves() {
+    Document behind = document("{id:1,age:1}");
+    Mutation<Document> latest = edit(edit(behind, A, 2, "SET /age 2").state(), A, 3, "SET /age 3");
+    Document gateway = behind.join(latest.delta());
+    Crdt<?> repair =
+        DifferenceChunks.of(latest.state(), gateway.summary(1), 1).writes().next();
+    assertThat(((Document) Crdt.join(behind, Removals.apply(gateway, repair))).value())
+        .contains(Json.of("{id:1,age:3}"));
+    assertThat(DifferenceChunks.of(behind, gateway.summary(1), 1).writes()).isExhausted();
   }
 
   private static Value wide(int members) {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.node.Effort;
+import io.miso.node.SeededCases;
 import io.miso.node.simulation.FrameFaults;
 import io.miso.node.simulation.SimulatedCluster;
 import io.miso.sdk.CrdtEntry;
@@ -75,7 +77,7 @@ final class DocumentsSimTest {
   }
 
   static LongStream seeds() {
-    return LongStream.range(0, Integer.getInteger("miso.cases", 2));
+    return SeededCases.seeds(Effort.of("miso.cases", 2, 30));
   }
 
   @Nested
