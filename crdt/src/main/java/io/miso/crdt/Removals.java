@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Finds the removals of a replica that affect a received state, in time proportional to that state.
@@ -13,29 +14,27 @@ import java.util.Map;
 public final class Removals {
   private Removals() {}
 
-  /**
-   * Returns the received state without the writes that a replica of the same type has removed. If there are any in a document, the result includes the whole
-   * replica, because a reader must not lose a member without getting its replacement.
-   */
+  /** Returns the received state without the writes that a replica of the same type has removed, and with their {@link Replacements}. */
   public static Crdt<?> apply(Crdt<?> replica, Crdt<?> received) {
     Crdt<?> removals = delta((CausalCrdt<?, ?>) replica, (CausalCrdt<?, ?>) received);
-    if (removals.isEmpty()) {
-      return received;
-    }
-    return Crdt.join(received, replica instanceof Document ? replica : removals);
+    return removals.isEmpty() ? received : Crdt.join(received, removals);
   }
 
-  @SuppressWarnings("unchecked") // a part of a store has the store's type
   private static <S extends CausalCrdt<S, T>, T extends Store<T>> S delta(
       CausalCrdt<S, T> ours, CausalCrdt<?, ?> theirs) {
-    T store = (T) cancelling(ours.store(), theirs.store());
+    Store<?> cancelling = cancelling(ours.store(), theirs.store());
     List<Dot> dots = removedDots(ours, theirs);
     Deadlines deadlines = deletedLifetimes(ours.deadlines(), theirs.deadlines());
-    if (store.breadth() == 0 && dots.isEmpty() && deadlines.isEmpty()) {
+    if (cancelling.breadth() == 0 && dots.isEmpty() && deadlines.isEmpty()) {
       return ours.emptyState();
     }
-    dots.addAll(store.dots().toList());
-    return ours.create(store, CausalContext.of(dots), deadlines, WriteTimes.NONE);
+    if (ours instanceof Document) {
+      // A member may have gone with any value around it.
+      return ours.self();
+    }
+    return ours.create(ours.emptyStore(), CausalContext.of(dots), deadlines, WriteTimes.NONE)
+        .join(ours.deltaWith(cancelling))
+        .join(new Replacements(Set.copyOf(dots)).in(ours, theirs.store()));
   }
 
   private static List<Dot> removedDots(CausalCrdt<?, ?> ours, CausalCrdt<?, ?> theirs) {
