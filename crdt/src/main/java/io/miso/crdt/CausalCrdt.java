@@ -107,17 +107,6 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
         : create(part, CausalContext.empty(), Deadlines.NONE, written);
   }
 
-  /** Returns a part of the store as a delta, with the lifetimes and write times that every write needs. */
-  @SuppressWarnings("unchecked") // a part of a store has the store's type
-  final S deltaWith(Store<?> part) {
-    if (part.breadth() == 0) {
-      return emptyState();
-    }
-    S delta = create((T) part, CausalContext.of(part.dots().toList()));
-    return delta.withMetadata(
-        deadlines.withObserved(null), times.filter(delta.replicas()::contains));
-  }
-
   /** Returns the mutation with this delta. */
   final Mutation<S> mutation(T store, CausalContext context) {
     S delta = create(store, context);

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Finds the removals of a replica that affect a received state, in time proportional to that state.
@@ -16,25 +15,25 @@ public final class Removals {
 
   /** Returns the received state without the writes that a replica of the same type has removed, and with their {@link Replacements}. */
   public static Crdt<?> apply(Crdt<?> replica, Crdt<?> received) {
-    Crdt<?> removals = delta((CausalCrdt<?, ?>) replica, (CausalCrdt<?, ?>) received);
-    return removals.isEmpty() ? received : Crdt.join(received, removals);
+    CausalCrdt<?, ?> ours = (CausalCrdt<?, ?>) replica;
+    CausalCrdt<?, ?> theirs = (CausalCrdt<?, ?>) received;
+    Crdt<?> removals = delta(ours, theirs);
+    return removals.isEmpty()
+        ? received
+        : Crdt.join(Crdt.join(received, removals), Replacements.of(ours, theirs));
   }
 
+  @SuppressWarnings("unchecked") // a part of a store has the store's type
   private static <S extends CausalCrdt<S, T>, T extends Store<T>> S delta(
       CausalCrdt<S, T> ours, CausalCrdt<?, ?> theirs) {
-    Store<?> cancelling = cancelling(ours.store(), theirs.store());
+    T store = (T) cancelling(ours.store(), theirs.store());
     List<Dot> dots = removedDots(ours, theirs);
     Deadlines deadlines = deletedLifetimes(ours.deadlines(), theirs.deadlines());
-    if (cancelling.breadth() == 0 && dots.isEmpty() && deadlines.isEmpty()) {
+    if (store.breadth() == 0 && dots.isEmpty() && deadlines.isEmpty()) {
       return ours.emptyState();
     }
-    if (ours instanceof Document) {
-      // A member may have gone with any value around it.
-      return ours.self();
-    }
-    return ours.create(ours.emptyStore(), CausalContext.of(dots), deadlines, WriteTimes.NONE)
-        .join(ours.deltaWith(cancelling))
-        .join(new Replacements(Set.copyOf(dots)).in(ours, theirs.store()));
+    dots.addAll(store.dots().toList());
+    return ours.create(store, CausalContext.of(dots), deadlines, WriteTimes.NONE);
   }
 
   private static List<Dot> removedDots(CausalCrdt<?, ?> ours, CausalCrdt<?, ?> theirs) {
@@ -106,14 +105,23 @@ public final class Removals {
     Map<Dot, Live<Cell>> resets = new HashMap<>();
     if (ours.hasResets()) {
       for (Live<Cell> their : theirs.dots()) {
-        if (their.write().kind() == Cell.Kind.CONTRIBUTION) {
-          ours.indexed().lives(their.write().key()).stream()
-              .filter(own -> own.write().resets(their))
-              .forEach(reset -> resets.put(reset.dot(), reset));
-        }
+        resetsOf(ours, their).forEach(reset -> resets.put(reset.dot(), reset));
       }
     }
     return resets.isEmpty() ? ours.deleted() : ours.holding(List.copyOf(resets.values()));
+  }
+
+  /** Returns our cells that reset a write of theirs. */
+  @SuppressWarnings("unchecked") // its write is a cell
+  static List<Live<Cell>> resetsOf(Cells ours, Live<?> their) {
+    if (!ours.hasResets()
+        || !(their.write() instanceof Cell cell)
+        || cell.kind() != Cell.Kind.CONTRIBUTION) {
+      return List.of();
+    }
+    return ours.indexed().lives(cell.key()).stream()
+        .filter(own -> own.write().resets((Live<Cell>) their))
+        .toList();
   }
 
   private static Escrow laterEras(Escrow ours, Escrow theirs) {

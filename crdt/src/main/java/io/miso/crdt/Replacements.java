@@ -8,70 +8,125 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
- * Finds the writes that a replica has in place of some that it has removed from a received state. Without them, the {@link Removals} would make an
- * overwritten value look deleted.
- *
- * @param removed live dots of the received state
+ * Collects the writes that a replica has in place of those that its {@link Removals} take from a received state. Without them, an overwritten value would
+ * look deleted. Not thread-safe.
  */
-record Replacements(Set<Dot> removed) {
+final class Replacements {
+  /** Small values may have large replacements. Those beyond this weight arrive only with their own deltas. */
+  static final long MAX_WEIGHT = 1 << 20;
 
   /** The types whose {@link Writes} replace only those of the same value. */
   private static final Set<CrdtType> SETS = Set.of(CrdtType.GSET, CrdtType.OR_SET, CrdtType.RW_SET);
 
+  private final CausalCrdt<?, ?> replica;
+  private final List<Dot> found = new ArrayList<>();
+  private final Map<Field, Store<?>> ownParts = new HashMap<>();
+  private long weightLeft;
+
+  private Replacements(CausalCrdt<?, ?> replica, long maxWeight) {
+    this.replica = replica;
+    this.weightLeft = maxWeight;
+  }
+
   /** Returns the replacements as a delta. */
-  <S extends CausalCrdt<S, T>, T extends Store<T>> S in(CausalCrdt<S, T> ours, Store<?> theirs) {
-    return removed.isEmpty()
-        ? ours.emptyState()
-        : ours.deltaWith(find(ours.type(), ours.store(), theirs));
+  static Crdt<?> of(CausalCrdt<?, ?> replica, CausalCrdt<?, ?> received) {
+    if (replica instanceof Document) {
+      // A member may have gone with any value around it.
+      return replica;
+    }
+    Replacements replacements = new Replacements(replica, Math.max(MAX_WEIGHT, received.weight()));
+    replacements.collect(
+        replica.type(), replica.store(), received.store(), replica.context()::contains);
+    return replacements.delta();
   }
 
-  private Store<?> find(CrdtType type, Store<?> ours, Store<?> theirs) {
-    if (ours instanceof ExpiringField field) {
-      // A write with a TTL replaces a shared write by one of the own part.
-      return new ExpiringField(
-          find(type, ExpiringField.sharedPart(field), theirs),
-          in(requireNonNull(ExpiringField.ownPart(field)), theirs));
-    }
+  private void collect(CrdtType type, Store<?> ours, Store<?> theirs, Predicate<Dot> isSeen) {
     if (ours instanceof Fields own && theirs instanceof Fields other) {
-      return inFields(own, other);
-    }
-    if (ours instanceof Writes<?> && !SETS.contains(type)) {
-      return hasRemoved(theirs) ? ours : ours.deleted();
-    }
-    if (ours instanceof LiveStore<?, ?> own && theirs instanceof LiveStore<?, ?> other) {
-      return atRemovedKeys(own, other);
-    }
-    return type.emptyStore();
-  }
-
-  private boolean hasRemoved(Store<?> theirs) {
-    return theirs.dots().toList().stream().anyMatch(removed::contains);
-  }
-
-  private Fields inFields(Fields ours, Fields theirs) {
-    Map<Field, Store<?>> parts = new HashMap<>();
-    theirs.forEach((field, store) -> {
-      if (hasRemoved(store)) {
-        Store<?> part = find(field.type(), ours.get(field), ExpiringField.sharedPart(store));
-        if (part.breadth() > 0) {
-          parts.put(field, part);
+      other.forEach((field, store) -> collectField(field, own.get(field), store, isSeen));
+    } else if (ours instanceof LiveStore<?, ?> own && theirs instanceof LiveStore<?, ?> other) {
+      boolean isOneValue = ours instanceof Writes && !SETS.contains(type);
+      Set<Value> keys = new HashSet<>();
+      for (Live<?> their : other.dots()) {
+        if (weightLeft <= 0 || !isReplaced(their, own, isSeen)) {
+          continue;
+        }
+        if (isOneValue) {
+          own.dots().forEach(this::add);
+          return;
+        }
+        if (keys.add(their.write().term())) {
+          own.indexed().lives(their.write().term()).forEach(this::add);
         }
       }
-    });
-    return Fields.of(parts);
+    }
   }
 
-  private <W extends Write<W>> Store<?> atRemovedKeys(
-      LiveStore<?, W> ours, LiveStore<?, ?> theirs) {
-    Set<Value> keys = new HashSet<>();
-    List<Live<W>> found = new ArrayList<>();
-    for (Live<?> their : theirs.dots()) {
-      if (removed.contains(their.dot()) && keys.add(their.write().term())) {
-        found.addAll(ours.indexed().lives(their.write().term()));
+  private static boolean isReplaced(Live<?> their, LiveStore<?, ?> ours, Predicate<Dot> isSeen) {
+    return (isSeen.test(their.dot()) && ours.dots().get(their.dot()) == null)
+        || (ours instanceof Cells cells && !Removals.resetsOf(cells, their).isEmpty());
+  }
+
+  private void add(Live<?> live) {
+    found.add(live.dot());
+    weightLeft -= live.weight();
+  }
+
+  /** A write with a TTL is in the field's own part, and may replace one of either part. */
+  private void collectField(Field field, Store<?> ours, Store<?> theirs, Predicate<Dot> isSeen) {
+    Store<?> received =
+        theirs instanceof ExpiringField expiring ? expiring.combined().store() : theirs;
+    if (!(ours instanceof ExpiringField expiring)) {
+      collect(field.type(), ours, received, isSeen);
+      return;
+    }
+    CausalCrdt<?, ?> own = requireNonNull(ExpiringField.ownPart(expiring));
+    int first = found.size();
+    collect(
+        field.type(), expiring.combined().store(), received, isSeen.or(own.context()::contains));
+    List<Dot> ofField = found.subList(first, found.size());
+    CausalContext ofOwnPart =
+        CausalContext.of(ofField.stream().filter(own.context()::contains).toList());
+    ofField.removeIf(ofOwnPart::contains);
+    if (!ofOwnPart.isEmpty()) {
+      ownParts.put(field, new ExpiringField(own.emptyStore(), part(own, ofOwnPart)));
+      ofOwnPart.replicas().forEach(this::addCreation);
+    }
+  }
+
+  /** An own part expires with the map only if the map's context has its writer. */
+  private void addCreation(ReplicaId fieldId) {
+    for (ReplicaId writer : replica.context().replicas()) {
+      if (writer.createdFieldId(fieldId)) {
+        Dot creation = new Dot(writer, fieldId.birth());
+        if (replica.context().contains(creation)) {
+          found.add(creation);
+        }
       }
     }
-    return ours.holding(found);
+  }
+
+  private Crdt<?> delta() {
+    Crdt<?> writes = part(replica, CausalContext.of(found));
+    return ownParts.isEmpty()
+        ? writes
+        : Crdt.join(writes, ORMap.empty().create(Fields.of(ownParts), CausalContext.empty()));
+  }
+
+  /** Like a chunk, a part has the lifetimes and write times that decide when its writes expire. */
+  private static <S extends CausalCrdt<S, T>, T extends Store<T>> S part(
+      CausalCrdt<S, T> whole, CausalContext dots) {
+    if (dots.isEmpty()) {
+      return whole.emptyState();
+    }
+    Set<ReplicaId> writers = new HashSet<>(dots.replicas());
+    S late = whole.expiration().observedAfterDeadline().only(writers);
+    return whole.create(
+        whole.store().within(dots),
+        dots,
+        whole.deadlines().withObserved(late.weight() > MAX_WEIGHT ? null : late),
+        whole.writeTimes().filter(writers::contains));
   }
 }

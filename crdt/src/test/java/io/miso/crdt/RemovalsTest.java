@@ -3,10 +3,14 @@ package io.miso.crdt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class RemovalsTest {
+  private static final ReplicaId A = History.replica(0);
+  private static final ReplicaId B = History.replica(1);
+
   @ParameterizedTest
   @MethodSource("io.miso.crdt.Subjects#all")
   <S extends Crdt<S>> void forwardedState_needsNoTombstone(Subject<S> subject) {
@@ -65,6 +69,69 @@ class RemovalsTest {
         }
       }
     }
+  }
+
+  @Test
+  void aReset_isForwardedWithItsAssignment() {
+    CountingRegister shared =
+        CountingRegister.empty().increment(A, Value.of(15)).state();
+    CountingRegister gateway = shared.assign(B, 2, Value.of(100)).state();
+    CountingRegister received = shared.increment(A, Value.of(1)).delta();
+
+    assertThat(shared.join(forwarded(gateway, received)).value())
+        .isEqualTo(gateway.join(received).value());
+  }
+
+  @Test
+  void aReplacementWithItsOwnTtl_expiresWithItsMap() {
+    TimedReplica old = TimedReplica.of(0, CrdtType.LWW_REGISTER, true).change(1_000, assign(1));
+    TimedChange<?> deadline =
+        TimedChange.of(old.state(), old.state(), TimedChange.Context.at(1_000));
+    deadline.expireAt(old.id(), 2_000);
+    old = old.join(deadline.state());
+    TimedReplica gateway =
+        TimedReplica.of(1, CrdtType.LWW_REGISTER, true).join(old).change(1_001, assign(2), 9_000);
+    TimedReplica next = old.join(Removals.apply(gateway.state(), old.state()));
+
+    assertThat(((LWWRegister) next.at(1_500)).value()).contains(Value.of(2));
+    assertThat(next.state().at(2_000).isLive()).isFalse();
+  }
+
+  @Test
+  void anExpiredReplacementOfALateWriter_staysExpired() {
+    TimedReplica old = TimedReplica.of(0, CrdtType.OR_SET, false).change(1_000, add("early"));
+    TimedReplica late =
+        TimedReplica.of(1, CrdtType.OR_SET, false).join(old).change(1_001, add("early"));
+    TimedReplica gateway = TimedReplica.of(2, CrdtType.OR_SET, false)
+        .join(late)
+        .expireAt(1_002, 2_000)
+        .join(late.change(2_100, add("late")));
+
+    assertThat(Removals.apply(gateway.state(), old.state()).at(2_200).isLive()).isFalse();
+  }
+
+  @Test
+  void largeReplacementsOfSmallValues_areLimited() {
+    Value large = Value.of("x".repeat(100_000));
+    CountingMap old = CountingMap.empty();
+    for (int key = 0; key < 50; key++) {
+      old = old.put(A, 1, Value.of("key " + key), Value.of(key)).state();
+    }
+    CountingMap gateway = old;
+    for (int key = 0; key < 50; key++) {
+      gateway = gateway.put(B, 2, Value.of("key " + key), large).state();
+    }
+
+    assertThat(forwarded(gateway, old).weight())
+        .isBetween(Replacements.MAX_WEIGHT, Replacements.MAX_WEIGHT + 2 * large.weight());
+  }
+
+  private static TimedReplica.Edit assign(long number) {
+    return (state, id) -> ((LWWRegister) state).assign(id, number, Value.of(number));
+  }
+
+  private static TimedReplica.Edit add(String element) {
+    return (state, id) -> ((ORSet) state).add(id, Value.of(element));
   }
 
   @SuppressWarnings("unchecked") // the replica has the subject's type
