@@ -1,5 +1,6 @@
 package io.miso.node.trigger;
 
+import io.miso.crdt.Deadlines;
 import io.miso.crdt.Dot;
 import io.miso.crdt.ReplicaId;
 import java.nio.charset.StandardCharsets;
@@ -28,10 +29,15 @@ final class EventIds {
         + dot.sequence();
   }
 
-  /** @param before distinguishes two expiries of which nothing is left */
+  /**
+   * A key expires twice with the same fingerprint if a renewal arrives late, so the id includes the deadline.
+   *
+   * @param before distinguishes two expiries of which nothing is left
+   */
   String ofState(KeyState state, Receipt before) {
+    long expiredMs = state.expiredMs() == Deadlines.NEVER ? 0 : state.expiredMs();
     return hash(state.fingerprint() + " "
-        + (state.equals(KeyState.PURGED) ? before.fingerprint() : 0) + " " + path);
+        + (state.equals(KeyState.PURGED) ? before.fingerprint() : expiredMs) + " " + path);
   }
 
   /** Returns the id of a request, which stays the same while it has the same events. */

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.miso.crdt.BoundedCounter;
 import io.miso.crdt.Crdt;
+import io.miso.crdt.Deadlines;
 import io.miso.crdt.VisibleWrites;
 import io.miso.crdt.WriteTimes;
 import io.miso.node.engine.replica.Published;
@@ -20,12 +21,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param value null if the key was deleted or has expired
  * @param fingerprint differs after each visible change; never 0. It ignores deleted writes, because only some nodes may still have had their tombstone when the key was written again.
+ * @param expiredMs the deadline at which the key has expired; {@link Deadlines#NEVER} if there is none, or if it is unknown
  * @param hashedJson the value's JSON, if the fingerprint needed it
  */
 record KeyState(
     @Nullable Crdt<?> value,
     boolean hasExpired,
     long fingerprint,
+    long expiredMs,
     @Nullable ByteString hashedJson) {
   /** The state of a key that expired so long ago that nothing identifies its writes. */
   static final KeyState PURGED = new KeyState(null, true, 2);
@@ -37,7 +40,7 @@ record KeyState(
   private static final long MAX_CONTENT_WEIGHT = 32 << 20;
 
   KeyState(@Nullable Crdt<?> value, boolean hasExpired, long fingerprint) {
-    this(value, hasExpired, fingerprint, null);
+    this(value, hasExpired, fingerprint, Deadlines.NEVER, null);
   }
 
   /** Returns null if the key has no replica. */
@@ -45,6 +48,7 @@ record KeyState(
     long tombstones = 0;
     long lastWriteMs = WriteTimes.UNKNOWN;
     boolean hasExpired = false;
+    long expiredMs = Deadlines.NEVER;
     for (Published replica : replicas) {
       Crdt<?> state = replica.state();
       Crdt<?> visible = state.at(timeMs);
@@ -53,13 +57,16 @@ record KeyState(
       }
       tombstones += state.isEmpty() ? 0 : digestOf(state);
       lastWriteMs = Math.max(lastWriteMs, lastWriteMs(state));
-      hasExpired |= state.expires() && state.asOf(0).isLive();
+      if (state.expires() && state.asOf(0).isLive()) {
+        hasExpired = true;
+        expiredMs = Math.min(expiredMs, state.endMs());
+      }
     }
     if (tombstones == 0) {
       return replicas.isEmpty() ? null : PURGED;
     }
-    return new KeyState(
-        null, hasExpired, hash(lastWriteMs == WriteTimes.UNKNOWN ? tombstones : lastWriteMs, 0));
+    long fingerprint = hash(lastWriteMs == WriteTimes.UNKNOWN ? tombstones : lastWriteMs, 0);
+    return new KeyState(null, hasExpired, fingerprint, expiredMs, null);
   }
 
   static KeyState ofValue(Crdt<?> visible, long timeMs) {
@@ -87,7 +94,8 @@ record KeyState(
                 visible.writers().stream().mapToLong(visible.writeTimes()::get).sum())
             .getAsLong()
         | 1;
-    return new KeyState(visible, false, fingerprint, UnsafeByteOperations.unsafeWrap(json));
+    return new KeyState(
+        visible, false, fingerprint, Deadlines.NEVER, UnsafeByteOperations.unsafeWrap(json));
   }
 
   /** Returns a hash of the value and its expiry time, or 0 if there is no value or a huge one. */

@@ -1,5 +1,6 @@
 package io.miso.node.trigger;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.BoundedCounter;
@@ -8,6 +9,7 @@ import io.miso.crdt.ORSet;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.TimedChange;
 import io.miso.crdt.Value;
+import io.miso.node.engine.replica.Published;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -58,6 +60,27 @@ class KeyStateTest {
           .isEqualTo(fingerprint(large.join(tombstone)))
           .isNotEqualTo(fingerprint(add(large, NEW, "tea", 70_000)));
     }
+  }
+
+  @Test
+  void anExpiryAfterALateRenewal_hasAnotherEventId() {
+    ORSet first = expiring(add(ORSet.empty(), NEW, "tea", 1_000), 1_000, 2_000);
+    ORSet renewed = expiring(first, 1_999, 5_000);
+
+    assertThat(eventId(first, 2_000))
+        .isEqualTo(eventId(first, 6_000))
+        .isNotEqualTo(eventId(renewed, 6_000));
+  }
+
+  private static ORSet expiring(ORSet state, long timeMs, long deadlineMs) {
+    TimedChange<ORSet> change = TimedChange.of(state, TimedChange.Context.at(timeMs));
+    change.expireAt(NEW, deadlineMs);
+    return change.state();
+  }
+
+  private static String eventId(ORSet state, long timeMs) {
+    KeyState key = KeyState.of(List.of(Published.of(state, true, 1, 0, null, 0)), timeMs);
+    return new EventIds("shop", new Key("till", "cart")).ofState(requireNonNull(key), Receipt.NONE);
   }
 
   private static ORSet add(ORSet state, ReplicaId writer, String element, long timeMs) {
