@@ -167,10 +167,9 @@ public final class TimedChange<S extends Crdt<S>> {
    */
   public void delete(Mutation<? extends Crdt<?>> mutation, @Nullable ReplicaId writer) {
     Deadlines deleted = visible.deadlines().map(Lifetime::deleted);
-    // The visible context lacks the expired writers, so it must not travel with a document's
-    // deletion.
+    // Without the expired writers, a context can remove a member but not its document's root.
     Mutation<? extends Crdt<?>> deletion =
-        visible instanceof Document document && state.deadlines().anyPassed(context.nowMs())
+        visible instanceof Document document && !document.context().equals(state.context())
             ? document.mutationBy(document.removalOfRoots(any -> true))
             : mutation;
     if (!deletion.delta().isEmpty() || !deleted.isEmpty()) {
