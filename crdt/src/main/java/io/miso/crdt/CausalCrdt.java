@@ -159,7 +159,7 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
     return withMetadata(deadlines, writeTimes());
   }
 
-  final Expiration<S, T> expiration() {
+  Expiration<S, T> expiration() {
     return new Expiration<>(self());
   }
 

@@ -44,18 +44,21 @@ public final class Document extends CausalCrdt<Document, DocumentCells>
   }
 
   /**
-   * Rebuilds a state or delta from {@link #liveDots()} and {@link #context()}.
+   * Rebuilds a state or delta from {@link #liveDots()}, {@link #context()} and {@link #writerGroups()}.
    *
    * @throws IllegalArgumentException if a cell is malformed, its dot is not in the context, or its parents were all removed
    */
-  public static Document of(Map<Dot, DocumentCell> liveDots, CausalContext context) {
+  public static Document of(
+      Map<Dot, DocumentCell> liveDots, CausalContext context, List<List<ReplicaId>> writerGroups) {
     List<Live<DocumentCell>> cells = new ArrayList<>(liveDots.size());
     liveDots.forEach((dot, cell) -> {
       cell.validate();
       context.requireLive(dot);
       cells.add(Live.of(dot, cell));
     });
-    DocumentCells store = DocumentCells.EMPTY.holding(cells);
+    DocumentCells store = DocumentCells.of(
+        cells,
+        new WriterGroups.Builder().addGroups(writerGroups).addCells(cells).build());
     for (Live<DocumentCell> orphan : store.orphans()) {
       if (orphan.write().parents().stream().allMatch(context::contains)) {
         throw new IllegalArgumentException("the parents of " + orphan.dot() + " were all removed");
@@ -109,12 +112,11 @@ public final class Document extends CausalCrdt<Document, DocumentCells>
   }
 
   /**
-   * Returns the delta that removes the roots of some writers, and thus all their parts. The context of those writers would not do: it can remove a member
+   * Returns the delta that removes some roots, and thus all their parts. The context of their writers would not do: it can remove a member
    * of another writer's record, which a peer still has.
    */
-  Document removalOfRoots(Predicate<ReplicaId> isRemoved) {
-    List<Dot> roots =
-        store().roots().stream().filter(root -> isRemoved.test(root.replica())).toList();
+  Document removalOfRoots(Predicate<Dot> isRemoved) {
+    List<Dot> roots = store().roots().stream().filter(isRemoved).toList();
     return create(DocumentCells.EMPTY, CausalContext.of(roots));
   }
 
@@ -128,13 +130,15 @@ public final class Document extends CausalCrdt<Document, DocumentCells>
    * reachable for long enough to exchange their changes.
    */
   public Mutation<Document> withoutAbandonedCells(long nowMs) {
-    return mutation(DocumentCells.EMPTY, CausalContext.of(abandonedCells(nowMs)));
+    List<Live<DocumentCell>> cells = abandonedCells(nowMs);
+    return mutation(
+        DocumentCells.of(List.of(), WriterGroups.of(cells)),
+        CausalContext.of(cells.stream().map(Live::dot).toList()));
   }
 
-  private List<Dot> abandonedCells(long nowMs) {
+  private List<Live<DocumentCell>> abandonedCells(long nowMs) {
     return store().orphans().stream()
         .filter(cell -> cell.write().timeMs() < nowMs - Deadlines.RETENTION_MS)
-        .map(Live::dot)
         .toList();
   }
 
@@ -150,9 +154,25 @@ public final class Document extends CausalCrdt<Document, DocumentCells>
     return store().toMap();
   }
 
+  /**
+   * Returns the groups of replicas that have written parts of the same record, each in ascending order, for a codec. The list is empty if the live cells
+   * imply them.
+   */
+  public List<List<ReplicaId>> writerGroups() {
+    WriterGroups groups = store().groups();
+    return groups.isEmpty() || WriterGroups.of(store().dots()).covers(groups)
+        ? List.of()
+        : groups.toList();
+  }
+
   @Override
   public void forEachLive(BiConsumer<Dot, DocumentCell> action) {
     store().dots().forEach(each -> action.accept(each.dot(), each.write()));
+  }
+
+  @Override
+  Expiration<Document, DocumentCells> expiration() {
+    return new DocumentExpiration(this);
   }
 
   @Override

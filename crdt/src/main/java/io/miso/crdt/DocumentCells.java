@@ -17,10 +17,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The store of a {@link Document}. Its join also removes each cell whose parents were all removed.
  *
- * <p>Invariant: every cell but a root has a live parent, or is an <em>orphan</em>, of whose parents at least one is not in the context.
+ * <p>Invariant: every cell but a root has a live parent, or is an <em>orphan</em>, of whose parents at least one is not in the context. The
+ * {@link #groups} include those that the cells create.
  */
 final class DocumentCells extends LiveStore<DocumentCells, DocumentCell> {
-  static final DocumentCells EMPTY = new DocumentCells(new ListedTable<>(new ByPath(), List.of()));
+  static final DocumentCells EMPTY =
+      new DocumentCells(new ListedTable<>(new ByPath(), List.of()), WriterGroups.NONE);
 
   private static final int MAX_UNINDEXED_CELLS = 128;
 
@@ -41,19 +43,41 @@ final class DocumentCells extends LiveStore<DocumentCells, DocumentCell> {
     }
   }
 
+  private final WriterGroups groups;
+
   // These follow from the cells. The first use computes them, and a join passes them on. Threads
   // that race store equal, immutable values.
   private @Nullable List<Live<DocumentCell>> orphans;
-  private @Nullable WriterLinks links;
   private @Nullable List<Dot> roots;
 
-  private DocumentCells(LiveTable<DocumentCell> table) {
+  private DocumentCells(LiveTable<DocumentCell> table, WriterGroups groups) {
     super(table);
+    this.groups = groups;
+  }
+
+  /** @param groups must include those that the cells create */
+  static DocumentCells of(List<Live<DocumentCell>> cells, WriterGroups groups) {
+    return EMPTY.withGroups(groups).holding(cells);
   }
 
   @Override
   DocumentCells create(LiveTable<DocumentCell> content) {
-    return new DocumentCells(content);
+    return new DocumentCells(content, groups);
+  }
+
+  WriterGroups groups() {
+    return groups;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // the same instance: nothing changed
+  private DocumentCells withGroups(WriterGroups changed) {
+    if (changed == groups) {
+      return this;
+    }
+    DocumentCells result = new DocumentCells(dots(), changed);
+    result.orphans = orphans;
+    result.roots = roots;
+    return result;
   }
 
   /** Returns the cells without a live parent, other than the roots. */
@@ -82,15 +106,6 @@ final class DocumentCells extends LiveStore<DocumentCells, DocumentCell> {
       }
     }
     return parents.isEmpty();
-  }
-
-  private WriterLinks links() {
-    WriterLinks known = links;
-    if (known == null) {
-      known = WriterLinks.NONE.with(List.of(), dots());
-      links = known;
-    }
-    return known;
   }
 
   /** A node decodes many small documents only to read them once. */
@@ -146,39 +161,30 @@ final class DocumentCells extends LiveStore<DocumentCells, DocumentCell> {
   DocumentCells join(
       CausalContext mine, DocumentCells theirs, CausalContext theirContext, Changes ignored) {
     Changes changes = new Changes();
-    DocumentCells joined = super.join(mine, theirs, theirContext, changes);
+    DocumentCells joined =
+        super.join(mine, theirs, theirContext, changes).withGroups(groups.join(theirs.groups));
     if (changes.added().isEmpty() && changes.removed().isEmpty() && orphans().isEmpty()) {
       return joined;
     }
-    List<Live<DocumentCell>> removed = new ArrayList<>(changes.removed().size());
-    changes.removed().forEach(dot -> removed.add(requireNonNull(dots().get(dot))));
-    List<Live<DocumentCell>> added = new ArrayList<>(changes.added().size());
-    changes.added().forEach(cell -> added.add(requireNonNull(theirs.dots().get(cell.dot()))));
-
-    Deque<Live<DocumentCell>> doubtful = new ArrayDeque<>(added);
+    Deque<Live<DocumentCell>> doubtful = new ArrayDeque<>();
+    changes.added().forEach(cell -> doubtful.add(requireNonNull(theirs.dots().get(cell.dot()))));
     for (Live<DocumentCell> orphan : orphans()) {
       if (Objects.equals(orphan, joined.dots().get(orphan.dot()))) {
         doubtful.add(orphan);
       }
     }
-    removed.forEach(cell -> joined.forEachDependent(cell, doubtful::add));
-    DocumentCells result =
-        joined.pruned(doubtful, dot -> mine.contains(dot) || theirContext.contains(dot), removed);
-    WriterLinks known = links;
-    if (known != null) {
-      result.links = known.with(removed, added);
+    for (Dot removed : changes.removed()) {
+      joined.forEachDependent(requireNonNull(dots().get(removed)), doubtful::add);
     }
-    return result;
+    return joined.pruned(doubtful, dot -> mine.contains(dot) || theirContext.contains(dot));
   }
 
   /**
    * Removes the cells whose parents were all removed, and so on downwards.
    *
    * @param doubtful includes all cells without a live parent
-   * @param removed receives the removed cells
    */
-  private DocumentCells pruned(
-      Deque<Live<DocumentCell>> doubtful, Predicate<Dot> isSeen, List<Live<DocumentCell>> removed) {
+  private DocumentCells pruned(Deque<Live<DocumentCell>> doubtful, Predicate<Dot> isSeen) {
     Map<Dot, Live<DocumentCell>> dead = new HashMap<>();
     Map<Dot, Live<DocumentCell>> waiting = new HashMap<>();
     for (Live<DocumentCell> cell = doubtful.poll(); cell != null; cell = doubtful.poll()) {
@@ -193,7 +199,6 @@ final class DocumentCells extends LiveStore<DocumentCells, DocumentCell> {
       }
     }
     DocumentCells result = dead.size() == size() ? deleted() : without(dead.values());
-    removed.addAll(dead.values());
     result.orphans = List.copyOf(waiting.values());
     return result;
   }
@@ -204,24 +209,28 @@ final class DocumentCells extends LiveStore<DocumentCells, DocumentCell> {
     return edit.apply();
   }
 
-  /** Expiry removes whole groups of writers, which changes no other cell's parents. */
+  @Override
+  DocumentCells within(CausalContext part) {
+    return super.within(part).withGroups(groups.within(part));
+  }
+
   @Override
   DocumentCells without(Set<ReplicaId> replicas, CausalContext rest) {
-    DocumentCells result = super.without(replicas, rest);
-    WriterLinks known = links;
-    if (known != null && result.size() > 0 && result.links == null && known.separates(replicas)) {
-      result.links = known.without(replicas);
-      result.orphans = orphans().stream()
+    DocumentCells result = super.without(replicas, rest).withGroups(groups.within(rest));
+    List<Live<DocumentCell>> known = orphans;
+    // Removing whole groups, as expiry does, changes no other cell's parents.
+    if (known != null && replicas.stream().noneMatch(result.groups::contains)) {
+      result.orphans = known.stream()
           .filter(cell -> !replicas.contains(cell.dot().replica()))
           .toList();
     }
     return result;
   }
 
-  @Override
-  List<Dot> anchorsOf(ReplicaId writer) {
+  /** Returns the roots whose writers are in the group of a writer. */
+  List<Dot> rootsOfGroup(ReplicaId writer) {
     return roots().stream()
-        .filter(root -> links().connects(root.replica(), writer))
+        .filter(root -> groups.connects(root.replica(), writer))
         .toList();
   }
 

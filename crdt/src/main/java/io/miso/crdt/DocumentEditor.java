@@ -47,15 +47,18 @@ final class DocumentEditor {
   private final long clock;
   private final long maxWeight;
   private final List<Live<DocumentCell>> written = new ArrayList<>(1);
-  private final List<Dot> covered = new ArrayList<>(2);
+
+  /** The cells that were written or removed. */
+  private final List<Live<DocumentCell>> covered = new ArrayList<>(2);
+
   private Document state;
   private long workLeft;
   private long nextSequence;
   private long pendingWeight;
 
-  // The state includes this many of the written cells and covered dots.
-  private int appliedCells;
-  private int appliedDots;
+  // The state includes this many of the written cells and covered cells.
+  private int appliedWritten;
+  private int appliedCovered;
 
   DocumentEditor(Document before, ReplicaId replica, long clock, long maxWeight) {
     this.before = before;
@@ -207,7 +210,7 @@ final class DocumentEditor {
     }
     charge(live.weight());
     written.add(live);
-    covered.add(live.dot());
+    covered.add(live);
     return live.dot();
   }
 
@@ -216,7 +219,7 @@ final class DocumentEditor {
   }
 
   void remove(DocumentNode node) {
-    node.assigned().forEach(cell -> covered.add(cell.dot()));
+    covered.addAll(node.assigned());
   }
 
   /**
@@ -267,26 +270,28 @@ final class DocumentEditor {
     List<Dot> parents = number.markers();
     Live<DocumentCell> own = number.latestIncrement(replica, parents);
     if (own != null) {
-      covered.add(own.dot());
+      covered.add(own);
     }
     Value total = Amounts.add(own == null ? Amounts.ZERO : own.write().value(), amount);
     write(new DocumentCell(number.path(), total, clock, DocumentCell.INCREMENT, parents));
   }
 
   private void applyPending() {
-    if (appliedDots == covered.size()) {
+    if (appliedCovered == covered.size()) {
       return;
     }
     state = state.join(delta(
-        written.subList(appliedCells, written.size()),
-        covered.subList(appliedDots, covered.size())));
-    appliedCells = written.size();
-    appliedDots = covered.size();
+        written.subList(appliedWritten, written.size()),
+        covered.subList(appliedCovered, covered.size())));
+    appliedWritten = written.size();
+    appliedCovered = covered.size();
     pendingWeight = 0;
   }
 
-  private Document delta(List<Live<DocumentCell>> cells, List<Dot> dots) {
-    return before.create(DocumentCells.EMPTY.holding(cells), CausalContext.of(dots));
+  private Document delta(List<Live<DocumentCell>> cells, List<Live<DocumentCell>> seen) {
+    List<Dot> dots = new ArrayList<>(seen.size());
+    seen.forEach(cell -> dots.add(cell.dot()));
+    return before.create(DocumentCells.of(cells, WriterGroups.of(seen)), CausalContext.of(dots));
   }
 
   private DocumentException tooLarge() {
@@ -298,7 +303,7 @@ final class DocumentEditor {
 
   /** Ends the edit. A document that merges have made too large can still shrink. */
   Mutation<Document> finish() {
-    boolean isOneStep = appliedDots == 0;
+    boolean isOneStep = appliedCovered == 0;
     applyPending();
     long weight = state.store().weight();
     if (weight > maxWeight && weight > before.store().weight()) {

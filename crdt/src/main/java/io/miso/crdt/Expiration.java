@@ -16,28 +16,26 @@ import java.util.function.Predicate;
  *       observed} writes expire at that deadline. For the rest, it counts as a replica that is no member.
  * </ul>
  *
- * <p>A {@link Document} expires as a whole: all writers of its parts follow the {@linkplain Store#anchorsOf writes of its root}.
+ * <p>{@link DocumentExpiration} applies these rules only to the roots of a document.
  */
-record Expiration<S extends CausalCrdt<S, T>, T extends Store<T>>(S state) {
+sealed class Expiration<S extends CausalCrdt<S, T>, T extends Store<T>> permits DocumentExpiration {
+  final S state;
+
+  Expiration(S state) {
+    this.state = state;
+  }
 
   /** Returns the time by which all writes of a replica have expired. */
   long deadlineOf(ReplicaId replica) {
-    List<Dot> anchors = state.store().anchorsOf(replica);
-    return anchors.isEmpty() ? ownDeadlineOf(replica) : lastDeadlineOf(anchors);
+    return ownDeadlineOf(replica);
   }
 
-  private long lastDeadlineOf(List<Dot> writes) {
-    long lastMs = Long.MIN_VALUE;
-    for (Dot write : writes) {
-      long ownMs = ownDeadlineOf(write.replica());
-      boolean isObserved = observed().context().contains(write);
-      lastMs = Math.max(
-          lastMs, isObserved ? Math.min(ownMs, lifetimeDeadlineOf(write.replica())) : ownMs);
-    }
-    return lastMs;
+  /** Returns the time from which a replica's id must not be used, because some of its writes may have expired. */
+  long firstDeadlineOf(ReplicaId replica) {
+    return Math.min(memberDeadlineOf(replica), deadlineOf(replica));
   }
 
-  private long ownDeadlineOf(ReplicaId replica) {
+  final long ownDeadlineOf(ReplicaId replica) {
     Lifetime lifetime = state.deadlines().lifetimeOf(replica);
     if (lifetime != null && !isLate(replica, lifetime)) {
       return state.deadlines().deadlineOf(lifetime);
@@ -49,15 +47,7 @@ record Expiration<S extends CausalCrdt<S, T>, T extends Store<T>>(S state) {
   }
 
   /** Returns the time by which the observed writes of a replica have expired, or {@link Deadlines#NEVER} if it is no member. */
-  long memberDeadlineOf(ReplicaId replica) {
-    long deadlineMs = lifetimeDeadlineOf(replica);
-    List<Dot> anchors = state.store().anchorsOf(replica);
-    return anchors.isEmpty() || deadlineMs == Deadlines.NEVER
-        ? deadlineMs
-        : lastDeadlineOf(anchors);
-  }
-
-  private long lifetimeDeadlineOf(ReplicaId replica) {
+  final long memberDeadlineOf(ReplicaId replica) {
     Lifetime lifetime = state.deadlines().lifetimeOf(replica);
     return lifetime == null ? Deadlines.NEVER : state.deadlines().deadlineOf(lifetime);
   }
@@ -74,15 +64,25 @@ record Expiration<S extends CausalCrdt<S, T>, T extends Store<T>>(S state) {
     return select(replica -> hasPassed(deadlineOf(replica), timeMs));
   }
 
-  /** Returns the late writers whose observed writes have expired at the given time, but not yet their other writes. */
+  /** Returns the replicas that have an {@linkplain #expiredPartsOf expired part} at the given time, and other writes that have not expired. */
   Set<ReplicaId> partlyExpiredAt(long timeMs) {
     return select(replica ->
-        hasPassed(observedDeadlineOf(replica), timeMs) && !hasPassed(deadlineOf(replica), timeMs));
+        hasPassed(partDeadlineOf(replica), timeMs) && !hasPassed(deadlineOf(replica), timeMs));
   }
 
-  /** Returns when the observed writes of a late writer expire without its others. In a document they never do, because a renewal would lack them. */
-  long observedDeadlineOf(ReplicaId replica) {
-    return state instanceof Document ? Deadlines.NEVER : memberDeadlineOf(replica);
+  /** Returns when the first {@linkplain #expiredPartsOf part} of a replica's writes expires, or {@link Deadlines#NEVER}. */
+  long partDeadlineOf(ReplicaId replica) {
+    return memberDeadlineOf(replica);
+  }
+
+  /** Returns the delta that deletes the expired writes of replicas whose {@link #partDeadlineOf} has passed: their observed ones. */
+  S expiredPartsOf(Set<ReplicaId> replicas, long timeMs) {
+    return observedOf(replicas);
+  }
+
+  /** Returns those of the visible replicas to which a new deadline applies. */
+  List<ReplicaId> renewable(List<ReplicaId> visible, long timeMs) {
+    return visible;
   }
 
   private Set<ReplicaId> select(Predicate<ReplicaId> test) {
@@ -93,7 +93,7 @@ record Expiration<S extends CausalCrdt<S, T>, T extends Store<T>>(S state) {
     return selected;
   }
 
-  private static boolean hasPassed(long deadlineMs, long timeMs) {
+  static boolean hasPassed(long deadlineMs, long timeMs) {
     return deadlineMs != Deadlines.NEVER && deadlineMs <= timeMs;
   }
 
@@ -105,11 +105,11 @@ record Expiration<S extends CausalCrdt<S, T>, T extends Store<T>>(S state) {
   /** Returns the observed writes of the members whose last write is after their deadline. No other observed write affects what has expired. */
   S observedAfterDeadline() {
     Set<ReplicaId> members = state.deadlines().members();
-    members.removeIf(member -> state.writeTimes().get(member) < lifetimeDeadlineOf(member));
+    members.removeIf(member -> state.writeTimes().get(member) < memberDeadlineOf(member));
     return observedOf(members);
   }
 
-  private S observed() {
+  final S observed() {
     return state.deadlines().observed().map(state::cast).orElseGet(state::emptyState);
   }
 
@@ -120,7 +120,7 @@ record Expiration<S extends CausalCrdt<S, T>, T extends Store<T>>(S state) {
     }
     return state
         .without(expiredAt(timeMs))
-        .join(observedOf(partlyExpiredAt(timeMs)))
+        .join(expiredPartsOf(partlyExpiredAt(timeMs), timeMs))
         .withDeadlines(state.deadlines().pendingAt(timeMs));
   }
 
@@ -130,11 +130,12 @@ record Expiration<S extends CausalCrdt<S, T>, T extends Store<T>>(S state) {
       Lifetime open = state.deadlines().latestOpen();
       return open == null ? Deadlines.NEVER : state.deadlines().deadlineOf(open);
     }
+    return contentEndMs();
+  }
+
+  /** Returns when the last content of a live state expires. */
+  long contentEndMs() {
     Set<ReplicaId> writers = state.writers();
-    if (state instanceof Document) {
-      // Cells that wait for their parents do not keep it alive.
-      writers.removeIf(writer -> state.store().anchorsOf(writer).isEmpty());
-    }
     long lastMs = writers.isEmpty() ? Deadlines.NEVER : Long.MIN_VALUE;
     for (ReplicaId writer : writers) {
       lastMs = Math.max(lastMs, deadlineOf(writer));

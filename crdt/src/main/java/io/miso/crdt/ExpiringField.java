@@ -142,7 +142,8 @@ final class ExpiringField extends Store<ExpiringField> {
       Set<ReplicaId> late = new HashSet<>(expiration.partlyExpiredAt(scope.cutoffMs()));
       expired.retainAll(pinned);
       late.retainAll(pinned);
-      S deletion = value.deletionOf(expired).join(expiration.observedOf(late));
+      S deletion =
+          value.deletionOf(expired).join(expiration.expiredPartsOf(late, scope.cutoffMs()));
       rest =
           joinShared(shared, CausalContext.empty(), deletion.store(), deletion.context(), changes);
       pinned.removeAll(expired);

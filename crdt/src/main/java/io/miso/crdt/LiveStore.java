@@ -117,7 +117,7 @@ abstract sealed class LiveStore<T extends LiveStore<T, W>, W extends Write<W>> e
   }
 
   @Override
-  final T within(CausalContext part) {
+  T within(CausalContext part) {
     Iterator<Live<W>> lives = new Concatenation<>(part.ranges().iterator(), table::within);
     List<Live<W>> first = new ArrayList<>();
     for (long weight = 0; lives.hasNext() && weight <= MAX_LISTED_PART_WEIGHT; ) {

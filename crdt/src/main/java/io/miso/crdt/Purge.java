@@ -60,7 +60,7 @@ final class Purge<S extends CausalCrdt<S, T>, T extends Store<T>> {
   Purge(S state, Set<ReplicaId> excluded, Set<ReplicaId> pinned) {
     this.state = state;
     this.deadlines = state.deadlines();
-    this.expiration = new Expiration<>(state);
+    this.expiration = state.expiration();
     this.excluded = excluded;
     this.deleted = !state.isLive() && deadlines.latest(Lifetime::isDeleted) != null;
     this.groups = new ArrayList<>(deadlines.lifetimes().size());
@@ -125,13 +125,10 @@ final class Purge<S extends CausalCrdt<S, T>, T extends Store<T>> {
   /** Returns when the first of a replica's writes expires. */
   private long firstLossMs(ReplicaId replica) {
     long allMs = expiration.deadlineOf(replica);
-    if (deadlines.observed().isEmpty()) {
-      return allMs;
-    }
-    long observedMs = expiration.observedDeadlineOf(replica);
-    return observedMs < allMs
-            && !state.join(expiration.observedOf(Set.of(replica))).equals(state)
-        ? observedMs
+    long partMs = expiration.partDeadlineOf(replica);
+    return partMs < allMs
+            && !state.join(expiration.expiredPartsOf(Set.of(replica), partMs)).equals(state)
+        ? partMs
         : allMs;
   }
 
@@ -170,7 +167,7 @@ final class Purge<S extends CausalCrdt<S, T>, T extends Store<T>> {
     }
     Deadlines rest = withoutUnneeded(
         inheritTombstone(Deadlines.of(kept, null), unprotectedMs, scope), scope, dropsTombstones);
-    S content = target.without(forgotten).join(expiration.observedOf(late));
+    S content = target.without(forgotten).join(expiration.expiredPartsOf(late, cutoffMs));
     Set<ReplicaId> writers = content.replicas();
     S purged = content.withMetadata(
         rest.withObserved(expiration.observedOf(rest.members())),

@@ -123,11 +123,6 @@ abstract sealed class Store<T extends Store<T>>
     return true;
   }
 
-  /** Returns the writes with the last of which those of a replica expire. If there are none, the replica's own deadline applies. */
-  List<Dot> anchorsOf(ReplicaId writer) {
-    return List.of();
-  }
-
   /** Returns the replicas that have counted here, each once. They are in no context. */
   List<ReplicaId> countingReplicas() {
     return List.of();

@@ -95,19 +95,17 @@ public final class TimedChange<S extends Crdt<S>> {
       return true;
     }
     Expiration<?, ?> expiration = causal(state).expiration();
-    long ownMs = expiration.memberDeadlineOf(replica);
-    long allMs = expiration.deadlineOf(replica);
-    if (Math.min(ownMs, allMs) <= context.nowMs()) {
+    if (expiration.firstDeadlineOf(replica) <= context.nowMs()) {
       return false;
     }
     Lifetime current = currentLifetime();
     if (current == null) {
-      return ownMs == Deadlines.NEVER || !visible.isLive();
+      return expiration.memberDeadlineOf(replica) == Deadlines.NEVER || !visible.isLive();
     }
     long currentMs = visible.deadlines().deadlineOf(current);
     long lastWriteMs = state.writeTimes().get(replica);
     return lastWriteMs < currentMs
-        && (allMs == currentMs
+        && (expiration.deadlineOf(replica) == currentMs
             || (lastWriteMs == WriteTimes.UNKNOWN && !state.deadlines().hasMember(replica)));
   }
 
@@ -167,13 +165,8 @@ public final class TimedChange<S extends Crdt<S>> {
    */
   public void delete(Mutation<? extends Crdt<?>> mutation, @Nullable ReplicaId writer) {
     Deadlines deleted = visible.deadlines().map(Lifetime::deleted);
-    // Without the expired writers, a context can remove a member but not its document's root.
-    Mutation<? extends Crdt<?>> deletion =
-        visible instanceof Document document && !document.context().equals(state.context())
-            ? document.mutationBy(document.removalOfRoots(any -> true))
-            : mutation;
-    if (!deletion.delta().isEmpty() || !deleted.isEmpty()) {
-      apply(deletion, writer, deleted);
+    if (!mutation.delta().isEmpty() || !deleted.isEmpty()) {
+      apply(mutation, writer, deleted);
     }
   }
 
@@ -193,7 +186,7 @@ public final class TimedChange<S extends Crdt<S>> {
     if (!exists()) {
       return;
     }
-    List<ReplicaId> replicas = visibleReplicas();
+    List<ReplicaId> replicas = renewableReplicas();
     List<ReplicaId> newMembers = newMembers(replicas, setter);
     Lifetime first =
         pending.isEmpty() ? Lifetime.create(setter) : pending.lifetimes().get(0);
@@ -218,18 +211,12 @@ public final class TimedChange<S extends Crdt<S>> {
     commit(change, onlyRenews ? withRenewed : withRenewed.join(change));
   }
 
-  /**
-   * Returns the replicas to which a new deadline applies. In a document, these exclude late writers that have no part in it: deleting their expired writes
-   * could leave an older record incomplete on a peer.
-   */
-  private List<ReplicaId> visibleReplicas() {
+  /** Returns the replicas to which a new deadline applies. */
+  private List<ReplicaId> renewableReplicas() {
     List<ReplicaId> replicas = causal(visible).replicaList();
-    if (!(state instanceof Document document) || !state.deadlines().anyPassed(context.nowMs())) {
-      return replicas;
-    }
-    return replicas.stream()
-        .filter(replica -> document.expiration().memberDeadlineOf(replica) > context.nowMs())
-        .toList();
+    return state.deadlines().anyPassed(context.nowMs())
+        ? causal(state).expiration().renewable(replicas, context.nowMs())
+        : replicas;
   }
 
   /** Returns those of the replicas and the setter that are in no pending lifetime. */
@@ -253,8 +240,8 @@ public final class TimedChange<S extends Crdt<S>> {
     }
     Expiration<?, ?> expiration = causal(state).expiration();
     Set<ReplicaId> late = new HashSet<>(newMembers);
-    late.removeIf(replica -> expiration.memberDeadlineOf(replica) > context.nowMs());
-    return expiration.observedOf(late);
+    late.removeIf(replica -> expiration.partDeadlineOf(replica) > context.nowMs());
+    return expiration.expiredPartsOf(late, context.nowMs());
   }
 
   /** Returns the writes to record with a new deadline: those of every replica that could still write after the deadline without knowing it. */
@@ -345,8 +332,7 @@ public final class TimedChange<S extends Crdt<S>> {
       change = log.withPredecessor((AppendLog) change, writer);
     }
     if (writer != null && state instanceof Document old && old.isLive() && !visible.isLive()) {
-      // A node whose clock is behind would otherwise see both documents, and its next edit would
-      // tie the expired one to the new deadline.
+      // Otherwise a renewal, or a clock that is behind, would merge the two documents.
       Document removal = old.removalOfRoots(any -> true);
       removal = removal.withMetadata(Deadlines.NONE, relevantTimes(times, removal, null));
       commit(cast(removal.join((Document) change)), cast(after));

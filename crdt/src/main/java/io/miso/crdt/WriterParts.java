@@ -19,7 +19,7 @@ public final class WriterParts {
     }
     Set<ReplicaId> separable = state.writers();
     separable.removeIf(writer -> {
-      List<Dot> roots = document.store().anchorsOf(writer);
+      List<Dot> roots = document.store().rootsOfGroup(writer);
       return roots.isEmpty()
           ? !writers.contains(writer)
           : !roots.stream().allMatch(root -> writers.contains(root.replica()));
@@ -50,7 +50,7 @@ public final class WriterParts {
           .withMetadata(state.deadlines().map(Lifetime::deleted), state.writeTimes());
     }
     return state instanceof Document document
-        ? document.removalOfRoots(writers::contains)
+        ? document.removalOfRoots(root -> writers.contains(root.replica()))
         : ((CausalCrdt<?, ?>) state).deletionOf(writers);
   }
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Four replicas edit a nested record, and exchange and forward states, differences and deltas in any order. No reader ever sees a part of a record. */
+/** Up to four replicas edit a nested record, and exchange and forward states, differences and deltas in any order. No reader ever sees a part of a record. */
 final class DocumentHistoriesTest {
   private static final int STEPS = 60;
 
@@ -22,7 +22,8 @@ final class DocumentHistoriesTest {
     EDITS(9),
     REMOVALS(13),
     EXPIRY(16),
-    CLOCK_SKEW(16);
+    CLOCK_SKEW(16),
+    PURGES(16);
 
     private final int operations;
 
@@ -53,7 +54,8 @@ final class DocumentHistoriesTest {
     Run(Workload workload, Random random) {
       this.workload = workload;
       this.random = random;
-      for (int node = 0; node < 4; node++) {
+      int count = workload == Workload.PURGES ? 2 + random.nextInt(3) : 4;
+      for (int node = 0; node < count; node++) {
         nodes.add(TimedReplica.of(node, CrdtType.DOCUMENT, false));
       }
     }
@@ -62,10 +64,47 @@ final class DocumentHistoriesTest {
       for (int step = 0; step < STEPS; step++, nowMs++) {
         int node = random.nextInt(nodes.size());
         boolean receives = !deltas.isEmpty() && random.nextInt(100) < 45;
-        long localMs = workload == Workload.CLOCK_SKEW ? nowMs + 4L * node - 6 : nowMs;
+        long localMs = workload.compareTo(Workload.CLOCK_SKEW) >= 0 ? nowMs + 4L * node - 6 : nowMs;
         nodes.set(node, receives ? receive(nodes.get(node)) : write(nodes.get(node), localMs));
         assertWhole(nodes.get(node).state());
+        if (workload == Workload.PURGES && random.nextInt(4) == 0) {
+          nodes.set(node, purge(nodes.get(node), localMs));
+        }
         earlierStates.add(nodes.get(node).state());
+      }
+      if (workload == Workload.PURGES) {
+        checkEndAfterPurges();
+      } else {
+        checkConvergence();
+      }
+    }
+
+    /** Any earlier state may return with a renewal. */
+    private TimedReplica purge(TimedReplica node, long localMs) {
+      TimedReplica purged = node.cleared(localMs);
+      assertThat(((Document) purged.at(localMs)).value())
+          .isEqualTo(((Document) node.at(localMs)).value());
+      assertMayOvertake(purged.state());
+      return purged;
+    }
+
+    /** Once the last document has expired, nothing is left of any. */
+    private void checkEndAfterPurges() {
+      TimedReplica last = nodes.get(0);
+      for (TimedReplica node : nodes) {
+        last = last.join(node);
+        assertWhole(last.state());
+      }
+      long endMs = nowMs + 100;
+      Crdt<?> rest =
+          last.change(endMs, edit(Op.SET, "", record()), endMs + 1).state().cleared(endMs + 1);
+      assertThat(rest.context().isEmpty()).as("%s", rest).isTrue();
+      assertThat(((Document) rest).writerGroups()).isEmpty();
+    }
+
+    private void checkConvergence() {
+      for (Crdt<?> state : earlierStates) {
+        assertThat(((Document) state).store().groups().toList()).isEqualTo(groupsOf(state));
       }
       Crdt<?> all = null;
       for (TimedReplica node : nodes) {
@@ -83,9 +122,17 @@ final class DocumentHistoriesTest {
       checkEnd((Document) Objects.requireNonNull(all));
     }
 
+    /** Returns the groups that the cells in a state's context have created, including the removed cells. */
+    private List<List<ReplicaId>> groupsOf(Crdt<?> state) {
+      List<Live<DocumentCell>> cells = new ArrayList<>();
+      deltas.forEach(delta -> ((Document) delta).store().dots().forEach(cells::add));
+      cells.removeIf(cell -> !state.context().contains(cell.dot()));
+      return WriterGroups.of(cells).toList();
+    }
+
     private void checkEnd(Document all) {
       assertThat(all.store().orphans()).isEmpty();
-      Document rebuilt = Document.of(all.liveDots(), all.context())
+      Document rebuilt = Document.of(all.liveDots(), all.context(), all.writerGroups())
           .withMetadata(all.deadlines(), all.writeTimes());
       DeltaSeries series = null;
       for (Crdt<?> delta : deltas) {

@@ -83,6 +83,6 @@ final class DocumentSubject extends Subject<Document> {
 
   @Override
   Document rebuilt(Document state) {
-    return Document.of(state.liveDots(), state.context());
+    return Document.of(state.liveDots(), state.context(), state.writerGroups());
   }
 }

@@ -55,8 +55,7 @@ final class DocumentTest {
     return patch;
   }
 
-  private static Mutation<Document> edit(
-      Document state, ReplicaId writer, long clock, String edits) {
+  static Mutation<Document> edit(Document state, ReplicaId writer, long clock, String edits) {
     Mutation<Document> mutation = edits.equals("delete")
         ? state.delete()
         : state.edit(writer, clock, patch(edits), Document.MAX_WEIGHT);
@@ -254,86 +253,6 @@ final class DocumentTest {
   }
 
   @Test
-  void anExpiredDocument_staysAway_whenANodeWithASlowClockEditsItsSuccessor() {
-    TimedReplica fast = TimedReplica.of(0, CrdtType.DOCUMENT, false)
-        .change(1_000, timed(1_000, "SET . {n:7,old:1}"), 2_000);
-    TimedReplica slow = TimedReplica.of(1, CrdtType.DOCUMENT, false).join(fast.delta());
-    fast = fast.change(2_005, timed(2_005, "DEFAULT . {n:0}"), 3_000);
-    slow = slow.join(fast.delta()).change(1_950, timed(2_006, "INCREMENT /n 1"));
-    fast = fast.join(slow.delta());
-
-    for (TimedReplica node : List.of(fast, slow)) {
-      assertThat(((Document) node.at(2_500)).value()).contains(Json.of("{n:1}"));
-      assertThat(((Document) node.at(3_000)).value()).isEmpty();
-    }
-  }
-
-  @Test
-  void aDeletionAfterAnExpiry_leavesTheOldRecordWhole_onANodeThatIsBehind() {
-    Successor history = Successor.ofAnExpiredDocument();
-    TimedReplica deleted = history.current.delete(2_020);
-
-    assertThat(((Document) history.behind.join(deleted.delta()).at(2_020)).value())
-        .contains(Json.of("{id:1,age:2}"));
-    assertThat(history.behind.join(deleted).at(2_020).isLive()).isFalse();
-  }
-
-  @Test
-  void aTtlAfterAnExpiry_leavesTheOldRecordWhole_onANodeThatIsBehind() {
-    Successor history = Successor.ofAnExpiredDocument();
-    TimedReplica renewed = history.current.expireAt(2_020, 3_000);
-
-    assertThat(((Document) history.behind.join(renewed.delta()).at(2_020)).value())
-        .contains(Json.of("{id:1,age:2}"));
-    Crdt<?> merged = history.behind.join(renewed).state();
-    assertThat(((Document) merged.at(2_020)).value()).contains(Json.of("{id:2,age:9}"));
-    assertThat(merged.at(3_000).isEmpty()).isTrue();
-  }
-
-  @Test
-  void aRenewalAfterThePurge_restoresTheWholeRecord_evenIfAnEditArrivesFirst() {
-    TimedReplica creator = TimedReplica.of(0, CrdtType.DOCUMENT, false)
-        .change(1_000, timed(1_000, "SET . {id:1,age:1}"));
-    TimedReplica editor = TimedReplica.of(1, CrdtType.DOCUMENT, false)
-        .join(creator)
-        .change(1_001, timed(1_001, "SET /age 2"));
-    creator = creator.join(editor).expireAt(1_002, 2_000);
-    TimedReplica edited = editor.change(2_005, timed(2_005, "SET /id 7"));
-    long laterMs = 2_000 + Deadlines.RETENTION_MS;
-    TimedReplica renewed = edited.expireAt(2_010, 2 * laterMs);
-
-    creator = creator.purged(laterMs, false).join(edited.delta()).purged(laterMs, false);
-
-    assertThat(creator.state().purgeDueMs(false)).isGreaterThan(laterMs);
-    assertThat(((Document) creator.join(renewed).at(laterMs)).value())
-        .contains(Json.of("{id:7,age:2}"));
-  }
-
-  /**
-   * A document that was created after an expiry. An editor of the expired one also wrote after the deadline, so its dots outlast those of the old root.
-   *
-   * @param behind has the old document without its TTL
-   */
-  private record Successor(TimedReplica current, TimedReplica behind) {
-    static Successor ofAnExpiredDocument() {
-      TimedReplica creator = TimedReplica.of(0, CrdtType.DOCUMENT, false)
-          .change(1_000, timed(1_000, "SET . {id:1,age:1}"));
-      TimedReplica editor = TimedReplica.of(1, CrdtType.DOCUMENT, false)
-          .join(creator)
-          .change(1_001, timed(1_001, "SET /age 2"));
-      TimedReplica behind = TimedReplica.of(2, CrdtType.DOCUMENT, false).join(editor);
-      creator = creator.join(editor).expireAt(1_002, 2_000);
-      editor = editor.change(2_005, timed(2_005, "SET /age 3"));
-      return new Successor(
-          creator.join(editor).change(2_010, timed(2_010, "SET . {id:2,age:9}")), behind);
-    }
-  }
-
-  private static TimedReplica.Edit timed(long timeMs, String edits) {
-    return (state, id) -> edit((Document) state, id, timeMs << Cell.LOGICAL_BITS, edits);
-  }
-
-  @Test
   void anEditOfADroppedDocument_staysHidden_untilItIsCollected() {
     long writtenMs = 1_000;
     Document stale = edit(document("{a:0,b:0}"), A, writtenMs << Cell.LOGICAL_BITS, "SET /a {x:1}")
@@ -472,7 +391,7 @@ final class DocumentTest {
               cell.parents()));
       Document decoded;
       try {
-        decoded = Document.of(cells, state.context());
+        decoded = Document.of(cells, state.context(), state.writerGroups());
       } catch (IllegalArgumentException refused) {
         assertThat(refused).hasMessageMatching(".*(document|parents).*");
         return;

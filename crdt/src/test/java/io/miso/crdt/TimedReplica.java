@@ -36,9 +36,16 @@ record TimedReplica(
     return join(other.state);
   }
 
-  /** Like a node, continues under a fresh id if the purge removed the writes of the current one. */
   TimedReplica purged(long nowMs, boolean inSync) {
-    Crdt<?> left = state.purged(nowMs, inSync);
+    return after(state.purged(nowMs, inSync));
+  }
+
+  TimedReplica cleared(long nowMs) {
+    return after(state.cleared(nowMs));
+  }
+
+  /** Like a node, continues under a fresh id if a purge removed the writes of the current one. */
+  private TimedReplica after(Crdt<?> left) {
     boolean keepsId = left.equals(state) || left.replicas().contains(id);
     return new TimedReplica(field, keepsId ? id : freshId(), legacyPeers, left, delta);
   }

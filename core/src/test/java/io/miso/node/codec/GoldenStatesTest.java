@@ -126,6 +126,7 @@ class GoldenStatesTest {
     states.put("list", list.insert(A, clock, 0, true, Value.of(2)).state());
     states.put("log", log(clock));
     states.put("document", document(clock));
+    states.put("document-groups", documentWithFormerWriter(clock));
     HyperLogLog sketch = HyperLogLog.empty().add(A, List.of(new byte[] {1})).state();
     states.put("hyperloglog", sketch.add(B, List.of(new byte[] {2})).state());
   }
@@ -146,6 +147,18 @@ class GoldenStatesTest {
         .edit(A, clock, patch, Document.MAX_WEIGHT)
         .state()
         .join(other.set(B, clock, JsonPointer.parse("/late"), KEY).delta());
+  }
+
+  /** Returns a document of which no cell shows that B has edited it. */
+  private static Document documentWithFormerWriter(long clock) {
+    JsonPointer member = JsonPointer.parse("/a");
+    return Document.empty()
+        .set(A, clock, JsonPointer.ROOT, Value.object(Map.of()))
+        .state()
+        .set(B, clock, member, KEY)
+        .state()
+        .set(A, clock, member, KEY)
+        .state();
   }
 
   /** Returns a log with every kind of cell. */
@@ -199,7 +212,10 @@ class GoldenStatesTest {
   void goldenBytes_areWhatIsWrittenAndRead(Map.Entry<String, Crdt<?>> state) throws Exception {
     byte[] golden = golden(state.getKey() + ".hex");
     assertThat(StateCodec.encode(state.getValue()).toByteArray()).isEqualTo(golden);
-    assertThat(StateCodec.decode(CrdtState.parseFrom(golden))).isEqualTo(state.getValue());
+    Crdt<?> decoded = StateCodec.decode(CrdtState.parseFrom(golden));
+    assertThat(decoded).isEqualTo(state.getValue());
+    // Equality ignores the writer groups of a document.
+    assertThat(StateCodec.encode(decoded).toByteArray()).isEqualTo(golden);
   }
 
   private static byte[] golden(String file) throws IOException {

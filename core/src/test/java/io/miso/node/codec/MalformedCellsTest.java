@@ -7,8 +7,10 @@ import io.miso.crdt.AppendLog;
 import io.miso.crdt.CountingMap;
 import io.miso.crdt.CountingRegister;
 import io.miso.crdt.Crdt;
+import io.miso.crdt.Document;
 import io.miso.crdt.ElementList;
 import io.miso.crdt.HyperLogLog;
+import io.miso.crdt.JsonPointer;
 import io.miso.crdt.LogGroup;
 import io.miso.crdt.LogId;
 import io.miso.crdt.ReplicaId;
@@ -102,6 +104,25 @@ class MalformedCellsTest {
             .putPending(A, 1, List.of(new LogGroup.Pending(LogId.MAX, "c", 1, 1)))
             .delta(),
         value(Value.array(List.of(Value.of(1), Value.of(1), Value.of(1)))));
+  }
+
+  @Test
+  void malformedWriterGroup_isRefused() {
+    Document created = Document.empty().set(A, 1, JsonPointer.ROOT, X).state();
+    CrdtState replaced = StateCodec.encode(
+        created.set(new ReplicaId(4, 5, 6), 2, JsonPointer.ROOT, X).state());
+    for (List<Integer> group :
+        List.of(List.<Integer>of(), List.of(0), List.of(1, 0), List.of(0, 1, 1), List.of(0, 2))) {
+      CrdtState.Builder changed = replaced.toBuilder();
+      changed.getDocumentBuilder().addWriterGroupsBuilder().addAllReplicas(group);
+      assertThatThrownBy(() -> StateCodec.decode(changed.build()))
+          .isInstanceOf(MalformedStateException.class)
+          .hasMessageMatching(".*(not canonical|no replica has the index).*");
+    }
+    CrdtState.Builder map = StateCodec.encode(CountingMap.empty()).toBuilder();
+    map.getCountingMapBuilder().addWriterGroupsBuilder();
+    assertThatThrownBy(() -> StateCodec.decode(map.build()))
+        .hasMessageContaining("only a document");
   }
 
   private static Consumer<Cell.Builder> key(Value key) {

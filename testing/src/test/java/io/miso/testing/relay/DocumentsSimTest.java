@@ -161,6 +161,37 @@ final class DocumentsSimTest {
       }
     }
 
+    @Test
+    void aRenewalAfterThePurge_restoresNoPartOfAReplacedRecord() {
+      document(nodes, 0).set(Map.of("id", 1L, "age", 1L));
+      List.of(1, 2).forEach(node -> document(nodes, node).get());
+      nodes.advance(SETTLED);
+      document(nodes, 1).set("/age", 2);
+      nodes.advance(SETTLED);
+      List.of(1, 2).forEach(nodes::isolate);
+      document(nodes, 0).expireAfter(Duration.ofMinutes(1));
+      document(nodes, 2).expireAfter(Duration.ofHours(5));
+      nodes.advance(Duration.ofMinutes(2));
+      document(nodes, 1).set("/age", 3);
+      nodes.heal();
+      nodes.isolate(2);
+      nodes.advance(Duration.ofMinutes(1));
+      document(nodes, 0).set(Map.of("name", "new"));
+      nodes.advance(SETTLED);
+      // The purge has only what the disks kept.
+      for (int node = 0; node < 2; node++) {
+        nodes.crash(node);
+        nodes.restart(node);
+      }
+      nodes.advance(Duration.ofMinutes(70));
+      nodes.heal();
+      nodes.advance(Duration.ofMinutes(1));
+
+      for (int node = 0; node < 3; node++) {
+        assertThat(document(nodes, node).get()).contains(Map.of("name", "new"));
+      }
+    }
+
     private void edit(int node, long number) {
       var batch = object(nodes, node).batch();
       Document<Map<String, Object>> queued = batch.getDocument("state");

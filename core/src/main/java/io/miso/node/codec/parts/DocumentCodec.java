@@ -4,16 +4,25 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.miso.crdt.ByteValue;
 import io.miso.crdt.Document;
 import io.miso.crdt.DocumentCell;
+import io.miso.crdt.ReplicaId;
 import io.miso.crdt.Value;
 import io.miso.grpc.replication.v1.CausalState;
+import io.miso.grpc.replication.v1.WriterGroup;
 import io.miso.grpc.replication.v1.Writes;
+import java.util.List;
 
 /** Encodes a document. Its replica table also has the writers of parents that it has not seen. */
 public final class DocumentCodec {
   private DocumentCodec() {}
 
   public static CausalState encode(Document state, StateWriter writer) {
-    return writer.causal(state.liveDots(), new CellForm(writer.table()));
+    ReplicaTable table = writer.table();
+    CausalState.Builder encoded = writer.causal(state.liveDots(), new CellForm(table)).toBuilder();
+    for (List<ReplicaId> group : state.writerGroups()) {
+      WriterGroup.Builder replicas = encoded.addWriterGroupsBuilder();
+      group.forEach(replica -> replicas.addReplicas(table.indexOf(replica)));
+    }
+    return encoded.build();
   }
 
   /**
@@ -23,9 +32,17 @@ public final class DocumentCodec {
    */
   public static Document decode(CausalState encoded, StateReader reader) {
     ReplicaTable table = reader.table();
-    return Document.of(
+    List<List<ReplicaId>> groups = encoded.getWriterGroupsList().stream()
+        .map(group -> group.getReplicasList().stream().map(table::get).toList())
+        .toList();
+    Document state = Document.of(
         CausalCodec.decode(encoded.getWritesList(), table, new CellForm(table)),
-        reader.context(encoded.getContextList(), true));
+        reader.context(encoded.getContextList(), true),
+        groups);
+    if (!groups.isEmpty() && !groups.equals(state.writerGroups())) {
+      throw new IllegalArgumentException("the writer groups of a document are not canonical");
+    }
+    return state;
   }
 
   private record CellForm(ReplicaTable table) implements CausalCodec.Form<DocumentCell> {

@@ -61,6 +61,9 @@ public final class StateReader {
       CausalState state,
       CausalCodec.Form<W> form,
       BiFunction<Map<Dot, W>, CausalContext, S> fromParts) {
+    if (state.getWriterGroupsCount() > 0) {
+      throw new IllegalArgumentException("only a document can have writer groups");
+    }
     return fromParts.apply(
         CausalCodec.decode(state.getWritesList(), table, form),
         context(state.getContextList(), false));

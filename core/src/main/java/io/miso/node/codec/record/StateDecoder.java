@@ -135,12 +135,30 @@ final class StateDecoder {
         RWSet.of(readLive(tag -> new Mark(readValue(tag), tag >> Values.FORM_BITS != 0)), context);
       case EW_FLAG -> EWFlag.of(readLive(this::readValue).keySet(), context);
       case DW_FLAG -> DWFlag.of(readLive(this::readValue), context);
-      case DOCUMENT -> {
-        PathSeries paths = new PathSeries();
-        yield Document.of(readLive(tag -> readDocumentCell(tag, paths)), context);
-      }
+      case DOCUMENT -> readDocument(context);
       default -> readCells(type, context);
     };
+  }
+
+  private Document readDocument(CausalContext context) throws IOException {
+    List<List<ReplicaId>> groups = new ArrayList<>();
+    long step = in.readRawVarint64();
+    if (step == StateEncoder.WRITER_GROUPS) {
+      for (int left = checkedCount(in.readRawVarint32()); left > 0; left--) {
+        groups.add(readReplicas());
+      }
+      step = in.readRawVarint64();
+    }
+    PathSeries paths = new PathSeries();
+    return Document.of(readLive(step, tag -> readDocumentCell(tag, paths)), context, groups);
+  }
+
+  private List<ReplicaId> readReplicas() throws IOException {
+    List<ReplicaId> list = new ArrayList<>(2);
+    for (int left = in.readRawVarint32(); left > 0; left--) {
+      list.add(replica(in.readRawVarint64()));
+    }
+    return list;
   }
 
   private Crdt<?> readCells(CrdtType type, CausalContext context) throws IOException {
@@ -219,14 +237,17 @@ final class StateDecoder {
   }
 
   private <W> Map<Dot, W> readLive(Payload<W> payload) throws IOException {
+    return readLive(in.readRawVarint64(), payload);
+  }
+
+  private <W> Map<Dot, W> readLive(long firstStep, Payload<W> payload) throws IOException {
     lastStamp = 0;
-    long step = in.readRawVarint64();
-    if (step == 0) {
+    if (firstStep == 0) {
       return Map.of();
     }
-    Dot dot = readStep(step, null);
+    Dot dot = readStep(firstStep, null);
     W first = payload.read(Byte.toUnsignedInt(in.readRawByte()));
-    step = in.readRawVarint64();
+    long step = in.readRawVarint64();
     if (step == 0) {
       return Map.of(dot, first);
     }
@@ -309,10 +330,7 @@ final class StateDecoder {
           baseMs + in.readSInt64(),
           in.readRawVarint64());
     }
-    List<ReplicaId> members = new ArrayList<>(2);
-    for (int left = in.readRawVarint32(); left > 0; left--) {
-      members.add(replica(in.readRawVarint64()));
-    }
+    List<ReplicaId> members = readReplicas();
     ReplicaTable.requireAscending(members, "members of a lifetime");
     MVRegister deadline = (MVRegister) readContent(CrdtType.MV_REGISTER);
     deadline.forEachLive(

@@ -7,6 +7,7 @@ import io.miso.crdt.CounterEntry;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
+import io.miso.crdt.Document;
 import io.miso.crdt.DocumentCell;
 import io.miso.crdt.Dot;
 import io.miso.crdt.Dotted;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * counter:   entries+subtractions, entry*, [count, entry*]
  * entry:     index+removed, total, [removed]
  * context:   count, (gap+new replica, [index], further dots)*
+ * document:  [1, count, (count, index*)*], live dots; the lists are its writer groups
  * live dots: (step+new replica, [index], write)*, 0
  * write:     tag, [key], value, [stamp minus the previous one], [target], [time of a contribution to a hash]
  *            in a document: tag, value, stamp, path, count, (index, sequence)*; see {@link PathSeries}
@@ -50,6 +52,9 @@ public final class StateEncoder {
 
   /** From this weight on, the objects of a string add at most about a fifth to the heap of its key. */
   private static final long MIN_SHARED_WEIGHT = 192;
+
+  /** Precedes the writer groups of a document. As a step, it would be the sequence number 0. */
+  static final int WRITER_GROUPS = 1;
 
   final RecordSequence sequence;
 
@@ -175,6 +180,9 @@ public final class StateEncoder {
     } else if (state instanceof ORMap map) {
       MapContent.write(map, this, body);
     } else {
+      if (state instanceof Document document) {
+        writeWriterGroups(document.writerGroups());
+      }
       lastReplica = null;
       lastStamp = 0;
       paths.restart();
@@ -182,6 +190,18 @@ public final class StateEncoder {
       writeAllLive((Dotted<?>) state);
       body.putByte(0);
     }
+  }
+
+  private void writeWriterGroups(List<List<ReplicaId>> groups) {
+    if (!groups.isEmpty()) {
+      body.putVarint(WRITER_GROUPS).putVarint(groups.size());
+      groups.forEach(this::writeReplicas);
+    }
+  }
+
+  private void writeReplicas(List<ReplicaId> list) {
+    body.putVarint(list.size());
+    list.forEach(replica -> body.putVarint(replicas.indexOf(replica)));
   }
 
   /** Writes a state within another one, whose header names its replicas. */
@@ -331,8 +351,7 @@ public final class StateEncoder {
     if (assignments > 0) {
       body.putSigned(lifetime.deadlineMs() - baseMs);
     } else {
-      body.putVarint(lifetime.members().size());
-      lifetime.members().forEach(member -> body.putVarint(replicas.indexOf(member)));
+      writeReplicas(lifetime.members());
       writeContent(lifetime.deadline());
     }
     body.putSigned(lifetime.keepUntilMs() - (assignments > 0 ? lifetime.deadlineMs() : baseMs))

@@ -116,6 +116,7 @@ final class DocumentType implements DataType<Document> {
   public Set<ReplicaId> replicaTable(Document state) {
     Set<ReplicaId> replicas = state.replicas();
     state.forEachLive((dot, cell) -> cell.parents().forEach(each -> replicas.add(each.replica())));
+    state.writerGroups().forEach(replicas::addAll);
     return replicas;
   }
 
