@@ -205,7 +205,7 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
   }
 
   /** Returns the delta that deletes the writes of some replicas. */
-  final S deletionOf(Set<ReplicaId> replicas) {
+  S deletionOf(Set<ReplicaId> replicas) {
     return deletion().only(replicas);
   }
 
@@ -252,7 +252,7 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
     }
     long observedMs =
         deadlines().observed().map(writes -> writes.purgeDueMs(inSync)).orElse(Deadlines.NEVER);
-    return Math.min(Math.min(dueMs, observedMs), purge().dueMs());
+    return Math.min(Math.min(dueMs, observedMs), purge().dueMs(inSync));
   }
 
   @Override

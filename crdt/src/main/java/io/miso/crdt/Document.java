@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
@@ -120,6 +121,12 @@ public final class Document extends CausalCrdt<Document, DocumentCells>
     return create(DocumentCells.EMPTY, CausalContext.of(roots));
   }
 
+  /** A deadline records these dots only to recognize them, so they need no groups. */
+  @Override
+  Document deletionOf(Set<ReplicaId> replicas) {
+    return create(DocumentCells.EMPTY, super.deletionOf(replicas).context());
+  }
+
   /** Returns true if a cell has waited for its parents for {@link Deadlines#RETENTION_MS}. */
   public boolean hasAbandonedCells(long nowMs) {
     return !abandonedCells(nowMs).isEmpty();
@@ -171,7 +178,7 @@ public final class Document extends CausalCrdt<Document, DocumentCells>
   }
 
   @Override
-  Expiration<Document, DocumentCells> expiration() {
+  DocumentExpiration expiration() {
     return new DocumentExpiration(this);
   }
 

@@ -68,6 +68,30 @@ final class DocumentExpiration extends Expiration<Document, DocumentCells> {
         root -> replicas.contains(root.replica()) && hasPassed(deadlineOf(root), timeMs));
   }
 
+  /** Purging a root without its group removes it, which a renewal could not undo. */
+  @Override
+  long minUnsyncedCutoffMs() {
+    long cutoffMs = Long.MIN_VALUE;
+    for (Dot root : state.store().roots()) {
+      long groupMs = deadlineOf(root.replica());
+      cutoffMs = deadlineOf(root) < groupMs ? Math.max(cutoffMs, groupMs) : cutoffMs;
+    }
+    return cutoffMs;
+  }
+
+  /**
+   * Returns true if a replica's group wrote a document that expires before the one that has replaced it, whatever the local clock shows. An edit under
+   * that id would merge the two groups, and a name that is reused would never lose its old writers.
+   */
+  boolean wrotePredecessor(ReplicaId replica) {
+    if (!state.isLive() || !state.store().rootsOfGroup(replica).isEmpty()) {
+      return false;
+    }
+    long endMs = contentEndMs();
+    return state.store().groups().groupOf(replica).stream()
+        .anyMatch(writer -> Math.min(memberDeadlineOf(writer), ownDeadlineOf(writer)) < endMs);
+  }
+
   /** The expired root of a replica may still be on its way, and must not get a new deadline. */
   @Override
   List<ReplicaId> renewable(List<ReplicaId> visible, long timeMs) {

@@ -37,7 +37,7 @@ final class ExpiringField extends Store<ExpiringField> {
     this.timeMs = timeMs;
     this.purgeDueMs = own.deadlines().isEmpty()
         ? Deadlines.NEVER
-        : purge(combined, mapReplicas(), shared.liveWriters()).dueMs();
+        : purge(combined, mapReplicas(), shared.liveWriters()).dueMs(false);
   }
 
   /** Creates the store with nothing expired; see {@link #at}. */

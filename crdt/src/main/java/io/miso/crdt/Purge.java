@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Removes expired data from a state. A purge forgets a replica instead of deleting its writes, so it takes nothing from peers: a peer that has renewed the
- * deadline sends the writes back.
+ * deadline sends the writes back. Only the {@linkplain Expiration#expiredPartsOf expired part} of a replica that remains is deleted.
  *
  * <p>A state retains its last {@link Deadlines#RETAINED_LIFETIMES} expired lifetimes, each for {@link Deadlines#RETENTION_MS}. After that, a lifetime remains
  * without its writes for as long as it is needed as a tombstone.
@@ -104,7 +104,7 @@ final class Purge<S extends CausalCrdt<S, T>, T extends Store<T>> {
   }
 
   /** Returns the earliest time at which a purge removes something, or {@link Deadlines#NEVER}. */
-  long dueMs() {
+  long dueMs(boolean inSync) {
     long firstMs = NEVER;
     for (Group group : groups) {
       firstMs = Math.min(firstMs, group.keepUntilMs());
@@ -114,6 +114,7 @@ final class Purge<S extends CausalCrdt<S, T>, T extends Store<T>> {
         firstMs = Math.min(firstMs, firstLossMs(replica));
       }
     }
+    firstMs = inSync ? firstMs : Math.max(firstMs, expiration.minUnsyncedCutoffMs());
     long overflowMs = groups.size() > RETAINED_LIFETIMES ? order()[RETAINED_LIFETIMES] : NEVER;
     for (Group group : groups) {
       overflowMs =
@@ -143,8 +144,9 @@ final class Purge<S extends CausalCrdt<S, T>, T extends Store<T>> {
    * @param dropsTombstones true to drop expired lifetimes and deletions even if a peer could still need them
    */
   S apply(S target, Scope extent, boolean dropsTombstones) {
-    Scope scope =
-        deleted && !dropsTombstones ? new Scope(Long.MIN_VALUE, extent.nowMs(), false) : extent;
+    boolean onlyEvicts = (deleted && !dropsTombstones)
+        || (!extent.inSync() && extent.cutoffMs() < expiration.minUnsyncedCutoffMs());
+    Scope scope = onlyEvicts ? new Scope(Long.MIN_VALUE, extent.nowMs(), false) : extent;
     long evictedMs = evictedUpTo(scope.nowMs());
     long cutoffMs = Math.max(scope.cutoffMs(), evictedMs);
     if (!deadlines.anyPassed(cutoffMs)) {

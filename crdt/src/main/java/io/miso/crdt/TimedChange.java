@@ -91,7 +91,13 @@ public final class TimedChange<S extends Crdt<S>> {
    * Returns true if the caller may write or set a deadline under a replica id. Otherwise it needs a fresh id, because the writes of one id expire together.
    */
   public boolean mayWriteAs(ReplicaId replica) {
-    if (state.deadlines().isEmpty() || continuesOnlyLifetime(replica)) {
+    if (state.deadlines().isEmpty()) {
+      return true;
+    }
+    if (state instanceof Document document && document.expiration().wrotePredecessor(replica)) {
+      return false;
+    }
+    if (continuesOnlyLifetime(replica)) {
       return true;
     }
     Expiration<?, ?> expiration = causal(state).expiration();
@@ -332,9 +338,11 @@ public final class TimedChange<S extends Crdt<S>> {
       change = log.withPredecessor((AppendLog) change, writer);
     }
     if (writer != null && state instanceof Document old && old.isLive() && !visible.isLive()) {
-      // Otherwise a renewal, or a clock that is behind, would merge the two documents.
+      // Otherwise a renewal, or a clock that is behind, would merge the two documents. The
+      // expired lifetimes tell the old document's writers to take fresh ids.
       Document removal = old.removalOfRoots(any -> true);
-      removal = removal.withMetadata(Deadlines.NONE, relevantTimes(times, removal, null));
+      removal = removal.withMetadata(
+          old.deadlines().withObserved(null), relevantTimes(times, removal, null));
       commit(cast(removal.join((Document) change)), cast(after));
       visible = state.at(context.nowMs());
       return;

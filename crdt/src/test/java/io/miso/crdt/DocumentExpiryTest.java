@@ -2,9 +2,12 @@ package io.miso.crdt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A document expires as a whole, and a purge leaves no part of it. */
 final class DocumentExpiryTest {
@@ -86,10 +89,7 @@ final class DocumentExpiryTest {
 
   @Test
   void aRootExpires_evenIfAnotherRootOfItsGroupRemains() {
-    TimedReplica first = node(0).change(1_000, timed(1_000, "SET . {id:1}"));
-    TimedReplica second = node(1).join(first).change(1_001, timed(1_001, "SET /id 2"));
-    first = first.join(second).change(1_002, timed(1_002, "SET . {id:3,secret:1}"), 2_000);
-    TimedReplica both = first.join(second.change(2_005, timed(2_005, "SET . {id:4}")));
+    TimedReplica both = TwoRoots.ofOneGroup().both;
 
     TimedReplica edited = both.change(2_010, timed(2_010, "SET /id 5"), 3_000);
     assertThat(valueAt(both, 2_010)).contains(Json.of("{id:4}"));
@@ -97,10 +97,82 @@ final class DocumentExpiryTest {
     assertThat(edited.at(3_000).isEmpty()).isTrue();
 
     long dueMs = 2_000 + Deadlines.RETENTION_MS;
-    assertThat(both.state().purgeDueMs(false)).isEqualTo(dueMs);
-    Document purged = (Document) both.purged(dueMs, false).state();
+    assertThat(both.state().purgeDueMs(true)).isEqualTo(dueMs);
+    Document purged = (Document) both.purged(dueMs, true).state();
     assertThat(purged.value()).contains(Json.of("{id:4}"));
-    assertThat(purged.purgeDueMs(false)).isGreaterThan(dueMs);
+    assertThat(purged.purgeDueMs(true)).isGreaterThan(dueMs);
+  }
+
+  @Test
+  void aRootThatExpiresBeforeItsGroup_isNotPurged_whileAPeerMayHaveRenewedIt() {
+    TwoRoots history = TwoRoots.ofOneGroup();
+    long laterMs = 2_000 + 2 * Deadlines.RETENTION_MS;
+    TimedReplica renewed =
+        history.offline.change(1_500, timed(1_500, "SET /order 42"), 2 * laterMs);
+
+    assertThat(history.both.state().purgeDueMs(false)).isEqualTo(Deadlines.NEVER);
+    assertThat(valueAt(history.both.purged(laterMs, false).join(renewed), laterMs))
+        .contains(Json.of("{id:4,order:42,secret:1}"));
+
+    Crdt<?> expiring = history.both.expireAt(2_010, 3_000).state();
+    long dueMs = expiring.purgeDueMs(false);
+    assertThat(dueMs).isEqualTo(3_000 + Deadlines.RETENTION_MS);
+    assertThat(expiring.purged(dueMs, false).context().isEmpty()).isTrue();
+  }
+
+  /** The creator sets each TTL separately. The editor's clock is behind, or it gets each TTL only after the next document. */
+  @ParameterizedTest
+  @CsvSource({"50, false", "0, true", "50, true"})
+  void aNameThatIsReusedAfterEachExpiry_keepsFewWriters_ifAnEditorMissesTheExpiry(
+      long skewMs, boolean isTtlLate) {
+    TimedReplica creator = node(0);
+    TimedReplica editor = node(1);
+    Crdt<?> inFlight = Document.empty();
+    for (long startMs = 1_000; startMs < 100_000; startMs += 1_000) {
+      creator = creator.change(startMs + 5, timed(startMs, "SET . {n:0}"));
+      editor = editor
+          .join(creator.delta())
+          .change(startMs + 10 - skewMs, timed(startMs, "INCREMENT /n 1"));
+      creator = creator.join(editor.delta()).expireAt(startMs + 15, startMs + 1_000);
+      editor = editor.join(isTtlLate ? inFlight : creator.delta());
+      inFlight = creator.delta();
+      editor = editor.change(startMs + 500 - skewMs, timed(startMs, "INCREMENT /n 1"));
+      creator = creator.join(editor.delta()).purged(startMs + 600, false);
+      editor = editor.purged(startMs + 600 - skewMs, false);
+
+      assertThat(valueAt(creator, startMs + 600)).contains(Json.of("{n:2}"));
+      assertThat(creator.state().replicas())
+          .hasSizeLessThanOrEqualTo(3 * (Deadlines.RETAINED_LIFETIMES + 2));
+    }
+  }
+
+  @Test
+  void nodesThatReplaceADocumentInTurn_keepTheirIds_whileItsTtlSlides() {
+    List<TimedReplica> nodes = new ArrayList<>(List.of(node(0), node(1), node(2)));
+    TimedReplica last = node(0);
+    for (int step = 0; step < 60; step++) {
+      long nowMs = 1_000 + step;
+      String edit = step % 2 == 0 ? "SET . {n:0}" : "INCREMENT /n 1";
+      last = nodes.get(step % 3).join(last).change(nowMs, timed(nowMs, edit), nowMs + 100);
+      nodes.set(step % 3, last);
+    }
+    assertThat(last.state().replicas()).hasSize(3);
+  }
+
+  @Test
+  void theRemovalOfAnAbandonedCell_hasItsGroup_butADeadlineDoesNot() {
+    TimedReplica creator = node(0).change(1_000, timed(1_000, "SET . {id:1}"));
+    TimedReplica editor = node(1).join(creator).change(1_001, timed(1_001, "SET /new 2"));
+    Document orphan = (Document) editor.delta();
+
+    Mutation<Document> removal = orphan.withoutAbandonedCells(2_000 + Deadlines.RETENTION_MS);
+
+    List<List<ReplicaId>> groups = List.of(List.of(creator.id(), editor.id()));
+    assertThat(removal.delta().writerGroups()).isEqualTo(groups);
+    assertThat(removal.state().difference(orphan.summary(1)).writerGroups()).isEqualTo(groups);
+    Crdt<?> observed =
+        editor.expireAt(1_002, 2_000).delta().deadlines().observed().orElseThrow();
+    assertThat(((Document) observed).writerGroups()).isEmpty();
   }
 
   @Test
@@ -134,6 +206,22 @@ final class DocumentExpiryTest {
       editor = editor.change(2_005, timed(2_005, "SET /age 3"));
       return new Successor(
           creator.join(editor).change(2_010, timed(2_010, "SET . {id:2,age:9}")), behind);
+    }
+  }
+
+  /**
+   * Two nodes that had edited one document have each replaced it. The first set a TTL, and the second wrote after that deadline without knowing it.
+   *
+   * @param offline has only the first node's document
+   */
+  private record TwoRoots(TimedReplica both, TimedReplica offline) {
+    static TwoRoots ofOneGroup() {
+      TimedReplica first = node(0).change(1_000, timed(1_000, "SET . {id:1}"));
+      TimedReplica second = node(1).join(first).change(1_001, timed(1_001, "SET /id 2"));
+      first = first.join(second).change(1_002, timed(1_002, "SET . {id:3,secret:1}"), 2_000);
+      return new TwoRoots(
+          first.join(second.change(2_005, timed(2_005, "SET . {id:4}"))),
+          node(2).join(first));
     }
   }
 
