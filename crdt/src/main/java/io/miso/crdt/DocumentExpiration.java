@@ -68,17 +68,6 @@ final class DocumentExpiration extends Expiration<Document, DocumentCells> {
         root -> replicas.contains(root.replica()) && hasPassed(deadlineOf(root), timeMs));
   }
 
-  /** Purging a root without its group removes it, which a renewal could not undo. */
-  @Override
-  long minUnsyncedCutoffMs() {
-    long cutoffMs = Long.MIN_VALUE;
-    for (Dot root : state.store().roots()) {
-      long groupMs = deadlineOf(root.replica());
-      cutoffMs = deadlineOf(root) < groupMs ? Math.max(cutoffMs, groupMs) : cutoffMs;
-    }
-    return cutoffMs;
-  }
-
   /**
    * Returns true if a replica's group wrote a document that expires before the one that has replaced it, whatever the local clock shows. An edit under
    * that id would merge the two groups, and a name that is reused would never lose its old writers.

@@ -80,11 +80,6 @@ sealed class Expiration<S extends CausalCrdt<S, T>, T extends Store<T>> permits 
     return observedOf(replicas);
   }
 
-  /** Returns the time by which data must have expired before a purge, if a peer may have an undelivered renewal. */
-  long minUnsyncedCutoffMs() {
-    return Long.MIN_VALUE;
-  }
-
   /** Returns those of the visible replicas to which a new deadline applies. */
   List<ReplicaId> renewable(List<ReplicaId> visible, long timeMs) {
     return visible;

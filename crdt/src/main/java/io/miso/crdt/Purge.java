@@ -114,13 +114,25 @@ final class Purge<S extends CausalCrdt<S, T>, T extends Store<T>> {
         firstMs = Math.min(firstMs, firstLossMs(replica));
       }
     }
-    firstMs = inSync ? firstMs : Math.max(firstMs, expiration.minUnsyncedCutoffMs());
+    firstMs = inSync ? firstMs : Math.max(firstMs, minUnsyncedCutoffMs());
     long overflowMs = groups.size() > RETAINED_LIFETIMES ? order()[RETAINED_LIFETIMES] : NEVER;
     for (Group group : groups) {
       overflowMs =
           group.size() > MAX_GROUP_SIZE ? Math.min(overflowMs, group.orderMs()) : overflowMs;
     }
     return deleted ? overflowMs : Math.min(afterRetention(firstMs), overflowMs);
+  }
+
+  /** Returns the lowest cutoff at which a purge deletes no expired part. A renewal could not undo that, so an earlier purge waits until the peers are in sync. */
+  private long minUnsyncedCutoffMs() {
+    long cutoffMs = Long.MIN_VALUE;
+    for (ReplicaId replica : state.replicaList()) {
+      long allMs = expiration.deadlineOf(replica);
+      if (allMs > cutoffMs && !excluded.contains(replica) && firstLossMs(replica) < allMs) {
+        cutoffMs = allMs;
+      }
+    }
+    return cutoffMs;
   }
 
   /** Returns when the first of a replica's writes expires. */
@@ -145,7 +157,7 @@ final class Purge<S extends CausalCrdt<S, T>, T extends Store<T>> {
    */
   S apply(S target, Scope extent, boolean dropsTombstones) {
     boolean onlyEvicts = (deleted && !dropsTombstones)
-        || (!extent.inSync() && extent.cutoffMs() < expiration.minUnsyncedCutoffMs());
+        || (!extent.inSync() && extent.cutoffMs() < minUnsyncedCutoffMs());
     Scope scope = onlyEvicts ? new Scope(Long.MIN_VALUE, extent.nowMs(), false) : extent;
     long evictedMs = evictedUpTo(scope.nowMs());
     long cutoffMs = Math.max(scope.cutoffMs(), evictedMs);

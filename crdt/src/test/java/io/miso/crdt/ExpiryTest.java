@@ -34,6 +34,59 @@ class ExpiryTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  void expiredWritesOfALateWriter_awaitARenewal_untilThePeersAreInSync(boolean inMap) {
+    TimedReplica writer = counter(0, inMap).change(1, add(5), 2 * LATER);
+    TimedReplica setter = counter(1, inMap).join(writer).expireAt(2, 100);
+    TimedReplica renewed = counter(2, inMap).join(setter).expireAt(50, 2 * LATER);
+    TimedReplica merged = setter.join(writer.change(101, add(2)));
+
+    assertThat(value(merged, LATER)).isEqualTo(2);
+    assertThat(merged.state().purgeDueMs(false)).isGreaterThan(LATER);
+    assertThat(value(merged.purged(LATER, false).join(renewed), LATER)).isEqualTo(7);
+    assertThat(value(merged.purged(LATER, true).join(renewed), LATER)).isEqualTo(2);
+  }
+
+  @Test
+  void purgeOfALateWriter_hasADelta() {
+    TimedReplica writer = counter(0, false).change(1, add(5));
+    TimedReplica setter = counter(1, false).join(writer).expireAt(2, 100);
+    writer = writer.change(101, add(2));
+    Crdt<?> merged = setter.join(writer).state();
+
+    Crdt<?> delta = PurgedParts.of(merged, merged.purged(LATER, true), LATER);
+
+    assertThat(value(writer.join(delta), LATER)).isEqualTo(2);
+    assertThat(PurgedParts.of(merged, merged.purged(LATER, false), LATER).isEmpty())
+        .isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void join_hasAnExpiryConflict_ifItRevivesOrHidesWrites(boolean inMap) {
+    TimedReplica expired = counter(0, inMap).change(1, add(5), 100);
+    TimedReplica longer = counter(1, inMap).change(2, add(2), LATER);
+    TimedReplica endless = counter(1, inMap).change(2, add(2));
+
+    assertThat(conflicts(expired, longer, 5_000)).isTrue();
+    assertThat(conflicts(longer, expired, 5_000)).isTrue();
+    assertThat(conflicts(expired, endless, 5_000)).isTrue();
+    assertThat(conflicts(endless, expired, 5_000)).isTrue();
+    assertThat(conflicts(endless.change(101, add(1)), expired, 5_000))
+        .as("a late write")
+        .isTrue();
+    assertThat(conflicts(expired, longer, 500)).as("just expired").isFalse();
+    TimedReplica renewed = counter(1, inMap).join(expired).expireAt(50, LATER);
+    assertThat(conflicts(expired, renewed, 5_000)).as("a whole state").isFalse();
+    TimedReplica reused = counter(1, inMap).join(expired).change(4_000, add(1), LATER);
+    assertThat(conflicts(expired, reused, 5_000)).as("a later use").isFalse();
+  }
+
+  private static boolean conflicts(TimedReplica own, TimedReplica other, long nowMs) {
+    return ExpiryConflict.isIn(own.state(), other.state(), own.join(other).state(), nowMs);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
   void writeBeforeAnUnknownDeadline_expires_evenAfterAPurge(boolean inMap) {
     TimedReplica setter = counter(0, inMap).change(1, add(5));
     TimedReplica writer = counter(1, inMap).join(setter).change(99, add(2));

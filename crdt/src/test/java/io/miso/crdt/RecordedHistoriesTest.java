@@ -23,9 +23,9 @@ class RecordedHistoriesTest {
   @CsvSource({
     "MvRegister, dac292c9b6d81cc1",
     "OrSet, 7ea395f9eb66bd6b",
-    "GrowSet, 6621ae38a18b7b31",
-    "UpCounter, 4e417e2316369940",
-    "UpDownCounter, 534eb63e3f1f75ac",
+    "GrowSet, 690cdb4921c12658",
+    "UpCounter, caac3e1c349a1430",
+    "UpDownCounter, 949a893f7d629b85",
     "EwFlag, 54c86aa8583be8af",
     "DwFlag, 388c10520538a99b",
     "RwSet, 16461bd14492f660",
@@ -33,7 +33,7 @@ class RecordedHistoriesTest {
     "Greatest, a982239c69192c0e",
     "Least, db6ddfb410f1aaf2",
     "Bounded, 7ac2147afdd62e7c",
-    "MapOfValues, 3ca01b1738356b4f",
+    "MapOfValues, e9e719744fb2a1f8",
     "MapOfWinningRemovals, a12fdca09b26a394",
     "MapOfMaps, 202852b5e10d080b",
   })

@@ -3,6 +3,7 @@ package io.miso.node.engine.object;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
+import io.miso.crdt.ExpiryConflict;
 import io.miso.crdt.Removals;
 import io.miso.crdt.page.PageLimits;
 import io.miso.node.engine.debounce.Delta;
@@ -534,17 +535,21 @@ public final class ObjectCore implements CrdtHandle.Owner {
     try {
       Consumer<LocalChange> changed = report.changed();
       Crdt<?>[] forwarded = {theirs.state()};
+      boolean[] hasConflict = {false};
       replica.updater(crdt.name()).join(theirs.state(), own -> {
+        Crdt<?> joined = LargeJoin.join(replica, own, theirs, prepared);
         if (changed != null) {
           forwarded[0] = Removals.apply(own, theirs.state());
+          hasConflict[0] = joined.expires()
+              && ExpiryConflict.isIn(own, theirs.state(), joined, shard().clock.millis());
         }
-        return LargeJoin.join(replica, own, theirs, prepared);
+        return joined;
       });
       HiddenValues.afterJoin(replica);
       if (changed != null && replica.published().version() != before) {
         Versions versions = new Versions(before, replica.published().version());
         Delta delta = new Delta(forwarded[0], shard().clock.steadyMillis(), versions);
-        changed.accept(new LocalChange(replica, delta, replica.published(), false));
+        changed.accept(new LocalChange(replica, delta, replica.published(), false, hasConflict[0]));
       }
     } catch (RuntimeException bug) {
       failed(replica, bug);

@@ -6,6 +6,7 @@ import io.miso.crdt.Crdt;
 import io.miso.crdt.Document;
 import io.miso.crdt.ORMap;
 import io.miso.crdt.PagedState;
+import io.miso.crdt.PurgedParts;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.TimedChange;
 import io.miso.node.engine.debounce.ReplicationIntervals;
@@ -308,7 +309,7 @@ public final class ReplicaUpdater {
     sendWithheldTombstone(before);
     target.replicate(delta, new Versions(before.version(), next.version()));
     if (!isJoin) {
-      sendPurgedFields(changes.state());
+      sendPurgeDeletions(changes.state());
     }
   }
 
@@ -346,7 +347,7 @@ public final class ReplicaUpdater {
         isJoin ? theirs : null);
     sendWithheldTombstone(before);
     if (!isJoin) {
-      sendPurgedFields(all);
+      sendPurgeDeletions(all);
     }
   }
 
@@ -426,7 +427,7 @@ public final class ReplicaUpdater {
               replicaIdAfterPurge(before.replica(), before.state(), purged),
               before.quietAtMs()),
           null);
-      sendPurgedFields(before.state());
+      sendPurgeDeletions(before.state());
     } else if (before.nextMs() <= scope.clock().millis()
         || !before.isCurrent(scope.clock().millis())) {
       publish(before.asOf(scope.clock().millis()), null);
@@ -460,8 +461,12 @@ public final class ReplicaUpdater {
     return fresh;
   }
 
-  /** Purging the fields of a hash, or the abandoned cells of a document, is a deletion. A child site never purges, so it needs the delta. */
-  private void sendPurgedFields(Crdt<?> unpurged) {
+  /** Purging the fields of a hash, the abandoned cells of a document, or a part of a writer's data is a deletion. A child site never does that, so it needs the delta. */
+  private void sendPurgeDeletions(Crdt<?> unpurged) {
+    Crdt<?> parts = PurgedParts.of(unpurged, state(), scope.clock().millis());
+    if (!parts.isEmpty()) {
+      sendAsNextVersion(state(), parts, target.published().replica());
+    }
     if (unpurged instanceof Document document
         && document.hasAbandonedCells(scope.clock().millis())) {
       Document delta = ((Document) state()).difference(document.summary(1));

@@ -64,18 +64,11 @@ public final class LogReview {
       if (entry.kind(i) != LogRecord.Kind.TOMBSTONE
           && (isRecent
               ? replicas.isTombstone(key)
-              : !isStillLive(key, entry.versions(i))
-                  || isLateRenewal(
-                      entry.expires(i), entry.versions(i), nowMs - entry.oldestMs()))) {
+              : !isUsableLate(key, entry.versions(i), entry.expires(i)))) {
         outdated.set(i);
       }
     }
     return outdated;
-  }
-
-  /** Returns true if a delta may renew data that has expired and is gone on the peer, so that the peer needs the whole state. */
-  private boolean isLateRenewal(boolean hasDeadline, Versions versions, long ageMs) {
-    return hasDeadline && versions.from() != 0 && ageMs >= recentMs;
   }
 
   /**
@@ -88,10 +81,15 @@ public final class LogReview {
     return keys;
   }
 
-  private boolean isStillLive(CrdtKey key, Versions versions) {
+  /**
+   * Returns true if a late record can be sent as it is. One with a deadline must be the current state: a delta may renew data that the peer has purged, and
+   * the peer would drop an earlier state that has expired, although a renewal may have followed.
+   */
+  private boolean isUsableLate(CrdtKey key, Versions versions, boolean hasDeadline) {
     Outbox.Snapshot latest = replicas.isHere(key) ? replicas.snapshot(key) : null;
     return latest != null
         && latest.isLive()
-        && versions.areOfOneCopy(Versions.upTo(latest.version()));
+        && versions.areOfOneCopy(Versions.upTo(latest.version()))
+        && (!hasDeadline || versions.equals(Versions.upTo(latest.version())));
   }
 }

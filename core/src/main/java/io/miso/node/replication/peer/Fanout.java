@@ -170,7 +170,33 @@ final class Fanout {
             some -> Joined.of(
                 function, origin.id(), positionOf(function, origin, sources), after, some));
       }
+      deferExpiryConflicts(function, after, changes);
     });
+  }
+
+  /** A node may have acknowledged an expired state and dropped it. No position therefore shows that it has the result of a conflict with that state. */
+  private void deferExpiryConflicts(String function, long after, List<LocalChange> changes) {
+    if (changes.stream().noneMatch(LocalChange::hasExpiryConflict)) {
+      return;
+    }
+    List<LocalChange> conflicts =
+        changes.stream().filter(LocalChange::hasExpiryConflict).toList();
+    Function<List<LocalChange>, Supplier<Joined>> unconfirmed =
+        some -> () -> Joined.of(function, directory.view().self(), null, after, some);
+    List<LongConsumer> messages = new ArrayList<>();
+    addDeferred(
+        function,
+        unconfirmed.apply(conflicts),
+        directory.view().interestedPeers(function).stream(),
+        messages);
+    for (Group group : byUplinks(function, conflicts)) {
+      addDeferred(
+          function,
+          unconfirmed.apply(group.changes()),
+          group.uplinks().stream().map(UplinkState::node),
+          messages);
+    }
+    append(function, messages);
   }
 
   private static @Nullable Position positionOf(

@@ -58,6 +58,12 @@ final class LateRenewalCoreTest {
     assertThat(review.outdated(entry(WHOLE, Versions.upTo(2)), 9_000).isEmpty()).isTrue();
   }
 
+  @Test
+  void lateCreationWithADeadline_isOutdated_ifTheReplicaHasChangedSince() {
+    copies.put(KEY, WHOLE, true);
+    assertThat(review.outdated(entry(WHOLE, Versions.upTo(2)), 9_000).get(0)).isTrue();
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void lateRenewal_isReplacedByTheWholeState_withinItsTransaction(boolean exceedsABatch) {

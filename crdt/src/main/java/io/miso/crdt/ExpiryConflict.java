@@ -1,0 +1,97 @@
+package io.miso.crdt;
+
+import java.util.List;
+
+/**
+ * Detects that a join has changed which writes have expired: a later deadline has revived them, or one that has passed hides them. It is internal, and
+ * serves replication. Other nodes may have acknowledged the expired side and then dropped it, so they need the joined state.
+ */
+public final class ExpiryConflict {
+  /** No node has dropped a CRDT this soon after its expiry. A sliding TTL is often renewed that late. */
+  private static final long GRACE_MS = 1_000;
+
+  /** How many of a replica's writes have expired. */
+  private enum Expired {
+    NONE,
+    SOME,
+    ALL
+  }
+
+  private ExpiryConflict() {}
+
+  /** Returns true if a join has such a conflict. The time depends on the received state and on the number of replicas. */
+  public static boolean isIn(Crdt<?> own, Crdt<?> received, Crdt<?> joined, long nowMs) {
+    if (isInValue(own, received, joined, nowMs)) {
+      return true;
+    }
+    if (!(joined instanceof ORMap map) || !map.store().hasExpiringFields()) {
+      return false;
+    }
+    boolean[] found = {false};
+    ((ORMap) received).store().forEach((field, theirs) -> {
+      if (!found[0] && map.store().get(field) instanceof ExpiringField both) {
+        found[0] = isInValue(
+            ExpiringField.of(field.type(), ((ORMap) own).store().get(field)).combined(),
+            ExpiringField.of(field.type(), theirs).combined(),
+            both.combined(),
+            nowMs);
+      }
+    });
+    return found[0];
+  }
+
+  private static boolean isInValue(Crdt<?> own, Crdt<?> received, Crdt<?> joined, long nowMs) {
+    return affects(own, received, joined, nowMs)
+        || affects(received, own, joined, nowMs)
+        || outlivesUnknownDeadline(own, received, joined, nowMs);
+  }
+
+  /** A node that lacks the last write of a replica takes its earlier ones for expired. */
+  private static boolean outlivesUnknownDeadline(
+      Crdt<?> own, Crdt<?> received, Crdt<?> joined, long nowMs) {
+    long earlierMs = nowMs - GRACE_MS;
+    Deadlines theirs = received.deadlines();
+    if (!theirs.anyPassed(earlierMs)) {
+      return false;
+    }
+    List<ReplicaId> known =
+        own.deadlines().lifetimes().stream().map(Lifetime::id).toList();
+    Expiration<?, ?> after = ((CausalCrdt<?, ?>) joined).expiration();
+    return theirs.lifetimes().stream()
+            .anyMatch(each -> theirs.deadlineOf(each) <= earlierMs && !known.contains(each.id()))
+        && own.replicas().stream()
+            .anyMatch(
+                writer -> after.deadlineOf(writer) > nowMs && Crdt.exceeds(own, received, writer));
+  }
+
+  /** Revived writes matter only if the other side lacks them, because it sends its own along with a late renewal. */
+  private static boolean affects(Crdt<?> side, Crdt<?> other, Crdt<?> joined, long nowMs) {
+    long earlierMs = nowMs - GRACE_MS;
+    if (!side.deadlines().anyPassed(earlierMs) && !joined.deadlines().anyPassed(earlierMs)) {
+      return false;
+    }
+    Expiration<?, ?> before = ((CausalCrdt<?, ?>) side).expiration();
+    Expiration<?, ?> after = ((CausalCrdt<?, ?>) joined).expiration();
+    for (ReplicaId writer : before.state.replicaList()) {
+      long oldMs = before.deadlineOf(writer);
+      long oldPartMs = before.partDeadlineOf(writer);
+      long newMs = after.deadlineOf(writer);
+      long newPartMs = after.partDeadlineOf(writer);
+      boolean isHidden =
+          expired(newMs, newPartMs, earlierMs).compareTo(expired(oldMs, oldPartMs, nowMs)) > 0;
+      boolean isRevived =
+          expired(oldMs, oldPartMs, earlierMs).compareTo(expired(newMs, newPartMs, nowMs)) > 0;
+      if (isHidden || (isRevived && Crdt.exceeds(side, other, writer))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static Expired expired(long deadlineMs, long partDeadlineMs, long timeMs) {
+    if (deadlineMs <= timeMs) {
+      return Expired.ALL;
+    }
+    return partDeadlineMs <= timeMs ? Expired.SOME : Expired.NONE;
+  }
+}
