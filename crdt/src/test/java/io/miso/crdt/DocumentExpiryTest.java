@@ -151,7 +151,7 @@ final class DocumentExpiryTest {
     List<TimedReplica> nodes = new ArrayList<>(List.of(node(0), node(1), node(2)));
     TimedReplica last = node(0);
     for (int step = 0; step < 60; step++) {
-      long nowMs = 1_000 + step;
+      long nowMs = 1_000L + step;
       String edit = step % 2 == 0 ? "SET . {n:0}" : "INCREMENT /n 1";
       last = nodes.get(step % 3).join(last).change(nowMs, timed(nowMs, edit), nowMs + 100);
       nodes.set(step % 3, last);
