@@ -1,6 +1,7 @@
 package io.miso.crdt;
 
 import java.util.List;
+import java.util.Set;
 
 /**
  * Detects that a join has changed which writes have expired: a later deadline has revived them, or one that has passed hides them. It is internal, and
@@ -27,17 +28,26 @@ public final class ExpiryConflict {
     if (!(joined instanceof ORMap map) || !map.store().hasExpiringFields()) {
       return false;
     }
+    Set<ReplicaId> expired =
+        map.deadlines().anyPassed(nowMs) ? map.expiration().expiredAt(nowMs) : Set.of();
     boolean[] found = {false};
     ((ORMap) received).store().forEach((field, theirs) -> {
-      if (!found[0] && map.store().get(field) instanceof ExpiringField both) {
+      if (!found[0] && map.store().get(field) instanceof ExpiringField) {
         found[0] = isInValue(
-            ExpiringField.of(field.type(), ((ORMap) own).store().get(field)).combined(),
-            ExpiringField.of(field.type(), theirs).combined(),
-            both.combined(),
+            valueOf(field, (ORMap) own, expired),
+            valueOf(field, (ORMap) received, expired),
+            valueOf(field, map, expired),
             nowMs);
       }
     });
     return found[0];
+  }
+
+  /** Returns a field with its expired writes, but without those of an expired use of the map, whose deadlines do not apply to it. */
+  private static Crdt<?> valueOf(Field field, ORMap map, Set<ReplicaId> expired) {
+    ExpiringField value = ExpiringField.of(field.type(), map.store().get(field));
+    return (expired.isEmpty() ? value : value.without(expired, map.context().without(expired)))
+        .combined();
   }
 
   private static boolean isInValue(Crdt<?> own, Crdt<?> received, Crdt<?> joined, long nowMs) {

@@ -81,6 +81,18 @@ class ExpiryTest {
     assertThat(conflicts(expired, reused, 5_000)).as("a later use").isFalse();
   }
 
+  @Test
+  void fieldOfAnExpiredMap_masksNoExpiryConflict() {
+    TimedChange<ORMap> change = TimedChange.of(
+        (ORMap) counter(0, true).change(1, add(1), LATER).state(), TimedChange.Context.at(2));
+    change.expireAt(counter(0, true).id(), 10);
+    TimedReplica reused = counter(1, true).change(30, add(5), 100).join(change.state());
+
+    assertThat(value(reused, 5_000)).isZero();
+    assertThat(conflicts(reused, counter(2, true).change(20, add(2), LATER), 5_000))
+        .isTrue();
+  }
+
   private static boolean conflicts(TimedReplica own, TimedReplica other, long nowMs) {
     return ExpiryConflict.isIn(own.state(), other.state(), own.join(other).state(), nowMs);
   }

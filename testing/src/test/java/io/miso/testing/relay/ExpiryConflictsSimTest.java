@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.node.Effort;
 import io.miso.node.SeededCases;
+import io.miso.node.simulation.SimulatedCluster;
 import io.miso.sdk.Miso;
 import io.miso.sdk.ObjectCrdts;
 import io.miso.sdk.StatefulObject;
@@ -16,10 +17,12 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A concurrent TTL revives or hides writes. All nodes then agree before any audit, including a node that had dropped the expired state. */
 final class ExpiryConflictsSimTest {
@@ -28,137 +31,187 @@ final class ExpiryConflictsSimTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final int OBJECTS = 100;
 
-  @RegisterExtension
-  final MisoNodes nodes = MisoNodes.of(3);
-
-  private List<Miso> clients = List.of();
-
-  @BeforeEach
-  void openTheFunction() {
-    clients = IntStream.range(0, 3).mapToObj(node -> nodes.miso(node, "shop")).toList();
-    nodes.advance(Duration.ofSeconds(15));
-  }
-
-  private StatefulObject object(int node, int number) {
-    return clients.get(node).statefulObject("cart-" + number);
-  }
-
-  private void add(int node, Duration ttl, long amount) {
-    object(node, 0).withTtl(ttl).getPNCounter("sum").add(amount);
-  }
-
-  private List<Long> sums() {
-    return IntStream.range(0, 3)
-        .mapToObj(node -> object(node, 0).getPNCounter("sum").getValue())
-        .toList();
-  }
-
-  private void isolateAll() {
-    List.of(0, 1, 2).forEach(nodes::isolate);
-    nodes.advance(Duration.ofSeconds(10));
-  }
-
-  /** Node 1 gets the expired write of node 2 before either knows the longer TTL of node 0. */
-  private void dropAnExpiredWriteOnNode1() {
-    isolateAll();
-    add(0, LONG, 1);
-    add(2, SHORT, 10);
-    nodes.advance(MINUTE);
-    nodes.heal();
-    nodes.isolate(0);
-    nodes.advance(MINUTE);
-  }
-
-  @Test
-  void aNodeThatDroppedAnExpiredWrite_getsItAgain() {
-    dropAnExpiredWriteOnNode1();
-    nodes.heal();
-    nodes.advance(MINUTE.multipliedBy(2));
-    assertThat(sums()).containsOnly(11L);
-  }
-
-  @Test
-  void aNodeThatDroppedAnExpiredTtl_stillHidesAnEarlierWrite() {
-    isolateAll();
-    object(0, 0).getPNCounter("sum").add(1);
-    add(2, SHORT, 10);
-    nodes.advance(MINUTE);
-    nodes.heal();
-    nodes.isolate(0);
-    nodes.advance(MINUTE);
-    nodes.heal();
-    nodes.partition(0, 2);
-    nodes.advance(MINUTE);
-    nodes.heal();
-    nodes.advance(MINUTE.multipliedBy(2));
-    assertThat(sums()).containsOnly(0L);
-  }
-
-  @Test
-  void sync_waitsForTheRevivedWrite() {
-    dropAnExpiredWriteOnNode1();
-    nodes.heal();
-    while (sums().get(2) != 11) {
-      nodes.advance(Duration.ofSeconds(1));
-    }
-    assertThat(object(2, 0).sync(Duration.ofSeconds(10)).complete()).isTrue();
-    assertThat(sums()).containsOnly(11L);
-  }
-
-  @ParameterizedTest
-  @MethodSource("writers")
-  void anOfflineNode_getsTwoConcurrentCreations_ofWhichOneHasExpiredAlone(int longer) {
-    nodes.isolate(1);
-    nodes.partition(0, 2);
-    nodes.advance(Duration.ofSeconds(10));
-    add(longer, LONG, 1);
-    add(2 - longer, Duration.ofSeconds(50), 10);
-    nodes.advance(Duration.ofSeconds(1));
-    nodes.heal();
-    nodes.isolate(1);
-    nodes.advance(MINUTE.multipliedBy(2));
-    nodes.heal();
-    nodes.advance(MINUTE.multipliedBy(2));
-    assertThat(sums()).containsOnly(11L);
-  }
-
-  static IntStream writers() {
-    return IntStream.of(0, 2);
-  }
-
   static LongStream seeds() {
     return SeededCases.seeds(Effort.of("miso.cases", 2, 30));
   }
 
-  @ParameterizedTest
-  @MethodSource("seeds")
-  void afterRandomPartitions_allNodesReadTheSame(long seed) {
-    Random random = new Random(seed);
-    for (int round = 0; round < 6; round++) {
-      nodes.heal();
-      if (random.nextBoolean()) {
-        isolateAll();
-      } else {
-        nodes.isolate(random.nextInt(3));
-        nodes.advance(Duration.ofSeconds(10));
+  /** Three nodes. */
+  abstract static class Topology {
+    @RegisterExtension
+    final MisoNodes nodes;
+
+    private List<Miso> clients = List.of();
+
+    Topology(MisoNodes nodes) {
+      this.nodes = nodes;
+    }
+
+    void connect() {}
+
+    @BeforeEach
+    void openTheFunction() {
+      connect();
+      clients = IntStream.range(0, 3).mapToObj(node -> nodes.miso(node, "shop")).toList();
+      nodes.advance(Duration.ofSeconds(15));
+    }
+
+    StatefulObject object(int node, int number) {
+      return clients.get(node).statefulObject("cart-" + number);
+    }
+
+    void add(int node, Duration ttl, long amount) {
+      object(node, 0).withTtl(ttl).getPNCounter("sum").add(amount);
+    }
+
+    List<Long> sums() {
+      return IntStream.range(0, 3)
+          .mapToObj(node -> object(node, 0).getPNCounter("sum").getValue())
+          .toList();
+    }
+
+    void isolateAll() {
+      List.of(0, 1, 2).forEach(nodes::isolate);
+      nodes.advance(Duration.ofSeconds(10));
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.miso.testing.relay.ExpiryConflictsSimTest#seeds")
+    void afterRandomPartitions_allNodesReadTheSame(long seed) {
+      Random random = new Random(seed);
+      for (int round = 0; round < 6; round++) {
+        nodes.heal();
+        if (random.nextBoolean()) {
+          isolateAll();
+        } else {
+          nodes.isolate(random.nextInt(3));
+          nodes.advance(Duration.ofSeconds(10));
+        }
+        for (int number = 0; number < OBJECTS; number++) {
+          if (round < 2 + number % 5) {
+            change(object(random.nextInt(3), number), round, random);
+          }
+        }
+        boolean outlastsRetention = seed % 4 == 3 && round == 1 + seed / 4 % 5;
+        nodes.advance(outlastsRetention ? Duration.ofMinutes(65) : MINUTE);
       }
+      nodes.heal();
+      nodes.advance(MINUTE.multipliedBy(10));
+
       for (int number = 0; number < OBJECTS; number++) {
-        if (round < 2 + number % 5) {
-          change(object(random.nextInt(3), number), round, random);
+        for (int node = 1; node < 3; node++) {
+          assertThat(values(object(node, number)))
+              .as("object %d on node %d", number, node)
+              .isEqualTo(values(object(0, number)));
         }
       }
-      boolean outlastsRetention = seed % 4 == 3 && round == 1 + seed / 4 % 5;
-      nodes.advance(outlastsRetention ? Duration.ofMinutes(65) : MINUTE);
     }
-    nodes.heal();
-    nodes.advance(MINUTE.multipliedBy(3));
+  }
 
-    for (int number = 0; number < OBJECTS; number++) {
-      for (int node = 1; node < 3; node++) {
-        assertThat(values(object(node, number)))
-            .as("object %d on node %d", number, node)
-            .isEqualTo(values(object(0, number)));
+  @Nested
+  final class Peers extends Topology {
+    Peers() {
+      super(MisoNodes.of(3));
+    }
+
+    /** Node 1 gets the expired write of node 2 before either knows the longer TTL of node 0. */
+    private void dropAnExpiredWriteOnNode1() {
+      isolateAll();
+      add(0, LONG, 1);
+      add(2, SHORT, 10);
+      nodes.advance(MINUTE);
+      nodes.heal();
+      nodes.isolate(0);
+      nodes.advance(MINUTE);
+    }
+
+    @Test
+    void aNodeThatDroppedAnExpiredWrite_getsItAgain() {
+      dropAnExpiredWriteOnNode1();
+      nodes.heal();
+      nodes.advance(MINUTE.multipliedBy(2));
+      assertThat(sums()).containsOnly(11L);
+    }
+
+    @Test
+    void aNodeThatDroppedAnExpiredTtl_stillHidesAnEarlierWrite() {
+      isolateAll();
+      object(0, 0).getPNCounter("sum").add(1);
+      add(2, SHORT, 10);
+      nodes.advance(MINUTE);
+      nodes.heal();
+      nodes.isolate(0);
+      nodes.advance(MINUTE);
+      nodes.heal();
+      nodes.partition(0, 2);
+      nodes.advance(MINUTE);
+      nodes.heal();
+      nodes.advance(MINUTE.multipliedBy(2));
+      assertThat(sums()).containsOnly(0L);
+    }
+
+    @Test
+    void sync_waitsForTheRevivedWrite() {
+      dropAnExpiredWriteOnNode1();
+      nodes.heal();
+      while (sums().get(2) != 11) {
+        nodes.advance(Duration.ofSeconds(1));
       }
+      assertThat(object(2, 0).sync(Duration.ofSeconds(10)).complete()).isTrue();
+      assertThat(sums()).containsOnly(11L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void anOfflineNode_getsTwoConcurrentCreations_ofWhichOneHasExpiredAlone(int longer) {
+      nodes.isolate(1);
+      nodes.partition(0, 2);
+      nodes.advance(Duration.ofSeconds(10));
+      add(longer, LONG, 1);
+      add(2 - longer, Duration.ofSeconds(50), 10);
+      nodes.advance(Duration.ofSeconds(1));
+      nodes.heal();
+      nodes.isolate(1);
+      nodes.advance(MINUTE.multipliedBy(2));
+      nodes.heal();
+      nodes.advance(MINUTE.multipliedBy(2));
+      assertThat(sums()).containsOnly(11L);
+    }
+  }
+
+  /** Node 0 is the parent of the other two. */
+  @Nested
+  final class Sites extends Topology {
+    Sites() {
+      super(MisoNodes.of(1, Map.of("miso.site.name", "cloud")));
+    }
+
+    @Override
+    void connect() {
+      List<String> uplinks = List.of(SimulatedCluster.addressOf(0).toString());
+      List.of("a", "b")
+          .forEach(site -> nodes
+              .cluster()
+              .startNode(Map.of(
+                  "miso.site.name",
+                  site,
+                  "miso.site.uplinks",
+                  uplinks,
+                  "miso.discovery.seeds",
+                  List.of())));
+    }
+
+    @Test
+    void aChild_returnsARevivedWrite_toItsOnlyNeighbour() {
+      isolateAll();
+      add(2, LONG, 1);
+      add(1, SHORT, 10);
+      nodes.advance(MINUTE);
+      nodes.heal();
+      nodes.isolate(2);
+      nodes.advance(Duration.ofSeconds(10));
+      nodes.heal();
+      nodes.advance(MINUTE.multipliedBy(10));
+      assertThat(sums()).containsOnly(11L);
     }
   }
 
@@ -173,7 +226,9 @@ final class ExpiryConflictsSimTest {
     crdts.getPNCounter("sum").add(1L << round);
     crdts.getORSet("items").add("item " + round);
     crdts.getDocument("state").set(Map.of("round " + round, true));
-    crdts.getORMap("fields").getPNCounter("sum").add(1L << round);
+    crdts.getORMap("map").getPNCounter("sum").add(1L << round);
+    var fields = object.getORMap("fields");
+    (choice == 1 ? fields : fields.withTtl(ttl)).getPNCounter("sum").add(1L << round);
   }
 
   private static Map<String, Object> values(StatefulObject object) {
@@ -181,6 +236,7 @@ final class ExpiryConflictsSimTest {
     values.put("sum", object.getPNCounter("sum").getValue());
     values.put("items", object.getORSet("items").getValue());
     values.put("state", object.getDocument("state").get());
+    values.put("map", object.getORMap("map").getPNCounter("sum").getValue());
     values.put("fields", object.getORMap("fields").getPNCounter("sum").getValue());
     return values;
   }

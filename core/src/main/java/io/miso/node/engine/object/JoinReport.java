@@ -10,8 +10,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param damaged receives the key of each state that was not joined because its name is damaged, or because of a bug
  * @param changed receives each state that changed its replica, without the writes that the replica had removed; null if the caller forwards nothing
+ * @param conflicted receives each state that changed its replica and had an {@link io.miso.crdt.ExpiryConflict} with it
  */
 public record JoinReport(
-    Consumer<CrdtKey> damaged, @Nullable Consumer<LocalChange> changed) {
-  public static final JoinReport NONE = new JoinReport(key -> {}, null);
+    Consumer<CrdtKey> damaged,
+    @Nullable Consumer<LocalChange> changed,
+    Consumer<LocalChange> conflicted) {
+  public static final JoinReport NONE = new JoinReport(key -> {}, null, change -> {});
 }

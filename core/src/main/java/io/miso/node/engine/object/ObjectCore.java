@@ -540,16 +540,22 @@ public final class ObjectCore implements CrdtHandle.Owner {
         Crdt<?> joined = LargeJoin.join(replica, own, theirs, prepared);
         if (changed != null) {
           forwarded[0] = Removals.apply(own, theirs.state());
-          hasConflict[0] = joined.expires()
-              && ExpiryConflict.isIn(own, theirs.state(), joined, shard().clock.millis());
         }
+        hasConflict[0] = joined.expires()
+            && ExpiryConflict.isIn(own, theirs.state(), joined, shard().clock.millis());
         return joined;
       });
       HiddenValues.afterJoin(replica);
-      if (changed != null && replica.published().version() != before) {
+      if ((changed != null || hasConflict[0]) && replica.published().version() != before) {
         Versions versions = new Versions(before, replica.published().version());
         Delta delta = new Delta(forwarded[0], shard().clock.steadyMillis(), versions);
-        changed.accept(new LocalChange(replica, delta, replica.published(), false, hasConflict[0]));
+        LocalChange change = new LocalChange(replica, delta, replica.published(), false);
+        if (changed != null) {
+          changed.accept(change);
+        }
+        if (hasConflict[0]) {
+          report.conflicted().accept(change);
+        }
       }
     } catch (RuntimeException bug) {
       failed(replica, bug);

@@ -463,10 +463,7 @@ public final class ReplicaUpdater {
 
   /** Purging the fields of a hash, the abandoned cells of a document, or a part of a writer's data is a deletion. A child site never does that, so it needs the delta. */
   private void sendPurgeDeletions(Crdt<?> unpurged) {
-    Crdt<?> parts = PurgedParts.of(unpurged, state(), scope.clock().millis());
-    if (!parts.isEmpty()) {
-      sendAsNextVersion(state(), parts, target.published().replica());
-    }
+    sendPurgedParts(unpurged);
     if (unpurged instanceof Document document
         && document.hasAbandonedCells(scope.clock().millis())) {
       Document delta = ((Document) state()).difference(document.summary(1));
@@ -479,6 +476,18 @@ public final class ReplicaUpdater {
       if (!delta.isEmpty()) {
         sendAsNextVersion(state(), delta, target.published().replica());
       }
+    }
+  }
+
+  /** A lost page must not fail a commit. */
+  private void sendPurgedParts(Crdt<?> unpurged) {
+    try {
+      Crdt<?> parts = PurgedParts.of(unpurged, state(), scope.clock().millis());
+      if (!parts.isEmpty()) {
+        sendAsNextVersion(state(), parts, target.published().replica());
+      }
+    } catch (UnavailableException lostPage) {
+      LOG.debug("peers learn of the purge of {} only from an audit", key, lostPage);
     }
   }
 

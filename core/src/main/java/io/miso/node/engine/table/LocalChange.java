@@ -8,18 +8,8 @@ import io.miso.node.engine.replica.Published;
  *
  * @param after the replica's state after these changes
  * @param joinsPrevious true if a transaction changed this replica and the previous one in a list
- * @param hasExpiryConflict true if the changes are a join with an {@link io.miso.crdt.ExpiryConflict}
  */
-public record LocalChange(
-    CrdtHandle replica,
-    Delta delta,
-    Published after,
-    boolean joinsPrevious,
-    boolean hasExpiryConflict) {
-  public LocalChange(CrdtHandle replica, Delta delta, Published after, boolean joinsPrevious) {
-    this(replica, delta, after, joinsPrevious, false);
-  }
-
+public record LocalChange(CrdtHandle replica, Delta delta, Published after, boolean joinsPrevious) {
   /** Returns false if a crash could undo the changes, after which this node would reuse their dots. */
   public boolean isOnDisk() {
     return after.version() <= replica.durable().version();
@@ -27,6 +17,6 @@ public record LocalChange(
 
   /** Returns the same changes, in another list. */
   public LocalChange joiningPrevious(boolean joins) {
-    return new LocalChange(replica, delta, after, joins, hasExpiryConflict);
+    return new LocalChange(replica, delta, after, joins);
   }
 }

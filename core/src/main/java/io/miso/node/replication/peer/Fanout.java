@@ -170,17 +170,20 @@ final class Fanout {
             some -> Joined.of(
                 function, origin.id(), positionOf(function, origin, sources), after, some));
       }
-      deferExpiryConflicts(function, after, changes);
     });
   }
 
-  /** A node may have acknowledged an expired state and dropped it. No position therefore shows that it has the result of a conflict with that state. */
-  private void deferExpiryConflicts(String function, long after, List<LocalChange> changes) {
-    if (changes.stream().noneMatch(LocalChange::hasExpiryConflict)) {
-      return;
-    }
-    List<LocalChange> conflicts =
-        changes.stream().filter(LocalChange::hasExpiryConflict).toList();
+  /**
+   * Defers for all nodes the results of joins with an expiry conflict, which are on disk. A node may have acknowledged an expired state and dropped it,
+   * so no position shows that it has the result. That includes the origin.
+   *
+   * @param after all the changes have higher numbers
+   */
+  void deferExpiryConflicts(long after, Collection<LocalChange> conflicts) {
+    byFunction(conflicts).forEach((function, some) -> deferExpiryConflicts(function, after, some));
+  }
+
+  private void deferExpiryConflicts(String function, long after, List<LocalChange> conflicts) {
     Function<List<LocalChange>, Supplier<Joined>> unconfirmed =
         some -> () -> Joined.of(function, directory.view().self(), null, after, some);
     List<LongConsumer> messages = new ArrayList<>();

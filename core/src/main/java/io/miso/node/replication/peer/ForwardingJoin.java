@@ -61,27 +61,30 @@ record ForwardingJoin(
     ReplicationLog.OpenJoin open = fanout.log().beginJoin(engine.table().numbers());
     boolean isForwarded = origin == null || fanout.hasOthers(functions, origin);
     Queue<LocalChange> changed = new ConcurrentLinkedQueue<>();
-    engine.join(
-        states, new JoinReport(damaged, isForwarded ? observed(changed::add) : observer), () -> {
-          if (!changed.isEmpty()) {
-            // If the sender is in a hurry, its acknowledgement asks for an earlier commit.
-            durability.whenSafeShortly(isSaved -> {
-              // If the disk fails, the states are left to a scan instead of waiting in memory.
-              if (isSaved) {
-                fanout.forward(origin, sources, open.after(), changed);
-              } else {
-                fanout.leaveToScans(functions, origin, open.after());
-              }
-              fanout.log().endJoin(open);
-            });
+    Queue<LocalChange> conflicts = new ConcurrentLinkedQueue<>();
+    JoinReport report =
+        new JoinReport(damaged, isForwarded ? observed(changed::add) : observer, conflicts::add);
+    engine.join(states, report, () -> {
+      if (!isForwarded && fanout.hasOthers(functions, requireNonNull(origin))) {
+        fanout.leaveToScans(functions, origin, open.after());
+      }
+      if (changed.isEmpty() && conflicts.isEmpty()) {
+        fanout.log().endJoin(open);
+      } else {
+        // If the sender is in a hurry, its acknowledgement asks for an earlier commit.
+        durability.whenSafeShortly(isSaved -> {
+          // If the disk fails, the states are left to a scan instead of waiting in memory.
+          if (isSaved) {
+            fanout.forward(origin, sources, open.after(), changed);
+            fanout.deferExpiryConflicts(open.after(), conflicts);
           } else {
-            if (!isForwarded && fanout.hasOthers(functions, requireNonNull(origin))) {
-              fanout.leaveToScans(functions, origin, open.after());
-            }
-            fanout.log().endJoin(open);
+            fanout.leaveToScans(functions, conflicts.isEmpty() ? origin : null, open.after());
           }
-          joined.run();
+          fanout.log().endJoin(open);
         });
+      }
+      joined.run();
+    });
   }
 
   private Consumer<LocalChange> observed(Consumer<LocalChange> action) {
