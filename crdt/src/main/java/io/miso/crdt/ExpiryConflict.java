@@ -1,6 +1,5 @@
 package io.miso.crdt;
 
-import java.util.List;
 import java.util.Set;
 
 /**
@@ -56,22 +55,28 @@ public final class ExpiryConflict {
         || outlivesUnknownDeadline(own, received, joined, nowMs);
   }
 
-  /** A node that lacks the last write of a replica takes its earlier ones for expired. */
+  /** Another node may have purged writes by a deadline that is new here, because it lacked their replica's last write or a renewal. */
   private static boolean outlivesUnknownDeadline(
       Crdt<?> own, Crdt<?> received, Crdt<?> joined, long nowMs) {
-    long earlierMs = nowMs - GRACE_MS;
-    Deadlines theirs = received.deadlines();
-    if (!theirs.anyPassed(earlierMs)) {
+    if (!hasUnknownDeadline(received.deadlines(), own.deadlines(), nowMs - GRACE_MS)) {
       return false;
     }
-    List<ReplicaId> known =
-        own.deadlines().lifetimes().stream().map(Lifetime::id).toList();
     Expiration<?, ?> after = ((CausalCrdt<?, ?>) joined).expiration();
-    return theirs.lifetimes().stream()
-            .anyMatch(each -> theirs.deadlineOf(each) <= earlierMs && !known.contains(each.id()))
-        && own.replicas().stream()
-            .anyMatch(
-                writer -> after.deadlineOf(writer) > nowMs && Crdt.exceeds(own, received, writer));
+    return own.replicas().stream()
+        .anyMatch(
+            writer -> after.deadlineOf(writer) > nowMs && Crdt.exceeds(own, received, writer));
+  }
+
+  private static boolean hasUnknownDeadline(Deadlines received, Deadlines known, long untilMs) {
+    for (Lifetime theirs : received.lifetimes()) {
+      if (theirs.deadlineMs() <= untilMs
+          && known.latest(
+                  ours -> ours.id().equals(theirs.id()) && ours.deadlineMs() == theirs.deadlineMs())
+              == null) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Revived writes matter only if the other side lacks them, because it sends its own along with a late renewal. */

@@ -82,6 +82,17 @@ class ExpiryTest {
   }
 
   @Test
+  void renewalThatFollowsAPurge_hasAnExpiryConflict_onANodeThatStillHasTheWrites() {
+    TimedReplica offline = counter(0, false).change(1, add(5));
+    TimedReplica purged = counter(1, false).join(offline).expireAt(2, 100).purged(LATER, false);
+    TimedReplica renewed = purged.join(counter(2, false).change(3, add(2), 2 * LATER));
+
+    assertThat(value(renewed, LATER)).isEqualTo(2);
+    assertThat(value(offline.join(renewed), LATER)).isEqualTo(7);
+    assertThat(conflicts(offline, renewed, LATER)).isTrue();
+  }
+
+  @Test
   void fieldOfAnExpiredMap_masksNoExpiryConflict() {
     TimedChange<ORMap> change = TimedChange.of(
         (ORMap) counter(0, true).change(1, add(1), LATER).state(), TimedChange.Context.at(2));
