@@ -17,6 +17,7 @@ import java.util.Map;
 /** The nodes of a run, one for each instance that has its own. A restarted node reuses the port. */
 final class Daemons implements AutoCloseable {
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
+  private static final int QUOTED_LINES = 10;
 
   /**
    * Only a sync replicates, so concurrent steps of a scenario stay concurrent: neither the
@@ -53,8 +54,17 @@ final class Daemons implements AutoCloseable {
     ChildProcess daemon = ChildProcess.start(
         directory, "node-" + host.label() + "-" + started, settings, List.of("node"), variables);
     running.put(host, daemon);
-    String address = daemon.awaitReady(START_LIMIT).getOrDefault("grpc", "");
-    ports.put(host, Address.parse(address).port());
+    ports.put(host, Address.parse(awaitAddress(daemon)).port());
+  }
+
+  /** The run's directory is deleted at its end, so a failure quotes the node's output. */
+  private static String awaitAddress(ChildProcess daemon) {
+    try {
+      return daemon.awaitReady(START_LIMIT).getOrDefault("grpc", "");
+    } catch (UserFailure failure) {
+      String output = String.join("\n", daemon.logTail(QUOTED_LINES));
+      throw new UserFailure(failure.getMessage() + "; its output ends with:\n" + output, failure);
+    }
   }
 
   int port(Instance host) {
