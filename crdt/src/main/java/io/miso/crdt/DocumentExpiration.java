@@ -22,11 +22,11 @@ final class DocumentExpiration extends Expiration<Document, DocumentCells> {
   @Override
   long deadlineOf(ReplicaId replica) {
     List<ReplicaId> group = state.store().groups().groupOf(replica);
-    return groupDeadlines.computeIfAbsent(group.get(0), first -> deadlineOf(group));
+    return groupDeadlines.computeIfAbsent(group.get(0), first -> deadlineOfGroup(group));
   }
 
   /** A group without a root may have the tombstone of a later one, so it remains until each of its writers has expired. */
-  private long deadlineOf(List<ReplicaId> group) {
+  private long deadlineOfGroup(List<ReplicaId> group) {
     List<Dot> roots = state.store().rootsOfGroup(group.get(0));
     if (!roots.isEmpty()) {
       return lastDeadlineOf(roots);
@@ -41,12 +41,12 @@ final class DocumentExpiration extends Expiration<Document, DocumentCells> {
   private long lastDeadlineOf(List<Dot> roots) {
     long lastMs = Long.MIN_VALUE;
     for (Dot root : roots) {
-      lastMs = Math.max(lastMs, deadlineOf(root));
+      lastMs = Math.max(lastMs, deadlineOfRoot(root));
     }
     return lastMs;
   }
 
-  private long deadlineOf(Dot root) {
+  private long deadlineOfRoot(Dot root) {
     long ownMs = ownDeadlineOf(root.replica());
     return observed().context().contains(root)
         ? Math.min(ownMs, memberDeadlineOf(root.replica()))
@@ -57,7 +57,7 @@ final class DocumentExpiration extends Expiration<Document, DocumentCells> {
   long partDeadlineOf(ReplicaId replica) {
     long firstMs = Deadlines.NEVER;
     for (Dot root : state.store().roots()) {
-      firstMs = root.replica().equals(replica) ? Math.min(firstMs, deadlineOf(root)) : firstMs;
+      firstMs = root.replica().equals(replica) ? Math.min(firstMs, deadlineOfRoot(root)) : firstMs;
     }
     return firstMs;
   }
@@ -65,7 +65,7 @@ final class DocumentExpiration extends Expiration<Document, DocumentCells> {
   @Override
   Document expiredPartsOf(Set<ReplicaId> replicas, long timeMs) {
     return state.removalOfRoots(
-        root -> replicas.contains(root.replica()) && hasPassed(deadlineOf(root), timeMs));
+        root -> replicas.contains(root.replica()) && hasPassed(deadlineOfRoot(root), timeMs));
   }
 
   /**
@@ -92,7 +92,8 @@ final class DocumentExpiration extends Expiration<Document, DocumentCells> {
 
   private boolean hasUnexpiredRoot(ReplicaId replica, long timeMs) {
     return state.store().roots().stream()
-        .anyMatch(root -> root.replica().equals(replica) && !hasPassed(deadlineOf(root), timeMs));
+        .anyMatch(
+            root -> root.replica().equals(replica) && !hasPassed(deadlineOfRoot(root), timeMs));
   }
 
   @Override

@@ -1,12 +1,17 @@
 package io.miso.crdt;
 
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Detects that a join has changed which writes have expired: a later deadline has revived them, or one that has passed hides them. It is internal, and
- * serves replication. Other nodes may have acknowledged the expired side and then dropped it, so they need the joined state.
+ * serves replication. Other nodes may have acknowledged the expired side and then dropped it, so they need the result.
+ *
+ * @param state what those nodes need: the joined state, or a delta with some fields of a map
  */
-public final class ExpiryConflict {
+public record ExpiryConflict(Crdt<?> state, boolean isWhole) {
   /** No node has dropped a CRDT this soon after its expiry. A sliding TTL is often renewed that late. */
   private static final long GRACE_MS = 1_000;
 
@@ -17,29 +22,31 @@ public final class ExpiryConflict {
     ALL
   }
 
-  private ExpiryConflict() {}
-
-  /** Returns true if a join has such a conflict. The time depends on the received state and on the number of replicas. */
-  public static boolean isIn(Crdt<?> own, Crdt<?> received, Crdt<?> joined, long nowMs) {
+  /** Returns the conflict of a join, or null if it has none. The time depends on the received state and on the number of replicas. */
+  public static @Nullable ExpiryConflict find(
+      Crdt<?> own, Crdt<?> received, Crdt<?> joined, long nowMs) {
     if (isInValue(own, received, joined, nowMs)) {
-      return true;
+      return new ExpiryConflict(joined, true);
     }
     if (!(joined instanceof ORMap map) || !map.store().hasExpiringFields()) {
-      return false;
+      return null;
     }
     Set<ReplicaId> expired =
         map.deadlines().anyPassed(nowMs) ? map.expiration().expiredAt(nowMs) : Set.of();
-    boolean[] found = {false};
+    Map<Field, ExpiringField> affected = new HashMap<>();
     ((ORMap) received).store().forEach((field, theirs) -> {
-      if (!found[0] && map.store().get(field) instanceof ExpiringField) {
-        found[0] = isInValue(
-            valueOf(field, (ORMap) own, expired),
-            valueOf(field, (ORMap) received, expired),
-            valueOf(field, map, expired),
-            nowMs);
+      if (map.store().get(field) instanceof ExpiringField result
+          && isInValue(
+              valueOf(field, (ORMap) own, expired),
+              valueOf(field, (ORMap) received, expired),
+              valueOf(field, map, expired),
+              nowMs)) {
+        affected.put(field, result);
       }
     });
-    return found[0];
+    return affected.isEmpty()
+        ? null
+        : new ExpiryConflict(StateParts.ofFields(map, affected), false);
   }
 
   /** Returns a field with its expired writes, but without those of an expired use of the map, whose deadlines do not apply to it. */
@@ -104,9 +111,9 @@ public final class ExpiryConflict {
   }
 
   private static Expired expired(long deadlineMs, long partDeadlineMs, long timeMs) {
-    if (deadlineMs <= timeMs) {
+    if (Expiration.hasPassed(deadlineMs, timeMs)) {
       return Expired.ALL;
     }
-    return partDeadlineMs <= timeMs ? Expired.SOME : Expired.NONE;
+    return Expiration.hasPassed(partDeadlineMs, timeMs) ? Expired.SOME : Expired.NONE;
   }
 }

@@ -54,6 +54,14 @@ final class Purge<S extends CausalCrdt<S, T>, T extends Store<T>> {
   }
 
   /**
+   * When the writes of the replicas that may be forgotten expire.
+   *
+   * @param firstMs the time at which the first write expires
+   * @param minUnsyncedCutoffMs the lowest cutoff at which a purge deletes no expired part. A renewal could not undo that, so an earlier purge waits until the peers are in sync.
+   */
+  private record Losses(long firstMs, long minUnsyncedCutoffMs) {}
+
+  /**
    * @param excluded replicas that must not be forgotten
    * @param pinned those of them that have live writes; the lifetimes that hide these writes are kept
    */
@@ -109,12 +117,9 @@ final class Purge<S extends CausalCrdt<S, T>, T extends Store<T>> {
     for (Group group : groups) {
       firstMs = Math.min(firstMs, group.keepUntilMs());
     }
-    for (ReplicaId replica : state.replicaList()) {
-      if (!excluded.contains(replica)) {
-        firstMs = Math.min(firstMs, firstLossMs(replica));
-      }
-    }
-    firstMs = inSync ? firstMs : Math.max(firstMs, minUnsyncedCutoffMs());
+    Losses losses = losses();
+    firstMs = Math.min(firstMs, losses.firstMs());
+    firstMs = inSync ? firstMs : Math.max(firstMs, losses.minUnsyncedCutoffMs());
     long overflowMs = groups.size() > RETAINED_LIFETIMES ? order()[RETAINED_LIFETIMES] : NEVER;
     for (Group group : groups) {
       overflowMs =
@@ -123,21 +128,22 @@ final class Purge<S extends CausalCrdt<S, T>, T extends Store<T>> {
     return deleted ? overflowMs : Math.min(afterRetention(firstMs), overflowMs);
   }
 
-  /** Returns the lowest cutoff at which a purge deletes no expired part. A renewal could not undo that, so an earlier purge waits until the peers are in sync. */
-  private long minUnsyncedCutoffMs() {
+  private Losses losses() {
+    long firstMs = NEVER;
     long cutoffMs = Long.MIN_VALUE;
     for (ReplicaId replica : state.replicaList()) {
-      long allMs = expiration.deadlineOf(replica);
-      if (allMs > cutoffMs && !excluded.contains(replica) && firstLossMs(replica) < allMs) {
-        cutoffMs = allMs;
+      if (!excluded.contains(replica)) {
+        long allMs = expiration.deadlineOf(replica);
+        long lossMs = firstLossMs(replica, allMs);
+        firstMs = Math.min(firstMs, lossMs);
+        cutoffMs = lossMs < allMs ? Math.max(cutoffMs, allMs) : cutoffMs;
       }
     }
-    return cutoffMs;
+    return new Losses(firstMs, cutoffMs);
   }
 
-  /** Returns when the first of a replica's writes expires. */
-  private long firstLossMs(ReplicaId replica) {
-    long allMs = expiration.deadlineOf(replica);
+  /** Returns when the first of a replica's writes expires, given the time by which all have. */
+  private long firstLossMs(ReplicaId replica, long allMs) {
     long partMs = expiration.partDeadlineOf(replica);
     return partMs < allMs
             && !state.join(expiration.expiredPartsOf(Set.of(replica), partMs)).equals(state)
@@ -157,7 +163,7 @@ final class Purge<S extends CausalCrdt<S, T>, T extends Store<T>> {
    */
   S apply(S target, Scope extent, boolean dropsTombstones) {
     boolean onlyEvicts = (deleted && !dropsTombstones)
-        || (!extent.inSync() && extent.cutoffMs() < minUnsyncedCutoffMs());
+        || (!extent.inSync() && extent.cutoffMs() < losses().minUnsyncedCutoffMs());
     Scope scope = onlyEvicts ? new Scope(Long.MIN_VALUE, extent.nowMs(), false) : extent;
     long evictedMs = evictedUpTo(scope.nowMs());
     long cutoffMs = Math.max(scope.cutoffMs(), evictedMs);

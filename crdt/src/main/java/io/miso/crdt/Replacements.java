@@ -91,42 +91,15 @@ final class Replacements {
         CausalContext.of(ofField.stream().filter(own.context()::contains).toList());
     ofField.removeIf(ofOwnPart::contains);
     if (!ofOwnPart.isEmpty()) {
-      ownParts.put(field, new ExpiringField(own.emptyStore(), part(own, ofOwnPart)));
-      ofOwnPart.replicas().forEach(this::addCreation);
-    }
-  }
-
-  /** An own part expires with the map only if the map's context has its writer. */
-  private void addCreation(ReplicaId fieldId) {
-    for (ReplicaId writer : replica.context().replicas()) {
-      if (writer.createdFieldId(fieldId)) {
-        Dot creation = new Dot(writer, fieldId.birth());
-        if (replica.context().contains(creation)) {
-          found.add(creation);
-        }
-      }
+      ownParts.put(field, new ExpiringField(own.emptyStore(), StateParts.ofDots(own, ofOwnPart)));
+      found.addAll(StateParts.creationsOf(replica, ofOwnPart.replicas()));
     }
   }
 
   private Crdt<?> delta() {
-    Crdt<?> writes = part(replica, CausalContext.of(found));
+    Crdt<?> writes = StateParts.ofDots(replica, CausalContext.of(found));
     return ownParts.isEmpty()
         ? writes
         : Crdt.join(writes, ORMap.empty().create(Fields.of(ownParts), CausalContext.empty()));
-  }
-
-  /** Like a chunk, a part has the lifetimes and write times that decide when its writes expire. */
-  private static <S extends CausalCrdt<S, T>, T extends Store<T>> S part(
-      CausalCrdt<S, T> whole, CausalContext dots) {
-    if (dots.isEmpty()) {
-      return whole.emptyState();
-    }
-    Set<ReplicaId> writers = new HashSet<>(dots.replicas());
-    S late = whole.expiration().observedAfterDeadline().only(writers);
-    return whole.create(
-        whole.store().within(dots),
-        dots,
-        whole.deadlines().withObserved(late.weight() > MAX_WEIGHT ? null : late),
-        whole.writeTimes().filter(writers::contains));
   }
 }

@@ -104,8 +104,29 @@ class ExpiryTest {
         .isTrue();
   }
 
+  @Test
+  void conflictInAField_hasOnlyThatField_whichStillExpiresWithItsMap() {
+    ORMap expired = (ORMap) counter(0, true).change(1, add(5), 100).state();
+    TimedReplica writer = counter(1, true).change(2, add(2), LATER);
+    ORMap longer = (ORMap) writer.state();
+    ORMap own = longer
+        .update(Value.of("tea"), PNCounter.empty(), tea -> tea.add(writer.id(), 1))
+        .state();
+    ORMap joined = own.join(expired);
+
+    ExpiryConflict conflict = ExpiryConflict.find(own, expired, joined, 5_000);
+
+    ORMap part = (ORMap) conflict.state();
+    assertThat(conflict.isWhole()).isFalse();
+    assertThat(part.heldFields()).isEqualTo(longer.heldFields());
+    assertThat(joined.join(part)).isEqualTo(joined);
+    assertThat(value(counter(2, true).join(part), 5_000)).isEqualTo(7);
+    assertThat(part.without(joined.replicas()).isEmpty()).isTrue();
+    assertThat(part.replicas()).isEqualTo(joined.replicas());
+  }
+
   private static boolean conflicts(TimedReplica own, TimedReplica other, long nowMs) {
-    return ExpiryConflict.isIn(own.state(), other.state(), own.join(other).state(), nowMs);
+    return ExpiryConflict.find(own.state(), other.state(), own.join(other).state(), nowMs) != null;
   }
 
   @ParameterizedTest

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -153,11 +154,50 @@ final class ExpiryConflictsSimTest {
     void sync_waitsForTheRevivedWrite() {
       dropAnExpiredWriteOnNode1();
       nodes.heal();
-      while (sums().get(2) != 11) {
+      for (int second = 0; second < 120 && sums().get(2) != 11; second++) {
         nodes.advance(Duration.ofSeconds(1));
       }
+      assertThat(sums().get(2)).isEqualTo(11);
       assertThat(object(2, 0).sync(Duration.ofSeconds(10)).complete()).isTrue();
       assertThat(sums()).containsOnly(11L);
+    }
+
+    /** To the node whose clock is ahead, a renewal in the last seconds of a TTL revives the field. */
+    @Test
+    void aConflictInAField_costsNoMoreTraffic_inALargeMap() {
+      nodes.cluster().jumpClock(2, Duration.ofSeconds(5));
+      for (int field = 0; field < 1_000; field++) {
+        object(0, 1)
+            .getORMap("fields")
+            .withTtl(LONG)
+            .getPNCounter("idle " + field)
+            .add(1);
+      }
+      nodes.advance(MINUTE);
+
+      long small = bytesOfLateRenewals(0);
+      long large = bytesOfLateRenewals(1);
+
+      assertThat(large).isLessThan(small * 3 / 2);
+    }
+
+    private long bytesOfLateRenewals(int number) {
+      AtomicLong bytes = new AtomicLong();
+      nodes.cluster().network().tap((from, to, frame) -> {
+        bytes.addAndGet(frame.getSerializedSize());
+        return frame;
+      });
+      Random random = new Random(1);
+      for (int second = 0; second < 300; second++) {
+        object(random.nextInt(3), number)
+            .getORMap("fields")
+            .withTtl(Duration.ofSeconds(10))
+            .getPNCounter("busy " + random.nextInt(10))
+            .add(1);
+        nodes.advance(Duration.ofSeconds(1));
+      }
+      nodes.advance(MINUTE.multipliedBy(2));
+      return bytes.get();
     }
 
     @ParameterizedTest
@@ -229,6 +269,10 @@ final class ExpiryConflictsSimTest {
     crdts.getORMap("map").getPNCounter("sum").add(1L << round);
     var fields = object.getORMap("fields");
     (choice == 1 ? fields : fields.withTtl(ttl)).getPNCounter("sum").add(1L << round);
+    var several = object.getORMap("several");
+    (choice == 1 ? several : several.withTtl(ttl))
+        .getORSet("set " + round % 2)
+        .add("item " + round);
   }
 
   private static Map<String, Object> values(StatefulObject object) {
@@ -238,6 +282,9 @@ final class ExpiryConflictsSimTest {
     values.put("state", object.getDocument("state").get());
     values.put("map", object.getORMap("map").getPNCounter("sum").getValue());
     values.put("fields", object.getORMap("fields").getPNCounter("sum").getValue());
+    for (String field : List.of("set 0", "set 1")) {
+      values.put(field, object.getORMap("several").getORSet(field).getValue());
+    }
     return values;
   }
 }

@@ -57,7 +57,7 @@ final class Daemons implements AutoCloseable {
     ports.put(host, Address.parse(awaitAddress(daemon)).port());
   }
 
-  /** The run's directory is deleted at its end, so a failure quotes the node's output. */
+  /** Returns the node's address. A failure quotes the node's output, because the log file is deleted with the run's directory. */
   private static String awaitAddress(ChildProcess daemon) {
     try {
       return daemon.awaitReady(START_LIMIT).getOrDefault("grpc", "");

@@ -33,6 +33,10 @@ public record Versions(long from, long to) {
     return from >= 0;
   }
 
+  public boolean isWhole() {
+    return from == 0;
+  }
+
   /** Returns the first version of a range. */
   public static long first(long range) {
     return range << CHANGE_BITS;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param damaged receives the key of each state that was not joined because its name is damaged, or because of a bug
  * @param changed receives each state that changed its replica, without the writes that the replica had removed; null if the caller forwards nothing
- * @param conflicted receives each state that changed its replica and had an {@link io.miso.crdt.ExpiryConflict} with it
+ * @param conflicted receives the state of each {@link io.miso.crdt.ExpiryConflict} that changed a replica
  */
 public record JoinReport(
     Consumer<CrdtKey> damaged,

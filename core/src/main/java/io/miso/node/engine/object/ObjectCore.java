@@ -535,27 +535,27 @@ public final class ObjectCore implements CrdtHandle.Owner {
     try {
       Consumer<LocalChange> changed = report.changed();
       Crdt<?>[] forwarded = {theirs.state()};
-      boolean[] hasConflict = {false};
+      @Nullable ExpiryConflict[] conflict = {null};
       replica.updater(crdt.name()).join(theirs.state(), own -> {
         Crdt<?> joined = LargeJoin.join(replica, own, theirs, prepared);
         if (changed != null) {
           forwarded[0] = Removals.apply(own, theirs.state());
         }
-        hasConflict[0] = joined.expires()
-            && ExpiryConflict.isIn(own, theirs.state(), joined, shard().clock.millis());
+        if (joined.expires()) {
+          conflict[0] =
+              ExpiryConflict.find(own, theirs.state(), joined, shard().clock.millis());
+        }
         return joined;
       });
       HiddenValues.afterJoin(replica);
-      if ((changed != null || hasConflict[0]) && replica.published().version() != before) {
-        Versions versions = new Versions(before, replica.published().version());
-        Delta delta = new Delta(forwarded[0], shard().clock.steadyMillis(), versions);
-        LocalChange change = new LocalChange(replica, delta, replica.published(), false);
-        if (changed != null) {
-          changed.accept(change);
-        }
-        if (hasConflict[0]) {
-          report.conflicted().accept(change);
-        }
+      long after = replica.published().version();
+      if (changed != null && after != before) {
+        changed.accept(changeOf(replica, forwarded[0], new Versions(before, after)));
+      }
+      ExpiryConflict found = conflict[0];
+      if (found != null && after != before) {
+        Versions versions = found.isWhole() ? Versions.upTo(after) : Versions.UNKNOWN;
+        report.conflicted().accept(changeOf(replica, found.state(), versions));
       }
     } catch (RuntimeException bug) {
       failed(replica, bug);
@@ -563,6 +563,11 @@ public final class ObjectCore implements CrdtHandle.Owner {
     } finally {
       settle(replica);
     }
+  }
+
+  private LocalChange changeOf(Replica replica, Crdt<?> state, Versions versions) {
+    Delta delta = new Delta(state, shard().clock.steadyMillis(), versions);
+    return new LocalChange(replica, delta, replica.published(), false);
   }
 
   private static boolean isAbsent(@Nullable Replica replica) {

@@ -174,13 +174,17 @@ final class Fanout {
   }
 
   /**
-   * Defers for all nodes the results of joins with an expiry conflict, which are on disk. A node may have acknowledged an expired state and dropped it,
-   * so no position shows that it has the result. That includes the origin.
+   * Gives all nodes the results of joins with an expiry conflict, which are on disk. A node may have acknowledged an expired state and dropped it,
+   * so no position shows that it has the result. That includes the origin. Fields of a map are sent now. A whole state is deferred, and compared first.
    *
    * @param after all the changes have higher numbers
    */
-  void deferExpiryConflicts(long after, Collection<LocalChange> conflicts) {
-    byFunction(conflicts).forEach((function, some) -> deferExpiryConflicts(function, after, some));
+  void spreadExpiryConflicts(long after, Collection<LocalChange> conflicts) {
+    List<LocalChange> states = new ArrayList<>();
+    List<LocalChange> fields = new ArrayList<>();
+    conflicts.forEach(each -> (each.delta().versions().isWhole() ? states : fields).add(each));
+    publish(fields);
+    byFunction(states).forEach((function, some) -> deferExpiryConflicts(function, after, some));
   }
 
   private void deferExpiryConflicts(String function, long after, List<LocalChange> conflicts) {

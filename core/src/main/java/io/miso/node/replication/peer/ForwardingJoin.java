@@ -76,7 +76,7 @@ record ForwardingJoin(
           // If the disk fails, the states are left to a scan instead of waiting in memory.
           if (isSaved) {
             fanout.forward(origin, sources, open.after(), changed);
-            fanout.deferExpiryConflicts(open.after(), conflicts);
+            fanout.spreadExpiryConflicts(open.after(), conflicts);
           } else {
             fanout.leaveToScans(functions, conflicts.isEmpty() ? origin : null, open.after());
           }
