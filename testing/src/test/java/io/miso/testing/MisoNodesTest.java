@@ -3,9 +3,12 @@ package io.miso.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.miso.node.simulation.SimulatedCluster;
 import io.miso.sdk.PNCounter;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -32,6 +35,24 @@ final class MisoNodesTest {
   void others_areNewForEachTest() {
     assertThat(counter(SHARED, 0).add(1)).isEqualTo(2);
     assertThat(counter(nodes, 0).add(1)).isEqualTo(1);
+  }
+
+  @Test
+  void nodesThatHaveStopped_leaveNoThread() throws InterruptedException {
+    Set<Thread> before = Thread.getAllStackTraces().keySet();
+    List<Thread> started;
+    try (SimulatedCluster cluster = SimulatedCluster.of(2, 1, Map.of())) {
+      cluster.advance(Duration.ofSeconds(1));
+      started = Thread.getAllStackTraces().keySet().stream()
+          .filter(thread -> !before.contains(thread) && thread.getName().contains("akka"))
+          .toList();
+    }
+
+    assertThat(started).isNotEmpty();
+    for (Thread thread : started) {
+      thread.join(10_000);
+      assertThat(thread.isAlive()).as(thread.getName()).isFalse();
+    }
   }
 
   @Test

@@ -2,12 +2,14 @@ package io.miso.node.simulation;
 
 import akka.actor.AbstractScheduler;
 import akka.actor.Cancellable;
+import akka.actor.Scheduler.TaskRunOnClose;
 import akka.event.LoggingAdapter;
 import com.typesafe.config.Config;
 import io.miso.node.identity.NodeClock;
 import java.io.Closeable;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -88,6 +90,14 @@ final class SimulatedTime implements NodeClock {
     agenda.add(appointment);
   }
 
+  /** Removes the appointments of a scheduler, and returns those that were pending. */
+  private synchronized List<Appointment> removeAll(Scheduler owner) {
+    List<Appointment> pending =
+        agenda.stream().filter(each -> each.owner == owner && !each.cancelled).toList();
+    agenda.removeIf(each -> each.owner == owner);
+    return pending;
+  }
+
   private final class Appointment implements Cancellable {
     private final Runnable task;
     private final Executor executor;
@@ -153,7 +163,12 @@ final class SimulatedTime implements NodeClock {
     @Override
     public Cancellable scheduleOnce(
         FiniteDuration delay, Runnable runnable, ExecutionContext executor) {
-      return add(runnable, executor, delay, 0);
+      synchronized (time) {
+        if (closed && runnable instanceof TaskRunOnClose) {
+          throw new IllegalStateException("the scheduler is closed");
+        }
+        return add(runnable, executor, delay, 0);
+      }
     }
 
     @Override
@@ -161,9 +176,15 @@ final class SimulatedTime implements NodeClock {
       return Duration.ofSeconds(1).toMillis();
     }
 
+    /** Akka's dispatchers end their threads in a {@link TaskRunOnClose}, or at once if scheduling it fails. */
     @Override
     public void close() {
       closed = true;
+      for (Appointment each : time.removeAll(this)) {
+        if (each.task instanceof TaskRunOnClose) {
+          each.task.run();
+        }
+      }
     }
 
     private Cancellable add(
