@@ -552,9 +552,11 @@ public final class ObjectCore implements CrdtHandle.Owner {
       if (changed != null && after != before) {
         changed.accept(changeOf(replica, forwarded[0], new Versions(before, after)));
       }
+      // A join whose data is purged at once changes no version. Otherwise nodes would send each
+      // other the conflict forever.
       ExpiryConflict found = conflict[0];
       if (found != null && after != before) {
-        Versions versions = found.isWhole() ? Versions.upTo(after) : Versions.UNKNOWN;
+        Versions versions = found.isWhole() ? Versions.upTo(after) : new Versions(after, after);
         report.conflicted().accept(changeOf(replica, found.state(), versions));
       }
     } catch (RuntimeException bug) {

@@ -182,7 +182,11 @@ final class Fanout {
   void spreadExpiryConflicts(long after, Collection<LocalChange> conflicts) {
     List<LocalChange> states = new ArrayList<>();
     List<LocalChange> fields = new ArrayList<>();
-    conflicts.forEach(each -> (each.delta().versions().isWhole() ? states : fields).add(each));
+    for (LocalChange each : conflicts) {
+      // A tombstone is always sent whole.
+      boolean isWhole = each.delta().versions().isWhole() || each.after().isTombstone();
+      (isWhole ? states : fields).add(each);
+    }
     publish(fields);
     byFunction(states).forEach((function, some) -> deferExpiryConflicts(function, after, some));
   }
