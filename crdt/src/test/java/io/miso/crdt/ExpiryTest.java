@@ -2,6 +2,7 @@ package io.miso.crdt;
 
 import static io.miso.crdt.Deadlines.NEVER;
 import static io.miso.crdt.Deadlines.RETENTION_MS;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.TimedReplica.Edit;
@@ -114,7 +115,7 @@ class ExpiryTest {
         .state();
     ORMap joined = own.join(expired);
 
-    ExpiryConflict conflict = ExpiryConflict.find(own, expired, joined, 5_000);
+    ExpiryConflict conflict = requireNonNull(ExpiryConflict.find(own, expired, joined, 5_000));
 
     ORMap part = (ORMap) conflict.state();
     assertThat(conflict.isWhole()).isFalse();
