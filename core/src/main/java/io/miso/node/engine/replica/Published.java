@@ -65,20 +65,19 @@ public abstract sealed class Published implements Encodable permits DecodedVersi
         quietAtMs);
   }
 
-  /** Returns the state of an absent replica. */
+  /** Returns the state of an absent replica. Each call returns a new instance, because it records whether its replica is {@linkplain #endsUse used}. */
   public static Published empty(CrdtType type, boolean restored) {
-    return requireNonNull((restored ? Empty.FETCHED : Empty.UNFETCHED).get(type));
+    return requireNonNull(Empty.BY_TYPE.get(type)).restored(restored);
   }
 
-  /** Each new replica refers to one of these until its first commit. */
+  /** Copying one of these costs less than measuring an empty state. */
   private static final class Empty {
-    private static final Map<CrdtType, Published> FETCHED = ofAllTypes(true);
-    private static final Map<CrdtType, Published> UNFETCHED = ofAllTypes(false);
+    private static final Map<CrdtType, Published> BY_TYPE = ofAllTypes();
 
-    private static Map<CrdtType, Published> ofAllTypes(boolean restored) {
+    private static Map<CrdtType, Published> ofAllTypes() {
       Map<CrdtType, Published> all = new EnumMap<>(CrdtType.class);
       for (CrdtType type : CrdtType.values()) {
-        all.put(type, of(type.empty(), restored, 0, 0, null, 0));
+        all.put(type, of(type.empty(), false, 0, 0, null, 0));
       }
       return all;
     }
