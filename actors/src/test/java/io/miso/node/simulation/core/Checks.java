@@ -135,9 +135,11 @@ final class Checks {
         world.report().dropped++;
         life.dropped(key, last.state());
         if (last.isLive()) {
-          // The other nodes may have purged expired content already.
+          // The other nodes may have purged content that has expired by their clocks.
+          long latestMs =
+              world.places().stream().mapToLong(Place::furthestMs).reduce(life.timeMs(), Math::max);
           Violation.unless(
-              !last.asOf(life.timeMs()).isLive()
+              !last.asOf(latestMs).isLive()
                   || contains(world.heldJustNow(key, confirmedWithinMs()), last.state()),
               "{} drops {}, and no other node has all of it",
               life,
