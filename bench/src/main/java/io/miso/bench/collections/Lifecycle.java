@@ -1,12 +1,13 @@
 package io.miso.bench.collections;
 
-import com.google.gson.JsonArray;
 import io.miso.bench.comparison.Checkout;
 import io.miso.bench.comparison.Daemon;
 import io.miso.bench.comparison.Directories;
+import io.miso.bench.comparison.FailoverStatus;
 import io.miso.bench.comparison.MeasuredProcess;
 import io.miso.bench.comparison.Wait;
 import io.miso.bench.report.Table;
+import io.miso.grpc.node.v1.PrimaryStatus;
 import io.miso.sdk.MisoException;
 import java.io.IOException;
 import java.time.Duration;
@@ -76,19 +77,21 @@ final class Lifecycle implements AutoCloseable {
   void reachesNewStandby() throws Exception {
     enableFailover();
     await("the function has a standby", () -> isProtected(origin));
-    boolean isOriginPrimary = role(origin, "primary").equals(origin.name());
+    boolean isOriginPrimary = FailoverStatus.of(origin).roles().getNode().equals(origin.name());
     Daemon primary = isOriginPrimary ? origin : peer;
     Daemon standby = isOriginPrimary ? peer : origin;
 
     standby.erase();
-    await("the primary is alone", () -> role(primary, "standby").isEmpty());
+    await(
+        "the primary is alone",
+        () -> FailoverStatus.of(primary).roles().getStandby().isEmpty());
     standby.start();
     await("the empty node is the standby", () -> isProtected(primary) && isProtected(standby));
     primary.kill();
-    await(
-        "the standby takes over",
-        () -> role(standby, "primary").equals(standby.name())
-            && role(standby, "fault").isEmpty());
+    await("the standby takes over", () -> {
+      PrimaryStatus roles = FailoverStatus.of(standby).roles();
+      return roles.getNode().equals(standby.name()) && roles.getFault().isEmpty();
+    });
     verify(standby);
     primary.start();
     await("the former primary is back", () -> isProtected(primary) && isProtected(standby));
@@ -141,19 +144,9 @@ final class Lifecycle implements AutoCloseable {
     }
   }
 
-  private static boolean isProtected(Daemon asked) throws IOException {
-    return !role(asked, "standby").isEmpty()
-        && role(asked, "fault").isEmpty()
-        && asked.consolePage().getAsJsonObject("voters").getAsJsonArray("nodes").asList().stream()
-            .allMatch(
-                voter -> voter.getAsJsonObject().get("state").getAsString().equals("voting"));
-  }
-
-  private static String role(Daemon asked, String field) throws IOException {
-    JsonArray functions = asked.consolePage().getAsJsonArray("primaries");
-    return functions.isEmpty()
-        ? ""
-        : functions.get(0).getAsJsonObject().get(field).getAsString();
+  private static boolean isProtected(Daemon asked) {
+    FailoverStatus status = FailoverStatus.of(asked);
+    return status.hasPair() && status.hasAllVoters();
   }
 
   private void awaitSize(Daemon node, int expected) throws Exception {

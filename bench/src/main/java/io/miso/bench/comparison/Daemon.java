@@ -1,15 +1,14 @@
 package io.miso.bench.comparison;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.miso.grpc.node.v1.NodeServiceGrpc;
+import io.miso.grpc.node.v1.StatusRequest;
+import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.sdk.Miso;
 import io.miso.sdk.MisoBuilder;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.Reader;
 import java.io.UncheckedIOException;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,12 +38,12 @@ public final class Daemon implements AutoCloseable {
   private final Checkout checkout;
   private final Map<String, String> variables = new HashMap<>();
   private final int redisPort = Ports.free();
-  private final int managementPort = Ports.free();
   private final Path root = Directories.create();
   private int erasures;
   private int port = Ports.free();
   private @Nullable Machine machine;
   private @Nullable MeasuredProcess process;
+  private @Nullable ManagedChannel statusChannel;
   private double peakMegabytes;
 
   public Daemon() throws IOException {
@@ -56,7 +55,7 @@ public final class Daemon implements AutoCloseable {
     set("JAVA_HOME", System.getProperty("java.home"));
     set("MISO_JAVA_OPTS", System.getenv().getOrDefault("MISO_JAVA_OPTS", ""));
     set("MISO_GRPC_PORT", Integer.toString(port));
-    set("MISO_MANAGEMENT_PORT", Integer.toString(managementPort));
+    set("MISO_MANAGEMENT_PORT", Integer.toString(Ports.free()));
     set("MISO_OVERLAY_DISCOVERY_NODE_TYPE", "config");
     set("MISO_SEEDS", "");
     // Releases differ in their default, and a comparison needs the same for each.
@@ -133,6 +132,7 @@ public final class Daemon implements AutoCloseable {
     if (process == null) {
       return;
     }
+    closeStatusChannel();
     try (MeasuredProcess ending = process) {
       requireNoExit();
       if (HAS_PROC && ending.isAlive()) {
@@ -217,11 +217,25 @@ public final class Daemon implements AutoCloseable {
     return new Jedis(host(), redisPort, REDIS_TIMEOUT_MS);
   }
 
-  /** Returns the data of the console's first page. */
-  public JsonObject consolePage() throws IOException {
-    URI uri = URI.create("http://" + host() + ":" + managementPort + "/console/data/node");
-    try (Reader page = new InputStreamReader(uri.toURL().openStream(), StandardCharsets.UTF_8)) {
-      return JsonParser.parseReader(page).getAsJsonObject();
+  /** Returns the running daemon's current status. The console is no source for timings, because it caches the status for a second. */
+  public StatusResponse status() {
+    return NodeServiceGrpc.newBlockingStub(statusChannel())
+        .status(StatusRequest.getDefaultInstance());
+  }
+
+  private synchronized ManagedChannel statusChannel() {
+    if (statusChannel == null) {
+      statusChannel =
+          NettyChannelBuilder.forAddress(host(), port).usePlaintext().build();
+    }
+    return statusChannel;
+  }
+
+  /** A channel that outlived its process would back off, and fail the first calls to the next one. */
+  private synchronized void closeStatusChannel() {
+    if (statusChannel != null) {
+      statusChannel.shutdownNow();
+      statusChannel = null;
     }
   }
 

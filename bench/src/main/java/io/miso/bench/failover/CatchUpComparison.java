@@ -1,10 +1,11 @@
 package io.miso.bench.failover;
 
-import com.google.gson.JsonObject;
+import io.miso.bench.comparison.FailoverStatus;
 import io.miso.bench.comparison.Series;
 import io.miso.bench.comparison.Wait;
 import io.miso.bench.report.Report;
 import io.miso.bench.report.Table;
+import io.miso.grpc.node.v1.PrimaryStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,8 +42,7 @@ final class CatchUpComparison {
 
   private static Round measure(MisoSet servers, int keys, String value) throws Exception {
     Server primary = servers.awaitPrimary();
-    MisoSet.Member returning =
-        servers.named(servers.roles(primary).getAsJsonArray("candidates").get(0).getAsString());
+    MisoSet.Member returning = servers.named(servers.status(primary).roles().getCandidates(0));
     returning.daemon().stop();
     try (Jedis client = primary.connect()) {
       for (int key = 0; key < keys; key += KEYS_PER_CHANGE) {
@@ -68,10 +68,8 @@ final class CatchUpComparison {
 
   private static void awaitPair(MisoSet servers, Server asked) throws Exception {
     Wait.until("only a primary and its standby run", POLL, () -> {
-      JsonObject roles = servers.roles(asked);
-      return roles.get("fault").getAsString().isEmpty()
-          && !roles.get("standby").getAsString().isEmpty()
-          && !hasThirdNode(roles);
+      FailoverStatus status = servers.status(asked);
+      return status.hasPair() && !hasThirdNode(status.roles());
     });
   }
 
@@ -79,20 +77,20 @@ final class CatchUpComparison {
   private static FutureTask<Double> timeReturn(MisoSet servers, Server asked) throws Exception {
     awaitPair(servers, asked);
     FutureTask<Double> time = new FutureTask<>(() -> {
-      Wait.until("the third node connects", POLL, () -> hasThirdNode(servers.roles(asked)));
+      Wait.until(
+          "the third node connects",
+          POLL,
+          () -> hasThirdNode(servers.status(asked).roles()));
       long startNanos = System.nanoTime();
       Wait.until(
-          "it is a candidate",
-          POLL,
-          () -> !servers.roles(asked).getAsJsonArray("candidates").isEmpty());
+          "it is a candidate", POLL, () -> servers.status(asked).roles().getCandidatesCount() > 0);
       return Wait.millisSince(startNanos);
     });
     new Thread(time, "catch-up").start();
     return time;
   }
 
-  private static boolean hasThirdNode(JsonObject roles) {
-    return !roles.getAsJsonArray("catchingUp").isEmpty()
-        || !roles.getAsJsonArray("candidates").isEmpty();
+  private static boolean hasThirdNode(PrimaryStatus roles) {
+    return roles.getCatchingUpCount() > 0 || roles.getCandidatesCount() > 0;
   }
 }

@@ -1,9 +1,9 @@
 package io.miso.bench.failover;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
 import io.miso.bench.comparison.Daemon;
+import io.miso.bench.comparison.FailoverStatus;
 import io.miso.bench.comparison.MeasuredProcess;
+import io.miso.grpc.node.v1.PrimaryStatus;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -60,15 +60,12 @@ final class MisoSet implements ServerSet {
   }
 
   @Override
-  public Optional<Server> settledPrimary() throws IOException {
+  public Optional<Server> settledPrimary() {
     Set<Optional<String>> views = new HashSet<>();
     for (Member server : servers) {
-      JsonObject node = server.daemon().consolePage();
-      views.add(node.getAsJsonArray("primaries").asList().stream()
-          .map(JsonElement::getAsJsonObject)
-          .filter(roles -> isSettled(roles) && hasAllVoters(node))
-          .map(roles -> roles.get("primary").getAsString())
-          .findFirst());
+      views.add(Optional.of(status(server))
+          .filter(MisoSet::isSettled)
+          .map(status -> status.roles().getNode()));
     }
     return views.size() == 1 ? views.iterator().next().map(this::named) : Optional.empty();
   }
@@ -77,33 +74,19 @@ final class MisoSet implements ServerSet {
     return List.copyOf(servers);
   }
 
-  /** Returns the function's roles as one server reports them. */
-  JsonObject roles(Server asked) throws IOException {
-    return servers
-        .get(servers.indexOf(asked))
-        .daemon()
-        .consolePage()
-        .getAsJsonArray("primaries")
-        .get(0)
-        .getAsJsonObject();
+  FailoverStatus status(Server asked) {
+    return FailoverStatus.of(servers.get(servers.indexOf(asked)).daemon());
   }
 
   Member named(String name) {
     return servers.get(NAMES.indexOf(name));
   }
 
-  private static boolean hasAllVoters(JsonObject node) {
-    return !node.has("voters")
-        || node.getAsJsonObject("voters").getAsJsonArray("nodes").asList().stream()
-            .allMatch(
-                voter -> voter.getAsJsonObject().get("state").getAsString().equals("voting"));
-  }
-
-  private static boolean isSettled(JsonObject roles) {
-    boolean hasCopies = !roles.get("standby").getAsString().isEmpty()
-        && !roles.getAsJsonArray("candidates").isEmpty();
-    return roles.get("fault").getAsString().isEmpty()
-        && (hasCopies || !roles.get("automatic").getAsBoolean());
+  private static boolean isSettled(FailoverStatus status) {
+    PrimaryStatus roles = status.roles();
+    return roles.getAutomatic()
+        ? status.hasAllVoters() && status.hasPair() && roles.getCandidatesCount() > 0
+        : !roles.getNode().isEmpty() && roles.getFault().isEmpty();
   }
 
   @Override

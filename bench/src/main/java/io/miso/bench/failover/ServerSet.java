@@ -1,7 +1,6 @@
 package io.miso.bench.failover;
 
 import io.miso.bench.comparison.Wait;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +9,7 @@ import java.util.Optional;
 /** Three servers with the same data, of which one is the primary. */
 interface ServerSet extends AutoCloseable {
   /** Returns the primary if both other servers follow it. */
-  Optional<Server> settledPrimary() throws IOException;
+  Optional<Server> settledPrimary();
 
   /** Returns the port to which a client connects now, if it is not on the failing server's machine. */
   int clientPort(int client, Server failing);
