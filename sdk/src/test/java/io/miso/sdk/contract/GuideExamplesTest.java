@@ -71,7 +71,7 @@ final class GuideExamplesTest {
     "getting-started.md, 2",
     "sdk.md, 5",
     "sessions.md, 0",
-    "expiry.md, 1",
+    "expiry.md, 2",
     "embedding.md, 1",
     "crdts.md, 1",
     "concepts.md, 0"
@@ -179,6 +179,20 @@ final class GuideExamplesTest {
     assertThat(exists).isTrue();
     assertThat(expiry).isPresent();
     assertThat(cart.expiresAt()).isEmpty();
+  }
+
+  @Test
+  void expiryOfAFieldOrOfItsMap() {
+    StatefulObject object = miso.statefulObject("site-17");
+    Duration ttl = Duration.ofMinutes(30);
+    String address = "192.0.2.1";
+
+    object.getORMap("visits").withTtl(ttl).getPNCounter(address).add(1);
+    assertThat(object.getORMap("visits").getPNCounter(address).expiresAt()).isPresent();
+    assertThat(object.getORMap("visits").expiresAt()).isEmpty();
+
+    object.withTtl(ttl).getORMap("visits").getPNCounter(address).add(1);
+    assertThat(object.getORMap("visits").expiresAt()).isPresent();
   }
 
   @Test
