@@ -217,7 +217,7 @@ public final class Daemon implements AutoCloseable {
     return new Jedis(host(), redisPort, REDIS_TIMEOUT_MS);
   }
 
-  /** Returns the running daemon's current status. The console is no source for timings, because it caches the status for a second. */
+  /** Returns the running daemon's current status. The console's copy can be a second old. */
   public StatusResponse status() {
     return NodeServiceGrpc.newBlockingStub(statusChannel())
         .status(StatusRequest.getDefaultInstance());

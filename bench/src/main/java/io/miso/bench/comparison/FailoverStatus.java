@@ -5,7 +5,7 @@ import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.grpc.node.v1.VoterStatus;
 
 /**
- * What one daemon reports about the voters, and about the only function that has a primary.
+ * One daemon's view of the voters and of a function's roles. The daemon must have at most one function with a primary.
  *
  * @param roles empty until the daemon knows the function
  * @param hasAllVoters also true for a daemon without voters

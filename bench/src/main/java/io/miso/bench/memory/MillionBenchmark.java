@@ -10,6 +10,8 @@ import io.miso.bench.load.Window;
 import io.miso.bench.report.Plot;
 import io.miso.bench.report.Report;
 import io.miso.bench.report.Table;
+import io.miso.grpc.node.v1.FunctionStatus;
+import io.miso.grpc.node.v1.PeerStatus.Reachability;
 import io.miso.sdk.Miso;
 import io.miso.sdk.PNCounter;
 import io.miso.sdk.StatefulObject;
@@ -219,14 +221,14 @@ public final class MillionBenchmark {
     Machine second = Machine.create(2);
     Daemon empty = daemon(second);
     stepBegan = System.nanoTime();
-    try (MeasuredProcess peer = empty.start().process();
-        StatusClient status = new StatusClient(second)) {
+    try (empty) {
+      MeasuredProcess peer = empty.start().process();
       done("start the peer", daemon, peer);
       long began = System.nanoTime();
       try (Miso there = empty.connect()) {
         there.statefulObject().registerServerlessFunction();
         Wait.until(
-            "the peer has all counters", POLL, () -> status.crdts() > (before == 0 ? 0 : counters));
+            "the peer has all counters", POLL, () -> crdts(empty) > (before == 0 ? 0 : counters));
         done("replicate to the peer", daemon, peer);
         sync(here);
         if (before > 0) {
@@ -238,7 +240,7 @@ public final class MillionBenchmark {
         done("write during the partition", daemon, peer);
         second.cut(false);
         began = System.nanoTime();
-        Wait.until("the nodes reconnect", POLL, status::reachesPeer);
+        Wait.until("the nodes reconnect", POLL, () -> reachesPeer(empty));
         done("reconnect", daemon, peer);
         Wait.until("the nodes agree", POLL, () -> agree(here, there));
         done("reconcile", daemon, peer);
@@ -252,6 +254,18 @@ public final class MillionBenchmark {
         return done("check all sums", daemon, peer);
       }
     }
+  }
+
+  /** Unlike a read or a {@code sync}, a status request does not make the daemon fetch or send anything. */
+  private static long crdts(Daemon daemon) {
+    return daemon.status().getFunctionsList().stream()
+        .mapToLong(FunctionStatus::getCrdts)
+        .sum();
+  }
+
+  private static boolean reachesPeer(Daemon daemon) {
+    return daemon.status().getPeersList().stream()
+        .anyMatch(peer -> peer.getReachability() == Reachability.REACHABLE);
   }
 
   private void atMostTimesRedis(String what, long began, Series redis, double limit) {
