@@ -17,10 +17,13 @@ import io.miso.node.engine.table.QueuedChange;
 import io.miso.node.engine.table.SavedCrdt;
 import io.miso.node.engine.table.StoredReplicas;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.KeyHash;
 import io.miso.node.operation.ObjectKey;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /** A table in memory that a test fills. Each change gets the next number. */
 final class TestReplicas {
@@ -43,6 +46,10 @@ final class TestReplicas {
   LocalChange put(CrdtKey key, Crdt<?> state) {
     ObjectReplicas object = objects.computeIfAbsent(
         key.object(), same -> table.open(same, new Owner(same, Durability.NONE)));
+    SavedCrdt replaced = evicted.remove(key);
+    if (replaced != null) {
+      table.forgetEvicted(object, digest(replaced));
+    }
     CrdtHandle replica = table.here(key);
     if (replica == null) {
       replica = new CrdtHandle(key, Durability.NONE, Published.empty(key.type(), true));
@@ -65,7 +72,7 @@ final class TestReplicas {
     table.drop(requireNonNull(objects.get(key.object())), requireNonNull(table.here(key)));
   }
 
-  /** Moves a replica out of memory. It can still be read by its key, but scans do not list it. */
+  /** Moves a replica out of memory. It can still be read by its key, and audits see it, but scans do not list it. */
   void evict(CrdtKey key) {
     ObjectReplicas object = requireNonNull(objects.get(key.object()));
     CrdtHandle unsaved = requireNonNull(table.here(key));
@@ -87,6 +94,11 @@ final class TestReplicas {
     assertThat(table.evict(object, saved, 0)).isTrue();
   }
 
+  private static StoredReplicas.Digest digest(SavedCrdt saved) {
+    return new StoredReplicas.Digest(
+        saved.key(), KeyHash.of(saved.key()), saved.digest(), saved.isTombstone());
+  }
+
   private final class Checkpoints extends ForwardingStoredReplicas {
     Checkpoints() {
       super(StoredReplicas.NONE);
@@ -103,6 +115,29 @@ final class TestReplicas {
           .filter(
               each -> each.key().object().equals(object) && each.key().name().equals(name))
           .toList();
+    }
+
+    @Override
+    public List<Numbered> numbers(ObjectKey object, String from, int limit) {
+      return evicted.values().stream()
+          .filter(
+              each -> each.key().object().equals(object) && each.key().name().compareTo(from) >= 0)
+          .sorted(Comparator.comparing(each -> each.key().name()))
+          .limit(limit)
+          .map(each -> new Numbered(each.key(), each.number(), !each.isTombstone()))
+          .toList();
+    }
+
+    @Override
+    public void scanDigests(
+        String function, long firstHash, long lastHash, Predicate<Digest> visitor) {
+      var unused = evicted.values().stream()
+          .map(TestReplicas::digest)
+          .filter(each -> !each.isTombstone()
+              && Long.compareUnsigned(firstHash, each.hash()) <= 0
+              && Long.compareUnsigned(each.hash(), lastHash) <= 0)
+          .sorted(Comparator.comparing(Digest::hash, Long::compareUnsigned))
+          .allMatch(visitor);
     }
 
     @Override

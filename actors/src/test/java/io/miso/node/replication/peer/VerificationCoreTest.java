@@ -4,6 +4,7 @@ import static io.miso.node.replication.peer.TestPeer.counted;
 import static io.miso.node.replication.peer.TestPeer.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miso.crdt.Crdt;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.TimedChange;
@@ -13,7 +14,10 @@ import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.PeerFrame.FrameCase;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two peers that exchange their digests. The test acknowledges their batches, but does not join them. */
 final class VerificationCoreTest {
@@ -30,12 +34,20 @@ final class VerificationCoreTest {
     boolean passTo(Side other) {
       List<String> names = node.received();
       sent.addAll(names);
+      return passDigestsTo(other) || !names.isEmpty();
+    }
+
+    boolean passDigestsTo(Side other) {
       List<PeerFrame> frames = node.wire.frames(FrameCase.DIGESTS);
       if (passed == frames.size()) {
-        return !names.isEmpty();
+        return false;
       }
       other.node.take(frames.get(passed++));
       return true;
+    }
+
+    long repairs() {
+      return node.peer.status(node.nowMs).getCrdtsRepaired();
     }
   }
 
@@ -64,9 +76,7 @@ final class VerificationCoreTest {
 
   @Test
   void replicaThatOnlyThisNodeHas_differsAlthoughItHasADeadline() {
-    TimedChange<PNCounter> change = TimedChange.of(counted(1), TimedChange.Context.at(0));
-    change.expireAt(new ReplicaId(1, 1, 1), 3_600_000);
-    here.node.replicas.put(key(500), change.state());
+    here.node.replicas.put(key(500), expiringAt(3_600_000));
     connect(500);
 
     assertThat(verify("").getDiffering()).isOne();
@@ -109,6 +119,109 @@ final class VerificationCoreTest {
     here.node.fill(3, 4);
 
     assertThat(finish()).isEqualTo(only(Result.EQUAL));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void evictedReplicas_differ_ifNothingExplainsIt(boolean isStarter) {
+    Side side = isStarter ? here : there;
+    connect(3);
+    side.node.replicas.put(key(0), counted(2));
+    side.node.replicas.put(key(3), expiringAt(3_600_000));
+    deliverAndEvict(side, 0, 3);
+
+    PeerComparison result = verify("");
+
+    assertThat(result.getDiffering()).isEqualTo(2);
+    assertThat(side.sent).containsExactlyInAnyOrder("n0", "n3");
+    assertThat(side.repairs()).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void evictedReplicaThatExpiresSoon_isNoDifference(boolean isStarter) {
+    Side side = isStarter ? here : there;
+    side.node.replicas.put(key(3), expiringAt(30_000));
+    connect(3);
+    side.node.replicas.evict(key(3));
+
+    assertThat(verify("")).isEqualTo(equalWithOneChanging());
+    assertThat(side.sent).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void replicaThatIsPurgedDuringARound_isNoDifference(boolean isStarter) {
+    Side side = isStarter ? here : there;
+    side.node.replicas.put(key(3), expiringAt(30_000));
+    connect(3);
+    startAndReadTables();
+
+    side.node.replicas.remove(key(3));
+
+    assertThat(finish()).isEqualTo(equalWithOneChanging());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void replicaThatChangesAndIsEvictedDuringARound_isNoDifference(boolean isStarter) {
+    Side side = isStarter ? here : there;
+    connect(3);
+    start("");
+    assertThat(here.passTo(there)).isTrue();
+
+    var unused = side.node.write(0, 1);
+    side.node.replicas.evict(key(0));
+
+    assertThat(finish()).isEqualTo(equalWithOneChanging());
+    assertThat(here.repairs() + there.repairs()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void evictedReplicaWhoseDeletionIsInFlight_isNoDifference(boolean isStarter) {
+    Side deleting = isStarter ? here : there;
+    Side other = isStarter ? there : here;
+    connect(3);
+    deleting.node.replicas.evict(key(0));
+    start("");
+    assertThat(here.passTo(there)).isTrue();
+    // This makes the fingerprints differ, so that the nodes list their replicas.
+    var unused = other.node.write(1, 2);
+    assertThat(there.passTo(here)).isTrue();
+    assertThat(here.passTo(there)).isTrue();
+
+    deleting.node.delete(0);
+    deleting.node.replicas.evict(key(0));
+    while (!other.sent.contains("n0")) {
+      assertThat(there.passTo(here) | here.passTo(there)).isTrue();
+    }
+    other.node.replicas.put(key(0), TestPeer.deleted());
+
+    assertThat(finish())
+        .isEqualTo(equalWithOneChanging().toBuilder().setChanging(2).build());
+    assertThat(here.repairs() + there.repairs()).isZero();
+  }
+
+  @Test
+  void difference_isReported_onlyAfterBothNodesHaveDeliveredAgain() {
+    there.node.fill(3, 4);
+    connect(3);
+    startAndReadTables();
+    var unused = here.node.write(4, 5);
+    unused = there.node.write(5, 6);
+
+    exchangeDigests();
+    assertThat(results).isEmpty();
+    assertThat(there.node.received()).contains("n3", "n5");
+    unused = there.node.write(6, 7);
+    exchangeDigests();
+    assertThat(results).as("before this node's delivery").isEmpty();
+    assertThat(here.node.received()).containsExactly("n4");
+    exchangeDigests();
+    assertThat(results).as("before the peer's delivery").isEmpty();
+
+    assertThat(finish().getDiffering()).isOne();
   }
 
   @Test
@@ -184,6 +297,37 @@ final class VerificationCoreTest {
   private void start(String function) {
     results.clear();
     here.node.peer.verify(function, here.node.nowMs + 60_000, results::add);
+  }
+
+  private void startAndReadTables() {
+    start("");
+    assertThat(here.passTo(there)).isTrue();
+    assertThat(there.passTo(here)).isTrue();
+    assertThat(here.passTo(there)).isTrue();
+  }
+
+  /** Passes frames on, but acknowledges no batch. */
+  private void exchangeDigests() {
+    for (boolean isActive = true; isActive; ) {
+      isActive = here.passDigestsTo(there);
+      isActive |= there.passDigestsTo(here);
+    }
+  }
+
+  private static void deliverAndEvict(Side side, int... numbers) {
+    side.node.passSeconds(1);
+    side.node.acknowledgeAll();
+    IntStream.of(numbers).forEach(number -> side.node.replicas.evict(key(number)));
+  }
+
+  private static Crdt<?> expiringAt(long timeMs) {
+    TimedChange<PNCounter> change = TimedChange.of(counted(1), TimedChange.Context.at(0));
+    change.expireAt(new ReplicaId(1, 1, 1), timeMs);
+    return change.state();
+  }
+
+  private static PeerComparison equalWithOneChanging() {
+    return only(Result.EQUAL).toBuilder().setChanging(1).build();
   }
 
   private PeerComparison finish() {

@@ -73,7 +73,7 @@ public final class Audit {
   private static void log(PeerIdentity peer, PeerComparison result) {
     if (result.getDiffering() > 0) {
       LOG.info(
-          "an audit found {} CRDTs that differ on {} without a change in flight, such as {}, and repaired them. A few are normal after a restore, or if deleted names are used again; many point to damaged data or a bug.",
+          "an audit found {} CRDTs that differ on {} without a change in flight, such as {}, and repaired them. That is normal after a restore, or if the names of deleted or expired CRDTs are reused; otherwise it points to damaged data or a bug.",
           result.getDiffering(),
           peer,
           result.getExample());

@@ -2,12 +2,13 @@ package io.miso.node.replication.audit;
 
 import io.miso.grpc.replication.v1.Fingerprint;
 import io.miso.node.engine.replica.Published;
-import io.miso.node.engine.table.ChangeNumbers;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.CrdtTable;
+import io.miso.node.engine.table.LastNumbers;
 import io.miso.node.engine.table.StoredReplicas;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;
+import io.miso.node.operation.UnavailableException;
 import io.miso.node.site.Prefixes;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The replicas with content of some functions, by unsigned key hash. The fingerprint of a range is the number of its replicas and the sum of a hash of each key and
- * digest. The replicas in memory are a snapshot. Of the evicted ones it has the sums of whole ranges, and reads anything finer from disk; a change in between costs
- * only a needless comparison. Not thread-safe.
+ * digest. The replicas in memory are a snapshot. Of the evicted ones it has the sums of whole ranges, and reads anything finer from disk, so it
+ * also shows their later changes and deletions. Not thread-safe.
  */
 public final class DigestTable {
   /** Positioning a scan costs about as much as reading this many entries. */
@@ -35,10 +36,8 @@ public final class DigestTable {
    * One replica.
    *
    * @param digest never 0, which means that a node lacks the replica
-   * @param number that of its last change; {@link ChangeNumbers#NONE} if it is evicted
-   * @param mayExpire true if a peer whose clock is ahead may count it as expired
    */
-  public record Entry(CrdtKey key, long hash, long digest, long number, boolean mayExpire) {
+  public record Entry(CrdtKey key, long hash, long digest) {
     private long sum() {
       return KeyHash.with(hash, digest);
     }
@@ -89,13 +88,8 @@ public final class DigestTable {
     if (!saved.isLive() || !isCompared.test(replica.key())) {
       return Optional.empty();
     }
-    long digest = saved.transientState().digest();
-    return Optional.of(new Entry(
-        replica.key(),
-        KeyHash.of(replica.key()),
-        digest == 0 ? 1 : digest,
-        replica.number(),
-        saved.expires()));
+    long digest = StoredReplicas.digestOf(saved.transientState());
+    return Optional.of(new Entry(replica.key(), KeyHash.of(replica.key()), digest));
   }
 
   /** Visits each function's evicted replicas in a range, until the visitor returns false. */
@@ -112,14 +106,51 @@ public final class DigestTable {
           return entry(loaded).map(visitor::test).orElse(true);
         }
         return !isCompared.test(each.key())
-            || visitor.test(
-                new Entry(each.key(), each.hash(), each.digest(), ChangeNumbers.NONE, false));
+            || visitor.test(new Entry(each.key(), each.hash(), each.digest()));
       });
     }
   }
 
   private boolean isInMemory(long hash) {
     return indexAfter(hash) > indexOf(hash);
+  }
+
+  /** Returns true if a replica has changed after a number or was dropped, as of now. Decodes no state. */
+  boolean hasChanged(CrdtKey key, long number) {
+    CrdtHandle replica = table.here(key);
+    if (replica != null) {
+      return !replica.isSaved()
+          || replica.number() > number
+          || replica.published().version() == 0;
+    }
+    LastNumbers last = table.lastNumbers(key.object().function());
+    if (table.has(key.object().function())
+        && Math.max(last.ofEvicted(), last.ofTombstones()) <= number) {
+      return false;
+    }
+    diskCost += SEEK_COST;
+    return table.stored().numbers(key.object(), key.name(), 1).stream()
+        .noneMatch(each -> each.key().equals(key) && each.number() <= number);
+  }
+
+  /** Returns true if the current state of a replica has no content at a time. Returns false if it is damaged. */
+  boolean isEmptyAt(CrdtKey key, long timeMs) {
+    if (table.here(key) == null) {
+      diskCost += SEEK_COST;
+      if (table.stored().liveKey(key.object(), key.name(), timeMs).equals(Optional.of(key))) {
+        return false;
+      }
+      diskCost += SEEK_COST;
+    }
+    try {
+      CrdtHandle replica = table.get(key);
+      Published latest = replica == null ? null : replica.published();
+      return latest == null
+          || !latest.isLive()
+          || (latest.expires() && !latest.transientState().at(timeMs).isLive());
+    } catch (UnavailableException damage) {
+      return false;
+    }
   }
 
   /** Returns the work on disk since the previous call, in entries read. */

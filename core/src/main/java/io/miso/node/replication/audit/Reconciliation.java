@@ -25,16 +25,23 @@ public final class Reconciliation {
     /** Returns true if the peer may not have the replica's last change yet, so that a difference is normal. */
     boolean isChanging(Entry replica);
 
+    /** Returns true if the peer may lack a replica because it has expired there. */
+    boolean mayHaveExpired(Entry replica);
+
     /** Reports that the peer lacks some or all of a replica. */
     void repair(Entry replica);
 
     /** Reports a replica that differs. Only one of the two nodes reports each. */
-    default void found(Entry replica, boolean isInFlight) {}
+    default void found(Entry replica, Difference difference) {}
+  }
 
-    /** Returns true if the peer may lack a replica because it has expired there. */
-    default boolean mayHaveExpired(Entry replica) {
-      return replica.mayExpire();
-    }
+  /** How the peer's replica differs from this node's. */
+  public enum Difference {
+    /** A change or an expiry explains it. */
+    IN_FLIGHT,
+    CONTENT,
+    /** The peer has no replica with content. */
+    MISSING
   }
 
   /** A list of this length costs about as much as the next level of fingerprints. */
@@ -176,10 +183,9 @@ public final class Reconciliation {
         differing.addHashes(hash).addDigests(0);
       } else if (mine.digest() != theirs.getDigests(i)) {
         addTo(differing, mine);
-        view.found(mine, busy.contains(i) || view.isChanging(mine));
-        if (!busy.contains(i)) {
-          repair(mine);
-        }
+        report(
+            mine,
+            busy.contains(i) || view.isChanging(mine) ? Difference.IN_FLIGHT : Difference.CONTENT);
       }
     }
     unlisted.values().forEach(this::lacking);
@@ -195,25 +201,33 @@ public final class Reconciliation {
       Entry mine = table.get(theirs.getHashes(i));
       if (mine != null && theirs.getDigests(i) == 0) {
         lacking(mine);
-      } else if (mine != null && mine.digest() != theirs.getDigests(i) && !busy.contains(i)) {
+      } else if (mine != null
+          && mine.digest() != theirs.getDigests(i)
+          && !busy.contains(i)
+          && !view.isChanging(mine)) {
         repair(mine);
       }
     }
   }
 
   private void lacking(Entry entry) {
-    boolean mayHaveExpired = view.mayHaveExpired(entry);
-    view.found(entry, mayHaveExpired || view.isChanging(entry));
-    if (!mayHaveExpired) {
+    report(
+        entry,
+        view.isChanging(entry) || view.mayHaveExpired(entry)
+            ? Difference.IN_FLIGHT
+            : Difference.MISSING);
+  }
+
+  private void report(Entry entry, Difference difference) {
+    view.found(entry, difference);
+    if (difference != Difference.IN_FLIGHT) {
       repair(entry);
     }
   }
 
   private void repair(Entry entry) {
-    if (!view.isChanging(entry)) {
-      entriesLeft--;
-      view.repair(entry);
-    }
+    entriesLeft--;
+    view.repair(entry);
   }
 
   private DigestList list(List<Entry> entries) {

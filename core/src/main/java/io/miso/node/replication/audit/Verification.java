@@ -7,7 +7,6 @@ import io.miso.grpc.node.v1.PeerComparison.Result;
 import io.miso.grpc.replication.v1.DigestRange;
 import io.miso.grpc.replication.v1.Digests;
 import io.miso.grpc.replication.v1.VerifyStep;
-import io.miso.node.engine.replica.Published;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.SyncResult;
 import io.miso.node.replication.exchange.Copies;
@@ -27,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares this node's data with one peer's, and repairs the differences. Every request has a response, and no range is dropped. Both nodes deliver
- * their changes before either reads its table, so that only later ones count as in flight. They do so again afterwards, because a table does not show deletions. Pure.
+ * their changes before either reads its table, so that only later ones count as in flight. They do so again afterwards, because a table does not show deletions.
+ * An evicted replica can still vanish from a table, so they deliver a third time before they report a difference. Pure.
  */
 public final class Verification {
   /** A replica that expires this soon may have expired by the peer's clock. */
@@ -159,7 +159,7 @@ public final class Verification {
   private abstract class Round implements Reconciliation.View {
     final long id;
     final Deque<Runnable> steps = new ArrayDeque<>();
-    final PeerComparison.Builder found = PeerComparison.newBuilder();
+    final Findings found;
     private final Set<String> functions;
     private final long deadlineMs;
     private final Map<String, Long> covered = new HashMap<>();
@@ -172,8 +172,9 @@ public final class Verification {
     /** True once the peer has delivered its changes. */
     boolean isPeerReady;
 
-    Round(long id, Set<String> functions, long deadlineMs) {
+    Round(long id, Set<String> functions, long deadlineMs, Findings found) {
       this.id = id;
+      this.found = found;
       this.functions = functions;
       this.deadlineMs = deadlineMs;
       steps.add(this::deliver);
@@ -188,6 +189,16 @@ public final class Verification {
     void close() {
       steps.clear();
       feeds.stopWaiting(waitEnded);
+      countRepairs(found.confirm(key -> false));
+    }
+
+    /** Call this when the peer has delivered all deletions that its table has shown. */
+    void confirm() {
+      countRepairs(found.confirm(this::hasChanged));
+    }
+
+    private void countRepairs(List<CrdtKey> keys) {
+      keys.stream().filter(copies::maySend).forEach(key -> traffic.repaired());
     }
 
     private Optional<Result> obstacle() {
@@ -270,33 +281,29 @@ public final class Verification {
 
     @Override
     public boolean isChanging(DigestTable.Entry replica) {
-      long number = requireNonNull(covered.get(replica.key().object().function()));
-      return replica.number() > number || copies.isNewerInMemory(replica.key(), number);
+      return hasChanged(replica.key());
+    }
+
+    private boolean hasChanged(CrdtKey key) {
+      return table().hasChanged(key, requireNonNull(covered.get(key.object().function())));
     }
 
     @Override
     public boolean mayHaveExpired(DigestTable.Entry replica) {
-      Published now = replica.mayExpire() ? copies.peek(replica.key()) : null;
-      return now != null
-          && !now.transientState().at(link.timeMs() + CLOCK_MARGIN_MS).isLive();
+      return table().isEmptyAt(replica.key(), link.timeMs() + CLOCK_MARGIN_MS);
     }
 
     @Override
-    public void found(DigestTable.Entry replica, boolean isInFlight) {
-      if (isInFlight) {
-        found.setChanging(found.getChanging() + 1);
-        return;
-      }
-      found.setDiffering(found.getDiffering() + 1);
-      if (this instanceof Own || copies.maySend(replica.key())) {
-        found.setExample(replica.key().toString());
-      }
+    public void found(DigestTable.Entry replica, Reconciliation.Difference difference) {
+      found.add(replica.key(), difference);
     }
 
     @Override
     public void repair(DigestTable.Entry replica) {
       if (copies.maySend(replica.key())) {
-        traffic.repaired();
+        if (!found.isUnconfirmed(replica.key())) {
+          traffic.repaired();
+        }
         repaired.add(replica.key());
         feeds.outbox().addFull(replica.key());
       }
@@ -319,9 +326,10 @@ public final class Verification {
 
     private List<DigestRange> asked = List.of();
     private PeerComparison theirs = PeerComparison.getDefaultInstance();
+    private boolean isConfirming;
 
     Own(Set<String> functions, long deadlineMs, Consumer<PeerComparison> over) {
-      super(++lastId, functions, deadlineMs);
+      super(++lastId, functions, deadlineMs, new Findings(key -> true));
       this.over = over;
     }
 
@@ -349,9 +357,18 @@ public final class Verification {
         answer(frame.getRangesList());
       } else if (!postponed.isEmpty()) {
         postponed.pop().run();
+      } else if (differs() && !isConfirming) {
+        isConfirming = true;
+        deliver();
+        steps.addFirst(() -> send(List.of(), VerifyStep.newBuilder().setConfirms(true)));
       } else {
-        end(found.getDiffering() + theirs.getDiffering() == 0 ? Result.EQUAL : Result.REPAIRED);
+        confirm();
+        end(differs() ? Result.REPAIRED : Result.EQUAL);
       }
+    }
+
+    private boolean differs() {
+      return found.totals().getDiffering() + theirs.getDiffering() > 0;
     }
 
     private void postpone(List<DigestRange> all, int last, Consumer<List<DigestRange>> action) {
@@ -383,11 +400,12 @@ public final class Verification {
     void report(Result result) {
       close();
       own = null;
+      PeerComparison.Builder mine = found.totals();
       over.accept(PeerComparison.newBuilder()
           .setResult(result)
-          .setDiffering(found.getDiffering() + theirs.getDiffering())
-          .setChanging(found.getChanging() + theirs.getChanging())
-          .setExample(found.getExample().isEmpty() ? theirs.getExample() : found.getExample())
+          .setDiffering(mine.getDiffering() + theirs.getDiffering())
+          .setChanging(mine.getChanging() + theirs.getChanging())
+          .setExample(mine.getExample().isEmpty() ? theirs.getExample() : mine.getExample())
           .build());
     }
   }
@@ -398,7 +416,8 @@ public final class Verification {
       super(
           first.getRound(),
           new TreeSet<>(first.getFunctionsList()),
-          link.nowMs() + Math.min(first.getTimeoutMs(), SyncResult.LONGEST_WAIT.toMillis()));
+          link.nowMs() + Math.min(first.getTimeoutMs(), SyncResult.LONGEST_WAIT.toMillis()),
+          new Findings(copies::maySend));
       steps.add(() -> respond(List.of(), 0));
     }
 
@@ -406,6 +425,8 @@ public final class Verification {
     void take(Digests frame) {
       if (frame.getVerify().getEnds()) {
         close();
+      } else if (isPeerReady && frame.getVerify().getConfirms()) {
+        steps.addAll(List.of(this::confirm, this::deliver, () -> respond(List.of(), 0)));
       } else if (isPeerReady) {
         steps.add(() -> answer(frame.getRangesList()));
       } else {
@@ -426,14 +447,13 @@ public final class Verification {
     }
 
     private void respond(List<DigestRange> ranges, int skipped) {
-      send(ranges, VerifyStep.newBuilder().setFound(found).setSkipped(skipped));
+      send(ranges, VerifyStep.newBuilder().setFound(found.totals()).setSkipped(skipped));
     }
 
     @Override
     void end(Result result) {
       close();
-      found.setResult(result);
-      respond(List.of(), 0);
+      send(List.of(), VerifyStep.newBuilder().setFound(found.totals().setResult(result)));
     }
 
     @Override

@@ -101,9 +101,6 @@ public interface Copies extends LogReview.Replicas {
   /** Returns false if the peer has the replica's latest state, given that it has every change up to a number. */
   boolean mayHaveChanged(CrdtKey key, long number);
 
-  /** Returns true if the replica is in memory, and has changed after a number. */
-  boolean isNewerInMemory(CrdtKey key, long number);
-
   /** Returns a cursor over the replicas of a function that the peer may receive. */
   ChangeCursor changes(String function, ChangeCursor.Selection selection, long nowMs);
 

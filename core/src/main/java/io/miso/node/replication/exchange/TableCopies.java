@@ -210,8 +210,7 @@ sealed class TableCopies implements Copies permits UplinkCopies {
         || (lastNumbers(key.object().function()).ofEvicted() > number && table.isEvicted(key));
   }
 
-  @Override
-  public boolean isNewerInMemory(CrdtKey key, long number) {
+  private boolean isNewerInMemory(CrdtKey key, long number) {
     CrdtHandle handle = table.here(key);
     return handle != null
         && handle.number() > number

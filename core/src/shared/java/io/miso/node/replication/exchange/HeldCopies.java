@@ -76,11 +76,6 @@ public final class HeldCopies implements Copies {
   }
 
   @Override
-  public boolean isNewerInMemory(CrdtKey key, long number) {
-    return copies.containsKey(key);
-  }
-
-  @Override
   public ChangeCursor changes(String function, ChangeCursor.Selection selection, long nowMs) {
     throw new UnsupportedOperationException("a scan needs a table");
   }

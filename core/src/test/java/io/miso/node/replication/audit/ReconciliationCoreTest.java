@@ -66,6 +66,11 @@ final class ReconciliationCoreTest {
     }
 
     @Override
+    public boolean mayHaveExpired(DigestTable.Entry replica) {
+      return false;
+    }
+
+    @Override
     public void repair(DigestTable.Entry replica) {
       repaired.add(replica.key());
     }
