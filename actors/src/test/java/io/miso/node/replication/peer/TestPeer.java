@@ -83,6 +83,7 @@ final class TestPeer {
   boolean isSaved = true;
   boolean missesOthers;
   boolean isOnLoop;
+  boolean hasRecovered;
 
   private final Deque<Runnable> mailbox = new ArrayDeque<>();
   private long lastIndex;
@@ -143,6 +144,9 @@ final class TestPeer {
     wire = new RecordedStream();
     link = new StreamLink(true, new Ends());
     link.bind(wire);
+    if (hasRecovered) {
+      link.markRecovery();
+    }
     answeredBatches = 0;
     peer.attached(identity, link, nowMs);
     assertThat(peer.uses(link)).isTrue();

@@ -23,7 +23,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** A table in memory that a test fills. Each change gets the next number. */
 final class TestReplicas {
@@ -31,7 +34,7 @@ final class TestReplicas {
 
   final CrdtTable table = new CrdtTable();
   private final Map<ObjectKey, ObjectReplicas> objects = new HashMap<>();
-  private final Map<CrdtKey, SavedCrdt> evicted = new HashMap<>();
+  private final Map<ObjectKey, NavigableMap<String, SavedCrdt>> evicted = new HashMap<>();
   private long lastNumber;
 
   TestReplicas() {
@@ -46,7 +49,7 @@ final class TestReplicas {
   LocalChange put(CrdtKey key, Crdt<?> state) {
     ObjectReplicas object = objects.computeIfAbsent(
         key.object(), same -> table.open(same, new Owner(same, Durability.NONE)));
-    SavedCrdt replaced = evicted.remove(key);
+    SavedCrdt replaced = evictedOf(key.object()).remove(key.name());
     if (replaced != null) {
       table.forgetEvicted(object, digest(replaced));
     }
@@ -80,18 +83,23 @@ final class TestReplicas {
     saved.setNumber(unsaved.number(), saved.published());
     object.remove(unsaved);
     object.add(saved);
-    evicted.put(
-        key,
-        new SavedCrdt(
-            key,
-            saved.number(),
-            saved.published().state(),
-            StoredReplicas.digestOf(saved.published().state()),
-            null,
-            List.of(),
-            saved.isTombstone(),
-            loaded -> {}));
+    evictedOf(key.object())
+        .put(
+            key.name(),
+            new SavedCrdt(
+                key,
+                saved.number(),
+                saved.published().state(),
+                StoredReplicas.digestOf(saved.published().state()),
+                null,
+                List.of(),
+                saved.isTombstone(),
+                loaded -> {}));
     assertThat(table.evict(object, saved, 0)).isTrue();
+  }
+
+  private NavigableMap<String, SavedCrdt> evictedOf(ObjectKey object) {
+    return evicted.computeIfAbsent(object, same -> new TreeMap<>());
   }
 
   private static StoredReplicas.Digest digest(SavedCrdt saved) {
@@ -111,18 +119,12 @@ final class TestReplicas {
 
     @Override
     public List<SavedCrdt> read(ObjectKey object, String name) {
-      return evicted.values().stream()
-          .filter(
-              each -> each.key().object().equals(object) && each.key().name().equals(name))
-          .toList();
+      return Stream.ofNullable(evictedOf(object).get(name)).toList();
     }
 
     @Override
     public List<Numbered> numbers(ObjectKey object, String from, int limit) {
-      return evicted.values().stream()
-          .filter(
-              each -> each.key().object().equals(object) && each.key().name().compareTo(from) >= 0)
-          .sorted(Comparator.comparing(each -> each.key().name()))
+      return evictedOf(object).tailMap(from).values().stream()
           .limit(limit)
           .map(each -> new Numbered(each.key(), each.number(), !each.isTombstone()))
           .toList();
@@ -132,6 +134,7 @@ final class TestReplicas {
     public void scanDigests(
         String function, long firstHash, long lastHash, Predicate<Digest> visitor) {
       var unused = evicted.values().stream()
+          .flatMap(names -> names.values().stream())
           .map(TestReplicas::digest)
           .filter(each -> !each.isTombstone()
               && Long.compareUnsigned(firstHash, each.hash()) <= 0
@@ -142,7 +145,7 @@ final class TestReplicas {
 
     @Override
     public boolean release(CrdtHandle replica) {
-      return evicted.containsKey(replica.key());
+      return mayContain(replica.key().object(), replica.key().name());
     }
   }
 

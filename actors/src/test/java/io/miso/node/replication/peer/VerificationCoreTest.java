@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two peers that exchange their digests. The test acknowledges their batches, but does not join them. */
@@ -194,7 +195,7 @@ final class VerificationCoreTest {
     deleting.node.delete(0);
     deleting.node.replicas.evict(key(0));
     while (!other.sent.contains("n0")) {
-      assertThat(there.passTo(here) | here.passTo(there)).isTrue();
+      assertThat(there.passTo(here) || here.passTo(there)).isTrue();
     }
     other.node.replicas.put(key(0), TestPeer.deleted());
 
@@ -222,6 +223,47 @@ final class VerificationCoreTest {
     assertThat(results).as("before the peer's delivery").isEmpty();
 
     assertThat(finish().getDiffering()).isOne();
+  }
+
+  @Test
+  void differentValues_needNoFurtherDelivery() {
+    here.node.replicas.put(key(3), counted(2));
+    there.node.replicas.put(key(3), counted(3));
+    connect(3);
+
+    assertThat(verify("").getResult()).isEqualTo(Result.REPAIRED);
+    assertThat(here.node.wire.frames(FrameCase.DIGESTS))
+        .noneMatch(frame -> frame.getDigests().getVerify().getConfirms());
+  }
+
+  @Test
+  void missingReplicasThatMustBeDecoded_areRepairedWithinTheBudget() {
+    here.node.fill(0, 7_000);
+    connect(0);
+    deliverAndEvict(here, IntStream.range(0, 7_000).toArray());
+
+    PeerComparison result = verify("");
+
+    assertThat(result.getResult()).isEqualTo(Result.REPAIRED);
+    assertThat(result.getDiffering()).isBetween(1_000L, 6_999L).isEqualTo(here.sent.size());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 1", "true, 4"})
+  void auditAfterARecovery_isRepeatedAFewTimes_ifItSkipsReplicas(boolean skips, long rounds) {
+    here.node.hasRecovered = true;
+    if (skips) {
+      here.node.replicas.put(key(3), expiringAt(30_000));
+    }
+    connect(3);
+
+    for (int second = 0; second < 1_000; second++) {
+      here.node.passSeconds(1);
+      there.node.passSeconds(1);
+      exchangeAll();
+    }
+
+    assertThat(here.node.peer.status(here.node.nowMs).getRepairRounds()).isEqualTo(rounds);
   }
 
   @Test
@@ -330,11 +372,15 @@ final class VerificationCoreTest {
     return only(Result.EQUAL).toBuilder().setChanging(1).build();
   }
 
-  private PeerComparison finish() {
+  private void exchangeAll() {
     for (boolean isActive = true; isActive; ) {
       isActive = here.passTo(there);
       isActive |= there.passTo(here);
     }
+  }
+
+  private PeerComparison finish() {
+    exchangeAll();
     assertThat(results).hasSize(1);
     return results.get(0);
   }

@@ -19,6 +19,10 @@ public final class Audit {
   private static final long TIMEOUT_MS = 10 * 60_000;
 
   private static final long FIRST_DELAY_MS = 10_000;
+
+  /** A round skips the replicas that are changing, so a requested one is repeated up to this many times. */
+  private static final int MAX_REPEATS = 3;
+
   private static final Set<PeerComparison.Result> COMPLETE = Set.of(
       PeerComparison.Result.EQUAL,
       PeerComparison.Result.REPAIRED,
@@ -34,6 +38,7 @@ public final class Audit {
   private long requestedMs = Long.MAX_VALUE;
 
   private long retryMs;
+  private int repeatsLeft;
 
   public Audit(Verification verification, Duration interval, RandomGenerator random) {
     this.verification = verification;
@@ -44,6 +49,7 @@ public final class Audit {
   /** Has a round run soon, because this node has recovered old data. Positions do not reveal the writes that it has kept although the peer has had and lost them. */
   public void request(long nowMs) {
     retryMs = FIRST_DELAY_MS;
+    repeatsLeft = MAX_REPEATS;
     requestedMs = nowMs + retryMs;
   }
 
@@ -63,7 +69,10 @@ public final class Audit {
     retryMs = Math.min(intervalMs, 2 * retryMs);
     requestedMs = nowMs + retryMs;
     verification.start("", nowMs + TIMEOUT_MS, result -> {
-      if (COMPLETE.contains(result.getResult())) {
+      boolean isComplete = COMPLETE.contains(result.getResult());
+      if (isComplete && result.getChanging() > 0 && repeatsLeft > 0) {
+        repeatsLeft--;
+      } else if (isComplete) {
         requestedMs = Long.MAX_VALUE;
       }
       log(peer, result);

@@ -24,6 +24,12 @@ import org.jspecify.annotations.Nullable;
  * also shows their later changes and deletions. Not thread-safe.
  */
 public final class DigestTable {
+  /** The digests that one frame may read from disk, which takes about a tenth of a second. */
+  static final long MAX_DISK_COST = 200_000;
+
+  /** Decoding this much of a state's weight costs about as much as reading one entry. */
+  private static final int WEIGHT_PER_COST = 64;
+
   /** Positioning a scan costs about as much as reading this many entries. */
   private static final int SEEK_COST = 16;
 
@@ -133,20 +139,29 @@ public final class DigestTable {
         .noneMatch(each -> each.key().equals(key) && each.number() <= number);
   }
 
-  /** Returns true if the current state of a replica has no content at a time. Returns false if it is damaged. */
-  boolean isEmptyAt(CrdtKey key, long timeMs) {
-    if (table.here(key) == null) {
+  /**
+   * Returns true if the current state of a replica has no content at a time, and false if it is damaged. Once {@link #MAX_DISK_COST} is spent, it decodes
+   * no evicted state, and returns true unless the index rules that out.
+   */
+  boolean mayBeEmptyAt(CrdtKey key, long timeMs) {
+    boolean isEvicted = table.here(key) == null;
+    if (isEvicted) {
       diskCost += SEEK_COST;
       if (table.stored().liveKey(key.object(), key.name(), timeMs).equals(Optional.of(key))) {
         return false;
       }
-      diskCost += SEEK_COST;
+      if (diskCost >= MAX_DISK_COST) {
+        return true;
+      }
     }
     try {
       CrdtHandle replica = table.get(key);
-      Published latest = replica == null ? null : replica.published();
-      return latest == null
-          || !latest.isLive()
+      if (replica == null) {
+        return true;
+      }
+      Published latest = replica.published();
+      diskCost += isEvicted ? SEEK_COST + latest.weight() / WEIGHT_PER_COST : 0;
+      return !latest.isLive()
           || (latest.expires() && !latest.transientState().at(timeMs).isLive());
     } catch (UnavailableException damage) {
       return false;

@@ -41,6 +41,10 @@ final class Findings {
     }
   }
 
+  boolean hasUnconfirmed() {
+    return !unconfirmed.isEmpty();
+  }
+
   boolean isUnconfirmed(CrdtKey key) {
     return unconfirmed.contains(key);
   }

@@ -55,9 +55,6 @@ public final class Reconciliation {
   /** The replicas that one frame may list or repair. */
   private static final int MAX_ENTRIES = 8192;
 
-  /** The digests that one frame may read from disk, which takes about a tenth of a second. */
-  private static final long MAX_DISK_COST = 200_000;
-
   /** The fractional parts of its multiples are spread evenly, even if only every nth is used. */
   private static final double GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
 
@@ -117,7 +114,7 @@ public final class Reconciliation {
       diskCost += table.takeDiskCost();
       if (Math.max(i, answer.getRangesCount()) >= MAX_RANGES
           || entriesLeft <= reserve
-          || diskCost >= MAX_DISK_COST) {
+          || diskCost >= DigestTable.MAX_DISK_COST) {
         partial++;
         skipped = count - i;
         break;

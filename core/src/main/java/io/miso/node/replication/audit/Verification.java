@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Compares this node's data with one peer's, and repairs the differences. Every request has a response, and no range is dropped. Both nodes deliver
  * their changes before either reads its table, so that only later ones count as in flight. They do so again afterwards, because a table does not show deletions.
- * An evicted replica can still vanish from a table, so they deliver a third time before they report a difference. Pure.
+ * An evicted replica can still vanish from a table, so they deliver a third time before they report one as missing. Pure.
  */
 public final class Verification {
   /** A replica that expires this soon may have expired by the peer's clock. */
@@ -194,7 +194,9 @@ public final class Verification {
 
     /** Call this when the peer has delivered all deletions that its table has shown. */
     void confirm() {
+      long sinceMs = link.nowMs();
       countRepairs(found.confirm(this::hasChanged));
+      pauseForWork(sinceMs);
     }
 
     private void countRepairs(List<CrdtKey> keys) {
@@ -290,7 +292,7 @@ public final class Verification {
 
     @Override
     public boolean mayHaveExpired(DigestTable.Entry replica) {
-      return table().isEmptyAt(replica.key(), link.timeMs() + CLOCK_MARGIN_MS);
+      return table().mayBeEmptyAt(replica.key(), link.timeMs() + CLOCK_MARGIN_MS);
     }
 
     @Override
@@ -357,18 +359,18 @@ public final class Verification {
         answer(frame.getRangesList());
       } else if (!postponed.isEmpty()) {
         postponed.pop().run();
-      } else if (differs() && !isConfirming) {
+      } else if (!isConfirming
+          && (found.hasUnconfirmed() || frame.getVerify().getHasUnconfirmed())) {
         isConfirming = true;
         deliver();
         steps.addFirst(() -> send(List.of(), VerifyStep.newBuilder().setConfirms(true)));
       } else {
         confirm();
-        end(differs() ? Result.REPAIRED : Result.EQUAL);
+        end(
+            found.totals().getDiffering() + theirs.getDiffering() == 0
+                ? Result.EQUAL
+                : Result.REPAIRED);
       }
-    }
-
-    private boolean differs() {
-      return found.totals().getDiffering() + theirs.getDiffering() > 0;
     }
 
     private void postpone(List<DigestRange> all, int last, Consumer<List<DigestRange>> action) {
@@ -447,7 +449,12 @@ public final class Verification {
     }
 
     private void respond(List<DigestRange> ranges, int skipped) {
-      send(ranges, VerifyStep.newBuilder().setFound(found.totals()).setSkipped(skipped));
+      send(
+          ranges,
+          VerifyStep.newBuilder()
+              .setFound(found.totals())
+              .setHasUnconfirmed(found.hasUnconfirmed())
+              .setSkipped(skipped));
     }
 
     @Override
