@@ -60,6 +60,11 @@ final class Checker {
     return isAcknowledged;
   }
 
+  Machine.Backup backUp(Machine machine) {
+    histories.forEach(history -> history.backedUp(machine));
+    return machine.backUp();
+  }
+
   /** Kills a node, and runs a step that replaces its disk. */
   void replaceDisk(Machine machine, Consumer<Machine> step) {
     machine.kill();

@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each check of {@link OperatorSimTest} fails if data changes without the checker's knowledge. */
 final class CheckerControlSimTest {
@@ -70,6 +73,30 @@ final class CheckerControlSimTest {
     keys.forEach(history -> history.key.write(first, 0));
 
     assertFinds(keys, "REVIVED");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"-1, false", "0, true"})
+  void backupOfALostDisk_revivesNothing_onceThePositionHasBeenReported(
+      long offsetMs, boolean mustStayDeleted) {
+    KeyHistory history = write(DataType.SET).get(0);
+    checker.write(second, history);
+    long lostAtMs = fleet.cluster.millis() + KeyHistory.POSITION_LAG_MS + offsetMs;
+    fleet.advance(Duration.ofMillis(200));
+    Machine.Backup backup = checker.backUp(second);
+    fleet.advance(Duration.ofMillis(lostAtMs - fleet.cluster.millis()));
+    checker.replaceDisk(second, Machine::wipe);
+    second.start();
+    fleet.replicate();
+    checker.delete(first, history);
+    fleet.outlastTombstones();
+
+    checker.replaceDisk(second, machine -> machine.restore(backup));
+    second.start();
+    fleet.settle();
+
+    assertThat(history.mustStayDeleted()).isEqualTo(mustStayDeleted);
+    checker.check();
   }
 
   @Test

@@ -1,8 +1,10 @@
 package io.miso.testing.operator;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -13,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 final class KeyHistory {
   /** A neighbour can prove that it had a write only some seconds later. */
   private static final long PROOF_LAG_MS = 5_000;
+
+  /** Without the writer's disk, only the neighbour's position is a proof. It lags by the repair interval and two ticks. */
+  static final long POSITION_LAG_MS = 12_000;
 
   final TestKey key;
   private final List<String> events = new ArrayList<>();
@@ -39,6 +44,9 @@ final class KeyHistory {
 
   private long lastWriteMs = Long.MIN_VALUE;
   private @Nullable Replicas lastObserved;
+
+  /** For each machine, the time of the last write before its latest backup. */
+  private final Map<Machine, Long> backedUpWriteMs = new HashMap<>();
 
   KeyHistory(TestKey key) {
     this.key = key;
@@ -69,6 +77,10 @@ final class KeyHistory {
   void cutOff(Machine machine) {
     mayReturn |=
         key.scope().isReadBy(machine) && lastWriteMs >= key.fleet().cluster.millis() - PROOF_LAG_MS;
+  }
+
+  void backedUp(Machine machine) {
+    backedUpWriteMs.put(machine, lastWriteMs);
   }
 
   void removed(Machine machine, int write) {
@@ -115,6 +127,8 @@ final class KeyHistory {
     mayReturn |= machine.site().isRoot()
         && !witnesses.isEmpty()
         && after.holders().stream().anyMatch(holder -> !holder.site().isRoot());
+    mayReturn |= backedUpWriteMs.getOrDefault(machine, Long.MIN_VALUE)
+        > key.fleet().cluster.millis() - POSITION_LAG_MS;
     witnesses.remove(machine);
     formerHolders.remove(machine);
     // If a write was deleted, equal values do not show that a surviving disk knows of the deletion.

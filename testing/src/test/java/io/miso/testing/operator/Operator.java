@@ -139,7 +139,7 @@ final class Operator {
   }
 
   private void backUp(Machine machine) {
-    backups.computeIfAbsent(machine, same -> new ArrayList<>()).add(machine.backUp());
+    backups.computeIfAbsent(machine, same -> new ArrayList<>()).add(checker.backUp(machine));
   }
 
   private void useBackup(BiConsumer<Machine, Machine.Backup> step) {
