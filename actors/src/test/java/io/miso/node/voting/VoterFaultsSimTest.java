@@ -61,6 +61,7 @@ final class VoterFaultsSimTest {
     private final VoterSite site;
     private final Map<Long, ByteString> decided = new HashMap<>();
     private final List<String> violations = new ArrayList<>();
+    private final Map<VoterMachine, StoredVoter> lostDisks = new HashMap<>();
     private List<String> voters = VOTERS;
     private long latest;
 
@@ -136,6 +137,7 @@ final class VoterFaultsSimTest {
 
     private void replaceDisk(VoterMachine machine) {
       site.crash(machine);
+      lostDisks.put(machine, machine.disk);
       machine.wipe();
       site.restart(machine);
     }
@@ -195,11 +197,18 @@ final class VoterFaultsSimTest {
     /** The deciding leader's member list is unknown, so that of any disk with the version counts. */
     private boolean isOnAMajorityOfDisks(long version) {
       List<StoredVoter> holders = site.machines.stream()
-          .map(machine -> machine.disk)
+          .map(machine -> diskFor(machine, version))
           .filter(disk -> hasVersion(disk.getRaft(), version))
           .toList();
       return holders.stream()
           .anyMatch(disk -> 2 * holders.size() > RaftMember.membersOf(disk).getVotingCount());
+    }
+
+    /** A machine can lose its disk while its acknowledgement, or the result, is in flight. */
+    private StoredVoter diskFor(VoterMachine machine, long version) {
+      return hasVersion(machine.disk.getRaft(), version)
+          ? machine.disk
+          : lostDisks.getOrDefault(machine, machine.disk);
     }
 
     private static boolean hasVersion(StoredRaft log, long version) {
