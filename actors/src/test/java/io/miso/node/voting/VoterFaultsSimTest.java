@@ -57,11 +57,13 @@ final class VoterFaultsSimTest {
     assertThat(new Run(1).decisions()).isEqualTo(new Run(1).decisions());
   }
 
+  private record LostDisk(VoterMachine machine, StoredVoter disk) {}
+
   private static final class Run {
     private final VoterSite site;
     private final Map<Long, ByteString> decided = new HashMap<>();
     private final List<String> violations = new ArrayList<>();
-    private final Map<VoterMachine, StoredVoter> lostDisks = new HashMap<>();
+    private final List<LostDisk> lostDisks = new ArrayList<>();
     private List<String> voters = VOTERS;
     private long latest;
 
@@ -137,7 +139,7 @@ final class VoterFaultsSimTest {
 
     private void replaceDisk(VoterMachine machine) {
       site.crash(machine);
-      lostDisks.put(machine, machine.disk);
+      lostDisks.add(new LostDisk(machine, machine.disk));
       machine.wipe();
       site.restart(machine);
     }
@@ -194,21 +196,25 @@ final class VoterFaultsSimTest {
       site.awaitVoters(voters);
     }
 
-    /** The deciding leader's member list is unknown, so that of any disk with the version counts. */
-    private boolean isOnAMajorityOfDisks(long version) {
+    /**
+     * The deciding leader's member list is unknown, so that of any disk with the version counts.
+     *
+     * @param lost the disks that were lost during the request, perhaps while an acknowledgement or the result was in flight
+     */
+    private boolean isOnAMajorityOfDisks(long version, List<LostDisk> lost) {
       List<StoredVoter> holders = site.machines.stream()
-          .map(machine -> diskFor(machine, version))
-          .filter(disk -> hasVersion(disk.getRaft(), version))
+          .flatMap(machine -> disksOf(machine, lost)
+              .filter(disk -> hasVersion(disk.getRaft(), version))
+              .limit(1))
           .toList();
       return holders.stream()
           .anyMatch(disk -> 2 * holders.size() > RaftMember.membersOf(disk).getVotingCount());
     }
 
-    /** A machine can lose its disk while its acknowledgement, or the result, is in flight. */
-    private StoredVoter diskFor(VoterMachine machine, long version) {
-      return hasVersion(machine.disk.getRaft(), version)
-          ? machine.disk
-          : lostDisks.getOrDefault(machine, machine.disk);
+    private static Stream<StoredVoter> disksOf(VoterMachine machine, List<LostDisk> lost) {
+      return Stream.concat(
+          Stream.of(machine.disk),
+          lost.stream().filter(each -> each.machine().equals(machine)).map(LostDisk::disk));
     }
 
     private static boolean hasVersion(StoredRaft log, long version) {
@@ -220,6 +226,7 @@ final class VoterFaultsSimTest {
 
     private void request(VoterMachine machine) {
       long before = latest;
+      int lostBefore = lostDisks.size();
       Consumer<Arbiter.Entry> check = entry -> {
         if (entry.version() < before
             || !decided
@@ -227,7 +234,9 @@ final class VoterFaultsSimTest {
                 .equals(entry.value())) {
           violations.add(entry + " after version " + before);
         }
-        if (entry.version() > latest && !isOnAMajorityOfDisks(entry.version())) {
+        if (entry.version() > latest
+            && !isOnAMajorityOfDisks(
+                entry.version(), lostDisks.subList(lostBefore, lostDisks.size()))) {
           violations.add(entry + " was decided without a majority");
         }
         latest = Math.max(latest, entry.version());
