@@ -17,7 +17,6 @@ import io.miso.node.engine.table.QueuedChange;
 import io.miso.node.engine.table.SavedCrdt;
 import io.miso.node.engine.table.StoredReplicas;
 import io.miso.node.operation.CrdtKey;
-import io.miso.node.operation.KeyHash;
 import io.miso.node.operation.ObjectKey;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -51,7 +50,7 @@ final class TestReplicas {
         key.object(), same -> table.open(same, new Owner(same, Durability.NONE)));
     SavedCrdt replaced = evictedOf(key.object()).remove(key.name());
     if (replaced != null) {
-      table.forgetEvicted(object, digest(replaced));
+      table.forgetEvicted(object, replaced.indexEntry());
     }
     CrdtHandle replica = table.here(key);
     if (replica == null) {
@@ -102,11 +101,6 @@ final class TestReplicas {
     return evicted.computeIfAbsent(object, same -> new TreeMap<>());
   }
 
-  private static StoredReplicas.Digest digest(SavedCrdt saved) {
-    return new StoredReplicas.Digest(
-        saved.key(), KeyHash.of(saved.key()), saved.digest(), saved.isTombstone());
-  }
-
   private final class Checkpoints extends ForwardingStoredReplicas {
     Checkpoints() {
       super(StoredReplicas.NONE);
@@ -135,7 +129,7 @@ final class TestReplicas {
         String function, long firstHash, long lastHash, Predicate<Digest> visitor) {
       var unused = evicted.values().stream()
           .flatMap(names -> names.values().stream())
-          .map(TestReplicas::digest)
+          .map(SavedCrdt::indexEntry)
           .filter(each -> !each.isTombstone()
               && Long.compareUnsigned(firstHash, each.hash()) <= 0
               && Long.compareUnsigned(each.hash(), lastHash) <= 0)

@@ -26,18 +26,13 @@ record EvictedReader(StoredReplicas stored, FunctionReplicas function) {
           .filter(each -> !dropped.contains(each.key().type()))
           .toList();
       return new StoredName(
-          replicas, replicas.stream().map(EvictedReader::digest).toList(), null);
+          replicas, replicas.stream().map(SavedCrdt::indexEntry).toList(), null);
     } catch (DamagedReplicaException damage) {
       List<Digest> damaged = indexed(object, name);
       boolean discarded = !dropped.isEmpty()
           && damaged.stream().allMatch(each -> dropped.contains(each.key().type()));
       return discarded ? StoredName.NONE : new StoredName(List.of(), damaged, damage);
     }
-  }
-
-  private static Digest digest(SavedCrdt saved) {
-
-    return new Digest(saved.key(), KeyHash.of(saved.key()), saved.digest(), saved.isTombstone());
   }
 
   /** Returns the digests under a name without reading its states. */

@@ -4,6 +4,7 @@ import io.miso.crdt.Crdt;
 import io.miso.crdt.ReplicaId;
 import io.miso.node.engine.replica.SessionRecords;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.KeyHash;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -26,4 +27,9 @@ public record SavedCrdt(
     @Nullable ReplicaId replica,
     List<SessionRecords.Saved> sessions,
     boolean isTombstone,
-    Consumer<CrdtHandle> loaded) {}
+    Consumer<CrdtHandle> loaded) {
+  /** Returns what the index has of this replica. */
+  public StoredReplicas.Digest indexEntry() {
+    return new StoredReplicas.Digest(key, KeyHash.of(key), digest, isTombstone);
+  }
+}
