@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * Identifies the writes that make up a value. Unlike {@link Crdt#digest} and {@link Crdt#weight}, it is the same on replicas with and without the tombstone of an earlier value. It is
- * internal, and serves triggers.
+ * internal, and serves triggers and audits.
  */
 public final class VisibleWrites {
   private long digest;
@@ -25,6 +25,8 @@ public final class VisibleWrites {
       subtractHidden(cells);
     } else if (store instanceof Tallies counts) {
       add(Tallies.of(remaining(counts, Tallies.ADDED), remaining(counts, Tallies.SUBTRACTED)));
+    } else if (store instanceof Escrow escrow) {
+      escrow.eras().stream().map(Escrow::of).filter(Escrow::isLive).forEach(this::add);
     } else {
       add(store);
     }

@@ -95,6 +95,29 @@ final class VerificationCoreTest {
     assertThat(there.sent).containsExactly("n500");
   }
 
+  @ParameterizedTest
+  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+  void tombstoneOfAnEarlierValue_isSent_butIsNoDifference(boolean isStarter, boolean isEvicted) {
+    Side side = isStarter ? here : there;
+    connect(3);
+    side.node.replicas.put(key(0), withEarlierValue(counted(1)));
+    deliverAndEvict(side, isEvicted ? new int[] {0} : new int[0]);
+
+    assertThat(verify("")).isEqualTo(only(Result.EQUAL));
+    assertThat(side.sent).containsExactly("n0");
+    assertThat(here.repairs() + there.repairs()).isZero();
+  }
+
+  @Test
+  void tombstoneOfAnEarlierValue_hidesNoDifferenceInValueOrExpiry() {
+    here.node.replicas.put(key(3), withEarlierValue(counted(2)));
+    here.node.replicas.put(key(4), withEarlierValue(expiringAt(3_600_000)));
+    there.node.fill(3, 5);
+    connect(3);
+
+    assertThat(verify("").getDiffering()).isEqualTo(2);
+  }
+
   @Test
   void changesInFlight_areSkipped_andDoNotHideADifference_evenIfTheyFillManyFrames() {
     there.node.fill(30_000, 30_001);
@@ -237,14 +260,15 @@ final class VerificationCoreTest {
   }
 
   @Test
-  void missingReplicasThatMustBeDecoded_areRepairedWithinTheBudget() {
+  void missingReplicasThatMustBeDecoded_areRepairedWithinTheBudget_andTheRestIsNotCompared() {
     here.node.fill(0, 7_000);
     connect(0);
     deliverAndEvict(here, IntStream.range(0, 7_000).toArray());
 
     PeerComparison result = verify("");
 
-    assertThat(result.getResult()).isEqualTo(Result.REPAIRED);
+    assertThat(result.getResult()).isEqualTo(Result.INCOMPLETE);
+    assertThat(result.getChanging()).isZero();
     assertThat(result.getDiffering()).isBetween(1_000L, 6_999L).isEqualTo(here.sent.size());
   }
 
@@ -366,6 +390,11 @@ final class VerificationCoreTest {
     TimedChange<PNCounter> change = TimedChange.of(counted(1), TimedChange.Context.at(0));
     change.expireAt(new ReplicaId(1, 1, 1), timeMs);
     return change.state();
+  }
+
+  private static Crdt<?> withEarlierValue(Crdt<?> state) {
+    PNCounter earlier = PNCounter.empty().add(new ReplicaId(7, 7, 1), 5).state();
+    return Crdt.join(state, earlier.delete().state());
   }
 
   private static PeerComparison equalWithOneChanging() {

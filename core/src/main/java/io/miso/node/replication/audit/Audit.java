@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Starts a {@link Verification} with one peer now and then. Positions make the nodes converge without it, so a difference in content means damage or a bug.
- * Replicas also differ if a name was used again after only one node had dropped its tombstone. Pure; time is an input.
+ * Pure; time is an input.
  */
 public final class Audit {
   private static final Logger LOG = LoggerFactory.getLogger(Audit.class);
@@ -82,7 +82,7 @@ public final class Audit {
   private static void log(PeerIdentity peer, PeerComparison result) {
     if (result.getDiffering() > 0) {
       LOG.info(
-          "an audit found {} CRDTs that differ on {} without a change in flight, such as {}, and repaired them. That is normal after a restore, or if the names of deleted or expired CRDTs are reused; otherwise it points to damaged data or a bug.",
+          "an audit found {} CRDTs that differ on {} without a change in flight, such as {}, and repaired them. That is normal after a restore; otherwise it points to damaged data or a bug.",
           result.getDiffering(),
           peer,
           result.getExample());

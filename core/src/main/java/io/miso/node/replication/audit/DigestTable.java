@@ -1,5 +1,7 @@
 package io.miso.node.replication.audit;
 
+import io.miso.crdt.Crdt;
+import io.miso.crdt.VisibleWrites;
 import io.miso.grpc.replication.v1.Fingerprint;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtHandle;
@@ -15,13 +17,14 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The replicas with content of some functions, by unsigned key hash. The fingerprint of a range is the number of its replicas and the sum of a hash of each key and
- * digest. The replicas in memory are a snapshot. Of the evicted ones it has the sums of whole ranges, and reads anything finer from disk, so it
- * also shows their later changes and deletions. Not thread-safe.
+ * digest. The replicas in memory are a snapshot. Of the evicted ones it has the sums of whole ranges, and reads anything finer from disk. An
+ * evicted replica can therefore change or vanish between two calls. Tombstones have no entry. Not thread-safe.
  */
 public final class DigestTable {
   /** The digests that one frame may read from disk, which takes about a tenth of a second. */
@@ -139,33 +142,56 @@ public final class DigestTable {
         .noneMatch(each -> each.key().equals(key) && each.number() <= number);
   }
 
-  /**
-   * Returns true if the current state of a replica has no content at a time, and false if it is damaged. Once {@link #MAX_DISK_COST} is spent, it decodes
-   * no evicted state, and returns true unless the index rules that out.
-   */
+  /** Returns true if the current state of a replica has no content at a time, and false if it is damaged. */
   boolean mayBeEmptyAt(CrdtKey key, long timeMs) {
-    boolean isEvicted = table.here(key) == null;
-    if (isEvicted) {
+    if (table.here(key) == null) {
       diskCost += SEEK_COST;
       if (table.stored().liveKey(key.object(), key.name(), timeMs).equals(Optional.of(key))) {
         return false;
       }
-      if (diskCost >= MAX_DISK_COST) {
-        return true;
-      }
     }
     try {
-      CrdtHandle replica = table.get(key);
-      if (replica == null) {
-        return true;
-      }
-      Published latest = replica.published();
-      diskCost += isEvicted ? SEEK_COST + latest.weight() / WEIGHT_PER_COST : 0;
-      return !latest.isLive()
+      Published latest = latest(key);
+      return latest == null
+          || !latest.isLive()
           || (latest.expires() && !latest.transientState().at(timeMs).isLive());
     } catch (UnavailableException damage) {
       return false;
     }
+  }
+
+  /**
+   * Returns a digest of the writes that a reader sees at a time, and of their expiry time. It is empty if the replica has changed since its entry was read. A damaged
+   * replica has a digest that no intact one has.
+   */
+  OptionalLong contentOf(Entry entry, long timeMs) {
+    try {
+      Published latest = latest(entry.key());
+      Crdt<?> state = latest == null ? null : latest.transientState();
+      if (state == null || StoredReplicas.digestOf(state) != entry.digest()) {
+        return OptionalLong.empty();
+      }
+      // A large state may have its pages on disk.
+      diskCost += state.weight() / WEIGHT_PER_COST;
+      Crdt<?> visible = state.at(timeMs);
+      return OptionalLong.of(
+          visible.isLive() ? KeyHash.with(VisibleWrites.of(visible).digest(), visible.endMs()) : 0);
+    } catch (UnavailableException damage) {
+      return OptionalLong.of(entry.digest());
+    }
+  }
+
+  private @Nullable Published latest(CrdtKey key) {
+    boolean isEvicted = table.here(key) == null;
+    CrdtHandle replica = table.get(key);
+    Published latest = replica == null ? null : replica.published();
+    diskCost += isEvicted && latest != null ? SEEK_COST + latest.weight() / WEIGHT_PER_COST : 0;
+    return latest;
+  }
+
+  /** Like {@link #takeDiskCost}, without resetting it. */
+  long diskCost() {
+    return diskCost;
   }
 
   /** Returns the work on disk since the previous call, in entries read. */

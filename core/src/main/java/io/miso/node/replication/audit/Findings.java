@@ -3,6 +3,7 @@ package io.miso.node.replication.audit;
 import io.miso.grpc.node.v1.PeerComparison;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.replication.audit.Reconciliation.Difference;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -29,15 +30,15 @@ final class Findings {
       confirmed.setChanging(confirmed.getChanging() + 1);
     } else if (difference == Difference.MISSING && unconfirmed.size() < MAX_UNCONFIRMED) {
       unconfirmed.add(key);
-    } else {
-      addDiffering(confirmed, key);
+    } else if (difference != Difference.METADATA) {
+      addDiffering(confirmed, List.of(key));
     }
   }
 
-  private void addDiffering(PeerComparison.Builder totals, CrdtKey key) {
-    totals.setDiffering(totals.getDiffering() + 1);
-    if (mayName.test(key)) {
-      totals.setExample(key.toString());
+  private void addDiffering(PeerComparison.Builder totals, Collection<CrdtKey> keys) {
+    totals.setDiffering(totals.getDiffering() + keys.size());
+    if (totals.getExample().isEmpty()) {
+      keys.stream().filter(mayName).findFirst().ifPresent(key -> totals.setExample(key.toString()));
     }
   }
 
@@ -53,7 +54,7 @@ final class Findings {
   List<CrdtKey> confirm(Predicate<CrdtKey> hasChanged) {
     List<CrdtKey> missing = unconfirmed.stream().filter(hasChanged.negate()).toList();
     confirmed.setChanging(confirmed.getChanging() + unconfirmed.size() - missing.size());
-    missing.forEach(key -> addDiffering(confirmed, key));
+    addDiffering(confirmed, missing);
     unconfirmed.clear();
     return missing;
   }
@@ -61,7 +62,7 @@ final class Findings {
   /** Returns the totals so far, without a result. */
   PeerComparison.Builder totals() {
     PeerComparison.Builder totals = confirmed.clone();
-    unconfirmed.forEach(key -> addDiffering(totals, key));
+    addDiffering(totals, unconfirmed);
     return totals;
   }
 }

@@ -10,12 +10,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
  * Finds the replicas that differ between two nodes, by range-based set reconciliation (Meyer, "Range-Based Set Reconciliation", SRDS 2023). An equal range of key
  * hashes costs one fingerprint; other ranges are split until they are short enough to list. Each frame is answered from the table alone, so frames may be lost,
  * duplicated or delayed. Pure.
+ *
+ * <p>A digest also covers metadata, which differs if a name is reused after only one node has dropped its tombstone. The nodes therefore compare the contents of
+ * replicas whose digests differ. That takes a further frame, because a repair would change the content.
  *
  * <p>If very many ranges differ, only part of a frame is processed, and the next such frame starts at another offset.
  */
@@ -28,8 +32,11 @@ public final class Reconciliation {
     /** Returns true if the peer may lack a replica because it has expired there. */
     boolean mayHaveExpired(Entry replica);
 
+    /** Returns the time in milliseconds since the epoch. */
+    long timeMs();
+
     /** Reports that the peer lacks some or all of a replica. */
-    void repair(Entry replica);
+    void repair(Entry replica, Difference difference);
 
     /** Reports a replica that differs. Only one of the two nodes reports each. */
     default void found(Entry replica, Difference difference) {}
@@ -39,6 +46,8 @@ public final class Reconciliation {
   public enum Difference {
     /** A change or an expiry explains it. */
     IN_FLIGHT,
+    /** Readers see the same on both nodes. */
+    METADATA,
     CONTENT,
     /** The peer has no replica with content. */
     MISSING
@@ -92,7 +101,7 @@ public final class Reconciliation {
     return skipped;
   }
 
-  /** Returns true if the peer lacked so many replicas of a range that some were not examined. */
+  /** Returns true if so many replicas of a range differed that some were not examined. */
   boolean isCut() {
     return isCut;
   }
@@ -123,6 +132,7 @@ public final class Reconciliation {
       switch (range.getContentCase()) {
         case FINGERPRINT -> compare(range, table, answer);
         case ALL -> compareAll(range, table, answer);
+        case CONTENTS -> compareContents(range, table, answer);
         case DIFFERING -> repairDiffering(range.getDiffering(), table);
         case EQUAL, CONTENT_NOT_SET -> {
           // Nothing differs, or the range is from a later version.
@@ -141,7 +151,7 @@ public final class Reconciliation {
       answer.addRanges(of(range).setEqual(mine));
     } else if (theirs.getCount() == 0) {
       isCut |= mine.getCount() > entriesLeft;
-      table.within(first, last, entriesLeft).forEach(this::lacking);
+      table.within(first, last, entriesLeft).forEach(entry -> lacking(entry, table));
     } else if (mine.getCount() <= LISTED) {
       answer.addRanges(of(range).setAll(list(table.within(first, last, 2 * LISTED))));
     } else if (theirs.getCount() <= LISTED) {
@@ -164,7 +174,7 @@ public final class Reconciliation {
 
   private void compareAll(DigestRange range, DigestTable table, Digests.Builder answer) {
     DigestList theirs = range.getAll();
-    int count = Math.min(MAX_ENTRIES, Math.min(theirs.getHashesCount(), theirs.getDigestsCount()));
+    int count = countOf(theirs);
     int limit = entriesLeft + count;
     List<Entry> inRange = table.within(range.getFirst(), range.getLast(), limit);
     isCut |= inRange.size() >= limit;
@@ -172,6 +182,7 @@ public final class Reconciliation {
     inRange.forEach(entry -> unlisted.put(entry.hash(), entry));
     Set<Integer> busy = new HashSet<>(theirs.getBusyList());
     DigestList.Builder differing = DigestList.newBuilder();
+    DigestList.Builder contents = DigestList.newBuilder().setTimeMs(view.timeMs());
     for (int i = 0; i < count; i++) {
       long hash = theirs.getHashes(i);
       Entry mine = unlisted.remove(hash);
@@ -179,13 +190,62 @@ public final class Reconciliation {
       if (mine == null) {
         differing.addHashes(hash).addDigests(0);
       } else if (mine.digest() != theirs.getDigests(i)) {
-        addTo(differing, mine);
-        report(
-            mine,
-            busy.contains(i) || view.isChanging(mine) ? Difference.IN_FLIGHT : Difference.CONTENT);
+        if (busy.contains(i) || view.isChanging(mine)) {
+          report(mine, Difference.IN_FLIGHT);
+        } else if (theirs.getAcceptsContents()) {
+          addContent(contents, mine, table);
+        } else {
+          addTo(differing, mine);
+          report(mine, Difference.CONTENT);
+        }
       }
     }
-    unlisted.values().forEach(this::lacking);
+    unlisted.values().forEach(entry -> lacking(entry, table));
+    if (differing.getHashesCount() > 0) {
+      answer.addRanges(of(range).setDiffering(differing));
+    }
+    if (contents.getHashesCount() > 0) {
+      answer.addRanges(of(range).setContents(contents));
+    }
+  }
+
+  private void addContent(DigestList.Builder contents, Entry mine, DigestTable table) {
+    if (isOverBudget(table)) {
+      return;
+    }
+    OptionalLong content = table.contentOf(mine, contents.getTimeMs());
+    if (content.isEmpty()) {
+      report(mine, Difference.IN_FLIGHT);
+    } else {
+      // It counts twice, like an entry that is listed and repaired.
+      entriesLeft--;
+      addTo(contents, mine);
+      contents.addContents(content.getAsLong());
+    }
+  }
+
+  private void compareContents(DigestRange range, DigestTable table, Digests.Builder answer) {
+    DigestList theirs = range.getContents();
+    DigestList.Builder differing = DigestList.newBuilder();
+    int count = Math.min(countOf(theirs), theirs.getContentsCount());
+    for (int i = 0; i < count && !isOverBudget(table); i++) {
+      Entry mine = table.get(theirs.getHashes(i));
+      if (mine == null || mine.digest() == theirs.getDigests(i)) {
+        continue;
+      }
+      OptionalLong content =
+          view.isChanging(mine) ? OptionalLong.empty() : table.contentOf(mine, theirs.getTimeMs());
+      if (content.isEmpty()) {
+        report(mine, Difference.IN_FLIGHT);
+        continue;
+      }
+      boolean isSame = content.getAsLong() == theirs.getContents(i);
+      if (isSame) {
+        differing.addSameContent(differing.getHashesCount());
+      }
+      addTo(differing, mine);
+      report(mine, isSame ? Difference.METADATA : Difference.CONTENT);
+    }
     if (differing.getHashesCount() > 0) {
       answer.addRanges(of(range).setDiffering(differing));
     }
@@ -193,51 +253,66 @@ public final class Reconciliation {
 
   private void repairDiffering(DigestList theirs, DigestTable table) {
     Set<Integer> busy = new HashSet<>(theirs.getBusyList());
-    int count = Math.min(MAX_ENTRIES, Math.min(theirs.getHashesCount(), theirs.getDigestsCount()));
-    for (int i = 0; i < count; i++) {
+    Set<Integer> sameContent = new HashSet<>(theirs.getSameContentList());
+    for (int i = 0; i < countOf(theirs); i++) {
       Entry mine = table.get(theirs.getHashes(i));
       if (mine != null && theirs.getDigests(i) == 0) {
-        lacking(mine);
+        lacking(mine, table);
       } else if (mine != null
           && mine.digest() != theirs.getDigests(i)
           && !busy.contains(i)
           && !view.isChanging(mine)) {
-        repair(mine);
+        repair(mine, sameContent.contains(i) ? Difference.METADATA : Difference.CONTENT);
       }
     }
   }
 
-  private void lacking(Entry entry) {
-    report(
-        entry,
-        view.isChanging(entry) || view.mayHaveExpired(entry)
-            ? Difference.IN_FLIGHT
-            : Difference.MISSING);
+  private static int countOf(DigestList list) {
+    return Math.min(MAX_ENTRIES, Math.min(list.getHashesCount(), list.getDigestsCount()));
+  }
+
+  private void lacking(Entry entry, DigestTable table) {
+    if (!isOverBudget(table)) {
+      report(
+          entry,
+          view.isChanging(entry) || view.mayHaveExpired(entry)
+              ? Difference.IN_FLIGHT
+              : Difference.MISSING);
+    }
+  }
+
+  /** Returns true if the current range has read so much from disk that the rest of it is cut. */
+  private boolean isOverBudget(DigestTable table) {
+    boolean isOver = table.diskCost() >= DigestTable.MAX_DISK_COST;
+    isCut |= isOver;
+    return isOver;
   }
 
   private void report(Entry entry, Difference difference) {
     view.found(entry, difference);
     if (difference != Difference.IN_FLIGHT) {
-      repair(entry);
+      repair(entry, difference);
     }
   }
 
-  private void repair(Entry entry) {
+  private void repair(Entry entry, Difference difference) {
     entriesLeft--;
-    view.repair(entry);
+    view.repair(entry, difference);
   }
 
   private DigestList list(List<Entry> entries) {
-    DigestList.Builder list = DigestList.newBuilder();
-    entries.forEach(entry -> addTo(list, entry));
+    DigestList.Builder list = DigestList.newBuilder().setAcceptsContents(true);
+    for (Entry entry : entries) {
+      if (view.isChanging(entry)) {
+        list.addBusy(list.getHashesCount());
+      }
+      addTo(list, entry);
+    }
     return list.build();
   }
 
   private void addTo(DigestList.Builder list, Entry entry) {
     entriesLeft--;
-    if (view.isChanging(entry)) {
-      list.addBusy(list.getHashesCount());
-    }
     list.addHashes(entry.hash()).addDigests(entry.digest());
   }
 

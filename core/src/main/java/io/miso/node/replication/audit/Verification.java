@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares this node's data with one peer's, and repairs the differences. Every request has a response, and no range is dropped. Both nodes deliver
- * their changes before either reads its table, so that only later ones count as in flight. They do so again afterwards, because a table does not show deletions.
- * An evicted replica can still vanish from a table, so they deliver a third time before they report one as missing. Pure.
+ * their changes before either reads its table, so that only later ones count as in flight. They do so again afterwards, because a deleted replica has no entry that could be marked as changing.
+ * An evicted replica can vanish from a table even later, so they deliver a third time before they report one as missing. Pure.
  */
 public final class Verification {
   /** A replica that expires this soon may have expired by the peer's clock. */
@@ -301,9 +301,15 @@ public final class Verification {
     }
 
     @Override
-    public void repair(DigestTable.Entry replica) {
+    public long timeMs() {
+      return link.timeMs();
+    }
+
+    @Override
+    public void repair(DigestTable.Entry replica, Reconciliation.Difference difference) {
       if (copies.maySend(replica.key())) {
-        if (!found.isUnconfirmed(replica.key())) {
+        if (difference != Reconciliation.Difference.METADATA
+            && !found.isUnconfirmed(replica.key())) {
           traffic.repaired();
         }
         repaired.add(replica.key());

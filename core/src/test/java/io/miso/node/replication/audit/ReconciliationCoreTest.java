@@ -71,7 +71,12 @@ final class ReconciliationCoreTest {
     }
 
     @Override
-    public void repair(DigestTable.Entry replica) {
+    public long timeMs() {
+      return 0;
+    }
+
+    @Override
+    public void repair(DigestTable.Entry replica, Reconciliation.Difference difference) {
       repaired.add(replica.key());
     }
 
@@ -106,6 +111,21 @@ final class ReconciliationCoreTest {
     assertThat(round(one, other)).isLessThan(4_000);
     assertThat(one.repaired).containsExactly(key(77));
     assertThat(other.repaired).containsExactly(key(77));
+  }
+
+  @Test
+  void olderPeer_getsNoContents_andDifferencesAreRepairedAtOnce() {
+    Side older = new Side(Map.of(key(0), 1L), false);
+    Side newer = new Side(Map.of(key(0), 2L), false);
+    Digests.Builder list = older.take(Reconciliation.start(newer.table)).orElseThrow().toBuilder();
+    list.getRangesBuilder(0).getAllBuilder().clearAcceptsContents();
+
+    Digests answer = newer.take(list.build()).orElseThrow();
+
+    assertThat(answer.getRangesList()).singleElement().matches(DigestRange::hasDiffering);
+    assertThat(newer.repaired).containsExactly(key(0));
+    assertThat(older.take(answer)).isEmpty();
+    assertThat(older.repaired).containsExactly(key(0));
   }
 
   @Test
@@ -202,6 +222,8 @@ final class ReconciliationCoreTest {
             .setAll(DigestList.newBuilder().addHashes(1).addBusy(7)))
         .addRanges(DigestRange.newBuilder()
             .setDiffering(DigestList.newBuilder().addHashes(1).addDigests(1).addDigests(2)))
+        .addRanges(DigestRange.newBuilder()
+            .setContents(DigestList.newBuilder().addHashes(KeyHash.of(key(0))).addDigests(1)))
         .addRanges(DigestRange.getDefaultInstance())
         .build();
 
