@@ -324,6 +324,11 @@ final class EmbeddedOperations implements NodeOperations {
   }
 
   @Override
+  public CompletionStage<Boolean> updatePositions(Duration timeout) {
+    return node.updatePositions(timeout);
+  }
+
+  @Override
   public CompletionStage<VerifyResponse> verify(String function, Duration timeout) {
     return node.verify(function, timeout);
   }

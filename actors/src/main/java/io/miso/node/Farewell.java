@@ -36,6 +36,7 @@ final class Farewell {
   private static final Duration CALLS_TIMEOUT = Duration.ofMillis(500);
 
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration POSITIONS_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(1);
 
   /** Shorter than the time that Docker allows, so that the log explains a kill during the handoff. */
@@ -65,8 +66,13 @@ final class Farewell {
   CompletionStage<Done> finish() {
     operations.leave();
     return within("replicating pending changes", DRAIN_TIMEOUT, drained())
-        .thenCompose(done -> hasStorage() ? CompletableFuture.completedStage(done) : handOffRest())
+        .thenCompose(done -> hasStorage() ? positionsUpdated() : handOffRest())
         .thenCompose(done -> within("notifying peers", LEAVE_TIMEOUT, said()));
+  }
+
+  /** The data directory may become a backup, or return after the node's removal. A slow peer is no reason for a warning. */
+  private CompletionStage<Done> positionsUpdated() {
+    return operations.updatePositions(POSITIONS_TIMEOUT).thenApply(isInTime -> Done.getInstance());
   }
 
   /** The receiver may have changed since the rights of bounded counters were first offered. */

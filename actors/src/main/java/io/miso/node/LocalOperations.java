@@ -880,6 +880,15 @@ public final class LocalOperations implements NodeOperations {
   }
 
   @Override
+  public CompletionStage<Boolean> updatePositions(Duration timeout) {
+    CompletableFuture<Boolean> reply = new CompletableFuture<>();
+    CompletableFuture<Void> timer =
+        lives.clock().after(timeout.toMillis(), () -> reply.complete(false));
+    lives.peers().tell(peers -> peers.updatePositions(() -> reply.complete(true)));
+    return reply.whenComplete((isInTime, failure) -> timer.cancel(false));
+  }
+
+  @Override
   public CompletionStage<VerifyResponse> verify(String function, Duration timeout) {
     if (switches.leaving) {
       return left();

@@ -395,6 +395,17 @@ public interface NodeOperations {
   }
 
   /**
+   * Delivers this node's saved changes to the connected peers, and grants them the positions that cover those. If an earlier copy of the data directory is
+   * ever restored, these positions prove which of its values were deleted since (docs/adr/0015-recovery.md).
+   *
+   * @return false if a peer has not finished in time; it gets its position with a regular report
+   */
+  default CompletionStage<Boolean> updatePositions(Duration timeout) {
+    return CompletableFuture.failedStage(
+        new UnsupportedOperationException("this implementation has no positions"));
+  }
+
+  /**
    * Sets, moves or removes the primary of a function (docs/primary.md). Fails with an {@link UnavailableException} that says why the change is not possible,
    * or that it is unconfirmed.
    */

@@ -385,6 +385,11 @@ final class GuardedOperations implements NodeOperations {
   }
 
   @Override
+  public CompletionStage<Boolean> updatePositions(Duration timeout) {
+    return allowed(Right.OPERATE, "", () -> node.updatePositions(timeout));
+  }
+
+  @Override
   public CompletionStage<VerifyResponse> verify(String function, Duration timeout) {
     return allowed(Right.OPERATE, "", () -> node.verify(function, timeout));
   }

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -60,9 +61,16 @@ final class Checker {
     return isAcknowledged;
   }
 
-  Machine.Backup backUp(Machine machine) {
-    histories.forEach(history -> history.backedUp(machine));
-    return machine.backUp();
+  Machine.Backup takeSnapshot(Machine machine) {
+    Machine.Backup snapshot = machine.backUp();
+    histories.forEach(history -> history.snapshotTaken(snapshot));
+    return snapshot;
+  }
+
+  /** Like {@link #replaceDisk}, with a step that puts a backup back on its machine. */
+  void useBackup(Machine.Backup backup, BiConsumer<Machine, Machine.Backup> step) {
+    histories.forEach(history -> history.restored(backup));
+    replaceDisk(backup.source(), machine -> step.accept(machine, backup));
   }
 
   /** Kills a node, and runs a step that replaces its disk. */

@@ -76,22 +76,23 @@ final class CheckerControlSimTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"-1, false", "0, true"})
-  void backupOfALostDisk_revivesNothing_onceThePositionHasBeenReported(
-      long offsetMs, boolean mustStayDeleted) {
+  @CsvSource({"true, -1, false", "true, 0, true", "false, -1, true"})
+  void lostDisk_excusesOnlyASnapshotThatNoPositionCovers_onceItIsRestored(
+      boolean isSnapshot, long offsetMs, boolean mustStayDeleted) {
     KeyHistory history = write(DataType.SET).get(0);
     checker.write(second, history);
     long lostAtMs = fleet.cluster.millis() + KeyHistory.POSITION_LAG_MS + offsetMs;
     fleet.advance(Duration.ofMillis(200));
-    Machine.Backup backup = checker.backUp(second);
+    Machine.Backup backup = isSnapshot ? checker.takeSnapshot(second) : second.backUpByCommand();
     fleet.advance(Duration.ofMillis(lostAtMs - fleet.cluster.millis()));
     checker.replaceDisk(second, Machine::wipe);
     second.start();
     fleet.replicate();
     checker.delete(first, history);
     fleet.outlastTombstones();
+    assertThat(history.mustStayDeleted()).isTrue();
 
-    checker.replaceDisk(second, machine -> machine.restore(backup));
+    checker.useBackup(backup, Machine::restore);
     second.start();
     fleet.settle();
 

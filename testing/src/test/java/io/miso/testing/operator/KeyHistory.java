@@ -2,6 +2,7 @@ package io.miso.testing.operator;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +17,7 @@ final class KeyHistory {
   /** A neighbour can prove that it had a write only some seconds later. */
   private static final long PROOF_LAG_MS = 5_000;
 
-  /** Without the writer's disk, only the neighbour's position is a proof. It lags by the repair interval and two ticks. */
+  /** For the latest writes in a disk snapshot, only the neighbour's position is a proof. It lags by the repair interval and two ticks. */
   static final long POSITION_LAG_MS = 12_000;
 
   final TestKey key;
@@ -45,8 +46,11 @@ final class KeyHistory {
   private long lastWriteMs = Long.MIN_VALUE;
   private @Nullable Replicas lastObserved;
 
-  /** For each machine, the time of the last write before its latest backup. */
-  private final Map<Machine, Long> backedUpWriteMs = new HashMap<>();
+  /** The disk snapshots that were taken just after a write, with the time of that write. */
+  private final Map<Machine.Backup, Long> earlySnapshots = new HashMap<>();
+
+  /** Those of them whose machine has lost its disk before it reported a position. */
+  private final Set<Machine.Backup> unprovenSnapshots = new HashSet<>();
 
   KeyHistory(TestKey key) {
     this.key = key;
@@ -79,8 +83,14 @@ final class KeyHistory {
         key.scope().isReadBy(machine) && lastWriteMs >= key.fleet().cluster.millis() - PROOF_LAG_MS;
   }
 
-  void backedUp(Machine machine) {
-    backedUpWriteMs.put(machine, lastWriteMs);
+  void snapshotTaken(Machine.Backup snapshot) {
+    if (lastWriteMs >= key.fleet().cluster.millis() - PROOF_LAG_MS) {
+      earlySnapshots.put(snapshot, lastWriteMs);
+    }
+  }
+
+  void restored(Machine.Backup backup) {
+    mayReturn |= unprovenSnapshots.contains(backup);
   }
 
   void removed(Machine machine, int write) {
@@ -127,8 +137,12 @@ final class KeyHistory {
     mayReturn |= machine.site().isRoot()
         && !witnesses.isEmpty()
         && after.holders().stream().anyMatch(holder -> !holder.site().isRoot());
-    mayReturn |= backedUpWriteMs.getOrDefault(machine, Long.MIN_VALUE)
-        > key.fleet().cluster.millis() - POSITION_LAG_MS;
+    earlySnapshots.forEach((snapshot, writeMs) -> {
+      if (snapshot.source().equals(machine)
+          && writeMs > key.fleet().cluster.millis() - POSITION_LAG_MS) {
+        unprovenSnapshots.add(snapshot);
+      }
+    });
     witnesses.remove(machine);
     formerHolders.remove(machine);
     // If a write was deleted, equal values do not show that a surviving disk knows of the deletion.

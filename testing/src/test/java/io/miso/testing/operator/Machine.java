@@ -1,5 +1,7 @@
 package io.miso.testing.operator;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.miso.grpc.node.v1.SetPrimaryRequest;
 import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.node.primary.Route;
@@ -20,7 +22,7 @@ final class Machine {
   }
 
   /** A copy of a data directory. */
-  record Backup(String name, MemoryDisk disk) {}
+  record Backup(String name, Machine source, MemoryDisk disk) {}
 
   private final Fleet fleet;
   private final SimulatedCluster cluster;
@@ -76,6 +78,14 @@ final class Machine {
     return this;
   }
 
+  /** Like {@link #stop}, after all the steps that SIGTERM causes. */
+  Machine shutDown() {
+    log("is shut down");
+    cluster.shutDown(index);
+    state = State.STOPPED;
+    return this;
+  }
+
   void pause() {
     log("is paused");
     cluster.pause(index);
@@ -111,8 +121,17 @@ final class Machine {
 
   Backup backUp() {
     backups++;
-    Backup backup = new Backup("backup " + backups + " of " + this, disk().copied());
+    Backup backup = new Backup("backup " + backups + " of " + this, this, disk().copied());
     log("is copied to " + backup.name());
+    return backup;
+  }
+
+  /** Like {@link #backUp}, followed by the step that {@code miso backup} adds to a disk snapshot. */
+  Backup backUpByCommand() {
+    Backup backup = backUp();
+    log("updates the positions of its peers");
+    assertThat(fleet.request(() -> node().operations().updatePositions(Duration.ofSeconds(5))))
+        .isPresent();
     return backup;
   }
 

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 
 /** Takes actions in random order while clients work. An outage can last through the following actions. */
 final class Operator {
@@ -73,7 +72,7 @@ final class Operator {
       case RESTORE -> useBackup(Machine::restore);
       case ROLLBACK -> useBackup(Machine::rollBack);
       case CLONE -> startClone(machine);
-      case WIPE -> replaceDisk(machine, Machine::wipe);
+      case WIPE -> wipe(machine);
       case REMOVAL -> remove(machine);
       case PREFIXES -> changePrefixes();
     }
@@ -139,16 +138,22 @@ final class Operator {
   }
 
   private void backUp(Machine machine) {
-    backups.computeIfAbsent(machine, same -> new ArrayList<>()).add(checker.backUp(machine));
+    backups
+        .computeIfAbsent(machine, same -> new ArrayList<>())
+        .add(
+            machine.isRunning() && random.nextBoolean()
+                ? machine.backUpByCommand()
+                : checker.takeSnapshot(machine));
   }
 
   private void useBackup(BiConsumer<Machine, Machine.Backup> step) {
     var chosen = pick(List.copyOf(backups.entrySet()));
-    replaceDisk(chosen.getKey(), machine -> step.accept(machine, pick(chosen.getValue())));
+    checker.useBackup(pick(chosen.getValue()), step);
+    start(chosen.getKey());
   }
 
-  private void replaceDisk(Machine machine, Consumer<Machine> step) {
-    checker.replaceDisk(machine, step);
+  private void wipe(Machine machine) {
+    checker.replaceDisk(machine, Machine::wipe);
     start(machine);
   }
 

@@ -12,6 +12,7 @@ import io.miso.grpc.node.v1.FinishBackupResponse;
 import io.miso.grpc.node.v1.ReadBackupRequest;
 import io.miso.grpc.node.v1.StartBackupRequest;
 import io.miso.node.endpoint.call.Statuses;
+import io.miso.node.operation.NodeOperations;
 import io.miso.node.storage.Storage;
 import io.miso.node.storage.store.DamageException;
 import io.miso.node.storage.store.Snapshot;
@@ -34,10 +35,12 @@ import org.slf4j.LoggerFactory;
 final class BackupEndpoint implements BackupService {
   private static final Logger LOG = LoggerFactory.getLogger(BackupEndpoint.class);
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration PEERS_TIMEOUT = Duration.ofSeconds(5);
   private static final long LIST_WAIT_SECONDS = 2;
   private static final int MAX_PART_BYTES = 512 * 1024;
 
   private final Supplier<Optional<Storage>> storage;
+  private final Supplier<NodeOperations> ofCaller;
   private final int partBytes;
   private final Executor blocking;
   private final BiConsumer<Duration, Runnable> scheduler;
@@ -48,18 +51,28 @@ final class BackupEndpoint implements BackupService {
     final String id = UUID.randomUUID().toString();
     final CompletableFuture<Snapshot> snapshot;
 
+    /** Completes after {@link #snapshot}, once the peers' positions cover it. */
+    final CompletableFuture<Snapshot> covered;
+
     /** Guarded by the endpoint. */
     long calls;
 
-    Running(CompletableFuture<Snapshot> snapshot) {
+    Running(CompletableFuture<Snapshot> snapshot, NodeOperations node) {
       this.snapshot = snapshot;
+      this.covered =
+          snapshot.thenCompose(taken -> updatePositions(node).thenApply(updated -> taken));
     }
   }
 
   /** @param storage throws unless the caller is an operator */
-  BackupEndpoint(Supplier<Optional<Storage>> storage, long replyBytes, Materializer mat) {
+  BackupEndpoint(
+      Supplier<Optional<Storage>> storage,
+      Supplier<NodeOperations> ofCaller,
+      long replyBytes,
+      Materializer mat) {
     this(
         storage,
+        ofCaller,
         replyBytes,
         mat.system().dispatchers().lookup("akka.actor.default-blocking-io-dispatcher"),
         (delay, task) ->
@@ -68,10 +81,12 @@ final class BackupEndpoint implements BackupService {
 
   BackupEndpoint(
       Supplier<Optional<Storage>> storage,
+      Supplier<NodeOperations> ofCaller,
       long replyBytes,
       Executor blocking,
       BiConsumer<Duration, Runnable> scheduler) {
     this.storage = storage;
+    this.ofCaller = ofCaller;
     this.partBytes = (int) Math.min(MAX_PART_BYTES, replyBytes / 2);
     this.blocking = blocking;
     this.scheduler = scheduler;
@@ -86,8 +101,8 @@ final class BackupEndpoint implements BackupService {
     if (running != null) {
       throw refusal("another backup is in progress; if it was interrupted, retry in a minute");
     }
-    Running started =
-        new Running(source.committed().thenApplyAsync(done -> take(source), blocking));
+    Running started = new Running(
+        source.committed().thenApplyAsync(done -> take(source), blocking), ofCaller.get());
     running = started;
     abandonIfIdle(started);
     return CompletableFuture.completedFuture(
@@ -106,10 +121,18 @@ final class BackupEndpoint implements BackupService {
     }
   }
 
+  private static CompletionStage<Void> updatePositions(NodeOperations node) {
+    return node.updatePositions(PEERS_TIMEOUT).thenAccept(isInTime -> {
+      if (!isInTime) {
+        LOG.info("a backup continues without a peer that is slow to confirm its latest changes");
+      }
+    });
+  }
+
   @Override
   public CompletionStage<BackupFiles> list(BackupId request) {
     return use(request.getId())
-        .snapshot
+        .covered
         .thenApply(snapshot -> BackupFiles.newBuilder()
             .setReady(true)
             .putAllSizes(snapshot.sizes())

@@ -111,7 +111,7 @@ public final class UnaryServices {
     all.add(
         BackupService.description,
         BackupServiceHandlerFactory::partial,
-        new BackupEndpoint(storage, settings.connections().replyBytes(), mat));
+        new BackupEndpoint(storage, ofCaller, settings.connections().replyBytes(), mat));
     return all.handlers;
   }
 

@@ -3,21 +3,27 @@ package io.miso.node.endpoint.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.miso.grpc.node.v1.BackupFiles;
 import io.miso.grpc.node.v1.BackupId;
 import io.miso.grpc.node.v1.ReadBackupRequest;
 import io.miso.grpc.node.v1.StartBackupRequest;
 import io.miso.node.TestNodes;
+import io.miso.node.operation.NodeOperations;
 import io.miso.node.storage.DataDirectory;
 import io.miso.node.storage.Storage;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The life of a snapshot on the node. {@code BackupCommandTest} restores one. */
 final class BackupEndpointTest {
@@ -27,6 +33,12 @@ final class BackupEndpointTest {
   private Path directory;
 
   private final Queue<Runnable> timers = new ArrayDeque<>();
+  private final NodeOperations node = (NodeOperations) Proxy.newProxyInstance(
+      getClass().getClassLoader(),
+      new Class<?>[] {NodeOperations.class},
+      (proxy, method, arguments) -> updatePositions(method.getName()));
+  private CompletableFuture<Boolean> positions = CompletableFuture.completedFuture(true);
+  private int updates;
   private Storage storage;
   private BackupEndpoint endpoint;
 
@@ -65,6 +77,26 @@ final class BackupEndpointTest {
     assertThatThrownBy(() -> endpoint.list(id)).hasMessageContaining("timed out");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void files_areListed_onceThePeersHavePositionsOrAreTooSlow(boolean isInTime) throws IOException {
+    positions = new CompletableFuture<>();
+    BackupId id = endpoint
+        .start(StartBackupRequest.getDefaultInstance())
+        .toCompletableFuture()
+        .join();
+    assertThat(updates).as("before the snapshot").isZero();
+    storage.commit();
+    CompletableFuture<BackupFiles> files = endpoint.list(id).toCompletableFuture();
+    assertThat(updates).isOne();
+    assertThat(files.getNow(BackupFiles.getDefaultInstance()).getReady()).isFalse();
+
+    positions.complete(isInTime);
+
+    assertThat(endpoint.list(id).toCompletableFuture().join().getReady()).isTrue();
+    endpoint.finish(id).toCompletableFuture().join();
+  }
+
   @Test
   void reads_fitAReply_andStayInTheSnapshot() throws IOException {
     ReadBackupRequest.Builder read =
@@ -94,8 +126,14 @@ final class BackupEndpointTest {
     return id;
   }
 
+  private CompletableFuture<Boolean> updatePositions(String method) {
+    assertThat(method).isEqualTo("updatePositions");
+    updates++;
+    return positions;
+  }
+
   private BackupEndpoint endpoint(Optional<Storage> source) {
     return new BackupEndpoint(
-        () -> source, REPLY_BYTES, Runnable::run, (delay, task) -> timers.add(task));
+        () -> source, () -> node, REPLY_BYTES, Runnable::run, (delay, task) -> timers.add(task));
   }
 }

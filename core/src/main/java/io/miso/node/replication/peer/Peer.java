@@ -13,6 +13,7 @@ import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RestoreRequest;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.engine.heap.Fullness;
+import io.miso.node.engine.loop.Countdowns;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.Intake;
 import io.miso.node.function.FunctionView;
@@ -592,6 +593,30 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
       feeds.deliverNow(function, new SyncWait(feeds, function, over).delivery, nowMs);
       ship(nowMs);
     }
+  }
+
+  /**
+   * Brings the peer's positions up to everything that this node's disk has, in the functions whose log it follows.
+   *
+   * @param over runs at the end, or never if the peer stops replying
+   */
+  void updatePositions(Runnable over, long nowMs) {
+    List<String> functions =
+        feeds.wanted().stream().filter(feeds::isTailing).sorted().toList();
+    Runnable updated = Countdowns.of(functions.size() + 1, over);
+    for (String function : functions) {
+      deliver(
+          function,
+          outcome -> {
+            if (outcome == SyncOutcome.SAVED) {
+              reports.grantNow(function, updated, effects.steadyMs());
+            } else {
+              updated.run();
+            }
+          },
+          nowMs);
+    }
+    updated.run();
   }
 
   /** See {@link Verification#start}. */

@@ -354,6 +354,15 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
     new PeersPrimaryHost(scope, table, runner).deliver(function, peer, result);
   }
 
+  /** Runs {@link Peer#updatePositions} for all peers. The action must only send a message. */
+  public void updatePositions(Runnable updated) {
+    PeersCore.<Void>askEach(
+        table.all(),
+        (peer, one) ->
+            peer.tell(core -> core.peer().updatePositions(() -> one.complete(null), core.now())),
+        all -> updated.run());
+  }
+
   /** See {@link io.miso.node.operation.NodeOperations#verify}. */
   public void verify(String function, Duration timeout, CompletableFuture<VerifyResponse> reply) {
     if (!verified.isDone()) {

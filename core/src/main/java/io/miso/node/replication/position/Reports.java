@@ -195,10 +195,10 @@ public final class Reports {
             && !each.getValue().owesReply
             && each.getValue().early == null);
     functions.forEach(function -> exchanges.computeIfAbsent(function, same -> new Exchange()));
-    exchanges.forEach((function, exchange) -> update(function, exchange, nowMs));
+    exchanges.forEach((function, exchange) -> update(function, exchange, false, nowMs));
   }
 
-  private void update(String function, Exchange exchange, long nowMs) {
+  private void update(String function, Exchange exchange, boolean isUrgent, long nowMs) {
     Feed feed = feeds.isPeerKnown() ? feeds.feed(function) : null;
     List<Positions.Entry> inherited = feed == null ? List.of() : inherited(feed.progress, exchange);
     PositionReport news = news(function, exchange, feed, nowMs);
@@ -216,7 +216,7 @@ public final class Reports {
     boolean isDue = exchange.owesReply
         || isOverdue
         || Math.min(exchange.heldSinceMs, exchange.unconfirmedSinceMs) <= nowMs - pauseMs
-        || (hasNews && (isPressing(exchange.news, news) || exchange.isHurried(news)));
+        || (hasNews && (isUrgent || isPressing(exchange.news, news) || exchange.isHurried(news)));
     if (isDue && hasNews) {
       boolean isNewToken = news.getToken() != exchange.news.getToken();
       exchange.version = ++lastVersion;
@@ -351,6 +351,23 @@ public final class Reports {
     }
   }
 
+  /**
+   * Grants the peer the position that it has reached, without the usual pause.
+   *
+   * @param seen runs once the peer has that position, unless the peer does not reply in time
+   */
+  public void grantNow(String function, Runnable seen, long nowMs) {
+    Exchange exchange = exchanges.get(function);
+    if (exchange != null) {
+      update(function, exchange, true, nowMs);
+    }
+    if (exchange == null || exchange.seenByPeer >= exchange.version) {
+      seen.run();
+    } else {
+      confirm(function, covered -> seen.run(), nowMs);
+    }
+  }
+
   /** Grants the peer its position without the usual pause. It is about to drop tombstones, and only that position will show a restored copy of this node what it lacks. */
   public void hurry(String function) {
     Exchange exchange = exchanges.get(function);
@@ -418,7 +435,7 @@ public final class Reports {
       }
       store(report);
       if (isNew && report.getWantsReply()) {
-        update(function, exchange, nowMs);
+        update(function, exchange, false, nowMs);
       }
     }
   }
