@@ -260,16 +260,23 @@ final class VerificationCoreTest {
   }
 
   @Test
-  void missingReplicasThatMustBeDecoded_areRepairedWithinTheBudget_andTheRestIsNotCompared() {
-    here.node.fill(0, 7_000);
+  void missingReplicasBeyondTheBudgetForDecoding_areRepairedToo() {
+    Crdt<?> state = IntStream.range(0, 50)
+        .mapToObj(
+            writer -> PNCounter.empty().add(new ReplicaId(writer, 1, 1), 1).state())
+        .reduce((one, other) -> one.join(other))
+        .orElseThrow();
+    assertThat(7_000 * (16 + state.weight() / 64))
+        .as("the cost of decoding all")
+        .isGreaterThan(200_000);
+    IntStream.range(0, 7_000).forEach(number -> here.node.replicas.put(key(number), state));
     connect(0);
     deliverAndEvict(here, IntStream.range(0, 7_000).toArray());
 
     PeerComparison result = verify("");
 
-    assertThat(result.getResult()).isEqualTo(Result.INCOMPLETE);
-    assertThat(result.getChanging()).isZero();
-    assertThat(result.getDiffering()).isBetween(1_000L, 6_999L).isEqualTo(here.sent.size());
+    assertThat(result.getResult()).isEqualTo(Result.REPAIRED);
+    assertThat(result.getDiffering()).isEqualTo(7_000).isEqualTo(here.sent.size());
   }
 
   @ParameterizedTest

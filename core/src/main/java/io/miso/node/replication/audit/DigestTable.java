@@ -64,6 +64,9 @@ public final class DigestTable {
   private final long[] evictedSums;
   private long diskCost;
 
+  /** The cost of the states that were examined. Beyond {@link #MAX_DISK_COST}, a replica counts as different unexamined, so it is still repaired. */
+  private long stateCost;
+
   /** Reads all replicas of the functions whose objects or keys have one of the prefixes. That takes long, and reads the disk. */
   public DigestTable(CrdtTable table, Collection<String> functions, Prefixes prefixes) {
     this(table, functions, (Predicate<CrdtKey>) prefixes::matches);
@@ -142,18 +145,24 @@ public final class DigestTable {
         .noneMatch(each -> each.key().equals(key) && each.number() <= number);
   }
 
-  /** Returns true if the current state of a replica has no content at a time, and false if it is damaged. */
+  /** Returns true if the current state of a replica has no content at a time. It is false if the state is damaged, or on disk and beyond the budget. */
   boolean mayBeEmptyAt(CrdtKey key, long timeMs) {
-    if (table.here(key) == null) {
+    boolean isEvicted = table.here(key) == null;
+    if (isEvicted) {
       diskCost += SEEK_COST;
-      if (table.stored().liveKey(key.object(), key.name(), timeMs).equals(Optional.of(key))) {
+      if (stateCost >= MAX_DISK_COST
+          || table.stored().liveKey(key.object(), key.name(), timeMs).equals(Optional.of(key))) {
         return false;
       }
     }
     try {
-      Published latest = latest(key);
-      return latest == null
-          || !latest.isLive()
+      CrdtHandle replica = table.get(key);
+      if (replica == null) {
+        return true;
+      }
+      Published latest = replica.published();
+      stateCost += isEvicted ? costOf(latest) : 0;
+      return !latest.isLive()
           || (latest.expires() && !latest.transientState().at(timeMs).isLive());
     } catch (UnavailableException damage) {
       return false;
@@ -161,18 +170,25 @@ public final class DigestTable {
   }
 
   /**
-   * Returns a digest of the writes that a reader sees at a time, and of their expiry time. It is empty if the replica has changed since its entry was read. A damaged
-   * replica has a digest that no intact one has.
+   * Returns a digest of the writes that a reader sees at a time, and of their expiry time. It is empty if the replica has changed since its entry was read. If the
+   * state is damaged or beyond the budget, the entry's digest stands in, which differs from the peer's.
    */
   OptionalLong contentOf(Entry entry, long timeMs) {
+    if (stateCost >= MAX_DISK_COST) {
+      return OptionalLong.of(entry.digest());
+    }
     try {
-      Published latest = latest(entry.key());
-      Crdt<?> state = latest == null ? null : latest.transientState();
-      if (state == null || StoredReplicas.digestOf(state) != entry.digest()) {
+      CrdtHandle replica = table.get(entry.key());
+      if (replica == null) {
         return OptionalLong.empty();
       }
-      // A large state may have its pages on disk.
-      diskCost += state.weight() / WEIGHT_PER_COST;
+      Published latest = replica.published();
+      // A replica in memory counts too, because its pages may be on disk.
+      stateCost += costOf(latest);
+      Crdt<?> state = latest.transientState();
+      if (StoredReplicas.digestOf(state) != entry.digest()) {
+        return OptionalLong.empty();
+      }
       Crdt<?> visible = state.at(timeMs);
       return OptionalLong.of(
           visible.isLive() ? KeyHash.with(VisibleWrites.of(visible).digest(), visible.endMs()) : 0);
@@ -181,23 +197,15 @@ public final class DigestTable {
     }
   }
 
-  private @Nullable Published latest(CrdtKey key) {
-    boolean isEvicted = table.here(key) == null;
-    CrdtHandle replica = table.get(key);
-    Published latest = replica == null ? null : replica.published();
-    diskCost += isEvicted && latest != null ? SEEK_COST + latest.weight() / WEIGHT_PER_COST : 0;
-    return latest;
+  private static long costOf(Published replica) {
+    return SEEK_COST + replica.weight() / WEIGHT_PER_COST;
   }
 
-  /** Like {@link #takeDiskCost}, without resetting it. */
-  long diskCost() {
-    return diskCost;
-  }
-
-  /** Returns the work on disk since the previous call, in entries read. */
+  /** Returns the work on disk since the previous call, in entries read, and renews the budget for states. */
   long takeDiskCost() {
-    long cost = diskCost;
+    long cost = diskCost + stateCost;
     diskCost = 0;
+    stateCost = 0;
     return cost;
   }
 

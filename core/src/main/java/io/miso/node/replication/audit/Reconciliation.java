@@ -101,7 +101,7 @@ public final class Reconciliation {
     return skipped;
   }
 
-  /** Returns true if so many replicas of a range differed that some were not examined. */
+  /** Returns true if the peer lacked so many replicas of a range that some were not examined. */
   boolean isCut() {
     return isCut;
   }
@@ -151,7 +151,7 @@ public final class Reconciliation {
       answer.addRanges(of(range).setEqual(mine));
     } else if (theirs.getCount() == 0) {
       isCut |= mine.getCount() > entriesLeft;
-      table.within(first, last, entriesLeft).forEach(entry -> lacking(entry, table));
+      table.within(first, last, entriesLeft).forEach(this::lacking);
     } else if (mine.getCount() <= LISTED) {
       answer.addRanges(of(range).setAll(list(table.within(first, last, 2 * LISTED))));
     } else if (theirs.getCount() <= LISTED) {
@@ -200,7 +200,7 @@ public final class Reconciliation {
         }
       }
     }
-    unlisted.values().forEach(entry -> lacking(entry, table));
+    unlisted.values().forEach(this::lacking);
     if (differing.getHashesCount() > 0) {
       answer.addRanges(of(range).setDiffering(differing));
     }
@@ -210,9 +210,6 @@ public final class Reconciliation {
   }
 
   private void addContent(DigestList.Builder contents, Entry mine, DigestTable table) {
-    if (isOverBudget(table)) {
-      return;
-    }
     OptionalLong content = table.contentOf(mine, contents.getTimeMs());
     if (content.isEmpty()) {
       report(mine, Difference.IN_FLIGHT);
@@ -228,7 +225,7 @@ public final class Reconciliation {
     DigestList theirs = range.getContents();
     DigestList.Builder differing = DigestList.newBuilder();
     int count = Math.min(countOf(theirs), theirs.getContentsCount());
-    for (int i = 0; i < count && !isOverBudget(table); i++) {
+    for (int i = 0; i < count; i++) {
       Entry mine = table.get(theirs.getHashes(i));
       if (mine == null || mine.digest() == theirs.getDigests(i)) {
         continue;
@@ -257,7 +254,7 @@ public final class Reconciliation {
     for (int i = 0; i < countOf(theirs); i++) {
       Entry mine = table.get(theirs.getHashes(i));
       if (mine != null && theirs.getDigests(i) == 0) {
-        lacking(mine, table);
+        lacking(mine);
       } else if (mine != null
           && mine.digest() != theirs.getDigests(i)
           && !busy.contains(i)
@@ -271,21 +268,12 @@ public final class Reconciliation {
     return Math.min(MAX_ENTRIES, Math.min(list.getHashesCount(), list.getDigestsCount()));
   }
 
-  private void lacking(Entry entry, DigestTable table) {
-    if (!isOverBudget(table)) {
-      report(
-          entry,
-          view.isChanging(entry) || view.mayHaveExpired(entry)
-              ? Difference.IN_FLIGHT
-              : Difference.MISSING);
-    }
-  }
-
-  /** Returns true if the current range has read so much from disk that the rest of it is cut. */
-  private boolean isOverBudget(DigestTable table) {
-    boolean isOver = table.diskCost() >= DigestTable.MAX_DISK_COST;
-    isCut |= isOver;
-    return isOver;
+  private void lacking(Entry entry) {
+    report(
+        entry,
+        view.isChanging(entry) || view.mayHaveExpired(entry)
+            ? Difference.IN_FLIGHT
+            : Difference.MISSING);
   }
 
   private void report(Entry entry, Difference difference) {

@@ -3,8 +3,10 @@ package io.miso.node.replication.audit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.CrdtType;
+import io.miso.crdt.MVRegister;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.ReplicaId;
+import io.miso.crdt.Value;
 import io.miso.grpc.replication.v1.DigestList;
 import io.miso.grpc.replication.v1.DigestRange;
 import io.miso.grpc.replication.v1.Digests;
@@ -55,9 +57,12 @@ final class ReconciliationCoreTest {
     private final DigestTable table;
 
     private Side(Map<CrdtKey, Long> values, boolean isEvicted) {
+      this(values, isEvicted ? evicted(values) : inMemory(values));
+    }
+
+    private Side(Map<CrdtKey, Long> values, CrdtTable replicas) {
       this.values = values;
-      this.table = new DigestTable(
-          isEvicted ? evicted(values) : inMemory(values), List.of("f"), Prefixes.ALL);
+      this.table = new DigestTable(replicas, List.of("f"), Prefixes.ALL);
     }
 
     @Override
@@ -126,6 +131,30 @@ final class ReconciliationCoreTest {
     assertThat(newer.repaired).containsExactly(key(0));
     assertThat(older.take(answer)).isEmpty();
     assertThat(older.repaired).containsExactly(key(0));
+  }
+
+  @Test
+  void differencesBeyondTheBudgetForStates_areRepairedInTheSameRound() {
+    Side one = withLargeRegisters("a");
+    Side other = withLargeRegisters("b");
+
+    round(one, other);
+
+    assertThat(one.repaired).hasSize(30).isEqualTo(other.repaired);
+    assertThat(one.reconciliation.isCut() || other.reconciliation.isCut()).isFalse();
+  }
+
+  /** Together they cost more than twice the budget. */
+  private static Side withLargeRegisters(String text) {
+    MVRegister state =
+        MVRegister.empty().assign(REPLICA, Value.of(text.repeat(1 << 20))).state();
+    FilledTable filled = new FilledTable();
+    for (int i = 0; i < 30; i++) {
+      CrdtKey key = new CrdtKey(new ObjectKey("f", "o"), "n" + i, CrdtType.MV_REGISTER);
+      filled.put(
+          FilledTable.replica(key, Durability.NONE, Published.of(state, true, 1, 1, null, 0)));
+    }
+    return new Side(Map.of(), filled.table());
   }
 
   @Test
