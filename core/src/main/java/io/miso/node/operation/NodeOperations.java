@@ -395,10 +395,10 @@ public interface NodeOperations {
   }
 
   /**
-   * Delivers this node's saved changes to the connected peers, and grants them the positions that cover those. If an earlier copy of the data directory is
+   * Delivers this node's saved changes to the connected peers that are not behind or full, and grants them the positions that cover those. If an earlier copy of the data directory is
    * ever restored, these positions prove which of its values were deleted since (docs/adr/0015-recovery.md).
    *
-   * @return false if a peer has not finished in time; it gets its position with a regular report
+   * @return false if one of them has not finished in time; it gets its position with a regular report
    */
   default CompletionStage<Boolean> updatePositions(Duration timeout) {
     return CompletableFuture.failedStage(

@@ -81,7 +81,7 @@ final class CheckerControlSimTest {
       boolean isSnapshot, long offsetMs, boolean mustStayDeleted) {
     KeyHistory history = write(DataType.SET).get(0);
     checker.write(second, history);
-    long lostAtMs = fleet.cluster.millis() + KeyHistory.POSITION_LAG_MS + offsetMs;
+    long lostAtMs = fleet.cluster.millis() + second.positionLagMs() + offsetMs;
     fleet.advance(Duration.ofMillis(200));
     Machine.Backup backup = isSnapshot ? checker.takeSnapshot(second) : second.backUpByCommand();
     fleet.advance(Duration.ofMillis(lostAtMs - fleet.cluster.millis()));

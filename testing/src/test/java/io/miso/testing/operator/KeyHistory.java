@@ -17,9 +17,6 @@ final class KeyHistory {
   /** A neighbour can prove that it had a write only some seconds later. */
   private static final long PROOF_LAG_MS = 5_000;
 
-  /** For the latest writes in a disk snapshot, only the neighbour's position is a proof. It lags by the repair interval and two ticks. */
-  static final long POSITION_LAG_MS = 12_000;
-
   final TestKey key;
   private final List<String> events = new ArrayList<>();
   private boolean hasAcknowledgedWrite;
@@ -139,7 +136,7 @@ final class KeyHistory {
         && after.holders().stream().anyMatch(holder -> !holder.site().isRoot());
     earlySnapshots.forEach((snapshot, writeMs) -> {
       if (snapshot.source().equals(machine)
-          && writeMs > key.fleet().cluster.millis() - POSITION_LAG_MS) {
+          && writeMs > key.fleet().cluster.millis() - machine.positionLagMs()) {
         unprovenSnapshots.add(snapshot);
       }
     });

@@ -59,7 +59,7 @@ final class LostDiskSimTest {
       Site copied, Site neighbour, boolean thirdWrites) {
     assertRevivesNothing(copied, neighbour, thirdWrites, machine -> {
       Machine.Backup snapshot = machine.backUp();
-      fleet.advance(Duration.ofMillis(KeyHistory.POSITION_LAG_MS));
+      fleet.advance(Duration.ofMillis(machine.positionLagMs()));
       return snapshot;
     });
   }
@@ -71,12 +71,12 @@ final class LostDiskSimTest {
       Function<Machine, Machine.Backup> copy) {
     Machine copied = fleet.add(ofCopied);
     Machine neighbour = fleet.add(ofNeighbour);
-    Machine third = fleet.add(ofCopied);
+    Machine writer = thirdWrites ? fleet.add(ofCopied) : copied;
     fleet.machines().forEach(Machine::start);
     fleet.settle();
     copied.redis("SET shared:offer 1");
     fleet.settle();
-    (thirdWrites ? third : copied).redis("SET shared:voucher 50");
+    writer.redis("SET shared:voucher 50");
     fleet.advance(Duration.ofMillis(500));
     assertThat(copied.redis("KEYS *")).isEqualTo("[shared:offer, shared:voucher]");
     Machine.Backup backup = copy.apply(copied);
@@ -88,7 +88,9 @@ final class LostDiskSimTest {
     neighbour.shutDown().start();
     fleet.settle();
 
-    third.disconnect();
+    if (thirdWrites) {
+      writer.disconnect();
+    }
     copied.restore(backup).start();
     fleet.settle();
 

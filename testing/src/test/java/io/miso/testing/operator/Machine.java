@@ -190,6 +190,11 @@ final class Machine {
     return fleet.request(() -> node().operations().status()).orElseThrow();
   }
 
+  /** Returns the time until a neighbour's position covers a change: two ticks, and the pause between reports in a site or else on an uplink. */
+  long positionLagMs() {
+    return 2_000L + (fleet.machinesOf(site).size() > 1 ? 10_000 : 30_000);
+  }
+
   boolean isRunning() {
     return state == State.RUNNING;
   }
