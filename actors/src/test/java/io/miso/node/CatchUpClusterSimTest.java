@@ -10,12 +10,14 @@ import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Deadline;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.simulation.SimulatedCluster;
 import io.miso.node.site.SiteOverview;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node's responses while it lacks the data of other nodes, or they lack its data. */
@@ -126,6 +128,55 @@ final class CatchUpClusterSimTest {
 
       assertThat(sites.cluster.await(sites.at(second).deleteObject(object, Deadline.NONE)))
           .isEqualTo(1);
+    }
+  }
+
+  /** Lets a shop catch up, and cuts it off. After the absence, the cloud has so many new objects that its scan takes long. */
+  private static Sites afterAnAbsence(int seconds, boolean cloudRestarts) {
+    Sites sites = new Sites(Map.of());
+    sites.start("cloud", "");
+    sites.start("a", "cloud", Map.of("miso.site.uplink.bandwidth", "1 KiB"));
+    sites.run(CLOUD, SHOP);
+    sites.add(CLOUD, counter("a/old"), 1);
+    sites.advance(15);
+    sites
+        .cluster
+        .network()
+        .partition(SimulatedCluster.addressOf(CLOUD), SimulatedCluster.addressOf(SHOP));
+    if (cloudRestarts) {
+      sites.cluster.crash(CLOUD);
+      sites.cluster.restart(CLOUD);
+    }
+    for (int i = 0; i < 2 * OBJECTS; i++) {
+      sites.add(CLOUD, counter("a/z" + Long.toHexString(i * 0x9E3779B97F4A7C15L)), 1);
+    }
+    sites.advance(seconds);
+    sites.cluster.network().heal();
+    for (int second = 0; second < 120 && !function(sites, SHOP).getCatchingUp(); second++) {
+      sites.advance(1);
+    }
+    assertThat(function(sites, SHOP).getCatchingUp()).isTrue();
+    return sites;
+  }
+
+  @Test
+  void restartOfANeighbour_keepsNoNodeFromListingOrDeleting() {
+    try (Sites sites = afterAnAbsence(90, true)) {
+      ObjectKey old = counter("a/old").object();
+
+      assertThat(objectIds(sites, SHOP)).contains("a/old");
+      assertThat(sites.cluster.await(sites.at(SHOP).deleteObject(old, Deadline.NONE)))
+          .isOne();
+
+      assertThat(function(sites, SHOP).getCatchingUp()).isTrue();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"90, false", "360, true"})
+  void listing_waitsAfterAPartition_andAfterALongAbsence(int seconds, boolean cloudRestarts) {
+    try (Sites sites = afterAnAbsence(seconds, cloudRestarts)) {
+      assertThatThrownBy(() -> objectIds(sites, SHOP)).hasMessageContaining("still receiving");
     }
   }
 

@@ -420,7 +420,7 @@ public final class DatabaseTransaction {
   /** Like {@link #counted}, once the names of the reachable peers have arrived. A database is too large for an initial fetch. */
   private UncommittedChanges complete(ObjectKey key) {
     UncommittedChanges changes = counted(key);
-    if (shard.scope.replication().isCatchingUp(key.function())) {
+    if (shard.scope.replication().delaysListings(key.function())) {
       waits().awaitCatchUp(key.function());
       throw new NotReadyException();
     }

@@ -69,13 +69,18 @@ public interface Replication {
     return false;
   }
 
-  /** Returns true if a reachable peer or the parent site has yet to confirm that this node has its data of a function. A list of names may then lack old ones. */
+  /** Returns true if a reachable peer or the parent site has yet to confirm that this node has its data of a function. */
   default boolean isCatchingUp(String function) {
     return false;
   }
 
+  /** Returns true if a list of names may lack old ones. That is like {@link #isCatchingUp}, apart from a neighbour that has merely restarted. */
+  default boolean delaysListings(String function) {
+    return isCatchingUp(function);
+  }
+
   /**
-   * Waits a few seconds for the end of {@link #isCatchingUp}.
+   * Waits a few seconds for the end of {@link #delaysListings}.
    *
    * @param ended receives false if the node is still catching up; it must only send a message
    */

@@ -12,6 +12,9 @@ public final class FetchTarget {
   /** The functions on which this node has caught up with the peer. */
   final Set<String> caughtUp = ConcurrentHashMap.newKeySet();
 
+  /** See {@link PeerRestarts}. */
+  final Set<String> caughtUpBeforeRestart = ConcurrentHashMap.newKeySet();
+
   /** The wanted functions of which a scan has arrived only in part. They outlast the stream. */
   final Set<String> unfinishedScans = ConcurrentHashMap.newKeySet();
 

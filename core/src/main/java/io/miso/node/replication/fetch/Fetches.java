@@ -149,6 +149,14 @@ public final class Fetches {
     return !firstRound(function).isDone() || awaitsAny(sources(function), function);
   }
 
+  /** See {@link io.miso.node.engine.table.Replication#delaysListings}. */
+  public boolean delaysListings(String function) {
+    return !firstRound(function).isDone()
+        || awaitsAny(
+            sources(function).filter(peer -> !peer.caughtUpBeforeRestart.contains(function)),
+            function);
+  }
+
   /**
    * Returns true if this node is still catching up with nodes whose data another node gets through it.
    *

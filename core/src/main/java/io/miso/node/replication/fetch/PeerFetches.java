@@ -91,12 +91,16 @@ public final class PeerFetches {
   private final FetchTarget target;
   private final FetchResponder responder;
   private final CatchUps catchUps;
+  private final PeerRestarts restarts;
   private final OpenQuestions open = new OpenQuestions();
   private final Deque<Question> unsent = new ArrayDeque<>();
   private Distance distance;
   private PeerIdentity peer;
   private Set<String> wanted;
   private boolean hasStream;
+
+  /** The latest time at which there was a stream. */
+  private long hadStreamAtMs;
 
   /** The time of the latest {@code FetchRequest}. */
   private long sentAtMs;
@@ -115,6 +119,7 @@ public final class PeerFetches {
     this.target = new FetchTarget(link::wake);
     this.responder = new FetchResponder(copies, link);
     this.catchUps = new CatchUps(link, target.caughtUp);
+    this.restarts = new PeerRestarts(target.caughtUpBeforeRestart);
     this.distance = new Distance(near);
   }
 
@@ -127,6 +132,8 @@ public final class PeerFetches {
     streamReplaced();
     peer = identity;
     hasStream = true;
+    hadStreamAtMs = nowMs;
+    restarts.streamBegan(identity.incarnation(), nowMs);
     distance = new Distance(near);
     target.isAcrossUplink = identity.uplink() != null;
     target.near = !target.isAcrossUplink;
@@ -143,6 +150,7 @@ public final class PeerFetches {
   /** Notes that the stream has ended, and that another one is expected. */
   public void streamReplaced() {
     hasStream = false;
+    restarts.streamEnded(target.caughtUp, peer.incarnation(), hadStreamAtMs);
     catchUps.streamEnded();
     List<Question> earlier = new ArrayList<>(open.removeAll());
     earlier.addAll(unsent);
@@ -165,6 +173,7 @@ public final class PeerFetches {
   public void ownRow(FunctionRow row, long nowMs) {
     wanted = FunctionView.wantedIn(row);
     target.unfinishedScans.retainAll(wanted);
+    restarts.fellBehind(function -> !wanted.contains(function));
     requestCatchUp(nowMs);
     if (distance.isUndecided(nowMs)) {
       probe(nowMs);
@@ -195,6 +204,7 @@ public final class PeerFetches {
   /** Notes that this node has refused states of the peer. */
   public void fellBehind(Fullness refused) {
     catchUps.fellBehind(refused);
+    restarts.fellBehind(refused::includes);
   }
 
   /** Sends the questions that the event loops have submitted. */
@@ -265,8 +275,9 @@ public final class PeerFetches {
   public void tick(long nowMs, Fullness full) {
     open.forgetOverdue(nowMs, timeoutMs, MAX_ROUND_TRIP_MS);
     unsent.removeIf(PeerFetches::discardIfObsolete);
-    catchUps.fellBehind(full);
+    fellBehind(full);
     if (hasStream) {
+      hadStreamAtMs = nowMs;
       catchUps.want(
           full.isFull()
               ? wanted.stream()

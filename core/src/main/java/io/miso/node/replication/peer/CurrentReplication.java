@@ -173,6 +173,11 @@ public final class CurrentReplication implements Replication {
   }
 
   @Override
+  public boolean delaysListings(String function) {
+    return current.delaysListings(function);
+  }
+
+  @Override
   public void awaitCatchUp(String function, Consumer<Boolean> ended) {
     current.awaitCatchUp(function, ended);
   }

@@ -60,6 +60,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.ToLongFunction;
@@ -116,7 +117,7 @@ public final class PeerReplication implements Replication {
             ofPeers.events()),
         (delay, action) -> started.tell(peers -> peers.afterFetchDelay(delay, action))));
     catchUps.complete(new CatchUpWaits(
-        this::isCatchingUp,
+        this::delaysListings,
         ofPeers.clock(),
         (delay, action) -> started.tell(peers -> peers.afterCatchUpDelay(delay, action)),
         ofPeers.settings().limits().stashedOperations()));
@@ -276,11 +277,22 @@ public final class PeerReplication implements Replication {
     }
   }
 
-  /** A primary has collected the data before it serves. */
   @Override
   public boolean isCatchingUp(String function) {
+    return awaitsData(function, Fetches::isCatchingUp);
+  }
+
+  @Override
+  public boolean delaysListings(String function) {
+    return awaitsData(function, Fetches::delaysListings);
+  }
+
+  /** A primary has collected the data before it serves. */
+  private boolean awaitsData(String function, BiPredicate<Fetches, String> ofNeighbours) {
     return table.primaries().route(function).kind() != Route.Kind.SERVING
-        && (isReviewing || !table.fetches.isDone() || table.fetches.join().isCatchingUp(function));
+        && (isReviewing
+            || !table.fetches.isDone()
+            || ofNeighbours.test(table.fetches.join(), function));
   }
 
   /** The time limit begins after peer discovery, for which all operations wait. */
