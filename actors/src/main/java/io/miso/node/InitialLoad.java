@@ -49,7 +49,7 @@ final class InitialLoad {
     PeerReplication replication = lives.node().replication();
     long nowMs = lives.clock().steadyMillis();
     boolean hasSource = replication.canAskHolder(function);
-    if (replication.isCatchingUp(function) || (hasSource && replication.isPartial(function))) {
+    if (replication.delaysListings(function) || (hasSource && replication.isPartial(function))) {
       loadingAtMs = nowMs;
       return false;
     }

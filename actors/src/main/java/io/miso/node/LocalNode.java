@@ -29,7 +29,7 @@ public interface LocalNode {
   }
 
   /**
-   * Returns a stage that completes when this node has all data of a function that its reachable peers have. The function needs an open client. The stage
+   * Returns a stage that completes when this node has all data of a function that its reachable peers have, apart from the latest changes of a peer that has just restarted. The function needs an open client. The stage
    * fails if the node stops first.
    */
   default CompletionStage<Void> whenLoaded(String function) {

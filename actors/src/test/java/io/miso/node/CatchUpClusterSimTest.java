@@ -131,52 +131,71 @@ final class CatchUpClusterSimTest {
     }
   }
 
-  /** Lets a shop catch up, and cuts it off. After the absence, the cloud has so many new objects that its scan takes long. */
-  private static Sites afterAnAbsence(int seconds, boolean cloudRestarts) {
+  private enum Absent {
+    PEER,
+    GATEWAY,
+    PARENT
+  }
+
+  /**
+   * Lets the node {@link #BEHIND_SHOP} catch up with {@link #SHOP}, and cuts the two off. Afterwards its acknowledgements are so slow that it stays behind for longer
+   * than a listing waits.
+   */
+  private static Sites afterAnAbsence(Absent absent, int seconds, boolean restarts) {
     Sites sites = new Sites(Map.of());
     sites.start("cloud", "");
-    sites.start("a", "cloud", Map.of("miso.site.uplink.bandwidth", "1 KiB"));
-    sites.run(CLOUD, SHOP);
-    sites.add(CLOUD, counter("a/old"), 1);
+    sites.start("a", absent == Absent.GATEWAY ? "cloud" : "");
+    sites.start(absent == Absent.PARENT ? "b" : "a", absent == Absent.PARENT ? "a" : "");
+    sites.run(SHOP, BEHIND_SHOP);
+    sites.add(SHOP, counter("old"), 1);
     sites.advance(15);
+    delayAcknowledgements(sites, 300);
     sites
         .cluster
         .network()
-        .partition(SimulatedCluster.addressOf(CLOUD), SimulatedCluster.addressOf(SHOP));
-    if (cloudRestarts) {
-      sites.cluster.crash(CLOUD);
-      sites.cluster.restart(CLOUD);
+        .partition(SimulatedCluster.addressOf(SHOP), SimulatedCluster.addressOf(BEHIND_SHOP));
+    if (restarts) {
+      sites.cluster.crash(SHOP);
+      sites.cluster.restart(SHOP);
     }
-    for (int i = 0; i < 2 * OBJECTS; i++) {
-      sites.add(CLOUD, counter("a/z" + Long.toHexString(i * 0x9E3779B97F4A7C15L)), 1);
-    }
+    sites.add(SHOP, counter("recent"), 1);
     sites.advance(seconds);
     sites.cluster.network().heal();
-    for (int second = 0; second < 120 && !function(sites, SHOP).getCatchingUp(); second++) {
-      sites.advance(1);
+    for (int step = 0; step < 1_200 && !function(sites, BEHIND_SHOP).getCatchingUp(); step++) {
+      sites.cluster.advance(Duration.ofMillis(100));
     }
-    assertThat(function(sites, SHOP).getCatchingUp()).isTrue();
+    delayAcknowledgements(sites, 6_000);
+    assertThat(function(sites, BEHIND_SHOP).getCatchingUp()).isTrue();
     return sites;
   }
 
-  @Test
-  void restartOfANeighbour_keepsNoNodeFromListingOrDeleting() {
-    try (Sites sites = afterAnAbsence(90, true)) {
-      ObjectKey old = counter("a/old").object();
+  private static void delayAcknowledgements(Sites sites, int ms) {
+    sites
+        .cluster
+        .network()
+        .delay(sites.cluster.node(BEHIND_SHOP), sites.cluster.node(SHOP), Duration.ofMillis(ms));
+  }
 
-      assertThat(objectIds(sites, SHOP)).contains("a/old");
-      assertThat(sites.cluster.await(sites.at(SHOP).deleteObject(old, Deadline.NONE)))
+  @Test
+  void restartOfAPeer_keepsNoNodeFromListingOrDeleting() {
+    try (Sites sites = afterAnAbsence(Absent.PEER, 90, true)) {
+      ObjectKey old = counter("old").object();
+
+      assertThat(objectIds(sites, BEHIND_SHOP)).contains("old");
+      assertThat(sites.cluster.await(sites.at(BEHIND_SHOP).deleteObject(old, Deadline.NONE)))
           .isOne();
 
-      assertThat(function(sites, SHOP).getCatchingUp()).isTrue();
+      assertThat(function(sites, BEHIND_SHOP).getCatchingUp()).isTrue();
     }
   }
 
   @ParameterizedTest
-  @CsvSource({"90, false", "360, true"})
-  void listing_waitsAfterAPartition_andAfterALongAbsence(int seconds, boolean cloudRestarts) {
-    try (Sites sites = afterAnAbsence(seconds, cloudRestarts)) {
-      assertThatThrownBy(() -> objectIds(sites, SHOP)).hasMessageContaining("still receiving");
+  @CsvSource({"PEER, 90, false", "PEER, 360, true", "GATEWAY, 90, true", "PARENT, 90, true"})
+  void listing_waitsAfterAPartition_aLongAbsence_orARestartUpstream(
+      Absent absent, int seconds, boolean restarts) {
+    try (Sites sites = afterAnAbsence(absent, seconds, restarts)) {
+      assertThatThrownBy(() -> objectIds(sites, BEHIND_SHOP))
+          .hasMessageContaining("still receiving");
     }
   }
 

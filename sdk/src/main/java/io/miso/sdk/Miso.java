@@ -87,7 +87,7 @@ public interface Miso extends AutoCloseable {
   }
 
   /**
-   * Waits until the node has all data of this function that its reachable peers have. A new instance can call this before it reports ready. Operations work
+   * Waits until the node has all data of this function that its reachable peers have, apart from the latest changes of a peer that has just restarted. A new instance can call this before it reports ready. Operations work
    * without it, but are slower while the node is catching up.
    *
    * @return false if the data has not arrived within the timeout

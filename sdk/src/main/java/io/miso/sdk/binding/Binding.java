@@ -182,7 +182,7 @@ public interface Binding {
 
   /** Completes with true once the node has the function's data, or with false if the caller has to ask again. */
   default CompletionStage<Boolean> hasData() {
-    // A node answers a listing only after it has caught up.
+    // A listing waits for the same data.
     return objects("", "").handle((page, failure) -> {
       Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
       if (cause != null && !(cause instanceof MisoException.Unavailable)) {

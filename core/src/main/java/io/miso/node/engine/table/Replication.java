@@ -74,7 +74,7 @@ public interface Replication {
     return false;
   }
 
-  /** Returns true if a list of names may lack old ones. That is like {@link #isCatchingUp}, apart from a neighbour that has merely restarted. */
+  /** Returns true if a list of names may lack old ones. That is like {@link #isCatchingUp}, apart from a peer that has merely restarted. */
   default boolean delaysListings(String function) {
     return isCatchingUp(function);
   }

@@ -149,12 +149,12 @@ public final class Fetches {
     return !firstRound(function).isDone() || awaitsAny(sources(function), function);
   }
 
-  /** See {@link io.miso.node.engine.table.Replication#delaysListings}. */
+  /** See {@link io.miso.node.engine.table.Replication#delaysListings}. A restart of an upstream node counts, because it may have brought a wider grant. */
   public boolean delaysListings(String function) {
-    return !firstRound(function).isDone()
-        || awaitsAny(
-            sources(function).filter(peer -> !peer.caughtUpBeforeRestart.contains(function)),
-            function);
+    List<FetchTarget> upstream = upstream(function, null, "");
+    Stream<FetchTarget> awaited = sources(function)
+        .filter(peer -> upstream.contains(peer) || !peer.caughtUpBeforeRestart.contains(function));
+    return !firstRound(function).isDone() || awaitsAny(awaited, function);
   }
 
   /**

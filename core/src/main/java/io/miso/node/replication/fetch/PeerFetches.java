@@ -99,9 +99,6 @@ public final class PeerFetches {
   private Set<String> wanted;
   private boolean hasStream;
 
-  /** The latest time at which there was a stream. */
-  private long hadStreamAtMs;
-
   /** The time of the latest {@code FetchRequest}. */
   private long sentAtMs;
 
@@ -132,7 +129,6 @@ public final class PeerFetches {
     streamReplaced();
     peer = identity;
     hasStream = true;
-    hadStreamAtMs = nowMs;
     restarts.streamBegan(identity.incarnation(), nowMs);
     distance = new Distance(near);
     target.isAcrossUplink = identity.uplink() != null;
@@ -150,7 +146,7 @@ public final class PeerFetches {
   /** Notes that the stream has ended, and that another one is expected. */
   public void streamReplaced() {
     hasStream = false;
-    restarts.streamEnded(target.caughtUp, peer.incarnation(), hadStreamAtMs);
+    restarts.streamEnded(target.caughtUp, peer.incarnation());
     catchUps.streamEnded();
     List<Question> earlier = new ArrayList<>(open.removeAll());
     earlier.addAll(unsent);
@@ -277,7 +273,7 @@ public final class PeerFetches {
     unsent.removeIf(PeerFetches::discardIfObsolete);
     fellBehind(full);
     if (hasStream) {
-      hadStreamAtMs = nowMs;
+      restarts.tick(nowMs);
       catchUps.want(
           full.isFull()
               ? wanted.stream()

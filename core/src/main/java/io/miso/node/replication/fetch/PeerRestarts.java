@@ -19,17 +19,28 @@ final class PeerRestarts {
   private final Map<String, Ended> byFunction = new HashMap<>();
   private final Set<String> result;
 
+  /** The time up to which the stream has been watched without a long pause of this process. */
+  private long watchedUntilMs;
+
   /** @param result receives those functions, for as long as the stream lasts */
   PeerRestarts(Set<String> result) {
     this.result = result;
   }
 
-  void streamEnded(Set<String> caughtUp, long incarnation, long atMs) {
-    caughtUp.forEach(function -> byFunction.put(function, new Ended(incarnation, atMs)));
+  /** Call this regularly while there is a stream. */
+  void tick(long nowMs) {
+    if (nowMs - watchedUntilMs <= MAX_ABSENCE_MS) {
+      watchedUntilMs = nowMs;
+    }
+  }
+
+  void streamEnded(Set<String> caughtUp, long incarnation) {
+    caughtUp.forEach(function -> byFunction.put(function, new Ended(incarnation, watchedUntilMs)));
     result.clear();
   }
 
   void streamBegan(long incarnation, long nowMs) {
+    watchedUntilMs = nowMs;
     byFunction.values().removeIf(ended -> nowMs - ended.atMs() > MAX_ABSENCE_MS);
     byFunction.forEach((function, ended) -> {
       if (ended.incarnation() != incarnation) {
