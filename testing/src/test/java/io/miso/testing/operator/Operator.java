@@ -24,6 +24,7 @@ final class Operator {
   private final Random random;
   private final Map<Machine, List<Machine.Backup>> backups = new LinkedHashMap<>();
   private final Set<Action> taken = EnumSet.noneOf(Action.class);
+  private int copiesOfRunning;
 
   Operator(Fleet fleet, Checker checker, Workload workload, Random random) {
     this.fleet = fleet;
@@ -137,13 +138,12 @@ final class Operator {
     }
   }
 
+  /** The two kinds alternate without a random number, so that the seeds of earlier faults keep their actions. */
   private void backUp(Machine machine) {
+    boolean isByCommand = machine.isRunning() && copiesOfRunning++ % 2 == 0;
     backups
         .computeIfAbsent(machine, same -> new ArrayList<>())
-        .add(
-            machine.isRunning() && random.nextBoolean()
-                ? machine.backUpByCommand()
-                : checker.takeSnapshot(machine));
+        .add(isByCommand ? machine.backUpByCommand() : checker.takeSnapshot(machine));
   }
 
   private void useBackup(BiConsumer<Machine, Machine.Backup> step) {
