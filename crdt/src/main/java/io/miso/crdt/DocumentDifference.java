@@ -1,5 +1,7 @@
 package io.miso.crdt;
 
+import static java.util.Objects.requireNonNull;
+
 import io.miso.crdt.DocumentEditor.Place;
 import java.util.Arrays;
 import java.util.List;
@@ -7,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the difference between two values into a {@link Document}. The old value is a program's view of the stored one: it may lack members that the
@@ -49,7 +52,45 @@ final class DocumentDifference {
         return;
       }
     }
-    editor.assign(place, next, false);
+    writeNew(place, at, next);
+  }
+
+  /** Assigns a value that has no earlier parts. Its lists are filled by insertions, because other nodes may be adding their first elements too. */
+  private void writeNew(Place place, JsonPointer at, Value value) {
+    DocumentNode node = place.node();
+    boolean isVacant = node == null || node.kind() == Value.Kind.NULL;
+    if (whole.contains(at)) {
+      editor.assign(place, value, false);
+    } else if (value instanceof ObjectValue object && isVacant) {
+      DocumentNode created = editor.assignEmpty(place, value);
+      object
+          .members()
+          .forEach(
+              (name, member) -> writeNew(Place.ofMember(created, name), at.child(name), member));
+    } else if (value instanceof ArrayValue list
+        && isList(list)
+        && (isVacant || isEmptyArray(node))) {
+      DocumentNode array = isVacant ? editor.assignEmpty(place, value) : requireNonNull(node);
+      ByteValue last = null;
+      for (Value element : list.elements()) {
+        last = editor.insert(array, last, null, false, element);
+      }
+    } else {
+      editor.assign(place, value, false);
+    }
+  }
+
+  /** Several numbers, or arrays of them, may be coordinates, which must not be concatenated. */
+  private static boolean isList(ArrayValue array) {
+    return array.elements().size() <= 1
+        || array.elements().stream()
+            .anyMatch(each -> each.kind() != Value.Kind.NUMBER && each.kind() != Value.Kind.ARRAY);
+  }
+
+  private boolean isEmptyArray(@Nullable DocumentNode node) {
+    return node != null
+        && node.kind() == Value.Kind.ARRAY
+        && editor.elements(node).isEmpty();
   }
 
   private void writeMembers(
@@ -63,7 +104,7 @@ final class DocumentDifference {
     next.forEach((name, member) -> {
       Value before = old.get(name);
       if (before == null) {
-        editor.assign(Place.ofMember(object, name), member, false);
+        writeNew(Place.ofMember(object, name), at.child(name), member);
       } else if (!before.equals(member)) {
         write(Place.ofMember(object, name), at.child(name), before, member);
       }

@@ -1,5 +1,7 @@
 package io.miso.crdt;
 
+import static java.util.Objects.requireNonNull;
+
 import io.miso.crdt.DocumentException.Reason;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -128,6 +130,12 @@ final class DocumentEditor {
   Place assignDefault(Place place, Value value) {
     assign(place, value, true);
     return written(place.container, place.path);
+  }
+
+  /** Assigns an object or array without its parts, and returns it. */
+  DocumentNode assignEmpty(Place place, Value container) {
+    assign(place, contentOf(container), false);
+    return requireNonNull(written(place.container, place.path).node);
   }
 
   /** Returns the place of the value that this editor has just written at a path. */

@@ -176,6 +176,13 @@ final class DocumentTest {
                   | DEFAULT . [{id:a,n:0}]; SET /0/n 9; APPEND . x | DEFAULT . [{id:b,n:0}] | [{id:b,n:0},x]
                   | DEFAULT . {l:[a]}    | DEFAULT . {}; APPEND /l b | {l:[a,b]}
       {}          | CHANGE . {l:[]} {l:[a]} | CHANGE . {l:[]} {l:[b]} | {l:[a,b]}
+      {}          | CHANGE . {l:null} {l:[a]} | CHANGE . {l:null} {l:[b,c]} | {l:[a,b,c]}
+      {l:null}    | CHANGE . {l:null} {l:[1]} | CHANGE . {} {l:[2]} | {l:[1,2]}
+      {l:[]}      | CHANGE . {} {l:[a]}  | CHANGE . {} {l:[b]}  | {l:[a,b]}
+      {}          | CHANGE . {} {l:[a]}  | CHANGE . {} {l:[]}   | {l:[a]}
+      {}          | CHANGE . {} {o:{n:1,l:[a]}} | CHANGE . {o:null} {o:{n:2,l:[b]}} | {o:{n:2,l:[a,b]}}
+      {}          | CHANGE . {} {p:[1,2]} | CHANGE . {} {p:[3,4]} | {p:[3,4]}
+      {}          | CHANGE . {} {t:[8]} /t | CHANGE . {} {t:[9]} /t | {t:[9]}
       {o:null}    | CHANGE . {o:{x:0,y:0}} {o:{x:1,y:0}} | CHANGE . {o:{x:0,y:0}} {o:{x:0,y:2}} | {o:{x:1,y:2}}
       [a]         | CHANGE . [a] [b]     | CHANGE . [a] [c]     | [b,c]
       [{i:1,t:a,ok:0}] | CHANGE . [{i:1,t:a,ok:0}] [{i:2,t:b,ok:0}] | SET /0/ok 1 | [{i:2,t:b,ok:0}]
