@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -54,12 +55,30 @@ final class Farewell {
   CompletionStage<Done> begin() {
     CompletableFuture<Void> notice =
         lives.clock().after(SLOW_HANDOFF.toMillis(), () -> onHandoff(this::reportSlow));
-    CompletionStage<Done> copied = handOff(unconfirmed -> notice.cancel(false));
+    AtomicBoolean lacksPeer = new AtomicBoolean();
+    CompletionStage<Done> copied = handOff(unconfirmed -> {
+      notice.cancel(false);
+      lacksPeer.set(!unconfirmed.isEmpty());
+    });
     // A primary moves only to a peer that has its data, and a node without storage never returns to
     // try again.
     return hasStorage()
         ? copied.thenCombine(rolesMoved(), (one, other) -> other)
-        : copied.thenCompose(done -> rolesMoved());
+        : copied
+            .thenCompose(
+                done -> lacksPeer.get() ? copiedToSeeds() : CompletableFuture.completedStage(done))
+            .thenCompose(done -> rolesMoved());
+  }
+
+  /** A seed that has just restarted without storage knows no peer, and waits for this node's next dial. */
+  private CompletionStage<Done> copiedToSeeds() {
+    CompletableFuture<Void> dialled = new CompletableFuture<>();
+    lives.current().nodes().tell(nodes -> nodes.dialSeeds(() -> dialled.complete(null)));
+    return within(
+            "dialling seeds",
+            lives.settings().peers().handshakeTimeout(),
+            CompletableFuture.anyOf(dialled, lives.over().toCompletableFuture()))
+        .thenCompose(done -> handOff(unconfirmed -> {}));
   }
 
   /** Refuses further operations, passes the last changes to the peers, and notifies them. The stage never fails. */

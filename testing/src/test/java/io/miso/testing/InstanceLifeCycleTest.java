@@ -72,6 +72,34 @@ final class InstanceLifeCycleTest {
   }
 
   @Test
+  void restartedSeedWithoutSeeds_isNotLoadedBeforeItsPeerDialsAgain() {
+    restartSeedOfFilledInstance();
+
+    assertThat(nodes.miso(3, "shop").awaitData(Duration.ofMinutes(1))).isTrue();
+    assertThat(nodes.cluster().node(3).copies("shop")).isEqualTo(OBJECTS);
+  }
+
+  @Test
+  void lastInstance_dialsItsRestartedSeed_andLeavesItsDataThere() {
+    restartSeedOfFilledInstance();
+    nodes.shutDown(4);
+
+    assertAllAre(3, 1);
+  }
+
+  /** Node 4 has the data, and dials node 3 only at its longest interval. */
+  private void restartSeedOfFilledInstance() {
+    SimulatedCluster cluster = nodes.cluster();
+    Map<String, ?> fixedPort = Map.of("miso.grpc.port", 5001);
+    cluster.startNode(cluster.startNode(fixedPort));
+    fill(4);
+    nodes.shutDown(3);
+    nodes.advance(Duration.ofSeconds(20));
+    cluster.restart(3, fixedPort);
+    assertThat(cluster.node(3).copies("shop")).isZero();
+  }
+
+  @Test
   void replacingEveryInstance_withoutWaiting_keepsEveryWrite() {
     for (int old = 0; old < 3; old++) {
       nodes.miso(nodes.add(), "shop");

@@ -46,6 +46,10 @@ public final class Dialling {
   /** The remembered addresses whose first dial has neither failed nor led to a stream that has lasted. */
   private final Set<Seed> firstDials = new HashSet<>();
 
+  /** The seeds for which {@link #dialSeeds} waits. */
+  private final Set<Seed> awaitedSeeds = new HashSet<>();
+
+  private Runnable whenSeedsSettled = () -> {};
   private boolean leaving;
 
   public Dialling(
@@ -128,6 +132,24 @@ public final class Dialling {
     }
   }
 
+  /** Dials the seeds at which no node is known, without their backoff. The action runs once each has failed or has delivered its membership record. */
+  void dialSeeds(Runnable settled) {
+    List<Seed> seeds = book.unidentifiedSeeds();
+    awaitedSeeds.addAll(seeds);
+    whenSeedsSettled = settled;
+    if (seeds.isEmpty()) {
+      settled.run();
+    }
+    seeds.forEach(this::due);
+  }
+
+  private void endWaits(Seed address) {
+    firstRound.settled(address);
+    if (awaitedSeeds.remove(address) && awaitedSeeds.isEmpty()) {
+      whenSeedsSettled.run();
+    }
+  }
+
   /** Records that the dial reached a node. */
   void answered(Seed address, NodeId id) {
     book.answered(address, id);
@@ -149,7 +171,7 @@ public final class Dialling {
     book.duplicate(address, id);
     firstDials.remove(address);
     if (streams.hasRowOf(id)) {
-      firstRound.settled(address);
+      endWaits(address);
     }
   }
 
@@ -157,7 +179,7 @@ public final class Dialling {
   void isSelf(Seed address) {
     book.isSelf(address);
     firstDials.remove(address);
-    firstRound.settled(address);
+    endWaits(address);
   }
 
   /**
@@ -165,7 +187,7 @@ public final class Dialling {
    * stream ended.
    */
   void met(NodeId id) {
-    book.addressesOf(id).forEach(firstRound::settled);
+    book.addressesOf(id).forEach(this::endWaits);
   }
 
   /** Stops the first round from waiting for the address. */
@@ -175,7 +197,7 @@ public final class Dialling {
 
   /** Handles a failed dial. */
   void failed(Seed address, @Nullable Throwable cause) {
-    firstRound.settled(address);
+    endWaits(address);
     if (reportable(address)) {
       effects.remember(address, cause);
     }
@@ -193,7 +215,7 @@ public final class Dialling {
 
   /** Schedules a redial without reporting a failure. */
   void later(Seed address) {
-    firstRound.settled(address);
+    endWaits(address);
     again(address);
   }
 

@@ -23,6 +23,7 @@ public final class FirstRound {
   private boolean awaitsParent;
   private int looks;
   private volatile boolean isInconclusive;
+  private volatile boolean awaitsRedials = true;
   private Set<String> upToDate = Set.of();
   private boolean followsHandover;
   private boolean followsIdChange;
@@ -126,6 +127,15 @@ public final class FirstRound {
   /** Returns true if a lookup has failed or an address has not responded in time, so that the round may have missed a running node. Thread-safe. */
   public boolean isInconclusive() {
     return isInconclusive;
+  }
+
+  /** Returns true until the nodes that keep dialling this node's address have had time to connect. The round itself does not wait for them. Thread-safe. */
+  public boolean awaitsRedials() {
+    return awaitsRedials;
+  }
+
+  void redialsAreOver() {
+    awaitsRedials = false;
   }
 
   void noteUnanswered() {

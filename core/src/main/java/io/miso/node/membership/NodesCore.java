@@ -36,6 +36,9 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
    */
   private static final Duration PATIENCE_WITH_OLD_ADDRESSES = Duration.ofSeconds(3);
 
+  /** How long a JVM that has just started needs for an incoming stream's handshake and history check. */
+  private static final Duration FIRST_STREAM = Duration.ofSeconds(2);
+
   /** How long after a handover a dial of the old daemon may still arrive. */
   private static final Duration PREDECESSORS_DIALS = Duration.ofMinutes(1);
 
@@ -99,6 +102,10 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
     scope.firstRound().expectLooks(scope.finders().size());
     scope.listen((finder, found) -> runner.tell(nodes -> nodes.looked(finder, found, null)));
     later("first round", settings.restore().firstRoundTimeout(), this::firstRoundTimedOut);
+    later(
+        "redials",
+        settings.peers().redialMax().plus(FIRST_STREAM),
+        scope.firstRound()::redialsAreOver);
     later("no peer yet", settings.discovery().noPeerNotice(), this::noPeerYet);
     runner.tellEvery("look", settings.discovery().interval(), NodesCore::lookAgain);
     dialling.remembered(scope.before());
@@ -133,6 +140,11 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
     } else if (uplink.isToParent() && parent != null) {
       parent.rowReceived();
     }
+  }
+
+  /** See {@link Dialling#dialSeeds}. */
+  public void dialSeeds(Runnable settled) {
+    dialling.dialSeeds(settled);
   }
 
   /** Removes a peer that has left permanently. */

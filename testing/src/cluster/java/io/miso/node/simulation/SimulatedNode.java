@@ -273,7 +273,7 @@ public final class SimulatedNode implements LocalNode {
 
   private static NodeSettings settings(String name, Config overrides) {
     return NodeSettings.from(overrides
-        .withFallback(ConfigFactory.parseMap(Map.of("miso.node-name", name)))
+        .withFallback(ConfigFactory.parseMap(Map.of("miso.node-name", name, "miso.grpc.port", 0)))
         .withFallback(ConfigFactory.load()));
   }
 
