@@ -17,16 +17,25 @@ public final class Removals {
   public static Crdt<?> apply(Crdt<?> replica, Crdt<?> received) {
     CausalCrdt<?, ?> ours = (CausalCrdt<?, ?>) replica;
     CausalCrdt<?, ?> theirs = (CausalCrdt<?, ?>) received;
-    Crdt<?> removals = delta(ours, theirs);
+    Crdt<?> removals = delta(ours, theirs, true);
     return removals.isEmpty()
         ? received
         : Crdt.join(Crdt.join(received, removals), Replacements.of(ours, theirs));
   }
 
+  /**
+   * Returns true if a replica has removed a part of the received state. It is false for any part of the replica itself, so resets do not count: a contribution
+   * stays beside its reset, and may travel without it.
+   */
+  public static boolean affect(Crdt<?> replica, Crdt<?> received) {
+    return !delta((CausalCrdt<?, ?>) replica, (CausalCrdt<?, ?>) received, false)
+        .isEmpty();
+  }
+
   @SuppressWarnings("unchecked") // a part of a store has the store's type
   private static <S extends CausalCrdt<S, T>, T extends Store<T>> S delta(
-      CausalCrdt<S, T> ours, CausalCrdt<?, ?> theirs) {
-    T store = (T) cancelling(ours.store(), theirs.store());
+      CausalCrdt<S, T> ours, CausalCrdt<?, ?> theirs, boolean withResets) {
+    T store = (T) cancelling(ours.store(), theirs.store(), withResets);
     List<Dot> dots = removedDots(ours, theirs);
     Deadlines deadlines = deletedLifetimes(ours.deadlines(), theirs.deadlines());
     if (store.breadth() == 0 && dots.isEmpty() && deadlines.isEmpty()) {
@@ -67,18 +76,18 @@ public final class Removals {
   }
 
   /** Returns the part of our store that cancels counts in theirs. */
-  private static Store<?> cancelling(Store<?> ours, Store<?> theirs) {
+  private static Store<?> cancelling(Store<?> ours, Store<?> theirs, boolean withResets) {
     if (ours instanceof Tallies own && theirs instanceof Tallies other) {
       return removedTotals(own, other);
     }
-    if (ours instanceof Cells own && theirs instanceof Cells other) {
+    if (withResets && ours instanceof Cells own && theirs instanceof Cells other) {
       return resets(own, other);
     }
     if (ours instanceof Escrow own && theirs instanceof Escrow other) {
       return laterEras(own, other);
     }
     if (ours instanceof Fields own && theirs instanceof Fields other) {
-      return ofFields(own, other);
+      return ofFields(own, other, withResets);
     }
     return ours.deleted();
   }
@@ -136,10 +145,10 @@ public final class Removals {
     return later;
   }
 
-  private static Fields ofFields(Fields ours, Fields theirs) {
+  private static Fields ofFields(Fields ours, Fields theirs, boolean withResets) {
     Map<Field, Store<?>> parts = new HashMap<>();
     for (Field field : new FieldCounters(theirs).fields()) {
-      Store<?> part = ofField(ours.get(field), theirs.get(field));
+      Store<?> part = ofField(ours.get(field), theirs.get(field), withResets);
       if (part.breadth() > 0) {
         parts.put(field, part);
       }
@@ -147,10 +156,13 @@ public final class Removals {
     return parts.isEmpty() ? Fields.empty() : Fields.of(parts);
   }
 
-  private static Store<?> ofField(Store<?> ours, Store<?> theirs) {
-    Store<?> shared = cancelling(ExpiringField.sharedPart(ours), ExpiringField.sharedPart(theirs));
+  private static Store<?> ofField(Store<?> ours, Store<?> theirs, boolean withResets) {
+    Store<?> shared =
+        cancelling(ExpiringField.sharedPart(ours), ExpiringField.sharedPart(theirs), withResets);
     CausalCrdt<?, ?> own = ExpiringField.ownPart(ours);
     CausalCrdt<?, ?> other = ExpiringField.ownPart(theirs);
-    return own == null || other == null ? shared : new ExpiringField(shared, delta(own, other));
+    return own == null || other == null
+        ? shared
+        : new ExpiringField(shared, delta(own, other, withResets));
   }
 }

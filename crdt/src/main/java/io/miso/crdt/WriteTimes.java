@@ -140,6 +140,16 @@ public final class WriteTimes {
     return index < 0 ? UNKNOWN : times[index];
   }
 
+  /** Returns true if some replica's last write precedes a time. */
+  public boolean anyBefore(long timeMs) {
+    for (int index = 0; index < size(); index++) {
+      if (timeMs(index) < timeMs) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   public boolean isEmpty() {
     return size() == 0;
   }

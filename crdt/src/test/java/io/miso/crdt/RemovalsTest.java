@@ -71,6 +71,36 @@ class RemovalsTest {
     }
   }
 
+  @ParameterizedTest
+  @MethodSource("io.miso.crdt.Subjects#all")
+  <S extends Crdt<S>> void removals_affectNoPartOfTheirOwnState_andNoForwardedState(
+      Subject<S> subject) {
+    Cases.forAll(getClass(), "removals_affectNoPartOfTheirOwnState", random -> {
+      History<S> history = new History<>(subject);
+      for (int step = 0; step < 15; step++) {
+        history.step(random, false);
+      }
+      S own = history.state(0);
+
+      assertThat(Removals.affect(own, forwarded(own, history.state(1)))).isFalse();
+      own.chunks(1)
+          .forEachRemaining(part -> assertThat(Removals.affect(own, part)).isFalse());
+    });
+  }
+
+  @ParameterizedTest
+  @MethodSource("io.miso.crdt.Subjects#all")
+  <S extends Crdt<S>> void aDeletion_affectsTheDeletedState(Subject<S> subject) {
+    for (Action action : subject.actions()) {
+      History<S> history = new History<>(subject);
+      S old = history.write(0, action).state();
+
+      assertThat(Removals.affect(history.write(0, Action.DELETE).state(), old) || !old.isLive())
+          .as("%s", action)
+          .isTrue();
+    }
+  }
+
   @Test
   void aReset_isForwardedWithItsAssignment() {
     CountingRegister shared =

@@ -523,11 +523,28 @@ public final class ObjectCore implements CrdtHandle.Owner {
   }
 
   private void joinIntact(Incoming theirs, List<LargeJoin> prepared, JoinReport report) {
-    CrdtKey crdt = theirs.key();
-    Replica known = find(crdt);
-    if (isAbsent(known) && isObsolete(theirs)) {
-      return;
+    Replica known = find(theirs.key());
+    JoinReport.Revivals revivals = report.revivals();
+    if (!isAbsent(known) || !isObsolete(theirs)) {
+      joinInto(known, theirs, prepared, report);
+    } else if (revivals != null && theirs.state().isLive()) {
+      // The dropped tombstone is needed again.
+      scope()
+          .collected()
+          .restorable(theirs.key(), theirs.state())
+          .ifPresent(tombstone -> joinInto(
+              known,
+              new Incoming(theirs.key(), tombstone, true),
+              List.of(),
+              new JoinReport(report.damaged(), revivals.removals(), report.conflicted(), null)));
     }
+  }
+
+  private void joinInto(
+      @Nullable Replica known, Incoming theirs, List<LargeJoin> prepared, JoinReport report) {
+    CrdtKey crdt = theirs.key();
+    JoinReport.Revivals revivals =
+        known != null && mayRevive(known, theirs, report.revivals()) ? report.revivals() : null;
     Replica replica = known == null ? obtain(crdt, isFetched(crdt.name())) : known;
     replica.enterCurrentEra();
     HiddenValues.expireOwnerIfDue(replica);
@@ -535,10 +552,12 @@ public final class ObjectCore implements CrdtHandle.Owner {
     try {
       Consumer<LocalChange> changed = report.changed();
       Crdt<?>[] forwarded = {theirs.state()};
+      boolean[] isRevival = {false};
       @Nullable ExpiryConflict[] conflict = {null};
       replica.updater(crdt.name()).join(theirs.state(), own -> {
         Crdt<?> joined = LargeJoin.join(replica, own, theirs, prepared);
-        if (changed != null) {
+        isRevival[0] = revivals != null && Removals.affect(own, theirs.state());
+        if (changed != null || isRevival[0]) {
           forwarded[0] = Removals.apply(own, theirs.state());
         }
         if (joined.expires()) {
@@ -551,6 +570,9 @@ public final class ObjectCore implements CrdtHandle.Owner {
       long after = replica.published().version();
       if (changed != null && after != before) {
         changed.accept(changeOf(replica, forwarded[0], new Versions(before, after)));
+      }
+      if (revivals != null && isRevival[0]) {
+        revivals.removals().accept(changeOf(replica, forwarded[0], new Versions(after, after)));
       }
       // A join whose data is purged at once changes no version. Otherwise nodes would send each
       // other the conflict forever.
@@ -567,6 +589,18 @@ public final class ObjectCore implements CrdtHandle.Owner {
     }
   }
 
+  /** Returns true if a state has writes that are old enough for a dropped tombstone, and its sender has confirmed all removals of the replica. */
+  private boolean mayRevive(
+      Replica replica, Incoming theirs, JoinReport.@Nullable Revivals revivals) {
+    return revivals != null
+        && theirs
+            .state()
+            .writeTimes()
+            .anyBefore(shard().clock.millis() - scope().tombstones().restMs())
+        && theirs.state().isLive()
+        && replica.number() <= revivals.confirmed().applyAsLong(function.name);
+  }
+
   private LocalChange changeOf(Replica replica, Crdt<?> state, Versions versions) {
     Delta delta = new Delta(state, shard().clock.steadyMillis(), versions);
     return new LocalChange(replica, delta, replica.published(), false);
@@ -579,7 +613,7 @@ public final class ObjectCore implements CrdtHandle.Owner {
   /** Returns true if the state is a tombstone that this node has dropped already, or expired so long ago that no renewal is still on its way. A trigger counts a log of any age. */
   private boolean isObsolete(Incoming theirs) {
     Crdt<?> state = theirs.state();
-    return scope().collected().isNoNews(theirs.key(), state)
+    return scope().collected().covering(theirs.key(), state).isPresent()
         || (state.expires()
             && !isAwaitedLog(theirs.key())
             && state.cleared(shard().clock.millis() - graceMs(theirs)).isEmpty());

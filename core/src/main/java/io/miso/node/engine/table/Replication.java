@@ -156,6 +156,11 @@ public interface Replication {
     return null;
   }
 
+  /** Returns true if this site has a parent, and that does not get this site's changes of a CRDT. */
+  default boolean isKeptFromParent(CrdtKey key) {
+    return false;
+  }
+
   /** Returns the confirmations of tombstones from nodes that this one is not connected to. */
   default TombstoneRule.Relayed relayedTombstones() {
     return TombstoneRule.Relayed.NONE;

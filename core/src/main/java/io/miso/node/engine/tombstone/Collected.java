@@ -31,14 +31,21 @@ public final class Collected {
     this.rememberedMs = RETENTIONS * collectAfter.toMillis();
   }
 
-  /** Records that a replica was dropped in this version. */
-  public synchronized void dropped(CrdtKey key, Published last) {
+  /**
+   * Records that a replica was dropped in this version.
+   *
+   * @param isLocal true if the parent site has not been sent the deletion
+   */
+  public synchronized void dropped(CrdtKey key, Published last, boolean isLocal) {
     long nowMs = clock.steadyMillis();
     dropped = dropped == null ? new TombstoneRing(MAX_STATES) : dropped;
     dropped.removeEnded(nowMs);
     dropped.remove(key);
     if (!last.isLive() && last.weight() <= MAX_WEIGHT) {
       dropped.add(key, last, nowMs + rememberedMs);
+      if (isLocal) {
+        dropped.markLocal();
+      }
     }
   }
 
@@ -49,13 +56,20 @@ public final class Collected {
         .map(Published::transientState);
   }
 
-  /** Returns true if a peer's state, for a CRDT without a local replica, adds nothing to the dropped tombstone. */
-  public synchronized boolean isNoNews(CrdtKey key, Crdt<?> theirs) {
+  /** Returns the dropped tombstone if a peer's state, for a CRDT without a local replica, adds nothing to it. */
+  public synchronized Optional<Crdt<?>> covering(CrdtKey key, Crdt<?> theirs) {
     Published last = dropped == null ? null : dropped.get(key, clock.steadyMillis());
     if (last == null) {
-      return false;
+      return Optional.empty();
     }
     Crdt<?> tombstone = last.transientState();
-    return Crdt.join(tombstone, theirs).equals(tombstone);
+    return Crdt.join(tombstone, theirs).equals(tombstone)
+        ? Optional.of(tombstone)
+        : Optional.empty();
+  }
+
+  /** Like {@link #covering}, for a tombstone that may be replicated again. A site that shares a prefix again must not spread its deletions of stale replicas. */
+  public synchronized Optional<Crdt<?>> restorable(CrdtKey key, Crdt<?> theirs) {
+    return dropped == null || dropped.isLocal(key) ? Optional.empty() : covering(key, theirs);
   }
 }

@@ -6,6 +6,7 @@ import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.ReplicaRecord;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;
+import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,7 @@ final class TombstoneRing {
   private final long[] newestOfBucket;
   private final long[] previous;
   private final long[] untilMs;
+  private final BitSet local = new BitSet();
 
   /** An {@link ObjectKey} if the version is a record, which has the rest of the key, and otherwise a {@link CrdtKey}. */
   private final @Nullable Object[] keys;
@@ -43,6 +45,7 @@ final class TombstoneRing {
     keys[slot] = version instanceof ReplicaRecord ? key.object() : key;
     versions[slot] = version instanceof ReplicaRecord record ? record.atRest() : version;
     untilMs[slot] = endMs;
+    local.clear(slot);
     previous[slot] = newestOfBucket[bucket];
     newestOfBucket[bucket] = next++;
   }
@@ -56,6 +59,16 @@ final class TombstoneRing {
     }
     Object version = requireNonNull(versions[slot]);
     return version instanceof Published whole ? whole : ReplicaRecord.from(version);
+  }
+
+  /** Marks the entry that was added last. */
+  void markLocal() {
+    local.set(slotOf(next - 1));
+  }
+
+  boolean isLocal(CrdtKey key) {
+    int slot = find(key);
+    return slot >= 0 && local.get(slot);
   }
 
   void remove(CrdtKey key) {

@@ -133,6 +133,11 @@ public final class CurrentReplication implements Replication {
   }
 
   @Override
+  public boolean isKeptFromParent(CrdtKey key) {
+    return current.isKeptFromParent(key);
+  }
+
+  @Override
   public @Nullable ParentSite parentSite(CrdtKey key) {
     return current.parentSite(key);
   }

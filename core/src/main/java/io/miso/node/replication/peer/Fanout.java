@@ -82,6 +82,11 @@ final class Fanout {
                 uplink.functions().contains(function) && table.isQueuing(uplink.node(), function));
   }
 
+  /** Returns up to which number a node has this node's tombstones of a function. */
+  long confirmedTombstones(NodeId node, String function) {
+    return table.horizon(function, List.of(node));
+  }
+
   ReplicationLog log() {
     return table.log;
   }

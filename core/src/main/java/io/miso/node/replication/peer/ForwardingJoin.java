@@ -62,13 +62,20 @@ record ForwardingJoin(
     boolean isForwarded = origin == null || fanout.hasOthers(functions, origin);
     Queue<LocalChange> changed = new ConcurrentLinkedQueue<>();
     Queue<LocalChange> conflicts = new ConcurrentLinkedQueue<>();
-    JoinReport report =
-        new JoinReport(damaged, isForwarded ? observed(changed::add) : observer, conflicts::add);
+    Queue<LocalChange> removals = new ConcurrentLinkedQueue<>();
+    JoinReport report = new JoinReport(
+        damaged,
+        isForwarded ? observed(changed::add) : observer,
+        conflicts::add,
+        origin == null
+            ? null
+            : new JoinReport.Revivals(
+                function -> fanout.confirmedTombstones(origin.id(), function), removals::add));
     engine.join(states, report, () -> {
       if (!isForwarded && fanout.hasOthers(functions, requireNonNull(origin))) {
         fanout.leaveToScans(functions, origin, open.after());
       }
-      if (changed.isEmpty() && conflicts.isEmpty()) {
+      if (changed.isEmpty() && conflicts.isEmpty() && removals.isEmpty()) {
         fanout.log().endJoin(open);
       } else {
         // If the sender is in a hurry, its acknowledgement asks for an earlier commit.
@@ -77,8 +84,10 @@ record ForwardingJoin(
           if (isSaved) {
             fanout.forward(origin, sources, open.after(), changed);
             fanout.spreadExpiryConflicts(open.after(), conflicts);
+            fanout.publish(List.copyOf(removals));
           } else {
-            fanout.leaveToScans(functions, conflicts.isEmpty() ? origin : null, open.after());
+            boolean concernsOrigin = !conflicts.isEmpty() || !removals.isEmpty();
+            fanout.leaveToScans(functions, concernsOrigin ? null : origin, open.after());
           }
           fanout.log().endJoin(open);
         });

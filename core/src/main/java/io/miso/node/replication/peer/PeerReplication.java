@@ -362,6 +362,11 @@ public final class PeerReplication implements Replication {
   }
 
   @Override
+  public boolean isKeptFromParent(CrdtKey key) {
+    return directory.view().hasParent() && parentSite(key) == null;
+  }
+
+  @Override
   public @Nullable ParentSite parentSite(CrdtKey key) {
     FunctionView view = directory.view();
     if (!view.hasParent() || view.isOrdered(key.object().function())) {

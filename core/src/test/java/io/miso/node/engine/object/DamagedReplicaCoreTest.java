@@ -117,7 +117,7 @@ final class DamagedReplicaCoreTest {
 
     node.engine.join(
         List.of(new Incoming(KEY, delta), new Incoming(counter("intact"), delta)),
-        new JoinReport(key -> events.add("rejected " + key.name()), null, change -> {}),
+        new JoinReport(key -> events.add("rejected " + key.name()), null, change -> {}, null),
         () -> events.add("joined"));
 
     assertThat(events).containsExactly("rejected damaged", "joined");
