@@ -26,8 +26,8 @@ final class Coverage {
 
   private final Map<String, List<Claim>> claims = new TreeMap<>();
 
-  /** The proven claims from before earlier rollbacks. No scan continues from them. */
-  private final Map<String, List<Claim>> abandoned = new TreeMap<>();
+  /** The claims that only prove deliveries. They cause no review, and no scan continues from them. */
+  private final Map<String, List<Claim>> proofs = new TreeMap<>();
 
   private final long scope;
   private final long forkedIn;
@@ -59,12 +59,11 @@ final class Coverage {
         superseded |= isPresent && lineage.isSupersededBy(position);
         Grant grant = grants.get(position.getScope());
 
-        // Only a child knows its earlier grants. Their positions matter if they predate a rollback.
-        if (grant != null
-            || (scope != 0
-                && (overlap.forkedIn() != 0
-                    || position.getEpoch() < lineage.stored().getRolledBackIn()))) {
-          claims
+        boolean predatesRollback =
+            overlap.forkedIn() != 0 || position.getEpoch() < lineage.stored().getRolledBackIn();
+        // Only a child knows its earlier grants, and says which values they include.
+        if (grant != null || scope != 0) {
+          (grant != null || predatesRollback ? claims : proofs)
               .computeIfAbsent(position.getFunction(), same -> new ArrayList<>())
               .add(new Claim(
                   grant,
@@ -85,8 +84,9 @@ final class Coverage {
     for (KnownPosition position : history.getPositionsList()) {
       Lineage.Overlap overlap =
           unlessDropped(lineage.overlap(position, history.getStartsList()), position);
-      if (overlap.isProven()) {
-        abandoned
+      // A machine that was cloned with its memory shares the present start, but not its commits.
+      if (overlap.isProven() && position.getEpoch() != lineage.presentStart().getIncarnation()) {
+        proofs
             .computeIfAbsent(position.getFunction(), same -> new ArrayList<>())
             .add(new Claim(
                 grants.get(position.getScope()),
@@ -123,6 +123,11 @@ final class Coverage {
     return knowsFormerId;
   }
 
+  /** Returns true if the neighbour has had data of this directory only under ids that the directory does not know as its own. */
+  boolean knowsOnlySuccessor() {
+    return !knowsPresentId && !knowsFormerId && !proofs.isEmpty();
+  }
+
   Set<String> functions() {
     return claims.keySet();
   }
@@ -145,7 +150,7 @@ final class Coverage {
   long covered(CrdtKey key, long acknowledged, List<Long> sharedSince) {
     String function = key.object().function();
     List<Claim> granted = Stream.concat(
-            of(function), abandoned.getOrDefault(function, List.of()).stream())
+            of(function), proofs.getOrDefault(function, List.of()).stream())
         .filter(claim -> claim.grant() == null
             ? sharedSince.contains(claim.scope())
             : claim.grant().mayRead(key))

@@ -41,6 +41,7 @@ public final class History implements Positions.Listener {
   private final Positions positions;
   private final NodeClock clock;
   private final Neighbours neighbours;
+  private final UncheckedPeers unchecked;
   private final OwnHistory.Builder own;
   private final long incarnation;
 
@@ -57,6 +58,7 @@ public final class History implements Positions.Listener {
     this.positions = positions;
     this.clock = clock;
     this.neighbours = new Neighbours(stored);
+    this.unchecked = new UncheckedPeers(stored.getUncheckedList());
     this.own = stored.getOwn().toBuilder();
     this.incarnation = positions.starts().get(positions.starts().size() - 1).getIncarnation();
     this.previouslyValidAbove = own.getValidAbove();
@@ -141,6 +143,10 @@ public final class History implements Positions.Listener {
     return neighbours;
   }
 
+  UncheckedPeers unchecked() {
+    return unchecked;
+  }
+
   /** Returns a snapshot. */
   synchronized Lineage lineage() {
     return new Lineage(births.given(), positions.starts(), own.build());
@@ -162,7 +168,7 @@ public final class History implements Positions.Listener {
   }
 
   private synchronized StoredHistory encode() {
-    return neighbours.encode().setOwn(own).build();
+    return neighbours.encode().addAllUnchecked(unchecked.encode()).setOwn(own).build();
   }
 
   /** Continues under another node id, with all data. */
@@ -247,16 +253,34 @@ public final class History implements Positions.Listener {
       if (previous.getScope() == scope) {
         return;
       }
-      positions.forgetScope(scope);
+      retire(scope, grants);
       own.setIsGrantUnreviewed(own.getIsGrantUnreviewed() || !narrows(uplink, previous))
           .setGrantChangedIn(incarnation);
     }
-    grants.removeIf(each -> each.getScope() == scope);
     grants.add(
         UsedGrant.newBuilder().setScope(scope).setGrant(uplink.grant().encode()).build());
-    own.clearGrants()
-        .addAllGrants(grants.subList(Math.max(0, grants.size() - MAX_GRANTS), grants.size()));
+    while (grants.size() > MAX_GRANTS) {
+      positions.forgetScope(grants.remove(0).getScope());
+    }
+    own.clearGrants().addAllGrants(grants);
     store();
+  }
+
+  /** Gives the earlier use of a scope an unused number, so that its positions stay apart from the coming ones. */
+  private void retire(long scope, List<UsedGrant> grants) {
+    List<Long> used = grants.stream().map(UsedGrant::getScope).toList();
+    int index = used.indexOf(scope);
+    if (index < 0) {
+      positions.forgetScope(scope);
+      return;
+    }
+    int retired = -1;
+    while (used.contains((long) retired)) {
+      retired--;
+    }
+    positions.forgetScope(retired);
+    positions.retireScope(scope, retired);
+    grants.set(index, grants.get(index).toBuilder().setScope(retired).build());
   }
 
   /** Returns the scopes of the latest grants that this site has only narrowed since. The parent has kept the tombstones of the remaining objects throughout. */
@@ -297,6 +321,13 @@ public final class History implements Positions.Listener {
             .setGeneration(births.given().last())
             .setTimeMs(clock.millis())
             .build());
+  }
+
+  @Override
+  public void removedByParent(List<ByteString> nodes) {
+    if (neighbours.addRemoved(nodes)) {
+      store();
+    }
   }
 
   @Override

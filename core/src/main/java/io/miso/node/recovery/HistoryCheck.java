@@ -10,7 +10,9 @@ import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.Recollection;
 import io.miso.grpc.replication.v1.ReviewAnswer;
 import io.miso.grpc.replication.v1.ReviewPage;
+import io.miso.grpc.replication.v1.UncheckedPeer;
 import io.miso.grpc.storage.v1.OwnHistory;
+import io.miso.grpc.storage.v1.UncheckedMeeting;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.identity.NodeId;
 import io.miso.node.replication.exchange.Frames;
@@ -19,6 +21,7 @@ import io.miso.node.replication.stream.StreamLink;
 import io.miso.node.site.Grant;
 import io.miso.node.site.SiteNames;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -121,6 +124,7 @@ final class HistoryCheck {
             .setIntroduction(Introduction.newBuilder()
                 .addAllStarts(lineage.latestStarts())
                 .addAllFormerIds(lineage.stored().getFormerIdsList())
+                .setRolledBackIn(lineage.stored().getRolledBackIn())
                 .setAsksConfirmation(history.awaitsConfirmationBy(neighbour.id()))),
         now());
   }
@@ -143,7 +147,7 @@ final class HistoryCheck {
     } else if (dialogue.accept(message, now())) {
       switch (message.getContentCase()) {
         case INTRODUCTION -> introduced(message.getIntroduction());
-        case RECOLLECTION -> recollection = message.getRecollection();
+        case RECOLLECTION -> recollection = validated(message.getRecollection());
         case PAGE -> answer(message.getPage());
         case PAGE_ANSWER -> Objects.requireNonNull(whenAnswered).accept(message.getPageAnswer());
         case CONCLUSION -> {
@@ -154,14 +158,32 @@ final class HistoryCheck {
         case CONTENT_NOT_SET -> throw new AssertionError("a keepalive was accepted");
       }
       if (phase == Phase.INTRODUCING && recollection != null && responder != null) {
-        compare(recollection, responder.isReturning());
+        compare(recollection, responder);
       }
     }
   }
 
+  private static Recollection validated(Recollection theirs) throws MalformedStateException {
+    if (theirs.getUncheckedCount() > UncheckedPeers.MAX
+        || theirs.getUncheckedList().stream()
+            .anyMatch(peer -> peer.getNodeId().size() != Responder.NODE_ID_BYTES
+                || peer.getStartsCount() < 1
+                || peer.getStartsCount() > Lineage.MAX_TOLD_STARTS)) {
+      throw new MalformedStateException("a recollection has an invalid list of unchecked peers");
+    }
+    return theirs;
+  }
+
   private void introduced(Introduction introduction) throws MalformedStateException {
     responder = new Responder(scope, neighbour, introduction);
-    Recollection known = responder.recollection();
+    // A node that is offline for longer is removed, and reviews its own data.
+    long sinceMs =
+        scope.clock().millis() - scope.settings().peers().forgetAfter().toMillis();
+    Recollection known = responder.recollection().toBuilder()
+        .addAllUnchecked(history
+            .unchecked()
+            .since(sinceMs, peer -> !peer.equals(neighbour.id()) && core.isConnected(peer)))
+        .build();
     Consumer<Boolean> respond = confirms -> dialogue.respond(
         HistoryMessage.newBuilder().setRecollection(known.toBuilder().setConfirms(confirms)),
         now());
@@ -186,7 +208,7 @@ final class HistoryCheck {
         answer -> dialogue.respond(HistoryMessage.newBuilder().setPageAnswer(answer), now()));
   }
 
-  private void compare(Recollection theirs, boolean isNeighbourReturning) {
+  private void compare(Recollection theirs, Responder introduced) {
     Lineage lineage = history.lineage();
     Map<Long, Grant> grants = grants(lineage);
     Coverage coverage = new Coverage(theirs, lineage, scope.scopeOf(neighbour), grants);
@@ -202,9 +224,11 @@ final class HistoryCheck {
               + "; a node that moves to another site needs an empty data directory");
     } else {
       noteHistory(coverage, theirs.getConfirms());
+      noteIfUnchecked(theirs, introduced);
       Set<String> functions = functionsToReview(
           coverage,
-          isNeighbourReturning
+          introduced.isReturning()
+              || theirs.getWasRemoved()
               || (coverage.knowsPresentId() && comesFromUnknownHub(theirs, lineage)));
       phase = functions.isEmpty() ? Phase.REVIEWED : Phase.REVIEWING;
       if (phase == Phase.REVIEWING) {
@@ -268,11 +292,43 @@ final class HistoryCheck {
     }
   }
 
+  /** This node lacks the proofs for a peer that is older than its own data, unless they have met since. */
+  private void noteIfUnchecked(Recollection theirs, Responder introduced) {
+    OwnHistory own = history.lineage().stored();
+    long intactSince = Math.max(own.getRolledBackIn(), own.getInSiteSince());
+    boolean haveMet = introduced.ids().stream()
+        .anyMatch(id -> history.neighbours().wasCheckedSince(id, own.getRolledBackIn()));
+    if (neighbour.uplink() != null
+        || !neighbour.durable()
+        || haveMet
+        || theirs.getInSiteSince() >= intactSince) {
+      return;
+    }
+    UncheckedPeer peer = introduced.asUnchecked();
+    UncheckedMeeting meeting = UncheckedMeeting.newBuilder()
+        .setPeer(peer)
+        .setIncarnation(history.incarnation())
+        .setTimeMs(scope.clock().millis())
+        .build();
+    if (history.unchecked().add(meeting, intactSince)) {
+      history.store();
+      // A new node of a site meets its peers and its parent at about the same time.
+      core.recheck(other -> RecoveryScope.isChild(other)
+          || (RecoveryScope.isParent(other) && peer.getRolledBackIn() > 0));
+    }
+  }
+
+  /** Returns the peers whose data the neighbour could not check. The check must be complete. */
+  List<UncheckedPeer> theirUncheckedPeers() {
+    return Objects.requireNonNull(recollection).getUncheckedList();
+  }
+
   private Set<String> functionsToReview(Coverage coverage, boolean mayLackTombstones) {
     OwnHistory own = history.lineage().stored();
     // Without any position, the neighbour can still vouch for its own writes and its
     // acknowledgements.
     boolean needsAll = (RecoveryScope.isParent(neighbour) && own.getIsGrantUnreviewed())
+        || coverage.knowsOnlySuccessor()
         || (own.getFormerIdsCount() > 0
             && !coverage.knowsPresentId()
             && (RecoveryScope.isParent(neighbour) || coverage.knowsFormerId()));

@@ -5,13 +5,16 @@ import io.miso.grpc.replication.v1.StartMark;
 import io.miso.grpc.storage.v1.AbandonedHistory;
 import io.miso.grpc.storage.v1.Delivery;
 import io.miso.grpc.storage.v1.NeighbourHistory;
+import io.miso.grpc.storage.v1.OwnStart;
 import io.miso.grpc.storage.v1.StoredHistory;
 import io.miso.node.identity.NodeId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** The latest starts of the nodes that this one has been connected to, and how much they have acknowledged. Losing an entry loses no data. Thread-safe. */
 final class Neighbours {
@@ -24,15 +27,26 @@ final class Neighbours {
   /** The limit for all abandoned histories. Beyond it, the oldest is dropped. */
   private static final int MAX_ABANDONED_BYTES = 64 * 1024;
 
+  private static final int MAX_REMOVED_PARENTS = 100;
+
   private record Recipient(String function, ByteString node, long scope) {}
 
   private final Map<ByteString, NeighbourHistory> histories = new LinkedHashMap<>();
   private final Map<Recipient, Delivery> deliveries = new LinkedHashMap<>();
   private final List<AbandonedHistory> abandoned = new ArrayList<>();
+  private final Set<ByteString> removedParents = new LinkedHashSet<>();
 
   Neighbours(StoredHistory stored) {
     abandoned.addAll(stored.getAbandonedList());
-    stored.getNeighboursList().forEach(each -> histories.put(each.getNodeId(), each));
+    removedParents.addAll(stored.getRemovedParentsList());
+    List<OwnStart> starts = stored.getOwn().getStartsList();
+    long lastStart = starts.isEmpty() ? 0 : starts.get(starts.size() - 1).getIncarnation();
+    // An earlier release did not store when it checked a node.
+    stored
+        .getNeighboursList()
+        .forEach(each -> histories.put(
+            each.getNodeId(),
+            each.getCheckedIn() == 0 ? each.toBuilder().setCheckedIn(lastStart).build() : each));
     stored.getDeliveriesList().forEach(this::delivered);
   }
 
@@ -40,6 +54,7 @@ final class Neighbours {
     return StoredHistory.newBuilder()
         .addAllNeighbours(histories.values())
         .addAllAbandoned(abandoned)
+        .addAllRemovedParents(removedParents)
         .addAllDeliveries(deliveries.values());
   }
 
@@ -64,6 +79,58 @@ final class Neighbours {
               .addAllStarts(starts)
               .build());
     }
+  }
+
+  /**
+   * Records a complete history check, after {@link #addStarts}.
+   *
+   * @param incarnation this node's
+   */
+  synchronized void checked(NodeId node, List<ByteString> formerIds, long incarnation) {
+    histories.computeIfPresent(
+        node.toBytes(),
+        (id, known) -> known.toBuilder()
+            .setCheckedIn(incarnation)
+            .clearFormerIds()
+            .addAllFormerIds(formerIds)
+            .build());
+    forgetRemoval(node);
+  }
+
+  synchronized void forgetRemoval(NodeId node) {
+    removedParents.remove(node.toBytes());
+  }
+
+  /** Returns true if a node has completed a history check with this one in an incarnation or later. */
+  synchronized boolean wasCheckedSince(NodeId node, long incarnation) {
+    NeighbourHistory known = histories.get(node.toBytes());
+    return known != null && known.getCheckedIn() >= incarnation;
+  }
+
+  /** Returns the nodes that have introduced an id as a former one. */
+  synchronized List<NodeId> successors(NodeId former) {
+    ByteString id = former.toBytes();
+    return histories.values().stream()
+        .filter(each -> each.getFormerIdsList().contains(id))
+        .map(each -> NodeId.of(each.getNodeId()))
+        .toList();
+  }
+
+  /** Notes nodes that the parent site has removed. Returns false if all were known. */
+  synchronized boolean addRemoved(List<ByteString> parents) {
+    boolean isNews = removedParents.addAll(parents.stream()
+        .filter(id -> id.size() == Responder.NODE_ID_BYTES)
+        .limit(MAX_REMOVED_PARENTS)
+        .toList());
+    while (removedParents.size() > MAX_REMOVED_PARENTS) {
+      removedParents.remove(removedParents.iterator().next());
+    }
+    return isNews;
+  }
+
+  /** Returns true if the parent site has removed a node since its latest history check with this one. That site may have forgotten it. */
+  synchronized boolean wasRemoved(NodeId node) {
+    return removedParents.contains(node.toBytes());
   }
 
   /** Returns true if the last of a node's starts directly follows the latest known one, and no other start has claimed that. */

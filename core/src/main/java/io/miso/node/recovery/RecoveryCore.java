@@ -2,6 +2,7 @@ package io.miso.node.recovery;
 
 import io.miso.grpc.replication.v1.Goodbye;
 import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.grpc.replication.v1.UncheckedPeer;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.identity.NodeId;
@@ -16,20 +17,24 @@ import io.miso.node.replication.stream.StreamLink;
 import io.miso.node.runtime.Core;
 import io.miso.node.runtime.Runner;
 import io.miso.node.settings.NodeSettings.Seed;
+import io.miso.node.site.SiteNames;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +60,9 @@ public final class RecoveryCore implements Core<Consumer<RecoveryCore>> {
     T run() throws MalformedStateException, IOException;
   }
 
+  /** A stream that has passed its check. */
+  private record Replicating(PeerIdentity neighbour, StreamLink link) {}
+
   private final RecoveryScope scope;
   private final Runner<Consumer<RecoveryCore>> runner;
   private final Map<NodeId, HistoryCheck> checks = new LinkedHashMap<>();
@@ -62,8 +70,14 @@ public final class RecoveryCore implements Core<Consumer<RecoveryCore>> {
   /** Pages are judged one at a time, so that two reviews do not set the same value aside. The first one is running. */
   private final Deque<Runnable> judgements = new ArrayDeque<>();
 
-  /** The streams to peers that have passed their checks. */
-  private final Map<NodeId, StreamLink> replicating = new LinkedHashMap<>();
+  private final Map<NodeId, Replicating> replicating = new LinkedHashMap<>();
+  private final AwaitedReviews awaited;
+
+  /** The peers whose next stream begins with the audit of a postponed one. */
+  private final Set<NodeId> owedAudits = new HashSet<>();
+
+  /** Likewise for any node of the parent site. */
+  private boolean owesParentAudit;
 
   private long concludeFromMs = Long.MIN_VALUE;
   private long nextNoticeMs = Long.MIN_VALUE;
@@ -74,6 +88,7 @@ public final class RecoveryCore implements Core<Consumer<RecoveryCore>> {
   private RecoveryCore(RecoveryScope scope, Runner<Consumer<RecoveryCore>> runner) {
     this.scope = scope;
     this.runner = runner;
+    this.awaited = new AwaitedReviews(scope.positions(), scope.history().neighbours());
     scope.setAside().setReviews(List.of());
     this.isRestored =
         scope.history().lineage().stored().getRolledBackIn() == scope.history().incarnation();
@@ -206,17 +221,82 @@ public final class RecoveryCore implements Core<Consumer<RecoveryCore>> {
     if (isOpen(check) && check.isComplete()) {
       remove(check);
       check.record();
-      if (check.needsAudit()) {
-        check.link.markRecovery();
+      if (awaitsOtherReviews(check)) {
+        postpone(check);
+        handled.run();
+      } else {
+        replicate(check, handled);
       }
-      replicating.values().removeIf(StreamLink::isClosed);
-      if (check.neighbour.uplink() == null) {
-        replicating.put(check.neighbour.id(), check.link);
-      }
-      PeerIdentity checked = check.checkedNeighbour();
-      scope.peers().tell(peers -> peers.attach(checked, check.link, handled));
     } else {
       handled.run();
+    }
+  }
+
+  private boolean awaitsOtherReviews(HistoryCheck check) {
+    List<UncheckedPeer> due = awaited.due(check.theirUncheckedPeers());
+    return !due.isEmpty()
+        && (!awaited.isOverdue(siteOf(check.neighbour), due, scope.clock().steadyMillis())
+            || due.stream().anyMatch(peer -> checks.containsKey(NodeId.of(peer.getNodeId()))));
+  }
+
+  private static String siteOf(PeerIdentity neighbour) {
+    return neighbour.uplink() == null ? SiteNames.OWN : neighbour.uplink().key();
+  }
+
+  /** The neighbour connects again, and a child tries the next hub first. */
+  private void postpone(HistoryCheck check) {
+    if (RecoveryScope.isParent(check.neighbour)) {
+      owesParentAudit |= check.needsAudit();
+    } else if (check.needsAudit()) {
+      owedAudits.add(check.neighbour.id());
+    }
+    String reason = "a restored or returning peer has to review its data first";
+    LOG.info("this node does not replicate with {} yet, because {}", check.neighbour, reason);
+    check.link.end(Frames.goodbye(Goodbye.Reason.NOT_READY, reason));
+  }
+
+  private void replicate(HistoryCheck check, Runnable handled) {
+    boolean owesAudit = owedAudits.remove(check.neighbour.id());
+    if (RecoveryScope.isParent(check.neighbour)) {
+      owesAudit = owesParentAudit;
+      owesParentAudit = false;
+      // Their data arrives now, so a later review would find nothing.
+      check
+          .theirUncheckedPeers()
+          .forEach(peer -> scope.history().neighbours().forgetRemoval(NodeId.of(peer.getNodeId())));
+    }
+    if (owesAudit || check.needsAudit()) {
+      check.link.markRecovery();
+    }
+    replicating.values().removeIf(stream -> stream.link().isClosed());
+    replicating.put(check.neighbour.id(), new Replicating(check.neighbour, check.link));
+    PeerIdentity checked = check.checkedNeighbour();
+    scope.peers().tell(peers -> peers.attach(checked, check.link, handled));
+  }
+
+  /** Returns true if a node has a stream to this one. */
+  boolean isConnected(NodeId node) {
+    Replicating stream = replicating.get(node);
+    return checks.containsKey(node) || (stream != null && !stream.link().isClosed());
+  }
+
+  /** Makes some neighbours connect again, so that they learn of a new entry in {@link UncheckedPeers} before they get its data. */
+  void recheck(Predicate<PeerIdentity> selection) {
+    PeerFrame goodbye =
+        Frames.goodbye(Goodbye.Reason.NOT_READY, "the node takes the data of a returning peer");
+    endReplication(selection, goodbye);
+    checks.values().stream()
+        .filter(check -> selection.test(check.neighbour))
+        .toList()
+        .forEach(check -> end(check, goodbye));
+  }
+
+  private void endReplication(Predicate<PeerIdentity> selection, PeerFrame goodbye) {
+    for (Replicating stream : List.copyOf(replicating.values())) {
+      if (selection.test(stream.neighbour())) {
+        replicating.remove(stream.neighbour().id());
+        stream.link().end(goodbye);
+      }
     }
   }
 
@@ -295,11 +375,9 @@ public final class RecoveryCore implements Core<Consumer<RecoveryCore>> {
 
   /** Makes the peers connect again, so that they wait for a review. They would otherwise forward stale data to the peer that could prove its deletion. */
   void suspendReplication() {
-    replicating
-        .values()
-        .forEach(link ->
-            link.end(Frames.goodbye(Goodbye.Reason.NOT_READY, "the node reviews its data")));
-    replicating.clear();
+    endReplication(
+        neighbour -> neighbour.uplink() == null,
+        Frames.goodbye(Goodbye.Reason.NOT_READY, "the node reviews its data"));
     awaitOtherPeers();
   }
 

@@ -1,6 +1,8 @@
 package io.miso.node.recovery;
 
+import io.miso.crdt.CausalContext;
 import io.miso.crdt.Crdt;
+import io.miso.crdt.DotRange;
 import io.miso.crdt.ReplicaId;
 import io.miso.grpc.replication.v1.Acknowledger;
 import io.miso.grpc.replication.v1.Conclusion;
@@ -14,6 +16,7 @@ import io.miso.grpc.replication.v1.ReviewAnswer;
 import io.miso.grpc.replication.v1.ReviewPage;
 import io.miso.grpc.replication.v1.ReviewedValue;
 import io.miso.grpc.replication.v1.StartMark;
+import io.miso.grpc.replication.v1.UncheckedPeer;
 import io.miso.grpc.storage.v1.AbandonedHistory;
 import io.miso.grpc.storage.v1.UsedGrant;
 import io.miso.node.codec.MalformedStateException;
@@ -45,6 +48,9 @@ final class Responder {
   private static final long MAX_TOMBSTONE_BYTES = 32 * 1024;
 
   private static final long MAX_TOMBSTONE_WEIGHT = 32 * MAX_TOMBSTONE_BYTES;
+
+  /** The clones of one node all name its id as a former one. */
+  private static final int MAX_SUCCESSORS = 8;
 
   static final int NODE_ID_BYTES = 16;
 
@@ -88,6 +94,22 @@ final class Responder {
     return recollection;
   }
 
+  /** Returns the neighbour's present id, and then its former ones. */
+  List<NodeId> ids() {
+    return Stream.concat(
+            Stream.of(neighbour.id()), introduction.getFormerIdsList().stream().map(NodeId::of))
+        .toList();
+  }
+
+  /** Returns the neighbour's history as it has introduced it. */
+  UncheckedPeer asUnchecked() {
+    return UncheckedPeer.newBuilder()
+        .setNodeId(neighbour.id().toBytes())
+        .addAllStarts(introduction.getStartsList())
+        .setRolledBackIn(introduction.getRolledBackIn())
+        .build();
+  }
+
   /** Returns the nonce of the neighbour's present start. */
   long nonce() {
     return introduction.getStarts(introduction.getStartsCount() - 1).getNonce();
@@ -101,7 +123,9 @@ final class Responder {
         .setInSiteSince(lineage.stored().getInSiteSince())
         .setRowIncarnation(row == null ? 0 : row.getIncarnation());
     if (RecoveryScope.isParent(neighbour)) {
-      known.setLastParent(lineage.stored().getLastParent());
+      known
+          .setLastParent(lineage.stored().getLastParent())
+          .setWasRemoved(scope.history().neighbours().wasRemoved(neighbour.id()));
     }
     if (introduction.getAsksConfirmation()
         && !view.isGone(neighbour.id())
@@ -109,9 +133,7 @@ final class Responder {
       known.setConfirms(true);
       scope.history().store();
     }
-    List<NodeId> ids = Stream.concat(
-            Stream.of(neighbour.id()), introduction.getFormerIdsList().stream().map(NodeId::of))
-        .toList();
+    List<NodeId> ids = ids();
     ids.forEach(id -> known
         .addHistoriesBuilder()
         .setNodeId(id.toBytes())
@@ -126,7 +148,28 @@ final class Responder {
           .addAllPositions(ownPositions(lineage));
     }
     return withinFrame(
-        known, ids.stream().flatMap(id -> abandonedBy(id, lineage)).toList());
+        known,
+        Stream.concat(ids.stream().flatMap(id -> abandonedBy(id, lineage)), ofSuccessors())
+            .toList());
+  }
+
+  /** A node that this one has never met may be on a backup from before it took a new id. */
+  private Stream<KnownHistory> ofSuccessors() {
+    Neighbours neighbours = scope.history().neighbours();
+    if (!neighbours.starts(neighbour.id()).isEmpty()) {
+      return Stream.empty();
+    }
+    long ofStream = scope.scopeOf(neighbour);
+    return neighbours.successors(neighbour.id()).stream()
+        .limit(MAX_SUCCESSORS)
+        .map(id -> KnownHistory.newBuilder()
+            .setNodeId(id.toBytes())
+            .addAllStarts(neighbours.starts(id))
+            .addAllPositions(positionsIn(id).stream()
+                .filter(position -> position.getScope() == ofStream)
+                .toList())
+            .build())
+        .filter(history -> history.getPositionsCount() > 0);
   }
 
   /** Returns the positions from before a node's rollbacks, if it has changed its history again. Like others, they end if this node drops data. */
@@ -305,7 +348,8 @@ final class Responder {
     MissingWriters.Builder result = MissingWriters.newBuilder().setIsLive(state.isLive());
     for (int i = 0; i < value.getWritersCount(); i++) {
       ReplicaId writer = RightsCodec.decode(value.getWriters(i));
-      if (!known.contains(writer)) {
+      long lastDot = i < value.getLastDotsCount() ? value.getLastDots(i) : 0;
+      if (!known.contains(writer) || lacksDotsUpTo(state, writer, lastDot)) {
         result.addMissing(i);
         if (lineage.isAuthor(function, writer)) {
           result.addAuthored(i);
@@ -324,6 +368,14 @@ final class Responder {
         .takeWhile(each -> each.getValue().mayRead(key))
         .forEach(each -> result.addSharedSince(each.getKey()));
     return result;
+  }
+
+  /** A writer that still has a tombstone continues its id, so a node that has dropped the tombstone knows that id again, but only its later dots. */
+  private static boolean lacksDotsUpTo(Crdt<?> state, ReplicaId writer, long last) {
+    return last > 0
+        && CausalContext.of(new DotRange(writer, 1, last))
+            .intersect(state.context())
+            .isEmpty();
   }
 
   /** Adopts the neighbour's history, once both nodes have finished their reviews. */
@@ -354,6 +406,11 @@ final class Responder {
             neighbour.id(),
             introduction.getStartsList(),
             RecoveryScope.isChild(neighbour) ? Lineage.MAX_TOLD_STARTS : Neighbours.MAX_STARTS);
+    scope
+        .history()
+        .neighbours()
+        .checked(
+            neighbour.id(), introduction.getFormerIdsList(), scope.history().incarnation());
     scope.history().store();
   }
 

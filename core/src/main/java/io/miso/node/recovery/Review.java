@@ -1,5 +1,6 @@
 package io.miso.node.recovery;
 
+import io.miso.crdt.CausalContext;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.ReplicaId;
@@ -158,16 +159,18 @@ final class Review {
   }
 
   private static ReviewedValue describe(CrdtKey key, Crdt<?> state) {
-    return ReviewedValue.newBuilder()
+    ReviewedValue.Builder value = ReviewedValue.newBuilder()
         .setObjectId(key.object().objectId())
         .setName(key.name())
-        .setType(key.type().number())
-        .addAllWriters(WriterParts.writersOf(state).stream()
-            .sorted()
-            .limit(MAX_WRITERS)
-            .map(RightsCodec::encode)
-            .toList())
-        .build();
+        .setType(key.type().number());
+    // A neighbour that has purged an expired value may get a later write before the renewed ones.
+    CausalContext dots = state.expires() ? CausalContext.empty() : state.context();
+    WriterParts.writersOf(state).stream()
+        .sorted()
+        .limit(MAX_WRITERS)
+        .forEach(
+            writer -> value.addWriters(RightsCodec.encode(writer)).addLastDots(dots.max(writer)));
+    return value.build();
   }
 
   /** Stores the deleted writes of the latest page, and returns the deltas that delete them on this node. */

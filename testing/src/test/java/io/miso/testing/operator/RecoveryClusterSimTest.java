@@ -505,6 +505,67 @@ final class RecoveryClusterSimTest {
     });
   }
 
+  @ParameterizedTest(name = "with the marker: {0}")
+  @ValueSource(booleans = {true, false})
+  void replacedHub_learnsTheDeletionsOfAShopThatHasAddedAPrefixAgain(boolean hasMarker) {
+    script(fleet -> {
+      Machine hub = fleet.start(Site.ROOT);
+      Machine shop = fleet.start(SHOP.with("offer:"));
+      hub.redis("SET shared:voucher 50; SET offer:tea 3");
+      fleet.replicate();
+      Machine.Backup backup = hub.shutDown().backUp();
+      hub.wipe().start();
+      fleet.settle();
+      shop.redis("DEL shared:voucher");
+      for (int round = 0; round < 2; round++) {
+        // This deletion is local, because the shop does not share the prefix.
+        shop.reconfigure(SHOP).start().redis("DEL offer:tea");
+        fleet.settle();
+        shop.reconfigure(SHOP.with("offer:")).start();
+        fleet.settle();
+      }
+      hub.redis("DEL offer:tea");
+      fleet.outlastTombstones();
+      shop.shutDown().start();
+      fleet.replicate();
+
+      (hasMarker ? hub.restore(backup) : hub.rollBack(backup)).start();
+      fleet.settle();
+
+      expect("KEYS *", "[offer:tea]", hub);
+      expect("KEYS shared:*", "[]", shop);
+    });
+  }
+
+  @ParameterizedTest(name = "with the marker: {0}")
+  @ValueSource(booleans = {true, false})
+  void backupFromBeforeANewId_revivesNothing_onAHubThatKnowsOnlyTheNewId(boolean hasMarker) {
+    script(Fleet.Option.SHORT_FORGET_AFTER, fleet -> {
+      Machine hub = fleet.start(Site.ROOT);
+      Machine other = fleet.start(OTHER_SHOP);
+      Machine shop = fleet.start(SHOP);
+      String firstId = shop.node().nodeId();
+      hub.redis("SET shared:voucher 50; SET shared:offer 1");
+      fleet.replicate();
+      Machine.Backup backup = shop.backUpByCommand();
+      hub.redis("DEL shared:voucher");
+      fleet.outlastTombstones();
+      shop.disconnect();
+      fleet.outlastMembership();
+      shop.bringOnline();
+      fleet.settle();
+      assertThat(shop.node().nodeId()).isNotEqualTo(firstId);
+      other.shutDown().start();
+      hub.wipe().start();
+      fleet.settle();
+
+      (hasMarker ? shop.restore(backup) : shop.rollBack(backup)).start();
+      fleet.settle();
+
+      expect("KEYS *", "[shared:offer]", hub, other, shop);
+    });
+  }
+
   @Test
   void removedPrefix_needsNoReview_andTheOthersGetTheirDeletions() {
     script(fleet -> {

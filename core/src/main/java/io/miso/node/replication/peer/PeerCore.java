@@ -544,6 +544,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
           scope.rows().heard(rows(frame), counted);
         } else {
           uplink.heard(frame.getFunctionRow(), link, peer, counted);
+          table.positions().noteRemovedByParent(uplink.removedByParent());
         }
       }
       case FUNCTION_TABLE -> scope.rows().heard(rows(frame), counted);

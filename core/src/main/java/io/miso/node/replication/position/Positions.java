@@ -1,5 +1,6 @@
 package io.miso.node.replication.position;
 
+import com.google.protobuf.ByteString;
 import io.miso.grpc.replication.v1.LogPosition;
 import io.miso.grpc.storage.v1.LogEpoch;
 import io.miso.grpc.storage.v1.StoredFunctionPositions;
@@ -39,7 +40,12 @@ public final class Positions {
    *
    * @param scope 0 for a node of this site; otherwise {@link io.miso.node.site.SiteLink#scope}
    */
-  public record Origin(NodeId node, long scope) {}
+  public record Origin(NodeId node, long scope) {
+    /** Returns true for a scope from {@link #retireScope}. It has a meaning only on this node. */
+    boolean isRetired() {
+      return scope < 0 && scope >= Integer.MIN_VALUE;
+    }
+  }
 
   /**
    * One position.
@@ -72,6 +78,9 @@ public final class Positions {
 
     /** This node is about to drop data of a function that was not deleted. */
     default void dropping(String function) {}
+
+    /** The parent site has removed some of its nodes, so this node's tombstones no longer wait for them. */
+    default void removedByParent(List<ByteString> nodes) {}
   }
 
   private static final class OfFunction {
@@ -135,6 +144,11 @@ public final class Positions {
   /** See {@link Listener#joining}. */
   public void noteJoin() {
     listener.joining();
+  }
+
+  /** See {@link Listener#removedByParent}. */
+  public void noteRemovedByParent(List<ByteString> nodes) {
+    listener.removedByParent(nodes);
   }
 
   void noteAcknowledged(PeerIdentity peer, long scope, Progress progress) {
@@ -223,7 +237,26 @@ public final class Positions {
     }
   }
 
-  /** Drops the positions under a grant that applies again. The site may have deleted its objects while it did not share them. */
+  /**
+   * Moves the positions under a grant that applies again to a scope from which no scan continues, because the site may have deleted objects while it did not
+   * share them. They still prove what this node has had of the other objects.
+   *
+   * @param retired a negative number that no position has as its scope
+   */
+  public synchronized void retireScope(long scope, int retired) {
+    assert retired < 0 : "the scope " + retired + " may be that of a grant";
+    for (OfFunction function : functions.values()) {
+      for (Entry entry : List.copyOf(function.entries.values())) {
+        if (entry.origin().scope() == scope) {
+          function.entries.remove(entry.origin());
+          put(function, new Origin(entry.origin().node(), retired), entry.position(), false);
+        }
+      }
+    }
+    isStored = false;
+  }
+
+  /** Drops the positions under a scope. */
   public synchronized void forgetScope(long scope) {
     functions
         .values()

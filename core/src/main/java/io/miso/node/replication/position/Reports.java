@@ -270,7 +270,7 @@ public final class Reports {
   private boolean isNewsInSite(Positions.Entry entry) {
     return entry.origin().scope() == 0
         ? link.misses(entry.origin().node())
-        : !entry.isFromSite() && link.mayLink();
+        : !entry.isFromSite() && !entry.origin().isRetired() && link.mayLink();
   }
 
   private PositionReport news(String function, Exchange exchange, @Nullable Feed feed, long nowMs) {

@@ -154,6 +154,11 @@ public final class PeerUplink {
     }
   }
 
+  /** Returns the nodes that the other end's site has removed, if that is the parent. */
+  public List<ByteString> removedByParent() {
+    return link.isToParent() ? rows.theirSummary().getRemovedList() : List.of();
+  }
+
   private FunctionRow withoutForeignNodes(FunctionRow row) {
     FunctionRow.Builder checked = row.toBuilder();
     SiteOutline claimed =
