@@ -225,6 +225,10 @@ public final class StatusReport {
 
   private static String label(NodeAssembly node, NodeId peer) {
     var identity = node.replication().table().identity(peer);
-    return identity == null ? peer.hex() : identity.name();
+    if (identity != null) {
+      return identity.name();
+    }
+    FunctionRow row = node.directory().view().row(peer);
+    return row == null || row.getName().isEmpty() ? peer.hex() : row.getName();
   }
 }

@@ -29,6 +29,14 @@ public final class NodeOption {
     return address(node, System.getenv());
   }
 
+  /** Returns true if the option or the environment names an address. */
+  public boolean isGiven() {
+    Map<String, String> variables = System.getenv();
+    return node != null
+        || !Variables.text(variables, HOST).isEmpty()
+        || !Variables.text(variables, PORT).isEmpty();
+  }
+
   public static Address address(@Nullable String option, Map<String, String> variables) {
     try {
       if (option != null) {

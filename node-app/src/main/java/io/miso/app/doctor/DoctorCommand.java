@@ -6,9 +6,12 @@ import io.miso.app.terminal.Printable;
 import io.miso.app.terminal.UserFailure;
 import io.miso.surroundings.Address;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -19,7 +22,7 @@ import picocli.CommandLine.Option;
     name = "doctor",
     description = {
       "Check for common problems. Prints one line per check, with a suggested fix.",
-      "Examines the node, its peers, the seeds in MISO_SEEDS and this machine, and changes nothing. Run it as the node's user, with the node's environment variables.",
+      "Examines the node, its peers, the seeds in MISO_SEEDS and this machine, and changes nothing. Run it as the node's user, with the node's environment variables. It then examines the node at MISO_GRPC_HOST and MISO_GRPC_PORT by default.",
       "Exits with 1 if it finds a fault. See docs/troubleshooting.md."
     })
 public final class DoctorCommand implements Callable<Integer> {
@@ -31,7 +34,8 @@ public final class DoctorCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    Address address = node.address();
+    Address address =
+        node.isGiven() ? node.address() : ofOwnNode(System.getenv()).orElseGet(node::address);
     try {
       List<Finding> findings = new Examination(address, System.getenv()).findings();
       if (isJson) {
@@ -42,6 +46,25 @@ public final class DoctorCommand implements Callable<Integer> {
       return findings.stream().anyMatch(Finding::isFault) ? 1 : 0;
     } catch (IOException e) {
       throw new UserFailure("cannot list the network interfaces of this machine: " + e, e);
+    }
+  }
+
+  /** Returns the address of a node that runs with these variables, unless they are invalid or it picks a free port. */
+  static Optional<Address> ofOwnNode(Map<String, String> variables) {
+    return VariableCheck.of(variables)
+        .settings()
+        .filter(settings -> settings.grpcPort() != 0)
+        .map(settings -> new Address(
+            isWildcard(settings.grpcHost()) ? "127.0.0.1" : settings.grpcHost(),
+            settings.grpcPort()));
+  }
+
+  private static boolean isWildcard(String host) {
+    try {
+      return InetAddress.getByName(host).isAnyLocalAddress();
+    } catch (UnknownHostException e) {
+      // The examination reports the name.
+      return false;
     }
   }
 

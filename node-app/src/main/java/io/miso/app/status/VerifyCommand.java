@@ -68,10 +68,13 @@ public final class VerifyCommand implements Callable<Integer> {
           + (function.isEmpty() ? "a function" : "the function '" + function + "'")
           + " with this node");
     }
-    if (!results.stream().allMatch(Result.EQUAL::equals)) {
+    if (results.contains(Result.REPAIRED)) {
       throw new UserFailure(
-          "some peers differed or could not be compared; run the command again to confirm that they are equal."
+          "some peers differed; run the command again to confirm that they are equal."
               + " If a child site keeps differing, it has read-only data that its parent has lost (docs/recovery.md)");
+    }
+    if (!results.stream().allMatch(Result.EQUAL::equals)) {
+      throw new UserFailure("some peers could not be compared; run the command again later");
     }
     return 0;
   }
@@ -94,8 +97,10 @@ public final class VerifyCommand implements Callable<Integer> {
 
   private static List<String> lines(List<PeerComparison> peers) {
     Table table = new Table("NAME", "ADDRESS", "RESULT");
-    peers.forEach(
-        peer -> table.row(peer.getNode().getName(), peer.getNode().getAddress(), describe(peer)));
+    for (PeerComparison peer : peers) {
+      String address = peer.getNode().getAddress();
+      table.row(peer.getNode().getName(), address.isEmpty() ? "-" : address, describe(peer));
+    }
     return table.isEmpty() ? List.of() : table.lines("");
   }
 

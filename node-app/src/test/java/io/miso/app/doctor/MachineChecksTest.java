@@ -112,6 +112,17 @@ final class MachineChecksTest {
   }
 
   @Test
+  void defaultAddress_isWhereANodeWithTheseVariablesListens() {
+    assertThat(DoctorCommand.ofOwnNode(
+            Map.of("MISO_GRPC_HOST", "127.0.0.9", "MISO_GRPC_PORT", "5003")))
+        .contains(new Address("127.0.0.9", 5003));
+    assertThat(
+            DoctorCommand.ofOwnNode(Map.of("MISO_GRPC_HOST", "0.0.0.0", "MISO_GRPC_PORT", "5003")))
+        .contains(new Address("127.0.0.1", 5003));
+    assertThat(DoctorCommand.ofOwnNode(Map.of("MISO_GRPC_PORT", "0"))).isEmpty();
+  }
+
+  @Test
   void hostToBind_ofAnotherMachine_isAFault() {
     PortCheck check = new PortCheck(new NodeQuestion(Clock.systemUTC(), LIMIT), LIMIT);
     assertThat(line(check.of("192.0.2.77", 1, 1, false)))
