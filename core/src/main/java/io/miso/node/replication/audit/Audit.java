@@ -82,7 +82,7 @@ public final class Audit {
   private static void log(PeerIdentity peer, PeerComparison result) {
     if (result.getDiffering() > 0) {
       LOG.info(
-          "an audit found {} CRDTs that differ on {} without a change in flight, such as {}, and repaired them. That is normal after a restore and during an upgrade; otherwise it points to damaged data or a bug.",
+          "an audit found {} CRDTs that differ on {} without a change in flight, such as {}, and repaired them. That is normal after a restore, during an upgrade, and for large values whose names were reused; otherwise it points to damaged data or a bug.",
           result.getDiffering(),
           peer,
           result.getExample());

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The replicas with content of some functions, by unsigned key hash. The fingerprint of a range is the number of its replicas and the sum of a hash of each key and
- * digest. The replicas in memory are a snapshot. Of the evicted ones it has the sums of whole ranges, and reads anything finer from disk. An
+ * digest. The replicas in memory are a snapshot. For the evicted ones, it has the sum of each stored range, and reads the digests of a partial range from disk. An
  * evicted replica can therefore change or vanish between two calls. Tombstones have no entry. Not thread-safe.
  */
 public final class DigestTable {
