@@ -80,11 +80,12 @@ final class DocumentDifference {
     }
   }
 
-  /** Several numbers, or arrays of them, may be coordinates, which must not be concatenated. */
+  /** Any other array may be a tuple, such as coordinates, and two of those must not be concatenated. */
   private static boolean isList(ArrayValue array) {
-    return array.elements().size() <= 1
-        || array.elements().stream()
-            .anyMatch(each -> each.kind() != Value.Kind.NUMBER && each.kind() != Value.Kind.ARRAY);
+    List<Value> elements = array.elements();
+    return elements.size() <= 1
+        || elements.stream().allMatch(each -> each.kind() == Value.Kind.TEXT)
+        || elements.stream().allMatch(each -> each.kind() == Value.Kind.OBJECT);
   }
 
   private boolean isEmptyArray(@Nullable DocumentNode node) {

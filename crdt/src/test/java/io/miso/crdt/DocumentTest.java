@@ -182,6 +182,7 @@ final class DocumentTest {
       {}          | CHANGE . {} {l:[a]}  | CHANGE . {} {l:[]}   | {l:[a]}
       {}          | CHANGE . {} {o:{n:1,l:[a]}} | CHANGE . {o:null} {o:{n:2,l:[b]}} | {o:{n:2,l:[a,b]}}
       {}          | CHANGE . {} {p:[1,2]} | CHANGE . {} {p:[3,4]} | {p:[3,4]}
+      {}          | CHANGE . {} {p:[a,1]} | CHANGE . {} {p:[b,2]} | {p:[b,2]}
       {}          | CHANGE . {} {t:[8]} /t | CHANGE . {} {t:[9]} /t | {t:[9]}
       {o:null}    | CHANGE . {o:{x:0,y:0}} {o:{x:1,y:0}} | CHANGE . {o:{x:0,y:0}} {o:{x:0,y:2}} | {o:{x:1,y:2}}
       [a]         | CHANGE . [a] [b]     | CHANGE . [a] [c]     | [b,c]
