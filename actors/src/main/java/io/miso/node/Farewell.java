@@ -56,18 +56,16 @@ final class Farewell {
     CompletableFuture<Void> notice =
         lives.clock().after(SLOW_HANDOFF.toMillis(), () -> onHandoff(this::reportSlow));
     AtomicBoolean lacksPeer = new AtomicBoolean();
-    CompletionStage<Done> copied = handOff(unconfirmed -> {
-      notice.cancel(false);
-      lacksPeer.set(!unconfirmed.isEmpty());
-    });
+    CompletionStage<Done> copied = handOff(unconfirmed -> lacksPeer.set(!unconfirmed.isEmpty()))
+        .thenCompose(done -> lacksPeer.get() && !hasStorage()
+            ? copiedToSeeds()
+            : CompletableFuture.completedStage(done))
+        .whenComplete((done, failure) -> notice.cancel(false));
     // A primary moves only to a peer that has its data, and a node without storage never returns to
     // try again.
     return hasStorage()
         ? copied.thenCombine(rolesMoved(), (one, other) -> other)
-        : copied
-            .thenCompose(
-                done -> lacksPeer.get() ? copiedToSeeds() : CompletableFuture.completedStage(done))
-            .thenCompose(done -> rolesMoved());
+        : copied.thenCompose(done -> rolesMoved());
   }
 
   /** A seed that has just restarted without storage knows no peer, and waits for this node's next dial. */

@@ -74,8 +74,9 @@ final class InitialLoad {
   /** Other nodes may name this one as their seed. Without storage or a lookup of the service, it finds them only if they dial again. */
   private boolean mayBeUnknowingSeed() {
     NodeSettings settings = lives.settings();
+    int peerPort = settings.security().isOn() ? settings.security().port() : settings.grpcPort();
     return lives.node().storage().isEmpty()
-        && settings.grpcPort() != 0
+        && peerPort != 0
         && Set.of(DiscoveryMethod.MDNS, DiscoveryMethod.CONFIG)
             .containsAll(settings.discovery().methods());
   }

@@ -190,9 +190,9 @@ public final class Dialling {
     book.addressesOf(id).forEach(this::endWaits);
   }
 
-  /** Stops the first round from waiting for the address. */
+  /** Stops the first round and {@link #dialSeeds} from waiting for the address. */
   public void settled(Seed address) {
-    firstRound.settled(address);
+    endWaits(address);
   }
 
   /** Handles a failed dial. */
