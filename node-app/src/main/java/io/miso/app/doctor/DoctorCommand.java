@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
     name = "doctor",
     description = {
       "Check for common problems. Prints one line per check, with a suggested fix.",
-      "Examines the node, its peers, the seeds in MISO_SEEDS and this machine, and changes nothing. Run it as the node's user, with the node's environment variables. It then examines the node at MISO_GRPC_HOST and MISO_GRPC_PORT by default.",
+      "Examines the node, its peers, the seeds in MISO_SEEDS and this machine, and changes nothing. Run it as the node's user, with the node's environment variables. For this command, MISO_GRPC_HOST and MISO_GRPC_PORT replace the default address 127.0.0.1:5001.",
       "Exits with 1 if it finds a fault. See docs/troubleshooting.md."
     })
 public final class DoctorCommand implements Callable<Integer> {
