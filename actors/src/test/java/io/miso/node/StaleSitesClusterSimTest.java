@@ -68,6 +68,38 @@ final class StaleSitesClusterSimTest {
   }
 
   @Test
+  void staleReplicaThatARegionHasDeleted_staysInTheCloud_ifThePrefixIsAddedAgain() {
+    try (Sites sites = new Sites(Map.of())) {
+      sites.start("cloud", "");
+      int region = sites.start("europe", "cloud", "catalog/", "europe/");
+      int shop = sites.start("a", "europe", "catalog/");
+      sites.run(shop);
+      sites.add(HUB, KEPT, 1);
+      sites.advance(60);
+      restartRegion(sites, region, "europe/");
+      sites.delete(region, KEPT);
+      sites.advance(120);
+      assertThat(sites.replicas(shop)).isZero();
+
+      restartRegion(sites, region, "catalog/", "europe/");
+
+      assertThat(List.of(HUB, region))
+          .allSatisfy(node -> assertThat(sites.objects(node)).containsExactly("catalog/kept"));
+    }
+  }
+
+  private static void restartRegion(Sites sites, int region, String... prefixes) {
+    sites.cluster.shutDown(region);
+    sites.cluster.restart(
+        region,
+        Map.of(
+            "miso.site.name", "europe",
+            "miso.site.uplinks", List.of(SimulatedCluster.addressOf(HUB).toString()),
+            "miso.site.prefixes", List.of(prefixes)));
+    sites.advance(60);
+  }
+
+  @Test
   void hubThatWasDownWhenAFunctionBegan_getsItsTombstonesBeforeAChildDropsThem() {
     try (Sites sites = new Sites(SHORT_RETENTION)) {
       sites.start("cloud", "");

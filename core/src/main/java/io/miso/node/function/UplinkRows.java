@@ -146,7 +146,10 @@ public final class UplinkRows {
           .addAllKnownMembers(UnmetMembers.withStorage(known(site)))
           .addAllKnownRemoved(known(site).getRemovedList());
     }
-    return summary.addAllExpelled(known(site).getExpelledList()).build();
+    return summary
+        .addAllExpelled(known(site).getExpelledList())
+        .setIsRoot(!site.hasParent())
+        .build();
   }
 
   private SiteOutline outline(FunctionView site, Connections connections) {
@@ -272,7 +275,10 @@ public final class UplinkRows {
         .setGrant(link.grant().encode())
         .addAllRemoved(summary.getRemovedList().stream().limit(MAX_REMOVED).toList());
     if (link.isToParent()) {
-      return record.setOutline(SiteOutline.newBuilder().setName(link.site())).build();
+      return record
+          .setOutline(SiteOutline.newBuilder().setName(link.site()))
+          .setIsRoot(summary.getIsRoot())
+          .build();
     }
     return record
         .setOutline(

@@ -188,7 +188,7 @@ public record EngineScope(
       }
     }
     if (replica.isShared() && !table.ordered().contains(key.object().function())) {
-      collected.dropped(key, last, replication.isKeptFromParent(key));
+      collected.dropped(key, last, replication.mayMissRootSite(key));
     }
     heap.left();
     table.listeners().dropped(key);

@@ -156,8 +156,8 @@ public interface Replication {
     return null;
   }
 
-  /** Returns true if this site has a parent, and that does not get this site's changes of a CRDT. */
-  default boolean isKeptFromParent(CrdtKey key) {
+  /** Returns true unless this site's changes of a CRDT are known to reach the root site. */
+  default boolean mayMissRootSite(CrdtKey key) {
     return false;
   }
 

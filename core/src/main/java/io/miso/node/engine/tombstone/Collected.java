@@ -34,7 +34,7 @@ public final class Collected {
   /**
    * Records that a replica was dropped in this version.
    *
-   * @param isLocal true if the parent site has not been sent the deletion
+   * @param isLocal true if the root site may not have been sent the deletion
    */
   public synchronized void dropped(CrdtKey key, Published last, boolean isLocal) {
     long nowMs = clock.steadyMillis();

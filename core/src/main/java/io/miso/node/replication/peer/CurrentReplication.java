@@ -133,8 +133,8 @@ public final class CurrentReplication implements Replication {
   }
 
   @Override
-  public boolean isKeptFromParent(CrdtKey key) {
-    return current.isKeptFromParent(key);
+  public boolean mayMissRootSite(CrdtKey key) {
+    return current.mayMissRootSite(key);
   }
 
   @Override

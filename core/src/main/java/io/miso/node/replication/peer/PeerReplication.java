@@ -362,8 +362,11 @@ public final class PeerReplication implements Replication {
   }
 
   @Override
-  public boolean isKeptFromParent(CrdtKey key) {
-    return directory.view().hasParent() && parentSite(key) == null;
+  public boolean mayMissRootSite(CrdtKey key) {
+    FunctionView view = directory.view();
+    NeighbourSite parent = view.sites().get(SiteNames.PARENT);
+    return view.hasParent()
+        && (parent == null || !parent.record().getIsRoot() || !parent.grant().mayWrite(key));
   }
 
   @Override
