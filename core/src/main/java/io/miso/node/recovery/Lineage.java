@@ -112,9 +112,9 @@ final class Lineage {
     return Math.max(own.getAllDroppedIn(), own.getDroppedInOrDefault(function, 0)) >= incarnation;
   }
 
-  /** Returns true if this directory has had all writes under a replica id, because it made them. */
+  /** Returns true if this directory has had all writes under a replica id, because it made them. Another copy may have continued the replica ids of a former node id. */
   boolean isAuthor(String function, ReplicaId replica) {
-    return isOwn(replica)
+    return id().equals(new NodeId(replica.nodeHigh(), replica.nodeLow()))
         && own.getStartsList().stream()
             .anyMatch(start -> replica.birth() > start.getGenerationsAfter()
                 && replica.birth()

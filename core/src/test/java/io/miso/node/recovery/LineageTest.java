@@ -2,6 +2,7 @@ package io.miso.node.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miso.crdt.ReplicaId;
 import io.miso.grpc.replication.v1.StartMark;
 import io.miso.grpc.storage.v1.StoredHistory;
 import io.miso.node.TestNodes;
@@ -67,6 +68,15 @@ final class LineageTest {
     assertThat(Lineages.of(own -> own.putDroppedIn("f", 20)).isAuthor("f", Lineages.own(1_001)))
         .isFalse();
     assertThat(Lineages.of(own -> own.setRolledBackIn(50)).isAuthor("f", Lineages.own(1_001)))
+        .isFalse();
+  }
+
+  @Test
+  void nodeIsNotTheAuthorOfAFormerId_whichTheOriginalMayHaveContinued() {
+    NodeId former = TestNodes.id(2);
+    Lineage clone = Lineages.of(own -> own.addFormerIds(former.toBytes()));
+
+    assertThat(clone.isAuthor("f", new ReplicaId(former.high(), former.low(), 1_001)))
         .isFalse();
   }
 
