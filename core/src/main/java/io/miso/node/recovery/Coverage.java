@@ -34,6 +34,7 @@ final class Coverage {
   private final boolean isSuperseded;
   private boolean knowsPresentId;
   private boolean knowsFormerId;
+  private boolean isOnlyInherited;
 
   /**
    * Interprets a recollection.
@@ -73,6 +74,11 @@ final class Coverage {
                   unlessDropped(overlap, position)));
         }
         fork = Math.max(fork, isPresent ? overlap.forkedIn() : 0);
+        isOnlyInherited |= isPresent
+            && position.getScope() == scope
+            && !overlap.isProven()
+            && history.getStartsList().stream()
+                .noneMatch(start -> start.getIncarnation() == position.getEpoch());
       }
     }
     this.forkedIn = fork;
@@ -113,6 +119,11 @@ final class Coverage {
   /** See {@link Lineage#isSupersededBy}. */
   boolean isSuperseded() {
     return isSuperseded;
+  }
+
+  /** Returns true if a position is unproven because the neighbour has it from a third node, and was not told its start. */
+  boolean isOnlyInherited() {
+    return isOnlyInherited;
   }
 
   boolean knowsPresentId() {

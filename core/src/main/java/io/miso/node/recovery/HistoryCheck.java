@@ -222,6 +222,11 @@ final class HistoryCheck {
           "node '" + scope.settings().nodeName() + "' has the data of "
               + SiteNames.describe(lineage.stored().getFormerSite())
               + "; a node that moves to another site needs an empty data directory");
+    } else if (RecoveryScope.isParent(neighbour)
+        && coverage.isOnlyInherited()
+        && core.awaitsOtherParent()) {
+      core.end(
+          this, Frames.goodbye(Goodbye.Reason.NOT_READY, "the node looks for a hub that knows it"));
     } else {
       noteHistory(coverage, theirs.getConfirms());
       noteIfUnchecked(theirs, introduced);

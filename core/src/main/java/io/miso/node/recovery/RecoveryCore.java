@@ -239,6 +239,11 @@ public final class RecoveryCore implements Core<Consumer<RecoveryCore>> {
             || due.stream().anyMatch(peer -> checks.containsKey(NodeId.of(peer.getNodeId()))));
   }
 
+  /** Returns true for a while after the first call, so that this node can dial the parent's other nodes. */
+  boolean awaitsOtherParent() {
+    return !awaited.isOverdue(SiteNames.PARENT, List.of(), scope.clock().steadyMillis());
+  }
+
   private static String siteOf(PeerIdentity neighbour) {
     return neighbour.uplink() == null ? SiteNames.OWN : neighbour.uplink().key();
   }

@@ -567,6 +567,58 @@ final class RecoveryClusterSimTest {
   }
 
   @Test
+  void removedNode_keepsItsUndeliveredWrites_ifItReviewsThemWithItsClone() {
+    script(Fleet.Option.SHORT_FORGET_AFTER, fleet -> {
+      Machine peer = fleet.start(Site.ROOT);
+      Machine original = fleet.start(Site.ROOT);
+      original.redis("SADD tags old");
+      fleet.replicate();
+      // After an orderly stop, it continues its replica ids.
+      original.shutDown().start();
+      fleet.replicate();
+      Machine clone = original.cloned().start();
+      fleet.replicate();
+      original.disconnect().redis("SADD tags new");
+      fleet.outlastMembership();
+      peer.redis("DEL tags");
+      fleet.outlastTombstones();
+
+      original.bringOnline();
+      fleet.settle();
+
+      expect("SISMEMBER tags new", "1", peer, original, clone);
+    });
+  }
+
+  @Test
+  void restoredShop_prefersAHubThatKnowsItsStarts() {
+    script(fleet -> {
+      Machine known = fleet.start(Site.ROOT);
+      Machine stranger = fleet.start(Site.ROOT);
+      Machine shop = fleet.add(SHOP);
+      fleet.cluster.network().partition(shop.address(), stranger.address());
+      shop.start().redis("SET shared:offer 1");
+      fleet.settle();
+      shop.redis("SET shared:voucher 50");
+      Machine.Backup backup = shop.backUpByCommand();
+      shop.shutDown().start().redis("DEL shared:voucher");
+      fleet.settle();
+      List.of(known, stranger).forEach(hub -> hub.shutDown().start());
+      fleet.settle();
+
+      shop.restore(backup);
+      fleet.updatePartitions();
+      fleet.cluster.network().partition(shop.address(), known.address());
+      shop.start();
+      fleet.advance(Duration.ofSeconds(8));
+      fleet.updatePartitions();
+      fleet.settle();
+
+      expect("KEYS *", "[shared:offer]", known, stranger, shop);
+    });
+  }
+
+  @Test
   void removedPrefix_needsNoReview_andTheOthersGetTheirDeletions() {
     script(fleet -> {
       Machine hub = fleet.start(Site.ROOT);
