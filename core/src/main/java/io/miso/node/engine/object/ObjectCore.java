@@ -527,7 +527,7 @@ public final class ObjectCore implements CrdtHandle.Owner {
     JoinReport.Revivals revivals = report.revivals();
     if (!isAbsent(known) || !isObsolete(theirs)) {
       joinInto(known, theirs, prepared, report);
-    } else if (revivals != null && theirs.state().isLive()) {
+    } else if (revivals != null && isVisible(theirs)) {
       // The dropped tombstone is needed again.
       scope()
           .collected()
@@ -597,8 +597,13 @@ public final class ObjectCore implements CrdtHandle.Owner {
             .state()
             .writeTimes()
             .anyBefore(shard().clock.millis() - scope().tombstones().restMs())
-        && theirs.state().isLive()
-        && replica.number() <= revivals.confirmed().applyAsLong(function.name);
+        && replica.number() <= revivals.confirmed().applyAsLong(function.name)
+        && isVisible(theirs);
+  }
+
+  /** The tombstone of an expired value still has its writes. */
+  private boolean isVisible(Incoming theirs) {
+    return theirs.state().at(shard().clock.millis()).isLive();
   }
 
   private LocalChange changeOf(Replica replica, Crdt<?> state, Versions versions) {
