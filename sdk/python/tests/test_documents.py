@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 from dataclasses import dataclass, field, replace
 from datetime import date, datetime, time, timezone
-from typing import Any
+from typing import Any, NamedTuple
 
 import pydantic
 import pytest
@@ -75,6 +75,33 @@ def test_an_update_marks_local_times_but_no_list_of_numbers(of: Any) -> None:
     ask = patches.change(Place.of("", "d", DOCUMENT), element_type(of), old, old, result)
     [operation] = decode(wire.Operation.FromString(ask.encoded()).patch)
     assert sorted(operation["whole"]) == ["/breaks/a~1b/0", "/day"]
+
+
+class Leg(NamedTuple):
+    start: str
+    end: str
+
+
+@dataclass
+class Trip:
+    leg: tuple[str, str] | None
+    legs: list[tuple[str, str]]
+    stops: tuple[str, ...]
+
+
+class TripModel(pydantic.BaseModel):
+    leg: Leg | None
+    legs: list[tuple[str, str]]
+    stops: tuple[str, ...]
+
+
+@pytest.mark.parametrize("of", [Trip, TripModel])
+def test_an_update_marks_only_tuples_of_a_fixed_length(of: Any) -> None:
+    old = {"leg": None, "legs": [], "stops": []}
+    result = of(leg=("a", "b"), legs=[("a", "b")], stops=("a", "b"))
+    ask = patches.change(Place.of("", "d", DOCUMENT), element_type(of), old, old, result)
+    [operation] = decode(wire.Operation.FromString(ask.encoded()).patch)
+    assert sorted(operation["tuples"]) == ["/leg", "/legs/0"]
 
 
 @pytest.mark.parametrize(("of", "alarm"), [(Device, Alarm), (DeviceModel, AlarmModel)])

@@ -7,7 +7,7 @@ import { describe } from "./names";
 import { change, edit, partOf, requirePointer } from "./patches";
 import type { Place } from "./place";
 import { elementsOf, requireDone, unexpected } from "./reading";
-import { type ElementSpec, typed } from "./schema";
+import { type ElementSpec, tuplesOf, typed } from "./schema";
 import type { Watch } from "./watch";
 
 const MAX_UPDATE_ATTEMPTS = 100;
@@ -140,7 +140,7 @@ export class Document<T> extends Placed<T | undefined> {
       if (result === undefined || result === null) {
         throw invalid(`the function of an update must return the new value, not ${describe(result)}`);
       }
-      const patch = change(stored, old, this.encode(result));
+      const patch = change(stored, old, this.encode(result), () => tuplesOf(this.type, result));
       const written = this.place.inBatch(async (queued) => {
         queued.require(() => hasVersion(version));
         await queued.change(() => patch, requireDone);

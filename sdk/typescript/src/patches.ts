@@ -4,6 +4,7 @@ import { toWire } from "./element";
 import { InvalidRequest } from "./errors";
 import type { Value as WireValue } from "./generated/miso/session/v1/session";
 import { requireText } from "./names";
+import type { Steps } from "./tuples";
 import type { Doing } from "./way";
 
 const MAX_TOKENS = 32;
@@ -34,10 +35,28 @@ export function edit(op: string, path: string, value: WireValue): Doing {
  *
  * @param stored the document as it was read; `undefined` to create it from the old value
  * @param old the encoding of the decoded document
+ * @param tuples returns the paths of the new value's arrays that have a fixed length
  */
-export function change(stored: WireValue | undefined, old: WireValue, next: WireValue): Doing {
+export function change(stored: WireValue | undefined, old: WireValue, next: WireValue, tuples: () => Steps[]): Doing {
   const creation = stored ? [] : [operation("default", "", { value: old })];
-  return patch(isDeepStrictEqual(old, next) ? creation : [...creation, operation("change", "", pruned(stored ?? old, old, next))]);
+  if (isDeepStrictEqual(old, next)) {
+    return patch(creation);
+  }
+  const changed = pruned(stored ?? old, old, next);
+  const paths = hasArray(changed.value) ? tuples().filter((path) => isUnpruned(changed.value, path)) : [];
+  return patch([...creation, operation("change", "", paths.length > 0 ? { ...changed, tuples: toWire(paths.map(pointerOf)) } : changed)]);
+}
+
+function hasArray({ kind }: WireValue): boolean {
+  return kind?.$case === "array" || (kind?.$case === "object" && [...kind.value.members.values()].some(hasArray));
+}
+
+function isUnpruned(part: WireValue | undefined, [name, ...rest]: Steps): boolean {
+  return name !== undefined && part?.kind?.$case === "object" ? isUnpruned(part.kind.value.members.get(name), rest) : part !== undefined;
+}
+
+function pointerOf(path: Steps): string {
+  return path.map((step) => `/${step.replaceAll("~", "~0").replaceAll("/", "~1")}`).join("");
 }
 
 /** Drops the equal members of two objects. The node assigns the new value if it stores no object there, so that one stays whole. */

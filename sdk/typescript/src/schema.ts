@@ -3,6 +3,7 @@ import { type ElementType, type Value, fromWire, toWire, untyped } from "./eleme
 import { InvalidRequest, WrongType } from "./errors";
 import { EvolvingType } from "./forms";
 import { timeOf } from "./times";
+import { type Steps, findTuples } from "./tuples";
 
 interface Issue {
   readonly message: string;
@@ -44,9 +45,28 @@ export function typed<E>(type: ElementSpec<E> | undefined): ElementType<E> {
 /** Returns the element type of a validator. */
 export function schemaType<E>(schema: StandardSchema<E> & Extensions<E>): ElementType<E> {
   if (!schemaTypes.has(schema)) {
-    schemaTypes.set(schema, new EvolvingType<E>({ encode: (value) => encode(schema, value) as Value, decode: (stored) => decode(schema, stored) }));
+    schemaTypes.set(schema, new SchemaType(schema));
   }
   return schemaTypes.get(schema) as ElementType<E>;
+}
+
+/** Returns the paths of the arrays in a value's encoding whose length its schema fixes. Without a schema, there are none. */
+export function tuplesOf<E>(type: ElementType<E>, value: E): Steps[] {
+  if (!(type instanceof SchemaType)) {
+    return [];
+  }
+  const { schema } = type as SchemaType<E>;
+  return findTuples(encode(schema, value), (probe) => validate(schema, probe).issues?.map(stepsOf) ?? []);
+}
+
+class SchemaType<E> extends EvolvingType<E> {
+  constructor(readonly schema: StandardSchema<E> & Extensions<E>) {
+    super({ encode: (value) => encode(schema, value) as Value, decode: (stored) => decode(schema, stored) });
+  }
+}
+
+function stepsOf(issue: Issue): Steps {
+  return Array.from(issue.path ?? [], (step) => String(typeof step === "object" ? step.key : step));
 }
 
 function encode<E>(schema: Extensions<E>, value: E): unknown {
@@ -73,7 +93,7 @@ function decode<E>(schema: StandardSchema<E>, stored: Value): E {
     const messages = new Map<string, string>();
     let isChanged = false;
     for (const issue of result.issues) {
-      const path = ["value", ...Array.from(issue.path ?? [], (step) => String(typeof step === "object" ? step.key : step))];
+      const path = ["value", ...stepsOf(issue)];
       const [id, key, parent] = [JSON.stringify(path), path.at(-1)!, path.slice(0, -1).reduce<unknown>(memberOf, root)];
       const part = refused.get(id) ?? { message: `${path.join(".")}: ${issue.message}`, untried: alternativesOf(memberOf(parent, key)) };
       refused.set(id, part);

@@ -1,10 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import * as v from "valibot";
 import { z } from "zod";
 import type { StatefulObject } from "@miso/sdk";
 import { fromWire, toWire } from "../src/element";
 import type { Value } from "../src/generated/miso/session/v1/session";
 import { change } from "../src/patches";
+import { type ElementSpec, tuplesOf, typed } from "../src/schema";
 import { sharedNode } from "./daemon";
 
 const Device = z.object({ online: z.boolean(), restarts: z.number(), alarms: z.array(z.object({ text: z.string(), at: z.date() })) });
@@ -17,11 +19,28 @@ async function objectOf(id: string): Promise<StatefulObject> {
 test("an update sends only the members that differ", () => {
   const old = toWire({ same: "x".repeat(100), inner: { same: 1, n: 1, gone: 1 }, fresh: { a: 1, b: 1 } });
   const stored = toWire({ same: "x".repeat(100), inner: { same: 1, n: 1, gone: 1 } });
-  const patch = change(stored, old, toWire({ same: "x".repeat(100), inner: { same: 1, n: 2 }, fresh: { a: 1, b: 2 } }));
+  const patch = change(stored, old, toWire({ same: "x".repeat(100), inner: { same: 1, n: 2 }, fresh: { a: 1, b: 2 } }), () => []);
   assert.deepEqual(fromWire((patch as { value: Value }).value), [
     { op: "change", path: "", old: { inner: { n: 1, gone: 1 }, fresh: { a: 1, b: 1 } }, value: { inner: { n: 2 }, fresh: { a: 1, b: 2 } } },
   ]);
 });
+
+const zodLeg = z.tuple([z.string(), z.string()]);
+const valibotLeg = v.tuple([v.string(), v.string()]);
+const TRIPS: Record<string, ElementSpec<unknown>> = {
+  Zod: z.object({ same: zodLeg, "a/b": zodLeg.nullable(), legs: z.array(zodLeg).min(1), tags: z.array(z.string()) }),
+  Valibot: v.object({ same: valibotLeg, "a/b": v.nullable(valibotLeg), legs: v.pipe(v.array(valibotLeg), v.minLength(1)), tags: v.array(v.string()) }),
+};
+
+for (const [library, schema] of Object.entries(TRIPS)) {
+  test(`an update marks the changed tuples of a ${library} schema, but no list`, () => {
+    const leg = ["a", "b"];
+    const old = toWire({ same: leg, "a/b": null, legs: [["c", "d"]], tags: [] });
+    const next = { same: leg, "a/b": leg, legs: [leg], tags: leg };
+    const patch = change(old, old, toWire(next), () => tuplesOf(typed(schema), next));
+    assert.deepEqual((fromWire((patch as { value: Value }).value) as [{ tuples: string[] }])[0].tuples, ["/a~1b", "/legs/0"]);
+  });
+}
 
 test("an update keeps the fields that its schema drops, also in array elements", async () => {
   const object = await objectOf("unknown");

@@ -13,7 +13,7 @@ from typing import Annotated, Any, Literal, NamedTuple, Union
 
 from ._comparison import identity, order
 from ._numpy import native
-from ._scalars import SCALARS
+from ._scalars import SCALARS, TupleParts
 
 KINDS: dict[type, str] = {
     str: "a str",
@@ -207,7 +207,7 @@ def _tuple(parts: list[tuple[_Converter, _Converter]]) -> tuple[_Converter, _Con
             raise Mismatch(f"{values!r:.40} is not a tuple of {len(parts)} items")
         return [_member(parts[i][side], f"[{i}]", value) for i, value in enumerate(values)]
 
-    return (lambda value: each(value, 0)), (lambda plain: tuple(each(plain, 1)))
+    return (lambda value: TupleParts(each(value, 0))), (lambda plain: tuple(each(plain, 1)))
 
 
 def _sequence(kind: Any, encode: _Converter, decode: _Converter) -> tuple[_Converter, _Converter]:
@@ -417,6 +417,10 @@ def _model_part(of: Any) -> tuple[_Converter, _Converter]:
         ):
             return _scalar(scalar)
     adapter = sys.modules["pydantic"].TypeAdapter(of)
-    return _guarded(
-        lambda value: adapter.dump_python(value, mode="json", warnings="error"), of
-    ), itself
+
+    def encode(value: Any) -> Any:
+        plain = adapter.dump_python(value, mode="json", warnings="error")
+        is_named_tuple = hasattr(of, "_fields") and isinstance(plain, list)
+        return TupleParts(plain) if is_named_tuple else plain
+
+    return _guarded(encode, of), itself

@@ -9,7 +9,7 @@ from typing import Any, TypeVar
 from ._core.encoding import delimited
 from ._numpy import native
 from ._places import DOCUMENT, Ask, Place
-from ._scalars import LocalParts
+from ._scalars import LocalParts, TupleParts
 from ._settings import well_formed
 from ._wire import session_pb2 as wire
 from .elements import ANY, ElementType, Plain, decode, element_type, encode, identity, serialize
@@ -100,25 +100,27 @@ def change(place: Place, of: ElementType[Any], stored: Plain, old: Plain, result
     if identity(old) != identity(new):
         old, new = _pruned(old if stored is None else stored, old, new)
         operations.append({"op": "change", "path": "", "old": old, "value": new})
-        if times := list(_local_times(new, encoded, "")):
-            operations[-1]["whole"] = times
+        for mark, path in _marks(new, encoded, ""):
+            operations[-1].setdefault(mark, []).append(path)
     return _patch(place, operations, _nothing, "done")
 
 
-def _local_times(changed: Plain, encoded: Plain, path: str) -> Iterator[str]:
-    """Yields the paths of the local dates and times.
+def _marks(changed: Plain, encoded: Plain, path: str) -> Iterator[tuple[str, str]]:
+    """Yields the arrays that must not merge like lists, as a member of the operation and a path.
 
-    Their numbers must not merge separately: 31 January and 15 February would give 31 February.
+    A local date is assigned as a whole, because 31 January and 15 February would give 31 February.
     """
     if isinstance(encoded, LocalParts):
-        yield path
+        yield "whole", path
     elif isinstance(changed, list):
+        if isinstance(encoded, (TupleParts, tuple)):
+            yield "tuples", path
         for index, item in enumerate(changed):
-            yield from _local_times(item, encoded[index], f"{path}/{index}")
+            yield from _marks(item, encoded[index], f"{path}/{index}")
     elif isinstance(changed, dict):
         for name, member in changed.items():
             token = name.replace("~", "~0").replace("/", "~1")
-            yield from _local_times(member, encoded[name], f"{path}/{token}")
+            yield from _marks(member, encoded[name], f"{path}/{token}")
 
 
 def _pruned(stored: Plain, old: Plain, new: Plain) -> tuple[Plain, Plain]:

@@ -28,6 +28,12 @@ class TimeText(str):
     __slots__ = ()
 
 
+class TupleParts(list[Any]):
+    """An encoded tuple of a fixed length, as distinct from a list."""
+
+    __slots__ = ()
+
+
 class LocalParts(list[int]):
     """An encoded local date or time, as distinct from a list of numbers."""
 

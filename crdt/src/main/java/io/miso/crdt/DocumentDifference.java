@@ -18,11 +18,13 @@ import org.jspecify.annotations.Nullable;
 final class DocumentDifference {
   private final DocumentEditor editor;
   private final Set<JsonPointer> whole;
+  private final Set<JsonPointer> tuples;
 
-  /** @param whole see {@link DocumentPatch.Edit#whole} */
-  DocumentDifference(DocumentEditor editor, Set<JsonPointer> whole) {
+  /** The sets are those of a {@link DocumentPatch.Edit}. */
+  DocumentDifference(DocumentEditor editor, Set<JsonPointer> whole, Set<JsonPointer> tuples) {
     this.editor = editor;
     this.whole = whole;
+    this.tuples = tuples;
   }
 
   /** @param at the path of the new value within that of the edit */
@@ -68,6 +70,7 @@ final class DocumentDifference {
           .forEach(
               (name, member) -> writeNew(Place.ofMember(created, name), at.child(name), member));
     } else if (value instanceof ArrayValue list
+        && !tuples.contains(at)
         && isList(list)
         && (isVacant || isEmptyArray(node))) {
       DocumentNode array = isVacant ? editor.assignEmpty(place, value) : requireNonNull(node);
@@ -80,7 +83,7 @@ final class DocumentDifference {
     }
   }
 
-  /** Any other array may be a tuple, such as coordinates, and two of those must not be concatenated. */
+  /** Any other array may be an undeclared tuple, such as coordinates, and two of those must not be concatenated. */
   private static boolean isList(ArrayValue array) {
     List<Value> elements = array.elements();
     return elements.size() <= 1
@@ -125,12 +128,24 @@ final class DocumentDifference {
     for (int i = 0; i < origins.length; i++) {
       isInOrder &= origins[i] == i;
     }
-    if (isInOrder) {
+    if (isInOrder
+        && old.size() == next.size()
+        && (tuples.contains(at) || (areNumbers(old) && areNumbers(next)))) {
+      // Concurrent changes of a pair must leave a pair.
+      for (int i = 0; i < nodes.size(); i++) {
+        write(
+            Place.of(array, nodes.get(i)), at.child(Integer.toString(i)), old.get(i), next.get(i));
+      }
+    } else if (isInOrder) {
       writeList(array, at, nodes, stored, old, next);
     } else {
       writeSet(array, at, nodes, stored, origins, old, next);
     }
     return true;
+  }
+
+  private static boolean areNumbers(List<Value> values) {
+    return values.stream().allMatch(value -> value.kind() == Value.Kind.NUMBER);
   }
 
   private void writeList(

@@ -74,9 +74,21 @@ public record DocumentPatch(List<Edit> edits) {
    *
    * @param old what the writer read at the path before it computed the value
    * @param whole the paths within the value that a {@link Op#CHANGE} assigns as a whole, such as the array of a date
+   * @param tuples the paths within the value of the arrays that have a fixed length, which a {@link Op#CHANGE} changes by index
    */
   public record Edit(
-      Op op, JsonPointer path, Value value, JsonPointer from, Value old, Set<JsonPointer> whole) {
+      Op op,
+      JsonPointer path,
+      Value value,
+      JsonPointer from,
+      Value old,
+      Set<JsonPointer> whole,
+      Set<JsonPointer> tuples) {
+    public Edit(
+        Op op, JsonPointer path, Value value, JsonPointer from, Value old, Set<JsonPointer> whole) {
+      this(op, path, value, from, old, whole, Set.of());
+    }
+
     public Edit(Op op, JsonPointer path, Value value, JsonPointer from, Value old) {
       this(op, path, value, from, old, Set.of());
     }
@@ -91,8 +103,13 @@ public record DocumentPatch(List<Edit> edits) {
         throw new IllegalArgumentException(
             "a document can be nested at most " + Document.MAX_DEPTH + " levels deep");
       }
-      // Sorted, because clients can choose paths whose hashes collide.
-      whole = whole.isEmpty() ? Set.of() : Collections.unmodifiableSet(new TreeSet<>(whole));
+      whole = copyOf(whole);
+      tuples = copyOf(tuples);
+    }
+
+    /** Sorts the paths, because clients can choose ones whose hashes collide. */
+    private static Set<JsonPointer> copyOf(Set<JsonPointer> paths) {
+      return paths.isEmpty() ? Set.of() : Collections.unmodifiableSet(new TreeSet<>(paths));
     }
   }
 
@@ -148,14 +165,15 @@ public record DocumentPatch(List<Edit> edits) {
         op.hasValue() ? member(object, "value") : Value.nullValue(),
         op.hasSource() ? pointer(object, "from") : JsonPointer.ROOT,
         op == Op.CHANGE ? member(object, "old") : Value.nullValue(),
-        op == Op.CHANGE ? wholePaths(object) : Set.of());
+        op == Op.CHANGE ? pointers(object, "whole") : Set.of(),
+        op == Op.CHANGE ? pointers(object, "tuples") : Set.of());
   }
 
-  private static Set<JsonPointer> wholePaths(ObjectValue operation) {
-    Value paths = operation.members().getOrDefault("whole", DocumentEditor.EMPTY_ARRAY);
+  private static Set<JsonPointer> pointers(ObjectValue operation, String name) {
+    Value paths = operation.members().getOrDefault(name, DocumentEditor.EMPTY_ARRAY);
     if (!(paths instanceof ArrayValue array)
         || !array.elements().stream().allMatch(Value.Text.class::isInstance)) {
-      throw new IllegalArgumentException("'whole' must be an array of strings");
+      throw new IllegalArgumentException("'" + name + "' must be an array of strings");
     }
     return array.elements().stream()
         .map(path -> JsonPointer.parse(((Value.Text) path).value()))
@@ -196,11 +214,16 @@ public record DocumentPatch(List<Edit> edits) {
       members.put("old", edit.old);
     }
     if (!edit.whole.isEmpty()) {
-      members.put(
-          "whole",
-          Value.array(edit.whole.stream().map(path -> Value.of(path.toString())).toList()));
+      members.put("whole", toValue(edit.whole));
+    }
+    if (!edit.tuples.isEmpty()) {
+      members.put("tuples", toValue(edit.tuples));
     }
     return Value.object(members);
+  }
+
+  private static Value toValue(Set<JsonPointer> paths) {
+    return Value.array(paths.stream().map(path -> Value.of(path.toString())).toList());
   }
 
   /** Returns true if the patch can only remove values. */

@@ -235,12 +235,10 @@ final class ElementMatching {
   /** Pairs the elements of two versions of a list. */
   static Pairs align(List<Value> old, List<Value> next) {
     Pairs pairs = new Pairs(old, next);
-    // Concurrent changes of a pair of coordinates must leave a pair.
-    boolean isByIndex = old.size() == next.size() && areNumbers(old) && areNumbers(next);
     int start = 0;
     int oldEnd = old.size();
     int end = next.size();
-    while (start < Math.min(oldEnd, end) && (isByIndex || old.get(start).equals(next.get(start)))) {
+    while (start < Math.min(oldEnd, end) && old.get(start).equals(next.get(start))) {
       pairs.add(start, start);
       start++;
     }
@@ -253,10 +251,6 @@ final class ElementMatching {
     keepLongestAscending(pairs);
     pairChanged(pairs, identity);
     return pairs;
-  }
-
-  private static boolean areNumbers(List<Value> values) {
-    return values.stream().allMatch(value -> value.kind() == Value.Kind.NUMBER);
   }
 
   /**

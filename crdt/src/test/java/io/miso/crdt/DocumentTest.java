@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -41,11 +42,19 @@ final class DocumentTest {
             new Edit(op, path, Value.nullValue(), JsonPointer.parse(parts[2]), Value.nullValue()));
       } else if (op == Op.CHANGE) {
         List<Value> both = ((ArrayValue) Json.of("[" + parts[2] + "]")).elements();
-        Set<JsonPointer> whole = both.stream()
-            .skip(2)
-            .map(each -> JsonPointer.parse(((Value.Text) each).value()))
-            .collect(Collectors.toSet());
-        parsed.add(new Edit(op, path, both.get(1), JsonPointer.ROOT, both.get(0), whole));
+        // Further paths are assigned as a whole, and those in brackets are tuples.
+        List<Value> marks = both.subList(2, both.size());
+        Set<JsonPointer> tuples = pointers(marks.stream()
+            .flatMap(each ->
+                each instanceof ArrayValue array ? array.elements().stream() : Stream.empty()));
+        parsed.add(new Edit(
+            op,
+            path,
+            both.get(1),
+            JsonPointer.ROOT,
+            both.get(0),
+            pointers(marks.stream().filter(Value.Text.class::isInstance)),
+            tuples));
       } else {
         parsed.add(new Edit(op, path, parts.length < 3 ? Value.nullValue() : Json.of(parts[2])));
       }
@@ -53,6 +62,12 @@ final class DocumentTest {
     DocumentPatch patch = new DocumentPatch(parsed);
     assertThat(DocumentPatch.parse(patch.toValue())).isEqualTo(patch);
     return patch;
+  }
+
+  private static Set<JsonPointer> pointers(Stream<Value> paths) {
+    return paths
+        .map(each -> JsonPointer.parse(((Value.Text) each).value()))
+        .collect(Collectors.toSet());
   }
 
   static Mutation<Document> edit(Document state, ReplicaId writer, long clock, String edits) {
@@ -183,6 +198,11 @@ final class DocumentTest {
       {}          | CHANGE . {} {o:{n:1,l:[a]}} | CHANGE . {o:null} {o:{n:2,l:[b]}} | {o:{n:2,l:[a,b]}}
       {}          | CHANGE . {} {p:[1,2]} | CHANGE . {} {p:[3,4]} | {p:[3,4]}
       {}          | CHANGE . {} {p:[a,1]} | CHANGE . {} {p:[b,2]} | {p:[b,2]}
+      {}          | CHANGE . {} {p:[a,b]} [/p] | CHANGE . {} {p:[c,d]} [/p] | {p:[c,d]}
+      {p:[a,b]}   | CHANGE . {p:[a,b]} {p:[c,b]} [/p] | CHANGE . {p:[a,b]} {p:[d,b]} [/p] | {p:[d,b]}
+      {p:[a,b]}   | CHANGE . {p:[a,b]} {p:[b,a]} [/p] | CHANGE . {p:[a,b]} {p:[a,c]} [/p] | {p:[b,c]}
+      {}          | CHANGE . {p:[a,1]} {p:[b,1]} [/p] | CHANGE . {p:[a,1]} {p:[c,2]} [/p] | {p:[c,2]}
+      {p:[a,b,c]} | CHANGE . {p:[a,b,c]} {p:[a,b]} [/p] | APPEND /p d | {p:[a,b,d]}
       {}          | CHANGE . {} {t:[8]} /t | CHANGE . {} {t:[9]} /t | {t:[9]}
       {o:null}    | CHANGE . {o:{x:0,y:0}} {o:{x:1,y:0}} | CHANGE . {o:{x:0,y:0}} {o:{x:0,y:2}} | {o:{x:1,y:2}}
       [a]         | CHANGE . [a] [b]     | CHANGE . [a] [c]     | [b,c]

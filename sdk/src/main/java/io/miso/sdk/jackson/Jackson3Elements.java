@@ -4,7 +4,12 @@ import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
 import io.miso.sdk.binding.PlainValues;
 import java.lang.reflect.Type;
+import java.util.HashSet;
+import java.util.Set;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.TokenStreamContext;
+import tools.jackson.core.util.JsonGeneratorDelegate;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.MapperFeature;
@@ -71,7 +76,7 @@ public final class Jackson3Elements {
         () -> codec(mapper, Object.class, Times.Format.CURRENT));
   }
 
-  private static <E> ElementType<E> codec(ObjectMapper mapper, Type type, Times.Format times) {
+  private static <E> MappedCodec<E> codec(ObjectMapper mapper, Type type, Times.Format times) {
     JavaType known = mapper.constructType(type);
     ObjectWriter writer = mapper.writerFor(known).withAttribute(Times.Format.class, times);
     return new Codec<>(
@@ -85,7 +90,7 @@ public final class Jackson3Elements {
 
   private record Codec<E>(
       ObjectMapper mapper, JavaType type, ObjectWriter writer, ObjectReader reader)
-      implements ElementType<E> {
+      implements MappedCodec<E> {
 
     @Override
     public Element encode(E value) {
@@ -95,6 +100,24 @@ public final class Jackson3Elements {
       } catch (JacksonException e) {
         throw Plain.invalid(path(e), "Jackson cannot serialize it: " + e.getOriginalMessage(), e);
       }
+    }
+
+    @Override
+    public Set<String> tuplesOf(E value) {
+      Set<String> paths = new HashSet<>();
+      try (JsonGenerator observer = new JsonGeneratorDelegate(TokenBuffer.forGeneration(), false) {
+        @Override
+        public JsonGenerator writeEndArray() {
+          TokenStreamContext array = streamWriteContext();
+          if (array.getEntryCount() > 0 && MappedCodec.isTuple(array.currentValue())) {
+            paths.add(array.pathAsPointer().head().toString());
+          }
+          return super.writeEndArray();
+        }
+      }) {
+        writer.writeValue(observer, value);
+      }
+      return paths;
     }
 
     @Override

@@ -1,6 +1,9 @@
 package io.miso.sdk.jackson;
 
 import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonStreamContext;
+import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
@@ -18,6 +21,8 @@ import io.miso.sdk.binding.PlainValues;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Type;
+import java.util.HashSet;
+import java.util.Set;
 
 /**
  * Creates {@link ElementType}s for records, enums, sealed interfaces and any other type that
@@ -91,7 +96,7 @@ public final class JacksonElements {
         () -> codec(mapper, Object.class, Times.Format.CURRENT));
   }
 
-  private static <E> ElementType<E> codec(ObjectMapper mapper, Type type, Times.Format times) {
+  private static <E> MappedCodec<E> codec(ObjectMapper mapper, Type type, Times.Format times) {
     JavaType known = mapper.constructType(type);
     ObjectWriter writer = mapper.writerFor(known).withAttribute(Times.Format.class, times);
     return new Codec<>(
@@ -105,7 +110,7 @@ public final class JacksonElements {
 
   private record Codec<E>(
       ObjectMapper mapper, JavaType type, ObjectWriter writer, ObjectReader reader)
-      implements ElementType<E> {
+      implements MappedCodec<E> {
 
     @Override
     public Element encode(E value) {
@@ -117,6 +122,27 @@ public final class JacksonElements {
       } catch (IOException e) {
         throw new UncheckedIOException(e); // unexpected: all I/O is in memory
       }
+    }
+
+    @Override
+    public Set<String> tuplesOf(E value) {
+      Set<String> paths = new HashSet<>();
+      try (JsonGenerator observer =
+          new JsonGeneratorDelegate(new TokenBuffer(mapper, false), false) {
+            @Override
+            public void writeEndArray() throws IOException {
+              JsonStreamContext array = getOutputContext();
+              if (array.getEntryCount() > 0 && MappedCodec.isTuple(array.getCurrentValue())) {
+                paths.add(array.pathAsPointer().head().toString());
+              }
+              super.writeEndArray();
+            }
+          }) {
+        writer.writeValue(observer, value);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e); // unexpected: the value has been encoded before
+      }
+      return paths;
     }
 
     @Override

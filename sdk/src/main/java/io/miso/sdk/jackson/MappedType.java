@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -36,8 +37,8 @@ final class MappedType<E> implements EvolvingType<E>, PartEncoder<E> {
   };
 
   private final Class<?> type;
-  private final Function<Times.Format, ElementType<E>> codecs;
-  private final ElementType<E> codec;
+  private final Function<Times.Format, MappedCodec<E>> codecs;
+  private final MappedCodec<E> codec;
   private final @Nullable ElementType<E> legacy;
   private final @Nullable ElementType<E> marked;
   private final Supplier<ElementType<Object>> anyClass;
@@ -46,7 +47,7 @@ final class MappedType<E> implements EvolvingType<E>, PartEncoder<E> {
 
   private MappedType(
       Class<?> type,
-      Function<Times.Format, ElementType<E>> codecs,
+      Function<Times.Format, MappedCodec<E>> codecs,
       @Nullable ElementType<E> legacy,
       @Nullable ElementType<E> marked,
       Supplier<ElementType<Object>> anyClass,
@@ -63,7 +64,7 @@ final class MappedType<E> implements EvolvingType<E>, PartEncoder<E> {
 
   static <E> ElementType<E> ofDefaultMapper(
       Class<E> type,
-      Function<Times.Format, ElementType<E>> codecs,
+      Function<Times.Format, MappedCodec<E>> codecs,
       Supplier<ElementType<Object>> anyClass) {
     return new MappedType<>(
         type,
@@ -77,7 +78,7 @@ final class MappedType<E> implements EvolvingType<E>, PartEncoder<E> {
   /** A user's mapper has one form of times, and its own defaults. */
   static <E> ElementType<E> ofOwnMapper(
       Class<?> type,
-      Function<Times.Format, ElementType<E>> codecs,
+      Function<Times.Format, MappedCodec<E>> codecs,
       Supplier<ElementType<Object>> anyClass) {
     return new MappedType<>(type, codecs, null, null, anyClass, new DefaultMembers());
   }
@@ -95,6 +96,11 @@ final class MappedType<E> implements EvolvingType<E>, PartEncoder<E> {
   @Override
   public Element encodeWithTimesAsText(E value) {
     return codecs.apply(Times.Format.LOCAL_AS_TEXT).encode(value);
+  }
+
+  @Override
+  public Set<String> tuplesOf(E value) {
+    return codec.tuplesOf(value);
   }
 
   @Override

@@ -124,7 +124,8 @@ final class Schemas {
       Map<String, Object> members = switch (op) {
         case REMOVE, UNSET -> object();
         case MOVE, COPY -> object("from", POINTER);
-        case CHANGE -> object("old", part, "value", part, "whole", arrayOf(POINTER));
+        case CHANGE ->
+          object("old", part, "value", part, "whole", arrayOf(POINTER), "tuples", arrayOf(POINTER));
         case ADD, REPLACE, TEST, SET, DEFAULT, INCREMENT, APPEND, INSERT, MERGE ->
           object("value", part);
       };
@@ -135,7 +136,7 @@ final class Schemas {
       Map<String, Object> all =
           object("op", object("type", "string", "enum", labels), "path", POINTER);
       all.putAll(members);
-      forms.add(record(all, "whole"));
+      forms.add(record(all, "whole", "tuples"));
     });
     return anyOf(forms.toArray());
   }

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -67,21 +68,28 @@ final class Patches {
           .pruned(PlainValues.of(stored == null ? old : stored));
       Map<String, @Nullable Object> operation = operation("change", "", change.next);
       operation.put("old", change.old);
-      if (type instanceof PartEncoder<T> encoder && hasNumberList(change.next)) {
+      if (type instanceof PartEncoder<T> encoder
+          && hasItem(change.next, Number.class::isInstance)) {
         List<String> times = new ArrayList<>();
         findTimes(change.next, PlainValues.of(encoder.encodeWithTimesAsText(result)), "", times);
         operation.put("whole", times);
+      }
+      if (type instanceof PartEncoder<T> encoder
+          && hasItem(change.next, item -> !(item instanceof Number))) {
+        operation.put(
+            "tuples", encoder.tuplesOf(result).stream().filter(change::reaches).toList());
       }
       operations.add(operation);
     }
     return new Op.Patch(Element.ofArray(operations));
   }
 
-  private static boolean hasNumberList(@Nullable Object part) {
+  /** Returns true if a list within a value has a selected item. */
+  private static boolean hasItem(@Nullable Object part, Predicate<@Nullable Object> selection) {
     return part instanceof List<?> items
-        ? items.stream().anyMatch(item -> item instanceof Number || hasNumberList(item))
+        ? items.stream().anyMatch(item -> selection.test(item) || hasItem(item, selection))
         : part instanceof Map<?, ?> members
-            && members.values().stream().anyMatch(Patches::hasNumberList);
+            && members.values().stream().anyMatch(member -> hasItem(member, selection));
   }
 
   /** Adds the paths of the local dates and times. Their numbers must not merge separately: 31 January and 15 February would give 31 February. */
@@ -102,6 +110,16 @@ final class Patches {
   }
 
   private record Change(@Nullable Object old, @Nullable Object next) {
+    /** Returns false if a path was pruned from the new value. */
+    boolean reaches(String path) {
+      Object part = next;
+      String[] tokens = path.split("/", -1);
+      for (int i = 1; i < tokens.length && part instanceof Map<?, ?> members; i++) {
+        part = members.get(tokens[i].replace("~1", "/").replace("~0", "~"));
+      }
+      return part != null;
+    }
+
     /** Drops the equal members of two objects. The node assigns the new value if it stores no object there, so that one stays whole. */
     Change pruned(@Nullable Object stored) {
       if (!(stored instanceof Map<?, ?> present

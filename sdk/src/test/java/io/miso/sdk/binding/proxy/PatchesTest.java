@@ -3,6 +3,7 @@ package io.miso.sdk.binding.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
@@ -15,6 +16,7 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -52,5 +54,41 @@ final class PatchesTest {
     assertThat(operation.get("whole"))
         .asInstanceOf(LIST)
         .containsExactlyInAnyOrder("/day", "/breaks/a~1b/0");
+  }
+
+  @JsonFormat(shape = JsonFormat.Shape.ARRAY)
+  record Leg(String from, String to) {}
+
+  record Trip(
+      Leg same,
+      Leg next,
+      Map<String, List<Leg>> legs,
+      Set<String> tags,
+      List<String> stops,
+      LocalDate day) {}
+
+  static Stream<ElementType<Trip>> tripTypes() {
+    return Stream.of(JacksonElements.of(Trip.class), Jackson3Elements.of(Trip.class));
+  }
+
+  @ParameterizedTest
+  @MethodSource("tripTypes")
+  void change_marksTheChangedTuples_butNoCollection(ElementType<Trip> type) {
+    Leg leg = new Leg("a", "b");
+    Element old = type.encode(new Trip(leg, null, null, null, null, null));
+    Trip next = new Trip(
+        leg,
+        leg,
+        Map.of("a/b", List.of(leg, leg)),
+        Set.of("a"),
+        List.of("a", "b"),
+        LocalDate.of(2027, 1, 1));
+
+    Op.Patch patch = (Op.Patch) Patches.change(old, old, next, type);
+
+    Map<?, ?> operation = (Map<?, ?>) ((List<?>) PlainValues.of(patch.operations())).get(0);
+    assertThat(operation.get("tuples"))
+        .asInstanceOf(LIST)
+        .containsExactlyInAnyOrder("/next", "/legs/a~1b/0", "/legs/a~1b/1");
   }
 }
