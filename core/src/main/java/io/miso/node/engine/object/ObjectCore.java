@@ -525,18 +525,21 @@ public final class ObjectCore implements CrdtHandle.Owner {
   private void joinIntact(Incoming theirs, List<LargeJoin> prepared, JoinReport report) {
     Replica known = find(theirs.key());
     JoinReport.Revivals revivals = report.revivals();
-    if (!isAbsent(known) || !isObsolete(theirs)) {
-      joinInto(known, theirs, prepared, report);
-    } else if (revivals != null && isVisible(theirs)) {
-      // The dropped tombstone is needed again.
-      scope()
-          .collected()
-          .restorable(theirs.key(), theirs.state())
-          .ifPresent(tombstone -> joinInto(
-              known,
-              new Incoming(theirs.key(), tombstone, true),
-              List.of(),
-              new JoinReport(report.damaged(), revivals.removals(), report.conflicted(), null)));
+    Crdt<?> tombstone = isAbsent(known)
+        ? scope().collected().covering(theirs.key(), theirs.state()).orElse(null)
+        : null;
+    if (tombstone == null) {
+      if (!isAbsent(known) || !isLongExpired(theirs)) {
+        joinInto(known, theirs, prepared, report);
+      }
+    } else if (revivals != null
+        && isVisible(theirs)
+        && scope().collected().isRestorable(theirs.key())) {
+      joinInto(
+          known,
+          new Incoming(theirs.key(), tombstone, true),
+          List.of(),
+          new JoinReport(report.damaged(), revivals.removals(), report.conflicted(), null));
     }
   }
 
@@ -615,13 +618,12 @@ public final class ObjectCore implements CrdtHandle.Owner {
     return replica == null || replica.state() == LifeCycle.ABSENT;
   }
 
-  /** Returns true if the state is a tombstone that this node has dropped already, or expired so long ago that no renewal is still on its way. A trigger counts a log of any age. */
-  private boolean isObsolete(Incoming theirs) {
+  /** Returns true if the state expired so long ago that no renewal is still on its way. A trigger counts a log of any age. */
+  private boolean isLongExpired(Incoming theirs) {
     Crdt<?> state = theirs.state();
-    return scope().collected().covering(theirs.key(), state).isPresent()
-        || (state.expires()
-            && !isAwaitedLog(theirs.key())
-            && state.cleared(shard().clock.millis() - graceMs(theirs)).isEmpty());
+    return state.expires()
+        && !isAwaitedLog(theirs.key())
+        && state.cleared(shard().clock.millis() - graceMs(theirs)).isEmpty();
   }
 
   /** Returns for how long after its expiry a state is accepted. A trigger in the parent site delivers a log's entries until they are purged. */

@@ -42,10 +42,7 @@ public final class Collected {
     dropped.removeEnded(nowMs);
     dropped.remove(key);
     if (!last.isLive() && last.weight() <= MAX_WEIGHT) {
-      dropped.add(key, last, nowMs + rememberedMs);
-      if (isLocal) {
-        dropped.markLocal();
-      }
+      dropped.add(key, last, nowMs + rememberedMs, isLocal);
     }
   }
 
@@ -68,8 +65,8 @@ public final class Collected {
         : Optional.empty();
   }
 
-  /** Like {@link #covering}, for a tombstone that may be replicated again. A site that shares a prefix again must not spread its deletions of stale replicas. */
-  public synchronized Optional<Crdt<?>> restorable(CrdtKey key, Crdt<?> theirs) {
-    return dropped == null || dropped.isLocal(key) ? Optional.empty() : covering(key, theirs);
+  /** Returns true if a dropped tombstone may be replicated again. A site that shares a prefix again must not spread its deletions of stale replicas. */
+  public synchronized boolean isRestorable(CrdtKey key) {
+    return dropped != null && dropped.isShared(key);
   }
 }

@@ -38,14 +38,14 @@ final class TombstoneRing {
   }
 
   /** Adds a key that is not present. A full ring loses its oldest entry. The times must not decrease. */
-  void add(CrdtKey key, Published version, long endMs) {
+  void add(CrdtKey key, Published version, long endMs, boolean isLocal) {
     oldest = Math.max(oldest, next + 1 - keys.length);
     int slot = slotOf(next);
     int bucket = bucketOf(key);
     keys[slot] = version instanceof ReplicaRecord ? key.object() : key;
     versions[slot] = version instanceof ReplicaRecord record ? record.atRest() : version;
     untilMs[slot] = endMs;
-    local.clear(slot);
+    local.set(slot, isLocal);
     previous[slot] = newestOfBucket[bucket];
     newestOfBucket[bucket] = next++;
   }
@@ -61,14 +61,10 @@ final class TombstoneRing {
     return version instanceof Published whole ? whole : ReplicaRecord.from(version);
   }
 
-  /** Marks the entry that was added last. */
-  void markLocal() {
-    local.set(slotOf(next - 1));
-  }
-
-  boolean isLocal(CrdtKey key) {
+  /** Returns true if the key has an entry that is not local. */
+  boolean isShared(CrdtKey key) {
     int slot = find(key);
-    return slot >= 0 && local.get(slot);
+    return slot >= 0 && !local.get(slot);
   }
 
   void remove(CrdtKey key) {

@@ -29,7 +29,10 @@ final class TombstoneRingTest {
       ring.removeEnded(nowMs);
       ring.remove(key);
       ring.add(
-          key, random.nextBoolean() ? version : codec.encode(key, 0, version), nowMs + lifetimeMs);
+          key,
+          random.nextBoolean() ? version : codec.encode(key, 0, version),
+          nowMs + lifetimeMs,
+          false);
       addedMs.put(key, nowMs);
       CrdtKey removed = anyKey(random);
       ring.remove(removed);
