@@ -36,6 +36,9 @@ public final class History implements Positions.Listener {
   /** If more functions have dropped data, all count as having done so. */
   private static final int MAX_DROPPING_FUNCTIONS = 100;
 
+  /** Beyond it, the oldest entry is dropped, so that reviews keep more read-only values. */
+  private static final int MAX_INHERITING_FUNCTIONS = 1_000;
+
   private final Durability durability;
   private final Births births;
   private final Positions positions;
@@ -109,7 +112,9 @@ public final class History implements Positions.Listener {
       own.setInSiteSince(durability.keeps() && positions.starts().size() == 1 ? incarnation : 0);
     } else if (!own.getSite().equals(site)) {
       boolean isBack = own.getFormerSite().equals(site);
-      own.setFormerSite(isBack ? "" : own.getSite()).setInSiteSince(incarnation);
+      own.setFormerSite(isBack ? "" : own.getSite())
+          .setInSiteSince(incarnation)
+          .clearInheritedSince();
     }
     // A copy on another machine looks like a renamed node.
     boolean isRenamed = own.getStartsCount() > 0 && !own.getNodeName().equals(node);
@@ -190,6 +195,7 @@ public final class History implements Positions.Listener {
       return false;
     }
     own.setRolledBackIn(start)
+        .clearInheritedSince()
         .setRetiredUpTo(Math.max(own.getRetiredUpTo(), lineage().generationsAfter(start)))
         .setDoubtsPrimaries(true);
     births.retire(own.getRetiredUpTo());
@@ -324,6 +330,27 @@ public final class History implements Positions.Listener {
   }
 
   @Override
+  public synchronized long intactSince(String function) {
+    // An incarnation of 0 stands for a directory of release 0.4.
+    long since = Math.max(1, Math.max(own.getRolledBackIn(), own.getInSiteSince()));
+    boolean hasDropped =
+        Math.max(own.getAllDroppedIn(), own.getDroppedInOrDefault(function, 0)) >= since;
+    return own.getInheritedSinceOrDefault(function, hasDropped || !durability.keeps() ? 0 : since);
+  }
+
+  @Override
+  public synchronized void caughtUp(String function, long intactSince) {
+    long known = intactSince(function);
+    if (intactSince != 0 && (known == 0 || intactSince < known)) {
+      own.putInheritedSince(function, intactSince);
+      if (own.getInheritedSinceCount() > MAX_INHERITING_FUNCTIONS) {
+        own.removeInheritedSince(own.getInheritedSinceMap().keySet().iterator().next());
+      }
+      store();
+    }
+  }
+
+  @Override
   public void removedByParent(List<ByteString> nodes) {
     if (neighbours.addRemoved(nodes)) {
       store();
@@ -345,6 +372,10 @@ public final class History implements Positions.Listener {
 
   @Override
   public synchronized void dropping(String function) {
+    if (own.containsInheritedSince(function)) {
+      own.removeInheritedSince(function);
+      store();
+    }
     if (own.getDroppedInOrDefault(function, 0) < incarnation
         && own.getAllDroppedIn() < incarnation) {
       own.putDroppedIn(function, incarnation);

@@ -1,6 +1,7 @@
 package io.miso.node.recovery;
 
 import com.google.protobuf.ByteString;
+import io.miso.grpc.replication.v1.Introduction;
 import io.miso.grpc.replication.v1.StartMark;
 import io.miso.grpc.storage.v1.AbandonedHistory;
 import io.miso.grpc.storage.v1.Delivery;
@@ -64,35 +65,28 @@ final class Neighbours {
         .getStartsList();
   }
 
-  /** Records a node's latest starts, after the known ones that lead to them. */
-  synchronized void addStarts(NodeId node, List<StartMark> latest, int limit) {
-    List<StartMark> all =
-        new ArrayList<>(starts(node).subList(0, Math.max(0, starts(node).indexOf(latest.get(0)))));
-    all.addAll(latest);
-    List<StartMark> starts = all.subList(Math.max(0, all.size() - limit), all.size());
-    if (!starts.equals(starts(node))) {
-      putLast(
-          histories,
-          node.toBytes(),
-          NeighbourHistory.newBuilder()
-              .setNodeId(node.toBytes())
-              .addAllStarts(starts)
-              .build());
-    }
-  }
-
   /**
-   * Records a complete history check, after {@link #addStarts}.
+   * Records a complete history check, and the node's latest starts after the known ones that lead to them.
    *
    * @param incarnation this node's
    */
-  synchronized void checked(NodeId node, List<ByteString> formerIds, long incarnation) {
-    histories.computeIfPresent(
+  synchronized void checked(NodeId node, Introduction theirs, int maxStarts, long incarnation) {
+    NeighbourHistory known =
+        histories.getOrDefault(node.toBytes(), NeighbourHistory.getDefaultInstance());
+    List<StartMark> all = new ArrayList<>(known
+        .getStartsList()
+        .subList(0, Math.max(0, known.getStartsList().indexOf(theirs.getStarts(0)))));
+    all.addAll(theirs.getStartsList());
+    List<StartMark> starts = all.subList(Math.max(0, all.size() - maxStarts), all.size());
+    // A confirmed successor holds until the starts change.
+    NeighbourHistory.Builder next = starts.equals(known.getStartsList())
+        ? known.toBuilder().clearFormerIds()
+        : NeighbourHistory.newBuilder().setNodeId(node.toBytes()).addAllStarts(starts);
+    putLast(
+        histories,
         node.toBytes(),
-        (id, known) -> known.toBuilder()
-            .setCheckedIn(incarnation)
-            .clearFormerIds()
-            .addAllFormerIds(formerIds)
+        next.setCheckedIn(incarnation)
+            .addAllFormerIds(theirs.getFormerIdsList())
             .build());
     forgetRemoval(node);
   }

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -73,12 +74,10 @@ public final class RecoveryCore implements Core<Consumer<RecoveryCore>> {
   private final Map<NodeId, Replicating> replicating = new LinkedHashMap<>();
   private final AwaitedReviews awaited;
 
-  /** The peers whose next stream begins with the audit of a postponed one. */
-  private final Set<NodeId> owedAudits = new HashSet<>();
+  /** The neighbours whose next stream begins with the audit of a postponed one; see {@link #auditPartner}. */
+  private final Set<String> owedAudits = new HashSet<>();
 
-  /** Likewise for any node of the parent site. */
-  private boolean owesParentAudit;
-
+  private OptionalLong parentSearchEndMs = OptionalLong.empty();
   private long concludeFromMs = Long.MIN_VALUE;
   private long nextNoticeMs = Long.MIN_VALUE;
 
@@ -241,7 +240,10 @@ public final class RecoveryCore implements Core<Consumer<RecoveryCore>> {
 
   /** Returns true for a while after the first call, so that this node can dial the parent's other nodes. */
   boolean awaitsOtherParent() {
-    return !awaited.isOverdue(SiteNames.PARENT, List.of(), scope.clock().steadyMillis());
+    long nowMs = scope.clock().steadyMillis();
+    parentSearchEndMs =
+        OptionalLong.of(parentSearchEndMs.orElse(nowMs + AwaitedReviews.PATIENCE_MS));
+    return nowMs < parentSearchEndMs.getAsLong();
   }
 
   private static String siteOf(PeerIdentity neighbour) {
@@ -250,21 +252,22 @@ public final class RecoveryCore implements Core<Consumer<RecoveryCore>> {
 
   /** The neighbour connects again, and a child tries the next hub first. */
   private void postpone(HistoryCheck check) {
-    if (RecoveryScope.isParent(check.neighbour)) {
-      owesParentAudit |= check.needsAudit();
-    } else if (check.needsAudit()) {
-      owedAudits.add(check.neighbour.id());
+    if (check.needsAudit()) {
+      owedAudits.add(auditPartner(check.neighbour));
     }
     String reason = "a restored or returning peer has to review its data first";
     LOG.info("this node does not replicate with {} yet, because {}", check.neighbour, reason);
     check.link.end(Frames.goodbye(Goodbye.Reason.NOT_READY, reason));
   }
 
+  /** Any node of the parent site can replace another. */
+  private static String auditPartner(PeerIdentity neighbour) {
+    return RecoveryScope.isParent(neighbour) ? SiteNames.PARENT : neighbour.id().hex();
+  }
+
   private void replicate(HistoryCheck check, Runnable handled) {
-    boolean owesAudit = owedAudits.remove(check.neighbour.id());
+    boolean owesAudit = owedAudits.remove(auditPartner(check.neighbour));
     if (RecoveryScope.isParent(check.neighbour)) {
-      owesAudit = owesParentAudit;
-      owesParentAudit = false;
       // Their data arrives now, so a later review would find nothing.
       check
           .theirUncheckedPeers()

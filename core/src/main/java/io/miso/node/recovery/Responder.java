@@ -277,7 +277,8 @@ final class Responder {
     Lineage lineage = scope.history().lineageFor(neighbour);
     ReviewAnswer.Builder answer = ReviewAnswer.newBuilder()
         .setRolledBackIn(lineage.stored().getRolledBackIn())
-        .setInSiteSince(lineage.stored().getInSiteSince());
+        .setInSiteSince(lineage.stored().getInSiteSince())
+        .setIntactSince(scope.history().intactSince(function));
     for (int i = 0; i < Math.min(page.getAcknowledgersCount(), Review.MAX_ACKNOWLEDGERS); i++) {
       if (vouchesFor(page.getAcknowledgers(i), function, lineage)) {
         answer.addVouched(i);
@@ -402,15 +403,11 @@ final class Responder {
     scope
         .history()
         .neighbours()
-        .addStarts(
-            neighbour.id(),
-            introduction.getStartsList(),
-            RecoveryScope.isChild(neighbour) ? Lineage.MAX_TOLD_STARTS : Neighbours.MAX_STARTS);
-    scope
-        .history()
-        .neighbours()
         .checked(
-            neighbour.id(), introduction.getFormerIdsList(), scope.history().incarnation());
+            neighbour.id(),
+            introduction,
+            RecoveryScope.isChild(neighbour) ? Lineage.MAX_TOLD_STARTS : Neighbours.MAX_STARTS,
+            scope.history().incarnation());
     scope.history().store();
   }
 

@@ -259,14 +259,15 @@ final class Review {
     return deliveriesOf(key).mapToLong(Delivery::getCovered).max().orElse(ChangeNumbers.NONE);
   }
 
-  /** A site does not send read-only keys. The parent has had only the writes that came from it, and may have lost those from before its present disk. */
+  /** A site does not send read-only keys. The parent has had only the writes that came from it, and may have lost those from before its present disk, unless a peer had them. */
   private Set<ReplicaId> unsent(CrdtKey key, Crdt<?> state, ReviewAnswer answer) {
     if (!RecoveryScope.isParent(neighbour)
         || grants.values().stream().allMatch(grant -> grant.mayWrite(key) || !grant.mayRead(key))) {
       return Set.of();
     }
-    long intactSinceMs =
-        TimeUnit.SECONDS.toMillis(Math.max(answer.getRolledBackIn(), answer.getInSiteSince()));
+    long ofDisk = Math.max(answer.getRolledBackIn(), answer.getInSiteSince());
+    long intactSinceMs = TimeUnit.SECONDS.toMillis(
+        answer.getIntactSince() == 0 ? ofDisk : Math.min(ofDisk, answer.getIntactSince()));
     FunctionView site = scope.directory().view();
     return WriterParts.writersOf(state).stream()
         .filter(writer -> {

@@ -3,6 +3,7 @@ package io.miso.node.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.ReplicaId;
+import io.miso.grpc.replication.v1.Introduction;
 import io.miso.grpc.replication.v1.StartMark;
 import io.miso.grpc.storage.v1.StoredHistory;
 import io.miso.node.TestNodes;
@@ -84,7 +85,8 @@ final class LineageTest {
   void witness_confirmsOnlyOneSuccessor_evenAfterItsOwnRestart() {
     NodeId node = TestNodes.id(2);
     Neighbours before = new Neighbours(StoredHistory.getDefaultInstance());
-    before.addStarts(node, List.of(SECOND), Neighbours.MAX_STARTS);
+    before.checked(
+        node, Introduction.newBuilder().addStarts(SECOND).build(), Neighbours.MAX_STARTS, 1);
     assertThat(before.confirm(node, List.of(mark(10, 0, 1_000), mark(30, 100, 6))))
         .isFalse();
     assertThat(before.confirm(node, List.of(SECOND, mark(30, 200, 7)))).isTrue();

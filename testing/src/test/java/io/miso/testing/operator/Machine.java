@@ -15,6 +15,9 @@ import java.util.Map;
 
 /** One machine of a {@link Fleet}, with the steps that an operator can take on it. */
 final class Machine {
+  /** Long enough for a node to commit. */
+  private static final Duration COMMIT = Duration.ofMillis(200);
+
   private enum State {
     STOPPED,
     RUNNING,
@@ -126,13 +129,19 @@ final class Machine {
     return backup;
   }
 
-  /** Like {@link #backUp}, followed by the step that {@code miso backup} adds to a disk snapshot. */
+  /** Like {@link #backUp}, with the steps that {@code miso backup} adds to a disk snapshot. */
   Backup backUpByCommand() {
+    updatePositions();
+    fleet.advance(COMMIT);
     Backup backup = backUp();
+    updatePositions();
+    return backup;
+  }
+
+  private void updatePositions() {
     log("updates the positions of its peers");
     assertThat(fleet.request(() -> node().operations().updatePositions(Duration.ofSeconds(5))))
         .isPresent();
-    return backup;
   }
 
   /** Kills the node and restores a backup, with the marker. */

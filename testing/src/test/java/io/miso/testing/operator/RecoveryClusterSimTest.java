@@ -401,6 +401,30 @@ final class RecoveryClusterSimTest {
   }
 
   @Test
+  void shopThatHasRestartedOftenSinceItsBackup_revivesNoneOfItsLastWrites() {
+    script(fleet -> {
+      Machine hub = fleet.start(Site.ROOT);
+      Machine shop = fleet.start(SHOP);
+      shop.redis("SET shared:offer 1");
+      fleet.settle();
+      shop.redis("SET shared:voucher 50");
+      Machine.Backup backup = shop.backUpByCommand();
+      hub.redis("DEL shared:voucher");
+      for (int i = 0; i < 10; i++) {
+        shop.shutDown().start();
+        fleet.replicate();
+      }
+      fleet.outlastTombstones();
+      hub.kill().start();
+
+      shop.restore(backup).start();
+      fleet.settle();
+
+      expect("KEYS *", "[shared:offer]", hub, shop);
+    });
+  }
+
+  @Test
   void renamedSite_reconnectsWithoutAnotherRestart() {
     script(fleet -> {
       Machine hub = fleet.start(Site.ROOT);
@@ -455,6 +479,36 @@ final class RecoveryClusterSimTest {
       fleet.settle();
 
       expect("KEYS *", "[catalog:tea]", shop);
+    });
+  }
+
+  @ParameterizedTest(name = "the hubs overlap: {0}")
+  @ValueSource(booleans = {true, false})
+  void restoredShop_setsAsideDeletedReadOnlyData_onlyIfTheNewHubHasCaughtUpWithTheOldOne(
+      boolean overlap) {
+    script(fleet -> {
+      Machine first = fleet.start(Site.ROOT);
+      Machine second = fleet.start(Site.ROOT);
+      Machine shop = fleet.start(CATALOG_SHOP);
+      first.redis("SET catalog:tea 3; SET catalog:milk 2");
+      fleet.settle();
+      Machine.Backup backup = shop.backUpByCommand();
+      first.wipe();
+      if (overlap) {
+        first.start();
+        fleet.settle();
+      }
+      second.wipe();
+      List.of(first, second).forEach(Machine::bringOnline);
+      fleet.settle();
+      first.redis("DEL catalog:milk");
+      fleet.outlastTombstones();
+      List.of(first, second).forEach(hub -> hub.kill().start());
+
+      shop.restore(backup).start();
+      fleet.settle();
+
+      expect("KEYS *", overlap ? "[catalog:tea]" : "[catalog:milk, catalog:tea]", shop);
     });
   }
 

@@ -101,8 +101,15 @@ final class BackupEndpoint implements BackupService {
     if (running != null) {
       throw refusal("another backup is in progress; if it was interrupted, retry in a minute");
     }
+    NodeOperations node = ofCaller.get();
+    // The snapshot should have the acknowledgements of its changes, because a neighbour may forget
+    // this start.
     Running started = new Running(
-        source.committed().thenApplyAsync(done -> take(source), blocking), ofCaller.get());
+        updatePositions(node)
+            .thenCompose(updated -> source.committed())
+            .thenApplyAsync(done -> take(source), blocking)
+            .toCompletableFuture(),
+        node);
     running = started;
     abandonIfIdle(started);
     return CompletableFuture.completedFuture(

@@ -85,10 +85,15 @@ final class BackupEndpointTest {
         .start(StartBackupRequest.getDefaultInstance())
         .toCompletableFuture()
         .join();
-    assertThat(updates).as("before the snapshot").isZero();
+    storage.commit();
+    assertThat(updates).as("before the snapshot").isOne();
+    CompletableFuture<Boolean> first = positions;
+    positions = new CompletableFuture<>();
+    first.complete(isInTime);
+    assertThat(updates).as("before the commit of the acknowledgements").isOne();
     storage.commit();
     CompletableFuture<BackupFiles> files = endpoint.list(id).toCompletableFuture();
-    assertThat(updates).isOne();
+    assertThat(updates).isEqualTo(2);
     assertThat(files.getNow(BackupFiles.getDefaultInstance()).getReady()).isFalse();
 
     positions.complete(isInTime);

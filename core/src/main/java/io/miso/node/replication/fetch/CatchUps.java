@@ -28,10 +28,12 @@ final class CatchUps {
   /** A request of the peer. It also covers the data that this node is still receiving on the peer's behalf. */
   private final class Owed {
     private final long request;
+    private final long intactSince;
     private @Nullable BooleanSupplier progress;
 
-    private Owed(long request) {
+    private Owed(long request, long intactSince) {
       this.request = request;
+      this.intactSince = intactSince;
     }
 
     private boolean hasArrived(String function) {
@@ -99,6 +101,7 @@ final class CatchUps {
     answer.getFunctionsMap().forEach((function, request) -> {
       if (awaited.remove(function, request)) {
         caughtUp.add(function);
+        link.caughtUp(function, answer.getIntactSinceOrDefault(function, 0));
       }
     });
   }
@@ -108,7 +111,7 @@ final class CatchUps {
     request.getFunctionsMap().forEach((function, number) -> {
       Owed before = owed.get(function);
       if (link.replicates(function) && (before == null || before.request < number)) {
-        owed.put(function, new Owed(number));
+        owed.put(function, new Owed(number, link.intactSince(function)));
       }
     });
     confirm();
@@ -120,29 +123,38 @@ final class CatchUps {
       return;
     }
     Map<String, Long> reached = new HashMap<>();
+    Map<String, Long> intactSince = new HashMap<>();
     for (Iterator<Map.Entry<String, Owed>> all = owed.entrySet().iterator(); all.hasNext(); ) {
       Map.Entry<String, Owed> each = all.next();
       if (!link.replicates(each.getKey())) {
         all.remove();
       } else if (each.getValue().hasArrived(each.getKey())) {
         reached.put(each.getKey(), each.getValue().request);
+        intactSince.put(each.getKey(), each.getValue().intactSince);
         all.remove();
       }
     }
-    send(reached, part -> PeerFrame.newBuilder().setCaughtUp(part));
+    send(reached, intactSince, part -> PeerFrame.newBuilder().setCaughtUp(part));
   }
 
   private void request(Map<String, Long> functions) {
-    send(functions, part -> PeerFrame.newBuilder().setCatchUpRequest(part));
+    send(functions, Map.of(), part -> PeerFrame.newBuilder().setCatchUpRequest(part));
   }
 
   private void send(
-      Map<String, Long> functions, Function<CatchUp.Builder, PeerFrame.Builder> frame) {
+      Map<String, Long> functions,
+      Map<String, Long> intactSince,
+      Function<CatchUp.Builder, PeerFrame.Builder> frame) {
     CatchUp.Builder part = CatchUp.newBuilder();
     int chars = 0;
     for (Map.Entry<String, Long> each : functions.entrySet()) {
       part.putFunctions(each.getKey(), each.getValue());
       chars += each.getKey().length() + ENTRY_CHARS;
+      long since = intactSince.getOrDefault(each.getKey(), 0L);
+      if (since != 0) {
+        part.putIntactSince(each.getKey(), since);
+        chars += each.getKey().length() + ENTRY_CHARS;
+      }
       if (chars >= MAX_FRAME_CHARS) {
         link.send(frame.apply(part).build());
         part = CatchUp.newBuilder();

@@ -66,6 +66,14 @@ public final class PeerFetches {
       return false;
     }
 
+    /** Returns the incarnation since which this node has had all of its site's writes to a function, or 0. */
+    default long intactSince(String function) {
+      return 0;
+    }
+
+    /** Notes that this node has everything that the peer had of a function, with the peer's {@link #intactSince}. */
+    default void caughtUp(String function, long intactSince) {}
+
     /** Runs an action after the next commit, unless the stream ends first. */
     void afterCommit(Runnable action);
 

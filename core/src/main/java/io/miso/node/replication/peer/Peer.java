@@ -250,7 +250,8 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
     this.verification = new Verification(feeds, copies, traffic, new AuditLink());
     this.audit = new Audit(verification, auditInterval, jitter);
     reports.ownRow(ownRow);
-    this.fetches = new PeerFetches(settings.restore(), identity, ownRow, copies, new FetchLink());
+    this.fetches =
+        new PeerFetches(settings.restore(), identity, ownRow, copies, new FetchLink(positions));
   }
 
   private final class ReportLink implements Reports.Link {
@@ -328,6 +329,24 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
   }
 
   private final class FetchLink implements PeerFetches.Link {
+    private final Positions positions;
+
+    private FetchLink(Positions positions) {
+      this.positions = positions;
+    }
+
+    @Override
+    public long intactSince(String function) {
+      return uplink == null ? positions.intactSince(function) : 0;
+    }
+
+    @Override
+    public void caughtUp(String function, long intactSince) {
+      if (uplink == null) {
+        positions.noteCaughtUp(function, intactSince);
+      }
+    }
+
     @Override
     public void send(PeerFrame frame) {
       Peer.this.send(frame);

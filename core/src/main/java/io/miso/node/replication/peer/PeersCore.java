@@ -354,13 +354,16 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
     new PeersPrimaryHost(scope, table, runner).deliver(function, peer, result);
   }
 
-  /** Runs {@link Peer#updatePositions} for all peers. The action must only send a message. */
+  /** Runs {@link Peer#updatePositions} for all peers, and has the next commit store their acknowledgements. The action must only send a message. */
   public void updatePositions(Runnable updated) {
     PeersCore.<Void>askEach(
         table.all(),
         (peer, one) ->
             peer.tell(core -> core.peer().updatePositions(() -> one.complete(null), core.now())),
-        all -> updated.run());
+        all -> {
+          table.positions().store();
+          updated.run();
+        });
   }
 
   /** See {@link io.miso.node.operation.NodeOperations#verify}. */

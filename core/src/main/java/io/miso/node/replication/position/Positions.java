@@ -73,6 +73,14 @@ public final class Positions {
       return false;
     }
 
+    /** Returns the incarnation since which this node has had all of its site's writes to a function, or 0 if that is unknown. */
+    default long intactSince(String function) {
+      return 0;
+    }
+
+    /** This node has everything that a peer had of a function. The number is that peer's {@link #intactSince}. */
+    default void caughtUp(String function, long intactSince) {}
+
     /** This node is about to join states of another node. */
     default void joining() {}
 
@@ -139,6 +147,16 @@ public final class Positions {
 
   public void listen(Listener next) {
     listener = next;
+  }
+
+  /** See {@link Listener#intactSince}. */
+  public long intactSince(String function) {
+    return listener.intactSince(function);
+  }
+
+  /** See {@link Listener#caughtUp}. */
+  public void noteCaughtUp(String function, long intactSince) {
+    listener.caughtUp(function, intactSince);
   }
 
   /** See {@link Listener#joining}. */
@@ -288,7 +306,7 @@ public final class Positions {
     }
     listener.dropping(function);
     if (hadAny) {
-      durability.storePositions(this::encode);
+      store();
     }
   }
 
@@ -318,6 +336,11 @@ public final class Positions {
           .forEach(functions::remove);
       functions.values().forEach(Positions::trimOwnSite);
     }
+    store();
+  }
+
+  /** Has the next commit store the positions and acknowledgements. */
+  public void store() {
     durability.storePositions(this::encode);
   }
 
