@@ -87,21 +87,23 @@ class Trip:
     leg: tuple[str, str] | None
     legs: list[tuple[str, str]]
     stops: tuple[str, ...]
+    seats: set[int]
 
 
 class TripModel(pydantic.BaseModel):
     leg: Leg | None
     legs: list[tuple[str, str]]
     stops: tuple[str, ...]
+    seats: set[int]
 
 
 @pytest.mark.parametrize("of", [Trip, TripModel])
-def test_an_update_marks_only_tuples_of_a_fixed_length(of: Any) -> None:
-    old = {"leg": None, "legs": [], "stops": []}
-    result = of(leg=("a", "b"), legs=[("a", "b")], stops=("a", "b"))
+def test_an_update_marks_sets_and_tuples_of_a_fixed_length(of: Any) -> None:
+    old = {"leg": None, "legs": [], "stops": [], "seats": []}
+    result = of(leg=("a", "b"), legs=[("a", "b")], stops=("a", "b"), seats={1})
     ask = patches.change(Place.of("", "d", DOCUMENT), element_type(of), old, old, result)
     [operation] = decode(wire.Operation.FromString(ask.encoded()).patch)
-    assert sorted(operation["tuples"]) == ["/leg", "/legs/0"]
+    assert operation["shapes"] == {"/leg": "tuple", "/legs/0": "tuple", "/seats": "orderedSet"}
 
 
 @pytest.mark.parametrize(("of", "alarm"), [(Device, Alarm), (DeviceModel, AlarmModel)])

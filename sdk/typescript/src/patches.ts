@@ -44,7 +44,8 @@ export function change(stored: WireValue | undefined, old: WireValue, next: Wire
   }
   const changed = pruned(stored ?? old, old, next);
   const paths = hasArray(changed.value) ? tuples().filter((path) => isUnpruned(changed.value, path)) : [];
-  return patch([...creation, operation("change", "", paths.length > 0 ? { ...changed, tuples: toWire(paths.map(pointerOf)) } : changed)]);
+  const shapes = objectOf(new Map(paths.map((path) => [pointerOf(path), toWire("tuple")])));
+  return patch([...creation, operation("change", "", paths.length > 0 ? { ...changed, shapes } : changed)]);
 }
 
 function hasArray({ kind }: WireValue): boolean {

@@ -38,7 +38,7 @@ for (const [library, schema] of Object.entries(TRIPS)) {
     const old = toWire({ same: leg, "a/b": null, legs: [["c", "d"]], tags: [] });
     const next = { same: leg, "a/b": leg, legs: [leg], tags: leg };
     const patch = change(old, old, toWire(next), () => tuplesOf(typed(schema), next));
-    assert.deepEqual((fromWire((patch as { value: Value }).value) as [{ tuples: string[] }])[0].tuples, ["/a~1b", "/legs/0"]);
+    assert.deepEqual((fromWire((patch as { value: Value }).value) as [{ shapes: object }])[0].shapes, { "/a~1b": "tuple", "/legs/0": "tuple" });
   });
 }
 

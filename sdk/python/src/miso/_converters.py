@@ -13,7 +13,7 @@ from typing import Annotated, Any, Literal, NamedTuple, Union
 
 from ._comparison import identity, order
 from ._numpy import native
-from ._scalars import SCALARS, TupleParts
+from ._scalars import SCALARS, SetParts, TupleParts
 
 KINDS: dict[type, str] = {
     str: "a str",
@@ -196,8 +196,9 @@ def _either(choices: list[tuple[_Converter, _Converter]]) -> tuple[_Converter, _
 def _set(kind: Any, encode: _Converter, decode: _Converter) -> tuple[_Converter, _Converter]:
     """Stores a set as a sorted list, so that equal sets are equal elements."""
     to_list, from_list = _sequence(kind, encode, decode)
-    return _guarded(lambda value: sorted(to_list(value), key=order), kind), _guarded(
-        from_list, kind
+    return (
+        _guarded(lambda value: SetParts(sorted(to_list(value), key=order)), kind),
+        _guarded(from_list, kind),
     )
 
 

@@ -9,7 +9,7 @@ from typing import Any, TypeVar
 from ._core.encoding import delimited
 from ._numpy import native
 from ._places import DOCUMENT, Ask, Place
-from ._scalars import LocalParts, TupleParts
+from ._scalars import LocalParts, SetParts, TupleParts
 from ._settings import well_formed
 from ._wire import session_pb2 as wire
 from .elements import ANY, ElementType, Plain, decode, element_type, encode, identity, serialize
@@ -100,27 +100,32 @@ def change(place: Place, of: ElementType[Any], stored: Plain, old: Plain, result
     if identity(old) != identity(new):
         old, new = _pruned(old if stored is None else stored, old, new)
         operations.append({"op": "change", "path": "", "old": old, "value": new})
-        for mark, path in _marks(new, encoded, ""):
-            operations[-1].setdefault(mark, []).append(path)
+        for path, array in _arrays(new, encoded, ""):
+            _mark(operations[-1], path, array)
     return _patch(place, operations, _nothing, "done")
 
 
-def _marks(changed: Plain, encoded: Plain, path: str) -> Iterator[tuple[str, str]]:
-    """Yields the arrays that must not merge like lists, as a member of the operation and a path.
+def _mark(operation: dict[str, Plain], path: str, array: Plain) -> None:
+    """Tells the node if an array must not merge like a list."""
+    if isinstance(array, LocalParts):
+        # By index, 31 January and 15 February would give 31 February.
+        operation.setdefault("whole", []).append(path)
+    elif isinstance(array, (TupleParts, tuple)):
+        operation.setdefault("shapes", {})[path] = "tuple"
+    elif isinstance(array, SetParts):
+        operation.setdefault("shapes", {})[path] = "orderedSet"  # it is sorted
 
-    A local date is assigned as a whole, because 31 January and 15 February would give 31 February.
-    """
-    if isinstance(encoded, LocalParts):
-        yield "whole", path
-    elif isinstance(changed, list):
-        if isinstance(encoded, (TupleParts, tuple)):
-            yield "tuples", path
+
+def _arrays(changed: Plain, encoded: Plain, path: str) -> Iterator[tuple[str, Plain]]:
+    """Yields the path and the encoding of each array in the changed members."""
+    if isinstance(changed, list):
+        yield path, encoded
         for index, item in enumerate(changed):
-            yield from _marks(item, encoded[index], f"{path}/{index}")
+            yield from _arrays(item, encoded[index], f"{path}/{index}")
     elif isinstance(changed, dict):
         for name, member in changed.items():
             token = name.replace("~", "~0").replace("/", "~1")
-            yield from _marks(member, encoded[name], f"{path}/{token}")
+            yield from _arrays(member, encoded[name], f"{path}/{token}")
 
 
 def _pruned(stored: Plain, old: Plain, new: Plain) -> tuple[Plain, Plain]:

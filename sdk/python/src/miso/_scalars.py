@@ -34,6 +34,12 @@ class TupleParts(list[Any]):
     __slots__ = ()
 
 
+class SetParts(list[Any]):
+    """An encoded set, as distinct from a list."""
+
+    __slots__ = ()
+
+
 class LocalParts(list[int]):
     """An encoded local date or time, as distinct from a list of numbers."""
 

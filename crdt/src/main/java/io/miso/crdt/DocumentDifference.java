@@ -18,13 +18,14 @@ import org.jspecify.annotations.Nullable;
 final class DocumentDifference {
   private final DocumentEditor editor;
   private final Set<JsonPointer> whole;
-  private final Set<JsonPointer> tuples;
+  private final Map<JsonPointer, ArrayShape> shapes;
 
-  /** The sets are those of a {@link DocumentPatch.Edit}. */
-  DocumentDifference(DocumentEditor editor, Set<JsonPointer> whole, Set<JsonPointer> tuples) {
+  /** The paths are those of a {@link DocumentPatch.Edit}. */
+  DocumentDifference(
+      DocumentEditor editor, Set<JsonPointer> whole, Map<JsonPointer, ArrayShape> shapes) {
     this.editor = editor;
     this.whole = whole;
-    this.tuples = tuples;
+    this.shapes = shapes;
   }
 
   /** @param at the path of the new value within that of the edit */
@@ -65,13 +66,16 @@ final class DocumentDifference {
       editor.assign(place, value, false);
     } else if (value instanceof ObjectValue object && isVacant) {
       DocumentNode created = editor.assignEmpty(place, value);
-      object
-          .members()
-          .forEach(
-              (name, member) -> writeNew(Place.ofMember(created, name), at.child(name), member));
+      object.members().forEach((name, member) -> {
+        if (member instanceof Value.Null) {
+          // The program has not filled this field, but another node may.
+          editor.assign(Place.ofMember(created, name), member, true);
+        } else {
+          writeNew(Place.ofMember(created, name), at.child(name), member);
+        }
+      });
     } else if (value instanceof ArrayValue list
-        && !tuples.contains(at)
-        && isList(list)
+        && (shapes.containsKey(at) ? isSet(at) : isList(list))
         && (isVacant || isEmptyArray(node))) {
       DocumentNode array = isVacant ? editor.assignEmpty(place, value) : requireNonNull(node);
       ByteValue last = null;
@@ -81,6 +85,10 @@ final class DocumentDifference {
     } else {
       editor.assign(place, value, false);
     }
+  }
+
+  private boolean isSet(JsonPointer at) {
+    return shapes.containsKey(at) && shapes.get(at) != ArrayShape.TUPLE;
   }
 
   /** Any other array may be an undeclared tuple, such as coordinates, and two of those must not be concatenated. */
@@ -128,15 +136,16 @@ final class DocumentDifference {
     for (int i = 0; i < origins.length; i++) {
       isInOrder &= origins[i] == i;
     }
-    if (isInOrder
-        && old.size() == next.size()
-        && (tuples.contains(at) || (areNumbers(old) && areNumbers(next)))) {
+    ArrayShape shape = shapes.get(at);
+    boolean isTuple =
+        shape == null ? areNumbers(old) && areNumbers(next) : shape == ArrayShape.TUPLE;
+    if (isInOrder && isTuple && old.size() == next.size()) {
       // Concurrent changes of a pair must leave a pair.
       for (int i = 0; i < nodes.size(); i++) {
         write(
             Place.of(array, nodes.get(i)), at.child(Integer.toString(i)), old.get(i), next.get(i));
       }
-    } else if (isInOrder) {
+    } else if (isInOrder && shape != ArrayShape.SET) {
       writeList(array, at, nodes, stored, old, next);
     } else {
       writeSet(array, at, nodes, stored, origins, old, next);
@@ -155,7 +164,7 @@ final class DocumentDifference {
       List<Value> stored,
       List<Value> old,
       List<Value> next) {
-    ElementMatching.Pairs pairs = ElementMatching.align(old, next);
+    ElementMatching.Pairs pairs = ElementMatching.align(old, next, isSet(at));
     boolean[] stays = new boolean[old.size()];
     ByteValue[] following = new ByteValue[next.size() + 1];
     for (int i = next.size() - 1; i >= 0; i--) {
@@ -207,8 +216,9 @@ final class DocumentDifference {
         .filter(i -> !known.contains(next.get(i)))
         .toArray();
     List<Value> added = Arrays.stream(come).mapToObj(next::get).toList();
+    ElementIdentity identity = new ElementIdentity(old, next);
     int[] sources = ElementMatching.pairUnordered(
-        Arrays.stream(gone).mapToObj(old::get).toList(), added, new ElementIdentity(old, next));
+        Arrays.stream(gone).mapToObj(old::get).toList(), added, identity);
     boolean[] isEdited = new boolean[stored.size()];
     ByteValue last = nodes.isEmpty() ? null : nodes.get(nodes.size() - 1).path();
     for (int i = 0; i < added.size(); i++) {
@@ -216,12 +226,15 @@ final class DocumentDifference {
         last = editor.insert(array, last, null, false, added.get(i));
       } else {
         int view = gone[sources[i]];
-        isEdited[origins[view]] = true;
-        write(
-            Place.of(array, nodes.get(origins[view])),
-            at.child(Integer.toString(come[i])),
-            old.get(view),
-            added.get(i));
+        Place place = Place.of(array, nodes.get(origins[view]));
+        if (isSet(at) && !identity.shareId(old.get(view), added.get(i))) {
+          // A new element, which takes the unknown members along.
+          last = editor.insert(array, last, null, false, stored.get(origins[view]));
+          place = editor.written(array, last);
+        } else {
+          isEdited[origins[view]] = true;
+        }
+        write(place, at.child(Integer.toString(come[i])), old.get(view), added.get(i));
       }
     }
     // By value, because concurrent additions may have stored an element twice.

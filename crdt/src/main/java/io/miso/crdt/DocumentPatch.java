@@ -1,12 +1,14 @@
 package io.miso.crdt;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -74,7 +76,7 @@ public record DocumentPatch(List<Edit> edits) {
    *
    * @param old what the writer read at the path before it computed the value
    * @param whole the paths within the value that a {@link Op#CHANGE} assigns as a whole, such as the array of a date
-   * @param tuples the paths within the value of the arrays that have a fixed length, which a {@link Op#CHANGE} changes by index
+   * @param shapes the arrays within the value that a {@link Op#CHANGE} does not treat as lists
    */
   public record Edit(
       Op op,
@@ -83,10 +85,10 @@ public record DocumentPatch(List<Edit> edits) {
       JsonPointer from,
       Value old,
       Set<JsonPointer> whole,
-      Set<JsonPointer> tuples) {
+      Map<JsonPointer, ArrayShape> shapes) {
     public Edit(
         Op op, JsonPointer path, Value value, JsonPointer from, Value old, Set<JsonPointer> whole) {
-      this(op, path, value, from, old, whole, Set.of());
+      this(op, path, value, from, old, whole, Map.of());
     }
 
     public Edit(Op op, JsonPointer path, Value value, JsonPointer from, Value old) {
@@ -103,13 +105,9 @@ public record DocumentPatch(List<Edit> edits) {
         throw new IllegalArgumentException(
             "a document can be nested at most " + Document.MAX_DEPTH + " levels deep");
       }
-      whole = copyOf(whole);
-      tuples = copyOf(tuples);
-    }
-
-    /** Sorts the paths, because clients can choose ones whose hashes collide. */
-    private static Set<JsonPointer> copyOf(Set<JsonPointer> paths) {
-      return paths.isEmpty() ? Set.of() : Collections.unmodifiableSet(new TreeSet<>(paths));
+      // Sorted, because clients can choose paths whose hashes collide.
+      whole = whole.isEmpty() ? Set.of() : Collections.unmodifiableSet(new TreeSet<>(whole));
+      shapes = shapes.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(shapes));
     }
   }
 
@@ -165,19 +163,37 @@ public record DocumentPatch(List<Edit> edits) {
         op.hasValue() ? member(object, "value") : Value.nullValue(),
         op.hasSource() ? pointer(object, "from") : JsonPointer.ROOT,
         op == Op.CHANGE ? member(object, "old") : Value.nullValue(),
-        op == Op.CHANGE ? pointers(object, "whole") : Set.of(),
-        op == Op.CHANGE ? pointers(object, "tuples") : Set.of());
+        op == Op.CHANGE ? wholePaths(object) : Set.of(),
+        op == Op.CHANGE ? shapes(object) : Map.of());
   }
 
-  private static Set<JsonPointer> pointers(ObjectValue operation, String name) {
-    Value paths = operation.members().getOrDefault(name, DocumentEditor.EMPTY_ARRAY);
+  private static Set<JsonPointer> wholePaths(ObjectValue operation) {
+    Value paths = operation.members().getOrDefault("whole", DocumentEditor.EMPTY_ARRAY);
     if (!(paths instanceof ArrayValue array)
         || !array.elements().stream().allMatch(Value.Text.class::isInstance)) {
-      throw new IllegalArgumentException("'" + name + "' must be an array of strings");
+      throw new IllegalArgumentException("'whole' must be an array of strings");
     }
     return array.elements().stream()
         .map(path -> JsonPointer.parse(((Value.Text) path).value()))
         .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  private static Map<JsonPointer, ArrayShape> shapes(ObjectValue operation) {
+    Map<JsonPointer, ArrayShape> shapes = new TreeMap<>();
+    if (!(operation.members().getOrDefault("shapes", Value.object(Map.of()))
+        instanceof ObjectValue given)) {
+      throw new IllegalArgumentException("'shapes' must be an object");
+    }
+    given
+        .members()
+        .forEach((path, label) -> shapes.put(
+            JsonPointer.parse(path),
+            Arrays.stream(ArrayShape.values())
+                .filter(shape -> Value.of(shape.label()).equals(label))
+                .findAny()
+                .orElseThrow(() -> new IllegalArgumentException(
+                    "a shape must be \"tuple\", \"set\" or \"orderedSet\""))));
+    return shapes;
   }
 
   private static Value member(ObjectValue operation, String name) {
@@ -214,16 +230,16 @@ public record DocumentPatch(List<Edit> edits) {
       members.put("old", edit.old);
     }
     if (!edit.whole.isEmpty()) {
-      members.put("whole", toValue(edit.whole));
+      members.put(
+          "whole",
+          Value.array(edit.whole.stream().map(path -> Value.of(path.toString())).toList()));
     }
-    if (!edit.tuples.isEmpty()) {
-      members.put("tuples", toValue(edit.tuples));
+    if (!edit.shapes.isEmpty()) {
+      Map<String, Value> labels = new HashMap<>();
+      edit.shapes.forEach((path, shape) -> labels.put(path.toString(), Value.of(shape.label())));
+      members.put("shapes", Value.object(labels));
     }
     return Value.object(members);
-  }
-
-  private static Value toValue(Set<JsonPointer> paths) {
-    return Value.array(paths.stream().map(path -> Value.of(path.toString())).toList());
   }
 
   /** Returns true if the patch can only remove values. */

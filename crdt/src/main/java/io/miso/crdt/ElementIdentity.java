@@ -44,6 +44,11 @@ final class ElementIdentity {
     return id == null || id instanceof Value.Null || sharedIds.contains(id) ? null : id;
   }
 
+  boolean shareId(Value old, Value next) {
+    Value id = idOf(old);
+    return id != null && id.equals(idOf(next));
+  }
+
   boolean continues(Value old, Value next) {
     if (!(old instanceof ObjectValue before && next instanceof ObjectValue after)) {
       return old instanceof ArrayValue && next instanceof ArrayValue;

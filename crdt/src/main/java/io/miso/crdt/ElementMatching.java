@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
@@ -30,16 +31,12 @@ final class ElementMatching {
     Pairs pairs = new Pairs(stored, views);
     int[] origins = pairs.partners;
     boolean[] isTaken = pairs.isTaken;
-    int[] exact = exactOrigins(stored, views);
-    for (int i = 0; i < exact.length; i++) {
-      if (exact[i] != NONE) {
-        if (isTaken[exact[i]]) {
-          return null;
-        }
-        pairs.add(exact[i], i);
-      }
-    }
+    pairs.addByIndex(Value::equals);
     if (Arrays.stream(origins).anyMatch(origin -> origin == NONE)) {
+      // Equal elements come first, because a record of a set may agree with another one that has
+      // its index.
+      pairs.addByKey(element -> element);
+      pairs.addByIndex(ElementMatching::agree);
       pairs.addByKey(new ElementIdentity(stored, views)::idOf);
     }
     long budget = MAX_COMPARED_WEIGHT;
@@ -56,22 +53,6 @@ final class ElementMatching {
           return null;
         }
         pairs.add(best.contains(i) ? i : best.get(0), i);
-      }
-    }
-    return origins;
-  }
-
-  /** Returns for each view the index of the stored element that agrees with it in the same place, or is equal to it; otherwise -1. */
-  private static int[] exactOrigins(List<Value> stored, List<Value> views) {
-    Map<Value, Deque<Integer>> byValue = null;
-    int[] origins = new int[views.size()];
-    for (int i = 0; i < origins.length; i++) {
-      if (i < stored.size() && agree(stored.get(i), views.get(i))) {
-        origins[i] = i;
-      } else {
-        byValue = byValue == null ? indexes(stored.size(), stored::get) : byValue;
-        Deque<Integer> equal = byValue.get(views.get(i));
-        origins[i] = equal == null ? NONE : equal.getFirst();
       }
     }
     return origins;
@@ -218,6 +199,15 @@ final class ElementMatching {
       isTaken[oldIndex] = true;
     }
 
+    /** Pairs the remaining elements that have the same index and match. */
+    private void addByIndex(BiPredicate<Value, Value> matches) {
+      for (int i = 0; i < Math.min(old.size(), next.size()); i++) {
+        if (partners[i] == NONE && !isTaken[i] && matches.test(old.get(i), next.get(i))) {
+          add(i, i);
+        }
+      }
+    }
+
     /** Pairs the remaining elements that have equal keys, in order. */
     private void addByKey(Function<Value, @Nullable Value> keyOf) {
       Map<Value, Deque<Integer>> unused =
@@ -232,8 +222,12 @@ final class ElementMatching {
     }
   }
 
-  /** Pairs the elements of two versions of a list. */
-  static Pairs align(List<Value> old, List<Value> next) {
+  /**
+   * Pairs the elements of two versions of a list.
+   *
+   * @param isSet true if a changed element without an id must not stay, because its concurrent edits would give an element that nobody added
+   */
+  static Pairs align(List<Value> old, List<Value> next, boolean isSet) {
     Pairs pairs = new Pairs(old, next);
     int start = 0;
     int oldEnd = old.size();
@@ -249,7 +243,7 @@ final class ElementMatching {
     pairs.addByKey(element -> element);
     pairs.addByKey(identity::idOf);
     keepLongestAscending(pairs);
-    pairChanged(pairs, identity);
+    pairChanged(pairs, identity, isSet);
     return pairs;
   }
 
@@ -285,7 +279,7 @@ final class ElementMatching {
   }
 
   /** In each gap between the elements that stay, pairs those that have no partner yet. */
-  private static void pairChanged(Pairs pairs, ElementIdentity identity) {
+  private static void pairChanged(Pairs pairs, ElementIdentity identity, boolean isSet) {
     List<Value> old = pairs.old;
     List<Value> next = pairs.next;
     long budget = MAX_COMPARED_WEIGHT;
@@ -310,7 +304,7 @@ final class ElementMatching {
         }
         if (match >= from && identity.continues(candidates.get(match), element)) {
           pairs.add(gone[match], come[i]);
-          pairs.staying[come[i]] = gone[match];
+          pairs.staying[come[i]] = isSet ? NONE : gone[match];
           from = match + 1;
         }
       }

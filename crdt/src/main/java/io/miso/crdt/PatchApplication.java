@@ -38,7 +38,7 @@ final class PatchApplication {
       case INSERT -> insert(arrayAround(path), path, value);
       case MERGE -> merge(place(path), value);
       case CHANGE ->
-        new DocumentDifference(editor, edit.whole(), edit.tuples())
+        new DocumentDifference(editor, edit.whole(), edit.shapes())
             .write(occupied(path), JsonPointer.ROOT, edit.old(), value);
     }
   }

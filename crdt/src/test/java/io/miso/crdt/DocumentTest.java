@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -42,19 +43,20 @@ final class DocumentTest {
             new Edit(op, path, Value.nullValue(), JsonPointer.parse(parts[2]), Value.nullValue()));
       } else if (op == Op.CHANGE) {
         List<Value> both = ((ArrayValue) Json.of("[" + parts[2] + "]")).elements();
-        // Further paths are assigned as a whole, and those in brackets are tuples.
-        List<Value> marks = both.subList(2, both.size());
-        Set<JsonPointer> tuples = pointers(marks.stream()
-            .flatMap(each ->
-                each instanceof ArrayValue array ? array.elements().stream() : Stream.empty()));
-        parsed.add(new Edit(
-            op,
-            path,
-            both.get(1),
-            JsonPointer.ROOT,
-            both.get(0),
-            pointers(marks.stream().filter(Value.Text.class::isInstance)),
-            tuples));
+        // Further paths are assigned as a whole, and an object has the shapes.
+        Set<JsonPointer> whole = new HashSet<>();
+        Map<JsonPointer, ArrayShape> shapes = new HashMap<>();
+        for (Value mark : both.subList(2, both.size())) {
+          if (mark instanceof ObjectValue object) {
+            object
+                .members()
+                .forEach((at, shape) -> shapes.put(
+                    JsonPointer.parse(at), ArrayShape.valueOf(((Value.Text) shape).value())));
+          } else {
+            whole.add(JsonPointer.parse(((Value.Text) mark).value()));
+          }
+        }
+        parsed.add(new Edit(op, path, both.get(1), JsonPointer.ROOT, both.get(0), whole, shapes));
       } else {
         parsed.add(new Edit(op, path, parts.length < 3 ? Value.nullValue() : Json.of(parts[2])));
       }
@@ -62,12 +64,6 @@ final class DocumentTest {
     DocumentPatch patch = new DocumentPatch(parsed);
     assertThat(DocumentPatch.parse(patch.toValue())).isEqualTo(patch);
     return patch;
-  }
-
-  private static Set<JsonPointer> pointers(Stream<Value> paths) {
-    return paths
-        .map(each -> JsonPointer.parse(((Value.Text) each).value()))
-        .collect(Collectors.toSet());
   }
 
   static Mutation<Document> edit(Document state, ReplicaId writer, long clock, String edits) {
@@ -198,11 +194,21 @@ final class DocumentTest {
       {}          | CHANGE . {} {o:{n:1,l:[a]}} | CHANGE . {o:null} {o:{n:2,l:[b]}} | {o:{n:2,l:[a,b]}}
       {}          | CHANGE . {} {p:[1,2]} | CHANGE . {} {p:[3,4]} | {p:[3,4]}
       {}          | CHANGE . {} {p:[a,1]} | CHANGE . {} {p:[b,2]} | {p:[b,2]}
-      {}          | CHANGE . {} {p:[a,b]} [/p] | CHANGE . {} {p:[c,d]} [/p] | {p:[c,d]}
-      {p:[a,b]}   | CHANGE . {p:[a,b]} {p:[c,b]} [/p] | CHANGE . {p:[a,b]} {p:[d,b]} [/p] | {p:[d,b]}
-      {p:[a,b]}   | CHANGE . {p:[a,b]} {p:[b,a]} [/p] | CHANGE . {p:[a,b]} {p:[a,c]} [/p] | {p:[b,c]}
-      {}          | CHANGE . {p:[a,1]} {p:[b,1]} [/p] | CHANGE . {p:[a,1]} {p:[c,2]} [/p] | {p:[c,2]}
-      {p:[a,b,c]} | CHANGE . {p:[a,b,c]} {p:[a,b]} [/p] | APPEND /p d | {p:[a,b,d]}
+      {}          | CHANGE . {} {p:[a,b]} {/p:TUPLE} | CHANGE . {} {p:[c,d]} {/p:TUPLE} | {p:[c,d]}
+      {p:[a,b]}   | CHANGE . {p:[a,b]} {p:[c,b]} {/p:TUPLE} | CHANGE . {p:[a,b]} {p:[d,b]} {/p:TUPLE} | {p:[d,b]}
+      {p:[a,b]}   | CHANGE . {p:[a,b]} {p:[b,a]} {/p:TUPLE} | CHANGE . {p:[a,b]} {p:[a,c]} {/p:TUPLE} | {p:[b,c]}
+      {}          | CHANGE . {p:[a,1]} {p:[b,1]} {/p:TUPLE} | CHANGE . {p:[a,1]} {p:[c,2]} {/p:TUPLE} | {p:[c,2]}
+      {p:[a,b,c]} | CHANGE . {p:[a,b,c]} {p:[a,b]} {/p:TUPLE} | APPEND /p d | {p:[a,b,d]}
+      {s:[a,b]}   | CHANGE . {s:[a,b]} {s:[b]} {/s:SET} | CHANGE . {s:[a,b]} {s:[b,c,a]} {/s:SET} | {s:[b,c]}
+      {s:[1,2,3]} | CHANGE . {s:[1,2,3]} {s:[2,3,4]} {/s:SET} | CHANGE . {s:[1,2,3]} {s:[1,3]} {/s:SET} | {s:[3,4]}
+      {s:[1,2,3]} | CHANGE . {s:[1,2,3]} {s:[2,3,4]} {/s:ORDERED_SET} | CHANGE . {s:[1,2,3]} {s:[0,1,2]} {/s:ORDERED_SET} | {s:[0,2,4]}
+      {s:[a,b,c]} | CHANGE . {s:[a,b,c]} {s:[b,c,a]} {/s:ORDERED_SET} | REMOVE /s/1 | {s:[c,a]}
+      {}          | CHANGE . {} {s:[1,2]} {/s:SET} | CHANGE . {} {s:[3,4]} {/s:SET} | {s:[1,2,3,4]}
+      {s:[{u:a,r:1,x:9}]} | CHANGE . {s:[{u:a,r:1}]} {s:[{u:b,r:1}]} {/s:SET} | CHANGE . {s:[{u:a,r:1}]} {s:[{u:a,r:2}]} {/s:SET} | {s:[{u:b,r:1,x:9},{u:a,r:2,x:9}]}
+      {s:[{u:a,r:1,x:9}]} | CHANGE . {s:[{u:a,r:1}]} {s:[{u:b,r:1}]} {/s:ORDERED_SET} | CHANGE . {s:[{u:a,r:1}]} {s:[{u:a,r:2}]} {/s:ORDERED_SET} | {s:[{u:b,r:1,x:9},{u:a,r:2,x:9}]}
+      {s:[{id:1,u:a,r:1}]} | CHANGE . {s:[{id:1,u:a,r:1}]} {s:[{id:1,u:b,r:1}]} {/s:SET} | CHANGE . {s:[{id:1,u:a,r:1}]} {s:[{id:1,u:a,r:2}]} {/s:ORDERED_SET} | {s:[{id:1,u:b,r:2}]}
+      {o:null}    | CHANGE . {o:null} {o:{x:1,y:null}} | CHANGE . {o:null} {o:{x:null,y:2}} | {o:{x:1,y:2}}
+      {o:{x:1}}   | CHANGE . {o:{x:1}} {o:{x:2}} | CHANGE . {o:{x:1}} {o:{x:null}} | {o:{x:null}}
       {}          | CHANGE . {} {t:[8]} /t | CHANGE . {} {t:[9]} /t | {t:[9]}
       {o:null}    | CHANGE . {o:{x:0,y:0}} {o:{x:1,y:0}} | CHANGE . {o:{x:0,y:0}} {o:{x:0,y:2}} | {o:{x:1,y:2}}
       [a]         | CHANGE . [a] [b]     | CHANGE . [a] [c]     | [b,c]
@@ -253,6 +259,41 @@ final class DocumentTest {
             .edit(A, 2, new DocumentPatch(List.of(change)), Document.MAX_WEIGHT)
             .state();
         assertThat(state.value()).as("from %s", old).contains(next);
+        old = next;
+      }
+    });
+  }
+
+  @Test
+  void anyChangeOfATupleOrSet_leadsToItsElements() {
+    Cases.forAll(getClass(), "anyChangeOfATupleOrSet_leadsToItsElements", random -> {
+      ArrayShape shape = ArrayShape.values()[random.nextInt(ArrayShape.values().length)];
+      Document state = document(Value.array(List.of()));
+      List<Value> old = List.of();
+      for (int step = 0; step < 10; step++) {
+        List<Value> next = Stream.concat(
+                old.stream().filter(each -> random.nextBoolean()),
+                Stream.generate(() -> randomValue(random, 2)).limit(random.nextInt(4)))
+            .distinct()
+            .collect(Collectors.toCollection(ArrayList::new));
+        Collections.shuffle(next, random);
+        Edit change = new Edit(
+            Op.CHANGE,
+            JsonPointer.ROOT,
+            Value.array(next),
+            JsonPointer.ROOT,
+            Value.array(old),
+            Set.of(),
+            Map.of(JsonPointer.ROOT, shape));
+        state = state
+            .edit(A, 2, new DocumentPatch(List.of(change)), Document.MAX_WEIGHT)
+            .state();
+        List<Value> stored = ((ArrayValue) state.value().orElseThrow()).elements();
+        if (shape == ArrayShape.SET) {
+          assertThat(stored).as("from %s", old).containsExactlyInAnyOrderElementsOf(next);
+        } else {
+          assertThat(stored).as("from %s", old).isEqualTo(next);
+        }
         old = next;
       }
     });

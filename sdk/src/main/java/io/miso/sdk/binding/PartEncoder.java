@@ -2,7 +2,7 @@ package io.miso.sdk.binding;
 
 import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
-import java.util.Set;
+import java.util.Map;
 
 /** An element type that can also encode the parts of its values, for filters and for the writes to a path in a document. */
 public interface PartEncoder<E> extends ElementType<E> {
@@ -16,9 +16,9 @@ public interface PartEncoder<E> extends ElementType<E> {
   /** Returns an encoding that is never stored. It has a string in place of each array that stands for a local date or time. */
   Element encodeWithTimesAsText(E value);
 
-  /** Returns the JSON pointers of the arrays in a value's encoding that stand for a record, and so have a fixed length. */
-  default Set<String> tuplesOf(E value) {
-    return Set.of();
+  /** Returns "tuple", "set" or "orderedSet" for the JSON pointer of each array in a value's encoding that is not a list. */
+  default Map<String, String> shapesOf(E value) {
+    return Map.of();
   }
 
   /** Converts a part of a document of any type to a {@linkplain PlainValues plain value}. If the type has no encoder, an enum constant stands for its name. */

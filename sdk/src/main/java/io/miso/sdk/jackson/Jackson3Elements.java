@@ -4,8 +4,8 @@ import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
 import io.miso.sdk.binding.PlainValues;
 import java.lang.reflect.Type;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.HashMap;
+import java.util.Map;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.TokenStreamContext;
@@ -103,21 +103,22 @@ public final class Jackson3Elements {
     }
 
     @Override
-    public Set<String> tuplesOf(E value) {
-      Set<String> paths = new HashSet<>();
+    public Map<String, String> shapesOf(E value) {
+      Map<String, String> shapes = new HashMap<>();
       try (JsonGenerator observer = new JsonGeneratorDelegate(TokenBuffer.forGeneration(), false) {
         @Override
         public JsonGenerator writeEndArray() {
           TokenStreamContext array = streamWriteContext();
-          if (array.getEntryCount() > 0 && MappedCodec.isTuple(array.currentValue())) {
-            paths.add(array.pathAsPointer().head().toString());
+          String shape = MappedCodec.shapeOf(array.currentValue());
+          if (shape != null && array.getEntryCount() > 0) {
+            shapes.put(array.pathAsPointer().head().toString(), shape);
           }
           return super.writeEndArray();
         }
       }) {
         writer.writeValue(observer, value);
       }
-      return paths;
+      return shapes;
     }
 
     @Override

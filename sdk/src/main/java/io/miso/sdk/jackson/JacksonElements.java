@@ -21,8 +21,8 @@ import io.miso.sdk.binding.PlainValues;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Type;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Creates {@link ElementType}s for records, enums, sealed interfaces and any other type that
@@ -125,15 +125,16 @@ public final class JacksonElements {
     }
 
     @Override
-    public Set<String> tuplesOf(E value) {
-      Set<String> paths = new HashSet<>();
+    public Map<String, String> shapesOf(E value) {
+      Map<String, String> shapes = new HashMap<>();
       try (JsonGenerator observer =
           new JsonGeneratorDelegate(new TokenBuffer(mapper, false), false) {
             @Override
             public void writeEndArray() throws IOException {
               JsonStreamContext array = getOutputContext();
-              if (array.getEntryCount() > 0 && MappedCodec.isTuple(array.getCurrentValue())) {
-                paths.add(array.pathAsPointer().head().toString());
+              String shape = MappedCodec.shapeOf(array.getCurrentValue());
+              if (shape != null && array.getEntryCount() > 0) {
+                shapes.put(array.pathAsPointer().head().toString(), shape);
               }
               super.writeEndArray();
             }
@@ -142,7 +143,7 @@ public final class JacksonElements {
       } catch (IOException e) {
         throw new UncheckedIOException(e); // unexpected: the value has been encoded before
       }
-      return paths;
+      return shapes;
     }
 
     @Override

@@ -13,7 +13,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -99,8 +98,8 @@ final class MappedType<E> implements EvolvingType<E>, PartEncoder<E> {
   }
 
   @Override
-  public Set<String> tuplesOf(E value) {
-    return codec.tuplesOf(value);
+  public Map<String, String> shapesOf(E value) {
+    return codec.shapesOf(value);
   }
 
   @Override

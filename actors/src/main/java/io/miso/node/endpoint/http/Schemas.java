@@ -2,12 +2,14 @@ package io.miso.node.endpoint.http;
 
 import static io.miso.node.endpoint.http.JsonWriter.object;
 
+import io.miso.crdt.ArrayShape;
 import io.miso.crdt.DocumentPatch;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The JSON Schemas that several requests and responses share, and methods that build others. */
 final class Schemas {
@@ -125,7 +127,23 @@ final class Schemas {
         case REMOVE, UNSET -> object();
         case MOVE, COPY -> object("from", POINTER);
         case CHANGE ->
-          object("old", part, "value", part, "whole", arrayOf(POINTER), "tuples", arrayOf(POINTER));
+          object(
+              "old",
+              part,
+              "value",
+              part,
+              "whole",
+              arrayOf(POINTER),
+              "shapes",
+              object(
+                  "type",
+                  "object",
+                  "additionalProperties",
+                  object(
+                      "type",
+                      "string",
+                      "enum",
+                      Stream.of(ArrayShape.values()).map(ArrayShape::label).toList())));
         case ADD, REPLACE, TEST, SET, DEFAULT, INCREMENT, APPEND, INSERT, MERGE ->
           object("value", part);
       };
@@ -136,7 +154,7 @@ final class Schemas {
       Map<String, Object> all =
           object("op", object("type", "string", "enum", labels), "path", POINTER);
       all.putAll(members);
-      forms.add(record(all, "whole", "tuples"));
+      forms.add(record(all, "whole", "shapes"));
     });
     return anyOf(forms.toArray());
   }

@@ -74,10 +74,10 @@ final class Patches {
         findTimes(change.next, PlainValues.of(encoder.encodeWithTimesAsText(result)), "", times);
         operation.put("whole", times);
       }
-      if (type instanceof PartEncoder<T> encoder
-          && hasItem(change.next, item -> !(item instanceof Number))) {
-        operation.put(
-            "tuples", encoder.tuplesOf(result).stream().filter(change::reaches).toList());
+      if (type instanceof PartEncoder<T> encoder && hasItem(change.next, item -> true)) {
+        Map<String, String> shapes = new HashMap<>(encoder.shapesOf(result));
+        shapes.keySet().removeIf(path -> !change.reaches(path));
+        operation.put("shapes", shapes);
       }
       operations.add(operation);
     }

@@ -14,6 +14,7 @@ import io.miso.sdk.jackson.JacksonElements;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -64,6 +65,7 @@ final class PatchesTest {
       Leg next,
       Map<String, List<Leg>> legs,
       Set<String> tags,
+      Set<Long> seats,
       List<String> stops,
       LocalDate day) {}
 
@@ -73,22 +75,32 @@ final class PatchesTest {
 
   @ParameterizedTest
   @MethodSource("tripTypes")
-  void change_marksTheChangedTuples_butNoCollection(ElementType<Trip> type) {
+  void change_marksTheChangedTuplesAndSets_butNoList(ElementType<Trip> type) {
     Leg leg = new Leg("a", "b");
-    Element old = type.encode(new Trip(leg, null, null, null, null, null));
+    Element old = type.encode(new Trip(leg, null, null, null, null, null, null));
     Trip next = new Trip(
         leg,
         leg,
         Map.of("a/b", List.of(leg, leg)),
         Set.of("a"),
+        new LinkedHashSet<>(List.of(2L, 1L)),
         List.of("a", "b"),
         LocalDate.of(2027, 1, 1));
 
     Op.Patch patch = (Op.Patch) Patches.change(old, old, next, type);
 
     Map<?, ?> operation = (Map<?, ?>) ((List<?>) PlainValues.of(patch.operations())).get(0);
-    assertThat(operation.get("tuples"))
-        .asInstanceOf(LIST)
-        .containsExactlyInAnyOrder("/next", "/legs/a~1b/0", "/legs/a~1b/1");
+    assertThat(operation.get("shapes"))
+        .isEqualTo(Map.of(
+            "/next",
+            "tuple",
+            "/legs/a~1b/0",
+            "tuple",
+            "/legs/a~1b/1",
+            "tuple",
+            "/tags",
+            "set",
+            "/seats",
+            "orderedSet"));
   }
 }
