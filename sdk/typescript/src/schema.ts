@@ -56,7 +56,14 @@ export function tuplesOf<E>(type: ElementType<E>, value: E): Steps[] {
     return [];
   }
   const { schema } = type as SchemaType<E>;
-  return findTuples(encode(schema, value), (probe) => validate(schema, probe).issues?.map(stepsOf) ?? []);
+  return findTuples(encode(schema, value), (probe) => {
+    try {
+      const result = validate(schema, probe);
+      return result.issues ? { issues: result.issues.map(stepsOf) } : { issues: [], output: result.value };
+    } catch {
+      return { issues: [] }; // a refinement may throw for a value that the program never has
+    }
+  });
 }
 
 class SchemaType<E> extends EvolvingType<E> {

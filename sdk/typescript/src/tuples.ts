@@ -1,42 +1,61 @@
-// Finds the arrays whose length a schema fixes. A validator does not reveal its fields' types, so it is offered shortened arrays.
+// Finds the arrays whose length a schema fixes. A validator does not reveal its fields' types, so it is offered arrays of other lengths.
 
 /** The names and indexes that lead to a part of a value. */
 export type Steps = readonly string[];
 
-/**
- * Returns the paths of the arrays that have several elements and cannot lose one. It validates once for each level of nested arrays.
- *
- * @param refused returns the paths of a validator's issues
- */
-export function findTuples(value: unknown, refused: (probe: unknown) => Steps[]): Steps[] {
-  const tuples: Steps[] = [];
+/** A validator's result: the paths of its issues, or else its output. */
+export interface Verdict {
+  readonly issues: readonly Steps[];
+  readonly output?: unknown;
+}
+
+interface Found {
+  readonly path: Steps;
+  readonly length: number;
+}
+
+/** Returns the paths of the arrays with several elements that can neither lose nor gain one. It validates up to twice for each level of nested arrays. */
+export function findTuples(value: unknown, validate: (probe: unknown) => Verdict): Steps[] {
+  const tuples: Steps[][] = [];
   for (let level = 0; ; level++) {
-    const arrays: { path: Steps; length: number }[] = [];
-    const probe = shortened(value, level, [], arrays);
+    const arrays: Found[] = [];
+    const shorter = withArrays(value, level, [], (array, path) => {
+      arrays.push({ path, length: array.length });
+      return array.length > 1 ? array.slice(0, -1) : array;
+    });
     if (arrays.length === 0) {
-      return tuples;
+      return tuples.flat();
     }
-    const candidates = arrays.filter(({ length }) => length > 1);
-    const issues = new Set(candidates.length > 0 ? refused(probe).map((path) => JSON.stringify(path)) : []);
-    for (const { path, length } of candidates) {
-      if (issues.has(JSON.stringify(path)) || issues.has(JSON.stringify([...path, String(length - 1)]))) {
-        tuples.push(path);
-      }
+    const several = arrays.filter(({ length }) => length > 1);
+    const minimal = several.length > 0 ? several.filter(refusedBy(validate(shorter), -1)) : [];
+    if (minimal.length > 0) {
+      const paths = new Set(minimal.map(({ path }) => JSON.stringify(path)));
+      const verdict = validate(withArrays(value, level, [], (array, path) => (paths.has(JSON.stringify(path)) ? [...array, array.at(-1)] : array)));
+      const isRefused = refusedBy(verdict, 0);
+      tuples.push(minimal.filter((array) => isRefused(array) || lengthAt(verdict.output, array.path) === array.length).map(({ path }) => path));
     }
   }
 }
 
-/** Copies a value without the last element of each array that has a number of arrays around it, and lists those arrays. */
-function shortened(part: unknown, level: number, path: Steps, arrays: { path: Steps; length: number }[]): unknown {
-  if (Array.isArray(part) && level === 0) {
-    arrays.push({ path, length: part.length });
-    return part.length > 1 ? part.slice(0, -1) : part;
-  }
+/** Returns a test for an issue with an array, or with its element at an offset from its length. */
+function refusedBy(verdict: Verdict, offset: number): (array: Found) => boolean {
+  const issues = new Set(verdict.issues.map((path) => JSON.stringify(path)));
+  return ({ path, length }) => issues.has(JSON.stringify(path)) || issues.has(JSON.stringify([...path, String(length + offset)]));
+}
+
+/** Some validators drop the surplus elements of a tuple. */
+function lengthAt(output: unknown, path: Steps): number | undefined {
+  const part = path.reduce((parent, step) => (parent as Record<string, unknown> | null | undefined)?.[step], output);
+  return Array.isArray(part) ? part.length : undefined;
+}
+
+/** Copies a value, and replaces each array that has a number of arrays around it. */
+function withArrays(part: unknown, level: number, path: Steps, replace: (array: unknown[], path: Steps) => unknown[]): unknown {
   if (Array.isArray(part)) {
-    return part.map((item, index) => shortened(item, level - 1, [...path, String(index)], arrays));
+    return level === 0 ? replace(part, path) : part.map((item, index) => withArrays(item, level - 1, [...path, String(index)], replace));
   }
   if (Object.prototype.toString.call(part) === "[object Object]") {
-    return Object.fromEntries(Object.entries(part as object).map(([name, member]) => [name, shortened(member, level, [...path, name], arrays)]));
+    return Object.fromEntries(Object.entries(part as object).map(([name, member]) => [name, withArrays(member, level, [...path, name], replace)]));
   }
   return part;
 }

@@ -28,8 +28,8 @@ test("an update sends only the members that differ", () => {
 const zodLeg = z.tuple([z.string(), z.string()]);
 const valibotLeg = v.tuple([v.string(), v.string()]);
 const TRIPS: Record<string, ElementSpec<unknown>> = {
-  Zod: z.object({ same: zodLeg, "a/b": zodLeg.nullable(), legs: z.array(zodLeg).min(1), tags: z.array(z.string()) }),
-  Valibot: v.object({ same: valibotLeg, "a/b": v.nullable(valibotLeg), legs: v.pipe(v.array(valibotLeg), v.minLength(1)), tags: v.array(v.string()) }),
+  Zod: z.object({ same: zodLeg, "a/b": zodLeg.nullable(), legs: z.array(zodLeg).min(1), tags: z.array(z.string()).min(2) }),
+  Valibot: v.object({ same: valibotLeg, "a/b": v.nullable(valibotLeg), legs: v.pipe(v.array(valibotLeg), v.minLength(1)), tags: v.pipe(v.array(v.string()), v.minLength(2)) }),
 };
 
 for (const [library, schema] of Object.entries(TRIPS)) {
@@ -41,6 +41,13 @@ for (const [library, schema] of Object.entries(TRIPS)) {
     assert.deepEqual((fromWire((patch as { value: Value }).value) as [{ shapes: object }])[0].shapes, { "/a~1b": "tuple", "/legs/0": "tuple" });
   });
 }
+
+test("a refinement that throws for a shorter array does not fail an update", async () => {
+  const Tabs = z.object({ tabs: z.array(z.string()), active: z.number() }).refine(({ tabs, active }) => tabs[active]!.length > 0);
+  const tabs = (await objectOf("refined")).getDocument("state", Tabs);
+  await tabs.update({ tabs: ["a"], active: 0 }, () => ({ tabs: ["a", "b"], active: 1 }));
+  assert.deepEqual(await tabs.getValue(), { tabs: ["a", "b"], active: 1 });
+});
 
 test("an update keeps the fields that its schema drops, also in array elements", async () => {
   const object = await objectOf("unknown");

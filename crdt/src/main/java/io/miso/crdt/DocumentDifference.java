@@ -132,19 +132,15 @@ final class DocumentDifference {
     if (origins == null) {
       return false;
     }
-    boolean isInOrder = origins.length == stored.size();
-    for (int i = 0; i < origins.length; i++) {
-      isInOrder &= origins[i] == i;
-    }
+    boolean isPrefix = IntStream.range(0, origins.length).allMatch(i -> origins[i] == i);
+    boolean isInOrder = isPrefix && origins.length == stored.size();
     ArrayShape shape = shapes.get(at);
-    boolean isTuple =
-        shape == null ? areNumbers(old) && areNumbers(next) : shape == ArrayShape.TUPLE;
-    if (isInOrder && isTuple && old.size() == next.size()) {
-      // Concurrent changes of a pair must leave a pair.
-      for (int i = 0; i < nodes.size(); i++) {
-        write(
-            Place.of(array, nodes.get(i)), at.child(Integer.toString(i)), old.get(i), next.get(i));
-      }
+    // A later version of the program may have extended a declared tuple.
+    boolean isTuple = shape == null
+        ? isInOrder && areNumbers(old) && areNumbers(next)
+        : isPrefix && shape == ArrayShape.TUPLE;
+    if (isTuple && old.size() == next.size()) {
+      writeTuple(array, at, nodes, stored, old, next);
     } else if (isInOrder && shape != ArrayShape.SET) {
       writeList(array, at, nodes, stored, old, next);
     } else {
@@ -155,6 +151,31 @@ final class DocumentDifference {
 
   private static boolean areNumbers(List<Value> values) {
     return values.stream().allMatch(value -> value.kind() == Value.Kind.NUMBER);
+  }
+
+  /** Writes by index, because concurrent changes of a pair must leave a pair. */
+  private void writeTuple(
+      DocumentNode array,
+      JsonPointer at,
+      List<DocumentNode> nodes,
+      List<Value> stored,
+      List<Value> old,
+      List<Value> next) {
+    ElementMatching.Pairs pairs = ElementMatching.align(old, next, false);
+    for (int i = 0; i < next.size(); i++) {
+      if (!old.get(i).equals(next.get(i))) {
+        int partner = pairs.partner(i);
+        Place place = Place.of(array, nodes.get(i));
+        if (partner != i) {
+          // An element that moves takes its unknown members along.
+          editor.assign(place, partner < 0 ? next.get(i) : stored.get(partner), false);
+          place = editor.written(array, nodes.get(i).path());
+        }
+        if (partner >= 0) {
+          write(place, at.child(Integer.toString(i)), old.get(partner), next.get(i));
+        }
+      }
+    }
   }
 
   private void writeList(
@@ -207,14 +228,8 @@ final class DocumentDifference {
       int[] origins,
       List<Value> old,
       List<Value> next) {
-    Set<Value> remaining = new TreeSet<>(next);
-    Set<Value> known = new TreeSet<>(old);
-    int[] gone = IntStream.range(0, old.size())
-        .filter(i -> !remaining.contains(old.get(i)))
-        .toArray();
-    int[] come = IntStream.range(0, next.size())
-        .filter(i -> !known.contains(next.get(i)))
-        .toArray();
+    int[] gone = ElementMatching.surplus(old, next);
+    int[] come = ElementMatching.surplus(next, old);
     List<Value> added = Arrays.stream(come).mapToObj(next::get).toList();
     ElementIdentity identity = new ElementIdentity(old, next);
     int[] sources = ElementMatching.pairUnordered(
@@ -237,11 +252,18 @@ final class DocumentDifference {
         write(place, at.child(Integer.toString(come[i])), old.get(view), added.get(i));
       }
     }
-    // By value, because concurrent additions may have stored an element twice.
+    // Also by value, because concurrent additions may have stored an element twice.
+    Set<Value> remaining = new TreeSet<>(next);
     Set<Value> removed = new TreeSet<>();
-    Arrays.stream(gone).forEach(view -> removed.add(stored.get(origins[view])));
+    boolean[] isGone = new boolean[stored.size()];
+    for (int view : gone) {
+      isGone[origins[view]] = true;
+      if (!remaining.contains(old.get(view))) {
+        removed.add(stored.get(origins[view]));
+      }
+    }
     for (int i = 0; i < stored.size(); i++) {
-      if (!isEdited[i] && removed.contains(stored.get(i))) {
+      if (!isEdited[i] && (isGone[i] || removed.contains(stored.get(i)))) {
         editor.remove(nodes.get(i));
       }
     }

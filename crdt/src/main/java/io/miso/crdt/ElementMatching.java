@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -72,6 +73,15 @@ final class ElementMatching {
                 .count();
   }
 
+  /** Returns the indexes of the values that remain if each of the others cancels one equal value. */
+  static int[] surplus(List<Value> values, List<Value> others) {
+    Pairs pairs = new Pairs(others, values);
+    pairs.addByKey(element -> element);
+    return IntStream.range(0, values.size())
+        .filter(i -> pairs.partners[i] == NONE)
+        .toArray();
+  }
+
   /** Returns for each added element of a set the index of the removed one that it continues, or -1. No index occurs twice. */
   static int[] pairUnordered(List<Value> removed, List<Value> added, ElementIdentity identity) {
     Pairs pairs = new Pairs(removed, added);
@@ -105,7 +115,7 @@ final class ElementMatching {
     return isMutual ? best.get(0) : NONE;
   }
 
-  /** Returns true if two values differ only in members that one of them lacks. */
+  /** Returns true if two values differ only in members that one of them lacks, or in the order and the duplicates of what may be a set. */
   private static boolean agree(Value one, Value other) {
     if (one instanceof ObjectValue left && other instanceof ObjectValue right) {
       return right.members().entrySet().stream().allMatch(member -> {
@@ -118,7 +128,7 @@ final class ElementMatching {
       for (int i = 0; isSame && i < left.elements().size(); i++) {
         isSame = agree(left.elements().get(i), right.elements().get(i));
       }
-      return isSame;
+      return isSame || new TreeSet<>(left.elements()).equals(new TreeSet<>(right.elements()));
     }
     return one.equals(other);
   }

@@ -209,6 +209,11 @@ final class DocumentTest {
       {s:[{id:1,u:a,r:1}]} | CHANGE . {s:[{id:1,u:a,r:1}]} {s:[{id:1,u:b,r:1}]} {/s:SET} | CHANGE . {s:[{id:1,u:a,r:1}]} {s:[{id:1,u:a,r:2}]} {/s:ORDERED_SET} | {s:[{id:1,u:b,r:2}]}
       {o:null}    | CHANGE . {o:null} {o:{x:1,y:null}} | CHANGE . {o:null} {o:{x:null,y:2}} | {o:{x:1,y:2}}
       {o:{x:1}}   | CHANGE . {o:{x:1}} {o:{x:2}} | CHANGE . {o:{x:1}} {o:{x:null}} | {o:{x:null}}
+      [[b,a],[x]] | CHANGE . [[a,b],[x]] [[a,b],[x,y]] {/0:SET,/1:SET} | CHANGE . [[a,b],[x]] [[a,b],[x,z]] {/0:SET,/1:SET} | [[b,a],[x,y,z]]
+      {s:[a,a,b]} | CHANGE . {s:[a,a,b]} {s:[b,a]} {/s:SET} | APPEND /s c | {s:[a,b,c]}
+      {s:[a]}     | CHANGE . {s:[a]} {s:[a,a]} {/s:SET} | APPEND /s c | {s:[a,a,c]}
+      {p:[a,b,c]} | CHANGE . {p:[a,b]} {p:[x,b]} {/p:TUPLE} | SET /p/2 d | {p:[x,b,d]}
+      {p:[{id:a,u:1},{id:b,u:2}]} | CHANGE . {p:[{id:a},{id:b}]} {p:[{id:b,n:3},{id:a}]} {/p:TUPLE} | SET /q 1 | {p:[{id:b,n:3,u:2},{id:a,u:1}],q:1}
       {}          | CHANGE . {} {t:[8]} /t | CHANGE . {} {t:[9]} /t | {t:[9]}
       {o:null}    | CHANGE . {o:{x:0,y:0}} {o:{x:1,y:0}} | CHANGE . {o:{x:0,y:0}} {o:{x:0,y:2}} | {o:{x:1,y:2}}
       [a]         | CHANGE . [a] [b]     | CHANGE . [a] [c]     | [b,c]
@@ -274,7 +279,6 @@ final class DocumentTest {
         List<Value> next = Stream.concat(
                 old.stream().filter(each -> random.nextBoolean()),
                 Stream.generate(() -> randomValue(random, 2)).limit(random.nextInt(4)))
-            .distinct()
             .collect(Collectors.toCollection(ArrayList::new));
         Collections.shuffle(next, random);
         Edit change = new Edit(
