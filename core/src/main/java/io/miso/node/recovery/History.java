@@ -101,7 +101,7 @@ public final class History implements Positions.Listener {
           .setDeclaredRestore(DeclaredRestore.newBuilder()
               .setStart(lineage().presentStart())
               .setTimeMs(clock.millis()));
-      rolledBackBefore(incarnation);
+      rolledBackBefore(incarnation, false);
     }
     births.retire(own.getRetiredUpTo());
     store();
@@ -190,12 +190,13 @@ public final class History implements Positions.Listener {
   }
 
   /** Records that a start began on an old copy of the directory. Returns false if that was known. */
-  synchronized boolean rolledBackBefore(long start) {
+  synchronized boolean rolledBackBefore(long start, boolean isReportedByOtherSite) {
     if (start <= own.getRolledBackIn()) {
       return false;
     }
     own.setRolledBackIn(start)
         .clearInheritedSince()
+        .setDoubtsPeers(isReportedByOtherSite)
         .setRetiredUpTo(Math.max(own.getRetiredUpTo(), lineage().generationsAfter(start)))
         .setDoubtsPrimaries(true);
     births.retire(own.getRetiredUpTo());
@@ -331,17 +332,25 @@ public final class History implements Positions.Listener {
 
   @Override
   public synchronized long intactSince(String function) {
+    return own.getInheritedSinceOrDefault(function, ownIntactSince(function));
+  }
+
+  private long ownIntactSince(String function) {
     // An incarnation of 0 stands for a directory of release 0.4.
     long since = Math.max(1, Math.max(own.getRolledBackIn(), own.getInSiteSince()));
     boolean hasDropped =
         Math.max(own.getAllDroppedIn(), own.getDroppedInOrDefault(function, 0)) >= since;
-    return own.getInheritedSinceOrDefault(function, hasDropped || !durability.keeps() ? 0 : since);
+    return hasDropped || !durability.keeps() ? 0 : since;
   }
 
+  /** A later number also replaces an inherited one, because the peer may have learned of a rollback since. */
   @Override
   public synchronized void caughtUp(String function, long intactSince) {
-    long known = intactSince(function);
-    if (intactSince != 0 && (known == 0 || intactSince < known)) {
+    long ofOwnData = ownIntactSince(function);
+    if (intactSince != 0
+        && (ofOwnData == 0 || intactSince < ofOwnData)
+        && intactSince != intactSince(function)
+        && !own.getDoubtsPeers()) {
       own.putInheritedSince(function, intactSince);
       if (own.getInheritedSinceCount() > MAX_INHERITING_FUNCTIONS) {
         own.removeInheritedSince(own.getInheritedSinceMap().keySet().iterator().next());

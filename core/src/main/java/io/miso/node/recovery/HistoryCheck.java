@@ -284,12 +284,14 @@ final class HistoryCheck {
   }
 
   private void noteHistory(Coverage coverage, boolean isConfirmed) {
-    if (history.rolledBackBefore(coverage.forkedIn())) {
+    if (history.rolledBackBefore(coverage.forkedIn(), neighbour.uplink() != null)) {
       LOG.warn(
           "this node's data directory is an old copy: {} has later changes of it. The node fetches them, and keeps the writes that it has accepted since.",
           neighbour);
       history.restrain(scope.replication().table().primaries());
-      if (!RecoveryScope.isChild(neighbour)) {
+      if (RecoveryScope.isChild(neighbour)) {
+        core.reconnectPeers();
+      } else {
         core.suspendReplication();
       }
     } else if (isConfirmed) {

@@ -383,10 +383,15 @@ public final class RecoveryCore implements Core<Consumer<RecoveryCore>> {
 
   /** Makes the peers connect again, so that they wait for a review. They would otherwise forward stale data to the peer that could prove its deletion. */
   void suspendReplication() {
+    reconnectPeers();
+    awaitOtherPeers();
+  }
+
+  /** The peers catch up again on their next streams, and thereby correct the age that they have inherited from this node's data. */
+  void reconnectPeers() {
     endReplication(
         neighbour -> neighbour.uplink() == null,
         Frames.goodbye(Goodbye.Reason.NOT_READY, "the node reviews its data"));
-    awaitOtherPeers();
   }
 
   void awaitOtherPeers() {

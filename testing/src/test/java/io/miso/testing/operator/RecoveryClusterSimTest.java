@@ -512,6 +512,37 @@ final class RecoveryClusterSimTest {
     });
   }
 
+  @ParameterizedTest(name = "the other hub is new: {0}")
+  @ValueSource(booleans = {true, false})
+  void restoredShop_keepsReadOnlyDataThatARollbackOfItsHubsHasLost(boolean isOtherNew) {
+    script(fleet -> {
+      Machine hub = fleet.start(Site.ROOT);
+      Machine shop = fleet.start(CATALOG_SHOP);
+      Machine other = isOtherNew ? fleet.add(Site.ROOT) : fleet.start(Site.ROOT);
+      hub.redis("SET catalog:tea 3");
+      fleet.settle();
+      List<Machine.Backup> snapshots =
+          isOtherNew ? List.of(hub.backUp()) : List.of(hub.backUp(), other.backUp());
+      fleet.replicate();
+      hub.redis("SET catalog:milk 2");
+      fleet.settle();
+      shop.shutDown();
+      snapshots.forEach(snapshot -> snapshot.source().rollBack(snapshot));
+      List.of(hub, other).forEach(Machine::start);
+      fleet.settle();
+      // The shop has no position that could show the other hub's own rollback.
+      for (Machine unreachable : List.of(other, other, isOtherNew ? hub : other)) {
+        shop.start();
+        fleet.cluster.network().partition(shop.address(), unreachable.address());
+        fleet.settle();
+
+        expect("KEYS *", "[catalog:milk, catalog:tea]", shop);
+        shop.restore(shop.backUpByCommand());
+        fleet.updatePartitions();
+      }
+    });
+  }
+
   @Test
   void siteThatIsRolledBackAsAWhole_doesNotConfirmItself() {
     script(fleet -> {
