@@ -65,6 +65,8 @@ public final class DriverCommand implements Tool, Callable<Integer> {
         .overrides()
         .withFallback(ConfigFactory.parseMap(Map.of(
             "miso.replication.repair-interval", "1 h",
+            "miso.peers.handshake-timeout", "30 s",
+            "miso.restore.first-round-timeout", "30 s",
             "miso.restore.timeout", "4 s",
             "miso.restore.near", "2 s")))
         .withFallback(SettingsFiles.load()));
