@@ -1,6 +1,7 @@
 package io.miso.node.recovery;
 
 import com.google.protobuf.ByteString;
+import io.miso.grpc.replication.v1.LostPeriod;
 import io.miso.grpc.storage.v1.DeclaredRestore;
 import io.miso.grpc.storage.v1.Delivery;
 import io.miso.grpc.storage.v1.OwnHistory;
@@ -23,6 +24,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
@@ -31,6 +33,7 @@ import java.util.function.Predicate;
  */
 public final class History implements Positions.Listener {
   static final int MAX_FORMER_IDS = 8;
+  static final int MAX_LOST_PERIODS = 8;
   private static final int MAX_GRANTS = 8;
 
   /** If more functions have dropped data, all count as having done so. */
@@ -194,6 +197,7 @@ public final class History implements Positions.Listener {
     if (start <= own.getRolledBackIn()) {
       return false;
     }
+    addLostPeriod(start);
     own.setRolledBackIn(start)
         .clearInheritedSince()
         .setDoubtsPeers(isReportedByOtherSite)
@@ -203,6 +207,25 @@ public final class History implements Positions.Listener {
     awaitedWitnesses.clear();
     store();
     return true;
+  }
+
+  private void addLostPeriod(long start) {
+    // An earlier release did not record the periods.
+    long recordedMs =
+        own.getLostCount() == 0 ? 0 : own.getLost(own.getLostCount() - 1).getUntilMs();
+    boolean lacksEarlier = recordedMs != TimeUnit.SECONDS.toMillis(own.getRolledBackIn());
+    long fromMs = own.getStartsList().stream()
+        .filter(each -> each.getIncarnation() < start && !lacksEarlier)
+        .mapToLong(OwnStart::getSavedUntilMs)
+        .max()
+        .orElse(0);
+    own.addLost(
+        LostPeriod.newBuilder().setFromMs(fromMs).setUntilMs(TimeUnit.SECONDS.toMillis(start)));
+    if (own.getLostCount() > MAX_LOST_PERIODS) {
+      own.getLostBuilder(1)
+          .setFromMs(Math.min(own.getLost(0).getFromMs(), own.getLost(1).getFromMs()));
+      own.removeLost(0);
+    }
   }
 
   /** Makes this node's primaries wait for all nodes of the site, if another copy of the directory may have served or moved them. */
@@ -364,6 +387,12 @@ public final class History implements Positions.Listener {
     if (neighbours.addRemoved(nodes)) {
       store();
     }
+  }
+
+  @Override
+  public synchronized void saving() {
+    lastStart().setSavedUntilMs(clock.millis());
+    store();
   }
 
   @Override

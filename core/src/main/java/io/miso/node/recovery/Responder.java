@@ -153,12 +153,9 @@ final class Responder {
             .toList());
   }
 
-  /** A node that this one has never met may be on a backup from before it took a new id. */
+  /** The neighbour may be on a backup from before it took a new id. */
   private Stream<KnownHistory> ofSuccessors() {
     Neighbours neighbours = scope.history().neighbours();
-    if (!neighbours.starts(neighbour.id()).isEmpty()) {
-      return Stream.empty();
-    }
     long ofStream = scope.scopeOf(neighbour);
     return neighbours.successors(neighbour.id()).stream()
         .limit(MAX_SUCCESSORS)
@@ -279,6 +276,9 @@ final class Responder {
         .setRolledBackIn(lineage.stored().getRolledBackIn())
         .setInSiteSince(lineage.stored().getInSiteSince())
         .setIntactSince(scope.history().intactSince(function));
+    if (!lineage.hasDroppedSince(function, 1)) {
+      answer.addAllLost(lineage.stored().getLostList());
+    }
     for (int i = 0; i < Math.min(page.getAcknowledgersCount(), Review.MAX_ACKNOWLEDGERS); i++) {
       if (vouchesFor(page.getAcknowledgers(i), function, lineage)) {
         answer.addVouched(i);

@@ -6,6 +6,7 @@ import io.miso.crdt.CrdtType;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.WriterParts;
 import io.miso.grpc.replication.v1.Acknowledger;
+import io.miso.grpc.replication.v1.LostPeriod;
 import io.miso.grpc.replication.v1.MissingWriters;
 import io.miso.grpc.replication.v1.ReviewAnswer;
 import io.miso.grpc.replication.v1.ReviewPage;
@@ -215,6 +216,9 @@ final class Review {
     if (answer.getValuesCount() > page.getValuesCount()) {
       throw new MalformedStateException("the answer to a review has more values than its page");
     }
+    if (answer.getLostCount() > History.MAX_LOST_PERIODS) {
+      throw new MalformedStateException("the answer to a review has too many lost periods");
+    }
     List<Delivery> vouched = new ArrayList<>();
     for (int index : Set.copyOf(answer.getVouchedList())) {
       vouched.add(element(deliveries, index));
@@ -259,24 +263,40 @@ final class Review {
     return deliveriesOf(key).mapToLong(Delivery::getCovered).max().orElse(ChangeNumbers.NONE);
   }
 
-  /** A site does not send read-only keys. The parent has had only the writes that came from it, and may have lost those from before its present disk, unless a peer had them. */
+  /** A site does not send read-only keys. The parent has had only the writes that came from it, and may have lost some of those. */
   private Set<ReplicaId> unsent(CrdtKey key, Crdt<?> state, ReviewAnswer answer) {
     if (!RecoveryScope.isParent(neighbour)
         || grants.values().stream().allMatch(grant -> grant.mayWrite(key) || !grant.mayRead(key))) {
       return Set.of();
     }
-    long ofDisk = Math.max(answer.getRolledBackIn(), answer.getInSiteSince());
-    long intactSinceMs = TimeUnit.SECONDS.toMillis(
-        answer.getIntactSince() == 0 ? ofDisk : Math.min(ofDisk, answer.getIntactSince()));
     FunctionView site = scope.directory().view();
     return WriterParts.writersOf(state).stream()
         .filter(writer -> {
           NodeId node = new NodeId(writer.nodeHigh(), writer.nodeLow());
           return site.row(node) != null
               || site.isGone(node)
-              || state.writeTimes().get(writer) < intactSinceMs;
+              || mayHaveLost(answer, node, state.writeTimes().get(writer));
         })
         .collect(Collectors.toSet());
+  }
+
+  private boolean mayHaveLost(ReviewAnswer answer, NodeId writer, long timeMs) {
+    long ofDisk = Math.max(answer.getRolledBackIn(), answer.getInSiteSince());
+    long intactSince =
+        answer.getIntactSince() == 0 ? ofDisk : Math.min(ofDisk, answer.getIntactSince());
+    if (timeMs >= TimeUnit.SECONDS.toMillis(intactSince)) {
+      return false;
+    }
+    List<LostPeriod> lost = answer.getLostList();
+    // An earlier release may have added a rollback without its period.
+    boolean knowsPeriods = !lost.isEmpty()
+        && lost.get(lost.size() - 1).getUntilMs()
+            == TimeUnit.SECONDS.toMillis(answer.getRolledBackIn());
+    long arrivalMs = writer.equals(neighbour.id()) ? timeMs : timeMs + SPREAD_MS;
+    return !knowsPeriods
+        || timeMs < TimeUnit.SECONDS.toMillis(answer.getInSiteSince())
+        || lost.stream()
+            .anyMatch(period -> arrivalMs >= period.getFromMs() && timeMs < period.getUntilMs());
   }
 
   /** Estimates whether the neighbour has had some writes of a replica. Only the report depends on this. */

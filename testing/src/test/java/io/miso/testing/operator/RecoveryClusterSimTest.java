@@ -544,6 +544,32 @@ final class RecoveryClusterSimTest {
   }
 
   @Test
+  void restoredShop_keepsOnlyTheReadOnlyDataThatTheBackupsOfItsHubLack() {
+    script(fleet -> {
+      Machine hub = fleet.start(Site.ROOT);
+      Machine shop = fleet.start(CATALOG_SHOP);
+      for (String round : List.of("1", "2")) {
+        hub.redis("SET catalog:saved" + round + " x");
+        fleet.replicate();
+        Machine.Backup backup = hub.backUpByCommand();
+        hub.redis("SET catalog:lost" + round + " x");
+        fleet.replicate();
+        hub.restore(backup).start();
+        fleet.settle();
+      }
+      Machine.Backup backup = shop.backUpByCommand();
+      hub.redis("DEL catalog:saved1 catalog:saved2");
+      fleet.outlastTombstones();
+      hub.kill().start();
+
+      shop.restore(backup).start();
+      fleet.settle();
+
+      expect("KEYS *", "[catalog:lost1, catalog:lost2]", shop);
+    });
+  }
+
+  @Test
   void siteThatIsRolledBackAsAWhole_doesNotConfirmItself() {
     script(fleet -> {
       Machine hub = fleet.start(Site.ROOT);

@@ -356,6 +356,7 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
 
   /** Runs {@link Peer#updatePositions} for all peers, and has the next commit store their acknowledgements. The action must only send a message. */
   public void updatePositions(Runnable updated) {
+    table.positions().noteSaving();
     PeersCore.<Void>askEach(
         table.all(),
         (peer, one) ->

@@ -81,6 +81,9 @@ public final class Positions {
     /** This node has everything that a peer had of a function. The number is that peer's {@link #intactSince}. */
     default void caughtUp(String function, long intactSince) {}
 
+    /** The directory is about to be copied or closed, after the next commit. */
+    default void saving() {}
+
     /** This node is about to join states of another node. */
     default void joining() {}
 
@@ -157,6 +160,11 @@ public final class Positions {
   /** See {@link Listener#caughtUp}. */
   public void noteCaughtUp(String function, long intactSince) {
     listener.caughtUp(function, intactSince);
+  }
+
+  /** See {@link Listener#saving}. */
+  public void noteSaving() {
+    listener.saving();
   }
 
   /** See {@link Listener#joining}. */
