@@ -140,7 +140,7 @@ export class Document<T> extends Placed<T | undefined> {
       if (result === undefined || result === null) {
         throw invalid(`the function of an update must return the new value, not ${describe(result)}`);
       }
-      const patch = change(stored, old, this.encode(result), () => tuplesOf(this.type, result));
+      const patch = change(stored, old, this.encode(result), result, () => tuplesOf(this.type, result));
       const written = this.place.inBatch(async (queued) => {
         queued.require(() => hasVersion(version));
         await queued.change(() => patch, requireDone);

@@ -1,5 +1,5 @@
 // Builds the patches of a document; see Operation.patch in the session protocol.
-import { isDeepStrictEqual } from "node:util";
+import { isDeepStrictEqual, types } from "node:util";
 import { toWire } from "./element";
 import { InvalidRequest } from "./errors";
 import type { Value as WireValue } from "./generated/miso/session/v1/session";
@@ -35,17 +35,32 @@ export function edit(op: string, path: string, value: WireValue): Doing {
  *
  * @param stored the document as it was read; `undefined` to create it from the old value
  * @param old the encoding of the decoded document
+ * @param result the new value before its encoding
  * @param tuples returns the paths of the new value's arrays that have a fixed length
  */
-export function change(stored: WireValue | undefined, old: WireValue, next: WireValue, tuples: () => Steps[]): Doing {
+export function change(stored: WireValue | undefined, old: WireValue, next: WireValue, result: unknown, tuples: () => Steps[]): Doing {
   const creation = stored ? [] : [operation("default", "", { value: old })];
   if (isDeepStrictEqual(old, next)) {
     return patch(creation);
   }
   const changed = pruned(stored ?? old, old, next);
   const paths = hasArray(changed.value) ? tuples().filter((path) => isUnpruned(changed.value, path)) : [];
-  const shapes = objectOf(new Map(paths.map((path) => [pointerOf(path), toWire("tuple")])));
-  return patch([...creation, operation("change", "", paths.length > 0 ? { ...changed, shapes } : changed)]);
+  const shapes = new Map(paths.map((path) => [pointerOf(path), toWire("tuple")]));
+  for (const path of setsOf(changed.value, result, [])) {
+    shapes.set(pointerOf(path), toWire("orderedSet"));
+  }
+  return patch([...creation, operation("change", "", shapes.size > 0 ? { ...changed, shapes: objectOf(shapes) } : changed)]);
+}
+
+/** Yields the paths of the arrays that a codec has made from a `Set`. */
+function* setsOf({ kind }: WireValue, source: unknown, path: Steps): Generator<Steps> {
+  if (kind?.$case === "array" && types.isSet(source)) {
+    yield path;
+  } else if (typeof source === "object" && source !== null && (kind?.$case === "array" || kind?.$case === "object")) {
+    for (const [key, part] of kind.$case === "array" ? kind.value.elements.entries() : kind.value.members) {
+      yield* setsOf(part, (source as Record<string, unknown>)[key], [...path, String(key)]);
+    }
+  }
 }
 
 function hasArray({ kind }: WireValue): boolean {

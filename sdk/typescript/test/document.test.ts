@@ -19,7 +19,7 @@ async function objectOf(id: string): Promise<StatefulObject> {
 test("an update sends only the members that differ", () => {
   const old = toWire({ same: "x".repeat(100), inner: { same: 1, n: 1, gone: 1 }, fresh: { a: 1, b: 1 } });
   const stored = toWire({ same: "x".repeat(100), inner: { same: 1, n: 1, gone: 1 } });
-  const patch = change(stored, old, toWire({ same: "x".repeat(100), inner: { same: 1, n: 2 }, fresh: { a: 1, b: 2 } }), () => []);
+  const patch = change(stored, old, toWire({ same: "x".repeat(100), inner: { same: 1, n: 2 }, fresh: { a: 1, b: 2 } }), undefined, () => []);
   assert.deepEqual(fromWire((patch as { value: Value }).value), [
     { op: "change", path: "", old: { inner: { n: 1, gone: 1 }, fresh: { a: 1, b: 1 } }, value: { inner: { n: 2 }, fresh: { a: 1, b: 2 } } },
   ]);
@@ -37,10 +37,19 @@ for (const [library, schema] of Object.entries(TRIPS)) {
     const leg = ["a", "b"];
     const old = toWire({ same: leg, "a/b": null, legs: [["c", "d"]], tags: [] });
     const next = { same: leg, "a/b": leg, legs: [leg], tags: leg };
-    const patch = change(old, old, toWire(next), () => tuplesOf(typed(schema), next));
+    const patch = change(old, old, toWire(next), next, () => tuplesOf(typed(schema), next));
     assert.deepEqual((fromWire((patch as { value: Value }).value) as [{ shapes: object }])[0].shapes, { "/a~1b": "tuple", "/legs/0": "tuple" });
   });
 }
+
+test("an update marks a Set that a codec stores as an array", async () => {
+  const Ids = z.codec(z.array(z.number()), z.set(z.number()), { decode: (ids) => new Set(ids), encode: (ids) => [...ids] });
+  const patch = change(toWire({}), toWire({}), toWire({ teams: [{ ids: [2] }], list: [2] }), { teams: [{ ids: new Set([2]) }], list: [2] }, () => []);
+  assert.deepEqual((fromWire((patch as { value: Value }).value) as [{ shapes: object }])[0].shapes, { "/teams/0/ids": "orderedSet" });
+  const team = (await objectOf("set")).getDocument("state", z.object({ ids: Ids }));
+  await team.update({ ids: new Set([1, 2]) }, ({ ids }) => ({ ids: new Set([...ids, 3].slice(1)) }));
+  assert.deepEqual(await team.getValue(), { ids: new Set([2, 3]) });
+});
 
 test("a refinement that throws for a shorter array does not fail an update", async () => {
   const Tabs = z.object({ tabs: z.array(z.string()), active: z.number() }).refine(({ tabs, active }) => tabs[active]!.length > 0);

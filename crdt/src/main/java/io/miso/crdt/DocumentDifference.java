@@ -128,6 +128,14 @@ final class DocumentDifference {
       DocumentNode array, JsonPointer at, List<Value> old, List<Value> next) {
     List<DocumentNode> nodes = List.copyOf(editor.elements(array));
     List<Value> stored = nodes.stream().map(editor::read).toList();
+    int size = stored.size();
+    if (shapes.get(at) == ArrayShape.TUPLE
+        && old.size() > size
+        && next.size() == old.size()
+        && old.subList(size, old.size()).equals(next.subList(size, next.size()))) {
+      // This version of the program has extended the tuple, but only with defaults.
+      return tryWriteElements(array, at, old.subList(0, size), next.subList(0, size));
+    }
     int[] origins = ElementMatching.origins(stored, old);
     if (origins == null) {
       return false;
@@ -231,7 +239,7 @@ final class DocumentDifference {
     int[] gone = ElementMatching.surplus(old, next);
     int[] come = ElementMatching.surplus(next, old);
     List<Value> added = Arrays.stream(come).mapToObj(next::get).toList();
-    ElementIdentity identity = new ElementIdentity(old, next);
+    ElementIdentity identity = new ElementIdentity(old, next, isSet(at));
     int[] sources = ElementMatching.pairUnordered(
         Arrays.stream(gone).mapToObj(old::get).toList(), added, identity);
     boolean[] isEdited = new boolean[stored.size()];

@@ -16,6 +16,7 @@ final class ElementIdentity {
   private static final String ID = "id";
 
   private final List<Value> elements;
+  private final boolean isSet;
 
   /** How often each text is a member of an old element. Built lazily, because most edits keep half of the members. */
   private @Nullable Map<Value, Integer> textCounts;
@@ -24,8 +25,9 @@ final class ElementIdentity {
   private final Set<Value> sharedIds = new TreeSet<>();
 
   /** Takes both versions of the whole array. */
-  ElementIdentity(List<Value> old, List<Value> next) {
+  ElementIdentity(List<Value> old, List<Value> next, boolean isSet) {
     this.elements = old;
+    this.isSet = isSet;
     for (List<Value> array : List.of(old, next)) {
       Set<Value> seen = new TreeSet<>();
       for (Value element : array) {
@@ -58,7 +60,9 @@ final class ElementIdentity {
     if (oldId != null && nextId != null) {
       return oldId.equals(nextId);
     }
-    return 2L * ElementMatching.similarity(old, next) >= after.members().size()
+    // The elements of a set have no places, so common values alone say too little.
+    return (!isSet
+            && 2L * ElementMatching.similarity(old, next) >= after.members().size())
         || keepsUniqueText(before, after);
   }
 

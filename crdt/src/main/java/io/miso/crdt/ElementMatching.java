@@ -38,7 +38,7 @@ final class ElementMatching {
       // its index.
       pairs.addByKey(element -> element);
       pairs.addByIndex(ElementMatching::agree);
-      pairs.addByKey(new ElementIdentity(stored, views)::idOf);
+      pairs.addByKey(new ElementIdentity(stored, views, false)::idOf);
     }
     long budget = MAX_COMPARED_WEIGHT;
     for (int i = 0; i < origins.length; i++) {
@@ -249,7 +249,7 @@ final class ElementMatching {
     while (start < Math.min(oldEnd, end) && old.get(oldEnd - 1).equals(next.get(end - 1))) {
       pairs.add(--oldEnd, --end);
     }
-    ElementIdentity identity = new ElementIdentity(old, next);
+    ElementIdentity identity = new ElementIdentity(old, next, isSet);
     pairs.addByKey(element -> element);
     pairs.addByKey(identity::idOf);
     keepLongestAscending(pairs);

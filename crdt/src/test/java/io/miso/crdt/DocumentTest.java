@@ -204,8 +204,8 @@ final class DocumentTest {
       {s:[1,2,3]} | CHANGE . {s:[1,2,3]} {s:[2,3,4]} {/s:ORDERED_SET} | CHANGE . {s:[1,2,3]} {s:[0,1,2]} {/s:ORDERED_SET} | {s:[0,2,4]}
       {s:[a,b,c]} | CHANGE . {s:[a,b,c]} {s:[b,c,a]} {/s:ORDERED_SET} | REMOVE /s/1 | {s:[c,a]}
       {}          | CHANGE . {} {s:[1,2]} {/s:SET} | CHANGE . {} {s:[3,4]} {/s:SET} | {s:[1,2,3,4]}
-      {s:[{u:a,r:1,x:9}]} | CHANGE . {s:[{u:a,r:1}]} {s:[{u:b,r:1}]} {/s:SET} | CHANGE . {s:[{u:a,r:1}]} {s:[{u:a,r:2}]} {/s:SET} | {s:[{u:b,r:1,x:9},{u:a,r:2,x:9}]}
-      {s:[{u:a,r:1,x:9}]} | CHANGE . {s:[{u:a,r:1}]} {s:[{u:b,r:1}]} {/s:ORDERED_SET} | CHANGE . {s:[{u:a,r:1}]} {s:[{u:a,r:2}]} {/s:ORDERED_SET} | {s:[{u:b,r:1,x:9},{u:a,r:2,x:9}]}
+      {s:[{u:a,r:1,x:9}]} | CHANGE . {s:[{u:a,r:1}]} {s:[{u:b,r:1}]} {/s:SET} | CHANGE . {s:[{u:a,r:1}]} {s:[{u:a,r:2}]} {/s:SET} | {s:[{u:b,r:1},{u:a,r:2,x:9}]}
+      {s:[{u:a,r:1,x:9}]} | CHANGE . {s:[{u:a,r:1}]} {s:[{u:b,r:1}]} {/s:ORDERED_SET} | CHANGE . {s:[{u:a,r:1}]} {s:[{u:a,r:2}]} {/s:ORDERED_SET} | {s:[{u:b,r:1},{u:a,r:2,x:9}]}
       {s:[{id:1,u:a,r:1}]} | CHANGE . {s:[{id:1,u:a,r:1}]} {s:[{id:1,u:b,r:1}]} {/s:SET} | CHANGE . {s:[{id:1,u:a,r:1}]} {s:[{id:1,u:a,r:2}]} {/s:ORDERED_SET} | {s:[{id:1,u:b,r:2}]}
       {o:null}    | CHANGE . {o:null} {o:{x:1,y:null}} | CHANGE . {o:null} {o:{x:null,y:2}} | {o:{x:1,y:2}}
       {o:{x:1}}   | CHANGE . {o:{x:1}} {o:{x:2}} | CHANGE . {o:{x:1}} {o:{x:null}} | {o:{x:null}}
@@ -214,6 +214,7 @@ final class DocumentTest {
       {s:[a]}     | CHANGE . {s:[a]} {s:[a,a]} {/s:SET} | APPEND /s c | {s:[a,a,c]}
       {p:[a,b,c]} | CHANGE . {p:[a,b]} {p:[x,b]} {/p:TUPLE} | SET /p/2 d | {p:[x,b,d]}
       {p:[{id:a,u:1},{id:b,u:2}]} | CHANGE . {p:[{id:a},{id:b}]} {p:[{id:b,n:3},{id:a}]} {/p:TUPLE} | SET /q 1 | {p:[{id:b,n:3,u:2},{id:a,u:1}],q:1}
+      {p:[a,b]}   | CHANGE . {p:[a,b,null]} {p:[a,y,null]} {/p:TUPLE} | CHANGE . {p:[a,b]} {p:[x,b]} {/p:TUPLE} | {p:[x,y]}
       {}          | CHANGE . {} {t:[8]} /t | CHANGE . {} {t:[9]} /t | {t:[9]}
       {o:null}    | CHANGE . {o:{x:0,y:0}} {o:{x:1,y:0}} | CHANGE . {o:{x:0,y:0}} {o:{x:0,y:2}} | {o:{x:1,y:2}}
       [a]         | CHANGE . [a] [b]     | CHANGE . [a] [c]     | [b,c]
