@@ -273,7 +273,8 @@ final class DocumentTest {
   @Test
   void anyChangeOfATupleOrSet_leadsToItsElements() {
     Cases.forAll(getClass(), "anyChangeOfATupleOrSet_leadsToItsElements", random -> {
-      ArrayShape shape = ArrayShape.values()[random.nextInt(ArrayShape.values().length)];
+      List<ArrayShape> shapes = List.of(ArrayShape.values());
+      ArrayShape shape = shapes.get(random.nextInt(shapes.size()));
       Document state = document(Value.array(List.of()));
       List<Value> old = List.of();
       for (int step = 0; step < 10; step++) {
