@@ -77,7 +77,8 @@ final class PatchesTest {
   @MethodSource("tripTypes")
   void change_marksTheChangedTuplesAndSets_butNoList(ElementType<Trip> type) {
     Leg leg = new Leg("a", "b");
-    Element old = type.encode(new Trip(leg, null, null, null, null, null, null));
+    Element old = type.encode(
+        new Trip(leg, new Leg("c", "d"), Map.of(), Set.of(), Set.of(), List.of(), LocalDate.EPOCH));
     Trip next = new Trip(
         leg,
         leg,
