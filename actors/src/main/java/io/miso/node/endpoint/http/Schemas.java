@@ -138,6 +138,8 @@ final class Schemas {
               object(
                   "type",
                   "object",
+                  "propertyNames",
+                  POINTER,
                   "additionalProperties",
                   object(
                       "type",
