@@ -628,7 +628,7 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
           function,
           outcome -> {
             if (outcome == SyncOutcome.SAVED) {
-              reports.grantNow(function, updated, effects.steadyMs());
+              reports.reportNow(function, updated, effects.steadyMs());
             } else {
               updated.run();
             }

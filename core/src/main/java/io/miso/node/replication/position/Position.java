@@ -12,12 +12,21 @@ import io.miso.grpc.replication.v1.LogPosition;
  * @param nonce distinguishes two copies of a directory that started with the same incarnation; 0 if it is unknown
  */
 public record Position(long epoch, long sent, long covered, long dropped, long nonce) {
+  /** The significant bits of a {@link #milestone}. */
+  private static final int MILESTONE_BITS = 5;
+
   public Position(long epoch, long sent, long covered) {
     this(epoch, sent, covered, 0, 0);
   }
 
   public Position withNonce(long ofEpoch) {
     return new Position(epoch, sent, covered, dropped, ofEpoch);
+  }
+
+  /** Rounds {@link #covered} down by less than a sixteenth. The result changes often while a new node copies its site's data, and rarely later. */
+  long milestone() {
+    long step = Math.max(1, Long.highestOneBit(covered) >> (MILESTONE_BITS - 1));
+    return covered - covered % step;
   }
 
   /** Returns true if this position is in the log of a certain start. */

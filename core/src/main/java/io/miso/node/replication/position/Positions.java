@@ -51,9 +51,11 @@ public final class Positions {
    * One position.
    *
    * @param revision grows with every change of any position
+   * @param milestoneRevision the revision at which the position reached its {@link Position#milestone}
    * @param isFromSite true if a node of this site has granted it; that node also tells the others
    */
-  public record Entry(Origin origin, Position position, long revision, boolean isFromSite) {
+  public record Entry(
+      Origin origin, Position position, long revision, long milestoneRevision, boolean isFromSite) {
     LogPosition encode() {
       return position
           .encode()
@@ -292,8 +294,12 @@ public final class Positions {
 
   private void put(OfFunction function, Origin origin, Position position, boolean isFromSite) {
     function.revision = ++lastRevision;
-    function.entries.remove(origin);
-    function.entries.put(origin, new Entry(origin, position, function.revision, isFromSite));
+    Entry before = function.entries.remove(origin);
+    long milestoneRevision = before != null && before.position().milestone() == position.milestone()
+        ? before.milestoneRevision()
+        : function.revision;
+    function.entries.put(
+        origin, new Entry(origin, position, function.revision, milestoneRevision, isFromSite));
     if (function.entries.size() > MAX_ORIGINS) {
       function.entries.remove(function.entries.keySet().iterator().next());
     }

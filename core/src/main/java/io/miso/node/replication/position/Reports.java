@@ -205,7 +205,11 @@ public final class Reports {
 
     boolean hasInherited =
         scope == 0 && !inherited.isEmpty() && last(inherited) > exchange.sentRevision;
-    if (hasInherited || !news.equals(exchange.news)) {
+    // Without a recent position in a new node's log, a site that fails over to it gets all data.
+    boolean hasMilestone = scope != 0
+        && news.hasDelivered()
+        && inherited.stream().anyMatch(each -> each.milestoneRevision() > exchange.sentRevision);
+    if (hasInherited || hasMilestone || !news.equals(exchange.news)) {
       exchange.heldSinceMs = Math.min(exchange.heldSinceMs, nowMs);
     }
     boolean hasNews = exchange.heldSinceMs <= nowMs;
@@ -215,6 +219,7 @@ public final class Reports {
     boolean isOverdue = isUnseen && nowMs - exchange.sentAtMs >= patienceMs;
     boolean isDue = exchange.owesReply
         || isOverdue
+        || hasMilestone
         || Math.min(exchange.heldSinceMs, exchange.unconfirmedSinceMs) <= nowMs - pauseMs
         || (hasNews && (isUrgent || isPressing(exchange.news, news) || exchange.isHurried(news)));
     if (isDue && hasNews) {
@@ -245,7 +250,15 @@ public final class Reports {
     return previous.getFunction().isEmpty()
         || news.getToken() != previous.getToken()
         || news.getForToken() != previous.getForToken()
-        || (scope == 0 && entriesIn(news) - entriesIn(previous) >= ENTRIES_PER_REPORT);
+        || (scope == 0 && hasMuchProgress(previous, news));
+  }
+
+  /** A node that copies its site's data commits much, but adds no entries to its log. */
+  private static boolean hasMuchProgress(PositionReport previous, PositionReport news) {
+    Position before = Position.of(previous.getDelivered());
+    Position now = Position.of(news.getDelivered());
+    return entriesIn(news) - entriesIn(previous) >= ENTRIES_PER_REPORT
+        || now.milestone() - before.covered() >= ENTRIES_PER_REPORT;
   }
 
   private static long entriesIn(PositionReport report) {
@@ -356,7 +369,7 @@ public final class Reports {
    *
    * @param seen runs once the peer has that position, unless the peer does not reply in time
    */
-  public void grantNow(String function, Runnable seen, long nowMs) {
+  public void reportNow(String function, Runnable seen, long nowMs) {
     Exchange exchange = exchanges.get(function);
     if (exchange != null) {
       update(function, exchange, true, nowMs);
