@@ -78,16 +78,20 @@ final class Neighbours {
         .subList(0, Math.max(0, known.getStartsList().indexOf(theirs.getStarts(0)))));
     all.addAll(theirs.getStartsList());
     List<StartMark> starts = all.subList(Math.max(0, all.size() - maxStarts), all.size());
-    // A confirmed successor holds until the starts change.
-    NeighbourHistory.Builder next = starts.equals(known.getStartsList())
-        ? known.toBuilder().clearFormerIds()
-        : NeighbourHistory.newBuilder().setNodeId(node.toBytes()).addAllStarts(starts);
-    putLast(
-        histories,
-        node.toBytes(),
-        next.setCheckedIn(incarnation)
-            .addAllFormerIds(theirs.getFormerIdsList())
-            .build());
+    NeighbourHistory.Builder next = NeighbourHistory.newBuilder()
+        .setNodeId(node.toBytes())
+        .addAllStarts(starts)
+        .setCheckedIn(incarnation)
+        .addAllFormerIds(theirs.getFormerIdsList());
+    if (starts.equals(known.getStartsList())) {
+      if (known.hasSuccessor()) {
+        next.setSuccessor(known.getSuccessor());
+      }
+      // The entry keeps its place, because moving it would rewrite all later ones on disk.
+      histories.put(node.toBytes(), next.build());
+    } else {
+      putLast(histories, node.toBytes(), next.build());
+    }
     forgetRemoval(node);
   }
 
