@@ -209,6 +209,22 @@ public final class History implements Positions.Listener {
     return true;
   }
 
+  /** Notes that a peer has changes from before a rollback, so that the site did not go back as a whole. */
+  synchronized void peerOutlasted(long rolledBackIn) {
+    if (own.getDoubtsPeers() && rolledBackIn == own.getRolledBackIn()) {
+      own.setDoubtsPeers(false);
+      store();
+    }
+  }
+
+  /** Notes a peer's rollback that only another site has noticed. If this node was in the site then, it lacks the same writes. */
+  synchronized void siteRolledBackIn(long start) {
+    if (start > Math.max(own.getSiteRolledBackIn(), own.getInSiteSince())) {
+      own.setSiteRolledBackIn(start);
+      store();
+    }
+  }
+
   private void addLostPeriod(long start) {
     // An earlier release did not record the periods.
     long recordedMs =
@@ -355,15 +371,14 @@ public final class History implements Positions.Listener {
 
   @Override
   public synchronized long intactSince(String function) {
-    return own.getInheritedSinceOrDefault(function, ownIntactSince(function));
+    long since = own.getInheritedSinceOrDefault(function, ownIntactSince(function));
+    return since == 0 ? 0 : Math.max(since, own.getSiteRolledBackIn());
   }
 
   private long ownIntactSince(String function) {
     // An incarnation of 0 stands for a directory of release 0.4.
     long since = Math.max(1, Math.max(own.getRolledBackIn(), own.getInSiteSince()));
-    boolean hasDropped =
-        Math.max(own.getAllDroppedIn(), own.getDroppedInOrDefault(function, 0)) >= since;
-    return hasDropped || !durability.keeps() ? 0 : since;
+    return Lineage.hasDroppedSince(own, function, since) || !durability.keeps() ? 0 : since;
   }
 
   /** A later number also replaces an inherited one, because the peer may have learned of a rollback since. */

@@ -297,6 +297,11 @@ final class HistoryCheck {
     } else if (isConfirmed) {
       history.confirmedBy(neighbour.id());
     }
+    if (neighbour.uplink() == null) {
+      history.peerOutlasted(coverage.forkedIn());
+      OwnHistory own = history.lineage().stored();
+      conclusion.setSiteRolledBackIn(own.getDoubtsPeers() ? own.getRolledBackIn() : 0);
+    }
   }
 
   /** This node lacks the proofs for a peer that is older than its own data, unless they have met since. */
@@ -413,6 +418,8 @@ final class HistoryCheck {
     Objects.requireNonNull(responder).adopt(Objects.requireNonNull(theirConclusion));
     if (RecoveryScope.isParent(neighbour)) {
       history.checkedWithParent(neighbour.id());
+    } else if (neighbour.uplink() == null) {
+      history.siteRolledBackIn(theirConclusion.getSiteRolledBackIn());
     }
     history.witnessedBy(neighbour, node -> scope.directory().view().row(node) != null);
   }

@@ -5,6 +5,7 @@ import io.miso.grpc.replication.v1.KnownPosition;
 import io.miso.grpc.replication.v1.StartMark;
 import io.miso.grpc.storage.v1.LogEpoch;
 import io.miso.grpc.storage.v1.OwnHistory;
+import io.miso.grpc.storage.v1.OwnHistoryOrBuilder;
 import io.miso.grpc.storage.v1.OwnStart;
 import io.miso.node.engine.table.ChangeNumbers;
 import io.miso.node.identity.Births;
@@ -109,6 +110,10 @@ final class Lineage {
   }
 
   boolean hasDroppedSince(String function, long incarnation) {
+    return hasDroppedSince(own, function, incarnation);
+  }
+
+  static boolean hasDroppedSince(OwnHistoryOrBuilder own, String function, long incarnation) {
     return Math.max(own.getAllDroppedIn(), own.getDroppedInOrDefault(function, 0)) >= incarnation;
   }
 

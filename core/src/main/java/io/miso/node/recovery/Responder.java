@@ -275,7 +275,8 @@ final class Responder {
     ReviewAnswer.Builder answer = ReviewAnswer.newBuilder()
         .setRolledBackIn(lineage.stored().getRolledBackIn())
         .setInSiteSince(lineage.stored().getInSiteSince())
-        .setIntactSince(scope.history().intactSince(function));
+        .setIntactSince(scope.history().intactSince(function))
+        .setSiteRolledBackIn(lineage.stored().getSiteRolledBackIn());
     if (!lineage.hasDroppedSince(function, 1)) {
       answer.addAllLost(lineage.stored().getLostList());
     }

@@ -133,10 +133,10 @@ final class Review {
     reader.read(MAX_PAGE_VALUES, MAX_PAGE_WEIGHT, (key, room) -> {
       CrdtHandle replica = neighbour.knows(key) ? scope.intactReplica(key) : null;
       Crdt<?> state = replica == null ? key.type().empty() : replica.durable().state();
-      if (!state.isLive()) {
+      if (replica == null || !state.isLive()) {
         return 0;
       }
-      ReviewedValue value = describe(key, state);
+      ReviewedValue value = describe(key, state, mayBePurged(key, state, replica.number()));
       page.addValues(value);
       return bytes.addAndGet(value.getSerializedSize()) < maxPageBytes ? state.weight() : room;
     });
@@ -159,13 +159,20 @@ final class Review {
         scope.clock().steadyMillis());
   }
 
-  private static ReviewedValue describe(CrdtKey key, Crdt<?> state) {
+  /** Returns true if a value may have expired on the neighbour, because its deadline has passed or the neighbour may lack its latest renewal. */
+  private boolean mayBePurged(CrdtKey key, Crdt<?> state, long number) {
+    return state.expires()
+        && (!state.at(scope.clock().millis()).isLive()
+            || number > coverage.covered(key, acknowledged(key), List.of()));
+  }
+
+  private static ReviewedValue describe(CrdtKey key, Crdt<?> state, boolean mayBePurged) {
     ReviewedValue.Builder value = ReviewedValue.newBuilder()
         .setObjectId(key.object().objectId())
         .setName(key.name())
         .setType(key.type().number());
     // A neighbour that has purged an expired value may get a later write before the renewed ones.
-    CausalContext dots = state.expires() ? CausalContext.empty() : state.context();
+    CausalContext dots = mayBePurged ? CausalContext.empty() : state.context();
     WriterParts.writersOf(state).stream()
         .sorted()
         .limit(MAX_WRITERS)
@@ -281,6 +288,9 @@ final class Review {
   }
 
   private boolean mayHaveLost(ReviewAnswer answer, NodeId writer, long timeMs) {
+    if (timeMs < TimeUnit.SECONDS.toMillis(answer.getSiteRolledBackIn())) {
+      return true;
+    }
     long ofDisk = Math.max(answer.getRolledBackIn(), answer.getInSiteSince());
     long intactSince =
         answer.getIntactSince() == 0 ? ofDisk : Math.min(ofDisk, answer.getIntactSince());

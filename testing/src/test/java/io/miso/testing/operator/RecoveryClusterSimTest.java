@@ -530,8 +530,8 @@ final class RecoveryClusterSimTest {
       snapshots.forEach(snapshot -> snapshot.source().rollBack(snapshot));
       List.of(hub, other).forEach(Machine::start);
       fleet.settle();
-      // The shop has no position that could show the other hub's own rollback.
-      for (Machine unreachable : List.of(other, other, isOtherNew ? hub : other)) {
+      // The shop may have no position that could show the other hub's own rollback.
+      for (Machine unreachable : List.of(other, other, hub)) {
         shop.start();
         fleet.cluster.network().partition(shop.address(), unreachable.address());
         fleet.settle();

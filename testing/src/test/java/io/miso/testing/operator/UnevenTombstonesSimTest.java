@@ -30,12 +30,16 @@ final class UnevenTombstonesSimTest {
     fleet.close();
   }
 
-  @Test
-  void review_findsTheDeletedWritesOfAWriterThatHasReusedTheName() {
+  @ParameterizedTest(name = "the values have a TTL: {0}")
+  @ValueSource(booleans = {true, false})
+  void review_findsTheDeletedWritesOfAWriterThatHasReusedTheName(boolean hasTtl) {
     Machine hub = fleet.start(Site.ROOT);
     Machine writer = fleet.start(NORTH);
     Machine restored = fleet.start(SOUTH);
     IntStream.range(0, NAMES).forEach(name -> writer.redis("SADD shared:" + name + " old"));
+    if (hasTtl) {
+      IntStream.range(0, NAMES).forEach(name -> writer.redis("EXPIRE shared:" + name + " 86400"));
+    }
     fleet.replicate();
     Machine.Backup backup = restored.backUpByCommand();
     deleteAndReuse(hub, writer);
