@@ -69,12 +69,21 @@ class ShiftModel(pydantic.BaseModel):
 
 
 @pytest.mark.parametrize("of", [Shift, ShiftModel])
-def test_an_update_marks_local_times_but_no_list_of_numbers(of: Any) -> None:
+def test_an_update_tells_local_times_from_lists_of_numbers(of: Any) -> None:
     old = {"day": [2027, 1, 15], "breaks": {"a/b": [[8, 0]]}, "desks": [8, 0]}
     result = of(day=date(2027, 1, 31), breaks={"a/b": [time(9)]}, desks=[9, 0])
     ask = patches.change(Place.of("", "d", DOCUMENT), element_type(of), old, old, result)
     [operation] = decode(wire.Operation.FromString(ask.encoded()).patch)
     assert sorted(operation["whole"]) == ["/breaks/a~1b/0", "/day"]
+    assert operation["shapes"] == {"/desks": "list"}
+
+
+def test_an_untyped_update_declares_no_list_because_it_may_be_a_date() -> None:
+    old, result = {"day": [2027, 1, 15]}, {"day": [2027, 1, 31]}
+    of = element_type(dict[str, Any])
+    ask = patches.change(Place.of("", "d", DOCUMENT), of, old, old, result)
+    [operation] = decode(wire.Operation.FromString(ask.encoded()).patch)
+    assert "shapes" not in operation
 
 
 class Leg(NamedTuple):

@@ -13,7 +13,7 @@ from typing import Annotated, Any, Literal, NamedTuple, Union
 
 from ._comparison import identity, order
 from ._numpy import native
-from ._scalars import SCALARS, SetParts, TupleParts
+from ._scalars import SCALARS, ListParts, SetParts, TupleParts
 
 KINDS: dict[type, str] = {
     str: "a str",
@@ -221,7 +221,7 @@ def _sequence(kind: Any, encode: _Converter, decode: _Converter) -> tuple[_Conve
 
     given, stored = _only(kind, f"a {kind.__name__}"), _only(list, "a list")
     return (
-        lambda value: list(each(encode, given(value))),
+        lambda value: ListParts(each(encode, given(value))),
         lambda plain: kind(each(decode, stored(plain))),
     )
 

@@ -9,7 +9,7 @@ from typing import Any, TypeVar
 from ._core.encoding import delimited
 from ._numpy import native
 from ._places import DOCUMENT, Ask, Place
-from ._scalars import LocalParts, SetParts, TupleParts
+from ._scalars import ListParts, LocalParts, SetParts, TupleParts
 from ._settings import well_formed
 from ._wire import session_pb2 as wire
 from .elements import ANY, ElementType, Plain, decode, element_type, encode, identity, serialize
@@ -106,7 +106,7 @@ def change(place: Place, of: ElementType[Any], stored: Plain, old: Plain, result
 
 
 def _mark(operation: dict[str, Plain], path: str, array: Plain) -> None:
-    """Tells the node if an array must not merge like a list."""
+    """Tells the node the declared type of an array."""
     if isinstance(array, LocalParts):
         # By index, 31 January and 15 February would give 31 February.
         operation.setdefault("whole", []).append(path)
@@ -114,6 +114,8 @@ def _mark(operation: dict[str, Plain], path: str, array: Plain) -> None:
         operation.setdefault("shapes", {})[path] = "tuple"
     elif isinstance(array, SetParts):
         operation.setdefault("shapes", {})[path] = "orderedSet"  # it is sorted
+    elif isinstance(array, ListParts) and array and isinstance(array[0], int):
+        operation.setdefault("shapes", {})[path] = "list"  # it might look like a date
 
 
 def _arrays(changed: Plain, encoded: Plain, path: str) -> Iterator[tuple[str, Plain]]:

@@ -28,6 +28,12 @@ class TimeText(str):
     __slots__ = ()
 
 
+class ListParts(list[Any]):
+    """An encoded list of a declared type, as distinct from a local date that was read untyped."""
+
+    __slots__ = ()
+
+
 class TupleParts(list[Any]):
     """An encoded tuple of a fixed length, as distinct from a list."""
 

@@ -33,7 +33,7 @@ final class DocumentDifference {
     if (old.equals(next)) {
       return;
     }
-    if (whole.contains(at) || (LocalDates.isDate(old) && LocalDates.isDate(next))) {
+    if (whole.contains(at) || areDates(at, old, next)) {
       editor.assign(place, next, false);
       return;
     }
@@ -75,7 +75,7 @@ final class DocumentDifference {
         }
       });
     } else if (value instanceof ArrayValue list
-        && (shapes.containsKey(at) ? isSet(at) : isList(list))
+        && (isSet(at) || (shapeAt(at) == ArrayShape.LIST && isList(list)))
         && (isVacant || isEmptyArray(node))) {
       DocumentNode array = isVacant ? editor.assignEmpty(place, value) : requireNonNull(node);
       ByteValue last = null;
@@ -87,8 +87,19 @@ final class DocumentDifference {
     }
   }
 
+  private ArrayShape shapeAt(JsonPointer at) {
+    return shapes.getOrDefault(at, ArrayShape.LIST);
+  }
+
   private boolean isSet(JsonPointer at) {
-    return shapes.containsKey(at) && shapes.get(at) != ArrayShape.TUPLE;
+    return shapeAt(at) == ArrayShape.SET || shapeAt(at) == ArrayShape.ORDERED_SET;
+  }
+
+  /** A program that has no type for dates declares them as tuples, or not at all. */
+  private boolean areDates(JsonPointer at, Value old, Value next) {
+    return shapes.getOrDefault(at, ArrayShape.TUPLE) == ArrayShape.TUPLE
+        && LocalDates.isDate(old)
+        && LocalDates.isDate(next);
   }
 
   /** Any other array may be an undeclared tuple, such as coordinates, and two of those must not be concatenated. */
@@ -129,7 +140,8 @@ final class DocumentDifference {
     List<DocumentNode> nodes = List.copyOf(editor.elements(array));
     List<Value> stored = nodes.stream().map(editor::read).toList();
     int size = stored.size();
-    if (shapes.get(at) == ArrayShape.TUPLE
+    ArrayShape shape = shapeAt(at);
+    if (shape == ArrayShape.TUPLE
         && old.size() > size
         && next.size() == old.size()
         && old.subList(size, old.size()).equals(next.subList(size, next.size()))) {
@@ -142,9 +154,8 @@ final class DocumentDifference {
     }
     boolean isPrefix = IntStream.range(0, origins.length).allMatch(i -> origins[i] == i);
     boolean isInOrder = isPrefix && origins.length == stored.size();
-    ArrayShape shape = shapes.get(at);
     // A later version of the program may have extended a declared tuple.
-    boolean isTuple = shape == null
+    boolean isTuple = shape == ArrayShape.LIST
         ? isInOrder && areNumbers(old) && areNumbers(next)
         : isPrefix && shape == ArrayShape.TUPLE;
     if (isTuple && old.size() == next.size()) {
@@ -169,10 +180,11 @@ final class DocumentDifference {
       List<Value> stored,
       List<Value> old,
       List<Value> next) {
-    ElementMatching.Pairs pairs = ElementMatching.align(old, next, false);
+    // Numbers have no unknown members, and a long list of them is costly to align.
+    ElementMatching.Pairs pairs = areNumbers(next) ? null : ElementMatching.align(old, next, false);
     for (int i = 0; i < next.size(); i++) {
       if (!old.get(i).equals(next.get(i))) {
-        int partner = pairs.partner(i);
+        int partner = pairs == null ? -1 : pairs.partner(i);
         Place place = Place.of(array, nodes.get(i));
         if (partner != i) {
           // An element that moves takes its unknown members along.

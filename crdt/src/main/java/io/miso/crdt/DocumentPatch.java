@@ -76,7 +76,7 @@ public record DocumentPatch(List<Edit> edits) {
    *
    * @param old what the writer read at the path before it computed the value
    * @param whole the paths within the value that a {@link Op#CHANGE} assigns as a whole, such as the array of a date
-   * @param shapes the arrays within the value that a {@link Op#CHANGE} does not treat as lists
+   * @param shapes the declared types of arrays within the value, for a {@link Op#CHANGE}
    */
   public record Edit(
       Op op,
@@ -192,7 +192,7 @@ public record DocumentPatch(List<Edit> edits) {
                 .filter(shape -> Value.of(shape.label()).equals(label))
                 .findAny()
                 .orElseThrow(() -> new IllegalArgumentException(
-                    "a shape must be \"tuple\", \"set\" or \"orderedSet\""))));
+                    "a shape must be \"list\", \"tuple\", \"set\" or \"orderedSet\""))));
     return shapes;
   }
 

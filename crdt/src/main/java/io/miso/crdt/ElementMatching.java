@@ -115,7 +115,7 @@ final class ElementMatching {
     return isMutual ? best.get(0) : NONE;
   }
 
-  /** Returns true if two values differ only in members that one of them lacks, or in the order and the duplicates of what may be a set. */
+  /** Returns true if two values are equal, apart from the members that only one has. Arrays may be sets, so their order and duplicates are ignored. */
   private static boolean agree(Value one, Value other) {
     if (one instanceof ObjectValue left && other instanceof ObjectValue right) {
       return right.members().entrySet().stream().allMatch(member -> {
@@ -235,7 +235,7 @@ final class ElementMatching {
   /**
    * Pairs the elements of two versions of a list.
    *
-   * @param isSet true if a changed element without an id must not stay, because its concurrent edits would give an element that nobody added
+   * @param isSet if true, a changed element without an id is replaced. Merging two edits of it could give an element that no node has added.
    */
   static Pairs align(List<Value> old, List<Value> next, boolean isSet) {
     Pairs pairs = new Pairs(old, next);

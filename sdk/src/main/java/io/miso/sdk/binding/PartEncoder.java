@@ -16,7 +16,7 @@ public interface PartEncoder<E> extends ElementType<E> {
   /** Returns an encoding that is never stored. It has a string in place of each array that stands for a local date or time. */
   Element encodeWithTimesAsText(E value);
 
-  /** Returns "tuple", "set" or "orderedSet" for the JSON pointer of each array in a value's encoding that is not a list. */
+  /** Returns "tuple", "set" or "orderedSet" for the JSON pointer of each such array in a value's encoding, and "list" for a list of numbers that cannot be a date. */
   default Map<String, String> shapesOf(E value) {
     return Map.of();
   }

@@ -109,11 +109,29 @@ public final class Jackson3Elements {
         @Override
         public JsonGenerator writeEndArray() {
           TokenStreamContext array = streamWriteContext();
-          String shape = MappedCodec.shapeOf(array.currentValue());
+          String shape =
+              MappedCodec.shapeOf(array.currentValue(), array.getParent().currentValue());
           if (shape != null && array.getEntryCount() > 0) {
             shapes.put(array.pathAsPointer().head().toString(), shape);
           }
           return super.writeEndArray();
+        }
+
+        @Override
+        public JsonGenerator writeArray(int[] numbers, int offset, int length) {
+          return writeStandIn(numbers);
+        }
+
+        @Override
+        public JsonGenerator writeArray(long[] numbers, int offset, int length) {
+          return writeStandIn(numbers);
+        }
+
+        /** The delegate would write a primitive array without calling writeEndArray. */
+        private JsonGenerator writeStandIn(Object numbers) {
+          writeStartArray(numbers);
+          writeNumber(0);
+          return writeEndArray();
         }
       }) {
         writer.writeValue(observer, value);

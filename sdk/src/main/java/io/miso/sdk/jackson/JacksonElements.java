@@ -132,11 +132,29 @@ public final class JacksonElements {
             @Override
             public void writeEndArray() throws IOException {
               JsonStreamContext array = getOutputContext();
-              String shape = MappedCodec.shapeOf(array.getCurrentValue());
+              String shape =
+                  MappedCodec.shapeOf(array.getCurrentValue(), array.getParent().getCurrentValue());
               if (shape != null && array.getEntryCount() > 0) {
                 shapes.put(array.pathAsPointer().head().toString(), shape);
               }
               super.writeEndArray();
+            }
+
+            @Override
+            public void writeArray(int[] numbers, int offset, int length) throws IOException {
+              writeStandIn(numbers);
+            }
+
+            @Override
+            public void writeArray(long[] numbers, int offset, int length) throws IOException {
+              writeStandIn(numbers);
+            }
+
+            /** The delegate would write a primitive array without calling writeEndArray. */
+            private void writeStandIn(Object numbers) throws IOException {
+              writeStartArray(numbers);
+              writeNumber(0);
+              writeEndArray();
             }
           }) {
         writer.writeValue(observer, value);

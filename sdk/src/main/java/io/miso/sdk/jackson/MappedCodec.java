@@ -2,6 +2,7 @@ package io.miso.sdk.jackson;
 
 import io.miso.sdk.ElementType;
 import io.miso.sdk.binding.PartEncoder;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
@@ -11,17 +12,39 @@ import org.jspecify.annotations.Nullable;
 
 /** The part of a {@link MappedType} that depends on the version of Jackson. */
 interface MappedCodec<E> extends ElementType<E> {
+  String LIST = "list";
+
   /** See {@link PartEncoder#shapesOf}. The value must be one that {@link #encode} accepts. */
   Map<String, String> shapesOf(E value);
 
-  /** Returns the shape of the JSON array that an object is serialized as; null for a list or an unknown object. */
-  static @Nullable String shapeOf(@Nullable Object source) {
+  /**
+   * Returns the shape of the JSON array that an object is serialized as, or null if it needs none.
+   *
+   * @param owner the object that has it as a member or an item
+   */
+  static @Nullable String shapeOf(@Nullable Object source, @Nullable Object owner) {
     if (source instanceof Set<?> set) {
       return set.spliterator().hasCharacteristics(Spliterator.ORDERED) ? "orderedSet" : "set";
     }
-    boolean isSequence = source instanceof Iterable<?>
+    if (source != null && !isSequence(source)) {
+      return "tuple";
+    }
+    // A list in a map or in another list may be a local date that was read without a type.
+    boolean isField = owner != null && !(owner instanceof Map<?, ?>) && !isSequence(owner);
+    boolean isDeclaredList = source instanceof int[]
+        || source instanceof long[]
+        || source instanceof Number[]
+        || (isField
+            && source instanceof Collection<?> items
+            && !items.isEmpty()
+            && items.iterator().next() instanceof Number);
+    return isDeclaredList ? LIST : null;
+  }
+
+  private static boolean isSequence(Object source) {
+    return source instanceof Iterable<?>
         || source instanceof Iterator<?>
-        || source instanceof BaseStream<?, ?>;
-    return source == null || isSequence || source.getClass().isArray() ? null : "tuple";
+        || source instanceof BaseStream<?, ?>
+        || source.getClass().isArray();
   }
 }

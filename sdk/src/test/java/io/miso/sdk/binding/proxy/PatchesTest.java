@@ -46,7 +46,7 @@ final class PatchesTest {
 
   @ParameterizedTest
   @MethodSource("types")
-  void change_marksTheChangedLocalTimes_butNoListOfNumbers(ElementType<Shift> type) {
+  void change_tellsTheChangedLocalTimesFromListsOfNumbers(ElementType<Shift> type) {
     Element old = type.encode(shift(8));
 
     Op.Patch patch = (Op.Patch) Patches.change(old, old, shift(9), type);
@@ -55,6 +55,25 @@ final class PatchesTest {
     assertThat(operation.get("whole"))
         .asInstanceOf(LIST)
         .containsExactlyInAnyOrder("/day", "/breaks/a~1b/0");
+    assertThat(operation.get("shapes")).isEqualTo(Map.of("/desks", "list"));
+  }
+
+  record Loose(Map<String, Object> extras, int[] codes) {}
+
+  static Stream<ElementType<Loose>> looseTypes() {
+    return Stream.of(JacksonElements.of(Loose.class), Jackson3Elements.of(Loose.class));
+  }
+
+  @ParameterizedTest
+  @MethodSource("looseTypes")
+  void change_declaresNoListThatMayBeAnUntypedDate(ElementType<Loose> type) {
+    Element old = type.encode(new Loose(Map.of(), new int[0]));
+    Loose next = new Loose(Map.of("day", List.of(2027, 1, 31)), new int[] {2027, 1, 31});
+
+    Op.Patch patch = (Op.Patch) Patches.change(old, old, next, type);
+
+    Map<?, ?> operation = (Map<?, ?>) ((List<?>) PlainValues.of(patch.operations())).get(0);
+    assertThat(operation.get("shapes")).isEqualTo(Map.of("/codes", "list"));
   }
 
   @JsonFormat(shape = JsonFormat.Shape.ARRAY)
