@@ -19,19 +19,6 @@ final class Daemons implements AutoCloseable {
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
   private static final int QUOTED_LINES = 10;
 
-  /**
-   * Only a sync replicates, so concurrent steps of a scenario stay concurrent: neither the
-   * replication interval nor forwarding transfers them earlier. Peer discovery and the
-   * initial fetch wait longer than usual, because two nodes that have just started are slow on a
-   * busy machine.
-   */
-  static final Map<String, String> SETTINGS = Map.of(
-      "miso.replication.repair-interval", "1 h",
-      "miso.peers.handshake-timeout", "30 s",
-      "miso.restore.first-round-timeout", "30 s",
-      "miso.restore.timeout", "4 s",
-      "miso.restore.near", "2 s");
-
   private static final String AN_HOUR_MS = "3600000";
 
   private final RunDirectory directory;
@@ -52,7 +39,7 @@ final class Daemons implements AutoCloseable {
     started++;
     Map<String, String> variables = variables(directory, host, seed(host));
     variables.put("MISO_GRPC_PORT", "" + ports.getOrDefault(host, 0));
-    Map<String, String> settings = new HashMap<>(SETTINGS);
+    Map<String, String> settings = new HashMap<>(ScenarioSettings.VALUES);
     settings.put("miso.direct.port", "" + directPort(host));
     ChildProcess daemon = ChildProcess.start(
         directory, "node-" + host.label() + "-" + started, settings, List.of("node"), variables);

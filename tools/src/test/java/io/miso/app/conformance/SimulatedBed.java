@@ -74,7 +74,7 @@ final class SimulatedBed implements TestBed, AutoCloseable {
   }
 
   private void start(Instance host) {
-    Map<String, Object> settings = new HashMap<>(Daemons.SETTINGS);
+    Map<String, Object> settings = new HashMap<>(ScenarioSettings.VALUES);
     settings.put("miso.node-name", host.label());
     settings.put("miso.replication.interval", "1 h");
     if (host == Instance.KEEPER) {

@@ -3,6 +3,7 @@ package io.miso.app.conformance.driver;
 import com.typesafe.config.ConfigFactory;
 import io.miso.app.Tool;
 import io.miso.app.conformance.Protocol;
+import io.miso.app.conformance.ScenarioSettings;
 import io.miso.node.MisoNode;
 import io.miso.node.settings.NodeEnvironment;
 import io.miso.node.settings.NodeSettings;
@@ -60,15 +61,9 @@ public final class DriverCommand implements Tool, Callable<Integer> {
 
   private static int embed(PrintStream answers) throws IOException {
     Map<String, String> environment = System.getenv();
-    // The same settings as the runner's daemons.
     NodeSettings settings = NodeSettings.from(NodeEnvironment.of(environment)
         .overrides()
-        .withFallback(ConfigFactory.parseMap(Map.of(
-            "miso.replication.repair-interval", "1 h",
-            "miso.peers.handshake-timeout", "30 s",
-            "miso.restore.first-round-timeout", "30 s",
-            "miso.restore.timeout", "4 s",
-            "miso.restore.near", "2 s")))
+        .withFallback(ConfigFactory.parseMap(ScenarioSettings.VALUES))
         .withFallback(SettingsFiles.load()));
     try (MisoNode node = MisoNode.start(settings);
         Miso miso = EmbeddedMiso.of(node, Variables.text(environment, "MISO_FUNCTION_NAME"))) {
