@@ -114,7 +114,7 @@ def _mark(operation: dict[str, Plain], path: str, array: Plain) -> None:
         operation.setdefault("shapes", {})[path] = "tuple"
     elif isinstance(array, SetParts):
         operation.setdefault("shapes", {})[path] = "orderedSet"  # it is sorted
-    elif isinstance(array, ListParts) and array and isinstance(array[0], int):
+    elif isinstance(array, ListParts) and array and isinstance(array[0], (int, float)):
         operation.setdefault("shapes", {})[path] = "list"  # it might look like a date
 
 

@@ -2,18 +2,19 @@ package io.miso.sdk.jackson;
 
 import io.miso.sdk.ElementType;
 import io.miso.sdk.binding.PartEncoder;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.Spliterator;
 import java.util.stream.BaseStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The part of a {@link MappedType} that depends on the version of Jackson. */
 interface MappedCodec<E> extends ElementType<E> {
-  String LIST = "list";
-
   /** See {@link PartEncoder#shapesOf}. The value must be one that {@link #encode} accepts. */
   Map<String, String> shapesOf(E value);
 
@@ -29,16 +30,24 @@ interface MappedCodec<E> extends ElementType<E> {
     if (source != null && !isSequence(source)) {
       return "tuple";
     }
-    // A list in a map or in another list may be a local date that was read without a type.
-    boolean isField = owner != null && !(owner instanceof Map<?, ?>) && !isSequence(owner);
     boolean isDeclaredList = source instanceof int[]
         || source instanceof long[]
         || source instanceof Number[]
-        || (isField
-            && source instanceof Collection<?> items
+        || (source instanceof Collection<?> items
             && !items.isEmpty()
-            && items.iterator().next() instanceof Number);
-    return isDeclaredList ? LIST : null;
+            && items.iterator().next() instanceof Number
+            && hasOnlyTypedMembers(owner));
+    return isDeclaredList ? "list" : null;
+  }
+
+  /** A list in any other object may be a local date that was read without a type. */
+  private static boolean hasOnlyTypedMembers(@Nullable Object owner) {
+    return owner != null
+        && !(owner instanceof Map<?, ?>)
+        && !isSequence(owner)
+        && Stream.<Class<?>>iterate(owner.getClass(), Objects::nonNull, Class::getSuperclass)
+            .flatMap(type -> Arrays.stream(type.getDeclaredFields()))
+            .noneMatch(field -> field.getType() == Object.class);
   }
 
   private static boolean isSequence(Object source) {

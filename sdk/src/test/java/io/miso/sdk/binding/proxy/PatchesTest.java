@@ -58,7 +58,7 @@ final class PatchesTest {
     assertThat(operation.get("shapes")).isEqualTo(Map.of("/desks", "list"));
   }
 
-  record Loose(Map<String, Object> extras, int[] codes) {}
+  record Loose(Map<String, Object> extras, Object due, int[] codes) {}
 
   static Stream<ElementType<Loose>> looseTypes() {
     return Stream.of(JacksonElements.of(Loose.class), Jackson3Elements.of(Loose.class));
@@ -67,8 +67,9 @@ final class PatchesTest {
   @ParameterizedTest
   @MethodSource("looseTypes")
   void change_declaresNoListThatMayBeAnUntypedDate(ElementType<Loose> type) {
-    Element old = type.encode(new Loose(Map.of(), new int[0]));
-    Loose next = new Loose(Map.of("day", List.of(2027, 1, 31)), new int[] {2027, 1, 31});
+    Element old = type.encode(new Loose(Map.of(), "soon", new int[0]));
+    List<Integer> day = List.of(2027, 1, 31);
+    Loose next = new Loose(Map.of("day", day), day, new int[] {2027, 1, 31});
 
     Op.Patch patch = (Op.Patch) Patches.change(old, old, next, type);
 
