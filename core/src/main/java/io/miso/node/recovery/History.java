@@ -209,15 +209,7 @@ public final class History implements Positions.Listener {
     return true;
   }
 
-  /** Notes that a peer has changes from before a rollback, so that the site did not go back as a whole. */
-  synchronized void peerOutlasted(long rolledBackIn) {
-    if (own.getDoubtsPeers() && rolledBackIn == own.getRolledBackIn()) {
-      own.setDoubtsPeers(false);
-      store();
-    }
-  }
-
-  /** Notes a peer's rollback that only another site has noticed. If this node was in the site then, it lacks the same writes. */
+  /** Notes a peer's rollback that another site has noticed first. If this node was in the site then, it may lack the same writes. */
   synchronized void siteRolledBackIn(long start) {
     if (start > Math.max(own.getSiteRolledBackIn(), own.getInSiteSince())) {
       own.setSiteRolledBackIn(start);

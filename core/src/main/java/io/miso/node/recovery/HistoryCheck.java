@@ -290,17 +290,13 @@ final class HistoryCheck {
           neighbour);
       history.restrain(scope.replication().table().primaries());
       if (RecoveryScope.isChild(neighbour)) {
-        core.reconnectPeers();
+        // The peers learn of the rollback in their next checks.
+        core.recheck(other -> other.uplink() == null);
       } else {
         core.suspendReplication();
       }
     } else if (isConfirmed) {
       history.confirmedBy(neighbour.id());
-    }
-    if (neighbour.uplink() == null) {
-      history.peerOutlasted(coverage.forkedIn());
-      OwnHistory own = history.lineage().stored();
-      conclusion.setSiteRolledBackIn(own.getDoubtsPeers() ? own.getRolledBackIn() : 0);
     }
   }
 
@@ -410,6 +406,10 @@ final class HistoryCheck {
   void conclude() {
     assert phase == Phase.REVIEWED : "a check concludes in phase " + phase;
     phase = Phase.CONCLUDING;
+    OwnHistory own = history.lineage().stored();
+    if (neighbour.uplink() == null && own.getDoubtsPeers()) {
+      conclusion.setSiteRolledBackIn(own.getRolledBackIn());
+    }
     dialogue.ask(HistoryMessage.newBuilder().setConclusion(conclusion), now());
   }
 

@@ -288,10 +288,10 @@ public final class RecoveryCore implements Core<Consumer<RecoveryCore>> {
     return checks.containsKey(node) || (stream != null && !stream.link().isClosed());
   }
 
-  /** Makes some neighbours connect again, so that they learn of a new entry in {@link UncheckedPeers} before they get its data. */
+  /** Makes some neighbours connect again, so that they learn of a rollback, or of a new entry in {@link UncheckedPeers} before they get its data. */
   void recheck(Predicate<PeerIdentity> selection) {
     PeerFrame goodbye =
-        Frames.goodbye(Goodbye.Reason.NOT_READY, "the node takes the data of a returning peer");
+        Frames.goodbye(Goodbye.Reason.NOT_READY, "the node has to repeat the history check");
     endReplication(selection, goodbye);
     checks.values().stream()
         .filter(check -> selection.test(check.neighbour))
@@ -383,15 +383,10 @@ public final class RecoveryCore implements Core<Consumer<RecoveryCore>> {
 
   /** Makes the peers connect again, so that they wait for a review. They would otherwise forward stale data to the peer that could prove its deletion. */
   void suspendReplication() {
-    reconnectPeers();
-    awaitOtherPeers();
-  }
-
-  /** The peers catch up again on their next streams, and thereby correct the age that they have inherited from this node's data. */
-  void reconnectPeers() {
     endReplication(
         neighbour -> neighbour.uplink() == null,
         Frames.goodbye(Goodbye.Reason.NOT_READY, "the node reviews its data"));
+    awaitOtherPeers();
   }
 
   void awaitOtherPeers() {
