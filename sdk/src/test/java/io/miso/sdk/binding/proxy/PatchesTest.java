@@ -58,6 +58,7 @@ final class PatchesTest {
     assertThat(operation.get("shapes")).isEqualTo(Map.of("/desks", "list"));
   }
 
+  @SuppressWarnings("ArrayRecordComponent") // never compared
   record Loose(Map<String, Object> extras, Object due, int[] codes) {}
 
   static Stream<ElementType<Loose>> looseTypes() {
