@@ -69,6 +69,6 @@ def main(seed: int, count: int, verdict: str) -> None:
 
 try:
     main(int(sys.argv[2]), int(sys.argv[3]), sys.argv[4])
-except (AssertionError, OSError):
+except AssertionError, OSError:
     print_logs(WORK)
     raise

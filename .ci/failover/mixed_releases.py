@@ -45,6 +45,6 @@ def main(released: str, current: str) -> None:
 
 try:
     main(sys.argv[2], sys.argv[3])
-except (AssertionError, OSError):
+except AssertionError, OSError:
     print_logs(WORK)
     raise

@@ -7,14 +7,12 @@ import subprocess
 import time
 from collections.abc import Callable
 from pathlib import Path
-from typing import Any, TypeVar
-
-T = TypeVar("T")
+from typing import Any
 
 PATIENCE_SECONDS = 90
 
 
-def eventually(read: Callable[[], T], expected: T) -> None:
+def eventually[T](read: Callable[[], T], expected: T) -> None:
     """Polls until the result is the expected one."""
     deadline = time.monotonic() + PATIENCE_SECONDS
     while (actual := read()) != expected:
@@ -69,7 +67,7 @@ class Machine:
     def run(self, *command: str) -> str:
         return output_of(*self._entrance, *command)
 
-    def start(self, command: list[str], function: str) -> "subprocess.Popen[str]":
+    def start(self, command: list[str], function: str) -> subprocess.Popen[str]:
         return subprocess.Popen(
             [*self._entrance, *command],
             env=self._environment | {"MISO_FUNCTION_NAME": function},

@@ -3,7 +3,7 @@
 import sys
 import time
 from dataclasses import dataclass
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from pathlib import Path
 
 from daemons import Node, commands, wait_for
@@ -23,7 +23,7 @@ class Job:
 
 
 def check(node: Node) -> None:
-    jobs = [Job(datetime.fromtimestamp(START + i, timezone.utc)) for i in range(COUNT)]
+    jobs = [Job(datetime.fromtimestamp(START + i, UTC)) for i in range(COUNT)]
     with miso.connect("jobs", host="127.0.0.1", port=node.port) as client:
         shop = client.stateful_object(node.name)
         with client.pipeline() as pipeline:

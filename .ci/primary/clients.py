@@ -119,7 +119,7 @@ class Clients:
             start = time.monotonic_ns()
             try:
                 result = call()
-            except (OSError, UnexpectedError):
+            except OSError, UnexpectedError:
                 self.history.append({**operation, "Start": start, "Unknown": True})
                 raise
             end = time.monotonic_ns()

@@ -11,9 +11,6 @@ import time
 from collections import deque
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
-from typing import TypeVar
-
-T = TypeVar("T")
 
 DELAY_SECONDS = 0.05
 TUNSETIFF = 0x400454CA
@@ -25,7 +22,7 @@ def run(command: str, namespace: str = "") -> None:
     subprocess.run([*entrance, *command.split()], check=True)
 
 
-def inside(namespace: str, action: Callable[[], T]) -> T:
+def inside[T](namespace: str, action: Callable[[], T]) -> T:
     """Runs an action on a thread in a network namespace. Its sockets stay in that namespace."""
 
     def enter() -> T:

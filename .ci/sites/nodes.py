@@ -149,7 +149,7 @@ class Node:
         try:
             self._api.request("POST", url, json.dumps(arguments))
             response = self._api.getresponse()
-        except (http.client.RemoteDisconnected, BrokenPipeError):
+        except http.client.RemoteDisconnected, BrokenPipeError:
             # The node closes an idle connection, and has then not read the request.
             self._api = None
             return self.call(object_id, path, **arguments)

@@ -19,8 +19,8 @@ HERE = Path(__file__).resolve().parent
 CONTRACT = HERE.parent.parent / "src" / "main" / "protobuf" / "miso"
 FILES = {"node.proto": "node/v1/node.proto", "session.proto": "session/v1/session.proto"}
 
-# Its code works with protobuf 6.31.1 and newer, below 8; pyproject.toml says so as well.
-COMPILER = "grpcio-tools==1.76.0"
+# Its code works with protobuf 7.35.1 and newer, below 8; pyproject.toml says so as well.
+COMPILER = "grpcio-tools==1.86.1"
 
 # Names of our own: a program may have code generated from the contract beside this package.
 # Members of objects stay encoded until they are wanted: in Python protobuf reads and writes 100

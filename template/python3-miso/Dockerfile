@@ -1,5 +1,5 @@
-ARG BUILD_IMAGE=python:3.13-slim
-ARG RUNTIME_IMAGE=python:3.13-slim
+ARG BUILD_IMAGE=python:3.15-slim
+ARG RUNTIME_IMAGE=python:3.15-slim
 ARG WATCHDOG_IMAGE=ghcr.io/openfaas/of-watchdog:0.11.6
 
 FROM ${WATCHDOG_IMAGE} AS watchdog

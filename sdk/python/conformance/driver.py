@@ -17,7 +17,7 @@ import threading
 from collections import Counter
 from collections.abc import Callable, Iterable
 from concurrent.futures import ThreadPoolExecutor
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from typing import Any, Protocol
 
 import miso
@@ -64,7 +64,7 @@ DOCUMENT_VERBS: dict[str, Callable[[Any, Any], Any]] = {
     "update": lambda document, members: document.update(lambda old: old | members),
     "updateOrCreate": lambda document, given: document.update(lambda old: old | given[1], given[0]),
 }
-EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
+EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 THREADS = 200
 
 Command = dict[str, Any]

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pickle
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 
 import pytest
 from mock_node import MockNode
@@ -41,7 +41,7 @@ def test_concurrent_read_modify_writes_lose_nothing(node: miso.Miso) -> None:
 
 
 def test_expected_values_and_keys_are_encoded_by_their_types(node: miso.Miso) -> None:
-    order, due = node.stateful_object("order"), Due(datetime(2027, 1, 2, tzinfo=timezone.utc))
+    order, due = node.stateful_object("order"), Due(datetime(2027, 1, 2, tzinfo=UTC))
     register, field = order.lww_register("r", Due), order.or_map("m", Due).or_set(due, Due)
     register.assign(due)
     field.add(due)

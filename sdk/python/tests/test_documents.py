@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from dataclasses import dataclass, field, replace
-from datetime import date, datetime, time, timezone
+from datetime import UTC, date, datetime, time
 from typing import Any, NamedTuple
 
 import pydantic
@@ -18,7 +18,7 @@ from miso._wire import session_pb2 as wire
 from miso.elements import ANY, decode, element_type
 from pytest_miso import Function
 
-AT = datetime(2027, 1, 2, tzinfo=timezone.utc)
+AT = datetime(2027, 1, 2, tzinfo=UTC)
 
 
 @dataclass

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta, timezone
 from typing import Any
 
 import pytest
@@ -45,9 +45,7 @@ def test_moments_come_back() -> None:
     assert latest.year == 9999
 
 
-@pytest.mark.parametrize(
-    "moment", [datetime(2100, 1, 1), datetime(1970, 1, 1, tzinfo=timezone.utc)]
-)
+@pytest.mark.parametrize("moment", [datetime(2100, 1, 1), datetime(1970, 1, 1, tzinfo=UTC)])
 def test_moments_that_cannot_be(moment: datetime) -> None:
     with pytest.raises(miso.InvalidRequest) as refused:
         ends.at(moment)

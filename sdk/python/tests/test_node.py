@@ -12,7 +12,7 @@ import sys
 import threading
 from collections.abc import Callable
 from dataclasses import dataclass, field
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from pathlib import Path
 
 import pytest
@@ -233,7 +233,7 @@ def test_a_batch_is_applied_as_a_whole(node: miso.Miso) -> None:
     assert target.list() == [miso.CrdtEntry("seats", "BoundedCounter")]
 
 
-NEW_CENTURY = datetime(2100, 1, 1, tzinfo=timezone.utc)
+NEW_CENTURY = datetime(2100, 1, 1, tzinfo=UTC)
 
 
 def test_an_end(node: miso.Miso) -> None:

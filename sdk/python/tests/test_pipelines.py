@@ -9,7 +9,7 @@ import threading
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from typing import Any
 
 import pytest
@@ -91,7 +91,7 @@ def results(outcomes: list[miso.Outcome[Any]]) -> list[object]:
 @pytest.mark.usefixtures("miso_function")
 def test_every_type_and_operation(run: Run) -> None:
     cases: list[tuple[miso.Outcome[Any], object]] = []
-    later = datetime(2100, 1, 1, tzinfo=timezone.utc)
+    later = datetime(2100, 1, 1, tzinfo=UTC)
 
     def fill(pipeline: PipelineObjects) -> None:
         one, other = pipeline.stateful_object(), pipeline.stateful_object("ü")
@@ -131,7 +131,7 @@ def test_writes_with_a_ttl(node: miso.Miso) -> None:
     assert read.result() == 2
     fields = target.or_map("m")
     for counter in (target.pn_counter("n"), fields.pn_counter("k"), fields.pn_counter("batched")):
-        assert 30 < (counter.expires_at() - datetime.now(timezone.utc)).total_seconds() <= 60
+        assert 30 < (counter.expires_at() - datetime.now(UTC)).total_seconds() <= 60
     assert fields.expires_at() is None
     assert target.pn_counter("plain").expires_at() is None
 

@@ -6,7 +6,7 @@ import asyncio
 import json
 import random
 from dataclasses import dataclass, field, make_dataclass
-from datetime import date, datetime, time, timedelta, timezone
+from datetime import UTC, date, datetime, time, timedelta, timezone
 from decimal import Decimal
 from enum import Enum
 from pathlib import Path
@@ -24,7 +24,7 @@ from miso._seen_forms import MAX_RECENT
 from miso._wire import session_pb2 as wire
 from miso.elements import decode, element_type
 
-AT = datetime(2027, 1, 2, 8, tzinfo=timezone.utc)
+AT = datetime(2027, 1, 2, 8, tzinfo=UTC)
 STORED_AT, SECONDS = "2027-01-02T08:00:00.000000000Z", 1798876800
 VECTORS = json.loads((Path(__file__).parents[3] / "conformance/stored-forms.json").read_text())
 PARSERS = {
@@ -310,7 +310,7 @@ def test_scans_order_times_with_offsets_by_time(node):
     shop = node.stateful_object()
     for local in ("13:00+05", "01:00-08", "23:00+13", "12:00+01", "02:00-10"):
         shop.g_set("set").add(f"2027-01-02T{local}:00")
-    values = [datetime(2027, 1, 2, hour, tzinfo=timezone.utc) for hour in range(8, 13)]
+    values = [datetime(2027, 1, 2, hour, tzinfo=UTC) for hour in range(8, 13)]
     scan = shop.g_set("set", datetime).scan
     for bounds, selected in (({}, values), ({"from_": values[1], "until": values[3]}, values[1:3])):
         assert list(scan(**bounds, limit=2)) == selected[:2]
@@ -323,7 +323,7 @@ def test_one_time_with_an_offset_among_times_in_utc_is_found_and_sorted(
 ) -> None:
     node.stateful_object().g_set("set").add(stored)
     times = node.stateful_object().g_set("set", datetime)
-    values = [datetime(2027, 3, 2, hour, tzinfo=timezone.utc) for hour in range(12)]
+    values = [datetime(2027, 3, 2, hour, tzinfo=UTC) for hour in range(12)]
     for each in values:
         times.add(each)
     for first, end, selected in ((None, None, values), (values[4], values[7], values[4:7])):
@@ -351,12 +351,12 @@ def test_an_unread_element_with_some_of_many_defaults_gets_no_duplicate(node: mi
 def test_an_unread_sorted_set_member_with_an_offset_keeps_its_score(node: miso.Miso) -> None:
     node.stateful_object().sorted_set("due").add("1970-01-03T05:45+05:45", 5)
     due = node.stateful_object().sorted_set("due", datetime)
-    at = datetime(1970, 1, 3, tzinfo=timezone.utc)
+    at = datetime(1970, 1, 3, tzinfo=UTC)
     assert (due.add(at, 1), due.remove(at), due.size()) == (6, True, 0)
 
 
 def test_a_node_that_ignores_variants_is_asked_for_the_likely_forms() -> None:
-    stored, job = {"at": 4321, "tries": 0}, Job(datetime.fromtimestamp(4321, timezone.utc))
+    stored, job = {"at": 4321, "tries": 0}, Job(datetime.fromtimestamp(4321, UTC))
     call = Place.of("o", "set", OR_SET).adding(Place.add_element, element_type(Job), job)
     assert isinstance(call, Planned)
     while lookups := call.next_lookups(finds_variants=False):
@@ -372,7 +372,7 @@ def test_an_addition_needs_no_lookup_so_it_sees_a_form_from_the_same_batch(node:
     assert shop.g_set("set").size() == 0
     with shop.batch() as batch:
         batch.g_set("set").add({"at": 77})
-        batch.g_set("set", Job).add(Job(datetime.fromtimestamp(77, timezone.utc)))
+        batch.g_set("set", Job).add(Job(datetime.fromtimestamp(77, UTC)))
     assert shop.g_set("set").size() == 1
 
 

@@ -7,7 +7,7 @@ import json
 import pickle
 from collections.abc import Mapping, Set
 from dataclasses import InitVar, dataclass
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from random import Random
 from typing import Any
 
@@ -274,7 +274,7 @@ def test_a_ttl_is_seconds_or_a_timedelta_under_both_names(node: miso.Miso) -> No
     for counter in counters:
         expiry = counter.expires_at()
         assert expiry is not None
-        assert hour - timedelta(minutes=1) < expiry - datetime.now(timezone.utc) <= hour
+        assert hour - timedelta(minutes=1) < expiry - datetime.now(UTC) <= hour
     assert isinstance(target.with_ttl(hour), miso.Lasting)
     with pytest.raises(miso.InvalidRequest, match="seconds or a timedelta"):
         target.with_ttl("1h")  # type: ignore[arg-type]

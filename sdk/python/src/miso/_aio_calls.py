@@ -10,7 +10,7 @@ from collections.abc import AsyncIterator, Callable, Sequence
 from contextlib import AbstractAsyncContextManager
 from functools import partial
 from types import TracebackType
-from typing import Any, TypeVar
+from typing import Any
 
 from . import _lasting as lasting
 from . import _listings as listings
@@ -30,11 +30,10 @@ from .results import (
     DeliveryReport,
 )
 
-T = TypeVar("T")
 _Complete = Callable[[], object]
 
 
-class Watch(AsyncIterator[T], AbstractAsyncContextManager["Watch[T]"]):
+class Watch[T](AsyncIterator[T], AbstractAsyncContextManager["Watch[T]"]):
     """An async iterator over the values of a watch. Close it, or use it with ``async with``."""
 
     def __init__(
@@ -86,7 +85,7 @@ class _Way(ABC):
     def new_batch(self, object_id: str) -> requests.NewBatch:
         """Starts a batch with this way's TTL and delivery."""
 
-    async def ask(self, ask: Ask[T]) -> T:
+    async def ask[T](self, ask: Ask[T]) -> T:
         if ask.is_planned:
             return await plans.perform(self, ask)
         return ask.answer(await self.send(ask))
@@ -124,7 +123,7 @@ class _Direct(_Way):
     def send(self, ask: Ask[Any]) -> asyncio.Future[Any]:
         return self.session.connection().send(ask)
 
-    async def ask_all(self, asks: Sequence[Ask[T]]) -> Sequence[T]:
+    async def ask_all[T](self, asks: Sequence[Ask[T]]) -> Sequence[T]:
         return await asyncio.gather(*map(self.ask, asks))
 
     async def execute(self, asks: list[Ask[Any]]) -> MisoError | None:
@@ -138,7 +137,7 @@ class _Direct(_Way):
             raise
         return execution.error
 
-    async def inquire(self, inquiry: requests.Inquiry[T]) -> T:
+    async def inquire[T](self, inquiry: requests.Inquiry[T]) -> T:
         return inquiry.answer(await self.session.connection().ask(inquiry))
 
     def watch(
@@ -148,12 +147,12 @@ class _Direct(_Way):
         feed = value_feed(place, of, ready, complete, changes)
         return Watch(self.session, ready, feed, watching_value(next(self._numbers), place, feed))
 
-    async def pages(self, listing: listings.Listing[T]) -> AsyncIterator[T]:
+    async def pages[T](self, listing: listings.Listing[T]) -> AsyncIterator[T]:
         while (inquiry := listing.next(self.session.settings.call_timeout)) is not None:
             for item in await self.inquire(inquiry):
                 yield item
 
-    def watch_query(
+    def watch_query[T](
         self, query: wire.QueryRequest, of: ElementType[T], complete: _Complete | None
     ) -> Watch[MatchChange[T]]:
         ready = Wakeup()

@@ -6,7 +6,7 @@ A read of several items raises :class:`LimitExceeded` from ``result()`` if they 
 from __future__ import annotations
 
 from functools import partial
-from typing import Any, TypeVar
+from typing import Any
 
 from . import _collections as operations
 from ._batch_base import _Gathered
@@ -16,8 +16,6 @@ from ._places import Outcome, Place, read_count
 from ._requests import Collector
 from .elements import ElementType
 
-T = TypeVar("T")
-
 
 class _Sliced(_Gathered):
     __slots__ = ()
@@ -25,7 +23,7 @@ class _Sliced(_Gathered):
     def size(self) -> Outcome[int]:
         return self._gathering.add(self._place.size())
 
-    def _take(self, read_item: ItemReader[T], count: int, *, reverse: bool) -> Outcome[list[T]]:
+    def _take[T](self, read_item: ItemReader[T], count: int, *, reverse: bool) -> Outcome[list[T]]:
         wanted = end_of(count, reverse=reverse)
         return self._gathering.add(at_once(self._place, self._of, read_item, wanted))
 

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import AbstractContextManager
 from time import monotonic
 from types import TracebackType
-from typing import Any, Protocol, TypeVar
+from typing import Any, Protocol
 
 from . import _lasting as lasting
 from . import _listings as listings
@@ -29,11 +29,10 @@ from .results import (
     DeliveryReport,
 )
 
-T = TypeVar("T")
 _Complete = Callable[[], object]
 
 
-class Watch(Iterator[T], AbstractContextManager["Watch[T]"]):
+class Watch[T](Iterator[T], AbstractContextManager["Watch[T]"]):
     """An iterator over the values of a watch. Close it, or use it as a context manager.
 
     A slow reader gets the latest value and skips those in between. A watch cannot be used in a
@@ -102,7 +101,7 @@ class _Way(Protocol):
     def new_batch(self, object_id: str) -> requests.NewBatch:
         """Starts a batch with this way's TTL and delivery."""
 
-    def ask(self, ask: Ask[T]) -> T: ...
+    def ask[T](self, ask: Ask[T]) -> T: ...
 
     def watch(
         self, place: Place, of: ElementType[Any], complete: _Complete | None, changes: bool = False
@@ -129,12 +128,12 @@ class _Direct:
         batch = requests.Gathering(object_id)
         return batch, batch
 
-    def ask(self, ask: Ask[T]) -> T:
+    def ask[T](self, ask: Ask[T]) -> T:
         if ask.is_planned:
             return plans.perform(self, ask)
         return ask.answer(self.session.worker().call(ask))
 
-    def ask_all(self, asks: Sequence[Ask[T]]) -> Sequence[T]:
+    def ask_all[T](self, asks: Sequence[Ask[T]]) -> Sequence[T]:
         """Sends all operations before it waits for their results."""
         answers = []
         for ask in asks:
@@ -158,7 +157,7 @@ class _Direct:
             raise
         return execution.error
 
-    def inquire(self, inquiry: requests.Inquiry[T]) -> T:
+    def inquire[T](self, inquiry: requests.Inquiry[T]) -> T:
         answer: Answer[Any] = Answer()
         inquiry.reply = answer
         self.session.worker().hand(inquiry)
@@ -171,11 +170,11 @@ class _Direct:
         feed = value_feed(place, of, ready, complete, changes)
         return Watch(self.session, ready, feed, watching_value(next(self._numbers), place, feed))
 
-    def pages(self, listing: listings.Listing[T]) -> Iterator[T]:
+    def pages[T](self, listing: listings.Listing[T]) -> Iterator[T]:
         while (inquiry := listing.next(self.session.settings.call_timeout)) is not None:
             yield from self.inquire(inquiry)
 
-    def watch_query(
+    def watch_query[T](
         self, query: wire.QueryRequest, of: ElementType[T], complete: _Complete | None
     ) -> Watch[MatchChange[T]]:
         ready = Wakeup()
@@ -207,7 +206,7 @@ class _Renewing:
         batch, collector = self._way.new_batch(object_id)
         return batch, TtlCollector(collector, self._renewal)
 
-    def ask(self, ask: Ask[T]) -> T:
+    def ask[T](self, ask: Ask[T]) -> T:
         self._renewal.ask(ask)
         return self._way.ask(ask)
 
@@ -225,7 +224,7 @@ class _Delivering:
         self.reporting = reporting
         self._reports: list[tuple[Worker, Answer[Any]]] = []
 
-    def ask(self, ask: Ask[T]) -> T:
+    def ask[T](self, ask: Ask[T]) -> T:
         if ask.is_planned:
             return plans.perform(self, ask)
         if not ask.changes:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from functools import partial
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from ._core.encoding import VARINTS, delimited
 from ._core.rules import unexpected
@@ -16,9 +16,6 @@ from ._settings import named
 from ._wire import session_pb2 as wire
 from .elements import ElementType, Plain, decode, encode, serialize
 from .errors import InvalidRequest, LimitExceeded
-
-E = TypeVar("E")
-T = TypeVar("T")
 
 _COUNT, _FLAG, _ITEMS, _VALUES = ("count",), ("flag",), ("items",), ("values",)
 
@@ -54,7 +51,7 @@ def rank(place: Place, member: Plain, *, reverse: bool) -> Ask[int | None]:
     return place.query(_finding(member, reverse=reverse), read, _ITEMS)
 
 
-def pop_member(place: Place, of: ElementType[E], *, last: bool) -> Ask[ScoredMember[E] | None]:
+def pop_member[E](place: Place, of: ElementType[E], *, last: bool) -> Ask[ScoredMember[E] | None]:
     def read(_place: Place, told: wire.Result, restoring: Restoring) -> ScoredMember[E] | None:
         for item in told.items.items:
             return ScoredMember(
@@ -99,7 +96,7 @@ def end_of(count: int, *, reverse: bool) -> wire.Slice:
     return wire.Slice(reverse=reverse, limit=checked_count("limit", count))
 
 
-def at_once(
+def at_once[T](
     place: Place,
     of: ElementType[Any],
     read_item: ItemReader[T],
@@ -124,7 +121,7 @@ def at_once(
     return place.query(wire.Read(slice=wanted), read, _ITEMS)
 
 
-class SliceScan(Generic[T]):
+class SliceScan[T]:
     """Reads a slice page by page."""
 
     def __init__(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Generic, Protocol, TypeVar
+from typing import TYPE_CHECKING, Any, Protocol
 
 from . import _ends as ends
 from . import _places as places
@@ -18,7 +18,6 @@ from .errors import ConditionFailed, ConditionKind, InvalidRequest
 if TYPE_CHECKING:
     from ._requests import Collector
 
-V = TypeVar("V")
 
 # All SDKs and the HTTP API use the same prefixes.
 _ONCE, _LOCK, _FENCE = "miso:once:", "miso:lock:", "miso:fence:"
@@ -30,7 +29,7 @@ _KINDS: dict[str | None, ConditionKind] = {"absent": "absent", "equal": "equal"}
 
 
 @dataclass(frozen=True)
-class Versioned(Generic[V]):
+class Versioned[V]:
     """A value, and the version that its CRDT had at the same moment."""
 
     value: V
@@ -46,7 +45,7 @@ class Conditional(Protocol):
     _of: ElementType[Any]
 
 
-class _VersionedOutcome(Outcome[Versioned[V]]):
+class _VersionedOutcome[V](Outcome[Versioned[V]]):
     __slots__ = ("_value", "_version")
 
     def __init__(self, value: Outcome[V], version: Outcome[str]) -> None:
@@ -57,7 +56,7 @@ class _VersionedOutcome(Outcome[Versioned[V]]):
         return Versioned(self._value.result(), self._version.result())
 
 
-def read_versioned(
+def read_versioned[V](
     batch: Collector, place: Place, read: Callable[[wire.Result], V]
 ) -> Outcome[Versioned[V]]:
     """Queues the reads of the whole value and of its version."""

@@ -257,7 +257,7 @@ def _enum(of: type[Enum]) -> tuple[_Converter, _Converter]:
 
 
 def _flag(of: type[Flag]) -> tuple[_Converter, _Converter]:
-    """Stores a combination of flags as their names joined by ``|``, as Python 3.11 names it."""
+    """Stores a combination of flags as their names joined by ``|``."""
     given = _only(of, f"a {of.__name__}")
     single = [
         each for each in dict.fromkeys(of.__members__.values()) if each.value.bit_count() == 1
@@ -278,7 +278,7 @@ def _flag(of: type[Flag]) -> tuple[_Converter, _Converter]:
             for name in str.split(plain, "|"):
                 number |= of[name].value if name in of.__members__ else int(name, 0)
             return of(number)
-        except (TypeError, ValueError):
+        except TypeError, ValueError:
             raise Mismatch(f"{plain!r:.40} is not a member of {of.__name__}") from None
 
     return encode, decode

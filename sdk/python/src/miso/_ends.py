@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 
 from ._core.encoding import VARINTS
 from ._durations import Duration, seconds_of
 from .errors import InvalidRequest
 
-_EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
+_EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 _MILLISECOND = timedelta(milliseconds=1)
 #: That a datetime can tell; nodes have later ones.
-_LATEST = (datetime.max.replace(tzinfo=timezone.utc) - _EPOCH) // _MILLISECOND
+_LATEST = (datetime.max.replace(tzinfo=UTC) - _EPOCH) // _MILLISECOND
 
 #: Removes the expiry time.
 NEVER = b""
@@ -56,7 +56,7 @@ def at(moment: datetime) -> bytes:
 def remaining(at_ms: int) -> timedelta | None:
     """Returns the time until an expiry time by this machine's clock."""
     end = moment(at_ms)
-    return None if end is None else max(end - datetime.now(timezone.utc), timedelta())
+    return None if end is None else max(end - datetime.now(UTC), timedelta())
 
 
 def moment(at_ms: int) -> datetime | None:

@@ -5,13 +5,12 @@ from __future__ import annotations
 import threading
 from collections.abc import Callable, Hashable
 from enum import Enum
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from ._core.differences import (
     Delta,
     Differences,
     Fields,
-    I,
     Items,
     Told,
     ToldMap,
@@ -24,8 +23,6 @@ from ._wire import session_pb2 as wire
 from .elements import ANY, DECODE_ERRORS, Elements, ElementType
 from .errors import MisoError
 from .results import Change, MapChange, SetChange
-
-T = TypeVar("T")
 
 INHERITED = "this watch belongs to the parent process; start a new watch after the fork"
 
@@ -58,7 +55,7 @@ class _Taken:
         self.is_first = False
 
 
-class Feed(Generic[T]):
+class Feed[T]:
     """Keeps the latest of each CRDT until it is taken: one who is slow is told fewer values.
 
     A session tells it, from a thread of its own; one other takes from it.
@@ -170,7 +167,7 @@ class Feed(Generic[T]):
     def _is_retry(self) -> bool:
         return self._taken is not None and self._taken.is_retry
 
-    def _apply(self, content: Told[I], differences: Differences) -> Delta[I]:
+    def _apply[I](self, content: Told[I], differences: Differences) -> Delta[I]:
         """Applies differences to a set or map; returns what changed, also in a retry."""
         taken = self._taken
         assert taken is not None
@@ -229,7 +226,7 @@ class ObjectFeed(Feed[Any]):
         return Change(change.name, kind_of(change.type).name, value)
 
 
-class _PlaceFeed(Feed[T]):
+class _PlaceFeed[T](Feed[T]):
     """Of what is at a place."""
 
     def __init__(
@@ -256,7 +253,7 @@ class _PlaceFeed(Feed[T]):
         return self._value(wire.Change(value=wire.Result(map=told)))
 
 
-class ValueFeed(_PlaceFeed[T]):
+class ValueFeed[T](_PlaceFeed[T]):
     """Of one value, which is told where it differs from the last one."""
 
     def __init__(
@@ -290,10 +287,10 @@ class ValueFeed(_PlaceFeed[T]):
         return value
 
 
-class ContentFeed(_PlaceFeed[T], Generic[I, T]):
+class ContentFeed[T](_PlaceFeed[T]):
     """Of one set or map: ``read`` makes a value of what came, what went, and all there is."""
 
-    def __init__(
+    def __init__[I](
         self,
         place: Place,
         of: ElementType[Any],

@@ -3,45 +3,29 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
-from typing import Any, Generic, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from ._readonly import ReadOnlyList
 from ._wire import session_pb2 as wire
 from .elements import ElementType, decode
 
-E = TypeVar("E")
-T = TypeVar("T")
 
+class ScoredMember[E](NamedTuple):
+    """A member of a sorted set with its score, as a named tuple."""
 
-# Before Python 3.11, a NamedTuple cannot be generic itself.
-class _ScoredMember(NamedTuple):
-    member: Any
+    member: E
     score: float
 
 
-class ScoredMember(_ScoredMember, Generic[E]):
-    """A member of a sorted set with its score, as a named tuple."""
-
-    __slots__ = ()
-
-    member: E
-
-
-class _LogEntry(NamedTuple):
-    #: Has the form of a Redis stream id.
-    id: str
-    value: Any
-
-
-class LogEntry(_LogEntry, Generic[E]):
+class LogEntry[E](NamedTuple):
     """An entry of a log with its id, as a named tuple."""
 
-    __slots__ = ()
-
+    #: Has the form of a Redis stream id.
+    id: str
     value: E
 
 
-class Page(ReadOnlyList[T]):
+class Page[T](ReadOnlyList[T]):
     """The value of a sorted set, list or log in a read or a watch, as a read-only ``list``.
 
     It has as many items as fit in 64 KiB, in ascending order: the first ones of a sorted set or
@@ -60,22 +44,22 @@ class Page(ReadOnlyList[T]):
 
 
 #: Decodes an item of a result.
-ItemReader = Callable[[wire.Item, ElementType[Any]], T]
+type ItemReader[T] = Callable[[wire.Item, ElementType[Any]], T]
 
 
-def scored_member(item: wire.Item, of: ElementType[E]) -> ScoredMember[E]:
+def scored_member[E](item: wire.Item, of: ElementType[E]) -> ScoredMember[E]:
     return ScoredMember(of.decode(decode(item.element)), item.score)
 
 
-def list_element(item: wire.Item, of: ElementType[E]) -> E:
+def list_element[E](item: wire.Item, of: ElementType[E]) -> E:
     return of.decode(decode(item.element))
 
 
-def log_entry(item: wire.Item, of: ElementType[E]) -> LogEntry[E]:
+def log_entry[E](item: wire.Item, of: ElementType[E]) -> LogEntry[E]:
     return LogEntry(item.id, of.decode(decode(item.element)))
 
 
-def page_reader(read: ItemReader[T]) -> Callable[[wire.Result, ElementType[Any]], Page[T]]:
+def page_reader[T](read: ItemReader[T]) -> Callable[[wire.Result, ElementType[Any]], Page[T]]:
     """Returns the decoder of a whole value."""
     return lambda told, of: Page((read(item, of) for item in told.items.items), told.items.size)
 

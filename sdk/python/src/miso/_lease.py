@@ -20,7 +20,7 @@ from collections.abc import Callable, Iterator, Sized
 from enum import Enum, auto
 from operator import length_hint
 from time import monotonic, sleep
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from google.protobuf.message import DecodeError
 
@@ -31,9 +31,6 @@ from ._core.rules import FRAME_BYTES
 from ._core.session import Position
 from ._direct import LENGTH
 from ._wire import session_pb2 as wire
-
-A = TypeVar("A")
-R = TypeVar("R")
 
 IS_SUPPORTED = hasattr(select, "poll")
 
@@ -165,7 +162,9 @@ class Lease:
         return Unfinished(exchange, unsent, b"".join(exchange.received), is_intact=True)
 
 
-def _run(system_call: Callable[[A], R], permit: Iterator[A], log: list[R], nothing: R) -> None:
+def _run[A, R](
+    system_call: Callable[[A], R], permit: Iterator[A], log: list[R], nothing: R
+) -> None:
     """Makes a system call and logs its result, unless the worker has taken the permit."""
     try:
         log.extend(map(system_call, permit))

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import Generic, TypeVar
 
 from ._places import kind_of
 from ._requests import Inquiry
@@ -12,13 +11,11 @@ from ._wire import session_pb2 as wire
 from .errors import InvalidRequest
 from .results import CrdtEntry
 
-T = TypeVar("T")
-
 #: The most names that the protocol allows in a page.
 PAGE_LIMIT = 1_000
 
 
-class Listing(Generic[T]):
+class Listing[T]:
     """Keeps the cursor of a paged list."""
 
     def __init__(

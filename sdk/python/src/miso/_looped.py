@@ -248,7 +248,7 @@ class Connection:
     async def handshake(self) -> None:
         """Waits until the node has accepted the session for the first time."""
         if not self._has_answered:
-            with suppress(asyncio.TimeoutError):
+            with suppress(TimeoutError):
                 await asyncio.wait_for(self.wait(self._handshake), self._settings.connect_timeout)
         if not self._has_answered or self._engine.is_refused or self._engine.is_over:
             raise self._engine.unreached()

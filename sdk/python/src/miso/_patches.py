@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator
-from typing import Any, TypeVar
+from typing import Any
 
 from ._core.encoding import delimited
 from ._numpy import native
@@ -14,8 +14,6 @@ from ._settings import well_formed
 from ._wire import session_pb2 as wire
 from .elements import ANY, ElementType, Plain, decode, element_type, encode, identity, serialize
 from .errors import InvalidRequest
-
-T = TypeVar("T")
 
 _PATCH = b"\xe2\x01"  # the tag of Operation.patch
 _BAD_ESCAPE = re.compile("~(?![01])")
@@ -48,7 +46,7 @@ def plain_part(part: Any, depth: int = 0) -> Plain:
     return element_type(part.__class__)._for_write(part)
 
 
-def _patch(
+def _patch[T](
     place: Place, operations: list[dict[str, Plain]], read: Callable[[Any], T], result: str
 ) -> Ask[T]:
     return Ask(place.crdt, read, (result,), 0, delimited(_PATCH, serialize(operations)))

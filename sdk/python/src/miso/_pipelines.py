@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from functools import partial
 from itertools import chain, repeat
-from typing import Any, TypeVar
+from typing import Any
 
 from ._core.calls import MAX_CALLS_PER_WRITE, Call
 from ._lasting import Renewal
@@ -13,8 +13,6 @@ from ._places import Ask, Outcome
 from ._requests import Collector
 from ._settings import Settings
 from .errors import MisoError, Unavailable, Unconfirmed
-
-T = TypeVar("T")
 
 
 class Queue:
@@ -25,7 +23,7 @@ class Queue:
     def __init__(self) -> None:
         self._asks: list[Ask[Any]] = []
 
-    def add(self, ask: Ask[T]) -> Outcome[T]:
+    def add[T](self, ask: Ask[T]) -> Outcome[T]:
         self._asks.append(ask)
         return ask
 
@@ -44,7 +42,7 @@ class TtlCollector:
         self._collector = collector
         self._renewal = renewal
 
-    def add(self, ask: Ask[T]) -> Outcome[T]:
+    def add[T](self, ask: Ask[T]) -> Outcome[T]:
         self._renewal.ask(ask)
         return self._collector.add(ask)
 

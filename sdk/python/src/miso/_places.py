@@ -7,7 +7,7 @@ import re
 from collections.abc import Callable, Container, Generator, Hashable, Iterable, Iterator
 from datetime import datetime, timedelta
 from functools import partial
-from typing import Any, Generic, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from ._converters import itself
 from ._core.calls import Call, Crdt, Told
@@ -35,10 +35,6 @@ from .elements import (
 from .errors import InvalidRequest, MisoError, WrongType
 from .results import Change, MapValue
 
-T = TypeVar("T")
-E = TypeVar("E")
-K = TypeVar("K")
-
 _NODE_ID = re.compile("[0-9a-f]{32}")
 _MOST = 2**63 - 1
 
@@ -59,7 +55,7 @@ _READ_RIGHTS = wire.Operation(read_rights=wire.ReadRights()).SerializeToString()
 _DELETE = wire.Operation(delete=wire.Delete()).SerializeToString()
 
 
-class Outcome(Generic[T]):
+class Outcome[T]:
     """The result of one operation in a batch or a pipeline, available after its ``with`` block."""
 
     __slots__ = ()
@@ -69,7 +65,7 @@ class Outcome(Generic[T]):
         raise NotImplementedError
 
 
-class Ask(Call, Outcome[T]):
+class Ask[T](Call, Outcome[T]):
     """An operation, and how to decode its result.
 
     It is its own :class:`Outcome`, so that a queued operation allocates no second object.
@@ -129,7 +125,7 @@ class Ask(Call, Outcome[T]):
         return self.operation or addition(self.amount)
 
 
-class _Revision1Ask(Ask[T]):
+class _Revision1Ask[T](Ask[T]):
     """An operation that revision 1 of the protocol introduced."""
 
     __slots__ = ()
@@ -139,7 +135,7 @@ class _Revision1Ask(Ask[T]):
         return max(1, super().revision)
 
 
-class Revision3Ask(Ask[T]):
+class Revision3Ask[T](Ask[T]):
     """An operation that revision 3 of the protocol introduced."""
 
     __slots__ = ()
@@ -150,10 +146,10 @@ class Revision3Ask(Ask[T]):
 
 
 #: Yields lookups, continues once they have results, and returns what it has found.
-Plan = Generator[list[Ask[Any]], None, T]
+type Plan[T] = Generator[list[Ask[Any]], None, T]
 
 
-class Planned(Ask[T]):
+class Planned[T](Ask[T]):
     """A call that takes several operations: lookups, the steps that depend on them, and an undo.
 
     It is never sent itself. Its result is that of its first step.
@@ -257,11 +253,11 @@ def _read_nothing(_told: object) -> None:
     return None
 
 
-def _values(told: wire.Result, of: ElementType[E]) -> Elements[E]:
+def _values[E](told: wire.Result, of: ElementType[E]) -> Elements[E]:
     return Elements([decode(value) for value in told.values.elements], of)
 
 
-def _single(told: wire.Result, of: ElementType[E]) -> E | None:
+def _single[E](told: wire.Result, of: ElementType[E]) -> E | None:
     elements = told.values.elements
     return of.decode(decode(elements[0])) if elements else None
 
@@ -270,7 +266,7 @@ def _single(told: wire.Result, of: ElementType[E]) -> E | None:
 Restoring = Callable[[Ask[Any]], Ask[Any]]
 
 
-def popped(
+def popped[E](
     element: wire.Value, of: ElementType[E], undo: Callable[[Plain], Ask[Any]], restoring: Restoring
 ) -> E:
     """Decodes a removed element for a :class:`Planned` call, which applies ``undo`` on failure."""
@@ -281,11 +277,11 @@ def popped(
         raise _Undecodable(plain, restoring(undo(plain))) from error
 
 
-def _map(told: wire.Result, of: ElementType[K]) -> MapValue[K]:
+def _map[K](told: wire.Result, of: ElementType[K]) -> MapValue[K]:
     return map_value(told.map.entries, of)
 
 
-def map_value(told: Iterable[wire.Entry], of: ElementType[K]) -> MapValue[K]:
+def map_value[K](told: Iterable[wire.Entry], of: ElementType[K]) -> MapValue[K]:
     entries: dict[Hashable, tuple[Plain, dict[str, Any]]] = {}
     for entry in told:
         key, kind = decode(entry.field.key), kind_of(entry.field.type)
@@ -441,7 +437,7 @@ class Place:
         yield [*other_lookups, *lookups]
         return [form for form, lookup in zip(forms, lookups, strict=True) if lookup.result()]
 
-    def planned(self, make: Callable[[Place], Ask[T]]) -> Planned[T]:
+    def planned[T](self, make: Callable[[Place], Ask[T]]) -> Planned[T]:
         """Returns a call whose operation is made for the resolved place."""
 
         def plan() -> Plan[list[Ask[T]]]:
@@ -449,7 +445,7 @@ class Place:
 
         return Planned(self.crdt, plan())
 
-    def with_element(
+    def with_element[T](
         self,
         make: Callable[[Place, Plain], Ask[T]],
         of: ElementType[Any],
@@ -462,7 +458,7 @@ class Place:
         forms = of._forms(element)
         return ask if forms is None else Planned(self.crdt, self._plan(make, forms, every_form))
 
-    def adding(self, make: Callable[..., Ask[T]], of: ElementType[Any], value: Any) -> Ask[T]:
+    def adding[T](self, make: Callable[..., Ask[T]], of: ElementType[Any], value: Any) -> Ask[T]:
         """Returns an addition to a set. If possible, the node finds the stored form itself."""
         element = of._for_write(value)
         forms = of._forms(element)
@@ -472,7 +468,7 @@ class Place:
         shortcut = None if forms.read or ask.is_planned else ask
         return Planned(self.crdt, self._plan(make, forms, every_form=False), shortcut)
 
-    def _plan(
+    def _plan[T](
         self, make: Callable[[Place, Plain], Ask[T]], forms: Forms, every_form: bool
     ) -> Plan[list[Ask[T]]]:
         place = yield from self.resolve()
@@ -530,7 +526,7 @@ class Place:
             delimited(_ADD_NEW_ELEMENT, serialize(element)) + variants, read_flag, _FLAG
         )
 
-    def pop(self, of: ElementType[E], *, last: bool = False) -> Ask[E | None]:
+    def pop[E](self, of: ElementType[E], *, last: bool = False) -> Ask[E | None]:
         """Removes an element of a set or a list."""
 
         def read(place: Place, told: wire.Result, restoring: Restoring) -> E | None:
@@ -541,7 +537,7 @@ class Place:
 
         return self.pop_with(of, read, _VALUES, last=last)
 
-    def pop_with(
+    def pop_with[T](
         self,
         of: ElementType[Any],
         read: Callable[[Place, wire.Result, Restoring], T],
@@ -622,7 +618,7 @@ class Place:
     def size(self) -> Ask[int]:
         return self._read(wire.Read(count=wire.Count()), read_count, _COUNT)
 
-    def range(self, asked: wire.Range, read: Callable[[wire.Result], T]) -> Ask[T]:
+    def range[T](self, asked: wire.Range, read: Callable[[wire.Result], T]) -> Ask[T]:
         """Some elements of a set, or keys of a map."""
         if asked.reverse or asked.limit:
             return self.query(wire.Read(range=asked), read, ("range",))
@@ -640,7 +636,7 @@ class Place:
     def ttl(self) -> Ask[timedelta | None]:
         return self._end(remaining)
 
-    def _end(self, convert: Callable[[int], T]) -> Ask[T]:
+    def _end[T](self, convert: Callable[[int], T]) -> Ask[T]:
         operation = wire.Operation(read_end=wire.ReadEnd(path=self.path)).SerializeToString()
         return Ask(
             self.crdt,
@@ -650,7 +646,7 @@ class Place:
             changes=False,
         )
 
-    def value(self, read: Callable[[wire.Result], T]) -> Ask[T]:
+    def value[T](self, read: Callable[[wire.Result], T]) -> Ask[T]:
         if not self.path:
             return Ask(self.crdt, read, (self.kind.result,), 0, _READ_WHOLE, False)
         return self._read(wire.Read(), read, (self.kind.result,))
@@ -664,7 +660,7 @@ class Place:
             self.crdt, lambda told: kind.read(told, of), (kind.result,), 0, operation
         )
 
-    def write(
+    def write[T](
         self, operation: bytes, read: Callable[[Any], T], expected: Container[str | None]
     ) -> Ask[T]:
         """Returns a write of revision 1, from an encoded Operation."""
@@ -672,7 +668,7 @@ class Place:
             operation = self._in_maps(operation)
         return _Revision1Ask(self.crdt, read, expected, 0, operation)
 
-    def query(
+    def query[T](
         self, read: wire.Read, answer: Callable[[Any], T], expected: Container[str | None]
     ) -> Ask[T]:
         """Returns a read of revision 1."""
@@ -693,7 +689,7 @@ class Place:
             value = next(inside, wire.Result(done=wire.Done()))
         return value
 
-    def _change(
+    def _change[T](
         self, operation: bytes, read: Callable[[Any], T], expected: Container[str | None]
     ) -> Ask[T]:
         if self.path:
@@ -711,7 +707,7 @@ class Place:
             wire.Operation.FromString(operation)  # fails in the caller, and not in the session
         return operation
 
-    def _read(
+    def _read[T](
         self, read: wire.Read, answer: Callable[[Any], T], expected: Container[str | None]
     ) -> Ask[T]:
         read.path.extend(self.path)

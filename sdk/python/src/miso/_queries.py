@@ -5,7 +5,7 @@ from __future__ import annotations
 import logging
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from typing import Generic, Literal, TypeVar
+from typing import Literal
 
 from ._core.rules import checked
 from ._feeds import Feed, Mark
@@ -16,8 +16,6 @@ from ._wire import session_pb2 as wire
 from .elements import ElementType
 from .errors import WrongType
 
-T = TypeVar("T")
-
 _LOG = logging.getLogger("miso")
 
 #: The revision of the protocol that has queries.
@@ -25,7 +23,7 @@ _REVISION = 3
 
 
 @dataclass(frozen=True)
-class Match(Generic[T]):
+class Match[T]:
     """A document that a query has found, and the id of its object."""
 
     object_id: str
@@ -33,7 +31,7 @@ class Match(Generic[T]):
 
 
 @dataclass(frozen=True)
-class MatchChange(Generic[T]):
+class MatchChange[T]:
     """A notification of a live query. A document that has left has its last reported value."""
 
     kind: Literal["entered", "changed", "left"]
@@ -42,7 +40,7 @@ class MatchChange(Generic[T]):
 
 
 @dataclass(frozen=True)
-class QueryPage(Generic[T]):
+class QueryPage[T]:
     """One page of a query, and how the node has found it."""
 
     matches: list[Match[T]]
@@ -68,7 +66,7 @@ def copy(query: wire.QueryRequest) -> wire.QueryRequest:
     return copied
 
 
-class QueryRun(Generic[T]):
+class QueryRun[T]:
     """Keeps the cursor and the totals of one run of a query. Its pages can be short or empty."""
 
     def __init__(self, query: wire.QueryRequest, of: ElementType[T]) -> None:
@@ -114,7 +112,7 @@ def indexes(
     return Inquiry(request, "indexes", read, timeout, action != wire.IndexRequest.LIST, _REVISION)
 
 
-class MatchFeed(Feed[MatchChange[T]]):
+class MatchFeed[T](Feed[MatchChange[T]]):
     """Tracks the result of a live query. The name of each change is the id of an object."""
 
     def __init__(
@@ -170,7 +168,7 @@ def _result(value: wire.Value) -> wire.Result:
     return wire.Result(values=wire.ArrayValue(elements=[value]))
 
 
-def _decoded(object_id: str, told: wire.Result, of: ElementType[T]) -> T:
+def _decoded[T](object_id: str, told: wire.Result, of: ElementType[T]) -> T:
     """Names the object in a failure, because the caller does not know it."""
     try:
         value: T = DOCUMENT.read(checked(told, ("values",)), of)

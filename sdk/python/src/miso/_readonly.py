@@ -2,10 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any, NoReturn, TypeVar
-
-K = TypeVar("K")
-V = TypeVar("V")
+from typing import Any, NoReturn
 
 
 def _reject(self: object, *_args: Any, **_kwargs: Any) -> NoReturn:
@@ -14,7 +11,7 @@ def _reject(self: object, *_args: Any, **_kwargs: Any) -> NoReturn:
     )
 
 
-class ReadOnlyList(list[V]):
+class ReadOnlyList[V](list[V]):
     __slots__ = ()
 
     append = clear = extend = insert = pop = remove = reverse = sort = _reject
@@ -25,7 +22,7 @@ class ReadOnlyList(list[V]):
         return list(self)
 
 
-class ReadOnlyDict(dict[K, V]):
+class ReadOnlyDict[K, V](dict[K, V]):
     __slots__ = ()
 
     clear = pop = popitem = setdefault = update = _reject

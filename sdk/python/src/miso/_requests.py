@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import functools
 from collections.abc import Callable, Iterable, Sequence
-from typing import Any, Generic, Protocol, TypeVar
+from typing import Any, Protocol
 
 from . import _conditions as conditions
 from ._core.calls import Question
@@ -16,7 +16,6 @@ from ._wire import session_pb2 as wire
 from .errors import InvalidRequest, MisoError, Unavailable, Unconfirmed
 from .results import CrdtEntry, DeliveryReport, Node, SyncResult, SyncScope
 
-T = TypeVar("T")
 _LONGEST_WAIT = 600.0
 _SCOPES = {
     "site": node_pb2.SYNC_SCOPE_SITE,
@@ -25,7 +24,7 @@ _SCOPES = {
 }
 
 
-class Inquiry(Question, Generic[T]):
+class Inquiry[T](Question):
     """A question, and how to read the response."""
 
     __slots__ = ("expected", "read")
@@ -180,7 +179,7 @@ def report_lost() -> MisoError:
 class Collector(Protocol):
     """Collects the operations of a batch or a pipeline."""
 
-    def add(self, ask: Ask[T]) -> Outcome[T]: ...
+    def add[T](self, ask: Ask[T]) -> Outcome[T]: ...
 
 
 #: A batch, and the collector through which its writes get the TTL of a view.
@@ -200,7 +199,7 @@ class Gathering:
         self._is_applied = False
         self._has_writes = False
 
-    def add(self, ask: Ask[T]) -> Outcome[T]:
+    def add[T](self, ask: Ask[T]) -> Outcome[T]:
         self._require_open()
         self._asks.append(ask)
         return ask

@@ -5,13 +5,13 @@ from __future__ import annotations
 import math
 import re
 from collections.abc import Callable
-from datetime import date, datetime, time, timedelta, timezone
+from datetime import UTC, date, datetime, time, timedelta
 from decimal import Decimal
 from fractions import Fraction
 from typing import Any
 from uuid import UUID
 
-EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
+EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 _MICROSECOND = timedelta(microseconds=1)
 
 #: A greater number counts milliseconds. This is the year 5138 in seconds, and 1973 in milliseconds.
@@ -55,7 +55,7 @@ class LocalParts(list[int]):
 def _store_datetime(value: datetime) -> str | list[int]:
     if value.utcoffset() is None:
         return LocalParts(_store_date(value.date()) + _store_time(value.time()))
-    utc = value.astimezone(timezone.utc).replace(tzinfo=None)
+    utc = value.astimezone(UTC).replace(tzinfo=None)
     return TimeText(utc.isoformat(timespec="microseconds") + "000Z")
 
 
@@ -69,7 +69,7 @@ def read_datetime(plain: Any) -> datetime:
     if match is None:
         raise ValueError("expected a time such as 2027-01-02T08:00:00Z")
     local, digits, offset = match.groups("")
-    value = datetime.fromisoformat(local + offset.replace("Z", "+00:00"))
+    value = datetime.fromisoformat(local + offset)
     return value.replace(microsecond=int(digits.ljust(6, "0")[:6]))
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Generic, Protocol, TypeVar
+from typing import Protocol
 
 from ._numpy import native
 from ._places import Ask, Place
@@ -12,8 +12,6 @@ from ._time_order import Interval, TimeOrder
 from ._wire import session_pb2 as wire
 from .elements import ANY, ElementType, Plain, decode, encode, order
 from .errors import InvalidRequest
-
-E = TypeVar("E")
 
 _MAX_COUNT = 2**31 - 1
 
@@ -32,12 +30,12 @@ def checked_reverse(reverse: bool) -> bool:
     return reverse
 
 
-class Pages(Protocol[E]):
+class Pages[E](Protocol):
     def next(self) -> Ask[Iterator[E]] | None:
         """Returns the read of the next page, or None at the end."""
 
 
-def scan_of(
+def scan_of[E](
     place: Place,
     of: ElementType[E],
     from_: E | None,
@@ -71,7 +69,7 @@ def _restrict(range_: wire.Range, bounds: Interval) -> None:
             getattr(range_, name).CopyFrom(encode(bound))
 
 
-class _Scan(Generic[E]):
+class _Scan[E]:
     """Reads a range in the node's order."""
 
     def __init__(self, place: Place, of: ElementType[E], range_: wire.Range) -> None:
@@ -121,7 +119,7 @@ class _Scan(Generic[E]):
         )
 
 
-class _TimeScan(_Scan[E]):
+class _TimeScan[E](_Scan[E]):
     """Reads the intervals that a :class:`TimeOrder` wants."""
 
     def __init__(

@@ -7,14 +7,13 @@ import re
 import socket
 from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import Any, Literal, TypedDict, TypeVar
+from typing import Any, Literal, TypedDict
 
 from ._durations import Duration, seconds_of
 from .errors import InvalidRequest
 
 _HOST_NAME = re.compile(r"[^\s:/?#@,%\[\]]+")
 _MOST_TOKEN = 64 << 10
-_N = TypeVar("_N", int, float)
 
 
 @dataclass(frozen=True)
@@ -227,7 +226,7 @@ def well_formed(field: str, text: str) -> str:
     return text
 
 
-def positive(field: str, number: _N) -> _N:
+def positive[N: (int, float)](field: str, number: N) -> N:
     """Passes on a number above 0."""
     if not number > 0:
         raise InvalidRequest(field, f"{field} must be greater than 0, not {number}")

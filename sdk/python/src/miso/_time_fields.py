@@ -45,7 +45,7 @@ class TimeField(NamedTuple):
             return self.ms if counts_ms else time.timestamp()
         try:
             return _text(time.astimezone(read_datetime(other.stored).tzinfo))
-        except (ValueError, OverflowError):  # only a model reads the other, or the year overflows
+        except ValueError, OverflowError:  # only a model reads the other, or the year overflows
             return self.text
 
 

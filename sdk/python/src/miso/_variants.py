@@ -70,11 +70,13 @@ class Part:
             }
             return kept.keys() == stored.keys() and all(kept[n].matches(stored[n]) for n in kept)
         if self.value is list and isinstance(stored, list):
-            return len(stored) == len(self.inner) and all(map(Part.matches, self.inner, stored))
+            return len(stored) == len(self.inner) and all(
+                map(Part.matches, self.inner, stored, strict=True)
+            )
         if self.bits & (ANY_OFFSET if isinstance(stored, str) else SECONDS):
             try:
                 return read_datetime(stored) == read_datetime(self.value)
-            except (ValueError, TypeError, ArithmeticError):
+            except ValueError, TypeError, ArithmeticError:
                 return False
         return identity(stored) == identity(self.value)
 

@@ -21,7 +21,6 @@ from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from queue import Empty, SimpleQueue
 from time import monotonic
-from typing import Generic, TypeVar
 
 from . import _lease, _process
 from ._channel import READ_BYTES, Channel
@@ -32,7 +31,6 @@ from ._lease import IN_FLIGHT, NOT_SENT, Lease
 from ._settings import Settings
 from ._sockets import Dialler, reason_of
 
-T = TypeVar("T")
 _LONGEST_SLEEP = 3600.0
 
 #: The engine closes within a second; this bounds the wait if its thread gets no CPU.
@@ -55,7 +53,7 @@ class _Recall:
 _Given = Input | _Recall | socket.socket | OSError | None
 
 
-class Answer(Generic[T]):
+class Answer[T]:
     """A value that one thread provides, and that other threads wait for."""
 
     __slots__ = ("_lock", "_told", "is_done")

@@ -15,7 +15,7 @@ from __future__ import annotations
 from collections.abc import AsyncIterator, Generator
 from contextlib import AbstractAsyncContextManager
 from types import TracebackType
-from typing import TYPE_CHECKING, Any, TypeVar, overload
+from typing import Any, Unpack, overload
 
 from . import _listings as listings
 from ._aio import plans
@@ -79,11 +79,6 @@ from .results import SetChange as SetChange
 from .results import SyncResult as SyncResult
 from .results import SyncScope as SyncScope
 
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
-
-_T = TypeVar("_T")
-
 
 class Pipeline(PipelineObjects, AbstractAsyncContextManager["Pipeline"]):
     """Queues operations on any objects, and sends them together after ``async with``."""
@@ -130,7 +125,7 @@ class Miso:
     @overload
     def documents(self, name: str) -> Documents[Any]: ...
     @overload
-    def documents(self, name: str, of: type[_T] | ElementType[_T]) -> Documents[_T]: ...
+    def documents[T](self, name: str, of: type[T] | ElementType[T]) -> Documents[T]: ...
     def documents(self, name: str, of: Any = None) -> Documents[Any]:
         return Documents(self._way, name, element_type(of))
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import copy
-from typing import Any, Generic, TypeVar
+from typing import Any, Self
 
 from . import _conditions as conditions
 from . import _ends as ends
@@ -21,9 +21,6 @@ from ._settings import named
 from .elements import ANY, element_type
 from .errors import InvalidRequest
 from .results import SyncScope
-
-K = TypeVar("K")
-B = TypeVar("B", bound="BatchCrdts")
 
 _MAX_CACHED_OBJECTS = 128
 
@@ -133,7 +130,7 @@ class BatchDocument(_Gathered):
         return self._gathering.add(patches.insert(self._place, path, index, part))
 
 
-class _Crdts(Generic[K]):
+class _Crdts[K]:
     """See :class:`miso.blocking.Crdts`."""
 
     __slots__ = ()
@@ -252,13 +249,13 @@ class BatchCrdts(_ObjectCrdts):
         batch = self._batch = Gathering(object_id, reporting)
         super().__init__(batch if renewal is None else TtlCollector(batch, renewal), object_id)
 
-    def with_ttl(self: B, ttl: Duration) -> B:
+    def with_ttl(self, ttl: Duration) -> Self:
         """Returns a view of the same batch in which every write also sets a TTL."""
         view = copy.copy(self)
         view._gathering = TtlCollector(self._batch, Renewal(ttl))
         return view
 
-    def once(self: B, id: str, ttl: Duration) -> B:
+    def once(self, id: str, ttl: Duration) -> Self:
         """Requires that no batch with this id was applied to the object within the TTL.
 
         A retried invocation then applies nothing. The node tests this before all other conditions.
@@ -267,7 +264,7 @@ class BatchCrdts(_ObjectCrdts):
         self._batch.prepend(conditions.once(self._object_id, id, ttl))
         return self
 
-    def require_absent(self: B, crdt: Conditional) -> B:
+    def require_absent(self, crdt: Conditional) -> Self:
         """Requires that a CRDT or map field has no content.
 
         Without a primary, two nodes can both pass this condition.
@@ -275,7 +272,7 @@ class BatchCrdts(_ObjectCrdts):
         self._batch.add(conditions.absent(self._own("crdt", crdt._place)))
         return self
 
-    def require_equal(self: B, crdt: Conditional, value: Any) -> B:
+    def require_equal(self, crdt: Conditional, value: Any) -> Self:
         """Requires that a CRDT or map field has a value.
 
         The value of a set, MVRegister, list or log is a list of its elements, and that of a map or
@@ -284,7 +281,7 @@ class BatchCrdts(_ObjectCrdts):
         self._batch.add(conditions.equal(self._own("crdt", crdt._place), crdt._of, value))
         return self
 
-    def require_unchanged(self: B, crdt: Conditional, version: str) -> B:
+    def require_unchanged(self, crdt: Conditional, version: str) -> Self:
         """Requires that a CRDT has not changed since ``versioned`` returned the version.
 
         Without a primary, two nodes can both pass this condition.
@@ -292,7 +289,7 @@ class BatchCrdts(_ObjectCrdts):
         self._batch.add(conditions.unchanged(self._own("crdt", crdt._place), version))
         return self
 
-    def require_held(self: B, lease: Held) -> B:
+    def require_held(self, lease: Held) -> Self:
         """Requires that a lease on a lock of this object has neither expired nor been released."""
         self._own("lease", lease._claim.holder)
         lease._claim.require(self._batch)
@@ -308,8 +305,8 @@ class BatchCrdts(_ObjectCrdts):
         return place
 
     def delivery(
-        self: B, nodes: int | None = None, timeout: Duration = 5.0, *, scope: SyncScope = "site"
-    ) -> B:
+        self, nodes: int | None = None, timeout: Duration = 5.0, *, scope: SyncScope = "site"
+    ) -> Self:
         """Makes the whole batch wait for other nodes, and returns it. ``report`` has the result.
 
         See :meth:`StatefulObject.delivery` for the parameters.

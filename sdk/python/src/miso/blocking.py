@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import AbstractContextManager
 from types import TracebackType
-from typing import TYPE_CHECKING, Any, TypeVar, overload
+from typing import Any, Unpack, overload
 
 from . import _listings as listings
 from ._blocking import plans
@@ -58,11 +58,6 @@ from .results import MapValue as MapValue
 from .results import SetChange as SetChange
 from .results import SyncResult as SyncResult
 from .results import SyncScope as SyncScope
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
-
-_T = TypeVar("_T")
 
 
 class Pipeline(PipelineObjects, AbstractContextManager["Pipeline"]):
@@ -127,7 +122,7 @@ class Miso:
     @overload
     def documents(self, name: str) -> Documents[Any]: ...
     @overload
-    def documents(self, name: str, of: type[_T] | ElementType[_T]) -> Documents[_T]: ...
+    def documents[T](self, name: str, of: type[T] | ElementType[T]) -> Documents[T]: ...
     def documents(self, name: str, of: Any = None) -> Documents[Any]:
         """Returns the documents of one name in all objects, for queries and indexes.
 

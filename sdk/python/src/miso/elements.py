@@ -5,9 +5,9 @@ from __future__ import annotations
 import copy
 import dataclasses
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Set
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from functools import cache
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from ._comparison import identity as identity
 from ._comparison import order as order
@@ -22,9 +22,6 @@ from ._variants import ANY_OFFSET, MILLISECONDS, OPTIONAL, SECONDS, Forms, Part
 from ._wire import session_pb2 as wire
 from .errors import InvalidRequest, WrongType
 
-E = TypeVar("E")
-T = TypeVar("T")
-
 #: An element in the form that nodes store: str, int, float, bool, bytes, list or dict. Lists and
 #: dicts contain the same types, or None.
 Plain = Any
@@ -35,7 +32,7 @@ DECODE_ERRORS = (WrongType, ValueError, TypeError, LookupError, AttributeError, 
 _MAX_DEPTH = 32
 
 
-class ElementType(Generic[E]):
+class ElementType[E]:
     """A pair of functions that convert your type to a stored element and back.
 
     ``encode`` must return equal elements for equal values, or lookups will not find them.
@@ -82,7 +79,7 @@ ANY: ElementType[Any] = ElementType(itself, itself)
 ANY._is_builtin = True
 
 
-def element_type(of: type[E] | ElementType[E] | None) -> ElementType[E]:
+def element_type[E](of: type[E] | ElementType[E] | None) -> ElementType[E]:
     """Returns the element type for a class or a type annotation."""
     if of is None:
         return ANY
@@ -236,7 +233,7 @@ def _is_same(written: Any, read: Any) -> bool:
         return isinstance(written, type(read)) and _is_same(dict(written), dict(read))
     if isinstance(read, datetime) and isinstance(written, datetime) and read.tzinfo:
         # In the hour that a zone repeats, a time is unequal to every time of another zone.
-        return written.astimezone(timezone.utc) == read
+        return written.astimezone(UTC) == read
     if dataclasses.is_dataclass(read):
         fields = dataclasses.fields(written) if isinstance(written, type(read)) else None
         return fields is not None and all(
@@ -249,7 +246,7 @@ def _is_same(written: Any, read: Any) -> bool:
             if field.init
         )
     if isinstance(read, (list, tuple)) and isinstance(written, (list, tuple)):
-        return len(written) == len(read) and all(map(_is_same, written, read))
+        return len(written) == len(read) and all(map(_is_same, written, read, strict=True))
     if isinstance(read, dict) and isinstance(written, dict):
         return written.keys() == read.keys() and all(_is_same(written[k], read[k]) for k in read)
     return bool(written == read or (written != written and read != read))
@@ -338,7 +335,7 @@ def decode(value: wire.Value) -> Plain:
     return getattr(value, kind)
 
 
-class Elements(ReadOnlyList[E], Set[E]):
+class Elements[E](ReadOnlyList[E], Set[E]):
     """The elements of a set, as a read-only ``list`` that also supports set operations.
 
     Because it is a list, ``json`` and web frameworks accept it. ``in``, ``|``, ``&``, ``<=`` and
@@ -367,13 +364,13 @@ class Elements(ReadOnlyList[E], Set[E]):
         list.__init__(self, values)
 
     @classmethod
-    def told(cls, items: Mapping[Hashable, Plain], of: ElementType[T]) -> Elements[T]:
+    def told[T](cls, items: Mapping[Hashable, Plain], of: ElementType[T]) -> Elements[T]:
         """Returns the elements of a mapping whose keys are their :func:`identity`."""
         elements = Elements((), of)
         elements._fill(dict(items), of)
         return elements
 
-    def typed(self, of: ElementType[T]) -> Elements[T]:
+    def typed[T](self, of: ElementType[T]) -> Elements[T]:
         """Returns the same elements, converted to another type."""
         return Elements.told(self._items, of)
 
@@ -389,7 +386,7 @@ class Elements(ReadOnlyList[E], Set[E]):
             # Decoding stops at an element of another type, so the later forms are unknown.
             forms = None if self._is_decoded else self._type._forms(plain)
             return forms is not None and any(map(forms.root.matches, self._items.values()))
-        except (InvalidRequest, TypeError):
+        except InvalidRequest, TypeError:
             return False
 
     def __iter__(self) -> Iterator[E]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any, Generic, Literal, TypeVar
+from typing import Any, Literal
 
 from ._items import Page, typed_page
 from ._readonly import ReadOnlyDict
@@ -15,9 +15,6 @@ from .errors import WrongType
 #: The sites whose nodes ``sync`` or a delivery waits for: the node's own site, its parent site
 #: too, or every site that replicates the object. Without uplinks, all three mean the same.
 SyncScope = Literal["site", "parent", "all"]
-
-E = TypeVar("E")
-K = TypeVar("K")
 
 
 @dataclass(frozen=True)
@@ -99,7 +96,7 @@ def _only_value(by_type: Mapping[str, Any]) -> Any:
     return next(iter(by_type.values())) if len(by_type) == 1 else by_type
 
 
-class MapValue(Mapping[K, Any], ReadOnlyDict[K, Any]):  # type: ignore[misc, metaclass]
+class MapValue[K](Mapping[K, Any], ReadOnlyDict[K, Any]):  # type: ignore[misc, metaclass]
     """A snapshot of a map, as a read-only ``dict`` in key order.
 
     A counter is an int, a flag is a bool, a set or an MVRegister is :class:`Elements`, any other
@@ -175,7 +172,7 @@ class MapValue(Mapping[K, Any], ReadOnlyDict[K, Any]):  # type: ignore[misc, met
 
 
 @dataclass(frozen=True)
-class SetChange(_Record, Generic[E]):
+class SetChange[E](_Record):
     """The changes to a set since the previous value of the watch. No element is in both fields."""
 
     added: Elements[E]
@@ -183,7 +180,7 @@ class SetChange(_Record, Generic[E]):
 
 
 @dataclass(frozen=True)
-class MapChange(_Record, Generic[K]):
+class MapChange[K](_Record):
     """The changes to a map since the previous value of the watch. No key is in both fields."""
 
     #: The complete current values of the keys that were added or changed.

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import AsyncIterator
 from datetime import datetime, timedelta
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from .. import _ends as ends
 from .._aio_calls import _Way
@@ -14,9 +14,6 @@ from .._places import Place
 from .._scans import Pages
 from ..elements import ANY, ElementType
 from . import plans
-
-E = TypeVar("E")
-V = TypeVar("V")
 
 
 class _Bound:
@@ -30,7 +27,7 @@ class _Bound:
         return repr(self._place)
 
 
-class _Expiring(_Bound, Generic[V]):
+class _Expiring[V](_Bound):
     """A CRDT that can expire.
 
     After its expiry time the CRDT reads on every node as if it had never been written, and all
@@ -95,7 +92,7 @@ class _Expiring(_Bound, Generic[V]):
         return read.result()
 
 
-class _Typed(_Expiring[V], Generic[E, V]):
+class _Typed[E, V](_Expiring[V]):
     __slots__ = ("_of",)
 
     def __init__(self, way: _Way, place: Place, of: ElementType[E]) -> None:
@@ -108,7 +105,7 @@ class _Typed(_Expiring[V], Generic[E, V]):
         return value
 
 
-async def _scanned(way: _Way, scan: Pages[E]) -> AsyncIterator[E]:
+async def _scanned[E](way: _Way, scan: Pages[E]) -> AsyncIterator[E]:
     while (ask := scan.next()) is not None:
         for element in await way.ask(ask):
             yield element

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import AsyncIterator
 from functools import partial
-from typing import TypeVar
 
 from .. import _collections as operations
 from .._aio_calls import Watch, _Complete, _Way
@@ -23,11 +22,8 @@ from .._wire import session_pb2 as wire
 from ..elements import ElementType
 from .base import _scanned, _Typed
 
-T = TypeVar("T")
-E = TypeVar("E")
 
-
-class _Sliced(_Typed[E, Page[T]]):
+class _Sliced[E, T](_Typed[E, Page[T]]):
     """A sorted set, list or log. ``E`` is the type of an element, and ``T`` that of an item."""
 
     __slots__ = ()
@@ -48,7 +44,7 @@ class _Sliced(_Typed[E, Page[T]]):
         return _scanned(self._way, SliceScan(self._place, self._of, read_item, wanted))
 
 
-class SortedSet(_Sliced[E, ScoredMember[E]]):
+class SortedSet[E](_Sliced[E, ScoredMember[E]]):
     """A set of members that are ordered by a score, as for a leaderboard.
 
     A member is a str or bytes. Members with equal scores are ordered by their bytes.
@@ -142,7 +138,7 @@ class SortedSet(_Sliced[E, ScoredMember[E]]):
         return await self._way.ask(operations.pop_member(self._place, self._of, last=True))
 
 
-class List(_Sliced[E, E]):
+class List[E](_Sliced[E, E]):
     """A double-ended queue. Concurrently pushed elements all stay, in one order on every node."""
 
     __slots__ = ()
@@ -185,7 +181,7 @@ class List(_Sliced[E, E]):
         return self._items(list_element, slice_of(reverse, limit))
 
 
-class Log(_Sliced[E, LogEntry[E]]):
+class Log[E](_Sliced[E, LogEntry[E]]):
     """A sequence of entries in the order of appending, which can be capped, as for a feed."""
 
     __slots__ = ("_max_length",)
@@ -217,7 +213,7 @@ class Log(_Sliced[E, LogEntry[E]]):
         return self._items(log_entry, slice_of(reverse, limit, after=after))
 
 
-class HyperLogLog(_Typed[E, int]):
+class HyperLogLog[E](_Typed[E, int]):
     """Estimates the number of distinct elements in a fixed amount of memory."""
 
     __slots__ = ()

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from abc import ABC, abstractmethod
 from collections.abc import AsyncIterator
-from typing import Any, Generic, TypeVar, overload
+from typing import Any, overload
 
 from .. import _ends as ends
 from .. import _places as places
@@ -20,10 +20,6 @@ from ..results import (
     SetChange,
 )
 from .base import _Expiring, _scanned, _Typed
-
-E = TypeVar("E")
-K = TypeVar("K")
-V = TypeVar("V")
 
 
 class _Counter(_Expiring[int]):
@@ -118,7 +114,7 @@ class BoundedCounter(PNCounter):
         await self._way.ask(self._place.stop_spreading())
 
 
-class GSet(_Typed[E, Elements[E]]):
+class GSet[E](_Typed[E, Elements[E]]):
     """A grow-only set."""
 
     __slots__ = ()
@@ -189,7 +185,7 @@ class GSet(_Typed[E, Elements[E]]):
         return self._way.watch(self._place, self._of, complete, changes=True)
 
 
-class ORSet(GSet[E]):
+class ORSet[E](GSet[E]):
     """A set in which an addition wins over a concurrent removal."""
 
     __slots__ = ()
@@ -210,13 +206,13 @@ class ORSet(GSet[E]):
         return await self._way.ask(self._place.pop(self._of))
 
 
-class RWSet(ORSet[E]):
+class RWSet[E](ORSet[E]):
     """A set in which a removal wins over a concurrent addition."""
 
     __slots__ = ()
 
 
-class _Register(_Typed[E, V]):
+class _Register[E, V](_Typed[E, V]):
     __slots__ = ()
 
     async def assign_if_absent(self, value: E) -> bool:
@@ -227,7 +223,7 @@ class _Register(_Typed[E, V]):
         return await self._way.ask(self._place.assign_if_absent(self._of._for_write(value)))
 
 
-class MVRegister(_Register[E, Elements[E]]):
+class MVRegister[E](_Register[E, Elements[E]]):
     """A multi-value register, which keeps all values that were assigned concurrently."""
 
     __slots__ = ()
@@ -245,7 +241,7 @@ class MVRegister(_Register[E, Elements[E]]):
         return self._way.watch(self._place, self._of, complete)
 
 
-class LWWRegister(_Register[E, E | None]):
+class LWWRegister[E](_Register[E, E | None]):
     """A last-writer-wins register: the latest assignment wins, by the clocks of the nodes."""
 
     __slots__ = ()
@@ -263,13 +259,13 @@ class LWWRegister(_Register[E, E | None]):
         return self._way.watch(self._place, self._of, complete)
 
 
-class MaxRegister(LWWRegister[E]):
+class MaxRegister[E](LWWRegister[E]):
     """A register that keeps the greatest value ever assigned."""
 
     __slots__ = ()
 
 
-class MinRegister(LWWRegister[E]):
+class MinRegister[E](LWWRegister[E]):
     """A register that keeps the smallest value ever assigned."""
 
     __slots__ = ()
@@ -299,7 +295,7 @@ class DWFlag(EWFlag):
     __slots__ = ()
 
 
-class Crdts(ABC, Generic[K]):
+class Crdts[K](ABC):
     """Gives access to CRDTs by name in an object, or by key in a map.
 
     Getting a CRDT sends nothing to the node; the first write creates it. The parameter ``of`` is
@@ -323,49 +319,49 @@ class Crdts(ABC, Generic[K]):
     @overload
     def g_set(self, key: K) -> GSet[Any]: ...
     @overload
-    def g_set(self, key: K, of: type[E] | ElementType[E]) -> GSet[E]: ...
+    def g_set[E](self, key: K, of: type[E] | ElementType[E]) -> GSet[E]: ...
     def g_set(self, key: K, of: Any = None) -> GSet[Any]:
         return GSet(self._way, self._at(key, places.G_SET), element_type(of))
 
     @overload
     def or_set(self, key: K) -> ORSet[Any]: ...
     @overload
-    def or_set(self, key: K, of: type[E] | ElementType[E]) -> ORSet[E]: ...
+    def or_set[E](self, key: K, of: type[E] | ElementType[E]) -> ORSet[E]: ...
     def or_set(self, key: K, of: Any = None) -> ORSet[Any]:
         return ORSet(self._way, self._at(key, places.OR_SET), element_type(of))
 
     @overload
     def rw_set(self, key: K) -> RWSet[Any]: ...
     @overload
-    def rw_set(self, key: K, of: type[E] | ElementType[E]) -> RWSet[E]: ...
+    def rw_set[E](self, key: K, of: type[E] | ElementType[E]) -> RWSet[E]: ...
     def rw_set(self, key: K, of: Any = None) -> RWSet[Any]:
         return RWSet(self._way, self._at(key, places.RW_SET), element_type(of))
 
     @overload
     def mv_register(self, key: K) -> MVRegister[Any]: ...
     @overload
-    def mv_register(self, key: K, of: type[E] | ElementType[E]) -> MVRegister[E]: ...
+    def mv_register[E](self, key: K, of: type[E] | ElementType[E]) -> MVRegister[E]: ...
     def mv_register(self, key: K, of: Any = None) -> MVRegister[Any]:
         return MVRegister(self._way, self._at(key, places.MV_REGISTER), element_type(of))
 
     @overload
     def lww_register(self, key: K) -> LWWRegister[Any]: ...
     @overload
-    def lww_register(self, key: K, of: type[E] | ElementType[E]) -> LWWRegister[E]: ...
+    def lww_register[E](self, key: K, of: type[E] | ElementType[E]) -> LWWRegister[E]: ...
     def lww_register(self, key: K, of: Any = None) -> LWWRegister[Any]:
         return LWWRegister(self._way, self._at(key, places.LWW_REGISTER), element_type(of))
 
     @overload
     def max_register(self, key: K) -> MaxRegister[Any]: ...
     @overload
-    def max_register(self, key: K, of: type[E] | ElementType[E]) -> MaxRegister[E]: ...
+    def max_register[E](self, key: K, of: type[E] | ElementType[E]) -> MaxRegister[E]: ...
     def max_register(self, key: K, of: Any = None) -> MaxRegister[Any]:
         return MaxRegister(self._way, self._at(key, places.MAX_REGISTER), element_type(of))
 
     @overload
     def min_register(self, key: K) -> MinRegister[Any]: ...
     @overload
-    def min_register(self, key: K, of: type[E] | ElementType[E]) -> MinRegister[E]: ...
+    def min_register[E](self, key: K, of: type[E] | ElementType[E]) -> MinRegister[E]: ...
     def min_register(self, key: K, of: Any = None) -> MinRegister[Any]:
         return MinRegister(self._way, self._at(key, places.MIN_REGISTER), element_type(of))
 
@@ -378,12 +374,12 @@ class Crdts(ABC, Generic[K]):
     @overload
     def or_map(self, key: K) -> ORMap[Any]: ...
     @overload
-    def or_map(self, key: K, of: type[E] | ElementType[E]) -> ORMap[E]: ...
+    def or_map[E](self, key: K, of: type[E] | ElementType[E]) -> ORMap[E]: ...
     def or_map(self, key: K, of: Any = None) -> ORMap[Any]:
         return ORMap(self._way, self._at(key, places.OR_MAP), element_type(of))
 
 
-class ORMap(_Typed[K, MapValue[K]], Crdts[K]):
+class ORMap[K](_Typed[K, MapValue[K]], Crdts[K]):
     """A map from keys to counters (except bounded ones), sets, registers, flags and maps.
 
     Use its CRDTs like those of an object. A key is in the map while a CRDT under it has content.

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import copy
 from collections.abc import Callable
-from typing import Any, TypeVar, overload
+from typing import Any, overload
 
 from .. import _conditions as conditions
 from .. import _patches as patches
@@ -15,13 +15,10 @@ from ..errors import ConditionFailed, InvalidRequest
 from . import plans
 from .base import _Typed
 
-T = TypeVar("T")
-V = TypeVar("V")
-
 _MAX_UPDATE_ATTEMPTS = 100
 
 
-class Document(_Typed[T, T | None]):
+class Document[T](_Typed[T, T | None]):
     """A JSON value, usually a dataclass, a pydantic model or a dict, whose fields merge.
 
     Concurrent writes of different fields both stay, and of the same field the later one. Increments
@@ -42,7 +39,7 @@ class Document(_Typed[T, T | None]):
     @overload
     async def get_at(self, path: str) -> Any: ...
     @overload
-    async def get_at(self, path: str, of: type[V] | ElementType[V]) -> V | None: ...
+    async def get_at[V](self, path: str, of: type[V] | ElementType[V]) -> V | None: ...
     async def get_at(self, path: str, of: Any = None) -> Any:
         """Returns the part at a path, or None if it is missing or null."""
         return await self._way.ask(patches.read_at(self._place, path, element_type(of)))

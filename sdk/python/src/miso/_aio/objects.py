@@ -7,7 +7,7 @@ from contextlib import AbstractAsyncContextManager
 from datetime import datetime
 from hashlib import sha256
 from types import TracebackType
-from typing import Any, TypeVar, overload
+from typing import Any, overload
 
 from .. import _ends as ends
 from .. import _lasting as lasting
@@ -33,8 +33,6 @@ from .crdts import BoundedCounter, Crdts
 from .documents import Document
 from .locks import Lock
 
-E = TypeVar("E")
-
 
 class _Named(Crdts[str]):
     """CRDTs of an object."""
@@ -52,14 +50,14 @@ class _Named(Crdts[str]):
     @overload
     def sorted_set(self, key: str) -> SortedSet[Any]: ...
     @overload
-    def sorted_set(self, key: str, of: type[E] | ElementType[E]) -> SortedSet[E]: ...
+    def sorted_set[E](self, key: str, of: type[E] | ElementType[E]) -> SortedSet[E]: ...
     def sorted_set(self, key: str, of: Any = None) -> SortedSet[Any]:
         return SortedSet(self._way, self._at(key, places.SORTED_SET), element_type(of))
 
     @overload
     def list_(self, key: str) -> List[Any]: ...
     @overload
-    def list_(self, key: str, of: type[E] | ElementType[E]) -> List[E]: ...
+    def list_[E](self, key: str, of: type[E] | ElementType[E]) -> List[E]: ...
     def list_(self, key: str, of: Any = None) -> List[Any]:
         """Returns a list. The method ``list`` of an object returns the names of its CRDTs."""
         return List(self._way, self._at(key, places.LIST), element_type(of))
@@ -67,9 +65,9 @@ class _Named(Crdts[str]):
     @overload
     def log(self, key: str, max_length: int = 0) -> Log[Any]: ...
     @overload
-    def log(self, key: str, max_length: int, of: type[E] | ElementType[E]) -> Log[E]: ...
+    def log[E](self, key: str, max_length: int, of: type[E] | ElementType[E]) -> Log[E]: ...
     @overload
-    def log(self, key: str, *, of: type[E] | ElementType[E]) -> Log[E]: ...
+    def log[E](self, key: str, *, of: type[E] | ElementType[E]) -> Log[E]: ...
     def log(self, key: str, max_length: int = 0, of: Any = None) -> Log[Any]:
         """Returns a log. Each append keeps the newest ``max_length`` entries; 0 keeps all."""
         return Log(self._way, self._at(key, places.LOG), element_type(of), max_length)
@@ -77,14 +75,14 @@ class _Named(Crdts[str]):
     @overload
     def hyper_log_log(self, key: str) -> HyperLogLog[Any]: ...
     @overload
-    def hyper_log_log(self, key: str, of: type[E] | ElementType[E]) -> HyperLogLog[E]: ...
+    def hyper_log_log[E](self, key: str, of: type[E] | ElementType[E]) -> HyperLogLog[E]: ...
     def hyper_log_log(self, key: str, of: Any = None) -> HyperLogLog[Any]:
         return HyperLogLog(self._way, self._at(key, places.HYPER_LOG_LOG), element_type(of))
 
     @overload
     def document(self, key: str) -> Document[Any]: ...
     @overload
-    def document(self, key: str, of: type[E] | ElementType[E]) -> Document[E]: ...
+    def document[E](self, key: str, of: type[E] | ElementType[E]) -> Document[E]: ...
     def document(self, key: str, of: Any = None) -> Document[Any]:
         """Returns a JSON document whose fields merge."""
         return Document(self._way, self._at(key, places.DOCUMENT), element_type(of))

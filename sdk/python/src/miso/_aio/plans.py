@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 from .._places import Ask, Planned
 from .._requests import Gathering
@@ -12,10 +12,8 @@ from ..errors import ConditionFailed, MisoError
 if TYPE_CHECKING:
     from .._aio_calls import _Direct, _Way
 
-T = TypeVar("T")
 
-
-async def perform(way: _Way, call: Ask[T]) -> T:
+async def perform[T](way: _Way, call: Ask[T]) -> T:
     assert isinstance(call, Planned)
     if call.prelude and way is way.direct:
         await pipeline(way.direct, [call])  # saves a round trip; the result has the error

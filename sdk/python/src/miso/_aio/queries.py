@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import AsyncIterator, Callable, Sequence
-from typing import Generic, TypeVar
 
 from .. import _queries as queries
 from .._aio_calls import Watch, _Direct
@@ -14,13 +13,11 @@ from .._wire import session_pb2 as wire
 from ..elements import ElementType
 from ..errors import InvalidRequest
 
-T = TypeVar("T")
-
 _DEFAULT_PAGE = 100
 _MAX_LIMIT = 2**31 - 1
 
 
-class Query(Generic[T]):
+class Query[T]:
     """An immutable selection of a function's documents of one name.
 
     A query sees every write that the node has acknowledged. It is not a snapshot: a document that
@@ -116,7 +113,7 @@ class Query(Generic[T]):
                 yield match
 
 
-class Documents(Query[T]):
+class Documents[T](Query[T]):
     """The documents of one name in all objects: the query for all of them, and their indexes."""
 
     __slots__ = ()

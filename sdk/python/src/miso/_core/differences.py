@@ -3,13 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Hashable, Iterable, Mapping
-from typing import Generic, TypeVar
 
 from .._wire import session_pb2 as wire
 from ..elements import Plain, decode, identity, order
 from .parts import joined
-
-I = TypeVar("I")  # noqa: E741
 
 #: By what tells elements apart.
 Items = dict[Hashable, Plain]
@@ -18,7 +15,7 @@ Items = dict[Hashable, Plain]
 Fields = dict[Hashable, wire.Entry]
 
 #: The items that were added or changed, and the items that were removed.
-Delta = tuple[dict[Hashable, I], dict[Hashable, I]]
+type Delta[I] = tuple[dict[Hashable, I], dict[Hashable, I]]
 
 
 def field_key(field: wire.Field) -> Hashable:
@@ -82,7 +79,7 @@ class Differences:
             self.is_beginning = True
 
 
-class Told(Generic[I]):
+class Told[I]:
     """What is in a watched set or map, as it was told."""
 
     def __init__(self) -> None:
