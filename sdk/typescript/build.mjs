@@ -24,7 +24,7 @@ rmSync("dist", { recursive: true, force: true });
 copyFileSync("../../LICENSE", "LICENSE");
 execFileSync(process.execPath, [tsc, "--emitDeclarationOnly"], { stdio: "inherit" });
 for (const [format, suffix] of [["cjs", "js"], ["esm", "module.mjs"]]) {
-  const common = { bundle: true, platform: "node", target: "node20", format };
+  const common = { bundle: true, platform: "node", target: "node26", format };
   await build({ ...common, entryPoints: ["src/index.ts"], outfile: `dist/index.${suffix}`, banner });
   await build({ ...common, entryPoints: ["src/testing.ts"], outfile: `dist/testing.${suffix}`, plugins: [sdkFrom(`./index.${suffix}`)] });
 }

@@ -10,7 +10,9 @@ export default tseslint.config(
     },
     rules: {
       "@typescript-eslint/explicit-function-return-type": ["error", { allowExpressions: true }],
+      // Parameters keep their annotations, also if they have a default.
       "@typescript-eslint/no-inferrable-types": "off",
+      "@typescript-eslint/no-unnecessary-type-annotations": "off",
       "@typescript-eslint/consistent-indexed-object-style": "off",
       "@typescript-eslint/no-unnecessary-type-parameters": "off",
       "@typescript-eslint/consistent-generic-constructors": "off",

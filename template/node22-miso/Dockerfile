@@ -1,4 +1,4 @@
-ARG RUNTIME_IMAGE=node:22-slim
+ARG RUNTIME_IMAGE=node:26-slim
 ARG WATCHDOG_IMAGE=ghcr.io/openfaas/of-watchdog:0.11.6
 
 FROM ${WATCHDOG_IMAGE} AS watchdog

@@ -113,7 +113,7 @@ function wireOfObject(value: object, depth: number, path: Path, times: TimeForma
 /** Objects whose content is not in their enumerable properties, even if they have some, and what to store instead. */
 const LOSSY: [(value: object) => boolean, string][] = [
   [(value) => typeof (value as { then?: unknown }).then === "function", "Await it first"],
-  [(value) => types.isNativeError(value) || value instanceof Error, "Store its message, or copy it to a plain object"],
+  [(value) => Error.isError(value) || value instanceof Error, "Store its message, or copy it to a plain object"],
   [(value) => types.isMap(value) || types.isSet(value), "Convert it to an array or a plain object"],
   [(value) => types.isAnyArrayBuffer(value) || ArrayBuffer.isView(value), "Convert it to a Uint8Array or an array"],
   [(value) => types.isRegExp(value) || types.isBoxedPrimitive(value), "Convert it to a string or another primitive value"],

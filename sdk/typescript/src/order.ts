@@ -14,7 +14,8 @@ export function compare(one: Value, other: Value): number {
     return compareAll(itemsOf(one), itemsOf(other as Value[]));
   }
   const isNaN = Number(Number.isNaN(one)) - Number(Number.isNaN(other)); // the greatest number
-  return isNaN || Number(one > other) - Number(one < other); // exact where a bigint meets a number
+  const same = other as typeof one;
+  return isNaN || Number(one > same) - Number(one < same); // exact where a bigint meets a number
 }
 
 function kindOf(value: Value): number {

@@ -218,7 +218,8 @@ export class StatefulObjectProxy implements IStatefulObjectProxy {
   private isRegistered = false;
 
   /** @param options `protoFilePath` is ignored */
-  constructor({ id, config = getConfig() }: { id?: string; config?: StatefulObjectConfiguration; protoFilePath?: string } = {}) {
+  constructor(options: { id?: string; config?: StatefulObjectConfiguration; protoFilePath?: string } = {}) {
+    const { id, config = getConfig() } = options;
     this.config = config;
     this.object = connectionOf(config).statefulObject(id);
   }

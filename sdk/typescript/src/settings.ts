@@ -113,8 +113,8 @@ function restoreMode(source: string, text: string): RestoreMode {
 /** Reads a limit that has two names. An error uses the name that the caller used. */
 function limit(options: MisoOptions, name: "maxQueued" | "maxInFlight", alias: "waiting" | "unanswered"): number | undefined {
   const [value, aliased] = [name, alias].map((each) => {
-    const given = options[each] ?? undefined;
-    return given === undefined ? undefined : requirePositive(each, given);
+    const given = options[each] as number | null | undefined; // JavaScript callers also pass null
+    return given === undefined || given === null ? undefined : requirePositive(each, given);
   });
   if (value !== undefined && aliased !== undefined && value !== aliased) {
     throw new InvalidRequest(name, `${name}: is ${value}, but its alias ${alias} is ${aliased}. Set only ${name}`);

@@ -88,7 +88,7 @@ function callerOf(child: ChildProcess): () => Promise<unknown> {
   const lines = createInterface({ input: child.stdout! })[Symbol.asyncIterator]();
   return async () => {
     child.stdin!.write("1\n");
-    return (await lines.next()).value as unknown;
+    return (await lines.next()).value;
   };
 }
 

@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { once } from "node:events";
 import { test } from "node:test";
 import { z } from "zod";
 import { InvalidRequest, type Miso, WrongType, elements, field, not } from "@miso/sdk";
@@ -68,7 +67,7 @@ test("an unreadable document leaves a live query, which continues", async () => 
   const watch = miso.documents("state", Sensor).watch();
   const next = async (): Promise<unknown> => (await watch.next()).value;
   await next();
-  const warned = once(process, "warning");
+  const warned = new Promise<Error>((resolve) => process.once("warning", resolve));
   await miso.statefulObject("first").getDocument("state").set({ site: "a", restarts: "many" });
   assert.deepEqual(await next(), { kind: "left", objectId: "first", value: { site: "a", restarts: 1 } });
   assert.match(String(await warned), /object 'first'/);
