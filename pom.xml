@@ -53,6 +53,7 @@
 
     <scala.binary>2.13</scala.binary>
     <scala.version>2.13.11</scala.version>
+    <!-- Later releases are not yet under Apache-2.0 (docs/adr/0004-akka-version-and-licence.md). -->
     <akka.version>2.8.5</akka.version>
     <!-- As Akka has it. -->
     <config.version>1.4.2</config.version>
@@ -60,37 +61,38 @@
     <akka.grpc.codegen.version>2.3.2</akka.grpc.codegen.version>
     <akka.grpc.version>2.3.4</akka.grpc.version>
     <akka.management.version>1.4.0</akka.management.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <grpc.version>1.85.1</grpc.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <grpc.version>1.86.0</grpc.version>
     <!-- As grpc-protobuf has it. -->
     <google.rpc.version>2.64.1</google.rpc.version>
     <!-- The lowest supported versions (docs/frameworks.md). They generate the code, which does not run on older libraries. -->
     <protobuf.lowest.version>4.33.2</protobuf.lowest.version>
     <grpc.lowest.version>1.79.0</grpc.lowest.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.5.38</logback.version>
-    <micrometer.version>1.18.0</micrometer.version>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <logback.version>1.6.10</logback.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <jspecify.version>1.0.1</jspecify.version>
+    <!-- Later releases do not run on JDK 17. -->
     <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <archunit.version>1.5.0</archunit.version>
-    <jacoco.version>0.8.15</jacoco.version>
-    <jmdns.version>3.6.3</jmdns.version>
-    <jackson.version>2.22.3</jackson.version>
-    <dnsjava.version>3.6.3</dnsjava.version>
-    <h2.mvstore.version>2.4.240</h2.mvstore.version>
-    <httpclient.version>5.6.5</httpclient.version>
+    <archunit.version>1.5.1</archunit.version>
+    <jacoco.version>0.8.16</jacoco.version>
+    <jmdns.version>3.6.6</jmdns.version>
+    <jackson.version>2.23.1</jackson.version>
+    <dnsjava.version>3.7.1</dnsjava.version>
+    <h2.mvstore.version>2.6.260</h2.mvstore.version>
+    <httpclient.version>5.7</httpclient.version>
     <microraft.version>0.9</microraft.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
-    <jedis.version>7.5.3</jedis.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <jedis.version>8.0.2</jedis.version>
     <picocli.version>4.7.7</picocli.version>
-    <jline.version>4.6.0</jline.version>
+    <jline.version>4.7.1</jline.version>
     <fabric8.version>8.0.0</fabric8.version>
     <!-- Tests alone: what fabric8 reads with. -->
-    <jackson3.version>3.2.3</jackson3.version>
+    <jackson3.version>3.3.1</jackson3.version>
 
     <!-- Tests tagged "system" need root or system packages; the profile of that name runs them alone. -->
     <test.groups/>
@@ -124,7 +126,7 @@
       <dependency>
         <groupId>com.dynatrace.hash4j</groupId>
         <artifactId>hash4j</artifactId>
-        <version>0.26.0</version>
+        <version>0.32.0</version>
       </dependency>
       <dependency>
         <groupId>io.miso</groupId>
@@ -300,7 +302,7 @@
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
-        <version>2.50.0</version>
+        <version>2.54.0</version>
       </dependency>
       <dependency>
         <groupId>org.scala-lang</groupId>
@@ -343,22 +345,22 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -379,7 +381,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>@{jacoco.args} ${test.memory.args} -Djava.util.concurrent.ForkJoinPool.common.parallelism=2 ${surefire.jvm.args}</argLine>
             <groups>${test.groups}</groups>
@@ -393,7 +395,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>@{jacoco.args} ${test.memory.args} -Djava.util.concurrent.ForkJoinPool.common.parallelism=2 ${surefire.jvm.args}</argLine>
             <groups>${test.groups}</groups>
@@ -416,7 +418,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -426,7 +428,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -446,7 +448,7 @@
           <!-- What the tests of two modules share: core and actors, node-app and tools. -->
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.9.1</version>
           <executions>
             <execution>
               <id>shared-tests</id>
@@ -471,7 +473,7 @@
           <!-- Publishes POMs that need no parent, with all values filled in. Newer ones need a newer Maven than this build. -->
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>flatten-maven-plugin</artifactId>
-          <version>1.8.0</version>
+          <version>1.10.2</version>
           <configuration>
             <outputDirectory>${project.build.directory}</outputDirectory>
             <flattenMode>ossrh</flattenMode>
@@ -497,7 +499,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>enforce</id>
@@ -507,7 +509,7 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8.7,4)</version>
+                  <version>[3.10,4)</version>
                 </requireMavenVersion>
                 <requireJavaVersion>
                   <version>[17,26)</version>
@@ -537,7 +539,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <includes>
@@ -704,7 +706,7 @@
             </executions>
           </plugin>
           <plugin>
-            <!-- In place of the usual deployment. It is made for Maven 3.9.2 and newer. -->
+            <!-- In place of the usual deployment. -->
             <groupId>org.sonatype.central</groupId>
             <artifactId>central-publishing-maven-plugin</artifactId>
             <version>0.12.0</version>

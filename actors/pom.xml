@@ -206,7 +206,7 @@
         <!-- For packagers that cannot merge the files named reference.conf, such as Quarkus (docs/frameworks.md). -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.1.0</version>
+        <version>3.2.0</version>
         <executions>
           <execution>
             <id>merged-reference</id>

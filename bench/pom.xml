@@ -35,23 +35,19 @@
     <dependency>
       <groupId>org.knowm.xchart</groupId>
       <artifactId>xchart</artifactId>
-      <version>3.8.8</version>
-      <exclusions>
-        <!-- For PDF and GIF. -->
-        <exclusion>
-          <groupId>de.rototor.pdfbox</groupId>
-          <artifactId>graphics2d</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>com.madgag</groupId>
-          <artifactId>animated-gif-lib</artifactId>
-        </exclusion>
-      </exclusions>
+      <version>4.0.4</version>
+    </dependency>
+    <dependency>
+      <!-- XChart needs it for SVG. -->
+      <groupId>de.erichseifert.vectorgraphics2d</groupId>
+      <artifactId>VectorGraphics2D</artifactId>
+      <version>0.13</version>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
-      <version>2.14.0</version>
+      <version>2.15.0</version>
     </dependency>
     <!-- What people would use instead. -->
     <dependency>
@@ -87,7 +83,7 @@
     <dependency>
       <groupId>com.github.davidmoten</groupId>
       <artifactId>aws-lightweight-client-java</artifactId>
-      <version>0.1.23</version>
+      <version>0.1.24</version>
     </dependency>
   </dependencies>
 

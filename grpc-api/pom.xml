@@ -99,23 +99,23 @@
              protos that import google.protobuf types with this protoc (docs/adr/0003-akka-grpc-and-its-settings.md). -->
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
-        <version>3.10.3</version>
+        <version>5.1.14</version>
         <configuration>
-          <protocVersion>${protobuf.lowest.version}</protocVersion>
+          <protoc>${protobuf.lowest.version}</protoc>
           <sourceDirectories>
             <sourceDirectory>${project.basedir}/../src/main/protobuf</sourceDirectory>
           </sourceDirectories>
           <environmentVariables>
             <PATH>${java.home}/bin${path.separator}${env.PATH}</PATH>
           </environmentVariables>
-          <binaryMavenPlugins>
-            <binaryMavenPlugin>
+          <plugins>
+            <plugin kind="binary-maven">
               <groupId>io.grpc</groupId>
               <artifactId>protoc-gen-grpc-java</artifactId>
               <version>${grpc.lowest.version}</version>
               <options>@generated=omit</options>
-            </binaryMavenPlugin>
-            <binaryMavenPlugin>
+            </plugin>
+            <plugin kind="binary-maven">
               <!-- The self-executing jar: it starts the java of the path. -->
               <groupId>com.lightbend.akka.grpc</groupId>
               <artifactId>akka-grpc-codegen_2.12</artifactId>
@@ -123,8 +123,8 @@
               <type>jar</type>
               <classifier>assembly</classifier>
               <options>language=java,generate_client=true,generate_server=true,server_power_apis=true</options>
-            </binaryMavenPlugin>
-          </binaryMavenPlugins>
+            </plugin>
+          </plugins>
         </configuration>
         <executions>
           <execution>

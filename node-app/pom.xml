@@ -119,7 +119,7 @@
         <!-- Jars of another version would stay in the class path. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-clean-plugin</artifactId>
-        <version>3.4.1</version>
+        <version>3.5.0</version>
         <executions>
           <execution>
             <id>jars</id>

@@ -3,7 +3,7 @@
 # deploy/image/build creates the same image without Docker. It reads the settings at the end of this file, so keep one per line.
 
 # Must provide Maven, a JDK 25 and glibc.
-ARG BUILD_IMAGE=docker.io/library/maven:3.9-eclipse-temurin-25
+ARG BUILD_IMAGE=docker.io/library/maven:3.10-eclipse-temurin-25
 # By default, glibc, libstdc++ and chown are copied from BUILD_IMAGE. Your own base image must provide them; set SYSTEM=none with it.
 ARG BASE_IMAGE=scratch
 

@@ -33,12 +33,12 @@
       <plugin>
         <!-- The one that Maven 3 takes by itself does not know JUnit 5. -->
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
       </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.5.0</version>
+        <version>3.8.1</version>
         <configuration>
           <mainClass>demo.Counting</mainClass>
         </configuration>

@@ -1,4 +1,4 @@
-ARG BUILD_IMAGE=maven:3.9-eclipse-temurin-17
+ARG BUILD_IMAGE=maven:3.10-eclipse-temurin-17
 ARG RUNTIME_IMAGE=eclipse-temurin:17-jre
 ARG WATCHDOG_IMAGE=ghcr.io/openfaas/of-watchdog:0.11.6
 

@@ -17,12 +17,12 @@
     <dependency>
       <groupId>io.cloudevents</groupId>
       <artifactId>cloudevents-json-jackson</artifactId>
-      <version>4.0.1</version>
+      <version>5.1.0</version>
     </dependency>
     <dependency>
       <groupId>io.cloudevents</groupId>
       <artifactId>cloudevents-http-basic</artifactId>
-      <version>4.0.1</version>
+      <version>5.1.0</version>
     </dependency>
     <dependency>
       <groupId>com.standardwebhooks</groupId>

@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import redis.clients.jedis.ConnectionPoolConfig;
+import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.RedisClient;
 
 /** The function on one machine, with every store: {@code POST /STORE/NODES/ACTION/JOB/CHUNK}. For each number of nodes it has another name, so that only so many run it. */
@@ -72,6 +73,7 @@ public final class SummingFunction {
     oneForEachCaller.setMaxIdle(-1);
     redis = RedisClient.builder()
         .hostAndPort(stores, REDIS_PORT)
+        .clientConfig(DefaultJedisClientConfig.builder().serverDefaultProtocol().build())
         .poolConfig(oneForEachCaller)
         .build();
     s3 = s3(stores);

@@ -7,11 +7,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.knowm.xchart.BitmapEncoder;
 import org.knowm.xchart.CategoryChart;
-import org.knowm.xchart.VectorGraphicsEncoder;
+import org.knowm.xchart.ChartEncoder;
 import org.knowm.xchart.XYChart;
-import org.knowm.xchart.internal.chartpart.Chart;
+import org.knowm.xchart.internal.chartpart.AxesChart;
 import org.knowm.xchart.style.AxesChartStyler;
 import org.knowm.xchart.style.markers.SeriesMarkers;
 
@@ -54,23 +53,22 @@ public final class Plot {
         .flatMap(each -> each.keySet().stream())
         .distinct()
         .toList();
-    Chart<? extends AxesChartStyler, ?> chart =
+    AxesChart<? extends AxesChartStyler, ?> chart =
         places.stream().allMatch(Number.class::isInstance) ? lines() : bars(places);
     chart.setTitle(title);
     chart.setXAxisTitle(along);
     AxesChartStyler style = chart.getStyler();
     style
         .setYAxisMin(0.0)
-        .setLocale(Locale.ROOT)
         .setPlotGridVerticalLinesVisible(false)
+        .setLocale(Locale.ROOT)
         .setDecimalPattern("#,##0.##");
     style
         .setChartBackgroundColor(Color.WHITE)
         .setLegendVisible(figures.size() > 1)
         .setSeriesColors(COLOURS.stream().map(Color::new).toArray(Color[]::new));
-    BitmapEncoder.saveBitmap(chart, name.toString(), BitmapEncoder.BitmapFormat.PNG);
-    VectorGraphicsEncoder.saveVectorGraphic(
-        chart, name.toString(), VectorGraphicsEncoder.VectorGraphicsFormat.SVG);
+    ChartEncoder.saveChart(chart, name.toString(), "png");
+    ChartEncoder.saveChart(chart, name.toString(), "svg");
   }
 
   private XYChart lines() {

@@ -1,6 +1,7 @@
 package io.miso.node.trigger;
 
 import io.miso.node.identity.NodeClock;
+import java.security.NoSuchAlgorithmException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -20,7 +21,6 @@ import org.apache.hc.client5.http.ssl.HttpsSupport;
 import org.apache.hc.core5.concurrent.DefaultThreadFactory;
 import org.apache.hc.core5.http.config.Http1Config;
 import org.apache.hc.core5.io.CloseMode;
-import org.apache.hc.core5.ssl.SSLContexts;
 import org.apache.hc.core5.util.TimeValue;
 import org.apache.hc.core5.util.Timeout;
 
@@ -46,9 +46,9 @@ final class PooledClient implements Webhooks {
   PooledClient(Optional<SSLContext> trust, Proxies proxies, NodeClock clock) {
     this.clock = clock;
     this.client = HttpClients.custom()
-        .setConnectionManager(pool(trust.orElseGet(SSLContexts::createSystemDefault)))
+        .setConnectionManager(pool(trust.orElseGet(PooledClient::defaultTrust)))
         .setKeepAliveStrategy((response, context) -> MAX_IDLE)
-        .evictIdleConnections(MAX_IDLE)
+        .evictExpiredConnections()
         .setRoutePlanner(proxies)
         .setUserAgent("miso")
         .disableRedirectHandling()
@@ -57,6 +57,15 @@ final class PooledClient implements Webhooks {
         .disableContentCompression()
         .disableConnectionState()
         .build();
+  }
+
+  /** An application's BOM may choose an older HttpCore, whose default context ignores the JVM's key store. */
+  private static SSLContext defaultTrust() {
+    try {
+      return SSLContext.getDefault();
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("cannot load the JVM's default TLS settings", e);
+    }
   }
 
   private static HttpClientConnectionManager pool(SSLContext trust) {

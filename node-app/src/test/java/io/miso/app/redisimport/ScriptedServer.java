@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import redis.clients.jedis.Protocol;
+import redis.clients.jedis.PushConsumerChainImpl;
 import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.util.RedisInputStream;
 
@@ -62,7 +63,7 @@ final class ScriptedServer implements AutoCloseable {
       client.setTcpNoDelay(true);
       RedisInputStream in = new RedisInputStream(client.getInputStream());
       while (true) {
-        List<String> words = ((List<?>) Protocol.read(in))
+        List<String> words = ((List<?>) Protocol.read(in, PushConsumerChainImpl.of()))
             .stream()
                 .map(word -> new String((byte[]) word, StandardCharsets.UTF_8))
                 .toList();
