@@ -25,6 +25,7 @@ jobs:
           distribution: temurin
           java-version: ${{ matrix.java }}
           cache: maven
+      - uses: ./.github/actions/maven
       - run: mvn -B -ntp verify
 
   checks:
@@ -37,6 +38,13 @@ jobs:
       - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
+      - uses: ./.github/actions/maven
+      - uses: actions/setup-python@6d4fd22b20465ccc0f7354476588e8df7c9ca0e0 # v7.1.0
+        with:
+          python-version: "3.15"
+      - uses: actions/setup-node@8fccf151e3ba8038c300f83b40c8fd1e94f9c5ce # v7.2.0
+        with:
+          node-version: 26
       # The system tests need root.
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" sh -c 'chown -R root . && .ci/run'

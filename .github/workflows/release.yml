@@ -21,7 +21,8 @@ jobs:
       - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
+      - uses: ./.github/actions/maven
       - name: Archive, Debian package, and what is in them
         run: >-
           mvn -B -ntp -Plaunch -pl dist -am package
@@ -89,12 +90,13 @@ jobs:
       - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           server-id: central
           server-username: CENTRAL_USERNAME
           server-password: CENTRAL_PASSWORD
           gpg-private-key: ${{ secrets.GPG_PRIVATE_KEY }}
           gpg-passphrase: MAVEN_GPG_PASSPHRASE
+      - uses: ./.github/actions/maven
       - name: Stage
         env:
           CENTRAL_USERNAME: ${{ secrets.CENTRAL_USERNAME }}
