@@ -35,16 +35,17 @@ PROMPTLY = 8.0
 def interrupted_at(point: int, action: Callable[[], object]) -> bool:
     """Raises TimeoutError in the SDK at the given one of the points where CPython handles signals.
 
-    These are the start of a Python function and the return from a C function. Returns False if the
-    action has fewer points.
+    These are the start of a Python function and the return from a C function, except from
+    ``__enter__`` (CPython's gh-148874). Returns False if the action has fewer points.
     """
     left = point
 
-    def profile(frame: FrameType, event: str, _: object) -> None:
+    def profile(frame: FrameType, event: str, function: Any) -> None:
         nonlocal left
         is_generator = frame.f_code.co_flags & 0x20  # closing one would swallow the exception
         is_ours = frame.f_code.co_filename.startswith(SDK) and not is_generator
-        if is_ours and event in ("call", "c_return"):
+        is_point = event == "call" or (event == "c_return" and function.__name__ != "__enter__")
+        if is_ours and is_point:
             left -= 1
             if left == -1:
                 raise TimeoutError("interrupted")
