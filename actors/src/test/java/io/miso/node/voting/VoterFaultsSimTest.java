@@ -53,6 +53,18 @@ final class VoterFaultsSimTest {
   }
 
   @Test
+  void aPeerThatRestartsDuringTwoOverlappingFreezes_isReachedAgain() {
+    VoterSite site = VoterSite.ofThree(1);
+    for (long ms : List.of(4_000L, 1_000L)) {
+      site.machines.get(0).freeze(ms);
+      site.restart(site.machines.get(2));
+      site.advance(100);
+    }
+    site.advance(5_000);
+    site.awaitVoters(VOTERS);
+  }
+
+  @Test
   void aSeed_repeatsItsRun() {
     assertThat(new Run(1).decisions()).isEqualTo(new Run(1).decisions());
   }
@@ -168,7 +180,7 @@ final class VoterFaultsSimTest {
         case 0 -> site.crash(machine);
         case 1 -> site.restart(machine);
         case 2 -> machine.isDiskFull = true;
-        case 3 -> machine.frozenUntilMs = site.time.nowMs() + site.random.nextInt(5_000);
+        case 3 -> machine.freeze(site.random.nextInt(5_000));
         case 4 -> site.partitions.add(List.of(machine, anyMachine()));
         case 5 -> site.split(List.of(machine));
         case 6 -> {
@@ -198,12 +210,11 @@ final class VoterFaultsSimTest {
 
     /**
      * The deciding leader's member list is unknown, so that of any disk with the version counts.
-     *
-     * @param lost the disks that were lost during the request, perhaps while an acknowledgement or the result was in flight
+     * So does a lost disk: it may have acknowledged a write whose result only a later request reports.
      */
-    private boolean isOnAMajorityOfDisks(long version, List<LostDisk> lost) {
+    private boolean isOnAMajorityOfDisks(long version) {
       List<StoredVoter> holders = site.machines.stream()
-          .flatMap(machine -> disksOf(machine, lost)
+          .flatMap(machine -> disksOf(machine)
               .filter(disk -> hasVersion(disk.getRaft(), version))
               .limit(1))
           .toList();
@@ -211,10 +222,10 @@ final class VoterFaultsSimTest {
           .anyMatch(disk -> 2 * holders.size() > RaftMember.membersOf(disk).getVotingCount());
     }
 
-    private static Stream<StoredVoter> disksOf(VoterMachine machine, List<LostDisk> lost) {
+    private Stream<StoredVoter> disksOf(VoterMachine machine) {
       return Stream.concat(
           Stream.of(machine.disk),
-          lost.stream().filter(each -> each.machine().equals(machine)).map(LostDisk::disk));
+          lostDisks.stream().filter(each -> each.machine().equals(machine)).map(LostDisk::disk));
     }
 
     private static boolean hasVersion(StoredRaft log, long version) {
@@ -226,7 +237,6 @@ final class VoterFaultsSimTest {
 
     private void request(VoterMachine machine) {
       long before = latest;
-      int lostBefore = lostDisks.size();
       Consumer<Arbiter.Entry> check = entry -> {
         if (entry.version() < before
             || !decided
@@ -234,9 +244,7 @@ final class VoterFaultsSimTest {
                 .equals(entry.value())) {
           violations.add(entry + " after version " + before);
         }
-        if (entry.version() > latest
-            && !isOnAMajorityOfDisks(
-                entry.version(), lostDisks.subList(lostBefore, lostDisks.size()))) {
+        if (entry.version() > latest && !isOnAMajorityOfDisks(entry.version())) {
           violations.add(entry + " was decided without a majority");
         }
         latest = Math.max(latest, entry.version());

@@ -23,7 +23,6 @@ final class VoterMachine {
   NodeId id;
   boolean isDiskFull;
   long maxWriteMs = 20;
-  long frozenUntilMs;
   String failoverTimeout = "3 s";
 
   private final VirtualTime time;
@@ -31,6 +30,7 @@ final class VoterMachine {
   private NodeSettings settings;
   private @Nullable Voting voting;
   private int crashes;
+  private long frozenUntilMs;
 
   VoterMachine(String name, List<String> voters, VirtualTime time, Random random) {
     this.name = name;
@@ -69,6 +69,11 @@ final class VoterMachine {
     crashes++;
     voting = null;
     frozenUntilMs = 0;
+  }
+
+  /** Never shortens a freeze: later events would overtake those that wait for its end. */
+  void freeze(long ms) {
+    frozenUntilMs = Math.max(frozenUntilMs, time.nowMs() + ms);
   }
 
   void wipe() {

@@ -63,7 +63,7 @@ final class VotingSimTest {
       site.awaitVoters(VOTERS);
     }
     VoterMachine leader = site.leader();
-    leader.frozenUntilMs = site.time.nowMs() + 3_000;
+    leader.freeze(3_000);
     assertThat(site.increment(site.others(leader).get(0), 1_700)).isEqualTo(1);
     assertThat(site.increment(leader, EVENTUALLY_MS)).isEqualTo(2);
   }
@@ -156,12 +156,12 @@ final class VotingSimTest {
     VoterMachine leader = site.leader();
     long term = leader.status().getTerm();
     for (int pause = 0; pause < 20; pause++) {
-      leader.frozenUntilMs = site.time.nowMs() + 900;
+      leader.freeze(900);
       site.advance(3_000 + site.random.nextInt(1_000));
     }
     assertThat(leader.status().getTerm()).isEqualTo(term);
 
-    leader.frozenUntilMs = site.time.nowMs() + EVENTUALLY_MS;
+    leader.freeze(EVENTUALLY_MS);
     site.advance(2_250);
 
     assertThat(site.increment(site.others(leader).get(0), 200)).isEqualTo(1);
