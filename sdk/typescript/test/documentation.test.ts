@@ -55,7 +55,7 @@ async function compile(): Promise<void> {
     const imports = code.includes('from "@miso/sdk"') ? "" : IMPORTS;
     writeFileSync(file, isModule ? imports + code : `${imports}${FUNCTION}${code}}\n`);
   }
-  const options = ["--strict", "--target", "es2022", "--lib", "es2022,esnext.disposable", "--module", "nodenext", "--skipLibCheck", "--types", "node"];
+  const options = ["--ignoreConfig", "--strict", "--target", "es2025", "--lib", "es2025,esnext.disposable", "--module", "nodenext", "--skipLibCheck", "--types", "node"];
   const tsc = require.resolve("typescript/bin/tsc");
   await runNode([tsc, ...options, ...examples.map(({ file }) => file)]);
 }

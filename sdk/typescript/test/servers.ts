@@ -17,7 +17,7 @@ export async function listen(t: TestContext, server: Server): Promise<number> {
 export function serve(t: TestContext, handle: (call: ServerHttp2Stream, headers: IncomingHttpHeaders) => void): Promise<number> {
   const server = createServer().on("stream", (call, headers) => {
     call.on("error", () => {}); // the tests check what the client sees
-    handle(call, headers);
+    handle(call as ServerHttp2Stream, headers);
   });
   return listen(t, server);
 }
