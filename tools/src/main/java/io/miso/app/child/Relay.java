@@ -73,7 +73,8 @@ public final class Relay implements Closeable {
       inThread(() -> accept(listener, target, accepted));
       return listener;
     } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      throw new UncheckedIOException(
+          "cannot listen on " + address.getHostAddress() + ":" + port, e);
     }
   }
 

@@ -37,9 +37,12 @@ public final class Protocol {
 
   private Protocol() {}
 
-  /** Formats a value as one line. */
+  /** Formats a value as one line. Escapes Unicode's separators, because the readline of Node.js ends a line at them. */
   public static String write(@Nullable Object value) {
-    return ConfigValueFactory.fromAnyRef(value).render(ConfigRenderOptions.concise());
+    return ConfigValueFactory.fromAnyRef(value)
+        .render(ConfigRenderOptions.concise())
+        .replace("\u2028", "\\u2028")
+        .replace("\u2029", "\\u2029");
   }
 
   /**
