@@ -25,7 +25,7 @@ interface MappedCodec<E> extends ElementType<E> {
    */
   static @Nullable String shapeOf(@Nullable Object source, @Nullable Object owner) {
     if (source instanceof Set<?> set) {
-      return set.spliterator().hasCharacteristics(Spliterator.ORDERED) ? "orderedSet" : "set";
+      return keepsOrder(set) ? "orderedSet" : "set";
     }
     if (source != null && !isSequence(source)) {
       return "tuple";
@@ -38,6 +38,13 @@ interface MappedCodec<E> extends ElementType<E> {
             && items.iterator().next() instanceof Number
             && hasOnlyTypedMembers(owner));
     return isDeclaredList ? "list" : null;
+  }
+
+  /** An immutable set of one element claims an order on some JDKs, even if its class keeps none. */
+  private static boolean keepsOrder(Set<?> set) {
+    Spliterator<?> elements = set.spliterator();
+    return elements.hasCharacteristics(Spliterator.ORDERED)
+        && (set.size() > 1 || !elements.hasCharacteristics(Spliterator.IMMUTABLE));
   }
 
   /** A list in any other object may be a local date that was read without a type. */
