@@ -13,6 +13,8 @@
   <properties>
     <!-- All but one package is generated; what that does is tested where it is used. -->
     <jacoco.skip>true</jacoco.skip>
+    <!-- Against a newer protobuf, the compiler would bind the generated code to methods that the lowest one lacks. -->
+    <protobuf.version>${protobuf.lowest.version}</protobuf.version>
   </properties>
 
   <dependencies>
