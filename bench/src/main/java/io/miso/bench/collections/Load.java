@@ -1,6 +1,7 @@
 package io.miso.bench.collections;
 
 import io.miso.bench.comparison.Daemon;
+import io.miso.bench.comparison.RedisClients;
 import io.miso.bench.comparison.Wait;
 import io.miso.bench.report.Table;
 import java.nio.charset.StandardCharsets;
@@ -73,7 +74,7 @@ final class Load {
   }
 
   private double run(String what, int[] numbers, Request request) {
-    try (Jedis redis = new Jedis(Daemon.LOOPBACK, port, TIMEOUT_MS);
+    try (Jedis redis = RedisClients.connect(Daemon.LOOPBACK, port, TIMEOUT_MS);
         Pipeline pipeline = redis.pipelined()) {
       long began = System.nanoTime();
       for (int done = 0; done < numbers.length; ) {

@@ -214,7 +214,7 @@ public final class Daemon implements AutoCloseable {
   }
 
   public Jedis connectRedis() {
-    return new Jedis(host(), redisPort, REDIS_TIMEOUT_MS);
+    return RedisClients.connect(host(), redisPort, REDIS_TIMEOUT_MS);
   }
 
   /** Returns the running daemon's current status. The console's copy can be a second old. */

@@ -1,5 +1,6 @@
 package io.miso.bench.everyday;
 
+import io.miso.bench.comparison.RedisClients;
 import io.miso.bench.comparison.RedisServer;
 import io.miso.bench.everyday.Workload.Action;
 import io.miso.bench.everyday.Workload.Callers;
@@ -34,7 +35,7 @@ final class RedisStore implements Store {
   }
 
   private static Jedis connect(RedisServer server) {
-    return new Jedis("127.0.0.1", server.port(), TIMEOUT_MS);
+    return RedisClients.connect("127.0.0.1", server.port(), TIMEOUT_MS);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.miso.bench.failover;
 
 import io.miso.bench.comparison.Daemon;
 import io.miso.bench.comparison.MeasuredProcess;
+import io.miso.bench.comparison.RedisClients;
 import java.io.IOException;
 import redis.clients.jedis.Jedis;
 
@@ -18,7 +19,7 @@ interface Server {
   void replace() throws IOException;
 
   default Jedis connect() {
-    return new Jedis(HOST, port(), TIMEOUT_MS);
+    return RedisClients.connect(HOST, port(), TIMEOUT_MS);
   }
 
   default void fail(Fault fault) throws IOException, InterruptedException {

@@ -1,5 +1,6 @@
 package io.miso.bench.failover;
 
+import io.miso.bench.comparison.RedisClients;
 import io.miso.bench.comparison.Wait;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,7 +42,7 @@ final class SetWriter {
     long number = 0;
     long lastReplyNanos = System.nanoTime();
     while (!isStopped) {
-      try (Jedis client = new Jedis(Server.HOST, port.getAsInt(), TIMEOUT_MS)) {
+      try (Jedis client = RedisClients.connect(Server.HOST, port.getAsInt(), TIMEOUT_MS)) {
         while (!isStopped) {
           String member = Long.toString(number++);
           long sent = System.nanoTime();

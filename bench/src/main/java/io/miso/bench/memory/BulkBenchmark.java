@@ -5,6 +5,7 @@ import io.miso.bench.comparison.Checkout;
 import io.miso.bench.comparison.Daemon;
 import io.miso.bench.comparison.Directories;
 import io.miso.bench.comparison.MeasuredProcess;
+import io.miso.bench.comparison.RedisClients;
 import io.miso.bench.comparison.RedisServer;
 import io.miso.bench.comparison.Series;
 import io.miso.bench.comparison.Wait;
@@ -108,8 +109,8 @@ public final class BulkBenchmark {
 
   private Outcome measure(String name, MeasuredProcess server, int port) throws IOException {
     report.progress(name);
-    try (Jedis client = new Jedis("127.0.0.1", port, Daemon.REDIS_TIMEOUT_MS);
-        Jedis other = new Jedis("127.0.0.1", port, Daemon.REDIS_TIMEOUT_MS)) {
+    try (Jedis client = RedisClients.connect("127.0.0.1", port, Daemon.REDIS_TIMEOUT_MS);
+        Jedis other = RedisClients.connect("127.0.0.1", port, Daemon.REDIS_TIMEOUT_MS)) {
       other.select(1);
       // The first use of a database is no stall.
       other.get("probe");

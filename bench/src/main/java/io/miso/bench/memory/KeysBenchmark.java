@@ -2,6 +2,7 @@ package io.miso.bench.memory;
 
 import io.miso.bench.comparison.Arguments;
 import io.miso.bench.comparison.Daemon;
+import io.miso.bench.comparison.RedisClients;
 import io.miso.bench.comparison.RedisServer;
 import io.miso.bench.comparison.Series;
 import io.miso.bench.comparison.Wait;
@@ -49,7 +50,7 @@ public final class KeysBenchmark {
     report.setting("baseline", RedisServer.version(program));
     Table table = report.table(versus, "bytes");
     try (RedisServer server = RedisServer.start(program, List.of());
-        Jedis baseline = new Jedis("127.0.0.1", server.port());
+        Jedis baseline = RedisClients.connect("127.0.0.1", server.port(), Daemon.REDIS_TIMEOUT_MS);
         Daemon measured = new Daemon().withRedisPort().start();
         Daemon peer = new Daemon().withRedisPort().withSeeds(List.of(measured)).start();
         Jedis first = measured.connectRedis();

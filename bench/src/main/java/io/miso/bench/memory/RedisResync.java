@@ -1,5 +1,6 @@
 package io.miso.bench.memory;
 
+import io.miso.bench.comparison.RedisClients;
 import io.miso.bench.comparison.RedisServer;
 import io.miso.bench.comparison.Series;
 import io.miso.bench.comparison.Wait;
@@ -61,6 +62,6 @@ final class RedisResync {
   }
 
   private static Jedis connect(RedisServer server) {
-    return new Jedis("127.0.0.1", server.port(), TIMEOUT_MS);
+    return RedisClients.connect("127.0.0.1", server.port(), TIMEOUT_MS);
   }
 }

@@ -1,6 +1,7 @@
 package io.miso.bench.redis;
 
 import io.miso.bench.comparison.MeasuredProcess;
+import io.miso.bench.comparison.RedisClients;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -51,7 +52,7 @@ public final class RedisBenchmarkTool {
     String[] keys = IntStream.range(0, KEYS)
         .mapToObj(key -> String.format(Locale.ROOT, "counter:%012d", key))
         .toArray(String[]::new);
-    try (Jedis client = new Jedis("127.0.0.1", port, 60_000)) {
+    try (Jedis client = RedisClients.connect("127.0.0.1", port, 60_000)) {
       return client.mget(keys).stream()
           .filter(Objects::nonNull)
           .mapToLong(Long::parseLong)

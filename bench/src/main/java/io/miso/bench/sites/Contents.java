@@ -1,5 +1,6 @@
 package io.miso.bench.sites;
 
+import io.miso.bench.comparison.RedisClients;
 import io.miso.bench.comparison.Wait;
 import io.miso.bench.report.Report;
 import java.nio.charset.StandardCharsets;
@@ -64,6 +65,6 @@ record Contents(Deployment deployment) {
   }
 
   private static Jedis connect(HostAndPort server) {
-    return new Jedis(server.getHost(), server.getPort(), TIMEOUT_MS);
+    return RedisClients.connect(server.getHost(), server.getPort(), TIMEOUT_MS);
   }
 }

@@ -1,5 +1,6 @@
 package io.miso.bench.sites;
 
+import io.miso.bench.comparison.RedisClients;
 import io.miso.bench.comparison.Wait;
 import io.miso.bench.load.CallerThreads;
 import java.util.ArrayList;
@@ -76,7 +77,7 @@ final class Load {
       }
       try {
         if (connection == null) {
-          connection = new Jedis(server.getHost(), server.getPort(), TIMEOUT_MS);
+          connection = RedisClients.connect(server.getHost(), server.getPort(), TIMEOUT_MS);
         }
         salesSent.addAndGet(request == Request.SALE ? 1 : 0);
         double sentMs = nowMs();

@@ -1,5 +1,6 @@
 package io.miso.bench.writers;
 
+import io.miso.bench.comparison.RedisClients;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -38,7 +39,7 @@ final class RedisClient implements Client {
 
   /** Opens a connection, which {@link #close} closes. */
   Jedis connect() {
-    Jedis connection = new Jedis("127.0.0.1", port, (int) TIMEOUT.toMillis());
+    Jedis connection = RedisClients.connect("127.0.0.1", port, (int) TIMEOUT.toMillis());
     connections.add(connection);
     if (!password.isEmpty()) {
       connection.auth(FUNCTION, password);
