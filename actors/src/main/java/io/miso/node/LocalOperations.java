@@ -78,7 +78,6 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -613,31 +612,52 @@ public final class LocalOperations implements NodeOperations {
     if (needsRouter(function, Access.READ)) {
       return route(Call.query(function, query));
     }
-    return whenCaughtUp(function, () -> router.queries().query(function, query));
-  }
 
-  @Override
-  public CompletionStage<List<IndexStatus>> indexes(String function, String name) {
-    if (needsRouter(function, Access.READ)) {
-      return route(Call.indexes(function, name));
-    }
-    return whenCaughtUp(function, () -> router.queries().indexes(function, name));
-  }
-
-  @Override
-  public CompletionStage<List<IndexStatus>> defineIndex(
-      String function, String name, List<SortField> fields, boolean exists) {
-    return IndexChange.apply(this, function, name, fields, exists)
-        .thenCompose(changed -> indexes(function, name));
-  }
-
-  private <T> CompletionStage<T> whenCaughtUp(String function, Supplier<CompletionStage<T>> read) {
     if (switches.leaving) {
       return left();
     }
     operations.increment();
     renew(function);
-    return lives.objects().ensureCaughtUp(function).thenCompose(arrived -> read.get());
+    return lives
+        .objects()
+        .ensureCaughtUp(function)
+        .thenCompose(arrived -> router.queries().query(function, query));
+  }
+
+  @Override
+  public CompletionStage<List<IndexStatus>> indexes(String function, String name) {
+    return fetchIndexDefinitions(function).thenCompose(fetched -> knownIndexes(function, name));
+  }
+
+  /** A creation does not wait for the catch-up, because a function makes that call when it starts. A drop must have seen the definition that it removes. */
+  @Override
+  public CompletionStage<List<IndexStatus>> defineIndex(
+      String function, String name, List<SortField> fields, boolean exists) {
+    CompletionStage<?> changed = exists
+        ? IndexChange.apply(this, function, name, fields, true)
+        : fetchIndexDefinitions(function)
+            .thenCompose(fetched -> IndexChange.apply(this, function, name, fields, false));
+    return changed.thenCompose(done -> knownIndexes(function, name));
+  }
+
+  private CompletionStage<Void> fetchIndexDefinitions(String function) {
+    if (switches.leaving || needsRouter(function, Access.READ)) {
+      return CompletableFuture.completedStage(null);
+    }
+    renew(function);
+    return lives.objects().ensureComplete(ObjectKey.indexes(function), mode);
+  }
+
+  private CompletionStage<List<IndexStatus>> knownIndexes(String function, String name) {
+    if (needsRouter(function, Access.READ)) {
+      return route(Call.indexes(function, name));
+    }
+
+    if (switches.leaving) {
+      return left();
+    }
+    operations.increment();
+    return router.queries().indexes(function, name);
   }
 
   @Override

@@ -9,7 +9,9 @@ import io.miso.grpc.node.v1.FunctionStatus;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Deadline;
+import io.miso.node.operation.IndexStatus;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.SortField;
 import io.miso.node.simulation.SimulatedCluster;
 import io.miso.node.site.SiteOverview;
 import java.time.Duration;
@@ -46,6 +48,22 @@ final class CatchUpClusterSimTest {
         .objectIds();
   }
 
+  /** Creates or drops the index on a field, and returns the fields of all indexes. */
+  private static List<String> defineIndex(Sites sites, int node, String field, boolean exists) {
+    List<SortField> fields = SortField.parse(List.of(field));
+    return fieldsOf(sites.cluster.await(sites.at(node).defineIndex(FUNCTION, "n", fields, exists)));
+  }
+
+  private static List<String> indexes(Sites sites, int node) {
+    return fieldsOf(sites.cluster.await(sites.at(node).indexes(FUNCTION, "n")));
+  }
+
+  private static List<String> fieldsOf(List<IndexStatus> indexes) {
+    return indexes.stream()
+        .flatMap(index -> SortField.format(index.fields()).stream())
+        .toList();
+  }
+
   private static FunctionStatus function(Sites sites, int node) {
     return sites.cluster.await(sites.at(node).status()).getFunctions(0);
   }
@@ -68,6 +86,39 @@ final class CatchUpClusterSimTest {
 
       assertThat(objectIds(sites, node)).hasSize(OBJECTS);
       assertThat(function(sites, node).getCatchingUp()).isFalse();
+    }
+  }
+
+  @Test
+  void indexes_areCreatedListedAndDropped_duringALongScan() {
+    try (Sites sites = withSlowUplink()) {
+      defineIndex(sites, CLOUD, "/old", true);
+
+      assertThat(defineIndex(sites, SHOP, "/new", true)).containsOnly("/old", "/new");
+      assertThat(indexes(sites, SHOP)).containsOnly("/old", "/new");
+      assertThat(defineIndex(sites, SHOP, "/old", false)).containsOnly("/new");
+      assertThat(function(sites, SHOP).getCatchingUp()).isTrue();
+
+      sites.advance(60);
+      assertThat(indexes(sites, CLOUD)).containsOnly("/new");
+    }
+  }
+
+  @Test
+  void ifTheDefinitionsArriveLate_anIndexIsCreated_butNoneIsListedOrDropped() {
+    try (Sites sites = withSlowUplink()) {
+      sites
+          .cluster
+          .network()
+          .delay(sites.cluster.node(CLOUD), sites.cluster.node(SHOP), Duration.ofSeconds(3));
+
+      assertThat(defineIndex(sites, SHOP, "/new", true)).contains("/new");
+      assertThatThrownBy(() -> indexes(sites, SHOP)).hasMessageContaining("still receiving");
+      assertThatThrownBy(() -> defineIndex(sites, SHOP, "/new", false))
+          .hasMessageContaining("nothing was applied");
+
+      sites.advance(600);
+      assertThat(indexes(sites, CLOUD)).containsOnly("/new");
     }
   }
 
