@@ -4,10 +4,7 @@ import io.miso.node.actor.Lives;
 import io.miso.node.function.FunctionView;
 import io.miso.node.operation.NodeLeftException;
 import io.miso.node.replication.peer.PeerReplication;
-import io.miso.node.settings.NodeSettings;
-import io.miso.node.settings.NodeSettings.DiscoveryMethod;
 import java.time.Duration;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -68,16 +65,6 @@ final class InitialLoad {
     return view.rows().size() > 1
         ? !view.holdingPeers(function).isEmpty()
         : lives.node().firstRound().isInconclusive()
-            || (mayBeUnknowingSeed() && lives.node().firstRound().awaitsRedials());
-  }
-
-  /** Other nodes may name this one as their seed. Without storage or a lookup of the service, it finds them only if they dial again. */
-  private boolean mayBeUnknowingSeed() {
-    NodeSettings settings = lives.settings();
-    int peerPort = settings.security().isOn() ? settings.security().port() : settings.grpcPort();
-    return lives.node().storage().isEmpty()
-        && peerPort != 0
-        && Set.of(DiscoveryMethod.MDNS, DiscoveryMethod.CONFIG)
-            .containsAll(settings.discovery().methods());
+            || lives.node().firstRound().awaitsRedials();
   }
 }

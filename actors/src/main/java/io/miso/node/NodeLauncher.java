@@ -104,14 +104,20 @@ final class NodeLauncher {
   private final LimitCounts limits = new LimitCounts();
   private final Descriptors descriptors;
   private final Runnable withheld;
+  private final boolean isEmbedded;
   private final ConnectionGuard functionConnections;
 
   private NodeLauncher(
-      NodeSettings settings, NodeSystem system, NodeStorage nodeStorage, Runnable withheld) {
+      NodeSettings settings,
+      NodeSystem system,
+      NodeStorage nodeStorage,
+      Runnable withheld,
+      boolean isEmbedded) {
     this.nodeStorage = nodeStorage;
     this.settings = settings;
     this.system = system;
     this.withheld = withheld;
+    this.isEmbedded = isEmbedded;
     this.functionConnections = ConnectionGuard.plaintext(
         !settings.security().isOpenTo(OpenTo.FUNCTIONS),
         settings.connections(),
@@ -126,18 +132,21 @@ final class NodeLauncher {
    *
    * @param early first receives the actor system and the settings for a server for probes
    * @param withheld runs if another node owns the data directory and does not hand it over
+   * @param isEmbedded see {@link MisoNode#startEmbedded}
    */
   static MisoNode start(
       NodeSettings settings,
       Supplier<NodeSystem> system,
       BiConsumer<ActorSystem<?>, ServerSettings> early,
-      Runnable withheld) {
+      Runnable withheld,
+      boolean isEmbedded) {
     NodeStorage storage = new NodeStorage(settings.storage(), NodeClock.system());
     try {
       // On an actor's thread, Akka would answer an incompatible protobuf-java by ending the JVM.
       var unused = PeerFrame.getDescriptor();
       storage.begin();
-      return new NodeLauncher(settings, system.get(), storage, withheld).startOrUndo(early);
+      return new NodeLauncher(settings, system.get(), storage, withheld, isEmbedded)
+          .startOrUndo(early);
     } catch (ConfigException.Missing e) {
       throw new NodeStartException(e.getMessage() + ". " + SettingsFiles.MERGE_ADVICE, e);
     } catch (LinkageError e) {
@@ -352,6 +361,9 @@ final class NodeLauncher {
           transport,
           id -> finders(id, peerPort),
           limits);
+      if (isEmbedded) {
+        node.firstRound().delayOperationsForRedials();
+      }
       if (opened.isPresent() && opened.get().wasHandedOver()) {
         Set<String> upToDate = new HashSet<>(node.kept().copies().functions());
         // During the handover, the peers' writes have not waited for this node.

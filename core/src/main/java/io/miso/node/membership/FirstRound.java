@@ -17,13 +17,15 @@ public final class FirstRound {
   private static final CompletionStage<Void> AT_ONCE = CompletableFuture.completedFuture(null);
 
   private final CompletableFuture<Void> over = new CompletableFuture<>();
+  private final CompletableFuture<Void> serving = new CompletableFuture<>();
   private final Set<Seed> unsettled = new HashSet<>();
   private final Set<NodeId> unmetFormerPeers = new HashSet<>();
   private boolean hasMetFormerPeers;
   private boolean awaitsParent;
   private int looks;
   private volatile boolean isInconclusive;
-  private volatile boolean awaitsRedials = true;
+  private volatile boolean awaitsRedials;
+  private boolean operationsAwaitRedials;
   private Set<String> upToDate = Set.of();
   private boolean followsHandover;
   private boolean followsIdChange;
@@ -57,7 +59,9 @@ public final class FirstRound {
    * function is up to date.
    */
   public CompletionStage<Void> overFor(String function) {
-    return isOver() || upToDate.contains(function) ? AT_ONCE : over();
+    return serving.isDone() || upToDate.contains(function)
+        ? AT_ONCE
+        : serving.minimalCompletionStage();
   }
 
   /**
@@ -67,6 +71,14 @@ public final class FirstRound {
   public void areUpToDate(Set<String> functions) {
     upToDate = Set.copyOf(functions);
     followsHandover = true;
+  }
+
+  /**
+   * Makes operations also wait while the node {@link #awaitsRedials}. An embedded node does so, because it has a fixed port only if other nodes are to dial it. A daemon has one
+   * by default. Must precede {@link #expectLooks}.
+   */
+  public void delayOperationsForRedials() {
+    operationsAwaitRedials = true;
   }
 
   void forgetHandover() {
@@ -97,6 +109,11 @@ public final class FirstRound {
     check();
   }
 
+  /** Notes that this node may be the seed of peers that it cannot find itself. Must precede {@link #expectLooks}. */
+  void expectRedials() {
+    awaitsRedials = true;
+  }
+
   void expectFormerPeer(NodeId peer) {
     unmetFormerPeers.add(peer);
   }
@@ -104,6 +121,7 @@ public final class FirstRound {
   /** Notes that a peer's membership record has arrived. */
   void met(NodeId peer) {
     hasMetFormerPeers |= unmetFormerPeers.remove(peer) && unmetFormerPeers.isEmpty();
+    awaitsRedials = false;
     check();
   }
 
@@ -129,13 +147,14 @@ public final class FirstRound {
     return isInconclusive;
   }
 
-  /** Returns true until the nodes that keep dialling this node's address have had time to connect. The round itself does not wait for them. Thread-safe. */
+  /** Returns true until a peer that keeps dialling this node's address has connected, or has had time to. The round itself does not wait for them. Thread-safe. */
   public boolean awaitsRedials() {
     return awaitsRedials;
   }
 
   void redialsAreOver() {
     awaitsRedials = false;
+    check();
   }
 
   void noteUnanswered() {
@@ -146,12 +165,20 @@ public final class FirstRound {
 
   public void timeOut() {
     noteUnanswered();
-    over.complete(null);
+    end(true);
   }
 
   private void check() {
-    if ((looks <= 0 || hasMetFormerPeers) && !awaitsParent && unsettled.isEmpty()) {
-      over.complete(null);
+    if (isOver() || ((looks <= 0 || hasMetFormerPeers) && !awaitsParent && unsettled.isEmpty())) {
+      end(!(operationsAwaitRedials && awaitsRedials));
     }
+  }
+
+  /** Operations come first, so that they need not wait if a caller starts them because the round is over. */
+  private void end(boolean mayServe) {
+    if (mayServe) {
+      serving.complete(null);
+    }
+    over.complete(null);
   }
 }

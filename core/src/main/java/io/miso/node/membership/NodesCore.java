@@ -11,6 +11,7 @@ import io.miso.node.replication.stream.StreamLink;
 import io.miso.node.runtime.Core;
 import io.miso.node.runtime.Runner;
 import io.miso.node.settings.NodeSettings;
+import io.miso.node.settings.NodeSettings.DiscoveryMethod;
 import io.miso.node.settings.NodeSettings.Seed;
 import io.miso.node.site.SiteLink;
 import io.miso.node.site.SitePermit;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -96,16 +98,19 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
     if (parent != null) {
       scope.firstRound().expectParent();
     }
+    if (mayBeSeedOfUnknownPeers(settings) && !scope.firstRound().followsIdChange()) {
+      scope.firstRound().expectRedials();
+      later(
+          "redials",
+          settings.peers().redialMax().plus(FIRST_STREAM),
+          scope.firstRound()::redialsAreOver);
+    }
     scope.directory().view().rows().keySet().stream()
         .filter(node -> !node.equals(scope.self()))
         .forEach(scope.firstRound()::expectFormerPeer);
     scope.firstRound().expectLooks(scope.finders().size());
     scope.listen((finder, found) -> runner.tell(nodes -> nodes.looked(finder, found, null)));
     later("first round", settings.restore().firstRoundTimeout(), this::firstRoundTimedOut);
-    later(
-        "redials",
-        settings.peers().redialMax().plus(FIRST_STREAM),
-        scope.firstRound()::redialsAreOver);
     later("no peer yet", settings.discovery().noPeerNotice(), this::noPeerYet);
     runner.tellEvery("look", settings.discovery().interval(), NodesCore::lookAgain);
     dialling.remembered(scope.before());
@@ -119,6 +124,15 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
   public static Function<Runner<Consumer<NodesCore>>, Core<Consumer<NodesCore>>> of(
       OverlayScope scope) {
     return runner -> new NodesCore(scope, runner);
+  }
+
+  /** Other nodes may name this one as their seed. Without storage or a lookup of the service, it finds them only if they dial again. */
+  private static boolean mayBeSeedOfUnknownPeers(NodeSettings settings) {
+    int peerPort = settings.security().isOn() ? settings.security().port() : settings.grpcPort();
+    return settings.storage().mode() == NodeSettings.Storage.Mode.NONE
+        && peerPort != 0
+        && Set.of(DiscoveryMethod.MDNS, DiscoveryMethod.CONFIG)
+            .containsAll(settings.discovery().methods());
   }
 
   @Override

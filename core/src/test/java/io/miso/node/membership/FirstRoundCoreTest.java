@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miso.node.identity.NodeId;
 import io.miso.node.settings.NodeSettings.Seed;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class FirstRoundCoreTest {
   private static final Seed ONE = new Seed("10.0.0.1", 5001);
@@ -35,6 +38,35 @@ final class FirstRoundCoreTest {
     round.settled(OTHER);
 
     assertThat(round.isOver()).isTrue();
+  }
+
+  @Test
+  void possibleSeed_servesAtOnce_byDefault() {
+    round.expectRedials();
+    round.expectLooks(0);
+
+    assertThat(round.overFor("f")).isCompleted();
+    assertThat(round.awaitsRedials()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"peer", "redials", "timeout"})
+  void embeddedSeed_delaysOnlyItsOperations_forRedials(String end) {
+    round.delayOperationsForRedials();
+    round.expectRedials();
+    round.expectLooks(0);
+    CompletionStage<Void> operations = round.overFor("f");
+    assertThat(round.isOver()).isTrue();
+    assertThat(operations).isNotCompleted();
+
+    switch (end) {
+      case "peer" -> round.met(PEER);
+      case "redials" -> round.redialsAreOver();
+      default -> round.timeOut();
+    }
+
+    assertThat(operations).isCompleted();
+    assertThat(round.isInconclusive()).isFalse();
   }
 
   @Test

@@ -64,15 +64,20 @@ public final class Fetches {
   /** A whole object may be large, and a removed node that fetches it has no deadline. */
   private static final long RELAYED_OBJECT_MS = 30_000;
 
-  private static final long MAX_CATCH_UP_WAIT_MS = 60_000;
+  private static final long WAIT_FOR_NEAR_PATIENCE_MS = 60_000;
+
+  /** For this long after its start, a JVM may be too slow to get an answer within the timeout. */
+  private static final long COLD_START_MS = 60_000;
 
   private final Scope scope;
+  private final long startedMs;
   private final long timeoutMs;
   private final long nearDeadlineMs;
   private final FetchDeadlines deadlines;
 
   public Fetches(Scope scope, Timer timer) {
     this.scope = scope;
+    this.startedMs = scope.clock().steadyMillis();
     this.timeoutMs = Math.max(1, scope.settings().timeout().toMillis());
     this.nearDeadlineMs =
         Math.min(timeoutMs, 2 * scope.settings().near().toMillis() + NEAR_GRACE_MS);
@@ -244,15 +249,22 @@ public final class Fetches {
     selection.peers().forEach(FetchTarget::flush);
   }
 
-  /**
-   * Returns the peers that a fetch awaits beyond its deadline. They did not wait for this node while it was offline, so its replica may be a deleted login. The scan that
-   * is under way delays the answer, and can make a near peer seem far.
-   */
+  /** Returns the peers that a fetch awaits beyond its deadline: those of this site with which the node has not caught up. */
   private Stream<FetchTarget> requiredPeers(String function, long startMs) {
-    return scope.waitForNear().contains(function)
-            && scope.clock().steadyMillis() - startMs < MAX_CATCH_UP_WAIT_MS
+    return scope.clock().steadyMillis() - startMs < patienceMs(function, startMs)
         ? sources(function).filter(peer -> !peer.isAcrossUplink && awaits(peer, function))
         : Stream.empty();
+  }
+
+  /**
+   * Returns how long a fetch awaits its required peers. If writes wait for near peers, those peers skipped this node while it was offline, so its replica may be a deleted
+   * login. A node that has just started may lack all data. In both cases, the running scan delays the answer.
+   */
+  private long patienceMs(String function, long startMs) {
+    if (scope.waitForNear().contains(function)) {
+      return WAIT_FOR_NEAR_PATIENCE_MS;
+    }
+    return startMs - startedMs < COLD_START_MS ? CatchUpWaits.MAX_WAIT_MS : 0;
   }
 
   /** @param object null to select for any object of the function */

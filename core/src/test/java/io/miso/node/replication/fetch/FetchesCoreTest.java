@@ -260,6 +260,33 @@ final class FetchesCoreTest {
   }
 
   @Test
+  void nodeThatHasJustStarted_awaitsASlowAnswer_forFourSeconds() throws Exception {
+    Remote two = remote(2);
+    fetch("slow");
+    pass(3_900);
+    two.peer.tick(nowMs, Fullness.NONE);
+    assertThat(ended).isEmpty();
+    two.answer(FetchAnswer.newBuilder().addComplete(0));
+    assertThat(ended).containsExactly("slow");
+
+    fetch("too slow");
+    pass(4_000);
+
+    assertThat(ended).containsExactly("slow", "too slow unanswered");
+  }
+
+  @Test
+  void nodeThatHasRunForAMinute_awaitsANewPeerOnlyUntilTheTimeout() {
+    pass(60_000);
+    remote(2);
+    fetch("a");
+
+    pass(500);
+
+    assertThat(ended).containsExactly("a unanswered");
+  }
+
+  @Test
   void fetchOfALogin_endsWithAVeryLateAnswer_beforeTheCatchUp() throws Exception {
     waitForNear.add("f");
     Remote two = remote(2);
