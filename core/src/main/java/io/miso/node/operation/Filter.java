@@ -102,7 +102,8 @@ public record Filter(Kind kind, JsonPointer path, List<Value> operands, List<Fil
                 && only != Value.Kind.NULL
                 && only != Value.Kind.ARRAY
                 && only != Value.Kind.OBJECT,
-            "a comparison needs one number, string, boolean or byte string");
+            "the comparison of '" + path
+                + "' needs one number, string, boolean or byte string. A local date or time is an array; store it as a string or an instant to compare it");
       case PREFIX -> require(only == Value.Kind.TEXT, "a prefix must be one string");
       case CONTAINS -> require(only != null, "a test of an array needs one value");
       case EXISTS -> require(operands.isEmpty(), "a test of existence takes no value");

@@ -20,6 +20,7 @@ import io.miso.sdk.jackson.JacksonElements;
 import java.math.BigDecimal;
 import java.time.DayOfWeek;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -130,6 +131,8 @@ interface QueryContract {
         sensors.after("no cursor"))) {
       assertThatThrownBy(invalid::list).isInstanceOf(MisoException.InvalidRequest.class);
     }
+    assertThatThrownBy(sensors.where(field("/due").atLeast(LocalDate.of(2027, 1, 2)))::list)
+        .hasMessageContainingAll("'/due'", "local date");
     assertThatThrownBy(sensors::createIndex).isInstanceOf(MisoException.InvalidRequest.class);
     Recorder<MatchChange<Sensor>> told = new Recorder<>();
     try (Watch watch = sensors.orderBy("site").watch(told)) {
