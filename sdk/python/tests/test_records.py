@@ -5,12 +5,12 @@ from __future__ import annotations
 import asyncio
 import json
 import random
-from dataclasses import dataclass, field, make_dataclass
+from dataclasses import dataclass, field, make_dataclass, replace
 from datetime import UTC, date, datetime, time, timedelta, timezone
 from decimal import Decimal
 from enum import Enum
 from pathlib import Path
-from typing import Literal, TypedDict
+from typing import Literal, NotRequired, TypedDict
 from uuid import UUID, uuid4
 
 import numpy
@@ -126,6 +126,58 @@ def test_another_type_is_refused(of):
 def test_a_missing_field_is_reported_with_the_stored_names():
     with pytest.raises(miso.WrongType, match=r"value.at is missing: .*\(placedAt, price\)"):
         element_type(Priced).decode({"placedAt": STORED_AT, "price": 1})
+
+
+def test_a_null_reads_as_the_default_of_a_field_that_cannot_be_none():
+    @dataclass
+    class Ticket:
+        title: str
+        owner: str = "nobody"
+        note: str | None = "none yet"
+
+    class TicketDict(TypedDict):
+        title: str
+        owner: NotRequired[str]
+        note: NotRequired[str | None]
+
+    class TicketModel(pydantic.BaseModel):
+        title: str
+        assignee: str = pydantic.Field("nobody", alias="owner")
+        note: str | None = "none yet"
+
+    stored = {"title": "t", "owner": None, "note": None}
+    assert element_type(Ticket).decode(stored) == Ticket("t", "nobody", None)
+    assert element_type(TicketDict).decode(stored) == {"title": "t", "note": None}
+    assert element_type(TicketModel).decode(stored) == TicketModel(title="t", note=None)
+    for of in (Ticket, TicketDict, TicketModel):
+        with pytest.raises(miso.WrongType, match="title"):
+            element_type(of).decode(stored | {"title": None})
+
+
+def test_a_model_may_convert_a_null_itself():
+    class Ticket(pydantic.BaseModel):
+        owner: str = "nobody"
+        url: pydantic.HttpUrl = pydantic.HttpUrl("https://example.org/")
+
+        @pydantic.field_validator("owner", mode="before")
+        @classmethod
+        def name_null(cls, owner):
+            return owner or "unassigned"
+
+    assert element_type(Ticket).decode({"owner": None, "url": None}) == Ticket(owner="unassigned")
+
+
+def test_a_union_prefers_the_record_that_keeps_a_null():
+    named = make_dataclass("Named", [("owner", str, "nobody")])
+    unnamed = make_dataclass("Unnamed", [("owner", str | None)])
+    assert element_type(named | unnamed).decode({"owner": None, "unknown": 1}) == unnamed(None)
+
+
+def test_an_update_keeps_a_null_that_it_has_read_as_a_default(node):
+    shop = node.stateful_object()
+    shop.document("job").set({"at": STORED_AT, "tries": None, "queue": None})
+    shop.document("job", Job).update(lambda job: replace(job, tries=job.tries + 1))
+    assert shop.document("job").value() == {"at": STORED_AT, "tries": 1, "queue": None}
 
 
 def test_a_decimal_is_never_rounded():

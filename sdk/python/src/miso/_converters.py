@@ -179,13 +179,15 @@ def _either(choices: list[tuple[_Converter, _Converter]]) -> tuple[_Converter, _
     def decode(plain: Any) -> Any:
         """Takes the choice that loses least, because a record ignores unknown members."""
 
-        def fidelity(match: tuple[Any, _Converter]) -> tuple[bool, int]:
+        def fidelity(match: tuple[Any, _Converter]) -> tuple[bool, int, int]:
             try:
                 again = match[1](match[0])
             except Mismatch:
-                return False, -1
+                return False, -1, 0
             are_dicts = isinstance(plain, dict) and isinstance(again, dict)
-            return identity(again) == identity(plain), len(plain.keys() & again) if are_dicts else 0
+            kept = plain.keys() & again if are_dicts else ()
+            defaulted = sum(plain[name] is None and again[name] is not None for name in kept)
+            return identity(again) == identity(plain), len(kept) - defaulted, -defaulted
 
         found = matches(plain, 1)
         return (found[0] if len(found) == 1 else max(found, key=fidelity))[0]
@@ -298,7 +300,11 @@ def _encode_fields(fields: Mapping[str, _Field], values: Mapping[str, Any]) -> d
 
 
 def _decode_fields(of: type, fields: Mapping[str, _Field], plain: Any) -> dict[str, Any]:
-    """Ignores unknown members. A missing member without a default is None, if its type allows."""
+    """Ignores unknown members. A missing member without a default is None, if its type allows.
+
+    Java stores an unset field as null. It counts as missing if the field is optional and cannot
+    be None.
+    """
     members = _only(dict, f"the dict of a {of.__name__}")(plain)
     if members and fields and fields.keys().isdisjoint(members):
         raise Mismatch(f"{of.__name__} has none of the fields {', '.join(members)}")
@@ -307,8 +313,20 @@ def _decode_fields(of: type, fields: Mapping[str, _Field], plain: Any) -> dict[s
         if name in members
         else _missing(name, field, members)
         for name, field in fields.items()
-        if name in members or field.is_required
+        if field.is_required or not _is_unset(name, field, members)
     }
+
+
+def _is_unset(name: str, field: _Field, members: Mapping[str, Any]) -> bool:
+    return name not in members or (members[name] is None and not _takes_none(field.decode))
+
+
+def _takes_none(decode: _Converter) -> bool:
+    try:
+        decode(None)
+    except Mismatch:
+        return False
+    return True
 
 
 def _missing(name: str, field: _Field, members: Collection[str]) -> Any:
@@ -393,7 +411,23 @@ def _model(of: Any, derive: _Derive) -> tuple[_Converter, _Converter]:
         }
         unknown = {name: value for name, value in plain.items() if name not in fields}
         missing = {inputs[name]: None for name, field in fields.items() if field.is_required}
-        return validate({**missing, **unknown, **known})
+        try:
+            return validate({**missing, **unknown, **known})
+        except Mismatch as mismatch:
+            # Only the model knows which nulls it refuses, because a validator may convert them.
+            errors = getattr(mismatch.__cause__, "errors", list)()
+            refused = {error["loc"][0] for error in errors if error["loc"]}
+            unset = {
+                inputs[name]
+                for name, field in fields.items()
+                if plain.get(name, 0) is None
+                and not field.is_required
+                and refused & {inputs[name], attributes[name]}
+            }
+            if not unset:
+                raise
+        present = {name: value for name, value in known.items() if name not in unset}
+        return validate({**missing, **unknown, **present})
 
     return encode, decode
 
