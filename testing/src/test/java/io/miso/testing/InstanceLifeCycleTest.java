@@ -87,17 +87,6 @@ final class InstanceLifeCycleTest {
   }
 
   @Test
-  void newInstance_findsExistingData_ifItsSeedDoesNotRunTheFunction() {
-    fill(2);
-    SimulatedCluster cluster = nodes.cluster();
-    cluster
-        .network()
-        .delay(cluster.node(2), cluster.startNode(cluster.node(0)), Duration.ofMillis(50));
-
-    assertThat(counter(nodes.miso(3, "shop"), 0).getValue()).isEqualTo(1);
-  }
-
-  @Test
   void lastInstance_dialsItsRestartedSeed_andLeavesItsDataThere() {
     restartSeedOfFilledInstance();
     nodes.shutDown(4);

@@ -79,9 +79,11 @@ public final class Dialling {
     }
   }
 
-  /** Handles the nodes that a peer has reported. */
+  /** Handles the nodes that a peer has reported. They count as the result of a lookup, because that peer may hold none of this node's functions. */
   public void introduced(KnownNodes nodes) {
+    firstRound.expectAnotherLook();
     note(nodes, true);
+    firstRound.looked();
   }
 
   /** Dials the peers of the previous start at once. They may be backing off, or not know this node's new address. */

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * The first discovery round. It ends when every discovery method has run once, and every address
- * found has either failed or led to a node whose membership record has arrived. A restarted node that has met all its former peers does not wait for the methods. The first
+ * found or introduced has either failed or led to a node whose membership record has arrived. A restarted node that has met all its former peers does not wait for the methods. The first
  * operations wait for the round, so its owner bounds it with a timeout. Only the owner's thread modifies
  * it.
  */
@@ -99,6 +99,10 @@ public final class FirstRound {
     check();
   }
 
+  void expectAnotherLook() {
+    looks++;
+  }
+
   /** Must precede {@link #expectLooks}. */
   void expectParent() {
     awaitsParent = true;
@@ -131,7 +135,7 @@ public final class FirstRound {
   }
 
   void dialling(Seed address) {
-    if (!over.isDone() && (looks > 0 || awaitsParent)) {
+    if (!serving.isDone() && (looks > 0 || awaitsParent)) {
       unsettled.add(address);
     }
   }
@@ -170,7 +174,7 @@ public final class FirstRound {
 
   private void check() {
     if (isOver() || ((looks <= 0 || hasMetFormerPeers) && !awaitsParent && unsettled.isEmpty())) {
-      end(!(operationsAwaitRedials && awaitsRedials));
+      end(unsettled.isEmpty() && !(operationsAwaitRedials && awaitsRedials));
     }
   }
 

@@ -108,6 +108,22 @@ final class FirstRoundCoreTest {
   }
 
   @Test
+  void embeddedSeed_awaitsTheNodesThatItsFirstPeerIntroduces() {
+    round.delayOperationsForRedials();
+    round.expectRedials();
+    round.expectLooks(0);
+    round.expectAnotherLook();
+    round.dialling(OTHER);
+    round.looked();
+    round.met(PEER);
+    assertThat(round.overFor("f")).isNotCompleted();
+
+    round.settled(OTHER);
+
+    assertThat(round.overFor("f")).isCompleted();
+  }
+
+  @Test
   void timeout_endsTheRound_andWhatComesLaterIsHarmless() {
     round.expectLooks(1);
     round.dialling(ONE);

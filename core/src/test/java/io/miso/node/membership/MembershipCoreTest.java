@@ -656,6 +656,22 @@ final class MembershipCoreTest {
   }
 
   @Test
+  void firstRound_waitsForTheNodesThatTheSeedIntroduces() {
+    firstRound.expectLooks(1);
+    seed();
+    firstRound.looked();
+    new Stream(SEED).first(hello(9, 0));
+    dialling.introduced(Frames.knownNodes(List.of(TestNodes.peer(2))).getKnownNodes());
+    membership.rowReceived(TestNodes.id(9));
+    assertThat(firstRound.isOver()).isFalse();
+
+    new Stream(null).first(hello(2, 1));
+    membership.rowReceived(TestNodes.id(2));
+
+    assertThat(firstRound.isOver()).isTrue();
+  }
+
+  @Test
   void answerThatComesAfterTheTimeout_isTaken_andNothingIsDialledAgain() {
     seed();
     Stream slow = new Stream(SEED);
