@@ -415,7 +415,7 @@ def _model(of: Any, derive: _Derive) -> tuple[_Converter, _Converter]:
             return validate({**missing, **unknown, **known})
         except Mismatch as mismatch:
             # Only the model knows which nulls it refuses, because a validator may convert them.
-            errors = getattr(mismatch.__cause__, "errors", list)()
+            errors: list[Any] = getattr(mismatch.__cause__, "errors", list)()
             refused = {error["loc"][0] for error in errors if error["loc"]}
             unset = {
                 inputs[name]
