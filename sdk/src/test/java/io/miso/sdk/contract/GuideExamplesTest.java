@@ -117,10 +117,14 @@ final class GuideExamplesTest {
     return cart.getPNCounter("changes").add(1);
   }
 
+  static Set<String> itemsInCart(Miso miso, String user) {
+    return miso.statefulObject("cart-" + user).getORSet("items", ElementType.STRING).getValue();
+  }
+
   @Test
   void functionOfTheReadme() {
     assertThat(addToCart(miso, "17", "milk")).isEqualTo(1);
-    assertThat(miso.statefulObject("cart-17").getORSet("items").getValue()).containsOnly("milk");
+    assertThat(itemsInCart(miso, "17")).containsOnly("milk");
   }
 
   @Test
