@@ -118,7 +118,9 @@ final class GuideExamplesTest {
   }
 
   static Set<String> itemsInCart(Miso miso, String user) {
-    return miso.statefulObject("cart-" + user).getORSet("items", ElementType.STRING).getValue();
+    return miso.statefulObject("cart-" + user)
+        .getORSet("items", ElementType.STRING)
+        .getValue();
   }
 
   @Test
