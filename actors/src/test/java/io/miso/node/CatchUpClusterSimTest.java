@@ -107,10 +107,8 @@ final class CatchUpClusterSimTest {
   @Test
   void ifTheDefinitionsArriveLate_anIndexIsCreated_butNoneIsListedOrDropped() {
     try (Sites sites = withSlowUplink()) {
-      sites
-          .cluster
-          .network()
-          .delay(sites.cluster.node(CLOUD), sites.cluster.node(SHOP), Duration.ofSeconds(3));
+      restartShopWithData(sites);
+      delayParent(sites, 3_000);
 
       assertThat(defineIndex(sites, SHOP, "/new", true)).contains("/new");
       assertThatThrownBy(() -> indexes(sites, SHOP)).hasMessageContaining("still receiving");
@@ -135,10 +133,8 @@ final class CatchUpClusterSimTest {
       }
       sites.start("a", "cloud", Map.of("miso.site.uplink.bandwidth", "1 KiB"));
       sites.advance(3);
-      sites
-          .cluster
-          .network()
-          .delay(sites.cluster.node(CLOUD), sites.cluster.node(SHOP), Duration.ofMillis(600));
+      restartShopWithData(sites);
+      delayParent(sites, 600);
       sites.add(SHOP, key, 1);
 
       assertThat(sites.cluster.await(sites.at(SHOP).find(key.object(), key.name())))
@@ -148,6 +144,40 @@ final class CatchUpClusterSimTest {
       assertThatThrownBy(() -> sites.cluster.await(sites.at(SHOP).list(key.object())))
           .hasMessageContaining("still receiving");
     }
+  }
+
+  @Test
+  void newSite_findsExistingData_overALinkThatIsSlowerThanTheFetchTimeout() {
+    try (Sites sites = withSlowUplink()) {
+      delayParent(sites, 2_000);
+
+      assertThat(sites.read(SHOP, counter("a/0"))).isOne();
+    }
+  }
+
+  @Test
+  void siteWithStoredData_awaitsItsParentOnlyUntilTheFetchTimeout() {
+    try (Sites sites = withSlowUplink()) {
+      restartShopWithData(sites);
+      delayParent(sites, 20_000);
+
+      assertThat(sites.read(SHOP, counter("a/new"))).isZero();
+    }
+  }
+
+  private static void restartShopWithData(Sites sites) {
+    sites.add(SHOP, counter("a/sales"), 1);
+    sites.advance(1);
+    sites.cluster.crash(SHOP);
+    sites.cluster.restart(SHOP);
+    sites.advance(3);
+  }
+
+  private static void delayParent(Sites sites, int ms) {
+    sites
+        .cluster
+        .network()
+        .delay(sites.cluster.node(CLOUD), sites.cluster.node(SHOP), Duration.ofMillis(ms));
   }
 
   @Test

@@ -92,6 +92,12 @@ final class FirstRoundGate implements Replication {
         asking.remove(asked);
         proceed.unanswered();
       }
+
+      @Override
+      public void overdue() {
+        asking.remove(asked);
+        proceed.overdue();
+      }
     });
     if (open) {
       ask.run();

@@ -66,6 +66,9 @@ public final class Backlog {
     /** Remembers a completed fetch while the name has no replica. */
     private boolean fetched;
 
+    /** Set while the blind writes run that have waited in vain for a peer's answer. */
+    private boolean skipsFetch;
+
     /** The requests have waited long enough for memory. */
     private boolean overdue;
 
@@ -151,7 +154,7 @@ public final class Backlog {
       } else if (needsUnreachablePeer(name)) {
         request.refuse(INCOMPLETE);
         return false;
-      } else if (!object.isFetched(name) && !fetchesAtOnce(name, request)) {
+      } else if (!object.isFetched(name) && !skipsFetch(name) && !fetchesAtOnce(name, request)) {
         if (shard.fetches >= Shard.MAX_FETCHES) {
           request.refuse(new Refused(
               Reason.BUSY,
@@ -325,7 +328,13 @@ public final class Backlog {
 
   /** Returns true if an admitted request leaves a new name's fetch for later. */
   boolean defersFetch(String name, Request request) {
-    return !object.isFetched(name) && mode(name, request) == RestoreMode.READS;
+    return !object.isFetched(name)
+        && (skipsFetch(name) || mode(name, request) == RestoreMode.READS);
+  }
+
+  private boolean skipsFetch(String name) {
+    Name entry = names.get(name);
+    return entry != null && entry.skipsFetch;
   }
 
   private boolean isLoaded(String name) {
@@ -462,6 +471,11 @@ public final class Backlog {
       public void unanswered() {
         shard.tell(() -> fetchEnded(name, entry, false));
       }
+
+      @Override
+      public void overdue() {
+        shard.tell(() -> fetchOverdue(name, entry));
+      }
     });
     return entry;
   }
@@ -482,6 +496,25 @@ public final class Backlog {
         name,
         entry,
         mayServe ? request -> request.run(object) : request -> request.refuse(INCOMPLETE));
+  }
+
+  /** Refuses the requests that would take the name for missing. It stays unfetched, so the next one asks again. */
+  private void fetchOverdue(String name, Name entry) {
+    if (FetchRules.isReplicated(object, name) || shard.scope.durability().isIncomplete()) {
+      fetchEnded(name, entry, false);
+      return;
+    }
+    shard.fetches--;
+    entry.fetching = false;
+    entry.skipsFetch = true;
+    resume(name, entry, request -> {
+      if (request.isBlind()) {
+        request.run(object);
+      } else {
+        request.refuse(Listing.CATCHING_UP);
+      }
+    });
+    entry.skipsFetch = false;
   }
 
   private Name throttle(String name) {

@@ -39,7 +39,7 @@ public final class FetchRules {
   }
 
   /** Returns true if the name has content from a peer or from disk. Replication keeps that current on a node that has caught up. */
-  private static boolean isReplicated(ObjectCore object, String name) {
+  static boolean isReplicated(ObjectCore object, String name) {
     for (CrdtHandle replica : object.ofName(name)) {
       if (replica.hasContent() && replica.published().joinedVersion() > 0) {
         return true;

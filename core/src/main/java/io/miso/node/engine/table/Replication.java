@@ -24,6 +24,11 @@ public interface Replication {
     default void unanswered() {
       run();
     }
+
+    /** Runs instead of {@link #unanswered} if a reachable peer has not answered, although this node may lack any of its data. */
+    default void overdue() {
+      unanswered();
+    }
   }
 
   /** Sends local changes, of any functions, to the peers that run them. A peer joins adjacent changes of one object in one step if they fit into a batch. */

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 /** The callers that wait for this node to catch up. It polls, because membership, streams, the failure detector and the heap can each end a wait. Thread-safe. */
 public final class CatchUpWaits {
   /** Less than the clients' default timeout of a call, so that they learn the reason. */
-  static final long MAX_WAIT_MS = 4_000;
+  private static final long MAX_WAIT_MS = 4_000;
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 

@@ -13,6 +13,13 @@ import java.util.stream.Stream;
 final class Fetch {
   private static final long EXTENSION_MS = 100;
 
+  /**
+   * The peers whose answers a fetch awaits beyond its deadline and its timeout.
+   *
+   * @param untilMs when the fetch ends as overdue
+   */
+  record Required(Supplier<Stream<FetchTarget>> peers, long untilMs) {}
+
   /** The question to one peer. */
   private final class Part implements Question {
     private final FetchTarget peer;
@@ -77,7 +84,7 @@ final class Fetch {
   private final PeerEvents events;
   private final List<Part> parts;
   private final long timeoutAtMs;
-  private final Supplier<Stream<FetchTarget>> required;
+  private final Required required;
   private long deadlineMs;
   private int open;
   private int answers;
@@ -89,7 +96,6 @@ final class Fetch {
    *
    * @param deadlineMs when every peer must have responded
    * @param timeoutAtMs when the fetch also stops waiting for deferred answers
-   * @param required returns the peers whose answers the fetch awaits beyond both times
    */
   Fetch(
       ObjectKey object,
@@ -97,7 +103,7 @@ final class Fetch {
       List<FetchTarget> peers,
       long deadlineMs,
       long timeoutAtMs,
-      Supplier<Stream<FetchTarget>> required,
+      Required required,
       FetchEnd end,
       PeerEvents events) {
     this.object = object;
@@ -131,7 +137,11 @@ final class Fetch {
       return;
     }
     if (needsAnswer()) {
-      deadlineMs += EXTENSION_MS;
+      if (deadlineMs < required.untilMs()) {
+        deadlineMs += EXTENSION_MS;
+      } else {
+        end(Restored.TIMEOUT, end::overdue);
+      }
       return;
     }
     if (open == 0) {
@@ -154,6 +164,7 @@ final class Fetch {
 
   private boolean needsAnswer() {
     return required
+        .peers()
         .get()
         .anyMatch(
             peer -> parts.stream().noneMatch(part -> part.hasAnswered && part.peer.equals(peer)));
@@ -169,15 +180,14 @@ final class Fetch {
   }
 
   private void end(Restored result) {
-    if (over) {
-      return;
-    }
-    over = true;
-    events.restored(result);
-    if (answers > 0 && result != Restored.TIMEOUT) {
-      end.run();
-    } else {
-      end.unanswered();
+    end(result, answers > 0 && result != Restored.TIMEOUT ? end : end::unanswered);
+  }
+
+  private void end(Restored result, Runnable callback) {
+    if (!over) {
+      over = true;
+      events.restored(result);
+      callback.run();
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.miso.node.replication.fetch;
 
+import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.table.Replication.FetchEnd;
 import io.miso.node.function.Connections;
@@ -43,12 +44,14 @@ public final class Fetches {
    * What fetches need from their node.
    *
    * @param waitForNear the functions whose writes wait for the near peers
+   * @param stored the functions of which the node had data at its start
    * @param firstRound completes when a function need not wait for peer discovery any more
    * @param peers returns null for a node that is not a known peer
    */
   public record Scope(
       NodeSettings.Restore settings,
       Set<String> waitForNear,
+      Set<String> stored,
       NodeClock clock,
       Supplier<FunctionView> view,
       Topology topology,
@@ -64,24 +67,22 @@ public final class Fetches {
   /** A whole object may be large, and a removed node that fetches it has no deadline. */
   private static final long RELAYED_OBJECT_MS = 30_000;
 
-  private static final long WAIT_FOR_NEAR_PATIENCE_MS = 60_000;
-
-  /** For this long after its start, a JVM may be too slow to get an answer within the timeout. */
-  private static final long COLD_START_MS = 60_000;
-
   private final Scope scope;
-  private final long startedMs;
   private final long timeoutMs;
   private final long nearDeadlineMs;
   private final FetchDeadlines deadlines;
+  private final RequiredPeers required;
 
   public Fetches(Scope scope, Timer timer) {
     this.scope = scope;
-    this.startedMs = scope.clock().steadyMillis();
     this.timeoutMs = Math.max(1, scope.settings().timeout().toMillis());
     this.nearDeadlineMs =
         Math.min(timeoutMs, 2 * scope.settings().near().toMillis() + NEAR_GRACE_MS);
     this.deadlines = new FetchDeadlines(scope.clock(), timer, nearDeadlineMs);
+    this.required = new RequiredPeers(
+        function -> sources(function).filter(peer -> awaits(peer, function)),
+        scope.stored(),
+        scope.waitForNear());
   }
 
   /** See {@link io.miso.node.engine.table.Replication#restoresAtOnce}. */
@@ -241,7 +242,8 @@ public final class Fetches {
         selection.peers(),
         nowMs + selection.deadlineMs(),
         nowMs + Math.max(timeoutMs, selection.deadlineMs()),
-        () -> requiredPeers(object.function(), nowMs),
+        new Fetch.Required(
+            () -> required.of(object.function()), nowMs + required.patienceMs(object.function())),
         end,
         scope.events());
     deadlines.add(fetch);
@@ -249,22 +251,18 @@ public final class Fetches {
     selection.peers().forEach(FetchTarget::flush);
   }
 
-  /** Returns the peers that a fetch awaits beyond its deadline: those of this site with which the node has not caught up. */
-  private Stream<FetchTarget> requiredPeers(String function, long startMs) {
-    return scope.clock().steadyMillis() - startMs < patienceMs(function, startMs)
-        ? sources(function).filter(peer -> !peer.isAcrossUplink && awaits(peer, function))
-        : Stream.empty();
+  /** Takes the functions that a peer has confirmed. Call this regularly, because a confirmation counts only after peer discovery. */
+  public void noteConfirmations(FetchTarget peer) {
+    for (String function : peer.caughtUp) {
+      if (firstRound(function).isDone() && scope.view().get().wantsHere(function)) {
+        required.confirmed(function);
+      }
+    }
   }
 
-  /**
-   * Returns how long a fetch awaits its required peers. If writes wait for near peers, those peers skipped this node while it was offline, so its replica may be a deleted
-   * login. A node that has just started may lack all data. In both cases, the running scan delays the answer.
-   */
-  private long patienceMs(String function, long startMs) {
-    if (scope.waitForNear().contains(function)) {
-      return WAIT_FOR_NEAR_PATIENCE_MS;
-    }
-    return startMs - startedMs < COLD_START_MS ? CatchUpWaits.MAX_WAIT_MS : 0;
+  /** Takes this node's changed membership record. */
+  public void ownRow(FunctionRow row) {
+    required.want(FunctionView.wantedIn(row));
   }
 
   /** @param object null to select for any object of the function */

@@ -358,6 +358,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
       uplink.tick(stream, peer);
     }
     peer.tick(now());
+    table.withFetches(fetches -> fetches.noteConfirmations(peer.fetchTarget()));
     relays.tick();
     tombstones.advance();
 

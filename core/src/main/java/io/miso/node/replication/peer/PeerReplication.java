@@ -108,6 +108,7 @@ public final class PeerReplication implements Replication {
         new Fetches.Scope(
             ofPeers.settings().restore(),
             ofPeers.settings().functions().waitForNear(),
+            Set.copyOf(ofPeers.objects().table().functions()),
             ofPeers.clock(),
             directory::view,
             directory.topology(),
@@ -532,6 +533,13 @@ public final class PeerReplication implements Replication {
     @Nullable
     Mailbox<PeerCore.Command> get(NodeId node) {
       return peers.get(node);
+    }
+
+    /** Does nothing before the node has started. */
+    void withFetches(Consumer<Fetches> action) {
+      if (fetches.isDone()) {
+        action.accept(fetches.join());
+      }
     }
 
     /** Returns null if the node is not a known peer. */

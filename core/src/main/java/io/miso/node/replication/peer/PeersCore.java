@@ -229,6 +229,7 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
 
   /** Sends this node's changed membership record to all peers. */
   public void ownRow(FunctionRow row) {
+    table.withFetches(fetches -> fetches.ownRow(row));
     table.all().values().forEach(peer -> peer.tell(new PeerCore.OwnRow(row)));
   }
 

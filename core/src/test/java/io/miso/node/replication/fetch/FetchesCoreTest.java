@@ -8,6 +8,7 @@ import io.miso.crdt.PNCounter;
 import io.miso.crdt.ReplicaId;
 import io.miso.grpc.replication.v1.FetchAnswer;
 import io.miso.grpc.replication.v1.FetchRequest;
+import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RestoreAnswer;
 import io.miso.grpc.replication.v1.RestoreRequest;
@@ -42,6 +43,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One node's fetches from two peers, frame by frame. */
 final class FetchesCoreTest {
@@ -64,6 +67,7 @@ final class FetchesCoreTest {
       new Fetches.Scope(
           SETTINGS,
           waitForNear,
+          Set.of(),
           () -> nowMs,
           () -> view,
           new FunctionDirectory(TestNodes.id(1)).topology(),
@@ -260,30 +264,66 @@ final class FetchesCoreTest {
   }
 
   @Test
-  void nodeThatHasJustStarted_awaitsASlowAnswer_forFourSeconds() throws Exception {
+  void nodeThatIsLoading_awaitsASlowAnswer_forNineSeconds() throws Exception {
+    pass(3_600_000);
     Remote two = remote(2);
     fetch("slow");
-    pass(3_900);
+    pass(8_900);
     two.peer.tick(nowMs, Fullness.NONE);
+    two.sent.removeIf(PeerFrame::hasCatchUpRequest);
     assertThat(ended).isEmpty();
     two.answer(FetchAnswer.newBuilder().addComplete(0));
     assertThat(ended).containsExactly("slow");
 
     fetch("too slow");
-    pass(4_000);
+    pass(9_000);
 
-    assertThat(ended).containsExactly("slow", "too slow unanswered");
+    assertThat(ended).containsExactly("slow", "too slow overdue");
   }
 
   @Test
-  void nodeThatHasRunForAMinute_awaitsANewPeerOnlyUntilTheTimeout() {
-    pass(60_000);
-    remote(2);
+  void nodeThatIsLoading_stopsWaiting_onceThePeerIsSuspected() {
+    Remote two = remote(2);
+    fetch("a");
+    pass(7_000);
+
+    two.peer.target().suspected = true;
+    pass(100);
+
+    assertThat(ended).containsExactly("a unanswered");
+  }
+
+  @Test
+  void nodeThatHasLoaded_awaitsANewPeerOnlyUntilTheTimeout() throws Exception {
+    firstRound.complete(null);
+    fetches.noteConfirmations(remote(2).caughtUp().peer.target());
+    remote(3);
     fetch("a");
 
     pass(500);
 
     assertThat(ended).containsExactly("a unanswered");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"during discovery", "by one of two", "before the function stopped"})
+  void confirmation_doesNotEndTheLoading(String when) throws Exception {
+    if (!when.equals("during discovery")) {
+      firstRound.complete(null);
+    }
+    if (when.equals("by one of two")) {
+      remote(3);
+    }
+    fetches.noteConfirmations(remote(2).caughtUp().peer.target());
+    if (when.equals("before the function stopped")) {
+      fetches.ownRow(FunctionRow.getDefaultInstance());
+    }
+    remote(3);
+    fetch("a");
+
+    pass(9_000);
+
+    assertThat(ended).containsExactly("a overdue");
   }
 
   @Test
@@ -436,6 +476,11 @@ final class FetchesCoreTest {
       @Override
       public void unanswered() {
         ended.add(name + " unanswered");
+      }
+
+      @Override
+      public void overdue() {
+        ended.add(name + " overdue");
       }
     };
   }

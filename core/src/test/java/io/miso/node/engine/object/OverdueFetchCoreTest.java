@@ -1,0 +1,69 @@
+package io.miso.node.engine.object;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miso.node.engine.replica.Operation;
+import io.miso.node.engine.table.RecordedReplication.Asked;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.Deadline;
+import io.miso.node.operation.Outcome;
+import io.miso.node.operation.StepResult;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** The requests whose initial fetch a reachable peer has not answered, on a node that is loading the function. */
+final class OverdueFetchCoreTest {
+  private static final CrdtKey KEY = TestEngine.counter("old");
+
+  private final TestEngine node = new TestEngine("");
+  private final List<Asked> asked = node.replication.asked;
+
+  OverdueFetchCoreTest() {
+    node.replication.isAlone = false;
+  }
+
+  @Test
+  void read_isRefused_andTheNextOneAsksAgain() {
+    CompletableFuture<Outcome> first = read();
+    asked.remove(0).proceed().overdue();
+    assertThat(first).isCompletedWithValue(Listing.CATCHING_UP);
+
+    CompletableFuture<Long> second = node.read(KEY);
+    assertThat(second).isNotDone();
+    node.join(KEY, 5);
+    asked.remove(0).proceed().run();
+
+    assertThat(second).isCompletedWithValue(5L);
+  }
+
+  @Test
+  void blindWrite_isApplied_andItsNameStaysUnfetched() {
+    CompletableFuture<StepResult> write = node.add(KEY, 1);
+    CompletableFuture<Outcome> queued = read();
+    asked.remove(0).proceed().overdue();
+    assertThat(write).isCompletedWithValue(TestEngine.count(1));
+    assertThat(queued).isCompletedWithValue(Listing.CATCHING_UP);
+
+    CompletableFuture<Outcome> later = read();
+    asked.remove(0).proceed().overdue();
+
+    assertThat(later).isCompletedWithValue(Listing.CATCHING_UP);
+  }
+
+  @Test
+  void nameThatHasArrivedOtherwise_isRead() {
+    CompletableFuture<Long> read = node.read(KEY);
+    node.join(KEY, 5);
+
+    asked.remove(0).proceed().overdue();
+
+    assertThat(read).isCompletedWithValue(5L);
+  }
+
+  private CompletableFuture<Outcome> read() {
+    CompletableFuture<Outcome> reply = new CompletableFuture<>();
+    node.engine.submit(KEY, new Operation.Read(Deadline.NONE, reply));
+    return reply;
+  }
+}
