@@ -487,8 +487,8 @@ public final class MisoNode implements AutoCloseable, DatabaseHost, LocalNode {
   }
 
   /**
-   * Returns a stage that completes when the first round of peer discovery has finished. Until then,
-   * the first operations wait for it. The stage completes immediately if the node took over from
+   * Returns a stage that completes when the node has discovered its peers. Until then,
+   * the first operations wait. The stage completes immediately if the node took over from
    * another node. It always completes within a bounded time and never fails.
    */
   public CompletionStage<Void> firstRound() {

@@ -361,7 +361,7 @@ final class NodeLauncher {
           transport,
           id -> finders(id, peerPort),
           limits);
-      if (isEmbedded) {
+      if (isEmbedded || NodeSecurity.acceptsRemotePeers(settings)) {
         node.firstRound().delayOperationsForRedials();
       }
       if (opened.isPresent() && opened.get().wasHandedOver()) {

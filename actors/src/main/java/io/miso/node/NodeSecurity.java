@@ -84,9 +84,17 @@ final class NodeSecurity {
    * operator has not opted in to that.
    */
   private static boolean isExposed(NodeSettings settings) {
-    if (settings.security().isOn() || settings.security().isOpenOnPurpose()) {
-      return false;
-    }
+    return !settings.security().isOn()
+        && !settings.security().isOpenOnPurpose()
+        && listensBeyondLoopback(settings);
+  }
+
+  /** Returns whether nodes on other machines may dial this one. */
+  static boolean acceptsRemotePeers(NodeSettings settings) {
+    return settings.security().isOn() || listensBeyondLoopback(settings);
+  }
+
+  private static boolean listensBeyondLoopback(NodeSettings settings) {
     try {
       return !InetAddress.getByName(settings.grpcHost()).isLoopbackAddress();
     } catch (UnknownHostException e) {

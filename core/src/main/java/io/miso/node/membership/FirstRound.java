@@ -51,7 +51,7 @@ public final class FirstRound {
    * up-to-date functions.
    */
   public CompletionStage<Void> ready() {
-    return upToDate.isEmpty() ? over() : AT_ONCE;
+    return upToDate.isEmpty() ? serving.minimalCompletionStage() : AT_ONCE;
   }
 
   /**
@@ -74,8 +74,8 @@ public final class FirstRound {
   }
 
   /**
-   * Makes operations also wait while the node {@link #awaitsRedials}. An embedded node does so, because it has a fixed port only if other nodes are to dial it. A daemon has one
-   * by default. Must precede {@link #expectLooks}.
+   * Makes operations also wait while the node {@link #awaitsRedials}. That suits a node whose port was opened for other nodes, but not a daemon on its default address, which
+   * usually runs alone. Must precede {@link #expectLooks}.
    */
   public void delayOperationsForRedials() {
     operationsAwaitRedials = true;
@@ -178,7 +178,7 @@ public final class FirstRound {
     }
   }
 
-  /** Operations come first, so that they need not wait if a caller starts them because the round is over. */
+  /** Completes {@code serving} first, so that an operation that a callback of {@code over} starts does not wait. */
   private void end(boolean mayServe) {
     if (mayServe) {
       serving.complete(null);

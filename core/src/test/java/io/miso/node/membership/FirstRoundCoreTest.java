@@ -51,13 +51,14 @@ final class FirstRoundCoreTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"peer", "redials", "timeout"})
-  void embeddedSeed_delaysOnlyItsOperations_forRedials(String end) {
+  void seed_delaysItsOperationsAndItsReadiness_forRedials(String end) {
     round.delayOperationsForRedials();
     round.expectRedials();
     round.expectLooks(0);
     CompletionStage<Void> operations = round.overFor("f");
     assertThat(round.isOver()).isTrue();
     assertThat(operations).isNotCompleted();
+    assertThat(round.ready()).isNotCompleted();
 
     switch (end) {
       case "peer" -> round.met(PEER);
@@ -66,6 +67,7 @@ final class FirstRoundCoreTest {
     }
 
     assertThat(operations).isCompleted();
+    assertThat(round.ready()).isCompleted();
     assertThat(round.isInconclusive()).isFalse();
   }
 
@@ -108,7 +110,7 @@ final class FirstRoundCoreTest {
   }
 
   @Test
-  void embeddedSeed_awaitsTheNodesThatItsFirstPeerIntroduces() {
+  void seed_awaitsTheNodesThatItsFirstPeerIntroduces() {
     round.delayOperationsForRedials();
     round.expectRedials();
     round.expectLooks(0);
