@@ -633,11 +633,11 @@ public final class LocalOperations implements NodeOperations {
   @Override
   public CompletionStage<List<IndexStatus>> defineIndex(
       String function, String name, List<SortField> fields, boolean exists) {
-    CompletionStage<?> changed = exists
-        ? IndexChange.apply(this, function, name, fields, true)
-        : fetchIndexDefinitions(function)
-            .thenCompose(fetched -> IndexChange.apply(this, function, name, fields, false));
-    return changed.thenCompose(done -> knownIndexes(function, name));
+    CompletionStage<Void> fetched =
+        exists ? CompletableFuture.completedStage(null) : fetchIndexDefinitions(function);
+    return fetched
+        .thenCompose(done -> IndexChange.apply(this, function, name, fields, exists))
+        .thenCompose(changed -> knownIndexes(function, name));
   }
 
   private CompletionStage<Void> fetchIndexDefinitions(String function) {

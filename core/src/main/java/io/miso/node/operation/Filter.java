@@ -96,14 +96,16 @@ public record Filter(Kind kind, JsonPointer path, List<Value> operands, List<Fil
         "a filter either tests a field or combines other filters");
     Value.Kind only = operands.size() == 1 ? operands.get(0).kind() : null;
     switch (kind) {
-      case LESS, AT_MOST, GREATER, AT_LEAST ->
-        require(
-            only != null
-                && only != Value.Kind.NULL
-                && only != Value.Kind.ARRAY
-                && only != Value.Kind.OBJECT,
-            "the comparison of '" + path
-                + "' needs one number, string, boolean or byte string. A local date or time is an array; store it as a string or an instant to compare it");
+      case LESS, AT_MOST, GREATER, AT_LEAST -> {
+        if (only == null
+            || only == Value.Kind.NULL
+            || only == Value.Kind.ARRAY
+            || only == Value.Kind.OBJECT) {
+          throw invalid(
+              "the comparison of '" + path
+                  + "' needs one number, string, boolean or byte string. A local date or time is an array; store it as a string or an instant to compare it");
+        }
+      }
       case PREFIX -> require(only == Value.Kind.TEXT, "a prefix must be one string");
       case CONTAINS -> require(only != null, "a test of an array needs one value");
       case EXISTS -> require(operands.isEmpty(), "a test of existence takes no value");
@@ -114,8 +116,12 @@ public record Filter(Kind kind, JsonPointer path, List<Value> operands, List<Fil
 
   private static void require(boolean holds, String rule) {
     if (!holds) {
-      throw new IllegalArgumentException("invalid filter: " + rule);
+      throw invalid(rule);
     }
+  }
+
+  private static IllegalArgumentException invalid(String rule) {
+    return new IllegalArgumentException("invalid filter: " + rule);
   }
 
   private record Size(int depth, long terms, long operands, long bytes) {
