@@ -9,8 +9,9 @@ from dataclasses import dataclass, field, make_dataclass, replace
 from datetime import UTC, date, datetime, time, timedelta, timezone
 from decimal import Decimal
 from enum import Enum
+from itertools import product
 from pathlib import Path
-from typing import Literal, NotRequired, TypedDict
+from typing import Any, Literal, NotRequired, TypedDict
 from uuid import UUID, uuid4
 
 import numpy
@@ -398,6 +399,91 @@ def test_an_unread_element_with_some_of_many_defaults_gets_no_duplicate(node: mi
         assert next(values) == 6
         shop.or_map("map", of).remove(wide)
         assert values.next(10) == 0
+
+
+@dataclass
+class Task:
+    id: int
+    tries: int = 0
+    queue: str = "main"
+    due: datetime = AT
+    limit: int | None = 5
+
+
+class TaskModel(pydantic.BaseModel):
+    id: int
+    tries: int = 0
+    queue: str = "main"
+    due: datetime = AT
+    limit: int | None = 5
+
+
+def assert_found(shop: Any, of: Any, value: Any, stored: dict[str, Any]) -> None:
+    """Stores an element and a key, and finds both without reading them."""
+    shop.or_set("set").add(stored)
+    shop.or_map("map").pn_counter(stored).add(5)
+    elements, keys = shop.or_set("set", of), shop.or_map("map", of)
+    elements.add(value)
+    assert (elements.contains(value), elements.add_if_absent(value)) == (True, False), stored
+    assert (elements.size(), keys.pn_counter(value).add(), keys.size()) == (1, 6, 1), stored
+    elements.remove(value)
+    keys.remove(value)
+    assert (elements.size(), keys.size()) == (0, 0), stored
+
+
+@pytest.mark.parametrize("of", [Task, TaskModel])
+def test_an_unread_element_is_found_with_any_mix_of_null_absent_and_default_members(
+    node: miso.Miso, of: Any
+) -> None:
+    defaults = {"tries": 0, "queue": "main", "due": SECONDS, "limit": 5}
+    choices = [
+        [{}, {name: default}] + ([] if name == "limit" else [{name: None}])
+        for name, default in defaults.items()
+    ]
+    for i, members in enumerate(product(*choices)):
+        stored = {"id": i} | {name: each[name] for each in members for name in each}
+        assert_found(node.stateful_object(), of, of(id=i), stored)
+
+
+def test_nulls_are_found_in_nested_and_wide_records(node: miso.Miso) -> None:
+    shop = node.stateful_object()
+    tasks = [{"id": 1, "queue": None}, {"id": 2, "queue": "main", "tries": None}]
+    assert_found(shop, dict[str, list[Task]], {"tasks": [Task(1), Task(2)]}, {"tasks": tasks})
+    fields = [(f"f{i:02}", int | None if i == 70 else int, 0) for i in range(80)]
+    of: type = make_dataclass("Wide", fields)
+    value, stored = of(), {"f01": None, "f30": 0, "f68": None, "f79": None}
+    assert_found(shop, of, value, stored)
+    shop.or_set("set").add(stored | {"f70": None})
+    assert not shop.or_set("set", of).contains(value)
+
+
+@pytest.mark.parametrize("of", [Task, TaskModel])
+def test_a_null_that_reads_as_another_value_is_not_found(node: miso.Miso, of: Any) -> None:
+    node.stateful_object().or_set("set").add({"id": -1, "queue": None, "limit": None})
+    tasks = node.stateful_object().or_set("set", of)
+    assert not tasks.contains(of(id=-1))
+    assert not tasks.contains(of(id=-1, queue="other", limit=None))
+    assert tasks.contains(of(id=-1, limit=None))
+
+
+def test_a_null_that_selects_another_record_of_a_union_is_not_found(node: miso.Miso) -> None:
+    full: Any = make_dataclass("Full", [("id", int), *((name, int, 0) for name in "xyz")])
+    brief: Any = make_dataclass("Brief", [("id", int), ("x", int | None)])
+    stored = [{"id": 1, "x": None}, {"id": 1, "x": None, "y": None, "z": None}]
+    for each in stored:
+        node.stateful_object().or_set("set").add(each)
+    records = node.stateful_object().or_set("set", full | brief)
+    assert not records.contains(full(1))
+    assert list(records.value()) == [brief(1, None)] * 2
+
+
+def test_a_watch_and_a_snapshot_find_a_key_with_a_null(node: miso.Miso) -> None:
+    shop = node.stateful_object()
+    for i in (-2, -3):
+        shop.or_map("map").pn_counter({"id": i, "queue": None}).add(5)
+    with shop.or_map("map", Task).pn_counter(Task(-2)).watch() as values:
+        assert next(values) == 5
+    assert shop.or_map("map", Task).value()[Task(-3)] == 5
 
 
 def test_an_unread_sorted_set_member_with_an_offset_keeps_its_score(node: miso.Miso) -> None:

@@ -8,18 +8,19 @@ const MAX_PROBED = 64;
 const MAX_CACHED = 1_000;
 const USUAL_DEFAULTS: ReadonlySet<string> = new Set([0, false, "", [], {}].map((each) => identityOf(toWire(each))));
 
-/** Finds the members that an older version of a record may lack: those that have the value which the schema gives a missing member. */
+/** Finds the members that an older version of a record may lack, or that a writer may have left null: those that have the value which the schema gives a missing member. */
 export class DefaultMembers {
   /** `undefined` for a required member. A stale entry can only hide an omission, because each is verified. */
   private readonly defaults = new Map<string, string | undefined>();
+  /** Whether a null reads as the default. A stale entry can only hide a null. */
+  private readonly nullsAsDefault = new Map<string, boolean>();
 
   /** @param reread decodes and encodes an element; returns `undefined` if the schema refuses it */
   constructor(private readonly reread: (form: WireValue) => WireValue | undefined) {}
 
   /** Returns the members without which an element has the same value. */
   optional(root: Part, isSameValue: (form: WireValue) => boolean): Part[] {
-    // The top-level names distinguish the choices of a union.
-    const record = root.value.kind?.$case === "object" ? [...root.inner.keys()].slice(0, MAX_PROBED).join() : "";
+    const record = recordOf(root);
     const probed = new Set<string>();
     const hasDefault = ({ path, value }: Part): boolean => {
       if (probed.size < MAX_PROBED) {
@@ -39,6 +40,36 @@ export class DefaultMembers {
     return optional;
   }
 
+  /** Returns those of the optional members that have the same value if they are null. */
+  nullable(root: Part, optional: Part[], isSameValue: (form: WireValue) => boolean): Part[] {
+    const candidates = optional.filter(({ value }) => value.kind?.$case !== "null");
+    if (candidates.length === 0) {
+      return [];
+    }
+    const [record, isOptional] = [recordOf(root), new Set(optional)];
+    const groups = [...Map.groupBy(candidates, ({ path }) => path).values()];
+    const probed = groups.slice(0, MAX_PROBED).filter((group) => this.isNullDefault(root, record, group, isSameValue));
+    const levels = new Map<number, Part[]>();
+    for (const some of [probed, groups.slice(MAX_PROBED)]) {
+      for (const [depth, level] of Map.groupBy(some, (group) => group[0]!.depth)) {
+        // The form with the fewest values is the likeliest to read as another choice of a union.
+        const omits = (member: Part): boolean => member.depth === depth && isOptional.has(member);
+        levels.set(depth, extended(levels.get(depth) ?? [], level, (nulls) => isSameValue(root.withNulls(nulls, omits))));
+      }
+    }
+    return [...levels.values()].flat();
+  }
+
+  private isNullDefault(root: Part, record: string, group: Part[], isSameValue: (form: WireValue) => boolean): boolean {
+    if (this.nullsAsDefault.size >= MAX_CACHED) {
+      this.nullsAsDefault.clear();
+    }
+    const key = record + group[0]!.path;
+    const isDefault = this.nullsAsDefault.get(key) ?? isSameValue(root.withNulls(group));
+    this.nullsAsDefault.set(key, isDefault);
+    return isDefault;
+  }
+
   private defaultOf(root: Part, record: string, path: string): string | undefined {
     const key = record + path;
     if (!this.defaults.has(key)) {
@@ -51,6 +82,17 @@ export class DefaultMembers {
     }
     return this.defaults.get(key);
   }
+}
+
+/** Returns the top-level names, which distinguish the choices of a union. */
+function recordOf(root: Part): string {
+  return root.value.kind?.$case === "object" ? [...root.inner.keys()].slice(0, MAX_PROBED).join() : "";
+}
+
+/** Adds the groups that can be null together with the accepted members: usually all, and otherwise one by one. */
+function extended(accepted: Part[], groups: Part[][], canBeNull: (some: Part[]) => boolean): Part[] {
+  const all = [...accepted, ...groups.flat()];
+  return canBeNull(all) ? all : groups.slice(0, MAX_PROBED).reduce((some, group) => (canBeNull([...some, ...group]) ? [...some, ...group] : some), accepted);
 }
 
 /** Tests the candidates together, which usually succeeds, and otherwise path by path. */

@@ -44,7 +44,9 @@ export class EvolvingType<E> implements ElementType<E> {
     const identity = identityOf(current);
     const isSameValue = (form: WireValue): boolean => this.identityIfValid(() => this.codec.decode(fromWire(form))) === identity;
     const root = new Part(current);
-    this.defaults.optional(root, isSameValue).forEach((member) => (member.bits |= Variant.optional));
+    const optional = this.defaults.optional(root, isSameValue);
+    optional.forEach((member) => (member.bits |= Variant.optional));
+    this.defaults.nullable(root, optional, isSameValue).forEach((member) => (member.bits |= Variant.null));
     if (hasTimes) {
       markTimes(root, toWireWith(encoded, SECONDS), isSameValue);
     }

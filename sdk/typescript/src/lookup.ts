@@ -41,13 +41,13 @@ export async function storedForms(direct: Direct, root: CrdtRef, path: Field[], 
     const isStored = await Promise.all(some.map(has));
     return some.filter((_form, i) => isStored[i]);
   };
-  const { current, known, variants } = forms;
+  const { current, known, variants, moreVariants } = forms;
   if (!variants) {
     return distinct([...(await present(known)), current]);
   }
   const [found, others] = await Promise.all([
     // A node of release 0.5 ignores the variants, and returns a flag.
-    direct.send(root, { $case: "read", value: { path, what: { $case: "contains", value: current }, variants } }, (result) =>
+    direct.send(root, { $case: "read", value: { path, what: { $case: "contains", value: current }, variants, moreVariants } }, (result) =>
       result.kind?.$case === "flag" ? undefined : elementsOf(result),
     ),
     present(known.slice(1)),

@@ -90,9 +90,9 @@ export class Place {
   addElement<T>(prepare: () => Forms, $case: "addElement" | "addNewElement", read: Reader<T>): Promise<T> {
     try {
       const forms = prepare();
-      const { current, known, variants } = forms;
+      const { current, known, variants, moreVariants } = forms;
       return variants && known.length === 1 && this.way.direct.session.findsVariants
-        ? this.change(() => ({ $case, value: current, variants }), read)
+        ? this.change(() => ({ $case, value: current, variants, moreVariants }), read)
         : this.changeElement(() => forms, (value) => ({ $case, value }), read);
     } catch (invalid) {
       return this.way.reject(invalid);

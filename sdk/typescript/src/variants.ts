@@ -3,11 +3,12 @@ import type { Value as WireValue } from "./generated/miso/session/v1/session";
 import { identityOf } from "./seen-forms";
 import { timeOf } from "./times";
 
-/** The bits of `Operation.variants` in the session protocol. */
-export const Variant = { optional: 1, seconds: 2, milliseconds: 4, anyOffset: 8 } as const;
+/** The bits of `Operation.variants` in the session protocol, followed by those of `moreVariants`. */
+export const Variant = { optional: 1, seconds: 2, milliseconds: 4, anyOffset: 8, null: 16 } as const;
 
 const MAX_OMISSIONS = 16;
 const MAX_COMBINED = 4;
+const NULL: WireValue = { kind: { $case: "null", value: {} } };
 const NO_PARTS: ReadonlyMap<string, Part> = new Map();
 
 /** An element, or an item or member within it, and how its stored form may vary. */
@@ -18,18 +19,22 @@ export class Part {
   /** The number for a time. */
   seconds: WireValue | undefined;
 
-  /** @param path the names that lead here. It has no array indexes, because one version of a record wrote all items. */
+  /**
+   * @param path the names that lead here. It has no array indexes, because one version of a record wrote all items.
+   * @param depth the number of these names
+   */
   constructor(
     readonly value: WireValue,
     readonly path: string = "",
     readonly isMember: boolean = false,
+    readonly depth: number = 0,
   ) {
     const { kind } = value;
     if (kind?.$case === "array") {
-      this.inner = new Map(kind.value.elements.map((item, i) => [String(i), new Part(item, path)]));
+      this.inner = new Map(kind.value.elements.map((item, i) => [String(i), new Part(item, path, false, depth)]));
     } else if (kind?.$case === "object") {
       const { members } = kind.value;
-      this.inner = new Map([...members.keys()].sort().map((name) => [name, new Part(members.get(name)!, `${path}\0${name}`, true)]));
+      this.inner = new Map([...members.keys()].sort().map((name) => [name, new Part(members.get(name)!, `${path}\0${name}`, true, depth + 1)]));
     }
   }
 
@@ -40,8 +45,12 @@ export class Part {
     return parts;
   }
 
-  /** Returns a form without some members, and with replaced scalars. */
-  assemble(omits: (member: Part) => boolean, replace?: (scalar: Part) => WireValue | undefined): WireValue {
+  /** Returns a form without some members, and with replaced parts. */
+  assemble(omits: (member: Part) => boolean, replace?: (part: Part) => WireValue | undefined): WireValue {
+    const replacement = replace?.(this);
+    if (replacement) {
+      return replacement;
+    }
     const $case = this.value.kind?.$case;
     if ($case === "array") {
       return { kind: { $case, value: { elements: Array.from(this.inner.values(), (item) => item.assemble(omits, replace)) } } };
@@ -50,13 +59,25 @@ export class Part {
       const kept = [...this.inner].filter(([, member]) => !omits(member));
       return { kind: { $case, value: { members: new Map(kept.map(([name, member]) => [name, member.assemble(omits, replace)])) } } };
     }
-    return replace?.(this) ?? this.value;
+    return this.value;
+  }
+
+  /** Returns a form in which some members are null, and some of the others omitted. */
+  withNulls(nulls: readonly Part[], omits: (member: Part) => boolean = () => false): WireValue {
+    const replaced = new Set(nulls);
+    return this.assemble(
+      (member) => !replaced.has(member) && omits(member),
+      (part) => (replaced.has(part) ? NULL : undefined),
+    );
   }
 
   /** Returns true if a stored part is a variant of this one. */
   matches(stored: Part | undefined): boolean {
     if (!stored) {
       return (this.bits & Variant.optional) !== 0;
+    }
+    if (this.bits & Variant.null && stored.value.kind?.$case === "null") {
+      return true;
     }
     if (this.bits & Variant.anyOffset) {
       const form = fromWire(stored.value);
@@ -80,6 +101,8 @@ export type FormList = [WireValue, ...WireValue[]];
 export class Forms {
   /** As `Operation.variants`; `undefined` if all forms are known. */
   readonly variants: string | undefined;
+  /** As `Operation.moreVariants`. */
+  readonly moreVariants: string | undefined;
 
   /**
    * @param known the current form, and then others, such as those that were read
@@ -89,8 +112,9 @@ export class Forms {
     readonly known: FormList,
     private readonly root?: Part,
   ) {
-    const parts = root?.all();
-    this.variants = parts?.some(({ bits }) => bits) ? parts.map(({ bits }) => bits.toString(16)).join("") : undefined;
+    const parts = root?.all() ?? [];
+    this.variants = hexDigits(parts.map(({ bits }) => bits & 0xf));
+    this.moreVariants = hexDigits(parts.map(({ bits }) => bits >> 4));
   }
 
   get current(): WireValue {
@@ -125,6 +149,10 @@ export function distinct(forms: WireValue[]): FormList {
 /** Groups parts by their paths. */
 export function byPath(parts: Part[], maxGroups: number): Part[][] {
   return [...new Set(parts.map(({ path }) => path))].slice(0, maxGroups).map((path) => parts.filter((part) => part.path === path));
+}
+
+function hexDigits(bits: number[]): string | undefined {
+  return bits.some(Boolean) ? bits.map((each) => each.toString(16)).join("") : undefined;
 }
 
 function inMilliseconds({ bits, value: { kind } }: Part): WireValue | undefined {

@@ -12,7 +12,7 @@ import type { CrdtRef } from "./types";
 import { type Lens, Watch } from "./watch";
 
 /** What is done to a CRDT: an amount to add to a counter, or any other operation. */
-export type Doing = number | bigint | (NonNullable<Operation["kind"]> & Pick<Operation, "variants">);
+export type Doing = number | bigint | (NonNullable<Operation["kind"]> & Pick<Operation, "variants" | "moreVariants">);
 
 /** Makes an answer of what the node says, or throws. */
 export type Reader<T> = (result: Result) => T;
@@ -42,8 +42,8 @@ export async function performInOrder<T>(way: Way, crdt: CrdtRef, plan: Promise<D
 }
 
 export function operationOf(doing: Doing): Operation {
-  const kind: Operation["kind"] = typeof doing === "object" ? doing : { $case: "add", value: BigInt(doing) };
-  return { kind, delivery: undefined, variants: typeof doing === "object" ? doing.variants : undefined };
+  const kind: Doing = typeof doing === "object" ? doing : { $case: "add", value: BigInt(doing) };
+  return { kind, delivery: undefined, variants: kind.variants, moreVariants: kind.moreVariants };
 }
 
 const LOOKS: ReadonlySet<string> = new Set(["read", "readRights", "readEnd", "readVersion"]);

@@ -223,6 +223,75 @@ test("an unread element with some of many default members gets no duplicate", as
   watch.close();
 });
 
+/** Stores an element and a key, and finds both without reading them. */
+async function assertFound<E>(name: string, schema: StandardSchema<E>, value: E, stored: object): Promise<void> {
+  const object = miso.statefulObject(name);
+  await Promise.all([object.getORSet<unknown>("set").add(stored), object.getORMap<unknown>("map").getPNCounter(stored).add(5)]);
+  const [set, map] = [object.getORSet("set", schema), object.getORMap("map", schema)];
+  await set.add(value);
+  const found = await Promise.all([set.has(value), set.addIfAbsent(value), set.size(), map.getPNCounter(value).add(1), map.size()]);
+  assert.deepEqual(found, [true, false, 1, 6, 1], JSON.stringify(stored));
+  await Promise.all([set.remove(value), map.remove(value)]);
+  assert.deepEqual(await Promise.all([set.size(), map.size()]), [0, 0], JSON.stringify(stored));
+}
+
+const TASK = { tries: 0, queue: "main", due: AT, limit: 5 as number | null };
+const zodTask = z.object({
+  id: z.number(),
+  tries: z.number().default(0),
+  queue: z.string().default("main"),
+  due: z.date().default(AT),
+  limit: z.number().nullable().default(5),
+});
+const valibotTask = v.object({
+  id: v.number(),
+  tries: v.optional(v.number(), 0),
+  queue: v.optional(v.string(), "main"),
+  due: v.optional(v.date(), AT),
+  limit: v.optional(v.nullable(v.number()), 5),
+});
+
+test("an unread element is found with any mix of null, absent and default members", async () => {
+  const mixes = Object.entries({ ...TASK, due: AT.getTime() / 1000 }).reduce<object[]>(
+    (smaller, [name, value]) => smaller.flatMap((mix) => [mix, { ...mix, [name]: value }, ...(name === "limit" ? [] : [{ ...mix, [name]: null }])]),
+    [{}],
+  );
+  for (const [id, mix] of mixes.entries()) {
+    await assertFound("mixes", zodTask, { id, ...TASK }, { id, ...mix });
+    await assertFound("mixes", valibotTask, { id, ...TASK }, { id, ...mix });
+  }
+});
+
+test("nulls are found in nested and wide records", async () => {
+  const tasks = [{ id: 1, queue: null }, { id: 2, queue: "main", tries: null }];
+  await assertFound("nested nulls", z.object({ tasks: z.array(zodTask) }), { tasks: [1, 2].map((id) => ({ id, ...TASK })) }, { tasks });
+  const fields = Array.from({ length: 80 }, (_, i) => [`f${i + 10}`, (i === 70 ? z.number().nullable() : z.number()).default(0)] as const);
+  const schema = z.object(Object.fromEntries(fields));
+  const [value, stored] = [schema.parse({}), { f11: null, f40: 0, f78: null, f89: null }];
+  await assertFound("wide nulls", schema, value, stored);
+  const object = miso.statefulObject("wide nulls");
+  await object.getORSet<unknown>("set").add({ ...stored, f80: null });
+  assert.equal(await object.getORSet("set", schema).has(value), false);
+});
+
+test("a null that reads as another value is not found", async () => {
+  const object = miso.statefulObject("kept nulls");
+  await object.getORSet<unknown>("set").add({ id: -1, queue: null, limit: null });
+  for (const schema of [zodTask, valibotTask]) {
+    const [set, task] = [object.getORSet<z.infer<typeof zodTask>>("set", schema), { id: -1, ...TASK }];
+    const found = [task, { ...task, queue: "other", limit: null }, { ...task, limit: null }].map((each) => set.has(each));
+    assert.deepEqual(await Promise.all(found), [false, false, true]);
+  }
+});
+
+test("a watch finds a key with a null", async () => {
+  const object = miso.statefulObject("null keys");
+  await object.getORMap<unknown>("map").getPNCounter({ id: -2, queue: null }).add(5);
+  const watch = object.getORMap("map", zodTask).getPNCounter({ id: -2, ...TASK }).watch();
+  assert.equal((await watch.next()).value, 5);
+  watch.close();
+});
+
 test("an unread sorted set member with an offset keeps its score", async () => {
   const [object, at] = [miso.statefulObject("scores"), new Date("1970-01-03")];
   await object.getSortedSet("due").add("1970-01-03T05:45+05:45", 5);

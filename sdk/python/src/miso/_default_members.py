@@ -1,8 +1,9 @@
-"""Finds the members that an older version of a record may lack. See ADR 0054."""
+"""Finds the members that a stored record may lack, or have as null. See ADR 0054."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable
+from itertools import chain, groupby
 from typing import Any
 
 from ._comparison import identity
@@ -21,11 +22,12 @@ class DefaultMembers:
         self._reread = reread
         #: Empty for a required member. A stale entry can only hide an omission.
         self._defaults: dict[Hashable, set[Hashable]] = {}
+        #: Whether a null reads as the default. A stale entry can only hide a null.
+        self._nulls_as_default: dict[Hashable, bool] = {}
 
     def optional(self, root: Part, is_same: Callable[[Any], bool]) -> list[Part]:
         """Returns the members without which an element has the same value."""
-        # The top-level names distinguish the choices of a union.
-        record = frozenset([part.path for part in root.inner[:_MAX_PROBED]])
+        record = _record(root)
         probed: set[Path] = set()
 
         def has_default(member: Part) -> bool:
@@ -44,6 +46,38 @@ class DefaultMembers:
             level = [inner for part in level for inner in part.inner]
         return optional
 
+    def nullable(
+        self, root: Part, optional: list[Part], is_same: Callable[[Any], bool]
+    ) -> list[Part]:
+        """Returns those of the optional members that have the same value if they are null."""
+        groups = by_path(part for part in optional if part.value is not None)
+        if not groups:
+            return []
+        record = _record(root)
+
+        def is_null_default(group: list[Part]) -> bool:
+            key = record, group[0].path
+            is_default = self._nulls_as_default.get(key)
+            if is_default is None:
+                is_default = is_same(root.assemble(nulls=set(group)))
+                if len(self._nulls_as_default) >= _MAX_CACHED:
+                    self._nulls_as_default.clear()
+                self._nulls_as_default[key] = is_default
+            return is_default
+
+        def can_be_null(some: list[Part]) -> bool:
+            # The form with the fewest values is the likeliest to read as another choice of a union.
+            depth, nulls = len(some[0].path), set(some)
+            omitted = {part for part in optional if len(part.path) == depth} - nulls
+            return is_same(root.assemble(omitted, nulls=nulls))
+
+        probed, others = list(filter(is_null_default, groups[:_MAX_PROBED])), groups[_MAX_PROBED:]
+        levels: dict[int, list[Part]] = {}
+        for candidates in (probed, others):
+            for depth, level in groupby(candidates, lambda group: len(group[0].path)):
+                levels[depth] = _extended(levels.get(depth, []), list(level), can_be_null)
+        return list(chain(*levels.values()))
+
     def _default(self, root: Part, record: Hashable, path: Path) -> set[Hashable]:
         values = self._defaults.get((record, path))
         if values is None:
@@ -61,6 +95,23 @@ def verified(candidates: list[Part], can_vary: Callable[[set[Part]], bool]) -> l
         return candidates
     groups = by_path(candidates)[:_MAX_PROBED]
     return [part for group in groups if can_vary(set(group)) for part in group]
+
+
+def _extended(
+    accepted: list[Part], groups: list[list[Part]], can_be_null: Callable[[list[Part]], bool]
+) -> list[Part]:
+    """Adds the groups that can be null with the accepted members: all, or else one by one."""
+    if can_be_null(together := list(chain(accepted, *groups))):
+        return together
+    for group in groups[:_MAX_PROBED]:
+        if can_be_null(accepted + group):
+            accepted = accepted + group
+    return accepted
+
+
+def _record(root: Part) -> Hashable:
+    """Returns the top-level names, which distinguish the choices of a union."""
+    return frozenset([part.path for part in root.inner[:_MAX_PROBED]])
 
 
 def _members_at(root: Part, path: Path) -> set[Part]:

@@ -48,7 +48,7 @@ _COUNT, _FLAG, _DONE, _VALUES = ("count",), ("flag",), ("done",), ("values",)
 _ADD_ELEMENT, _REMOVE_ELEMENT, _ASSIGN = b"\x1a", b"\x22", b"\x2a"
 _UPDATE_FIELD, _REMOVE_KEY, _EXPIRE = b"\x3a", b"\x42", b"\x62"
 _ADD_NEW_ELEMENT, _ASSIGN_IF_ABSENT, _RENEWING = b"\x82\x01", b"\x8a\x01", b"\x92\x01"
-_PUSH, _VARIANTS = b"\xb2\x01", b"\xca\x01"
+_PUSH = b"\xb2\x01"
 
 _READ_WHOLE = wire.Operation(read=wire.Read()).SerializeToString()
 _READ_RIGHTS = wire.Operation(read_rights=wire.ReadRights()).SerializeToString()
@@ -423,7 +423,9 @@ class Place:
         if not forms.variants:
             found = yield from self._present(forms.known())
             return distinct([*found, current])
-        read = wire.Read(contains=encode(current), variants=forms.variants)
+        read = wire.Read(
+            contains=encode(current), variants=forms.variants, more_variants=forms.more_variants
+        )
         search: Ask[wire.Result] = self._read(read, itself, _VALUES + _FLAG)
         found = yield from self._present(forms.read, search)
         if search.result().HasField("flag"):  # a node of release 0.5 ignores the variants
@@ -464,7 +466,8 @@ class Place:
         forms = of._forms(element)
         if forms is None:
             return make(self, element)
-        ask = make(self, element, delimited(_VARIANTS, forms.variants.encode()))
+        variants = wire.Operation(variants=forms.variants, more_variants=forms.more_variants)
+        ask = make(self, element, variants.SerializeToString())
         shortcut = None if forms.read or ask.is_planned else ask
         return Planned(self.crdt, self._plan(make, forms, every_form=False), shortcut)
 

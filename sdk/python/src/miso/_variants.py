@@ -11,8 +11,8 @@ from ._comparison import identity
 from ._numpy import native
 from ._scalars import as_older_java, as_older_typescript, read_datetime
 
-#: The bits of ``Operation.variants`` in the session protocol.
-OPTIONAL, SECONDS, MILLISECONDS, ANY_OFFSET = 1, 2, 4, 8
+#: The bits of ``Operation.variants`` in the session protocol, followed by ``more_variants``.
+OPTIONAL, SECONDS, MILLISECONDS, ANY_OFFSET, NULL = 1, 2, 4, 8, 16
 
 _MAX_OMISSIONS = 16
 _MAX_COMBINED = 4
@@ -53,17 +53,26 @@ class Part:
         return parts
 
     def assemble(
-        self, omitted: Container[Part] = (), scalar: Callable[[Part], Any] | None = None
+        self,
+        omitted: Container[Part] = (),
+        scalar: Callable[[Part], Any] | None = None,
+        nulls: Container[Part] = (),
     ) -> Any:
-        """Returns a form without some members, and with converted scalars."""
+        """Returns a form with some members omitted or null, and with converted scalars."""
         if self.value is dict:
-            return {p.path[-1]: p.assemble(omitted, scalar) for p in self.inner if p not in omitted}
+            return {
+                p.path[-1]: None if p in nulls else p.assemble(omitted, scalar, nulls)
+                for p in self.inner
+                if p not in omitted
+            }
         if self.value is list:
-            return [item.assemble(omitted, scalar) for item in self.inner]
+            return [item.assemble(omitted, scalar, nulls) for item in self.inner]
         return scalar(self) if scalar else self.value
 
     def matches(self, stored: Any) -> bool:
         """Returns True if a stored part is a variant of this one."""
+        if stored is None and self.bits & NULL:
+            return True
         if self.value is dict and isinstance(stored, dict):
             kept = {
                 p.path[-1]: p for p in self.inner if p.path[-1] in stored or not p.bits & OPTIONAL
@@ -84,15 +93,17 @@ class Part:
 class Forms:
     """The forms of an encoded value. They do not change if the caller changes its value."""
 
-    __slots__ = ("read", "root", "variants")
+    __slots__ = ("more_variants", "read", "root", "variants")
 
     def __init__(self, root: Part, read: list[Any]) -> None:
         self.root = root
         #: The other forms from which this value was decoded.
         self.read = read
-        digits = "".join(["0123456789abcdef"[part.bits] for part in root.flat()])
+        bits = [part.bits for part in root.flat()]
         #: As ``Operation.variants``; empty if all forms are known.
-        self.variants = digits if digits.strip("0") else ""
+        self.variants = _hex_digits([each & 0xF for each in bits])
+        #: As ``Operation.more_variants``; None if no such bit is set.
+        self.more_variants = _hex_digits([each >> 4 for each in bits]) or None
 
     def known(self) -> list[Any]:
         """Returns the current form, and then those that were read."""
@@ -122,6 +133,10 @@ def by_path(parts: Iterable[Part]) -> list[list[Part]]:
     for part in parts:
         groups.setdefault(part.path, []).append(part)
     return list(groups.values())
+
+
+def _hex_digits(bits: list[int]) -> str:
+    return "".join(["0123456789abcdef"[each] for each in bits]) if any(bits) else ""
 
 
 def _code_units(name: object) -> bytes:

@@ -18,7 +18,7 @@ from ._numpy import native
 from ._readonly import ReadOnlyList
 from ._scalars import TimeText, as_older_java
 from ._seen_forms import SeenForms
-from ._variants import ANY_OFFSET, MILLISECONDS, OPTIONAL, SECONDS, Forms, Part
+from ._variants import ANY_OFFSET, MILLISECONDS, NULL, OPTIONAL, SECONDS, Forms, Part
 from ._wire import session_pb2 as wire
 from .errors import InvalidRequest, WrongType
 
@@ -135,8 +135,11 @@ class _DerivedType(ElementType[Any]):
         def is_same(form: Plain) -> bool:
             return identity(self._reread_guess(form)) == key
 
-        for member in self._defaults.optional(root, is_same):
+        optional = self._defaults.optional(root, is_same)
+        for member in optional:
             member.bits = OPTIONAL
+        for member in self._defaults.nullable(root, optional, is_same):
+            member.bits |= NULL
         _mark_times(root, is_same)
         forms = Forms(root, list(self._seen.of(key).values()))
         return forms if forms.variants or forms.read else None

@@ -73,7 +73,8 @@ final class CallStepCodec {
       return encoded
           .setKind(Kind.CONTAINS)
           .setValue(ValueCodec.encode(contains.value()))
-          .setVariants(contains.variants().digits());
+          .setVariants(contains.variants().digits())
+          .setMoreVariants(contains.variants().moreDigits());
     } else if (what instanceof Question.Member member) {
       return encoded
           .setKind(Kind.MEMBER)
@@ -145,7 +146,8 @@ final class CallStepCodec {
       case COUNT -> new Question.Count();
       case CONTAINS -> {
         Value element = ValueCodec.decode(asked.getValue());
-        yield new Question.Contains(element, Variants.of(element, asked.getVariants()));
+        yield new Question.Contains(
+            element, Variants.of(element, asked.getVariants(), asked.getMoreVariants()));
       }
       case MEMBER -> new Question.Member(ValueCodec.decode(asked.getValue()), asked.getReverse());
       case RANGE ->

@@ -62,7 +62,7 @@ final class FormSearch {
         || update.getKind() == CallUpdate.Kind.SET_ADD_NEW;
     if (isAddition && !update.getText().isEmpty()) {
       Value element = ValueCodec.decode(update.getValue());
-      Variants variants = Variants.of(element, update.getText());
+      Variants variants = UpdateCodec.variants(element, update);
       CallKey key = call.getKeys(call.getKind() == RelayedCall.Kind.BATCH ? step : 0);
       FormPattern forms = FormPattern.of(element, variants, FormPattern.Zones.NONE);
       List<Question.What> reads =
@@ -167,6 +167,6 @@ final class FormSearch {
     while (update.hasInner()) {
       update = update.getInnerBuilder();
     }
-    update.setValue(ValueCodec.encode(stored)).clearText();
+    update.setValue(ValueCodec.encode(stored)).clearText().clearMoreVariants();
   }
 }

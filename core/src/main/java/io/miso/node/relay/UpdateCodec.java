@@ -44,11 +44,9 @@ final class UpdateCodec {
 
   private static CallUpdate.Builder ofCollection(Update update) {
     if (update instanceof Update.SetAdd add) {
-      return of(Kind.SET_ADD, add.element())
-          .setFlag(add.oneKind())
-          .setText(add.variants().digits());
+      return addition(Kind.SET_ADD, add.element(), add.variants()).setFlag(add.oneKind());
     } else if (update instanceof Update.SetAddNew add) {
-      return of(Kind.SET_ADD_NEW, add.element()).setText(add.variants().digits());
+      return addition(Kind.SET_ADD_NEW, add.element(), add.variants());
     } else if (update instanceof Update.SetRemove remove) {
       return of(Kind.SET_REMOVE, remove.element());
     } else if (update instanceof Update.MapUpdate inField) {
@@ -101,11 +99,11 @@ final class UpdateCodec {
       case SPREAD -> new Update.Spread(Update.Spread.Mode.valueOf(update.getText()));
       case SET_ADD -> {
         Value element = value(update);
-        yield new Update.SetAdd(element, update.getFlag(), Variants.of(element, update.getText()));
+        yield new Update.SetAdd(element, update.getFlag(), variants(element, update));
       }
       case SET_ADD_NEW -> {
         Value element = value(update);
-        yield new Update.SetAddNew(element, Variants.of(element, update.getText()));
+        yield new Update.SetAddNew(element, variants(element, update));
       }
       case SET_REMOVE -> new Update.SetRemove(value(update));
       case REGISTER_ASSIGN -> new Update.RegisterAssign(value(update));
@@ -135,6 +133,15 @@ final class UpdateCodec {
 
   static Update.Expire expiry(CallUpdate update) {
     return new Update.Expire(update.getNumber(), update.getFlag());
+  }
+
+  private static CallUpdate.Builder addition(Kind kind, Value element, Variants variants) {
+    return of(kind, element).setText(variants.digits()).setMoreVariants(variants.moreDigits());
+  }
+
+  /** Returns the variants of the element that an update adds to a set. */
+  static Variants variants(Value element, CallUpdate addition) {
+    return Variants.of(element, addition.getText(), addition.getMoreVariants());
   }
 
   private static Value value(CallUpdate update) {

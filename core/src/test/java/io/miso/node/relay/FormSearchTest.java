@@ -68,7 +68,7 @@ final class FormSearchTest {
     AnswerWriter out = new AnswerWriter(0, 1 << 20);
     for (CallStep.Builder read : search.nextRound(RelayedCall.newBuilder()).getStepsBuilderList()) {
       if (isOlderPrimary) {
-        read.getQuestionBuilder().clearVariants();
+        read.getQuestionBuilder().clearVariants().clearMoreVariants();
       }
       out.add(CrdtType.OR_MAP, CallStepCodec.decode(read.build()), result);
     }
@@ -96,6 +96,20 @@ final class FormSearchTest {
     }
 
     assertThat(call.getStepsList()).endsWith(addition(older(3), Variants.NONE));
+  }
+
+  @Test
+  void olderPrimary_getsTheStoredFormWithANull() {
+    Map<String, Value> members = new HashMap<>(((ObjectValue) older(4)).members());
+    members.put("tries", Value.nullValue());
+    Value stored = Value.object(members);
+    ORMap map = ORMap.empty()
+        .update(FIELD.key(), ORSet.empty(), set -> set.add(WRITER, stored))
+        .state();
+    search = new FormSearch(call.addSteps(addition(current(4), new Variants("0a01", "0001"))));
+
+    assertThat(round(new StepResult.State(map), true)).isEmpty();
+    assertThat(call.getStepsList()).endsWith(addition(stored, Variants.NONE));
   }
 
   @Test

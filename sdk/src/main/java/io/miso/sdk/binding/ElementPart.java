@@ -37,8 +37,18 @@ public record ElementPart(
       List<ElementPart> parts,
       Predicate<ElementPart> omits,
       BiFunction<ElementPart, String, Object> text) {
+    return assemble(parts, omits, part -> false, text);
+  }
+
+  /** Also replaces some members by null, even if they would be omitted. */
+  public static Element assemble(
+      List<ElementPart> parts,
+      Predicate<ElementPart> omits,
+      Predicate<ElementPart> nulls,
+      BiFunction<ElementPart, String, Object> text) {
     Iterator<ElementPart> rest = parts.iterator();
-    return PlainValues.element(Objects.requireNonNull(rest.next().rebuild(rest, omits, text)));
+    return PlainValues.element(
+        Objects.requireNonNull(rest.next().rebuild(rest, omits, nulls, text)));
   }
 
   private void collect(List<ElementPart> parts) {
@@ -56,18 +66,21 @@ public record ElementPart(
   private @Nullable Object rebuild(
       Iterator<ElementPart> rest,
       Predicate<ElementPart> omits,
+      Predicate<ElementPart> nulls,
       BiFunction<ElementPart, String, Object> text) {
     if (value instanceof List<?> items) {
       List<@Nullable Object> copy = new ArrayList<>();
-      items.forEach(item -> copy.add(rest.next().rebuild(rest, omits, text)));
+      items.forEach(item -> copy.add(rest.next().rebuild(rest, omits, nulls, text)));
       return copy;
     }
     if (value instanceof Map<?, ?> members) {
       Map<Object, @Nullable Object> copy = new HashMap<>();
       for (Object name : members.keySet()) {
         ElementPart member = rest.next();
-        Object rebuilt = member.rebuild(rest, omits, text);
-        if (!omits.test(member)) {
+        Object rebuilt = member.rebuild(rest, omits, nulls, text);
+        if (nulls.test(member)) {
+          copy.put(name, null);
+        } else if (!omits.test(member)) {
           copy.put(name, rebuilt);
         }
       }

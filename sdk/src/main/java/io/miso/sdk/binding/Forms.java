@@ -14,7 +14,7 @@ import java.util.function.Predicate;
  * The forms in which a value may be stored. See ADR 0054.
  *
  * @param known distinct forms: the current one, and then others, such as those that were read
- * @param variants how further forms differ from the current one, as {@code Operation.variants} in the session protocol; empty if there are none
+ * @param variants how further forms differ from the current one, with the bits of each part as a digit in base {@link #RADIX}; empty if there are none
  */
 public record Forms(List<Element> known, String variants) {
 
@@ -22,12 +22,38 @@ public record Forms(List<Element> known, String variants) {
   public static final int SECONDS = 2;
   public static final int MILLISECONDS = 4;
   public static final int ANY_OFFSET = 8;
+  public static final int NULL = 16;
+  public static final int RADIX = 32;
 
   private static final int MAX_OMISSIONS = 16;
   private static final int MAX_COMBINED = 4;
 
   public static Forms of(Element only) {
     return new Forms(List.of(only), "");
+  }
+
+  /** Returns {@code Operation.variants} of the session protocol, which has the low four bits of each part. */
+  public static String digitsOf(String variants) {
+    return hasNulls(variants) ? hexDigits(variants, 0) : variants;
+  }
+
+  /** Returns {@code Operation.more_variants}, which has the other bits; empty if none is set. */
+  public static String moreDigitsOf(String variants) {
+    return hasNulls(variants) ? hexDigits(variants, 4) : "";
+  }
+
+  private static boolean hasNulls(String variants) {
+    return !variants.isEmpty()
+        && variants.chars().anyMatch(digit -> (Character.digit(digit, RADIX) & NULL) != 0);
+  }
+
+  private static String hexDigits(String variants, int shift) {
+    StringBuilder digits = new StringBuilder(variants.length());
+    for (int i = 0; i < variants.length(); i++) {
+      digits.append(
+          Character.forDigit((Character.digit(variants.charAt(i), RADIX) >> shift) & 0xf, 16));
+    }
+    return digits.toString();
   }
 
   public Element current() {
@@ -53,7 +79,10 @@ public record Forms(List<Element> known, String variants) {
           omits,
           (part, text) -> has(part, SECONDS | MILLISECONDS) ? asOlderJava(part, text) : text));
       forms.add(ElementPart.assemble(
-          parts, omits, (part, text) -> has(part, ~OPTIONAL) ? asOlderTypeScript(text) : text));
+          parts,
+          omits,
+          (part, text) ->
+              has(part, SECONDS | MILLISECONDS | ANY_OFFSET) ? asOlderTypeScript(text) : text));
     }
     return List.copyOf(forms);
   }
@@ -97,6 +126,6 @@ public record Forms(List<Element> known, String variants) {
   }
 
   private boolean has(ElementPart part, int anyBit) {
-    return (Character.digit(variants.charAt(part.index()), 16) & anyBit) != 0;
+    return (Character.digit(variants.charAt(part.index()), RADIX) & anyBit) != 0;
   }
 }

@@ -20,6 +20,7 @@ import io.miso.sdk.Element;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.binding.Condition;
 import io.miso.sdk.binding.CrdtKind;
+import io.miso.sdk.binding.Forms;
 import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.PlainValues;
 import java.util.ArrayList;
@@ -66,7 +67,7 @@ final class NodeUpdates {
           case CONTAINS -> {
             Value element = value(((Op.What.Contains) what).element());
             yield new Question.Contains(
-                element, Variants.of(element, ((Op.What.Contains) what).variants()));
+                element, variants(element, ((Op.What.Contains) what).variants()));
           }
           case EXPIRY -> new Question.End();
           case AT -> new Question.At(JsonPointer.parse(((Op.What.At) what).path()));
@@ -131,8 +132,7 @@ final class NodeUpdates {
       }
       case ADD_ELEMENT -> {
         Value element = value(((Op.AddElement) op).element());
-        yield new Update.SetAdd(
-            element, false, Variants.of(element, ((Op.AddElement) op).variants()));
+        yield new Update.SetAdd(element, false, variants(element, ((Op.AddElement) op).variants()));
       }
       case REMOVE_ELEMENT -> new Update.SetRemove(value(((Op.RemoveElement) op).element()));
       case ASSIGN -> new Update.RegisterAssign(value(((Op.Assign) op).value()));
@@ -154,8 +154,7 @@ final class NodeUpdates {
       }
       case ADD_NEW_ELEMENT -> {
         Value element = value(((Op.AddNewElement) op).element());
-        yield new Update.SetAddNew(
-            element, Variants.of(element, ((Op.AddNewElement) op).variants()));
+        yield new Update.SetAddNew(element, variants(element, ((Op.AddNewElement) op).variants()));
       }
       case ASSIGN_IF_ABSENT ->
         new Update.RegisterAssignIfAbsent(value(((Op.AssignIfAbsent) op).value()));
@@ -253,5 +252,9 @@ final class NodeUpdates {
     Map<String, Value> members = new TreeMap<>();
     ((Map<?, ?>) item).forEach((name, member) -> members.put((String) name, inner(member)));
     return Value.object(members);
+  }
+
+  private static Variants variants(Value element, String variants) {
+    return Variants.of(element, Forms.digitsOf(variants), Forms.moreDigitsOf(variants));
   }
 }

@@ -6,16 +6,18 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Finds the members that an older version of a record may lack: those that have the value which the class gives a missing member. */
+/** Finds the members that an older version of a record may lack, or that a writer may have left null: those that have the value which the class gives a missing member. */
 final class DefaultMembers {
 
   /** Bounds the members that are decoded one by one, because an element can contain a large map. */
@@ -26,6 +28,9 @@ final class DefaultMembers {
 
   /** Empty for a required member. A stale entry can only hide an omission, because each is verified. */
   private final Map<Member, Optional<Object>> defaults = new ConcurrentHashMap<>();
+
+  /** Whether a null reads as the default. A stale entry can only hide a null. */
+  private final Map<Member, Boolean> nullsAsDefault = new ConcurrentHashMap<>();
 
   /** @param record the top-level names, which distinguish the subclasses of a type */
   private record Member(String record, String path) {}
@@ -39,8 +44,7 @@ final class DefaultMembers {
       Element encoding, List<ElementPart> parts, Function<Element, Optional<Element>> reread) {
     Function<Predicate<ElementPart>, Optional<Element>> without =
         omits -> reread.apply(ElementPart.assemble(parts, omits, (part, text) -> text));
-    String record =
-        encoding instanceof Element.Json json ? String.join(",", json.members().keySet()) : "";
+    String record = recordOf(encoding);
     List<ElementPart> members = new ArrayList<>(parts);
     members.removeIf(part -> !part.isMember());
     members.sort(Comparator.comparingInt(ElementPart::depth));
@@ -65,6 +69,86 @@ final class DefaultMembers {
           verified(level, some -> without.apply(among(some)).equals(Optional.of(encoding))));
     }
     return optional;
+  }
+
+  /** Returns those of the optional members that have the same value if they are null. */
+  List<ElementPart> nullable(
+      Element encoding,
+      List<ElementPart> parts,
+      List<ElementPart> optional,
+      Predicate<Element> isSame) {
+    Map<Integer, Map<String, List<ElementPart>>> levels = new TreeMap<>();
+    for (ElementPart member : optional) {
+      if (member.value() != null) {
+        levels
+            .computeIfAbsent(member.depth(), depth -> new LinkedHashMap<>())
+            .computeIfAbsent(member.path(), path -> new ArrayList<>())
+            .add(member);
+      }
+    }
+    if (levels.isEmpty()) {
+      return List.of();
+    }
+    String record = recordOf(encoding);
+    List<ElementPart> nullable = new ArrayList<>();
+    int probes = 0;
+    for (Map.Entry<Integer, Map<String, List<ElementPart>>> level : levels.entrySet()) {
+      List<List<ElementPart>> probed = new ArrayList<>();
+      List<List<ElementPart>> others = new ArrayList<>();
+      for (List<ElementPart> group : level.getValue().values()) {
+        if (probes++ >= MAX_PROBED) {
+          others.add(group);
+        } else if (isNullDefault(record, parts, group, isSame)) {
+          probed.add(group);
+        }
+      }
+      // The form with the fewest values is the likeliest to read as another subclass.
+      Predicate<ElementPart> omits = among(optional).and(part -> part.depth() == level.getKey());
+      Predicate<List<ElementPart>> canBeNull = some ->
+          isSame.test(ElementPart.assemble(parts, omits, among(some), (part, text) -> text));
+      nullable.addAll(extended(extended(List.of(), probed, canBeNull), others, canBeNull));
+    }
+    return nullable;
+  }
+
+  private boolean isNullDefault(
+      String record, List<ElementPart> parts, List<ElementPart> group, Predicate<Element> isSame) {
+    Member member = new Member(record, group.get(0).path());
+    Boolean isDefault = nullsAsDefault.get(member);
+    if (isDefault == null) {
+      isDefault = isSame.test(
+          ElementPart.assemble(parts, part -> false, among(group), (part, text) -> text));
+      if (nullsAsDefault.size() >= MAX_CACHED) {
+        nullsAsDefault.clear();
+      }
+      nullsAsDefault.put(member, isDefault);
+    }
+    return isDefault;
+  }
+
+  /** Adds the groups that can be null together with the accepted members: usually all, and otherwise one by one. */
+  private static List<ElementPart> extended(
+      List<ElementPart> accepted,
+      List<List<ElementPart>> groups,
+      Predicate<List<ElementPart>> canBeNull) {
+    List<ElementPart> all = new ArrayList<>(accepted);
+    groups.forEach(all::addAll);
+    if (groups.isEmpty() || canBeNull.test(all)) {
+      return all;
+    }
+    List<ElementPart> some = accepted;
+    for (List<ElementPart> group : groups.subList(0, Math.min(groups.size(), MAX_PROBED))) {
+      List<ElementPart> more = new ArrayList<>(some);
+      more.addAll(group);
+      some = canBeNull.test(more) ? more : some;
+    }
+    return some;
+  }
+
+  private static String recordOf(Element encoding) {
+    return encoding instanceof Element.Json json
+        ? String.join(",", json.members().keySet())
+        : "";
   }
 
   /** Tests the candidates together, which usually succeeds, and otherwise path by path. */

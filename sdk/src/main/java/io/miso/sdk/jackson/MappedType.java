@@ -140,9 +140,11 @@ final class MappedType<E> implements EvolvingType<E>, PartEncoder<E> {
     List<ElementPart> parts = ElementPart.allOf(encoding);
     List<Element> known = new ArrayList<>(List.of(encoding));
     int[] bits = new int[parts.size()];
+    List<ElementPart> optional = defaults.optional(encoding, parts, this::reread);
+    optional.forEach(member -> bits[member.index()] = Forms.OPTIONAL);
     defaults
-        .optional(encoding, parts, this::reread)
-        .forEach(member -> bits[member.index()] = Forms.OPTIONAL);
+        .nullable(encoding, parts, optional, form -> isFormOf(encoding, form))
+        .forEach(member -> bits[member.index()] |= Forms.NULL);
     if (parts.stream().anyMatch(part -> Times.looksLikeUtc(part.value()))) {
       markTimes(value, encoding, parts, bits).ifPresent(known::add);
     }
@@ -180,7 +182,7 @@ final class MappedType<E> implements EvolvingType<E>, PartEncoder<E> {
     StringBuilder digits = new StringBuilder(bits.length);
     int any = 0;
     for (int each : bits) {
-      digits.append(Character.forDigit(each, 16));
+      digits.append(Character.forDigit(each, Forms.RADIX));
       any |= each;
     }
     return any == 0 ? "" : digits.toString();

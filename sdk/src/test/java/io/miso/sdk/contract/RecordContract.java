@@ -28,6 +28,7 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.Date;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,6 +63,20 @@ interface RecordContract {
   }
 
   record Wide(int a, int b, int c, String id, int x, int y, int z) {}
+
+  record Task(
+      int id, int tries, @Nullable String queue, @Nullable Instant due) {
+    public Task {
+      queue = queue == null ? "main" : queue;
+      due = due == null ? at(60) : due;
+    }
+  }
+
+  /** A missing limit is 5, but a null stays null. */
+  final class Quota {
+    public int id = 1;
+    public @Nullable Integer limit = 5;
+  }
 
   record Response(MapValue<String> cart) {}
 
@@ -172,6 +187,80 @@ interface RecordContract {
     set.remove(wide);
     assertThat(set.size()).isZero();
     assertThat(object.getORMap("map", type).getPNCounter(wide).add(1)).isEqualTo(6);
+  }
+
+  @Test
+  default void unreadElementWithAnyMixOfNullAbsentAndDefaultMembers_isFound() {
+    ElementType<Wide> lenient = JacksonElements.of(new ObjectMapper(), Wide.class);
+    for (int mix = 0; mix < 27; mix++) {
+      Map<String, @Nullable Object> wide = new HashMap<>(Map.of("id", "mix" + mix));
+      putDefault(wide, "a", 0, mix);
+      putDefault(wide, "c", 0, mix / 3);
+      putDefault(wide, "z", 0, mix / 9);
+      assertFound(lenient, new Wide(0, 0, 0, "mix" + mix, 0, 0, 0), Element.ofObject(wide));
+    }
+    for (int mix = 0; mix < 9; mix++) {
+      Map<String, @Nullable Object> members = new HashMap<>(Map.of("id", mix + 1));
+      putDefault(members, "queue", "main", mix);
+      putDefault(members, "due", 60, mix / 3);
+      Task task = new Task(mix + 1, 0, "main", at(60));
+      assertFound(JacksonElements.of(Task.class), task, Element.ofObject(members));
+      assertFound(Jackson3Elements.of(Task.class), task, Element.ofObject(members));
+    }
+  }
+
+  /** Leaves a member absent, or stores its default or null. */
+  private static void putDefault(
+      Map<String, @Nullable Object> members, String name, Object value, int choice) {
+    if (choice % 3 > 0) {
+      members.put(name, choice % 3 == 1 ? value : null);
+    }
+  }
+
+  /** Stores an element and a key, and finds both without reading them. */
+  private <E> void assertFound(ElementType<E> type, E value, Element stored) {
+    StatefulObject object = pair().objectHere();
+    object.getORSet("set", ElementType.ELEMENT).add(stored);
+    object.getORMap("map", ElementType.ELEMENT).getPNCounter(stored).add(5);
+    ORSet<E> set = object.getORSet("set", type);
+    ORMap<E> map = object.getORMap("map", type);
+
+    set.add(value);
+    assertThat(set.contains(value)).as("%s", stored).isTrue();
+    assertThat(set.addIfAbsent(value)).as("%s", stored).isFalse();
+    assertThat(set.size()).as("%s", stored).isOne();
+    assertThat(map.getPNCounter(value).add(1)).as("%s", stored).isEqualTo(6);
+    set.remove(value);
+    map.remove(value);
+    assertThat(set.size() + map.size()).as("%s", stored).isZero();
+  }
+
+  @Test
+  default void nullThatIsKeptOrRefused_isNotFound() {
+    StatefulObject object = pair().objectHere();
+    for (String name : List.of("limit", "tries")) {
+      Map<String, @Nullable Object> members = new HashMap<>(Map.of("id", 1));
+      members.put(name, null);
+      object.getORSet("set", ElementType.ELEMENT).add(Element.ofObject(members));
+    }
+
+    assertThat(object.getORSet("set", JacksonElements.of(Quota.class)).contains(new Quota()))
+        .isFalse();
+    assertThat(object
+            .getORSet("set", JacksonElements.of(Task.class))
+            .contains(new Task(1, 0, "main", at(60))))
+        .isFalse();
+  }
+
+  @Test
+  default void nodeThatIgnoresVariants_findsARecordWhoseMembersMayBeNull() {
+    StatefulObject object = WithoutVariants.over(pair().here()).statefulObject();
+    object.getORSet("set", ElementType.ELEMENT).add(Element.ofObject(Map.of("id", 77)));
+
+    assertThat(object
+            .getORSet("set", JacksonElements.of(Task.class))
+            .addIfAbsent(new Task(77, 0, "main", at(60))))
+        .isFalse();
   }
 
   @Test

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  */
 record FormLookup(Predicate<Value> contains, Supplier<Pager<?>> sorted) {
 
-  private static final int MAX_COMBINED = 5;
+  private static final int MAX_TESTED = 32;
 
   OperationResult answer(Question.Contains question) {
     return question.variants().isEmpty()
@@ -29,13 +29,17 @@ record FormLookup(Predicate<Value> contains, Supplier<Pager<?>> sorted) {
 
   /** Returns the stored forms, the given one first. */
   List<Value> forms(Value element, Variants variants) {
-    String varying = variants.digits().replace("0", "");
-    if (varying.length() > MAX_COMBINED || !varying.replace("1", "").isEmpty()) {
-      return sorted.get().forms(element, variants);
+    int count = 1;
+    for (int part = 0; part < variants.digits().length(); part++) {
+      int bits = variants.bitsOf(part);
+      count *= choiceCount(bits);
+      if (count > MAX_TESTED || (bits & Variants.TIME) != 0) {
+        return sorted.get().forms(element, variants);
+      }
     }
     List<Value> found = new ArrayList<>();
-    for (int subset = 0; subset < 1 << varying.length(); subset++) {
-      Value form = new Omission(variants.digits(), subset).apply(element);
+    for (int choices = 0; choices < count; choices++) {
+      Value form = new Combination(variants, choices).apply(element);
       if (contains.test(form) && !found.contains(form)) {
         found.add(form);
       }
@@ -43,17 +47,22 @@ record FormLookup(Predicate<Value> contains, Supplier<Pager<?>> sorted) {
     return found;
   }
 
-  /** Copies an element without a subset of its optional members. */
-  private static final class Omission {
-    private final String digits;
+  /** A member is kept, and may also be absent or null. */
+  private static int choiceCount(int bits) {
+    return 1 + Integer.bitCount(bits & (Variants.OPTIONAL | Variants.NULL));
+  }
+
+  /** Copies an element with one choice for each of its members. */
+  private static final class Combination {
+    private final Variants variants;
     private int nextPart;
 
-    /** One bit per remaining optional member. */
-    private int subset;
+    /** One digit per remaining member, in the base of its {@link #choiceCount}. */
+    private int choices;
 
-    Omission(String digits, int subset) {
-      this.digits = digits;
-      this.subset = subset;
+    Combination(Variants variants, int choices) {
+      this.variants = variants;
+      this.choices = choices;
     }
 
     Value apply(Value part) {
@@ -68,19 +77,17 @@ record FormLookup(Predicate<Value> contains, Supplier<Pager<?>> sorted) {
       }
       Map<String, Value> kept = new HashMap<>();
       object.members().forEach((name, member) -> {
-        boolean isOmitted = digits.charAt(nextPart) != '0' && takeBit();
+        int bits = variants.bitsOf(nextPart);
+        int choice = choices % choiceCount(bits);
+        choices /= choiceCount(bits);
         Value copy = apply(member);
-        if (!isOmitted) {
+        if (choice == 0) {
           kept.put(name, copy);
+        } else if (choice == 1 && (bits & Variants.NULL) != 0) {
+          kept.put(name, Value.nullValue());
         }
       });
       return Value.object(kept);
-    }
-
-    private boolean takeBit() {
-      boolean isSet = (subset & 1) != 0;
-      subset >>= 1;
-      return isSet;
     }
   }
 }

@@ -45,7 +45,7 @@ public interface FormPattern {
       array.elements().forEach(item -> items.add(of(item, inner.nextInt(), inner, zones)));
       return new Items(items);
     }
-    return part instanceof Value.Text text && (bits & ~Variants.OPTIONAL) != 0
+    return part instanceof Value.Text text && (bits & Variants.TIME) != 0
         ? TimePattern.of(text, bits, zones)
         : new Exact(part);
   }
@@ -60,6 +60,24 @@ public interface FormPattern {
     @Override
     public @Nullable Value above(Value stored) {
       return least.compareTo(stored) > 0 ? least : null;
+    }
+  }
+
+  /** A member that may also be null, which is the least of all values. */
+  record OrNull(FormPattern others) implements FormPattern {
+    @Override
+    public boolean matches(Value stored) {
+      return stored.kind() == Value.Kind.NULL || others.matches(stored);
+    }
+
+    @Override
+    public Value least() {
+      return Value.nullValue();
+    }
+
+    @Override
+    public @Nullable Value above(Value stored) {
+      return others.above(stored);
     }
   }
 

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The forms of an object, some of whose members may be absent.
+ * The forms of an object, some of whose members may be absent or null.
  *
  * @param members sorted by name
  * @param requiredEnd the index after the last required member
@@ -26,8 +26,9 @@ record ObjectPattern(List<Member> members, int requiredEnd) implements FormPatte
     for (Map.Entry<String, Value> member : object.members().entrySet()) {
       int bits = inner.nextInt();
       boolean isOptional = (bits & Variants.OPTIONAL) != 0;
+      FormPattern forms = FormPattern.of(member.getValue(), bits, inner, zones);
       members.add(new Member(
-          member.getKey(), isOptional, FormPattern.of(member.getValue(), bits, inner, zones)));
+          member.getKey(), isOptional, (bits & Variants.NULL) == 0 ? forms : new OrNull(forms)));
       requiredEnd = isOptional ? requiredEnd : members.size();
     }
     return new ObjectPattern(members, requiredEnd);

@@ -10,7 +10,9 @@ import io.miso.node.operation.Question;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Variants;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -32,18 +34,31 @@ record Pager<T>(List<T> items, KeyIndex index, Function<T, Value> key, Predicate
   static final int MAX_SKIPPED = 4_096;
 
   /** Bounds a lookup. It needs one search per version of a record that is stored, and at most 105 per time. */
-  private static final int MAX_SEARCHES = 4_096;
+  static final int MAX_SEARCHES = 4_096;
 
   /** Returns the visible forms of an element, the given one first. */
   List<Value> forms(Value element, Variants variants) {
-    FormPattern pattern = FormPattern.of(
-        element,
-        variants,
-        index.hasDisplacedTimes() ? FormPattern.Zones.ANY : FormPattern.Zones.SUFFIX);
-    List<Value> found = new ArrayList<>();
+    FormPattern.Zones zones =
+        index.hasDisplacedTimes() ? FormPattern.Zones.ANY : FormPattern.Zones.SUFFIX;
+    Set<Value> found = new LinkedHashSet<>();
+    // Nulls sort first, so their combinations could use up the searches before any other form.
+    Variants withoutNulls = new Variants(variants.digits());
+    int searches = search(FormPattern.of(element, withoutNulls, zones), MAX_SEARCHES, found);
+    if (!variants.equals(withoutNulls)) {
+      search(FormPattern.of(element, variants, zones), MAX_SEARCHES - searches, found);
+    }
+    List<Value> forms = new ArrayList<>(found.size());
+    found.forEach(form -> forms.add(form.equals(element) ? 0 : forms.size(), form));
+    return forms;
+  }
+
+  /** Collects the visible keys that match a pattern. Returns the number of searches that it made. */
+  private int search(FormPattern pattern, int maxSearches, Set<Value> found) {
     Value bound = pattern.least();
     int rank = 0;
-    for (int searches = 0; bound != null && searches < MAX_SEARCHES; searches++) {
+    int searches = 0;
+    while (bound != null && searches < maxSearches) {
+      searches++;
       rank = Math.max(rank, index.countBelow(bound));
       if (rank == items.size()) {
         break;
@@ -54,11 +69,11 @@ record Pager<T>(List<T> items, KeyIndex index, Function<T, Value> key, Predicate
         if (!isVisible.test(item)) {
           continue; // a map key has one field per type, and the next one may be visible
         }
-        found.add(stored.equals(element) ? 0 : found.size(), stored);
+        found.add(stored);
       }
       bound = pattern.above(stored);
     }
-    return found;
+    return searches;
   }
 
   OperationResult page(Question.Range range) {

@@ -91,7 +91,8 @@ public final class StepCodec {
         switch (read.getWhatCase()) {
           case CONTAINS -> {
             Value element = Values.decode(read.getContains());
-            yield new Question.Contains(element, Variants.of(element, read.getVariants()));
+            yield new Question.Contains(
+                element, Variants.of(element, read.getVariants(), read.getMoreVariants()));
           }
           case AT -> new Question.At(JsonPointer.parse(read.getAt()));
           case COUNT -> new Question.Count();
@@ -231,7 +232,10 @@ public final class StepCodec {
       case ADD -> sum(operation.getAdd());
       case ADD_ELEMENT -> {
         Value element = Values.decode(operation.getAddElement());
-        yield new Update.SetAdd(element, false, Variants.of(element, operation.getVariants()));
+        yield new Update.SetAdd(
+            element,
+            false,
+            Variants.of(element, operation.getVariants(), operation.getMoreVariants()));
       }
       case REMOVE_ELEMENT -> new Update.SetRemove(Values.decode(operation.getRemoveElement()));
       case ASSIGN -> new Update.RegisterAssign(Values.decode(operation.getAssign()));
@@ -244,7 +248,8 @@ public final class StepCodec {
       case LASTING -> lasting(operation.getLasting());
       case ADD_NEW_ELEMENT -> {
         Value element = Values.decode(operation.getAddNewElement());
-        yield new Update.SetAddNew(element, Variants.of(element, operation.getVariants()));
+        yield new Update.SetAddNew(
+            element, Variants.of(element, operation.getVariants(), operation.getMoreVariants()));
       }
       case ASSIGN_IF_ABSENT ->
         new Update.RegisterAssignIfAbsent(Values.decode(operation.getAssignIfAbsent()));

@@ -3,7 +3,9 @@ package io.miso.node.engine.types;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.miso.crdt.ArrayValue;
 import io.miso.crdt.GSet;
+import io.miso.crdt.ObjectValue;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.Value;
 import io.miso.node.operation.OperationResult;
@@ -12,6 +14,7 @@ import io.miso.node.operation.Variants;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.PrimitiveIterator;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -58,6 +61,124 @@ class PagerTest {
               .filter(FormPattern.of(element, variants, FormPattern.Zones.ANY)::matches)
               .toList());
     }
+  }
+
+  @Test
+  void lookup_findsEveryMixOfNullAndAbsentMembersThatTheBitsAllow() {
+    for (int seed = 0; seed < 300; seed++) {
+      Random random = new Random(seed);
+      Value element = randomValue(random, 2);
+      Variants variants = new Variants(
+          randomDigits(random, element, seed % 3 == 0 ? "01ab" : "01"),
+          randomDigits(random, element, "01"));
+      List<Value> stored = Stream.generate(() -> withNullsAndOmissions(random, element))
+          .limit(200)
+          .distinct()
+          .toList();
+      FormLookup lookup = new FormLookup(stored::contains, () -> pager(stored));
+
+      List<Value> found = lookup.forms(element, variants);
+      assertThat(found)
+          .as("seed %d", seed)
+          .containsExactlyInAnyOrderElementsOf(
+              stored.stream().filter(form -> isAllowed(element, form, variants)).toList());
+      assertThat(found.indexOf(element)).as("seed %d", seed).isLessThan(1);
+    }
+  }
+
+  private static String randomDigits(Random random, Value element, String choices) {
+    return parts(element)
+        .map(part -> String.valueOf(choices.charAt(random.nextInt(choices.length()))))
+        .collect(Collectors.joining());
+  }
+
+  private static Stream<Value> parts(Value part) {
+    Collection<Value> inner = part instanceof ObjectValue object
+        ? object.members().values()
+        : part instanceof ArrayValue array ? array.elements() : List.of();
+    return Stream.concat(Stream.of(part), inner.stream().flatMap(PagerTest::parts));
+  }
+
+  private static Value withNullsAndOmissions(Random random, Value part) {
+    if (part instanceof ArrayValue array) {
+      return Value.array(array.elements().stream()
+          .map(item ->
+              random.nextInt(9) == 0 ? Value.nullValue() : withNullsAndOmissions(random, item))
+          .toList());
+    }
+    if (!(part instanceof ObjectValue object)) {
+      return part;
+    }
+    Map<String, Value> members = new TreeMap<>();
+    object.members().forEach((name, member) -> {
+      int choice = random.nextInt(6);
+      if (choice > 0) {
+        members.put(name, choice == 1 ? Value.nullValue() : withNullsAndOmissions(random, member));
+      }
+    });
+    return Value.object(members);
+  }
+
+  private static boolean isAllowed(Value element, Value form, Variants variants) {
+    PrimitiveIterator.OfInt bits = variants.bits();
+    bits.nextInt();
+    return isAllowed(element, form, bits);
+  }
+
+  /** Checks a result of {@link #withNullsAndOmissions}, and consumes the bits within the part. */
+  private static boolean isAllowed(Value part, Value form, PrimitiveIterator.OfInt bits) {
+    boolean isAllowed = part.kind() == form.kind();
+    Value same = isAllowed ? form : part;
+    if (part instanceof ArrayValue array) {
+      for (int i = 0; i < array.elements().size(); i++) {
+        bits.nextInt();
+        isAllowed &=
+            isAllowed(array.elements().get(i), ((ArrayValue) same).elements().get(i), bits);
+      }
+    } else if (part instanceof ObjectValue object) {
+      for (Map.Entry<String, Value> member : object.members().entrySet()) {
+        int own = bits.nextInt();
+        Value given = ((ObjectValue) same).members().get(member.getKey());
+        if (given == null || given.equals(Value.nullValue())) {
+          isAllowed &= (own & (given == null ? Variants.OPTIONAL : Variants.NULL)) != 0;
+          given = member.getValue();
+        }
+        isAllowed &= isAllowed(member.getValue(), given, bits);
+      }
+    }
+    return isAllowed;
+  }
+
+  @Test
+  void recordWithManyMembersThatMayBeNull_isFoundWithFewReads() {
+    Pager<Value> pager = pager(
+        IntStream.range(0, 2_000).mapToObj(id -> withNulls(id, id % 3 * 1_001)).toList());
+    String digits = "0" + "1".repeat(20) + "0";
+
+    assertThat(pager.forms(record(1_001, 1), Variants.of(record(0, 1), digits, digits)))
+        .containsExactly(withNulls(1_001, 2_002));
+    assertThat(reads).hasValueLessThan(15);
+  }
+
+  @Test
+  void moreMixesOfNullsThanSearches_doNotHideAFormWithoutNulls() {
+    Stream<Value> others =
+        IntStream.range(1, 2 * Pager.MAX_SEARCHES).mapToObj(i -> withNulls(2, i));
+    Pager<Value> pager = pager(Stream.concat(others, Stream.of(record(1, 2))).toList());
+    String digits = "0" + "1".repeat(20) + "0";
+
+    assertThat(pager.forms(record(1, 1), Variants.of(record(1, 1), digits, digits)))
+        .containsExactly(record(1, 2));
+    assertThat(reads).hasValueBetween(Pager.MAX_SEARCHES - 1, Pager.MAX_SEARCHES);
+  }
+
+  /** Returns a record with a null for each bit of a mask. */
+  private static Value withNulls(int id, int mask) {
+    Map<String, Value> members = new TreeMap<>(((ObjectValue) record(id, 1)).members());
+    IntStream.range(0, 20)
+        .filter(i -> (mask >> i & 1) != 0)
+        .forEach(i -> members.put("field" + i, Value.nullValue()));
+    return Value.object(members);
   }
 
   private static Value randomValue(Random random, int depth) {
@@ -116,6 +237,8 @@ class PagerTest {
     FormLookup lookup = new FormLookup(stored::contains, () -> pager(stored));
 
     assertThat(lookup.forms(record(1, 5), new Variants("011110"))).isEqualTo(stored.subList(0, 2));
+    assertThat(lookup.forms(record(1, 10), new Variants("0110", "0110")))
+        .containsExactly(record(1, 10));
     assertThat(reads).hasValue(0);
   }
 
@@ -123,6 +246,9 @@ class PagerTest {
   void digitsThatDoNotFitTheElement_areRefused() {
     assertThatIllegalArgumentException().isThrownBy(() -> Variants.of(record(0, 1), "01"));
     assertThatIllegalArgumentException().isThrownBy(() -> Variants.of(AT, "x"));
+    assertThatIllegalArgumentException().isThrownBy(() -> Variants.of(AT, "0", "x"));
+    assertThatIllegalArgumentException().isThrownBy(() -> Variants.of(AT, "0", "00"));
+    assertThatIllegalArgumentException().isThrownBy(() -> Variants.of(AT, "", "1"));
   }
 
   @Test

@@ -30,6 +30,7 @@ import io.miso.sdk.Element;
 import io.miso.sdk.binding.Binding;
 import io.miso.sdk.binding.Condition;
 import io.miso.sdk.binding.CrdtKind;
+import io.miso.sdk.binding.Forms;
 import io.miso.sdk.binding.Op;
 import io.miso.sdk.remote.session.Endings.ProtocolFault;
 import java.util.List;
@@ -175,8 +176,7 @@ public final class OperationCodec {
       case CONTAINS -> {
         Op.What.Contains contains = (Op.What.Contains) what;
         read.setContains(ElementCodec.encode(contains.element()));
-        yield operation.setRead(
-            contains.variants().isEmpty() ? read : read.setVariants(contains.variants()));
+        yield operation.setRead(withVariants(read, contains.variants()));
       }
       case AT -> operation.setRead(read.setAt(((Op.What.At) what).path()));
       case COUNT -> operation.setRead(read.setCount(Count.getDefaultInstance()));
@@ -193,7 +193,19 @@ public final class OperationCodec {
   }
 
   private static Operation.Builder withVariants(Operation.Builder operation, String variants) {
-    return variants.isEmpty() ? operation : operation.setVariants(variants);
+    if (!variants.isEmpty()) {
+      operation.setVariants(Forms.digitsOf(variants));
+    }
+    String more = Forms.moreDigitsOf(variants);
+    return more.isEmpty() ? operation : operation.setMoreVariants(more);
+  }
+
+  private static Read.Builder withVariants(Read.Builder read, String variants) {
+    if (!variants.isEmpty()) {
+      read.setVariants(Forms.digitsOf(variants));
+    }
+    String more = Forms.moreDigitsOf(variants);
+    return more.isEmpty() ? read : read.setMoreVariants(more);
   }
 
   private static Range.Builder range(Op.What.Range asked) {
