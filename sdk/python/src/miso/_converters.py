@@ -308,25 +308,17 @@ def _decode_fields(of: type, fields: Mapping[str, _Field], plain: Any) -> dict[s
     members = _only(dict, f"the dict of a {of.__name__}")(plain)
     if members and fields and fields.keys().isdisjoint(members):
         raise Mismatch(f"{of.__name__} has none of the fields {', '.join(members)}")
-    return {
-        name: _member(field.decode, f".{name}", members[name])
-        if name in members
-        else _missing(name, field, members)
-        for name, field in fields.items()
-        if field.is_required or not _is_unset(name, field, members)
-    }
-
-
-def _is_unset(name: str, field: _Field, members: Mapping[str, Any]) -> bool:
-    return name not in members or (members[name] is None and not _takes_none(field.decode))
-
-
-def _takes_none(decode: _Converter) -> bool:
-    try:
-        decode(None)
-    except Mismatch:
-        return False
-    return True
+    values = {}
+    for name, field in fields.items():
+        if name in members:
+            try:
+                values[name] = field.decode(members[name])
+            except Mismatch as mismatch:
+                if field.is_required or members[name] is not None:
+                    raise mismatch.inside(f".{name}") from None
+        elif field.is_required:
+            values[name] = _missing(name, field, members)
+    return values
 
 
 def _missing(name: str, field: _Field, members: Collection[str]) -> Any:
