@@ -37,6 +37,7 @@ final class HeapGauge {
 
   private final double mostPart;
   private final boolean keepsSmall;
+  private final boolean collectsPartly;
   private boolean full;
   private HeapUse last = new HeapUse(0, 0, 0, 0);
 
@@ -60,12 +61,23 @@ final class HeapGauge {
    *     the upper part of the heap never becomes resident
    */
   HeapGauge(int percent, boolean keepsSmall) {
+    this(percent, keepsSmall, false);
+  }
+
+  /** @param collectsPartly whether the JVM's own collections leave garbage, as those of G1 do */
+  HeapGauge(int percent, boolean keepsSmall, boolean collectsPartly) {
+    this.collectsPartly = collectsPartly;
     this.mostPart = percent / 100.0;
     this.keepsSmall = keepsSmall;
   }
 
   boolean isFull() {
     return full;
+  }
+
+  /** Returns the last recorded usage. Its live bytes come from the last collection that was conclusive. */
+  HeapUse conclusive() {
+    return new HeapUse(last.used(), Math.min(last.live(), live), last.most(), last.collections());
   }
 
   /** Returns true if a collection could free enough of the last recorded usage to be worth its pause. */
@@ -97,13 +109,15 @@ final class HeapGauge {
     long stop = (long) (mostPart * use.most());
     boolean isCollected = use.collections() != last.collections() || use.live() != last.live();
     last = use;
-    if (isCollected || asked) {
+    long limit = full ? stop - (long) (GAP * use.most()) : stop;
+    // A partial collection can show that there is room, but not that there is none.
+    if (asked || (isCollected && !(collectsPartly && use.live() > limit))) {
       // If the JVM ignored the request to collect, all used memory counts as live.
       live = isCollected ? use.live() : use.used();
       collectedMs = nowMs;
       fullSinceMs = full ? fullSinceMs : nowMs;
       evictedPagesAtCollection = evictedPages;
-      full = live > (full ? stop - (long) (GAP * use.most()) : stop);
+      full = live > limit;
     }
     if (asked) {
       asked = false;

@@ -10,6 +10,7 @@ import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +40,9 @@ public final class HeapWatch implements Runnable {
    * process anyway.
    */
   private static final String FILLED_POOL = "Tenured Gen";
+
+  /** The old generations that the JVM collects only as a whole: those of the serial and the parallel collector. */
+  private static final Set<String> WHOLE_POOLS = Set.of(FILLED_POOL, "PS Old Gen");
 
   /** Unsaved replicas may use this fraction of the heap that is free below the limit. */
   private static final int SHARE_OF_FREE_HEAP = 4;
@@ -73,8 +77,10 @@ public final class HeapWatch implements Runnable {
    */
   public HeapWatch(HeapRoom room, int percent, long budget, NodeClock clock) {
     this.room = room;
-    this.gauge =
-        new HeapGauge(percent, pools.stream().anyMatch(pool -> pool.getName().equals(FILLED_POOL)));
+    this.gauge = new HeapGauge(
+        percent,
+        pools.stream().anyMatch(pool -> pool.getName().equals(FILLED_POOL)),
+        pools.stream().noneMatch(pool -> WHOLE_POOLS.contains(pool.getName())));
     this.clock = clock;
     this.percent = percent;
     this.budget = new MemoryBudget(room, budget);
@@ -97,6 +103,7 @@ public final class HeapWatch implements Runnable {
       use = use();
       gauge.look(use, clock.steadyMillis(), room.isEmptying());
     }
+    HeapUse conclusive = gauge.conclusive();
     boolean wasFull = room.isFull();
     long allowed = use.most() / 100 * percent;
     if (use.most() > 0) {
@@ -105,9 +112,9 @@ public final class HeapWatch implements Runnable {
       resizeClientMemory(allowed - use.used());
     }
     room.see(
-        use,
+        conclusive,
         gauge.isFull()
-            ? shares.whenFull(use, room.replicas().heapBytesByFunction())
+            ? shares.whenFull(conclusive, room.replicas().heapBytesByFunction())
             : shares.withRoom());
     budget.update(use, allowed);
     if (gauge.isFull() && !wasFull) {

@@ -23,6 +23,33 @@ final class HeapGaugeCoreTest {
   }
 
   @Test
+  void partialCollectionAboveTheLimit_decidesNothing_butTheRequestedOneDoes() {
+    HeapGauge g1 = new HeapGauge(80, false, true);
+    g1.look(new HeapUse(45, 45, 100, 1), 0);
+
+    assertThat(g1.look(new HeapUse(89, 89, 100, 2), 1)).as("to be collected").isTrue();
+    assertThat(g1.isFull()).isFalse();
+    assertThat(g1.conclusive().live()).isEqualTo(45);
+    g1.look(new HeapUse(46, 46, 100, 3), 2);
+    assertThat(g1.isFull()).as("it was garbage").isFalse();
+
+    assertThat(g1.look(new HeapUse(89, 89, 100, 4), 3)).isTrue();
+    g1.look(new HeapUse(85, 85, 100, 5), 4);
+    assertThat(g1.isFull()).isTrue();
+  }
+
+  @Test
+  void partialCollections_doNotPostponeTheOneThatEndsAFullHeap() {
+    HeapGauge g1 = new HeapGauge(80, false, true);
+    g1.look(new HeapUse(85, 85, 100, 1), 0);
+    g1.look(new HeapUse(85, 85, 100, 2), 0);
+    assertThat(g1.isFull()).isTrue();
+
+    assertThat(g1.look(new HeapUse(78, 78, 100, 3), 400)).isFalse();
+    assertThat(g1.look(new HeapUse(79, 79, 100, 4), 500)).isTrue();
+  }
+
+  @Test
   void betweenFullAndNotFull_thereIsAGap() {
     look(81, 81, 1, 0);
     assertThat(gauge.isFull()).isTrue();
