@@ -151,7 +151,41 @@ final class CatchUpClusterSimTest {
     try (Sites sites = withSlowUplink()) {
       delayParent(sites, 2_000);
 
-      assertThat(sites.read(SHOP, counter("a/0"))).isOne();
+      assertAllExist(sites, SHOP);
+    }
+  }
+
+  @Test
+  void newSite_isStillLoading_afterItsUplinkWasDown() {
+    try (Sites sites = withSlowUplink()) {
+      sites.run(SHOP, BEHIND_SHOP);
+      sites.advance(1);
+      sites.cluster.network().cut(sites.cluster.node(CLOUD), sites.cluster.node(SHOP));
+      sites.advance(2);
+      sites.cluster.network().heal();
+      sites.advance(5);
+      delayParent(sites, 1_000);
+
+      assertAllExist(sites, SHOP);
+    }
+  }
+
+  @Test
+  void newNode_findsExistingData_throughAGatewayThatHasStoredData() {
+    try (Sites sites = withSlowUplink()) {
+      restartShopWithData(sites);
+      delayParent(sites, 2_000);
+
+      assertAllExist(sites, BEHIND_SHOP);
+    }
+  }
+
+  /** Reads a sample of the objects, many of which the scan has not brought yet. */
+  private static void assertAllExist(Sites sites, int node) {
+    assertThat(sites.replicas(node)).isLessThan(OBJECTS * 3 / 4);
+    for (int i = 0; i < OBJECTS; i += OBJECTS / 10) {
+      assertThat(sites.read(node, counter("a/" + Long.toHexString(i * 0x9E3779B97F4A7C15L))))
+          .isOne();
     }
   }
 

@@ -7,6 +7,7 @@ import io.miso.node.simulation.SimulatedCluster;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.PNCounter;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -31,11 +32,7 @@ final class FirstLoadTest {
 
   @Test
   void peerThatIsReachableButDoesNotAnswer_failsTheRead() {
-    for (int seconds = 1; seconds <= 12; seconds++) {
-      // A sudden delay would make the peer suspect this node.
-      delayRequests(Duration.ofSeconds(seconds));
-      nodes.advance(Duration.ofSeconds(3));
-    }
+    stallRequests();
     PNCounter stock = stock(1);
 
     assertThatThrownBy(stock::getValue)
@@ -48,6 +45,17 @@ final class FirstLoadTest {
   }
 
   @Test
+  void watch_outlastsThatPeer_andReportsTheData() {
+    stallRequests();
+    AtomicLong seen = new AtomicLong();
+
+    stock(1).watch(seen::set);
+    nodes.advance(Duration.ofSeconds(40));
+
+    assertThat(seen).hasValue(7);
+  }
+
+  @Test
   void partition_causesNoError() {
     nodes.partition(0, 1);
 
@@ -56,6 +64,14 @@ final class FirstLoadTest {
     nodes.heal();
     nodes.advance(Duration.ofSeconds(30));
     assertThat(stock(1).getValue()).isEqualTo(7);
+  }
+
+  /** Raises the delay slowly, because the peer would otherwise suspect this node. */
+  private void stallRequests() {
+    for (int seconds = 1; seconds <= 12; seconds++) {
+      delayRequests(Duration.ofSeconds(seconds));
+      nodes.advance(Duration.ofSeconds(3));
+    }
   }
 
   private void delayRequests(Duration delay) {

@@ -94,6 +94,11 @@ final class FirstRoundGate implements Replication {
       }
 
       @Override
+      public boolean needsAnswer() {
+        return proceed.needsAnswer();
+      }
+
+      @Override
       public void overdue() {
         asking.remove(asked);
         proceed.overdue();

@@ -66,7 +66,7 @@ public final class Backlog {
     /** Remembers a completed fetch while the name has no replica. */
     private boolean fetched;
 
-    /** Set while the blind writes run that have waited in vain for a peer's answer. */
+    /** Set while the requests run that have waited in vain for a peer's answer. Blind writes then need none. */
     private boolean skipsFetch;
 
     /** The requests have waited long enough for memory. */
@@ -154,7 +154,9 @@ public final class Backlog {
       } else if (needsUnreachablePeer(name)) {
         request.refuse(INCOMPLETE);
         return false;
-      } else if (!object.isFetched(name) && !skipsFetch(name) && !fetchesAtOnce(name, request)) {
+      } else if (!object.isFetched(name)
+          && !skipsFetch(name, request)
+          && !fetchesAtOnce(name, request)) {
         if (shard.fetches >= Shard.MAX_FETCHES) {
           request.refuse(new Refused(
               Reason.BUSY,
@@ -162,7 +164,7 @@ public final class Backlog {
               "too many operations are waiting for an initial fetch from peers; try again"));
           return false;
         }
-        entry = fetch(name, mode(name, request));
+        entry = fetch(name, request);
       } else if (entry != null && entry.damaged != null) {
         request.refuse(requireNonNull(refusalOfDamage(name)));
         return false;
@@ -329,12 +331,12 @@ public final class Backlog {
   /** Returns true if an admitted request leaves a new name's fetch for later. */
   boolean defersFetch(String name, Request request) {
     return !object.isFetched(name)
-        && (skipsFetch(name) || mode(name, request) == RestoreMode.READS);
+        && (skipsFetch(name, request) || mode(name, request) == RestoreMode.READS);
   }
 
-  private boolean skipsFetch(String name) {
+  private boolean skipsFetch(String name, Request request) {
     Name entry = names.get(name);
-    return entry != null && entry.skipsFetch;
+    return entry != null && entry.skipsFetch && request.isBlind();
   }
 
   private boolean isLoaded(String name) {
@@ -455,13 +457,20 @@ public final class Backlog {
     entry.loaded = loaded.name().replicas().isEmpty() || !needsWorker(object, name);
   }
 
-  private Name fetch(String name, RestoreMode mode) {
+  private Name fetch(String name, Request request) {
+    RestoreMode mode = mode(name, request);
+    boolean needsAnswer = FetchRules.needsAnswer(object, name, request, mode);
     Name entry = entry(name);
     entry.fetching = true;
     entry.loaded = true;
     shard.fetches++;
 
     shard.scope.replication().restore(object.key(), name, mode, new Replication.FetchEnd() {
+      @Override
+      public boolean needsAnswer() {
+        return needsAnswer;
+      }
+
       @Override
       public void run() {
         shard.tell(() -> fetchEnded(name, entry, true));
@@ -474,7 +483,7 @@ public final class Backlog {
 
       @Override
       public void overdue() {
-        shard.tell(() -> fetchOverdue(name, entry));
+        shard.tell(() -> fetchOverdue(name, entry, needsAnswer));
       }
     });
     return entry;
@@ -498,9 +507,14 @@ public final class Backlog {
         mayServe ? request -> request.run(object) : request -> request.refuse(INCOMPLETE));
   }
 
-  /** Refuses the requests that would take the name for missing. It stays unfetched, so the next one asks again. */
-  private void fetchOverdue(String name, Name entry) {
-    if (FetchRules.isReplicated(object, name) || shard.scope.durability().isIncomplete()) {
+  /**
+   * Applies the blind writes, and keeps the other requests from taking the name for missing. It stays unfetched, so the next request asks again.
+   *
+   * @param wasAwaited false if the fetch has waited only as long as a blind write does
+   */
+  private void fetchOverdue(String name, Name entry, boolean wasAwaited) {
+    if (shard.scope.durability().isIncomplete()
+        || (wasAwaited && FetchRules.isReplicated(object, name))) {
       fetchEnded(name, entry, false);
       return;
     }
@@ -508,10 +522,10 @@ public final class Backlog {
     entry.fetching = false;
     entry.skipsFetch = true;
     resume(name, entry, request -> {
-      if (request.isBlind()) {
-        request.run(object);
-      } else {
+      if (wasAwaited && !request.isBlind()) {
         request.refuse(Listing.CATCHING_UP);
+      } else {
+        request.run(object);
       }
     });
     entry.skipsFetch = false;

@@ -4,6 +4,7 @@ import io.miso.node.engine.replica.Operation;
 import io.miso.node.engine.table.ObjectReplicas;
 import io.miso.node.engine.types.DataTypes;
 import io.miso.node.operation.BusyException;
+import io.miso.node.operation.CatchingUpException;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.LimitException;
 import io.miso.node.operation.NodeLeftException;
@@ -86,13 +87,19 @@ public interface Request {
             switch (refused.reason()) {
               case BUSY -> new BusyException(refused.message());
               case LIMIT -> new LimitException(refused.message());
-              default ->
-                refused.equals(Shard.STOPPED)
-                    ? new NodeLeftException()
-                    : new UnavailableException(refused.message());
+              default -> unavailable(refused);
             });
       }
     };
+  }
+
+  private static RuntimeException unavailable(Refused refused) {
+    if (refused.equals(Shard.STOPPED)) {
+      return new NodeLeftException();
+    }
+    return refused.equals(Listing.CATCHING_UP)
+        ? new CatchingUpException(refused.message())
+        : new UnavailableException(refused.message());
   }
 
   /**

@@ -20,6 +20,11 @@ public interface Replication {
 
   /** Runs when an initial fetch ends. */
   interface FetchEnd extends Runnable {
+    /** Returns false if the fetch keeps to its timeout even on a node that is loading the function. */
+    default boolean needsAnswer() {
+      return true;
+    }
+
     /** Runs instead of {@link #run} if the fetch timed out, or if no holder answered. */
     default void unanswered() {
       run();

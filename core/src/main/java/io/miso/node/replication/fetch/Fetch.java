@@ -6,6 +6,7 @@ import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents.Restored;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -14,11 +15,11 @@ final class Fetch {
   private static final long EXTENSION_MS = 100;
 
   /**
-   * The peers whose answers a fetch awaits beyond its deadline and its timeout.
+   * How a fetch waits beyond its timeout for an open question. If the answer is still missing then, the fetch ends as overdue.
    *
-   * @param untilMs when the fetch ends as overdue
+   * @param peers tests whether a peer's answer is needed now
    */
-  record Required(Supplier<Stream<FetchTarget>> peers, long untilMs) {}
+  record Patience(Predicate<FetchTarget> peers, long untilMs) {}
 
   /** The question to one peer. */
   private final class Part implements Question {
@@ -84,7 +85,8 @@ final class Fetch {
   private final PeerEvents events;
   private final List<Part> parts;
   private final long timeoutAtMs;
-  private final Required required;
+  private final Supplier<Stream<FetchTarget>> required;
+  private final Patience patience;
   private long deadlineMs;
   private int open;
   private int answers;
@@ -96,6 +98,7 @@ final class Fetch {
    *
    * @param deadlineMs when every peer must have responded
    * @param timeoutAtMs when the fetch also stops waiting for deferred answers
+   * @param required returns the peers whose answers the fetch awaits beyond both times
    */
   Fetch(
       ObjectKey object,
@@ -103,7 +106,8 @@ final class Fetch {
       List<FetchTarget> peers,
       long deadlineMs,
       long timeoutAtMs,
-      Required required,
+      Supplier<Stream<FetchTarget>> required,
+      Patience patience,
       FetchEnd end,
       PeerEvents events) {
     this.object = object;
@@ -111,6 +115,7 @@ final class Fetch {
     this.deadlineMs = deadlineMs;
     this.timeoutAtMs = timeoutAtMs;
     this.required = required;
+    this.patience = patience;
     this.end = end;
     this.events = events;
     this.open = peers.size();
@@ -136,12 +141,14 @@ final class Fetch {
     if (over) {
       return;
     }
-    if (needsAnswer()) {
-      if (deadlineMs < required.untilMs()) {
-        deadlineMs += EXTENSION_MS;
-      } else {
-        end(Restored.TIMEOUT, end::overdue);
-      }
+    boolean isAwaited =
+        parts.stream().anyMatch(part -> !part.closed && patience.peers().test(part.peer));
+    if (needsAnswer() || (isAwaited && deadlineMs < patience.untilMs())) {
+      deadlineMs += EXTENSION_MS;
+      return;
+    }
+    if (isAwaited) {
+      end(Restored.TIMEOUT, end::overdue);
       return;
     }
     if (open == 0) {
@@ -164,7 +171,6 @@ final class Fetch {
 
   private boolean needsAnswer() {
     return required
-        .peers()
         .get()
         .anyMatch(
             peer -> parts.stream().noneMatch(part -> part.hasAnswered && part.peer.equals(peer)));

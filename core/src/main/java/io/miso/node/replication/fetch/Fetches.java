@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -64,14 +65,16 @@ public final class Fetches {
 
   private static final Selection NOBODY = new Selection(List.of(), 0);
 
-  /** A whole object may be large, and a removed node that fetches it has no deadline. */
-  private static final long RELAYED_OBJECT_MS = 30_000;
+  /** A whole object may be large, and a removed node that fetches it has no deadline. A node that is loading must give up first, or it would take the silence for an answer. */
+  private static final long RELAY_MS = 30_000;
+
+  private static final long MAX_CATCH_UP_WAIT_MS = 60_000;
 
   private final Scope scope;
   private final long timeoutMs;
   private final long nearDeadlineMs;
   private final FetchDeadlines deadlines;
-  private final RequiredPeers required;
+  private final Loading loading;
 
   public Fetches(Scope scope, Timer timer) {
     this.scope = scope;
@@ -79,10 +82,7 @@ public final class Fetches {
     this.nearDeadlineMs =
         Math.min(timeoutMs, 2 * scope.settings().near().toMillis() + NEAR_GRACE_MS);
     this.deadlines = new FetchDeadlines(scope.clock(), timer, nearDeadlineMs);
-    this.required = new RequiredPeers(
-        function -> sources(function).filter(peer -> awaits(peer, function)),
-        scope.stored(),
-        scope.waitForNear());
+    this.loading = new Loading(scope.stored());
   }
 
   /** See {@link io.miso.node.engine.table.Replication#restoresAtOnce}. */
@@ -120,7 +120,24 @@ public final class Fetches {
       end.unanswered();
       return;
     }
-    send(object, name, selection, end);
+    String function = object.function();
+    long patienceMs = end.needsAnswer() ? Loading.PATIENCE_MS : 0;
+    send(
+        object,
+        name,
+        selection,
+        patience(peer -> loading.needsAnswerOf(peer, function), function, patienceMs),
+        end);
+  }
+
+  /** Only a reachable peer that has not confirmed the function is worth waiting for. One that cannot save does not answer. */
+  private Fetch.Patience patience(Predicate<FetchTarget> isNeeded, String function, long ms) {
+    return new Fetch.Patience(
+        peer -> isNeeded.test(peer)
+            && peer.isReachable()
+            && !peer.cannotSave
+            && !peer.isCaughtUp(function),
+        scope.clock().steadyMillis() + ms);
   }
 
   /**
@@ -138,7 +155,8 @@ public final class Fetches {
     if (peers.isEmpty()) {
       end.run();
     } else {
-      send(object, name, new Selection(peers, name.isEmpty() ? RELAYED_OBJECT_MS : timeoutMs), end);
+      Selection selection = new Selection(peers, name.isEmpty() ? RELAY_MS : timeoutMs);
+      send(object, name, selection, patience(peer -> true, object.function(), RELAY_MS), end);
     }
   }
 
@@ -234,7 +252,8 @@ public final class Fetches {
     return own.size() == 1 && own.get(0).isAcrossUplink ? own.get(0) : null;
   }
 
-  private void send(ObjectKey object, String name, Selection selection, FetchEnd end) {
+  private void send(
+      ObjectKey object, String name, Selection selection, Fetch.Patience patience, FetchEnd end) {
     long nowMs = scope.clock().steadyMillis();
     Fetch fetch = new Fetch(
         object,
@@ -242,8 +261,8 @@ public final class Fetches {
         selection.peers(),
         nowMs + selection.deadlineMs(),
         nowMs + Math.max(timeoutMs, selection.deadlineMs()),
-        new Fetch.Required(
-            () -> required.of(object.function()), nowMs + required.patienceMs(object.function())),
+        () -> requiredPeers(object.function(), nowMs),
+        patience,
         end,
         scope.events());
     deadlines.add(fetch);
@@ -251,18 +270,47 @@ public final class Fetches {
     selection.peers().forEach(FetchTarget::flush);
   }
 
+  /**
+   * Returns the peers that a fetch awaits beyond its deadline. They did not wait for this node while it was offline, so its replica may be a deleted login. The scan that
+   * is under way delays the answer, and can make a near peer seem far.
+   */
+  private Stream<FetchTarget> requiredPeers(String function, long startMs) {
+    return scope.waitForNear().contains(function)
+            && scope.clock().steadyMillis() - startMs < MAX_CATCH_UP_WAIT_MS
+        ? sources(function).filter(peer -> !peer.isAcrossUplink && awaits(peer, function))
+        : Stream.empty();
+  }
+
   /** Takes the functions that a peer has confirmed. Call this regularly, because a confirmation counts only after peer discovery. */
   public void noteConfirmations(FetchTarget peer) {
     for (String function : peer.caughtUp) {
-      if (firstRound(function).isDone() && scope.view().get().wantsHere(function)) {
-        required.confirmed(function);
+      if (loading.includes(function) && isConfirmedByAll(function)) {
+        loading.end(function);
       }
     }
   }
 
+  /** A holder or a parent that is unreachable counts too, because it may return with data that no other node has. */
+  private boolean isConfirmedByAll(String function) {
+    FunctionView view = scope.view().get();
+    return firstRound(function).isDone()
+        && view.wantsHere(function)
+        && (!view.hasParent() || reachesParent())
+        && Stream.concat(
+                view.holdingPeers(function).stream(), upstreamNodes(function, null, "").stream())
+            .map(scope.peers())
+            .allMatch(peer -> peer != null && peer.isCaughtUp(function));
+  }
+
+  private boolean reachesParent() {
+    Connections connections = scope.topology().connections();
+    return connections.uplinkTo(SiteNames.PARENT) != null
+        || !connections.gateways().isEmpty();
+  }
+
   /** Takes this node's changed membership record. */
   public void ownRow(FunctionRow row) {
-    required.want(FunctionView.wantedIn(row));
+    loading.want(FunctionView.wantedIn(row));
   }
 
   /** @param object null to select for any object of the function */

@@ -52,6 +52,34 @@ final class OverdueFetchCoreTest {
   }
 
   @Test
+  void secondBlindWrite_needsNoAnswer_butTheReadBehindItDoes() {
+    node.add(KEY, 1);
+    assertThat(asked.get(0).proceed().needsAnswer()).isTrue();
+    asked.remove(0).proceed().overdue();
+
+    CompletableFuture<StepResult> second = node.add(KEY, 1);
+    CompletableFuture<Long> queued = node.read(KEY);
+    assertThat(asked.get(0).proceed().needsAnswer()).isFalse();
+    asked.remove(0).proceed().overdue();
+
+    assertThat(second).isCompletedWithValue(TestEngine.count(2));
+    assertThat(queued).isNotDone();
+    assertThat(asked.get(0).proceed().needsAnswer()).isTrue();
+  }
+
+  @Test
+  void blindWriteInModeReads_needsNoAnswer() {
+    TestEngine other = new TestEngine("restore.mode = reads");
+    other.replication.isAlone = false;
+
+    other.add(KEY, 1);
+
+    assertThat(other.replication.asked)
+        .singleElement()
+        .matches(each -> !each.proceed().needsAnswer());
+  }
+
+  @Test
   void nameThatHasArrivedOtherwise_isRead() {
     CompletableFuture<Long> read = node.read(KEY);
     node.join(KEY, 5);

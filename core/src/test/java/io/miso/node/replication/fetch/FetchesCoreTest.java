@@ -16,6 +16,7 @@ import io.miso.node.TestNodes;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.engine.heap.Fullness;
 import io.miso.node.engine.heap.HeapRoom;
+import io.miso.node.engine.heap.HeapUse;
 import io.miso.node.engine.table.Replication.FetchEnd;
 import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.FunctionView;
@@ -294,8 +295,32 @@ final class FetchesCoreTest {
   }
 
   @Test
-  void nodeThatHasLoaded_awaitsANewPeerOnlyUntilTheTimeout() throws Exception {
+  void nodeThatIsLoading_doesNotAwaitAPeerThatItHasNotAsked() {
+    Remote two = remote(2);
+    fetch("a");
+    remote(3);
+
+    two.peer.target().suspected = true;
+    pass(500);
+
+    assertThat(ended).containsExactly("a unanswered");
+  }
+
+  @Test
+  void nodeThatIsLoading_awaitsAnAnswer_withAFullHeapToo() {
+    remote(2);
+    heap.see(new HeapUse(90, 90, 100, 1), true);
+    fetch("a");
+
+    pass(9_000);
+
+    assertThat(ended).containsExactly("a overdue");
+  }
+
+  @Test
+  void nodeThatHasLoaded_awaitsARestartedPeerOnlyUntilTheTimeout() throws Exception {
     firstRound.complete(null);
+    remote(3).caughtUp();
     fetches.noteConfirmations(remote(2).caughtUp().peer.target());
     remote(3);
     fetch("a");
@@ -306,13 +331,22 @@ final class FetchesCoreTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"during discovery", "by one of two", "before the function stopped"})
+  @ValueSource(
+      strings = {
+        "during discovery",
+        "by one of two",
+        "while the other is away",
+        "before the function stopped"
+      })
   void confirmation_doesNotEndTheLoading(String when) throws Exception {
     if (!when.equals("during discovery")) {
       firstRound.complete(null);
     }
-    if (when.equals("by one of two")) {
-      remote(3);
+    Remote three = remote(3);
+    if (when.equals("while the other is away")) {
+      three.peer.streamLost();
+    } else if (!when.equals("by one of two")) {
+      three.caughtUp();
     }
     fetches.noteConfirmations(remote(2).caughtUp().peer.target());
     if (when.equals("before the function stopped")) {

@@ -1,0 +1,41 @@
+package io.miso.node.replication.fetch;
+
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The functions that this node is still loading, so that it may lack any of their data. Their fetches wait beyond the timeout, which a scan or a cold JVM easily exceeds,
+ * or the node would report existing data as missing (docs/adr/0035-initial-fetch.md). Thread-safe.
+ */
+final class Loading {
+  /** Longer than the failure detector needs by default, so that a partition causes no error. Less than the clients' default timeout of a call, so that they learn the reason. */
+  static final long PATIENCE_MS = 9_000;
+
+  private final Set<String> stored;
+
+  /** The wanted functions that all their sources have once confirmed. */
+  private final Set<String> loaded = ConcurrentHashMap.newKeySet();
+
+  /** @param stored the functions of which this node had data at its start */
+  Loading(Set<String> stored) {
+    this.stored = stored;
+  }
+
+  boolean includes(String function) {
+    return !loaded.contains(function);
+  }
+
+  /** Returns true if a fetch waits for a peer that may have more data. A site that has started with data must not depend on its uplink. */
+  boolean needsAnswerOf(FetchTarget peer, String function) {
+    return includes(function) && !(peer.isAcrossUplink && stored.contains(function));
+  }
+
+  void end(String function) {
+    loaded.add(function);
+  }
+
+  /** Takes the wanted functions. The node has to load any other one again. */
+  void want(Set<String> functions) {
+    loaded.retainAll(functions);
+  }
+}
