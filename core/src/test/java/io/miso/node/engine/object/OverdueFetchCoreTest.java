@@ -53,9 +53,10 @@ final class OverdueFetchCoreTest {
 
   @Test
   void secondBlindWrite_needsNoAnswer_butTheReadBehindItDoes() {
-    node.add(KEY, 1);
+    CompletableFuture<StepResult> first = node.add(KEY, 1);
     assertThat(asked.get(0).proceed().needsAnswer()).isTrue();
     asked.remove(0).proceed().overdue();
+    assertThat(first).isCompletedWithValue(TestEngine.count(1));
 
     CompletableFuture<StepResult> second = node.add(KEY, 1);
     CompletableFuture<Long> queued = node.read(KEY);
@@ -72,7 +73,7 @@ final class OverdueFetchCoreTest {
     TestEngine other = new TestEngine("restore.mode = reads");
     other.replication.isAlone = false;
 
-    other.add(KEY, 1);
+    assertThat(other.add(KEY, 1)).isNotDone();
 
     assertThat(other.replication.asked)
         .singleElement()
