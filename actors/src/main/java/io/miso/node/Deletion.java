@@ -7,6 +7,7 @@ import io.miso.node.engine.replica.SessionRecords;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.Damage;
 import io.miso.node.engine.table.DamagedReplicaException;
+import io.miso.node.operation.CatchingUpException;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Deadline;
 import io.miso.node.operation.DeadlinePassedException;
@@ -64,7 +65,7 @@ final class Deletion {
   CompletionStage<Integer> of(String name, @Nullable RestoreMode mode) {
     CompletionStage<Void> fetched = name.isEmpty()
         ? engine.ensureComplete(object, mode)
-        : engine.ensureRestored(object, name, mode);
+        : engine.tryToRestore(object, name, mode);
     return fetched
         .handle(
             (restored, failure) -> failure == null || (!name.isEmpty() && isDamage(failure, life))
@@ -75,10 +76,10 @@ final class Deletion {
         .thenApply(done -> withContent);
   }
 
-  /** The fetch of a name is unavailable only if the name is damaged, the node is incomplete, or it stops. */
+  /** The fetch of a name is unavailable only if the name is damaged, the node is incomplete or catching up, or it stops. */
   static boolean isDamage(Throwable failure, Life life) {
     return failure instanceof UnavailableException
-        && !(failure instanceof NodeLeftException)
+        && !(failure instanceof NodeLeftException || failure instanceof CatchingUpException)
         && !life.node().durability().isIncomplete();
   }
 

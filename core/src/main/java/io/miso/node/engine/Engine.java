@@ -430,6 +430,15 @@ public final class Engine {
     return reply;
   }
 
+  /** Like {@link #ensureRestored}, but also completes if the fetch is overdue. */
+  public CompletableFuture<Void> tryToRestore(
+      ObjectKey object, String name, @Nullable RestoreMode mode) {
+    return ensureRestored(object, name, mode)
+        .exceptionallyCompose(failure -> failure instanceof CatchingUpException
+            ? CompletableFuture.completedFuture(null)
+            : CompletableFuture.failedFuture(failure));
+  }
+
   /** Fetches a whole object, for a request that needs all its names. If the peers' answer is late, this continues like {@link #ensureCaughtUp}. */
   public CompletableFuture<Void> ensureComplete(ObjectKey object, @Nullable RestoreMode mode) {
     CompletableFuture<Void> reply = new CompletableFuture<>();
@@ -535,7 +544,8 @@ public final class Engine {
     Watch watch = table.watch(object, names, ready);
     CompletableFuture<Void> loaded = new CompletableFuture<>();
     watch.beginAfter(loaded);
-    fetchForWatch(object, names.oneName(), mode)
+    // The watch reports data that arrives later.
+    tryToRestore(object, names.oneName(), mode)
         .thenRun(() -> shard(object)
             .enqueue(object, Request.of(loaded, core -> new WatchLoad(core, loaded).start(names))))
         .exceptionally(failure -> {
@@ -543,15 +553,6 @@ public final class Engine {
           return null;
         });
     return watch;
-  }
-
-  /** A watch begins even if the fetch is overdue, because it reports the data once that arrives. */
-  private CompletableFuture<Void> fetchForWatch(
-      ObjectKey object, String name, @Nullable RestoreMode mode) {
-    return ensureRestored(object, name, mode)
-        .exceptionallyCompose(failure -> failure instanceof CatchingUpException
-            ? CompletableFuture.completedFuture(null)
-            : CompletableFuture.failedFuture(failure));
   }
 
   /**

@@ -192,6 +192,11 @@ final class TransactionWaits {
     }
 
     @Override
+    public boolean writes() {
+      return writes || isBlind;
+    }
+
+    @Override
     public boolean isBlind() {
       return isBlind;
     }

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,8 +67,8 @@ public final class Backlog {
     /** Remembers a completed fetch while the name has no replica. */
     private boolean fetched;
 
-    /** Set while the requests run that have waited in vain for a peer's answer. Blind writes then need none. */
-    private boolean skipsFetch;
+    /** Selects the requests that run without a fetch, while those resume that have waited in vain for a peer's answer. */
+    private @Nullable Predicate<Request> skipsFetch;
 
     /** The requests have waited long enough for memory. */
     private boolean overdue;
@@ -209,6 +210,11 @@ public final class Backlog {
         }
 
         @Override
+        public boolean writes() {
+          return writes;
+        }
+
+        @Override
         public @Nullable RestoreMode restoreMode() {
           return request.restoreMode();
         }
@@ -336,7 +342,7 @@ public final class Backlog {
 
   private boolean skipsFetch(String name, Request request) {
     Name entry = names.get(name);
-    return entry != null && entry.skipsFetch && request.isBlind();
+    return entry != null && entry.skipsFetch != null && entry.skipsFetch.test(request);
   }
 
   private boolean isLoaded(String name) {
@@ -508,27 +514,28 @@ public final class Backlog {
   }
 
   /**
-   * Applies the blind writes, and keeps the other requests from taking the name for missing. It stays unfetched, so the next request asks again.
+   * Applies the writes, because a node accepts them in any network, but keeps the reads from taking the name for missing. It stays unfetched, so the next request asks again.
    *
-   * @param wasAwaited false if the fetch has waited only as long as a blind write does
+   * @param wasAwaited false if the fetch has waited only as long as a blind write does, so that the other requests ask again
    */
   private void fetchOverdue(String name, Name entry, boolean wasAwaited) {
     if (shard.scope.durability().isIncomplete()
+        || entry.damaged != null
         || (wasAwaited && FetchRules.isReplicated(object, name))) {
       fetchEnded(name, entry, false);
       return;
     }
     shard.fetches--;
     entry.fetching = false;
-    entry.skipsFetch = true;
+    entry.skipsFetch = wasAwaited ? Request::writes : Request::isBlind;
     resume(name, entry, request -> {
-      if (wasAwaited && !request.isBlind()) {
+      if (wasAwaited && !request.writes()) {
         request.refuse(Listing.CATCHING_UP);
       } else {
         request.run(object);
       }
     });
-    entry.skipsFetch = false;
+    entry.skipsFetch = null;
   }
 
   private Name throttle(String name) {

@@ -33,6 +33,11 @@ public interface Request {
     return false;
   }
 
+  /** Returns true if the request may change a replica. It then runs even if its initial fetch is overdue. */
+  default boolean writes() {
+    return false;
+  }
+
   /** Returns the same request in a client's mode. */
   default Request in(@Nullable RestoreMode mode) {
     return mode == null ? this : new Derived(this, this::run, mode);
@@ -121,6 +126,11 @@ public interface Request {
 
     public OnCrdt(CrdtKey key, Operation operation, int steps, @Nullable RestoreMode restoreMode) {
       this(key, operation, steps, ObjectReplicas.hash(key), restoreMode);
+    }
+
+    @Override
+    public boolean writes() {
+      return !operation.updates().isEmpty();
     }
 
     @Override

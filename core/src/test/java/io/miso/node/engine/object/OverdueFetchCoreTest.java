@@ -2,12 +2,15 @@ package io.miso.node.engine.object;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miso.crdt.CrdtType;
+import io.miso.crdt.Value;
 import io.miso.node.engine.replica.Operation;
 import io.miso.node.engine.table.RecordedReplication.Asked;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Deadline;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.StepResult;
+import io.miso.node.operation.Update;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -49,6 +52,16 @@ final class OverdueFetchCoreTest {
     asked.remove(0).proceed().overdue();
 
     assertThat(later).isCompletedWithValue(Listing.CATCHING_UP);
+  }
+
+  @Test
+  void removal_isApplied() {
+    CrdtKey set = new CrdtKey(KEY.object(), "set", CrdtType.OR_SET);
+    CompletableFuture<StepResult> removal = node.change(set, new Update.SetRemove(Value.of(1)));
+
+    asked.remove(0).proceed().overdue();
+
+    assertThat(TestEngine.done(removal)).isNotInstanceOf(StepResult.Refused.class);
   }
 
   @Test
