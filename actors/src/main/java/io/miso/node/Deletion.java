@@ -7,7 +7,6 @@ import io.miso.node.engine.replica.SessionRecords;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.Damage;
 import io.miso.node.engine.table.DamagedReplicaException;
-import io.miso.node.operation.CatchingUpException;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Deadline;
 import io.miso.node.operation.DeadlinePassedException;
@@ -65,7 +64,7 @@ final class Deletion {
   CompletionStage<Integer> of(String name, @Nullable RestoreMode mode) {
     CompletionStage<Void> fetched = name.isEmpty()
         ? engine.ensureComplete(object, mode)
-        : engine.tryToRestore(object, name, mode);
+        : engine.ensureRestored(object, name, mode);
     return fetched
         .handle(
             (restored, failure) -> failure == null || (!name.isEmpty() && isDamage(failure, life))
@@ -76,10 +75,10 @@ final class Deletion {
         .thenApply(done -> withContent);
   }
 
-  /** The fetch of a name is unavailable only if the name is damaged, the node is incomplete or catching up, or it stops. */
+  /** The fetch of a name is unavailable only if the name is damaged, the node is incomplete, or it stops. */
   static boolean isDamage(Throwable failure, Life life) {
     return failure instanceof UnavailableException
-        && !(failure instanceof NodeLeftException || failure instanceof CatchingUpException)
+        && !(failure instanceof NodeLeftException)
         && !life.node().durability().isIncomplete();
   }
 

@@ -1,13 +1,8 @@
 package io.miso.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.miso.node.operation.NodeOperations;
-import io.miso.node.operation.ObjectKey;
 import io.miso.node.simulation.SimulatedCluster;
-import io.miso.sdk.MisoException;
 import io.miso.sdk.PNCounter;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
@@ -34,34 +29,14 @@ final class FirstLoadTest {
   }
 
   @Test
-  void peerThatIsReachableButDoesNotAnswer_failsTheRead() {
+  void peerThatIsReachableButDoesNotAnswer_countsAsPartitioned() {
     stallRequests();
-    PNCounter stock = stock(1);
 
-    assertThatThrownBy(stock::getValue)
-        .isInstanceOf(MisoException.Unavailable.class)
-        .hasMessageContaining("still receiving");
+    assertThat(stock(1).add(1)).isOne();
 
     nodes.cluster().network().restore();
     nodes.advance(Duration.ofSeconds(30));
-    assertThat(stock.getValue()).isEqualTo(7);
-  }
-
-  @Test
-  void thatPeer_failsTheSearchForANameToo() {
-    stallRequests();
-    NodeOperations node = nodes.cluster().node(1).operations();
-
-    assertThatThrownBy(() -> nodes.cluster().await(node.find(ObjectKey.defaultOf("shop"), "stock")))
-        .hasMessageContaining("still receiving");
-  }
-
-  @Test
-  void deletion_isAccepted_inSpiteOfThatPeer() {
-    stallRequests();
-
-    assertThatCode(() -> nodes.miso(1, "shop").statefulObject().deleteCrdt("stock"))
-        .doesNotThrowAnyException();
+    assertThat(stock(1).getValue()).isEqualTo(8);
   }
 
   @Test

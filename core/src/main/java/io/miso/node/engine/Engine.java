@@ -46,7 +46,6 @@ import io.miso.node.function.FunctionUses;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.BatchOutcome;
 import io.miso.node.operation.BatchStep;
-import io.miso.node.operation.CatchingUpException;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.LimitException;
 import io.miso.node.operation.NodeLeftException;
@@ -56,6 +55,7 @@ import io.miso.node.operation.RestoreMode;
 import io.miso.node.operation.SessionId;
 import io.miso.node.operation.SessionRequest;
 import io.miso.node.operation.Transaction;
+import io.miso.node.operation.UnavailableException;
 import io.miso.node.operation.UnsavedException;
 import io.miso.node.operation.WatchedNames;
 import io.miso.node.runtime.Core;
@@ -430,15 +430,6 @@ public final class Engine {
     return reply;
   }
 
-  /** Like {@link #ensureRestored}, but also completes if the fetch is overdue. */
-  public CompletableFuture<Void> tryToRestore(
-      ObjectKey object, String name, @Nullable RestoreMode mode) {
-    return ensureRestored(object, name, mode)
-        .exceptionallyCompose(failure -> failure instanceof CatchingUpException
-            ? CompletableFuture.completedFuture(null)
-            : CompletableFuture.failedFuture(failure));
-  }
-
   /** Fetches a whole object, for a request that needs all its names. If the peers' answer is late, this continues like {@link #ensureCaughtUp}. */
   public CompletableFuture<Void> ensureComplete(ObjectKey object, @Nullable RestoreMode mode) {
     CompletableFuture<Void> reply = new CompletableFuture<>();
@@ -452,7 +443,7 @@ public final class Engine {
     return reply;
   }
 
-  /** Completes once this node has caught up on a function that it runs. Fails with a {@link CatchingUpException} if that takes more than a few seconds. */
+  /** Completes once this node has caught up on a function that it runs. Fails with an {@link UnavailableException} if that takes more than a few seconds. */
   public CompletableFuture<Void> ensureCaughtUp(String function) {
     CompletableFuture<Void> reply = new CompletableFuture<>();
     whenCaughtUp(function, reply);
@@ -464,7 +455,7 @@ public final class Engine {
       if (isCaughtUp) {
         completeWhenVisible(reply);
       } else {
-        reply.completeExceptionally(new CatchingUpException(Listing.CATCHING_UP.message()));
+        reply.completeExceptionally(new UnavailableException(Listing.CATCHING_UP.message()));
       }
     });
   }
@@ -544,8 +535,7 @@ public final class Engine {
     Watch watch = table.watch(object, names, ready);
     CompletableFuture<Void> loaded = new CompletableFuture<>();
     watch.beginAfter(loaded);
-    // The watch reports data that arrives later.
-    tryToRestore(object, names.oneName(), mode)
+    ensureRestored(object, names.oneName(), mode)
         .thenRun(() -> shard(object)
             .enqueue(object, Request.of(loaded, core -> new WatchLoad(core, loaded).start(names))))
         .exceptionally(failure -> {

@@ -192,11 +192,6 @@ final class TransactionWaits {
     }
 
     @Override
-    public boolean writes() {
-      return writes || isBlind;
-    }
-
-    @Override
     public boolean isBlind() {
       return isBlind;
     }

@@ -92,17 +92,6 @@ final class FirstRoundGate implements Replication {
         asking.remove(asked);
         proceed.unanswered();
       }
-
-      @Override
-      public boolean needsAnswer() {
-        return proceed.needsAnswer();
-      }
-
-      @Override
-      public void overdue() {
-        asking.remove(asked);
-        proceed.overdue();
-      }
     });
     if (open) {
       ask.run();

@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,9 +65,6 @@ public final class Backlog {
 
     /** Remembers a completed fetch while the name has no replica. */
     private boolean fetched;
-
-    /** Selects the requests that run without a fetch, while those resume that have waited in vain for a peer's answer. */
-    private @Nullable Predicate<Request> skipsFetch;
 
     /** The requests have waited long enough for memory. */
     private boolean overdue;
@@ -155,9 +151,7 @@ public final class Backlog {
       } else if (needsUnreachablePeer(name)) {
         request.refuse(INCOMPLETE);
         return false;
-      } else if (!object.isFetched(name)
-          && !skipsFetch(name, request)
-          && !fetchesAtOnce(name, request)) {
+      } else if (!object.isFetched(name) && !fetchesAtOnce(name, request)) {
         if (shard.fetches >= Shard.MAX_FETCHES) {
           request.refuse(new Refused(
               Reason.BUSY,
@@ -165,7 +159,7 @@ public final class Backlog {
               "too many operations are waiting for an initial fetch from peers; try again"));
           return false;
         }
-        entry = fetch(name, request);
+        entry = fetch(name, mode(name, request));
       } else if (entry != null && entry.damaged != null) {
         request.refuse(requireNonNull(refusalOfDamage(name)));
         return false;
@@ -207,11 +201,6 @@ public final class Backlog {
           if (admit(name, this, writes)) {
             countdown.next();
           }
-        }
-
-        @Override
-        public boolean writes() {
-          return writes;
         }
 
         @Override
@@ -336,13 +325,7 @@ public final class Backlog {
 
   /** Returns true if an admitted request leaves a new name's fetch for later. */
   boolean defersFetch(String name, Request request) {
-    return !object.isFetched(name)
-        && (skipsFetch(name, request) || mode(name, request) == RestoreMode.READS);
-  }
-
-  private boolean skipsFetch(String name, Request request) {
-    Name entry = names.get(name);
-    return entry != null && entry.skipsFetch != null && entry.skipsFetch.test(request);
+    return !object.isFetched(name) && mode(name, request) == RestoreMode.READS;
   }
 
   private boolean isLoaded(String name) {
@@ -463,20 +446,13 @@ public final class Backlog {
     entry.loaded = loaded.name().replicas().isEmpty() || !needsWorker(object, name);
   }
 
-  private Name fetch(String name, Request request) {
-    RestoreMode mode = mode(name, request);
-    boolean needsAnswer = FetchRules.needsAnswer(object, name, request, mode);
+  private Name fetch(String name, RestoreMode mode) {
     Name entry = entry(name);
     entry.fetching = true;
     entry.loaded = true;
     shard.fetches++;
 
     shard.scope.replication().restore(object.key(), name, mode, new Replication.FetchEnd() {
-      @Override
-      public boolean needsAnswer() {
-        return needsAnswer;
-      }
-
       @Override
       public void run() {
         shard.tell(() -> fetchEnded(name, entry, true));
@@ -485,11 +461,6 @@ public final class Backlog {
       @Override
       public void unanswered() {
         shard.tell(() -> fetchEnded(name, entry, false));
-      }
-
-      @Override
-      public void overdue() {
-        shard.tell(() -> fetchOverdue(name, entry, needsAnswer));
       }
     });
     return entry;
@@ -511,31 +482,6 @@ public final class Backlog {
         name,
         entry,
         mayServe ? request -> request.run(object) : request -> request.refuse(INCOMPLETE));
-  }
-
-  /**
-   * Applies the writes, because a node accepts them in any network, but keeps the reads from taking the name for missing. It stays unfetched, so the next request asks again.
-   *
-   * @param wasAwaited false if the fetch has waited only as long as a blind write does, so that the other requests ask again
-   */
-  private void fetchOverdue(String name, Name entry, boolean wasAwaited) {
-    if (shard.scope.durability().isIncomplete()
-        || entry.damaged != null
-        || (wasAwaited && FetchRules.isReplicated(object, name))) {
-      fetchEnded(name, entry, false);
-      return;
-    }
-    shard.fetches--;
-    entry.fetching = false;
-    entry.skipsFetch = wasAwaited ? Request::writes : Request::isBlind;
-    resume(name, entry, request -> {
-      if (wasAwaited && !request.writes()) {
-        request.refuse(Listing.CATCHING_UP);
-      } else {
-        request.run(object);
-      }
-    });
-    entry.skipsFetch = null;
   }
 
   private Name throttle(String name) {

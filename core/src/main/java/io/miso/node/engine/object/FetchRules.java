@@ -38,19 +38,8 @@ public final class FetchRules {
     return mode == RestoreMode.READS && !request.isBlind() ? RestoreMode.NEAR : mode;
   }
 
-  /**
-   * Returns true if a request waits for a slow peer on a node that is loading its function. A blind write does so only for its result, so only if its mode asks peers, and only
-   * once.
-   */
-  static boolean needsAnswer(ObjectCore object, String name, Request request, RestoreMode mode) {
-    CrdtHandle replica = object.any(name);
-    return !request.isBlind()
-        || ((mode == RestoreMode.NEAR || mode == RestoreMode.ALWAYS)
-            && (replica == null || !replica.hasContent()));
-  }
-
   /** Returns true if the name has content from a peer or from disk. Replication keeps that current on a node that has caught up. */
-  static boolean isReplicated(ObjectCore object, String name) {
+  private static boolean isReplicated(ObjectCore object, String name) {
     for (CrdtHandle replica : object.ofName(name)) {
       if (replica.hasContent() && replica.published().joinedVersion() > 0) {
         return true;

@@ -5,7 +5,7 @@ import io.miso.node.operation.Outcome.Refused;
 
 /** The rules for requests that need all names of an object or function. */
 public final class Listing {
-  /** The refusal of such a request while names are still arriving, and of one for a name that may be among them. */
+  /** The refusal of such a request while names are still arriving. */
   public static final Refused CATCHING_UP = new Refused(
       Reason.UNAVAILABLE,
       "",

@@ -4,7 +4,6 @@ import io.miso.node.engine.replica.Operation;
 import io.miso.node.engine.table.ObjectReplicas;
 import io.miso.node.engine.types.DataTypes;
 import io.miso.node.operation.BusyException;
-import io.miso.node.operation.CatchingUpException;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.LimitException;
 import io.miso.node.operation.NodeLeftException;
@@ -30,11 +29,6 @@ public interface Request {
 
   /** Returns true if the request takes effect whatever the earlier state. In restore mode {@code reads} it asks no peer. */
   default boolean isBlind() {
-    return false;
-  }
-
-  /** Returns true if the request may change a replica. It then runs even if its initial fetch is overdue. */
-  default boolean writes() {
     return false;
   }
 
@@ -92,19 +86,13 @@ public interface Request {
             switch (refused.reason()) {
               case BUSY -> new BusyException(refused.message());
               case LIMIT -> new LimitException(refused.message());
-              default -> unavailable(refused);
+              default ->
+                refused.equals(Shard.STOPPED)
+                    ? new NodeLeftException()
+                    : new UnavailableException(refused.message());
             });
       }
     };
-  }
-
-  private static RuntimeException unavailable(Refused refused) {
-    if (refused.equals(Shard.STOPPED)) {
-      return new NodeLeftException();
-    }
-    return refused.equals(Listing.CATCHING_UP)
-        ? new CatchingUpException(refused.message())
-        : new UnavailableException(refused.message());
   }
 
   /**
@@ -126,11 +114,6 @@ public interface Request {
 
     public OnCrdt(CrdtKey key, Operation operation, int steps, @Nullable RestoreMode restoreMode) {
       this(key, operation, steps, ObjectReplicas.hash(key), restoreMode);
-    }
-
-    @Override
-    public boolean writes() {
-      return !operation.updates().isEmpty();
     }
 
     @Override

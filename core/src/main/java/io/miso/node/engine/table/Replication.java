@@ -20,19 +20,9 @@ public interface Replication {
 
   /** Runs when an initial fetch ends. */
   interface FetchEnd extends Runnable {
-    /** Returns false if the fetch keeps to its timeout even on a node that is loading the function. */
-    default boolean needsAnswer() {
-      return true;
-    }
-
     /** Runs instead of {@link #run} if the fetch timed out, or if no holder answered. */
     default void unanswered() {
       run();
-    }
-
-    /** Runs instead of {@link #unanswered} if a reachable peer has not answered, although this node may lack any of its data. */
-    default void overdue() {
-      unanswered();
     }
   }
 

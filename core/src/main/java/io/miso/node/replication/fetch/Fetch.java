@@ -15,9 +15,9 @@ final class Fetch {
   private static final long EXTENSION_MS = 100;
 
   /**
-   * How a fetch waits beyond its timeout for an open question. If the answer is still missing then, the fetch ends as overdue.
+   * How a fetch waits beyond its timeout for an open question.
    *
-   * @param peers tests whether a peer's answer is needed now
+   * @param peers tests whether a peer's answer is still needed
    */
   record Patience(Predicate<FetchTarget> peers, long untilMs) {}
 
@@ -141,14 +141,8 @@ final class Fetch {
     if (over) {
       return;
     }
-    boolean isAwaited =
-        parts.stream().anyMatch(part -> !part.closed && patience.peers().test(part.peer));
-    if (needsAnswer() || (isAwaited && deadlineMs < patience.untilMs())) {
+    if (needsAnswer() || isPatient()) {
       deadlineMs += EXTENSION_MS;
-      return;
-    }
-    if (isAwaited) {
-      end(Restored.TIMEOUT, end::overdue);
       return;
     }
     if (open == 0) {
@@ -169,6 +163,11 @@ final class Fetch {
     }
   }
 
+  private boolean isPatient() {
+    return deadlineMs < patience.untilMs()
+        && parts.stream().anyMatch(part -> !part.closed && patience.peers().test(part.peer));
+  }
+
   private boolean needsAnswer() {
     return required
         .get()
@@ -186,14 +185,15 @@ final class Fetch {
   }
 
   private void end(Restored result) {
-    end(result, answers > 0 && result != Restored.TIMEOUT ? end : end::unanswered);
-  }
-
-  private void end(Restored result, Runnable callback) {
-    if (!over) {
-      over = true;
-      events.restored(result);
-      callback.run();
+    if (over) {
+      return;
+    }
+    over = true;
+    events.restored(result);
+    if (answers > 0 && result != Restored.TIMEOUT) {
+      end.run();
+    } else {
+      end.unanswered();
     }
   }
 }

@@ -100,11 +100,12 @@ public final class Fetches {
   /** See {@link io.miso.node.engine.table.Replication#restore}. */
   @SuppressWarnings("FutureReturnValueIgnored") // starting a fetch does not fail
   public void fetch(ObjectKey object, String name, RestoreMode mode, FetchEnd end) {
+    long requestedMs = scope.clock().steadyMillis();
     CompletableFuture<Void> discovered = firstRound(object.function());
     if (discovered.isDone()) {
-      start(object, name, mode, end);
+      start(object, name, mode, requestedMs, end);
     } else {
-      discovered.whenComplete((done, failure) -> start(object, name, mode, end));
+      discovered.whenComplete((done, failure) -> start(object, name, mode, requestedMs, end));
     }
   }
 
@@ -113,7 +114,8 @@ public final class Fetches {
     return scope.firstRound().apply(function).toCompletableFuture();
   }
 
-  private void start(ObjectKey object, String name, RestoreMode mode, FetchEnd end) {
+  private void start(
+      ObjectKey object, String name, RestoreMode mode, long requestedMs, FetchEnd end) {
     Selection selection = select(object.function(), object, name, mode);
     if (selection.peers().isEmpty()) {
       scope.events().restored(Restored.NOTHING);
@@ -121,7 +123,7 @@ public final class Fetches {
       return;
     }
     String function = object.function();
-    long patienceMs = end.needsAnswer() ? Loading.PATIENCE_MS : 0;
+    long patienceMs = Loading.patienceMs(scope.clock().steadyMillis() - requestedMs);
     send(
         object,
         name,

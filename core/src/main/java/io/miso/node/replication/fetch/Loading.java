@@ -8,8 +8,11 @@ import java.util.concurrent.ConcurrentHashMap;
  * or the node would report existing data as missing (docs/adr/0035-initial-fetch.md). Thread-safe.
  */
 final class Loading {
-  /** Longer than the failure detector needs by default, so that a partition causes no error. Less than the clients' default timeout of a call, so that they learn the reason. */
-  static final long PATIENCE_MS = 9_000;
+  /** Just under the clients' default timeout of a call. A peer that has not answered by then counts as unreachable, because a node serves in any network. */
+  private static final long PATIENCE_MS = 9_000;
+
+  /** A JVM that was slow to discover its peers is slow to get their answers too. */
+  private static final long MIN_PATIENCE_MS = 4_000;
 
   private final Set<String> stored;
 
@@ -19,6 +22,11 @@ final class Loading {
   /** @param stored the functions of which this node had data at its start */
   Loading(Set<String> stored) {
     this.stored = stored;
+  }
+
+  /** Returns how long a fetch may wait, if its request has already waited for peer discovery. */
+  static long patienceMs(long waitedMs) {
+    return Math.max(MIN_PATIENCE_MS, PATIENCE_MS - waitedMs);
   }
 
   boolean includes(String function) {

@@ -45,6 +45,7 @@ import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One node's fetches from two peers, frame by frame. */
@@ -279,7 +280,23 @@ final class FetchesCoreTest {
     fetch("too slow");
     pass(9_000);
 
-    assertThat(ended).containsExactly("slow", "too slow overdue");
+    assertThat(ended).containsExactly("slow", "too slow unanswered");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2000, 7000", "8000, 4000"})
+  void waitForDiscovery_shortensTheWaitForTheAnswer_toAtLeastFourSeconds(
+      long discoveryMs, long answerMs) {
+    remote(2);
+    fetches.fetch(OBJECT, "a", RestoreMode.NEAR, end("a"));
+    pass(discoveryMs);
+    firstRound.complete(null);
+
+    pass(answerMs - 1);
+    assertThat(ended).isEmpty();
+    pass(1);
+
+    assertThat(ended).containsExactly("a unanswered");
   }
 
   @Test
@@ -312,9 +329,9 @@ final class FetchesCoreTest {
     heap.see(new HeapUse(90, 90, 100, 1), true);
     fetch("a");
 
-    pass(9_000);
+    pass(8_900);
 
-    assertThat(ended).containsExactly("a overdue");
+    assertThat(ended).isEmpty();
   }
 
   @Test
@@ -355,9 +372,9 @@ final class FetchesCoreTest {
     remote(3);
     fetch("a");
 
-    pass(9_000);
+    pass(8_900);
 
-    assertThat(ended).containsExactly("a overdue");
+    assertThat(ended).isEmpty();
   }
 
   @Test
@@ -510,11 +527,6 @@ final class FetchesCoreTest {
       @Override
       public void unanswered() {
         ended.add(name + " unanswered");
-      }
-
-      @Override
-      public void overdue() {
-        ended.add(name + " overdue");
       }
     };
   }
