@@ -99,6 +99,29 @@ final class UnevenTombstonesSimTest {
   }
 
   @Test
+  void hubThatRemembersTheTombstone_removesTheOldElementsOfAValueThatReturnsWithANewOne() {
+    Machine hub = fleet.start(Site.ROOT);
+    Machine removed = fleet.start(Site.ROOT);
+    Machine reader = fleet.start(new Site("north", List.of(), List.of("catalog:")));
+    removed.redis("SADD catalog:teas old");
+    fleet.settle();
+    removed.disconnect().redis("SADD catalog:teas new");
+    hub.redis("DEL catalog:teas");
+    fleet.outlastMembership();
+    fleet.outlastTombstones();
+    assertThat(hub.disk().states()).isEmpty();
+
+    removed.bringOnline();
+    fleet.settle();
+
+    for (Machine machine : List.of(hub, removed, reader)) {
+      assertThat(machine.redis("SMEMBERS catalog:teas"))
+          .as("on %s%n%s", machine, fleet.timeline)
+          .isEqualTo("[new]");
+    }
+  }
+
+  @Test
   void deletionOfAStaleReplica_staysInItsSite_ifThePrefixIsAddedAgain() {
     Machine hub = fleet.start(Site.ROOT);
     Machine first = fleet.start(NORTH.with("offer:"));

@@ -524,17 +524,26 @@ public final class ObjectCore implements CrdtHandle.Owner {
 
   private void joinIntact(Incoming theirs, List<LargeJoin> prepared, JoinReport report) {
     Replica known = find(theirs.key());
-    JoinReport.Revivals revivals = report.revivals();
-    Crdt<?> tombstone = isAbsent(known)
-        ? scope().collected().covering(theirs.key(), theirs.state()).orElse(null)
-        : null;
-    if (tombstone == null) {
-      if (!isAbsent(known) || !isLongExpired(theirs)) {
-        joinInto(known, theirs, prepared, report);
+    if (isAbsent(known)) {
+      Crdt<?> dropped = scope().collected().recent(theirs.key()).orElse(null);
+      boolean addsNothing =
+          dropped != null && Crdt.join(dropped, theirs.state()).equals(dropped);
+      if (dropped != null && (addsNothing || Removals.affect(dropped, theirs.state()))) {
+        repeatDeletion(known, theirs, dropped, report);
+        known = find(theirs.key());
       }
-    } else if (revivals != null
-        && isVisible(theirs)
-        && scope().collected().isRestorable(theirs.key())) {
+      if (addsNothing || isLongExpired(theirs)) {
+        return;
+      }
+    }
+    joinInto(known, theirs, prepared, report);
+  }
+
+  /** Restores a dropped tombstone and sends it again, because a peer has some of its writes. */
+  private void repeatDeletion(
+      @Nullable Replica known, Incoming theirs, Crdt<?> tombstone, JoinReport report) {
+    JoinReport.Revivals revivals = report.revivals();
+    if (revivals != null && isVisible(theirs) && scope().collected().isRestorable(theirs.key())) {
       joinInto(
           known,
           new Incoming(theirs.key(), tombstone, true),

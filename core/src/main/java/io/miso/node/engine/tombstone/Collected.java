@@ -53,16 +53,11 @@ public final class Collected {
         .map(Published::transientState);
   }
 
-  /** Returns the dropped tombstone if a peer's state, for a CRDT without a local replica, adds nothing to it. */
-  public synchronized Optional<Crdt<?>> covering(CrdtKey key, Crdt<?> theirs) {
-    Published last = dropped == null ? null : dropped.get(key, clock.steadyMillis());
-    if (last == null) {
-      return Optional.empty();
-    }
-    Crdt<?> tombstone = last.transientState();
-    return Crdt.join(tombstone, theirs).equals(tombstone)
-        ? Optional.of(tombstone)
-        : Optional.empty();
+  /** Returns the tombstone that was dropped under a key, if a late message may still have its writes. */
+  public synchronized Optional<Crdt<?>> recent(CrdtKey key) {
+    return Optional.ofNullable(dropped)
+        .map(ring -> ring.get(key, clock.steadyMillis()))
+        .map(Published::transientState);
   }
 
   /** Returns true if a dropped tombstone may be replicated again. A site that shares a prefix again must not spread its deletions of stale replicas. */
