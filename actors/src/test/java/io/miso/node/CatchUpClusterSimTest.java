@@ -155,18 +155,38 @@ final class CatchUpClusterSimTest {
     }
   }
 
-  @Test
-  void newSite_isStillLoading_afterItsUplinkWasDown() {
+  @ParameterizedTest(name = "on node {0}")
+  @ValueSource(ints = {SHOP, BEHIND_SHOP})
+  void newSite_isStillLoading_afterItsUplinkWasDown(int node) {
     try (Sites sites = withSlowUplink()) {
       sites.run(SHOP, BEHIND_SHOP);
       sites.advance(1);
-      sites.cluster.network().cut(sites.cluster.node(CLOUD), sites.cluster.node(SHOP));
+      breakUplink(sites);
       sites.advance(2);
       sites.cluster.network().heal();
       sites.advance(5);
       delayParent(sites, 1_000);
 
-      assertAllExist(sites, SHOP);
+      assertThatThrownBy(() -> objectIds(sites, node)).hasMessageContaining("still receiving");
+      assertAllExist(sites, node);
+    }
+  }
+
+  @Test
+  void nodeThatHasLoaded_lists_whileItsGatewayCatchesUpAfterAnOutage() {
+    try (Sites sites = withSlowUplink()) {
+      sites.run(SHOP, BEHIND_SHOP);
+      sites.advance(120);
+      breakUplink(sites);
+      for (int i = 0; i < OBJECTS; i++) {
+        sites.add(CLOUD, counter("a/" + Long.toHexString(i * 0x9E3779B97F4A7C15L)), 1);
+      }
+      sites.advance(2);
+      sites.cluster.network().heal();
+      sites.advance(5);
+
+      assertThat(objectIds(sites, BEHIND_SHOP)).hasSize(OBJECTS);
+      assertThat(function(sites, SHOP).getCatchingUp()).isTrue();
     }
   }
 
@@ -205,6 +225,11 @@ final class CatchUpClusterSimTest {
     sites.cluster.crash(SHOP);
     sites.cluster.restart(SHOP);
     sites.advance(3);
+  }
+
+  private static void breakUplink(Sites sites) {
+    sites.cluster.network().cut(sites.cluster.node(CLOUD), sites.cluster.node(SHOP));
+    sites.cluster.network().breakStreams(sites.cluster.node(CLOUD), sites.cluster.node(SHOP));
   }
 
   private static void delayParent(Sites sites, int ms) {

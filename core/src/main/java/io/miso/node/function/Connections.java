@@ -116,6 +116,11 @@ public final class Connections {
     return gateways;
   }
 
+  /** Returns true if this node or a reachable peer has a working uplink to the parent. */
+  public boolean reachesParent() {
+    return uplinkTo(SiteNames.PARENT) != null || !gateways.isEmpty();
+  }
+
   /** Returns true if a reachable peer has a working uplink with a neighbouring site. */
   public boolean isLinked(NodeId peer, String key) {
     return routesOf(peer).sites().containsKey(key);

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.miso.grpc.replication.v1.Routes;
 import io.miso.grpc.replication.v1.SiteRoute;
 import io.miso.node.identity.NodeId;
+import io.miso.node.site.SiteNames;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,8 +36,12 @@ public record PeerRoutes(
         .collect(Collectors.toSet());
   }
 
-  boolean isKnown() {
+  public boolean isKnown() {
     return version > 0;
+  }
+
+  public boolean reachesParent() {
+    return sites.containsKey(SiteNames.PARENT);
   }
 
   boolean misses(NodeId node) {

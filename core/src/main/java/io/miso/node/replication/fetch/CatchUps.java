@@ -2,7 +2,6 @@ package io.miso.node.replication.fetch;
 
 import io.miso.grpc.replication.v1.CatchUp;
 import io.miso.grpc.replication.v1.PeerFrame;
-import io.miso.node.engine.heap.Fullness;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
@@ -10,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,13 +87,13 @@ final class CatchUps {
   }
 
   /** Notes that this node may have missed writes of the peer to some functions. */
-  void fellBehind(Fullness refused) {
-    caughtUp.removeIf(refused::includes);
-    awaited.keySet().removeIf(refused::includes);
+  void fellBehind(Predicate<String> functions) {
+    caughtUp.removeIf(functions);
+    awaited.keySet().removeIf(functions);
   }
 
   void streamEnded() {
-    fellBehind(Fullness.ALL);
+    fellBehind(function -> true);
     owed.clear();
   }
 

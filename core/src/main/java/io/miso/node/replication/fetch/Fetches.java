@@ -223,10 +223,10 @@ public final class Fetches {
   /** Returns the nodes that a fetch from the parent site goes through: the parent's own, or else the peers that have an uplink. */
   private List<NodeId> upstreamNodes(String function, @Nullable ObjectKey object, String name) {
     Connections connections = scope.topology().connections();
-    UplinkState uplink = connections.uplinkTo(SiteNames.PARENT);
-    if (uplink == null && connections.gateways().isEmpty()) {
+    if (!connections.reachesParent()) {
       return List.of();
     }
+    UplinkState uplink = connections.uplinkTo(SiteNames.PARENT);
     NeighbourSite parent = scope.view().get().sites().get(SiteNames.PARENT);
     Grant grant =
         uplink != null ? uplink.link().grant() : parent != null ? parent.grant() : Grant.ALL;
@@ -273,14 +273,19 @@ public final class Fetches {
   }
 
   /**
-   * Returns the peers that a fetch awaits beyond its deadline. They did not wait for this node while it was offline, so its replica may be a deleted login. The scan that
-   * is under way delays the answer, and can make a near peer seem far.
+   * Returns the peers that a fetch awaits beyond its deadline. They did not wait for this node while it was offline, so its replica may be a deleted login. The running
+   * scan delays the answer, and can make a near peer seem far.
    */
   private Stream<FetchTarget> requiredPeers(String function, long startMs) {
     return scope.waitForNear().contains(function)
             && scope.clock().steadyMillis() - startMs < MAX_CATCH_UP_WAIT_MS
         ? sources(function).filter(peer -> !peer.isAcrossUplink && awaits(peer, function))
         : Stream.empty();
+  }
+
+  /** See {@link Loading#needsParent}. */
+  public boolean isLoadingFromParent(String function) {
+    return loading.needsParent(function);
   }
 
   /** Takes the functions that a peer has confirmed. Call this regularly, because a confirmation counts only after peer discovery. */
@@ -297,17 +302,11 @@ public final class Fetches {
     FunctionView view = scope.view().get();
     return firstRound(function).isDone()
         && view.wantsHere(function)
-        && (!view.hasParent() || reachesParent())
+        && (!view.hasParent() || scope.topology().connections().reachesParent())
         && Stream.concat(
                 view.holdingPeers(function).stream(), upstreamNodes(function, null, "").stream())
             .map(scope.peers())
             .allMatch(peer -> peer != null && peer.isCaughtUp(function));
-  }
-
-  private boolean reachesParent() {
-    Connections connections = scope.topology().connections();
-    return connections.uplinkTo(SiteNames.PARENT) != null
-        || !connections.gateways().isEmpty();
   }
 
   /** Takes this node's changed membership record. */

@@ -35,7 +35,12 @@ final class Loading {
 
   /** Returns true if a fetch waits for a peer that may have more data. A site that has started with data must not depend on its uplink. */
   boolean needsAnswerOf(FetchTarget peer, String function) {
-    return includes(function) && !(peer.isAcrossUplink && stored.contains(function));
+    return peer.isAcrossUplink ? needsParent(function) : includes(function);
+  }
+
+  /** Returns true if the node may lack any of the parent site's data. */
+  boolean needsParent(String function) {
+    return includes(function) && !stored.contains(function);
   }
 
   void end(String function) {

@@ -24,6 +24,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** The initial fetches between this node and one peer, in both directions. It runs on the peer's actor; time is an input. */
@@ -207,8 +208,14 @@ public final class PeerFetches {
 
   /** Notes that this node has refused states of the peer. */
   public void fellBehind(Fullness refused) {
-    catchUps.fellBehind(refused);
+    catchUps.fellBehind(refused::includes);
     restarts.fellBehind(refused::includes);
+  }
+
+  /** Discards the peer's confirmations of some functions, and requests new ones. */
+  public void catchUpAgain(Predicate<String> functions, long nowMs) {
+    catchUps.fellBehind(functions);
+    requestCatchUp(nowMs);
   }
 
   /** Sends the questions that the event loops have submitted. */

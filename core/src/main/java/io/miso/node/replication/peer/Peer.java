@@ -567,6 +567,11 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
     ship(nowMs);
   }
 
+  /** See {@link PeerFetches#catchUpAgain}. */
+  void catchUpAgain(Predicate<String> functions, long nowMs) {
+    fetches.catchUpAgain(functions, nowMs);
+  }
+
   /** Sends a frame if there is a stream. */
   @Override
   public void send(PeerFrame frame) {

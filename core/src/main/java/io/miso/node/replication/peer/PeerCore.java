@@ -324,7 +324,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
     this.tombstones = new TombstoneCatchUp(scope, peer, relays);
     this.rights =
         new PeerRights(scope, table, peer, copies, task -> runner.tell(core -> task.run()));
-    this.routes = new RouteExchange(topology, peer);
+    this.routes = new RouteExchange(topology, peer, this::peerBecameGateway);
     this.broadcasts = new PeerBroadcasts(scope, table.broadcasts(), peer, runner);
     table.setFetchTarget(identity.id(), peer.fetchTarget());
     table.setOutage(identity.id(), peer.outage());
@@ -376,6 +376,11 @@ public final class PeerCore implements Core<PeerCore.Command> {
             now(),
             function -> scope.directory().view().wantsHere(function)
                 || scope.objects().table().has(function));
+  }
+
+  /** A peer without an uplink confirms only its own data. */
+  private void peerBecameGateway() {
+    table.withFetches(fetches -> peer.catchUpAgain(fetches::isLoadingFromParent, now()));
   }
 
   @SuppressWarnings("ReferenceEquality") // the target identifies this actor
@@ -835,6 +840,11 @@ public final class PeerCore implements Core<PeerCore.Command> {
 
     @Override
     public boolean isRelayingCatchUp(String function) {
+      // The peer must learn of a lost uplink first, or it would take the confirmation for the
+      // parent's.
+      if (uplink == null && routes.hasUnsentChange()) {
+        return true;
+      }
       Fetches fetches = table.fetches.getNow(null);
       return fetches != null
           && (uplink == null || !uplink.isToParent())

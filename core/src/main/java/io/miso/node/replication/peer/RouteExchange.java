@@ -13,19 +13,24 @@ final class RouteExchange {
 
   private final Topology topology;
   private final Peer peer;
+  private final Runnable becameGateway;
   private long sentVersion;
-  private long knownVersion;
   private int unconfirmedHeartbeats;
 
-  RouteExchange(Topology topology, Peer peer) {
+  /** The peer's last routes on this stream. */
+  private PeerRoutes known = PeerRoutes.UNKNOWN;
+
+  /** @param becameGateway runs if the peer reports an uplink to the parent after a time without one, before the topology shows it */
+  RouteExchange(Topology topology, Peer peer, Runnable becameGateway) {
     this.topology = topology;
     this.peer = peer;
+    this.becameGateway = becameGateway;
   }
 
   void attached() {
     sentVersion = 0;
-    knownVersion = 0;
-    topology.setRoutes(peer.identity().id(), PeerRoutes.UNKNOWN);
+    known = PeerRoutes.UNKNOWN;
+    topology.setRoutes(peer.identity().id(), known);
   }
 
   /** Publishes whether the peer is reachable, and sends it this node's routes if they have changed. */
@@ -47,13 +52,22 @@ final class RouteExchange {
   }
 
   void heard(Routes routes) {
-    if (routes.getVersion() > knownVersion) {
-      knownVersion = routes.getVersion();
-      topology.setRoutes(peer.identity().id(), PeerRoutes.of(routes));
+    if (routes.getVersion() > known.version()) {
+      PeerRoutes before = known;
+      known = PeerRoutes.of(routes);
+      if (before.isKnown() && !before.reachesParent() && known.reachesParent()) {
+        becameGateway.run();
+      }
+      topology.setRoutes(peer.identity().id(), known);
     }
   }
 
+  /** Returns true if this node's routes have changed since it last sent them. */
+  boolean hasUnsentChange() {
+    return topology.ownRoutes().getVersion() != sentVersion;
+  }
+
   long knownVersion() {
-    return knownVersion;
+    return known.version();
   }
 }
