@@ -25,6 +25,7 @@ import io.miso.node.endpoint.Servers;
 import io.miso.node.engine.heap.HeapWatch;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
+import io.miso.node.identity.StartupPace;
 import io.miso.node.membership.PeerFinder;
 import io.miso.node.membership.SeedFinder;
 import io.miso.node.operation.NodeOperations;
@@ -105,6 +106,7 @@ final class NodeLauncher {
   private final Descriptors descriptors;
   private final Runnable withheld;
   private final boolean isEmbedded;
+  private final long launchedAtMs;
   private final ConnectionGuard functionConnections;
 
   private NodeLauncher(
@@ -112,7 +114,9 @@ final class NodeLauncher {
       NodeSystem system,
       NodeStorage nodeStorage,
       Runnable withheld,
-      boolean isEmbedded) {
+      boolean isEmbedded,
+      long launchedAtMs) {
+    this.launchedAtMs = launchedAtMs;
     this.nodeStorage = nodeStorage;
     this.settings = settings;
     this.system = system;
@@ -140,12 +144,13 @@ final class NodeLauncher {
       BiConsumer<ActorSystem<?>, ServerSettings> early,
       Runnable withheld,
       boolean isEmbedded) {
+    long launchedAtMs = NodeClock.system().steadyMillis();
     NodeStorage storage = new NodeStorage(settings.storage(), NodeClock.system());
     try {
       // On an actor's thread, Akka would answer an incompatible protobuf-java by ending the JVM.
       var unused = PeerFrame.getDescriptor();
       storage.begin();
-      return new NodeLauncher(settings, system.get(), storage, withheld, isEmbedded)
+      return new NodeLauncher(settings, system.get(), storage, withheld, isEmbedded, launchedAtMs)
           .startOrUndo(early);
     } catch (ConfigException.Missing e) {
       throw new NodeStartException(e.getMessage() + ". " + SettingsFiles.MERGE_ADVICE, e);
@@ -349,6 +354,9 @@ final class NodeLauncher {
   }
 
   private NodeAssembly assemble(GrpcPeerTransport transport, int port, int peerPort) {
+    // Before the storage opens, because the time of a recovery or a handover depends on the data.
+    StartupPace pace =
+        new StartupPace(Duration.ofMillis(NodeClock.system().steadyMillis() - launchedAtMs));
     Optional<NodeStorage.Opened> opened = nodeStorage.open(reachedAt(port), withheld);
     Optional<Storage> storage = opened.map(NodeStorage.Opened::storage);
     try {
@@ -361,6 +369,7 @@ final class NodeLauncher {
           transport,
           id -> finders(id, peerPort),
           limits);
+      node.firstRound().setPace(pace);
       if (isEmbedded || NodeSecurity.acceptsRemotePeers(settings)) {
         node.firstRound().delayOperationsForRedials();
       }

@@ -116,6 +116,7 @@ public record Life(
         objects,
         () -> AkkaDetector.liveness(node.settings().peers()),
         node.firstRound()::overFor,
+        node.firstRound().pace(),
         node.durability(),
         node.limits(),
         node.heap(),

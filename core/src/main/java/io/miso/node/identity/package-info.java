@@ -1,5 +1,5 @@
 /**
- * A node's id, replica ids and clocks. Its inputs are the stored identity and the system clock. Its
+ * A node's id, replica ids, clocks and pace. Its inputs are the stored identity and the system clock. Its
  * outputs are ids and timestamps.
  */
 @NullMarked

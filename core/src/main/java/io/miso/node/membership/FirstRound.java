@@ -1,7 +1,9 @@
 package io.miso.node.membership;
 
 import io.miso.node.identity.NodeId;
+import io.miso.node.identity.StartupPace;
 import io.miso.node.settings.NodeSettings.Seed;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +29,7 @@ public final class FirstRound {
   private volatile boolean awaitsRedials;
   private boolean operationsAwaitRedials;
   private Set<String> upToDate = Set.of();
+  private StartupPace pace = StartupPace.NORMAL;
   private boolean followsHandover;
   private boolean followsIdChange;
 
@@ -79,6 +82,20 @@ public final class FirstRound {
    */
   public void delayOperationsForRedials() {
     operationsAwaitRedials = true;
+  }
+
+  /** Must be called before the node's actors start. */
+  public void setPace(StartupPace pace) {
+    this.pace = pace;
+  }
+
+  public StartupPace pace() {
+    return pace;
+  }
+
+  /** Returns a timeout of peer discovery, which a slow start extends until the round is over. */
+  Duration timeout(Duration configured) {
+    return isOver() ? configured : pace.extend(configured);
   }
 
   void forgetHandover() {

@@ -4,6 +4,7 @@ import io.miso.grpc.replication.v1.KnownNodes;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.node.function.DiscoveryCommand;
 import io.miso.node.identity.NodeId;
+import io.miso.node.identity.StartupPace;
 import io.miso.node.membership.PeerFinder.Candidate;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.replication.stream.PeerStream;
@@ -98,11 +99,12 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
     if (parent != null) {
       scope.firstRound().expectParent();
     }
+    StartupPace pace = scope.firstRound().pace();
     if (mayBeSeedOfUnknownPeers(settings) && !scope.firstRound().followsIdChange()) {
       scope.firstRound().expectRedials();
       later(
           "redials",
-          settings.peers().redialMax().plus(FIRST_STREAM),
+          settings.peers().redialMax().plus(pace.extend(FIRST_STREAM)),
           scope.firstRound()::redialsAreOver);
     }
     scope.directory().view().rows().keySet().stream()
@@ -110,8 +112,11 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
         .forEach(scope.firstRound()::expectFormerPeer);
     scope.firstRound().expectLooks(scope.finders().size());
     scope.listen((finder, found) -> runner.tell(nodes -> nodes.looked(finder, found, null)));
-    later("first round", settings.restore().firstRoundTimeout(), this::firstRoundTimedOut);
-    later("no peer yet", settings.discovery().noPeerNotice(), this::noPeerYet);
+    later(
+        "first round",
+        pace.extend(settings.restore().firstRoundTimeout()),
+        this::firstRoundTimedOut);
+    later("no peer yet", pace.extend(settings.discovery().noPeerNotice()), this::noPeerYet);
     runner.tellEvery("look", settings.discovery().interval(), NodesCore::lookAgain);
     dialling.remembered(scope.before());
     later("those of before", PATIENCE_WITH_OLD_ADDRESSES, () -> dialling.settled(scope.before()));
@@ -236,7 +241,7 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
   }
 
   private void startHandshakeTimer(StreamLink link) {
-    later(link, scope.settings().peers().handshakeTimeout(), () -> {
+    later(link, scope.firstRound().timeout(scope.settings().peers().handshakeTimeout()), () -> {
       scope.firstRound().noteUnanswered();
       if (membership.timedOut(link)) {
         startHandshakeTimer(link);

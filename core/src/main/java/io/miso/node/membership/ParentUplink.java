@@ -68,7 +68,8 @@ final class ParentUplink implements StreamLink.Receiver {
     current = link;
     // The first pass moves on quickly. Later ones give a slow link or a busy machine more time.
     int patience = Math.min(MAX_PATIENCE, 1 + failures / addresses.size());
-    scope.effects().later(DIAL, settings.handshakeTimeout().multipliedBy(patience), () -> {
+    Duration timeout = scope.node().firstRound().timeout(settings.handshakeTimeout());
+    scope.effects().later(DIAL, timeout.multipliedBy(patience), () -> {
       if (link.equals(current) && parent == null) {
         link.abandon(new TimeoutException("no response"));
       }

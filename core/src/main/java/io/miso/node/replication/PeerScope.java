@@ -6,6 +6,7 @@ import io.miso.node.engine.table.Durability;
 import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.FunctionDiscoveryStrategy;
 import io.miso.node.identity.NodeClock;
+import io.miso.node.identity.StartupPace;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
 import io.miso.node.replication.stream.Liveness;
 import io.miso.node.settings.LimitCounts;
@@ -30,6 +31,7 @@ public record PeerScope(
     Engine objects,
     Supplier<Liveness> liveness,
     Function<String, CompletionStage<Void>> firstRound,
+    StartupPace pace,
     Durability durability,
     LimitCounts limits,
     HeapRoom heap,

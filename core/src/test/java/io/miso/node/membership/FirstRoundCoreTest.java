@@ -3,11 +3,14 @@ package io.miso.node.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.node.identity.NodeId;
+import io.miso.node.identity.StartupPace;
 import io.miso.node.settings.NodeSettings.Seed;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class FirstRoundCoreTest {
@@ -38,6 +41,23 @@ final class FirstRoundCoreTest {
     round.settled(OTHER);
 
     assertThat(round.isOver()).isTrue();
+  }
+
+  @ParameterizedTest(name = "a start of {0} ms extends {1} ms to {2} ms")
+  @CsvSource({
+    "1000, 5000, 5000",
+    "10000, 5000, 20000",
+    "90000, 5000, 60000",
+    "90000, 120000, 120000"
+  })
+  void slowStart_extendsATimeout_untilTheRoundIsOver(
+      long startMs, long timeoutMs, long extendedMs) {
+    Duration configured = Duration.ofMillis(timeoutMs);
+    round.setPace(new StartupPace(Duration.ofMillis(startMs)));
+
+    assertThat(round.timeout(configured)).hasMillis(extendedMs);
+    round.timeOut();
+    assertThat(round.timeout(configured)).isEqualTo(configured);
   }
 
   @Test

@@ -19,6 +19,7 @@ import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.FunctionDiscoveryStrategy;
 import io.miso.node.identity.Births;
 import io.miso.node.identity.NodeId;
+import io.miso.node.identity.StartupPace;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Deadline;
 import io.miso.node.operation.ObjectKey;
@@ -67,6 +68,7 @@ final class TestScope {
         objects,
         () -> AkkaDetector.liveness(settings.peers()),
         function -> firstRound,
+        StartupPace.NORMAL,
         Durability.NONE,
         limits,
         heap,

@@ -21,6 +21,7 @@ import io.miso.node.function.FunctionView;
 import io.miso.node.function.FunctionsCore;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
+import io.miso.node.identity.StartupPace;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome;
@@ -141,6 +142,7 @@ final class NodeLife {
         objects.way(),
         () -> AkkaDetector.liveness(settings.peers()),
         function -> CompletableFuture.completedFuture(null),
+        StartupPace.NORMAL,
         durability,
         new LimitCounts(),
         world.variant().heap(place.heap()),

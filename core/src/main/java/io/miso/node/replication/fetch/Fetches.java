@@ -10,6 +10,7 @@ import io.miso.node.function.Topology;
 import io.miso.node.function.UplinkState;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
+import io.miso.node.identity.StartupPace;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.RestoreMode;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
@@ -57,6 +58,7 @@ public final class Fetches {
       Supplier<FunctionView> view,
       Topology topology,
       Function<String, CompletionStage<Void>> firstRound,
+      StartupPace pace,
       Function<NodeId, @Nullable FetchTarget> peers,
       HeapRoom heap,
       PeerEvents events) {}
@@ -82,7 +84,7 @@ public final class Fetches {
     this.nearDeadlineMs =
         Math.min(timeoutMs, 2 * scope.settings().near().toMillis() + NEAR_GRACE_MS);
     this.deadlines = new FetchDeadlines(scope.clock(), timer, nearDeadlineMs);
-    this.loading = new Loading(scope.stored());
+    this.loading = new Loading(scope.stored(), scope.pace());
   }
 
   /** See {@link io.miso.node.engine.table.Replication#restoresAtOnce}. */
@@ -123,7 +125,7 @@ public final class Fetches {
       return;
     }
     String function = object.function();
-    long patienceMs = Loading.patienceMs(scope.clock().steadyMillis() - requestedMs);
+    long patienceMs = loading.patienceMs(scope.clock().steadyMillis() - requestedMs);
     send(
         object,
         name,

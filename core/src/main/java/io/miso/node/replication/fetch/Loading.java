@@ -1,5 +1,7 @@
 package io.miso.node.replication.fetch;
 
+import io.miso.node.identity.StartupPace;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -9,24 +11,28 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class Loading {
   /** Just under the clients' default timeout of a call. A peer that has not answered by then counts as unreachable, because a node serves in any network. */
-  private static final long PATIENCE_MS = 9_000;
+  private static final Duration PATIENCE = Duration.ofSeconds(9);
 
   /** A JVM that was slow to discover its peers is slow to get their answers too. */
-  private static final long MIN_PATIENCE_MS = 4_000;
+  private static final Duration MIN_PATIENCE = Duration.ofSeconds(4);
 
   private final Set<String> stored;
+  private final long patienceMs;
+  private final long minPatienceMs;
 
   /** The wanted functions that all their sources have once confirmed. */
   private final Set<String> loaded = ConcurrentHashMap.newKeySet();
 
   /** @param stored the functions of which this node had data at its start */
-  Loading(Set<String> stored) {
+  Loading(Set<String> stored, StartupPace pace) {
     this.stored = stored;
+    this.patienceMs = pace.extend(PATIENCE).toMillis();
+    this.minPatienceMs = pace.extend(MIN_PATIENCE).toMillis();
   }
 
   /** Returns how long a fetch may wait, if its request has already waited for peer discovery. */
-  static long patienceMs(long waitedMs) {
-    return Math.max(MIN_PATIENCE_MS, PATIENCE_MS - waitedMs);
+  long patienceMs(long waitedMs) {
+    return Math.max(minPatienceMs, patienceMs - waitedMs);
   }
 
   boolean includes(String function) {

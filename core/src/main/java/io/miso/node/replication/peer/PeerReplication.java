@@ -113,6 +113,7 @@ public final class PeerReplication implements Replication {
             directory::view,
             directory.topology(),
             ofPeers.firstRound(),
+            ofPeers.pace(),
             table::fetchTarget,
             ofPeers.heap(),
             ofPeers.events()),

@@ -22,6 +22,7 @@ import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.FunctionView;
 import io.miso.node.function.KnownRows;
 import io.miso.node.identity.NodeId;
+import io.miso.node.identity.StartupPace;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.RestoreMode;
@@ -65,22 +66,27 @@ final class FetchesCoreTest {
   private long nowMs;
   private long timerMs;
   private @Nullable Runnable timer;
-  private final Fetches fetches = new Fetches(
-      new Fetches.Scope(
-          SETTINGS,
-          waitForNear,
-          Set.of(),
-          () -> nowMs,
-          () -> view,
-          new FunctionDirectory(TestNodes.id(1)).topology(),
-          function -> firstRound,
-          targets::get,
-          heap,
-          new PeerEvents()),
-      (delay, action) -> {
-        timerMs = nowMs + delay.toMillis();
-        timer = action;
-      });
+  private Fetches fetches = fetchesAfter(StartupPace.NORMAL);
+
+  private Fetches fetchesAfter(StartupPace pace) {
+    return new Fetches(
+        new Fetches.Scope(
+            SETTINGS,
+            waitForNear,
+            Set.of(),
+            () -> nowMs,
+            () -> view,
+            new FunctionDirectory(TestNodes.id(1)).topology(),
+            function -> firstRound,
+            pace,
+            targets::get,
+            heap,
+            new PeerEvents()),
+        (delay, action) -> {
+          timerMs = nowMs + delay.toMillis();
+          timer = action;
+        });
+  }
 
   private final class Remote implements PeerFetches.Link {
     private final List<PeerFrame> sent = new ArrayList<>();
@@ -281,6 +287,19 @@ final class FetchesCoreTest {
     pass(9_000);
 
     assertThat(ended).containsExactly("slow", "too slow unanswered");
+  }
+
+  @Test
+  void nodeThatHasStartedSlowly_awaitsAnAnswerForLonger() {
+    fetches = fetchesAfter(new StartupPace(Duration.ofSeconds(5)));
+    remote(2);
+
+    fetch("slow");
+    pass(17_900);
+    assertThat(ended).isEmpty();
+    pass(100);
+
+    assertThat(ended).containsExactly("slow unanswered");
   }
 
   @ParameterizedTest
