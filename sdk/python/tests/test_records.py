@@ -486,6 +486,65 @@ def test_a_watch_and_a_snapshot_find_a_key_with_a_null(node: miso.Miso) -> None:
     assert shop.or_map("map", Task).value()[Task(-3)] == 5
 
 
+class Note(TypedDict):
+    id: int
+    author: NotRequired[str]
+    due: NotRequired[datetime]
+    text: NotRequired[str]
+    limit: NotRequired[int | None]
+
+
+@dataclass
+class Folder:
+    notes: list[Note]
+    size: int = 0
+
+
+def test_an_unread_element_is_found_with_any_mix_of_dropped_nulls(node: miso.Miso) -> None:
+    choices = [[{}, {name: None}] for name in ("author", "due", "text")]
+    for i, members in enumerate(product(*choices)):
+        stored = {"id": i} | {name: None for each in members for name in each}
+        assert_found(node.stateful_object(), Note, Note(id=i), stored)
+    older = {"id": 9, "due": SECONDS, "text": None, "limit": None}
+    assert_found(node.stateful_object(), Note, Note(id=9, due=AT, limit=None), older)
+
+
+def test_dropped_nulls_are_found_in_nested_and_wide_records(node: miso.Miso) -> None:
+    shop = node.stateful_object()
+    value = Folder([Note(id=1), Note(id=2, text="a")])
+    notes = [{"id": 1, "text": None}, {"id": 2, "text": "a", "author": None}]
+    assert_found(shop, Folder, value, {"notes": notes, "size": None})
+    fields = {f"f{i:02}": int | None if i == 70 else int for i in range(80)}
+    of: Any = TypedDict("Wide", fields, total=False)  # type: ignore[misc]
+    stored = {name: None for name in fields if name != "f70"} | {"f30": 1}
+    assert_found(shop, of, {"f30": 1}, stored)
+    shop.or_set("set").add(stored | {"f70": None})
+    assert not shop.or_set("set", of).contains({"f30": 1})
+
+
+def test_a_new_element_gets_no_nulls_and_differs_from_one_with_a_kept_null(node: miso.Miso) -> None:
+    shop, kept = node.stateful_object(), {"id": -1, "limit": None}
+    shop.or_set("set").add(kept)
+    assert shop.or_set("set", Note).add_if_absent(Note(id=-1))
+    assert shop.or_set("set").value() == miso.Elements([kept, {"id": -1}])
+
+
+def test_a_key_that_is_also_stored_with_a_dropped_null_keeps_its_values(node: miso.Miso) -> None:
+    shop, keys = node.stateful_object(), node.stateful_object().or_map("map", Note)
+    shop.or_map("map").pn_counter({"id": -2, "author": None, "due": None, "text": None}).add(5)
+    shop.or_map("map").pn_counter({"id": -2}).add(7)
+    assert keys.pn_counter(Note(id=-2)).add() == 8
+    keys.remove(Note(id=-2))
+    assert keys.size() == 0
+
+
+def test_a_watch_finds_a_key_with_a_dropped_null(node: miso.Miso) -> None:
+    shop = node.stateful_object()
+    shop.or_map("map").pn_counter({"id": -3, "text": None}).add(5)
+    with shop.or_map("map", Note).pn_counter(Note(id=-3)).watch() as values:
+        assert next(values) == 5
+
+
 def test_an_unread_sorted_set_member_with_an_offset_keeps_its_score(node: miso.Miso) -> None:
     node.stateful_object().sorted_set("due").add("1970-01-03T05:45+05:45", 5)
     due = node.stateful_object().sorted_set("due", datetime)
@@ -493,9 +552,17 @@ def test_an_unread_sorted_set_member_with_an_offset_keeps_its_score(node: miso.M
     assert (due.add(at, 1), due.remove(at), due.size()) == (6, True, 0)
 
 
-def test_a_node_that_ignores_variants_is_asked_for_the_likely_forms() -> None:
-    stored, job = {"at": 4321, "tries": 0}, Job(datetime.fromtimestamp(4321, UTC))
-    call = Place.of("o", "set", OR_SET).adding(Place.add_element, element_type(Job), job)
+@pytest.mark.parametrize(
+    ("of", "value", "stored"),
+    [
+        (Job, Job(datetime.fromtimestamp(4321, UTC)), {"at": 4321, "tries": 0}),
+        (Note, Note(id=-4), {"id": -4, "author": None, "due": None, "text": None}),
+    ],
+)
+def test_a_node_that_ignores_variants_is_asked_for_the_likely_forms(
+    of: Any, value: Any, stored: dict[str, Any]
+) -> None:
+    call = Place.of("o", "set", OR_SET).adding(Place.add_element, element_type(of), value)
     assert isinstance(call, Planned)
     while lookups := call.next_lookups(finds_variants=False):
         for lookup in lookups:

@@ -6,7 +6,15 @@ import { Part, byPath } from "./variants";
 /** Bounds the members that are decoded one by one, because an element can contain a large map. */
 const MAX_PROBED = 64;
 const MAX_CACHED = 1_000;
+/** Bounds the size of a lookup, because an element can contain a long array of records. */
+const MAX_DROPPED = 1_000;
 const USUAL_DEFAULTS: ReadonlySet<string> = new Set([0, false, "", [], {}].map((each) => identityOf(toWire(each))));
+
+/** A member that a schema declares, and that an object lacks. */
+export interface AbsentMember {
+  readonly owner: Part;
+  readonly name: string;
+}
 
 /** Finds the members that an older version of a record may lack, or that a writer may have left null: those that have the value which the schema gives a missing member. */
 export class DefaultMembers {
@@ -48,7 +56,7 @@ export class DefaultMembers {
     }
     const [record, isOptional] = [recordOf(root), new Set(optional)];
     const groups = [...Map.groupBy(candidates, ({ path }) => path).values()];
-    const probed = groups.slice(0, MAX_PROBED).filter((group) => this.isNullDefault(root, record, group, isSameValue));
+    const probed = groups.slice(0, MAX_PROBED).filter((group) => this.nullReadsAsMissing(record + group[0]!.path, () => isSameValue(root.withNulls(group))));
     const levels = new Map<number, Part[]>();
     for (const some of [probed, groups.slice(MAX_PROBED)]) {
       for (const [depth, level] of Map.groupBy(some, (group) => group[0]!.depth)) {
@@ -60,12 +68,35 @@ export class DefaultMembers {
     return [...levels.values()].flat();
   }
 
-  private isNullDefault(root: Part, record: string, group: Part[], isSameValue: (form: WireValue) => boolean): boolean {
+  /** Adds a null for each absent member whose null the schema drops, and returns these members. The caller must verify each form that it finds with them. */
+  addDropped(root: Part, absent: AbsentMember[], isSameValue: (form: WireValue) => boolean): Set<Part> {
+    if (absent.length === 0) {
+      return new Set();
+    }
+    const record = recordOf(root);
+    const nulls = absent.slice(0, MAX_DROPPED).map(({ owner, name }) => ({ owner, name, part: owner.nullMember(name) }));
+    const add = (some: typeof nulls): void => {
+      Map.groupBy(some, ({ owner }) => owner).forEach((members, owner) => owner.addMembers(members.map(({ name, part }) => [name, part])));
+    };
+    const probe = (group: typeof nulls): boolean => {
+      const originals = new Map(group.map(({ owner }) => [owner, owner.inner]));
+      add(group);
+      const form = root.assemble(() => false);
+      originals.forEach((inner, owner) => (owner.inner = inner));
+      return isSameValue(form);
+    };
+    const dropped = [...Map.groupBy(nulls, ({ part }) => part.path)]
+      .filter(([path, group], i) => i >= MAX_PROBED || this.nullReadsAsMissing(record + path, () => probe(group)))
+      .flatMap(([, group]) => group);
+    add(dropped);
+    return new Set(dropped.map(({ part }) => part));
+  }
+
+  private nullReadsAsMissing(key: string, probe: () => boolean): boolean {
     if (this.nullsAsDefault.size >= MAX_CACHED) {
       this.nullsAsDefault.clear();
     }
-    const key = record + group[0]!.path;
-    const isDefault = this.nullsAsDefault.get(key) ?? isSameValue(root.withNulls(group));
+    const isDefault = this.nullsAsDefault.get(key) ?? probe();
     this.nullsAsDefault.set(key, isDefault);
     return isDefault;
   }

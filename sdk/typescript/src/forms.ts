@@ -1,5 +1,5 @@
-import { DefaultMembers, verified } from "./default-members";
-import { type ElementType, type Value, fromWire, toWire, toWireWith } from "./element";
+import { type AbsentMember, DefaultMembers, verified } from "./default-members";
+import { type ElementType, type Value, fromWire, hasToJson, toWire, toWireWith } from "./element";
 import { InvalidRequest, WrongType } from "./errors";
 import type { Value as WireValue } from "./generated/miso/session/v1/session";
 import { SeenForms, identityOf } from "./seen-forms";
@@ -14,8 +14,14 @@ const seen = new SeenForms();
 export class EvolvingType<E> implements ElementType<E> {
   private readonly defaults = new DefaultMembers((form) => this.reread(form));
 
-  /** @param codec throws only {@link InvalidRequest} and {@link WrongType} */
-  constructor(private readonly codec: ElementType<E>) {}
+  /**
+   * @param codec throws only {@link InvalidRequest} and {@link WrongType}
+   * @param validate passes an encoded value to the schema without copying it, and throws only these errors too
+   */
+  constructor(
+    private readonly codec: ElementType<E>,
+    private readonly validate?: (encoded: unknown) => unknown,
+  ) {}
 
   /** Refuses a value that could not be read back, because it would make every read of its set fail. */
   encode(value: E): Value {
@@ -50,8 +56,10 @@ export class EvolvingType<E> implements ElementType<E> {
     if (hasTimes) {
       markTimes(root, toWireWith(encoded, SECONDS), isSameValue);
     }
+    const dropped = this.defaults.addDropped(root, this.absentMembers(root, encoded), isSameValue);
+    dropped.forEach((member) => (member.bits = Variant.optional));
     // The source needs no check, and would fail it if a missing field has a default such as the current time.
-    return new Forms(distinct([current, ...seen.sourceOf(value, identity), ...[...seen.of(identity)].filter(isSameValue)]), root);
+    return new Forms(distinct([current, ...seen.sourceOf(value, identity), ...[...seen.of(identity)].filter(isSameValue)]), root, dropped, isSameValue);
   }
 
   /** Returns the current form of a stored element, or `undefined` if the element has another type. */
@@ -62,6 +70,15 @@ export class EvolvingType<E> implements ElementType<E> {
   /** Returns the points in time within a stored element; none if the element has another type. */
   times(stored: Value): TimeField[] {
     return ifValid(() => timeFields(stored, this.codec.encode(this.codec.decode(stored)))) ?? [];
+  }
+
+  /** A validator does not reveal its fields, so this records the names that it looks for in vain. */
+  private absentMembers(root: Part, encoded: unknown): AbsentMember[] {
+    const absent: AbsentMember[] = [];
+    if (this.validate && isContainer(root)) {
+      ifValid(() => this.validate?.(observed(root, encoded, absent)));
+    }
+    return absent;
   }
 
   private identityIfValid(value: () => E): string | undefined {
@@ -86,6 +103,41 @@ function currentForm(encoded: Value): { current: WireValue; hasTimes: boolean } 
     return CURRENT(time);
   });
   return { current, hasTimes: times > 0 };
+}
+
+function isContainer({ value: { kind } }: Part): boolean {
+  return kind?.$case === "object" || kind?.$case === "array";
+}
+
+/** Copies an encoded value. Each object of the copy reports the members that are requested from it, and that it lacks. */
+function observed(owner: Part, encoded: unknown, absent: AbsentMember[]): unknown {
+  if (!isContainer(owner)) {
+    return encoded;
+  }
+  if (!Array.isArray(encoded) && hasToJson(encoded)) {
+    return observed(owner, fromWire(owner.value), absent);
+  }
+  const members = Array.from(owner.inner, ([name, part]) => [name, observed(part, (encoded as Record<string, unknown>)[name], absent)] as const);
+  if (Array.isArray(encoded)) {
+    return members.map(([, item]) => item);
+  }
+  const reported = new Set<string>();
+  const report = (copy: object, name: string | symbol): void => {
+    if (typeof name === "string" && !(name in copy) && !reported.has(name)) {
+      reported.add(name);
+      absent.push({ owner, name });
+    }
+  };
+  return new Proxy(Object.fromEntries(members), {
+    has(copy, name): boolean {
+      report(copy, name);
+      return Reflect.has(copy, name);
+    },
+    get(copy, name): unknown {
+      report(copy, name);
+      return Reflect.get(copy, name);
+    },
+  });
 }
 
 /** Sets the bits of the times. A number is no form of a time in a field that also takes numbers. */

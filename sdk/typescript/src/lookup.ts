@@ -47,12 +47,12 @@ export async function storedForms(direct: Direct, root: CrdtRef, path: Field[], 
   }
   const [found, others] = await Promise.all([
     // A node of release 0.5 ignores the variants, and returns a flag.
-    direct.send(root, { $case: "read", value: { path, what: { $case: "contains", value: current }, variants, moreVariants } }, (result) =>
+    direct.send(root, { $case: "read", value: { path, what: { $case: "contains", value: forms.searched }, variants, moreVariants } }, (result) =>
       result.kind?.$case === "flag" ? undefined : elementsOf(result),
     ),
     present(known.slice(1)),
   ]);
-  return distinct([...(found ?? (await present(forms.likely()))), ...others, current]);
+  return distinct([...(found ? forms.confirmed(found) : await present(forms.likely())), ...others, current]);
 }
 
 /** Returns true if a sorted set can hold a value. */

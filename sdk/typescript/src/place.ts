@@ -90,8 +90,8 @@ export class Place {
   addElement<T>(prepare: () => Forms, $case: "addElement" | "addNewElement", read: Reader<T>): Promise<T> {
     try {
       const forms = prepare();
-      const { current, known, variants, moreVariants } = forms;
-      return variants && known.length === 1 && this.way.direct.session.findsVariants
+      const { current, variants, moreVariants } = forms;
+      return forms.isDescribed && this.way.direct.session.findsVariants
         ? this.change(() => ({ $case, value: current, variants, moreVariants }), read)
         : this.changeElement(() => forms, (value) => ({ $case, value }), read);
     } catch (invalid) {

@@ -68,7 +68,7 @@ export function tuplesOf<E>(type: ElementType<E>, value: E): Steps[] {
 
 class SchemaType<E> extends EvolvingType<E> {
   constructor(readonly schema: StandardSchema<E> & Extensions<E>) {
-    super({ encode: (value) => encode(schema, value) as Value, decode: (stored) => decode(schema, stored) });
+    super({ encode: (value) => encode(schema, value) as Value, decode: (stored) => decode(schema, stored) }, (encoded) => validate(schema, encoded));
   }
 }
 

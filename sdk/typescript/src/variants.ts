@@ -10,11 +10,12 @@ const MAX_OMISSIONS = 16;
 const MAX_COMBINED = 4;
 const NULL: WireValue = { kind: { $case: "null", value: {} } };
 const NO_PARTS: ReadonlyMap<string, Part> = new Map();
+const NONE: ReadonlySet<Part> = new Set();
 
 /** An element, or an item or member within it, and how its stored form may vary. */
 export class Part {
   /** Items by index, or members in the node's order. */
-  readonly inner: ReadonlyMap<string, Part> = NO_PARTS;
+  inner: ReadonlyMap<string, Part> = NO_PARTS;
   bits: number = 0;
   /** The number for a time. */
   seconds: WireValue | undefined;
@@ -43,6 +44,15 @@ export class Part {
     parts.push(this);
     this.inner.forEach((part) => part.all(parts));
     return parts;
+  }
+
+  /** Returns a null member that this object could have. */
+  nullMember(name: string): Part {
+    return new Part(NULL, `${this.path}\0${name}`, true, this.depth + 1);
+  }
+
+  addMembers(members: [string, Part][]): void {
+    this.inner = new Map([...this.inner, ...members].sort(([one], [other]) => (one < other ? -1 : 1)));
   }
 
   /** Returns a form without some members, and with replaced parts. */
@@ -107,10 +117,13 @@ export class Forms {
   /**
    * @param known the current form, and then others, such as those that were read
    * @param root describes the variants of the current form
+   * @param dropped the null members of the root that the current form lacks
    */
   constructor(
     readonly known: FormList,
     private readonly root?: Part,
+    private readonly dropped: ReadonlySet<Part> = NONE,
+    private readonly isSameValue?: (form: WireValue) => boolean,
   ) {
     const parts = root?.all() ?? [];
     this.variants = hexDigits(parts.map(({ bits }) => bits & 0xf));
@@ -125,19 +138,41 @@ export class Forms {
     return this.known.length === 1 && !this.variants;
   }
 
+  /** The element that the variants describe: the current form, with the dropped nulls. */
+  get searched(): WireValue {
+    return this.dropped.size > 0 ? this.root!.assemble(() => false) : this.current;
+  }
+
+  /** Whether the variants describe all other forms as variants of the current one, so that an addition can carry them. */
+  get isDescribed(): boolean {
+    return this.variants !== undefined && this.known.length === 1 && this.dropped.size === 0;
+  }
+
   isVariant(stored: WireValue): boolean {
-    return this.variants !== undefined && this.root!.matches(new Part(stored));
+    return this.variants !== undefined && this.root!.matches(new Part(stored)) && this.confirmed([stored]).length > 0;
+  }
+
+  /** Returns those variants that have this value, the current form first. It decodes them, because the dropped nulls were not verified for this value. */
+  confirmed(variants: WireValue[]): WireValue[] {
+    if (this.dropped.size === 0) {
+      return variants;
+    }
+    const current = identityOf(this.current);
+    const others = variants.filter((form) => identityOf(form) !== current);
+    return [...(others.length < variants.length ? [this.current] : []), ...others.filter(this.isSameValue!)];
   }
 
   /** Returns the known forms and the likeliest variants, for a caller that cannot let the node search. */
   likely(): FormList {
-    const { root } = this;
+    const { root, dropped } = this;
     if (!root || !this.variants) {
       return this.known;
     }
     const times = [undefined, inMilliseconds, (part: Part): WireValue | undefined => (part.bits & Variant.seconds ? part.seconds : undefined)];
-    const guesses = omissions(root).flatMap((omitted) => times.map((time) => root.assemble((member) => omitted.has(member), time)));
-    return distinct([...this.known, ...guesses]);
+    const withNulls = omissions(root.all().filter((part) => part.bits & Variant.optional && !dropped.has(part)));
+    const subsets = dropped.size > 0 ? [...withNulls.map((omitted) => omitted.union(dropped)), ...withNulls] : withNulls;
+    const guesses = subsets.flatMap((omitted) => times.map((time) => root.assemble((member) => omitted.has(member), time)));
+    return distinct([...this.known, ...this.confirmed(distinct(guesses))]);
   }
 }
 
@@ -160,8 +195,7 @@ function inMilliseconds({ bits, value: { kind } }: Part): WireValue | undefined 
 }
 
 /** Returns all subsets of a few members; of more, none, all and single ones. The nulls are a further subset. */
-function omissions(root: Part): Set<Part>[] {
-  const optional = root.all().filter(({ bits }) => bits & Variant.optional);
+function omissions(optional: Part[]): Set<Part>[] {
   const groups = byPath(optional, MAX_OMISSIONS - 2);
   const subsets =
     groups.length > MAX_COMBINED

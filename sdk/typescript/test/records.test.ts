@@ -292,6 +292,75 @@ test("a watch finds a key with a null", async () => {
   watch.close();
 });
 
+const zodNote = z.object({ id: z.number(), author: z.string().optional(), due: z.date().optional(), text: z.string().optional(), limit: z.number().nullish() });
+const valibotNote = v.object({ id: v.number(), author: v.optional(v.string()), due: v.optional(v.date()), text: v.optional(v.string()), limit: v.nullish(v.number()) });
+
+test("an unread element is found with any mix of dropped nulls", async () => {
+  const mixes = ["author", "due", "text"].reduce<object[]>((smaller, name) => smaller.flatMap((mix) => [mix, { ...mix, [name]: null }]), [{}]);
+  for (const schema of [zodNote, zodNote.strict(), valibotNote]) {
+    for (const [id, mix] of mixes.entries()) {
+      await assertFound<z.infer<typeof zodNote>>("dropped", schema, { id }, { id, ...mix });
+    }
+    await assertFound<z.infer<typeof zodNote>>("dropped", schema, { id: 9, due: AT, text: undefined }, { id: 9, due: AT.getTime() / 1000, text: null });
+  }
+});
+
+test("dropped nulls are found in nested and wide records, and in each choice of a union", async () => {
+  const folder = z.object({ notes: z.array(zodNote), size: z.number().default(0) });
+  const notes = [{ id: 1, text: null }, { id: 2, text: "a", author: null }];
+  await assertFound("nested drops", folder, { notes: [{ id: 1 }, { id: 2, text: "a" }], size: 0 }, { notes, size: null });
+  const union = z.discriminatedUnion("kind", [z.object({ kind: z.literal("a"), x: z.number().optional() }), z.object({ kind: z.literal("b"), y: z.number().optional() })]);
+  await assertFound("union drops", union, { kind: "a" }, { kind: "a", x: null });
+  await assertFound("union drops", union, { kind: "b" }, { kind: "b", y: null });
+  const names = Array.from({ length: 80 }, (_, i) => `f${i + 10}`);
+  const wide = z.object(Object.fromEntries(names.map((name) => [name, name === "f80" ? z.number().nullish() : z.number().optional()])));
+  const stored = { ...Object.fromEntries(names.filter((name) => name !== "f80").map((name) => [name, null])), f40: 1 };
+  await assertFound("wide drops", wide, { f40: 1 }, stored);
+  const object = miso.statefulObject("wide drops");
+  await object.getORSet<unknown>("set").add({ ...stored, f80: null });
+  assert.equal(await object.getORSet("set", wide).has({ f40: 1 }), false);
+});
+
+test("a new element gets no nulls, and differs from one with a kept null", async () => {
+  const [object, kept] = [miso.statefulObject("no drops"), { id: -1, limit: null }];
+  const raw = object.getORSet<unknown>("set");
+  await raw.add(kept);
+  assert.equal(await object.getORSet("set", zodNote).addIfAbsent({ id: -1 }), true);
+  assert.deepEqual(await Promise.all([raw.has(kept), raw.has({ id: -1 }), raw.size()]), [true, true, 2]);
+});
+
+test("a key that is also stored with a dropped null keeps its values", async () => {
+  const object = miso.statefulObject("two keys");
+  const [raw, map] = [object.getORMap<unknown>("map"), object.getORMap("map", zodNote)];
+  await Promise.all([raw.getPNCounter({ id: -2, author: null, due: null, text: null }).add(5), raw.getPNCounter({ id: -2 }).add(7)]);
+  assert.equal(await map.getPNCounter({ id: -2 }).add(1), 8);
+  await map.remove({ id: -2 });
+  assert.equal(await map.size(), 0);
+});
+
+test("a watch finds a key with a dropped null", async () => {
+  const object = miso.statefulObject("dropped keys");
+  await object.getORMap<unknown>("map").getPNCounter({ id: -3, text: null }).add(5);
+  const watch = object.getORMap("map", zodNote).getPNCounter({ id: -3 }).watch();
+  try {
+    assert.equal((await watch.next()).value, 5);
+  } finally {
+    watch.close();
+  }
+});
+
+test("an addition needs no lookup if the schema drops no null, so it sees an older form from the same batch", async () => {
+  const object = miso.statefulObject("one trip");
+  const schemas = [z.object({ at: z.date(), limit: z.number().nullish() }), v.object({ at: v.date(), limit: v.nullish(v.number()) })];
+  for (const [i, schema] of schemas.entries()) {
+    await object.batch((batch) => [
+      batch.getORSet<unknown>(`set${i}`).add({ at: 8_888 }),
+      batch.getORSet<{ at: Date }>(`set${i}`, schema).add({ at: new Date(8_888_000) }),
+    ]);
+    assert.equal(await object.getORSet(`set${i}`).size(), 1);
+  }
+});
+
 test("an unread sorted set member with an offset keeps its score", async () => {
   const [object, at] = [miso.statefulObject("scores"), new Date("1970-01-03")];
   await object.getSortedSet("due").add("1970-01-03T05:45+05:45", 5);

@@ -1,6 +1,7 @@
 // A node of an earlier release would ignore some fields of later revisions, so it must not get them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import { fromWire } from "../src/element";
 import { SyncScope } from "../src/generated/miso/node/v1/node";
@@ -159,20 +160,27 @@ test("a combined report keeps every node, and every unreachable site", async () 
   assert.deepEqual(report.unreachable.map((site) => site.name), ["site a", "site b"]);
 });
 
-test("a node that ignores variants is asked for the likely forms", async () => {
+/** Returns the forms that an addition writes to a node that ignores variants, and has one element. */
+async function formsAdded<E>(schema: z.ZodType<E>, value: E, stored: unknown): Promise<unknown[]> {
   const { direct, object } = new Client();
-  const stored = "1970-01-01T01:12:01.000Z";
   const written: unknown[] = [];
   direct.send = (_crdt, operation, read) => {
     assert.ok(typeof operation === "object");
     let flag = false;
     if (operation.$case === "read" && operation.value.what?.$case === "contains") {
-      flag = fromWire(operation.value.what.value) === stored;
+      flag = isDeepStrictEqual(fromWire(operation.value.what.value), stored);
     } else if (operation.$case === "addNewElement") {
       written.push(fromWire(operation.value));
     }
     return Promise.resolve(read({ kind: { $case: "flag", value: flag } } satisfies Result));
   };
-  await object.getORSet("set", z.date()).addIfAbsent(new Date(stored));
-  assert.deepEqual(written, [stored]);
+  await object.getORSet("set", schema).addIfAbsent(value);
+  return written;
+}
+
+test("a node that ignores variants is asked for the likely forms", async () => {
+  const time = "1970-01-01T01:12:01.000Z";
+  assert.deepEqual(await formsAdded(z.date(), new Date(time), time), [time]);
+  const withNull = { id: 1, text: null };
+  assert.deepEqual(await formsAdded(z.object({ id: z.number(), text: z.string().optional() }), { id: 1 }, withNull), [withNull]);
 });

@@ -13,7 +13,7 @@ from typing import Annotated, Any, Literal, NamedTuple, Union
 
 from ._comparison import identity, order
 from ._numpy import native
-from ._scalars import SCALARS, ListParts, SetParts, TupleParts
+from ._scalars import SCALARS, ListParts, SetParts, SparseMembers, TupleParts
 
 KINDS: dict[type, str] = {
     str: "a str",
@@ -363,7 +363,11 @@ def _typed_dict(of: Any, derive: _Derive) -> tuple[_Converter, _Converter]:
     def encode(value: Any) -> dict[str, Any]:
         for name in given(value).keys() - fields.keys():
             raise Mismatch(f"{of.__name__} has no field {name!r}")
-        return _encode_fields(fields, value)
+        members = _encode_fields(fields, value)
+        if len(members) < len(fields):
+            members = SparseMembers(members)
+            members.absent = [name for name in fields if name not in members]
+        return members
 
     return encode, lambda plain: _decode_fields(of, fields, plain)
 

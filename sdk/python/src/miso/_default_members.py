@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable
-from itertools import chain, groupby
+from itertools import chain, groupby, islice
 from typing import Any
 
 from ._comparison import identity
@@ -12,6 +12,8 @@ from ._variants import Part, Path, by_path
 #: Bounds the members that are decoded one by one, because an element can contain a large dict.
 _MAX_PROBED = 64
 _MAX_CACHED = 1_000
+#: Bounds the size of a lookup, because an element can contain a long list of records.
+_MAX_DROPPED = 1_000
 
 
 class DefaultMembers:
@@ -56,14 +58,9 @@ class DefaultMembers:
         record = _record(root)
 
         def is_null_default(group: list[Part]) -> bool:
-            key = record, group[0].path
-            is_default = self._nulls_as_default.get(key)
-            if is_default is None:
-                is_default = is_same(root.assemble(nulls=set(group)))
-                if len(self._nulls_as_default) >= _MAX_CACHED:
-                    self._nulls_as_default.clear()
-                self._nulls_as_default[key] = is_default
-            return is_default
+            return self._null_reads_as_missing(
+                record, group[0].path, lambda: is_same(root.assemble(nulls=set(group)))
+            )
 
         def can_be_null(some: list[Part]) -> bool:
             # The form with the fewest values is the likeliest to read as another choice of a union.
@@ -77,6 +74,51 @@ class DefaultMembers:
             for depth, level in groupby(candidates, lambda group: len(group[0].path)):
                 levels[depth] = _extended(levels.get(depth, []), list(level), can_be_null)
         return list(chain(*levels.values()))
+
+    def add_dropped(self, root: Part, is_same: Callable[[Any], bool]) -> set[Part]:
+        """Adds a null for each absent field whose null the class drops, and returns these members.
+
+        The caller must verify each form that it finds with them.
+        """
+        absent = ((owner, name) for owner in root.flat() for name in owner.absent)
+        owners = {
+            Part(None, (*owner.path, name), True): owner
+            for owner, name in islice(absent, _MAX_DROPPED)
+        }
+        if not owners:
+            return set()
+        record = _record(root)
+
+        def add(nulls: list[Part]) -> None:
+            for owner, members in groupby(nulls, owners.__getitem__):
+                owner.add_members(members)
+
+        def is_dropped(group: list[Part]) -> bool:
+            def probe() -> bool:
+                originals = {owners[null]: owners[null].inner for null in group}
+                add(group)
+                form = root.assemble()
+                for owner, inner in originals.items():
+                    owner.inner = inner
+                return is_same(form)
+
+            return self._null_reads_as_missing(record, group[0].path, probe)
+
+        groups = by_path(owners)
+        dropped = list(chain(*filter(is_dropped, groups[:_MAX_PROBED]), *groups[_MAX_PROBED:]))
+        add(dropped)
+        return set(dropped)
+
+    def _null_reads_as_missing(
+        self, record: Hashable, path: Path, probe: Callable[[], bool]
+    ) -> bool:
+        result = self._nulls_as_default.get((record, path))
+        if result is None:
+            result = probe()
+            if len(self._nulls_as_default) >= _MAX_CACHED:
+                self._nulls_as_default.clear()
+            self._nulls_as_default[record, path] = result
+        return result
 
     def _default(self, root: Part, record: Hashable, path: Path) -> set[Hashable]:
         values = self._defaults.get((record, path))

@@ -406,7 +406,7 @@ class Place:
             for form in forms.read:
                 yield field_key(wire.Field(key=encode(form), type=field.type))
             for entry in entries:
-                if entry.field.type == field.type and forms.root.matches(decode(entry.field.key)):
+                if entry.field.type == field.type and forms.is_variant(decode(entry.field.key)):
                     yield field_key(entry.field)
 
     def resolve(self) -> Plan[Place]:
@@ -419,18 +419,21 @@ class Place:
 
         An earlier operation of a batch or pipeline may add the current form.
         """
-        current = forms.root.assemble()
+        current = forms.current()
         if not forms.variants:
             found = yield from self._present(forms.known())
             return distinct([*found, current])
         read = wire.Read(
-            contains=encode(current), variants=forms.variants, more_variants=forms.more_variants
+            contains=encode(forms.root.assemble() if forms.dropped else current),
+            variants=forms.variants,
+            more_variants=forms.more_variants,
         )
         search: Ask[wire.Result] = self._read(read, itself, _VALUES + _FLAG)
         found = yield from self._present(forms.read, search)
         if search.result().HasField("flag"):  # a node of release 0.5 ignores the variants
             found = yield from self._present(forms.likely())
-        return distinct([*map(decode, search.result().values.elements), *found, current])
+        variants = forms.confirmed(map(decode, search.result().values.elements))
+        return distinct([*variants, *found, current])
 
     def _present(self, forms: list[Plain], *other_lookups: Ask[Any]) -> Plan[list[Plain]]:
         if self.kind is SORTED_SET:
@@ -466,6 +469,9 @@ class Place:
         forms = of._forms(element)
         if forms is None:
             return make(self, element)
+        if forms.dropped:  # the variants describe an element with nulls, which the node would add
+            make(self, element)  # validates the arguments
+            return Planned(self.crdt, self._plan(make, forms, every_form=False))
         variants = wire.Operation(variants=forms.variants, more_variants=forms.more_variants)
         ask = make(self, element, variants.SerializeToString())
         shortcut = None if forms.read or ask.is_planned else ask

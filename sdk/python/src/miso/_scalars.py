@@ -52,6 +52,14 @@ class LocalParts(list[int]):
     __slots__ = ()
 
 
+class SparseMembers(dict[str, Any]):
+    """An encoded record that lacks some of its declared fields."""
+
+    __slots__ = ("absent",)
+
+    absent: list[str]
+
+
 def _store_datetime(value: datetime) -> str | list[int]:
     if value.utcoffset() is None:
         return LocalParts(_store_date(value.date()) + _store_time(value.time()))

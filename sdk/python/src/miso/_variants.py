@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from codecs import utf_16_be_encode
-from collections.abc import Callable, Container, Iterable
+from collections.abc import Callable, Container, Iterable, Sequence
+from copy import deepcopy
 from itertools import chain, combinations
 from typing import Any
 
 from ._comparison import identity
 from ._numpy import native
-from ._scalars import as_older_java, as_older_typescript, read_datetime
+from ._scalars import SparseMembers, as_older_java, as_older_typescript, read_datetime
 
 #: The bits of ``Operation.variants`` in the session protocol, followed by ``more_variants``.
 OPTIONAL, SECONDS, MILLISECONDS, ANY_OFFSET, NULL = 1, 2, 4, 8, 16
@@ -24,12 +25,14 @@ Path = tuple[str, ...]
 class Part:
     """A copy of an element, or of an item or member within it, and how its stored form may vary."""
 
-    __slots__ = ("bits", "inner", "is_member", "path", "value")
+    __slots__ = ("absent", "bits", "inner", "is_member", "path", "value")
 
     def __init__(self, value: Any, path: Path = (), is_member: bool = False) -> None:
         self.path = path
         self.is_member = is_member
         self.bits = 0
+        #: The fields that the record declares and lacks.
+        self.absent: Sequence[str] = ()
         #: Items, or members in the node's order.
         self.inner: list[Part] = []
         #: A scalar, or the class ``list`` or ``dict``.
@@ -40,6 +43,8 @@ class Part:
         if isinstance(value, dict):
             names = sorted(value, key=_code_units)
             self.value, self.inner = dict, [Part(value[n], (*path, n), True) for n in names]
+            if isinstance(value, SparseMembers):
+                self.absent = value.absent
         elif isinstance(value, (list, tuple)):
             self.value, self.inner = list, [Part(item, path) for item in value]
         elif isinstance(value, (bytearray, memoryview)):
@@ -51,6 +56,9 @@ class Part:
         for part in self.inner:
             parts += part.flat() if part.inner else (part,)
         return parts
+
+    def add_members(self, members: Iterable[Part]) -> None:
+        self.inner = sorted([*self.inner, *members], key=lambda part: _code_units(part.path[-1]))
 
     def assemble(
         self,
@@ -93,10 +101,16 @@ class Part:
 class Forms:
     """The forms of an encoded value. They do not change if the caller changes its value."""
 
-    __slots__ = ("more_variants", "read", "root", "variants")
+    __slots__ = ("_is_same", "dropped", "more_variants", "read", "root", "variants")
 
-    def __init__(self, root: Part, read: list[Any]) -> None:
+    def __init__(
+        self, root: Part, read: list[Any], dropped: set[Part], is_same: Callable[[Any], bool]
+    ) -> None:
+        #: The element that the variants describe: the current form, with the dropped nulls.
         self.root = root
+        #: The null members of the root that the current form lacks.
+        self.dropped = dropped
+        self._is_same = is_same
         #: The other forms from which this value was decoded.
         self.read = read
         bits = [part.bits for part in root.flat()]
@@ -105,19 +119,39 @@ class Forms:
         #: As ``Operation.more_variants``; None if no such bit is set.
         self.more_variants = _hex_digits([each >> 4 for each in bits]) or None
 
+    def current(self) -> Any:
+        return self.root.assemble(self.dropped)
+
     def known(self) -> list[Any]:
         """Returns the current form, and then those that were read."""
-        return [self.root.assemble(), *self.read]
+        return [self.current(), *self.read]
+
+    def is_variant(self, stored: Any) -> bool:
+        return self.root.matches(stored) and self._is_confirmed(stored)
+
+    def confirmed(self, found: Iterable[Any]) -> list[Any]:
+        """Returns those variants of the root that have this value, the current form first."""
+        if not self.dropped:
+            return list(found)
+        current = identity(self.current())
+        return sorted(filter(self._is_confirmed, found), key=lambda form: identity(form) != current)
+
+    def _is_confirmed(self, variant: Any) -> bool:
+        """Decodes a variant, because the dropped nulls were not verified for this value."""
+        return not self.dropped or self._is_same(deepcopy(variant))  # a class may change it
 
     def likely(self) -> list[Any]:
         """Adds the likeliest variants, for a caller that cannot let the node search."""
         times = (None, _older_java, _older_typescript)
-        guesses = (self.root.assemble(each, time) for each in self._omissions() for time in times)
-        return distinct(chain(self.known(), guesses))
+        omissions = self._omissions()
+        if self.dropped:
+            omissions = [*(each | self.dropped for each in omissions), *omissions]
+        guesses = distinct(self.root.assemble(each, time) for each in omissions for time in times)
+        return distinct(chain(self.known(), self.confirmed(guesses)))
 
     def _omissions(self) -> list[set[Part]]:
         """Returns all subsets of a few members; of more, none, all, single ones and the nulls."""
-        optional = [part for part in self.root.flat() if part.bits & OPTIONAL]
+        optional = [p for p in self.root.flat() if p.bits & OPTIONAL and p not in self.dropped]
         groups = by_path(optional)[: _MAX_OMISSIONS - 2]
         sizes = range(2 if len(groups) > _MAX_COMBINED else len(groups))
         subsets = [set(chain(*some)) for size in sizes for some in combinations(groups, size)]

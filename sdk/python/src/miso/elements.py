@@ -141,7 +141,10 @@ class _DerivedType(ElementType[Any]):
         for member in self._defaults.nullable(root, optional, is_same):
             member.bits |= NULL
         _mark_times(root, is_same)
-        forms = Forms(root, list(self._seen.of(key).values()))
+        dropped = self._defaults.add_dropped(root, is_same)
+        for member in dropped:
+            member.bits = OPTIONAL
+        forms = Forms(root, list(self._seen.of(key).values()), dropped, is_same)
         return forms if forms.variants or forms.read else None
 
     def _identities(self, plain: Plain) -> list[Hashable]:
@@ -388,7 +391,7 @@ class Elements[E](ReadOnlyList[E], Set[E]):
                 return True
             # Decoding stops at an element of another type, so the later forms are unknown.
             forms = None if self._is_decoded else self._type._forms(plain)
-            return forms is not None and any(map(forms.root.matches, self._items.values()))
+            return forms is not None and any(map(forms.is_variant, self._items.values()))
         except InvalidRequest, TypeError:
             return False
 
