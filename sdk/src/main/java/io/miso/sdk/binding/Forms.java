@@ -14,46 +14,50 @@ import java.util.function.Predicate;
  * The forms in which a value may be stored. See ADR 0054.
  *
  * @param known distinct forms: the current one, and then others, such as those that were read
- * @param variants how further forms differ from the current one, with the bits of each part as a digit in base {@link #RADIX}; empty if there are none
+ * @param variants how further forms differ from the current one
  */
-public record Forms(List<Element> known, String variants) {
+public record Forms(List<Element> known, Variants variants) {
 
   public static final int OPTIONAL = 1;
   public static final int SECONDS = 2;
   public static final int MILLISECONDS = 4;
   public static final int ANY_OFFSET = 8;
   public static final int NULL = 16;
-  public static final int RADIX = 32;
 
   private static final int MAX_OMISSIONS = 16;
   private static final int MAX_COMBINED = 4;
 
-  public static Forms of(Element only) {
-    return new Forms(List.of(only), "");
-  }
+  /**
+   * The bits of each part of an element, as the session protocol has them.
+   *
+   * @param digits as {@code Operation.variants}; empty if there are no variants
+   * @param moreDigits as {@code Operation.more_variants}; empty if no such bit is set
+   */
+  public record Variants(String digits, String moreDigits) {
+    public static final Variants NONE = new Variants("", "");
 
-  /** Returns {@code Operation.variants} of the session protocol, which has the low four bits of each part. */
-  public static String digitsOf(String variants) {
-    return hasNulls(variants) ? hexDigits(variants, 0) : variants;
-  }
-
-  /** Returns {@code Operation.more_variants}, which has the other bits; empty if none is set. */
-  public static String moreDigitsOf(String variants) {
-    return hasNulls(variants) ? hexDigits(variants, 4) : "";
-  }
-
-  private static boolean hasNulls(String variants) {
-    return !variants.isEmpty()
-        && variants.chars().anyMatch(digit -> (Character.digit(digit, RADIX) & NULL) != 0);
-  }
-
-  private static String hexDigits(String variants, int shift) {
-    StringBuilder digits = new StringBuilder(variants.length());
-    for (int i = 0; i < variants.length(); i++) {
-      digits.append(
-          Character.forDigit((Character.digit(variants.charAt(i), RADIX) >> shift) & 0xf, 16));
+    public static Variants of(int[] bits) {
+      return new Variants(hexDigits(bits, 0), hexDigits(bits, 4));
     }
-    return digits.toString();
+
+    private static String hexDigits(int[] bits, int shift) {
+      StringBuilder digits = new StringBuilder(bits.length);
+      int any = 0;
+      for (int each : bits) {
+        int digit = (each >> shift) & 0xf;
+        digits.append(Character.forDigit(digit, 16));
+        any |= digit;
+      }
+      return any == 0 ? "" : digits.toString();
+    }
+
+    public boolean isEmpty() {
+      return digits.isEmpty();
+    }
+  }
+
+  public static Forms of(Element only) {
+    return new Forms(List.of(only), Variants.NONE);
   }
 
   public Element current() {
@@ -126,6 +130,6 @@ public record Forms(List<Element> known, String variants) {
   }
 
   private boolean has(ElementPart part, int anyBit) {
-    return (Character.digit(variants.charAt(part.index()), RADIX) & anyBit) != 0;
+    return (Character.digit(variants.digits().charAt(part.index()), 16) & anyBit) != 0;
   }
 }

@@ -106,9 +106,9 @@ public sealed interface Op {
   }
 
   /** Adds to a set of any kind, or to a HyperLogLog. A set prefers a form that it has among the {@link Forms#variants}. */
-  record AddElement(Element element, String variants) implements Op {
+  record AddElement(Element element, Forms.Variants variants) implements Op {
     public AddElement(Element element) {
-      this(element, "");
+      this(element, Forms.Variants.NONE);
     }
 
     @Override
@@ -220,9 +220,9 @@ public sealed interface Op {
   }
 
   /** Adds to a set. The result is a flag: whether the element was new. */
-  record AddNewElement(Element element, String variants) implements Op {
+  record AddNewElement(Element element, Forms.Variants variants) implements Op {
     public AddNewElement(Element element) {
-      this(element, "");
+      this(element, Forms.Variants.NONE);
     }
 
     @Override
@@ -363,9 +363,9 @@ public sealed interface Op {
     }
 
     /** Tests whether a set contains the element, or a map the key. The result is a flag, or the stored forms if the node searched {@link Forms#variants}. */
-    record Contains(Element element, String variants) implements What {
+    record Contains(Element element, Forms.Variants variants) implements What {
       public Contains(Element element) {
-        this(element, "");
+        this(element, Forms.Variants.NONE);
       }
 
       @Override

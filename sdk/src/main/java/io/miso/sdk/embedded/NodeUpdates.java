@@ -254,7 +254,7 @@ final class NodeUpdates {
     return Value.object(members);
   }
 
-  private static Variants variants(Value element, String variants) {
-    return Variants.of(element, Forms.digitsOf(variants), Forms.moreDigitsOf(variants));
+  private static Variants variants(Value element, Forms.Variants variants) {
+    return Variants.of(element, variants.digits(), variants.moreDigits());
   }
 }

@@ -154,7 +154,8 @@ final class MappedType<E> implements EvolvingType<E>, PartEncoder<E> {
       seen.sourceOf(value, encoding).ifPresent(known::add);
       read.stream().filter(form -> isFormOf(encoding, form)).forEach(known::add);
     }
-    return new Forms(known.size() == 1 ? known : known.stream().distinct().toList(), digits(bits));
+    return new Forms(
+        known.size() == 1 ? known : known.stream().distinct().toList(), Forms.Variants.of(bits));
   }
 
   /** Sets the bits of the times. Returns a form of release 0.5 if the bits cannot describe it. */
@@ -176,16 +177,6 @@ final class MappedType<E> implements EvolvingType<E>, PartEncoder<E> {
       }
     }
     return isDescribed ? Optional.empty() : Optional.of(legacy.encode(value));
-  }
-
-  private static String digits(int[] bits) {
-    StringBuilder digits = new StringBuilder(bits.length);
-    int any = 0;
-    for (int each : bits) {
-      digits.append(Character.forDigit(each, Forms.RADIX));
-      any |= each;
-    }
-    return any == 0 ? "" : digits.toString();
   }
 
   /** Rejects a candidate that means another value, for example because a string only looks like a time. */

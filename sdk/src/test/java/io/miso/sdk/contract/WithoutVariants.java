@@ -29,8 +29,8 @@ final class WithoutVariants {
       return new Op.Read(read.path(), new Op.What.Contains(contains.element()));
     }
     if (op instanceof Op.AddElement add) {
-      return new Op.AddElement(add.element(), "");
+      return new Op.AddElement(add.element());
     }
-    return op instanceof Op.AddNewElement add ? new Op.AddNewElement(add.element(), "") : op;
+    return op instanceof Op.AddNewElement add ? new Op.AddNewElement(add.element()) : op;
   }
 }

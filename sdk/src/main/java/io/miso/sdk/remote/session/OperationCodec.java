@@ -192,19 +192,20 @@ public final class OperationCodec {
     };
   }
 
-  private static Operation.Builder withVariants(Operation.Builder operation, String variants) {
+  private static Operation.Builder withVariants(
+      Operation.Builder operation, Forms.Variants variants) {
     if (!variants.isEmpty()) {
-      operation.setVariants(Forms.digitsOf(variants));
+      operation.setVariants(variants.digits());
     }
-    String more = Forms.moreDigitsOf(variants);
+    String more = variants.moreDigits();
     return more.isEmpty() ? operation : operation.setMoreVariants(more);
   }
 
-  private static Read.Builder withVariants(Read.Builder read, String variants) {
+  private static Read.Builder withVariants(Read.Builder read, Forms.Variants variants) {
     if (!variants.isEmpty()) {
-      read.setVariants(Forms.digitsOf(variants));
+      read.setVariants(variants.digits());
     }
-    String more = Forms.moreDigitsOf(variants);
+    String more = variants.moreDigits();
     return more.isEmpty() ? read : read.setMoreVariants(more);
   }
 
