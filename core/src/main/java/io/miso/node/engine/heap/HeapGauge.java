@@ -51,20 +51,12 @@ final class HeapGauge {
   private long evictedPages;
   private long evictedPagesAtCollection;
 
-  /** @param percent the share of the maximum heap that may be in use after a collection */
-  HeapGauge(int percent) {
-    this(percent, false);
-  }
-
   /**
+   * @param percent the share of the maximum heap that may be in use after a collection
    * @param keepsSmall whether to request collections sooner while CRDTs leave much garbage, so that
    *     the upper part of the heap never becomes resident
+   * @param collectsPartly whether the JVM's own collections leave garbage, as those of G1 do
    */
-  HeapGauge(int percent, boolean keepsSmall) {
-    this(percent, keepsSmall, false);
-  }
-
-  /** @param collectsPartly whether the JVM's own collections leave garbage, as those of G1 do */
   HeapGauge(int percent, boolean keepsSmall, boolean collectsPartly) {
     this.collectsPartly = collectsPartly;
     this.mostPart = percent / 100.0;
@@ -78,6 +70,11 @@ final class HeapGauge {
   /** Returns the last recorded usage. Its live bytes come from the last collection that was conclusive. */
   HeapUse conclusive() {
     return new HeapUse(last.used(), Math.min(last.live(), live), last.most(), last.collections());
+  }
+
+  /** Returns the bytes between the {@link #conclusive} live data and the limit; negative above the limit. */
+  long freeBytes() {
+    return (long) (mostPart * last.most()) - conclusive().live();
   }
 
   /** Returns true if a collection could free enough of the last recorded usage to be worth its pause. */

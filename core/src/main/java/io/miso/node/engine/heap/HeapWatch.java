@@ -107,7 +107,7 @@ public final class HeapWatch implements Runnable {
     boolean wasFull = room.isFull();
     long allowed = use.most() / 100 * percent;
     if (use.most() > 0) {
-      long spareBytes = (allowed - use.live()) / SHARE_OF_FREE_HEAP;
+      long spareBytes = gauge.freeBytes() / SHARE_OF_FREE_HEAP;
       room.allow(Math.max(MIN_SPARE_REPLICAS, spareBytes / UNSAVED_REPLICA_BYTES));
       resizeClientMemory(allowed - use.used());
     }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** When the heap counts as full; sizes are percent of the largest. */
 final class HeapGaugeCoreTest {
-  private final HeapGauge gauge = new HeapGauge(80);
+  private final HeapGauge gauge = new HeapGauge(80, false, false);
 
   @Test
   void heapThatGrowsWithoutACollection_isCollectedBeforeItIsFull_andThatDecides() {
@@ -36,6 +36,19 @@ final class HeapGaugeCoreTest {
     assertThat(g1.look(new HeapUse(89, 89, 100, 4), 3)).isTrue();
     g1.look(new HeapUse(85, 85, 100, 5), 4);
     assertThat(g1.isFull()).isTrue();
+  }
+
+  @Test
+  void partialCollectionSlightlyAboveTheLimit_leavesTheFreeBytesUnchanged() {
+    HeapGauge g1 = new HeapGauge(80, false, true);
+    g1.look(new HeapUse(68, 68, 100, 1), 0);
+
+    assertThat(g1.look(new HeapUse(82, 82, 100, 2), 1)).as("to be collected").isFalse();
+    assertThat(g1.freeBytes()).isEqualTo(12);
+
+    assertThat(g1.look(new HeapUse(85, 82, 100, 2), 2)).isTrue();
+    g1.look(new HeapUse(83, 83, 100, 3), 3);
+    assertThat(g1.freeBytes()).isEqualTo(-3);
   }
 
   @Test
@@ -109,7 +122,7 @@ final class HeapGaugeCoreTest {
 
   @Test
   void heapThatIsKeptSmall_isCollectedSooner_whileCrdtsLeaveIt() {
-    HeapGauge small = new HeapGauge(80, true);
+    HeapGauge small = new HeapGauge(80, true, false);
     small.look(new HeapUse(40, 40, 100, 1), 0, true);
     look(40, 40, 1, 0);
 
@@ -121,7 +134,7 @@ final class HeapGaugeCoreTest {
 
   @Test
   void heapThatIsKeptSmall_isCollectedSooner_ifPagesWereEvictedSinceTheLastCollection() {
-    HeapGauge small = new HeapGauge(80, true);
+    HeapGauge small = new HeapGauge(80, true, false);
     small.setEvictedPages(5);
     small.look(new HeapUse(40, 40, 100, 1), 0);
     assertThat(small.look(new HeapUse(60, 40, 100, 1), 1)).isFalse();
@@ -133,7 +146,7 @@ final class HeapGaugeCoreTest {
 
   @Test
   void largeHeapWithLittleData_isCollectedLongBeforeItIsFull() {
-    HeapGauge small = new HeapGauge(80, true);
+    HeapGauge small = new HeapGauge(80, true, false);
     small.look(inMiB(40, 40), 0);
 
     assertThat(small.look(inMiB(130, 40), 1)).isFalse();
@@ -143,7 +156,7 @@ final class HeapGaugeCoreTest {
 
   @Test
   void largeHeap_isNotCollectedWhileDataFillsIt_norDuringItsDeletion() {
-    HeapGauge small = new HeapGauge(80, true);
+    HeapGauge small = new HeapGauge(80, true, false);
     small.look(inMiB(40, 40), 0);
     small.setMinDataBytes(400L << 20);
     assertThat(small.look(inMiB(900, 40), 1)).isFalse();
@@ -159,7 +172,7 @@ final class HeapGaugeCoreTest {
 
   @Test
   void garbage_growsOnlyInProportionToTheData() {
-    HeapGauge small = new HeapGauge(80, true);
+    HeapGauge small = new HeapGauge(80, true, false);
     small.look(inMiB(500, 500), 0);
 
     assertThat(small.look(inMiB(1_500, 500), 1)).isFalse();
