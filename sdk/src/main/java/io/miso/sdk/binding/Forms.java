@@ -5,18 +5,22 @@ import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The forms in which a value may be stored. See ADR 0054.
  *
  * @param known distinct forms: the current one, and then others, such as those that were read
- * @param variants how further forms differ from the current one
+ * @param variants how further forms differ from the {@link #searched} one
+ * @param dropped null unless the current form lacks a member whose null the reader drops
  */
-public record Forms(List<Element> known, Variants variants) {
+public record Forms(
+    List<Element> known, Variants variants, @Nullable DroppedNulls dropped) {
 
   public static final int OPTIONAL = 1;
   public static final int SECONDS = 2;
@@ -56,12 +60,42 @@ public record Forms(List<Element> known, Variants variants) {
     }
   }
 
+  /**
+   * The nulls that a stored form may have in addition to the members of the current one.
+   *
+   * @param element the current form with these nulls
+   * @param includes tests whether a part of that element is one of them
+   * @param isSameValue decodes a form, because the nulls were not verified for this value
+   */
+  public record DroppedNulls(
+      Element element, Predicate<ElementPart> includes, Predicate<Element> isSameValue) {}
+
   public static Forms of(Element only) {
-    return new Forms(List.of(only), Variants.NONE);
+    return new Forms(List.of(only), Variants.NONE, null);
   }
 
   public Element current() {
     return known.get(0);
+  }
+
+  /** Returns the element that the variants describe. */
+  public Element searched() {
+    return dropped == null ? current() : dropped.element();
+  }
+
+  /** Returns true if all other forms are variants of the current one, so that an addition can carry them. */
+  public boolean isDescribed() {
+    return known.size() == 1 && dropped == null;
+  }
+
+  /** Returns those variants that have this value, the current form first. */
+  public List<Element> confirmed(List<Element> found) {
+    return dropped == null
+        ? found
+        : found.stream()
+            .filter(dropped.isSameValue().or(known::contains))
+            .sorted(Comparator.comparing(form -> !form.equals(current())))
+            .toList();
   }
 
   public boolean isSingle() {
@@ -73,7 +107,7 @@ public record Forms(List<Element> known, Variants variants) {
     if (variants.isEmpty()) {
       return known;
     }
-    List<ElementPart> parts = ElementPart.allOf(current());
+    List<ElementPart> parts = ElementPart.allOf(searched());
     Set<Element> forms = new LinkedHashSet<>(known);
     for (Predicate<ElementPart> omission : omissions(parts)) {
       Predicate<ElementPart> omits = omission.and(part -> has(part, OPTIONAL));
@@ -88,7 +122,7 @@ public record Forms(List<Element> known, Variants variants) {
           (part, text) ->
               has(part, SECONDS | MILLISECONDS | ANY_OFFSET) ? asOlderTypeScript(text) : text));
     }
-    return List.copyOf(forms);
+    return confirmed(List.copyOf(forms));
   }
 
   /** Returns a time as the TypeScript SDK of release 0.5 stored it. */
@@ -114,7 +148,7 @@ public record Forms(List<Element> known, Variants variants) {
   /** Selects all subsets of a few members; of more, none, all and single ones. The nulls are a further subset. */
   private List<Predicate<ElementPart>> omissions(List<ElementPart> parts) {
     List<String> paths = parts.stream()
-        .filter(part -> has(part, OPTIONAL))
+        .filter(part -> has(part, OPTIONAL) && !isDropped(part))
         .map(ElementPart::path)
         .distinct()
         .limit(MAX_OMISSIONS - 2)
@@ -126,7 +160,15 @@ public record Forms(List<Element> known, Variants variants) {
     }
     omissions.add(part -> true);
     omissions.add(part -> part.value() == null);
+    if (dropped != null) {
+      omissions.addAll(
+          0, omissions.stream().map(each -> each.or(this::isDropped)).toList());
+    }
     return omissions;
+  }
+
+  private boolean isDropped(ElementPart part) {
+    return dropped != null && dropped.includes().test(part);
   }
 
   private boolean has(ElementPart part, int anyBit) {

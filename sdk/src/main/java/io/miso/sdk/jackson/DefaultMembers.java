@@ -98,7 +98,7 @@ final class DefaultMembers {
       for (List<ElementPart> group : level.getValue().values()) {
         if (probes++ >= MAX_PROBED) {
           others.add(group);
-        } else if (isNullDefault(record, parts, group, isSame)) {
+        } else if (isNullDefault(record, parts, part -> false, group, isSame)) {
           probed.add(group);
         }
       }
@@ -111,13 +111,39 @@ final class DefaultMembers {
     return nullable;
   }
 
+  /**
+   * Returns the added nulls that change the value. The caller must verify each form that it finds with the others.
+   *
+   * @param parts the parts of the encoding, with a null added for each absent member
+   */
+  List<ElementPart> keptNulls(
+      Element encoding,
+      List<ElementPart> parts,
+      List<ElementPart> added,
+      Predicate<Element> isSame) {
+    String record = recordOf(encoding);
+    Predicate<ElementPart> isAdded = among(added);
+    return added.stream()
+        .collect(Collectors.groupingBy(ElementPart::path, LinkedHashMap::new, Collectors.toList()))
+        .values()
+        .stream()
+        .limit(MAX_PROBED)
+        .filter(group -> !isNullDefault(record, parts, isAdded, group, isSame))
+        .flatMap(List::stream)
+        .toList();
+  }
+
   private boolean isNullDefault(
-      String record, List<ElementPart> parts, List<ElementPart> group, Predicate<Element> isSame) {
+      String record,
+      List<ElementPart> parts,
+      Predicate<ElementPart> omits,
+      List<ElementPart> group,
+      Predicate<Element> isSame) {
     Member member = new Member(record, group.get(0).path());
     Boolean isDefault = nullsAsDefault.get(member);
     if (isDefault == null) {
-      isDefault = isSame.test(
-          ElementPart.assemble(parts, part -> false, among(group), (part, text) -> text));
+      isDefault =
+          isSame.test(ElementPart.assemble(parts, omits, among(group), (part, text) -> text));
       if (nullsAsDefault.size() >= MAX_CACHED) {
         nullsAsDefault.clear();
       }
@@ -164,7 +190,7 @@ final class DefaultMembers {
         .toList();
   }
 
-  private static Predicate<ElementPart> among(List<ElementPart> parts) {
+  static Predicate<ElementPart> among(List<ElementPart> parts) {
     Set<Integer> indexes = new HashSet<>();
     parts.forEach(part -> indexes.add(part.index()));
     return part -> indexes.contains(part.index());

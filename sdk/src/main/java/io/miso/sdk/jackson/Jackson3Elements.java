@@ -4,12 +4,16 @@ import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
 import io.miso.sdk.binding.PlainValues;
 import java.lang.reflect.Type;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.TokenStreamContext;
 import tools.jackson.core.util.JsonGeneratorDelegate;
+import tools.jackson.databind.BeanProperty;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.MapperFeature;
@@ -18,6 +22,8 @@ import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.jsonFormatVisitors.JsonFormatVisitorWrapper;
+import tools.jackson.databind.jsonFormatVisitors.JsonObjectFormatVisitor;
 import tools.jackson.databind.util.TokenBuffer;
 
 /**
@@ -85,11 +91,16 @@ public final class Jackson3Elements {
         times == Times.Format.LOCAL_AS_TEXT
             ? writer.without(DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS)
             : writer,
-        mapper.readerFor(known));
+        mapper.readerFor(known),
+        new ConcurrentHashMap<>());
   }
 
   private record Codec<E>(
-      ObjectMapper mapper, JavaType type, ObjectWriter writer, ObjectReader reader)
+      ObjectMapper mapper,
+      JavaType type,
+      ObjectWriter writer,
+      ObjectReader reader,
+      Map<Class<?>, List<String>> names)
       implements MappedCodec<E> {
 
     @Override
@@ -137,6 +148,52 @@ public final class Jackson3Elements {
         writer.writeValue(observer, value);
       }
       return shapes;
+    }
+
+    @Override
+    public Map<String, List<String>> propertiesOf(E value) {
+      Map<String, List<String>> properties = new HashMap<>();
+      try (JsonGenerator observer = new JsonGeneratorDelegate(TokenBuffer.forGeneration(), false) {
+        @Override
+        public JsonGenerator writeEndObject() {
+          TokenStreamContext object = streamWriteContext();
+          Object source = object.currentValue();
+          if (source != null && !(source instanceof Map<?, ?>)) {
+            properties.put(
+                object.getParent().pathAsPointer().toString(),
+                names.computeIfAbsent(source.getClass(), Codec.this::namesOf));
+          }
+          return super.writeEndObject();
+        }
+      }) {
+        writer.writeValue(observer, value);
+      }
+      return properties;
+    }
+
+    private List<String> namesOf(Class<?> bean) {
+      List<String> found = new ArrayList<>();
+      try {
+        mapper.acceptJsonFormatVisitor(bean, new JsonFormatVisitorWrapper.Base() {
+          @Override
+          public JsonObjectFormatVisitor expectObjectFormat(JavaType object) {
+            return new JsonObjectFormatVisitor.Base(getContext()) {
+              @Override
+              public void property(BeanProperty property) {
+                found.add(property.getName());
+              }
+
+              @Override
+              public void optionalProperty(BeanProperty property) {
+                found.add(property.getName());
+              }
+            };
+          }
+        });
+      } catch (JacksonException notABean) {
+        return List.of(); // only the custom serializer of a property can write this class
+      }
+      return found;
     }
 
     @Override

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
+import com.fasterxml.jackson.databind.BeanProperty;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
@@ -13,6 +14,8 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.jsonFormatVisitors.JsonFormatVisitorWrapper;
+import com.fasterxml.jackson.databind.jsonFormatVisitors.JsonObjectFormatVisitor;
 import com.fasterxml.jackson.databind.util.TokenBuffer;
 import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
@@ -21,8 +24,11 @@ import io.miso.sdk.binding.PlainValues;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Type;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Creates {@link ElementType}s for records, enums, sealed interfaces and any other type that
@@ -105,11 +111,16 @@ public final class JacksonElements {
         times == Times.Format.LOCAL_AS_TEXT
             ? writer.without(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
             : writer,
-        mapper.readerFor(known));
+        mapper.readerFor(known),
+        new ConcurrentHashMap<>());
   }
 
   private record Codec<E>(
-      ObjectMapper mapper, JavaType type, ObjectWriter writer, ObjectReader reader)
+      ObjectMapper mapper,
+      JavaType type,
+      ObjectWriter writer,
+      ObjectReader reader,
+      Map<Class<?>, List<String>> names)
       implements MappedCodec<E> {
 
     @Override
@@ -162,6 +173,55 @@ public final class JacksonElements {
         throw new UncheckedIOException(e); // unexpected: the value has been encoded before
       }
       return shapes;
+    }
+
+    @Override
+    public Map<String, List<String>> propertiesOf(E value) {
+      Map<String, List<String>> properties = new HashMap<>();
+      try (JsonGenerator observer =
+          new JsonGeneratorDelegate(new TokenBuffer(mapper, false), false) {
+            @Override
+            public void writeEndObject() throws IOException {
+              JsonStreamContext object = getOutputContext();
+              Object source = object.getCurrentValue();
+              if (source != null && !(source instanceof Map<?, ?>)) {
+                properties.put(
+                    object.getParent().pathAsPointer().toString(),
+                    names.computeIfAbsent(source.getClass(), Codec.this::namesOf));
+              }
+              super.writeEndObject();
+            }
+          }) {
+        writer.writeValue(observer, value);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e); // unexpected: the value has been encoded before
+      }
+      return properties;
+    }
+
+    private List<String> namesOf(Class<?> bean) {
+      List<String> found = new ArrayList<>();
+      try {
+        mapper.acceptJsonFormatVisitor(bean, new JsonFormatVisitorWrapper.Base() {
+          @Override
+          public JsonObjectFormatVisitor expectObjectFormat(JavaType object) {
+            return new JsonObjectFormatVisitor.Base(getProvider()) {
+              @Override
+              public void property(BeanProperty property) {
+                found.add(property.getName());
+              }
+
+              @Override
+              public void optionalProperty(BeanProperty property) {
+                found.add(property.getName());
+              }
+            };
+          }
+        });
+      } catch (JacksonException notABean) {
+        return List.of(); // only the custom serializer of a property can write this class
+      }
+      return found;
     }
 
     @Override

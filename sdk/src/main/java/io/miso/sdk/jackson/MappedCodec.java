@@ -5,6 +5,7 @@ import io.miso.sdk.binding.PartEncoder;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 interface MappedCodec<E> extends ElementType<E> {
   /** See {@link PartEncoder#shapesOf}. The value must be one that {@link #encode} accepts. */
   Map<String, String> shapesOf(E value);
+
+  /** Returns the names of the properties of each record or bean within a value, by its JSON pointer. The value must be one that {@link #encode} accepts. */
+  Map<String, List<String>> propertiesOf(E value);
 
   /**
    * Returns the shape of the JSON array that an object is serialized as, or null if it needs none.

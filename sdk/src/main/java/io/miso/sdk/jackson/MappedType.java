@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -154,8 +155,53 @@ final class MappedType<E> implements EvolvingType<E>, PartEncoder<E> {
       seen.sourceOf(value, encoding).ifPresent(known::add);
       read.stream().filter(form -> isFormOf(encoding, form)).forEach(known::add);
     }
+    Forms forms = new Forms(
+        known.size() == 1 ? known : known.stream().distinct().toList(),
+        Forms.Variants.of(bits),
+        null);
+    Map<String, List<String>> declared =
+        encoding instanceof Element.Json || encoding instanceof Element.Array
+            ? codec.propertiesOf(value)
+            : Map.of();
+    return declared.isEmpty()
+        ? forms
+        : AbsentMembers.asNulls(encoding, declared)
+            .map(completed -> withDroppedNulls(forms, parts, bits, ElementPart.allOf(completed)))
+            .orElse(forms);
+  }
+
+  /** @param completed the parts of the current form, with a null added for each absent member */
+  private Forms withDroppedNulls(
+      Forms forms, List<ElementPart> parts, int[] bits, List<ElementPart> completed) {
+    Predicate<Element> isSame = form -> isFormOf(forms.current(), form);
+    List<ElementPart> added = new ArrayList<>();
+    int[] completedBits = new int[completed.size()];
+    for (ElementPart part : completed) {
+      int next = part.index() - added.size();
+      if (next < parts.size()
+          && parts.get(next).depth() == part.depth()
+          && parts.get(next).path().equals(part.path())) {
+        completedBits[part.index()] = bits[next];
+      } else {
+        completedBits[part.index()] = Forms.OPTIONAL;
+        added.add(part);
+      }
+    }
+    List<ElementPart> kept = defaults.keptNulls(forms.current(), completed, added, isSame);
+    if (kept.size() == added.size()) {
+      return forms;
+    }
+    Predicate<ElementPart> isKept = DefaultMembers.among(kept);
+    List<ElementPart> searched = completed.stream().filter(isKept.negate()).toList();
+    Predicate<ElementPart> isAdded = DefaultMembers.among(added);
     return new Forms(
-        known.size() == 1 ? known : known.stream().distinct().toList(), Forms.Variants.of(bits));
+        forms.known(),
+        Forms.Variants.of(
+            searched.stream().mapToInt(part -> completedBits[part.index()]).toArray()),
+        new Forms.DroppedNulls(
+            ElementPart.assemble(completed, isKept, (part, text) -> text),
+            part -> isAdded.test(searched.get(part.index())),
+            isSame));
   }
 
   /** Sets the bits of the times. Returns a form of release 0.5 if the bits cannot describe it. */

@@ -3,6 +3,9 @@ package io.miso.sdk.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.miso.sdk.Batch;
 import io.miso.sdk.Delivery;
@@ -27,6 +30,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
+import java.util.Arrays;
 import java.util.Date;
 import java.util.HashMap;
 import java.util.List;
@@ -207,6 +211,105 @@ interface RecordContract {
       assertFound(JacksonElements.of(Task.class), task, Element.ofObject(members));
       assertFound(Jackson3Elements.of(Task.class), task, Element.ofObject(members));
     }
+  }
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
+  @JsonSubTypes(@JsonSubTypes.Type(value = Note.class, name = "note"))
+  interface Paper {}
+
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  record Note(
+      int id,
+      @Nullable String author,
+      @Nullable Instant due,
+      @Nullable String text) implements Paper {}
+
+  record Folder(Map<String, List<Paper>> papers, int size) {}
+
+  /** Reads a null color as another value than a missing one. */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  final class Label {
+    public int id = 1;
+    public @Nullable String text;
+    private @Nullable String color;
+
+    public @Nullable String getColor() {
+      return color;
+    }
+
+    public void setColor(@Nullable String color) {
+      this.color = color == null ? "none" : color;
+    }
+  }
+
+  /** Returns the members of a note, some of which are null. */
+  private static Map<String, @Nullable Object> note(int id, String... nulls) {
+    Map<String, @Nullable Object> members = new HashMap<>(Map.of("kind", "note", "id", id));
+    Arrays.stream(nulls).forEach(name -> members.put(name, null));
+    return members;
+  }
+
+  @Test
+  default void unreadElementWithNullsThatTheMapperOmits_isFound() {
+    for (ElementType<Paper> type :
+        List.of(JacksonElements.of(Paper.class), Jackson3Elements.of(Paper.class))) {
+      Note note = new Note(1, null, null, null);
+      assertFound(type, note, Element.ofObject(note(1, "author", "due", "text")));
+      assertFound(type, note, Element.ofObject(note(1, "due")));
+      Map<String, @Nullable Object> older = note(2, "author", "text");
+      older.put("due", 60);
+      assertFound(type, new Note(2, null, at(60), null), Element.ofObject(older));
+    }
+    Folder folder = new Folder(
+        Map.of("a/b", List.of(new Note(3, null, null, null), new Note(4, null, null, null))), 0);
+    Element stored = Element.ofObject(Map.of(
+        "papers", Map.of("a/b", List.of(note(3, "text"), note(4, "author", "due")))));
+    assertFound(JacksonElements.of(Folder.class), folder, stored);
+    assertFound(Jackson3Elements.of(Folder.class), folder, stored);
+  }
+
+  @Test
+  default void newElement_getsNoNulls_andItsKeyPrecedesOneWithNulls() {
+    StatefulObject object = pair().objectHere();
+    Element current = Element.ofObject(note(5));
+    Note note = new Note(5, null, null, null);
+    object.getORSet("set", JacksonElements.of(Paper.class)).add(note);
+    assertThat(object.getORSet("set", ElementType.ELEMENT).contains(current)).isTrue();
+
+    ORMap<Element> map = object.getORMap("map", ElementType.ELEMENT);
+    map.getPNCounter(Element.ofObject(note(5, "author", "due", "text"))).add(5);
+    map.getPNCounter(current).add(7);
+    ORMap<Paper> papers = object.getORMap("map", JacksonElements.of(Paper.class));
+    assertThat(papers.getPNCounter(note).add(1)).isEqualTo(8);
+    papers.remove(note);
+    assertThat(papers.size()).isZero();
+  }
+
+  @Test
+  default void nodeThatIgnoresVariants_findsARecordWithNullsThatTheMapperOmits() {
+    StatefulObject object = WithoutVariants.over(pair().here()).statefulObject();
+    object
+        .getORSet("set", ElementType.ELEMENT)
+        .add(Element.ofObject(note(6, "author", "due", "text")));
+
+    assertThat(object
+            .getORSet("set", JacksonElements.of(Paper.class))
+            .addIfAbsent(new Note(6, null, null, null)))
+        .isFalse();
+  }
+
+  @Test
+  default void omittedMemberWhoseNullIsAnotherValue_isNotFoundWithNull() {
+    Label label = new Label();
+    Map<String, @Nullable Object> members = new HashMap<>(Map.of("id", 1));
+    members.put("text", null);
+    assertFound(JacksonElements.of(Label.class), label, Element.ofObject(members));
+
+    members.put("color", null);
+    StatefulObject object = pair().objectHere();
+    object.getORSet("set", ElementType.ELEMENT).add(Element.ofObject(members));
+    assertThat(object.getORSet("set", JacksonElements.of(Label.class)).contains(label))
+        .isFalse();
   }
 
   /** Leaves a member absent, or stores its default or null. */

@@ -58,10 +58,10 @@ final class Lookup {
     }
     // A node of release 0.5 ignores the variants, and returns a flag.
     CompletionStage<List<Element>> found = read(
-            place, new Op.What.Contains(forms.current(), forms.variants()))
+            place, new Op.What.Contains(forms.searched(), forms.variants()))
         .thenCompose(result -> result instanceof OpResult.Flag
             ? present(place, forms.likely())
-            : CompletableFuture.completedFuture(result.values()));
+            : CompletableFuture.completedFuture(forms.confirmed(result.values())));
     List<Element> others = forms.known().subList(1, forms.known().size());
     return others.isEmpty() ? found : found.thenCombine(present(place, others), Lookup::union);
   }

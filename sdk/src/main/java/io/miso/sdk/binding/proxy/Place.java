@@ -120,7 +120,7 @@ record Place(
   /** Adds to a set. If possible, the node finds the stored form as part of the write. */
   <T extends @Nullable Object> CompletionStage<T> add(
       Forms forms, BiFunction<Element, Forms.Variants, Op> op, Function<OpResult, T> answer) {
-    return forms.known().size() == 1 && way.binding.findsVariants()
+    return forms.isDescribed() && way.binding.findsVariants()
         ? change(op.apply(forms.current(), forms.variants()), answer)
         : change(forms, form -> op.apply(form, Forms.Variants.NONE), answer);
   }
