@@ -3,10 +3,16 @@ package io.miso.node.transport;
 import akka.NotUsed;
 import akka.grpc.GrpcServiceException;
 import akka.japi.Pair;
+import akka.stream.ActorAttributes;
+import akka.stream.Attributes;
 import akka.stream.BoundedSourceQueue;
 import akka.stream.Materializer;
 import akka.stream.QueueOfferResult;
+import akka.stream.StreamSubscriptionTimeoutTerminationMode;
 import akka.stream.UniqueKillSwitch;
+import akka.stream.javadsl.AsPublisher;
+import akka.stream.javadsl.Keep;
+import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import io.grpc.Status;
 import io.miso.grpc.replication.v1.PeerFrame;
@@ -20,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +43,10 @@ final class FrameQueue implements PeerStream {
 
   /** Time for the last frames to be sent before the receiving half is closed too. */
   private static final Duration LINGER = Duration.ofSeconds(1);
+
+  /** A JVM with a fraction of a core needs more than Akka's five seconds to load gRPC's client. */
+  private static final Attributes AWAITS_CLIENT = ActorAttributes.streamSubscriptionTimeout(
+      Duration.ofMinutes(1), StreamSubscriptionTimeoutTerminationMode.cancel());
 
   private final Materializer materializer;
   private final String remote;
@@ -59,10 +70,14 @@ final class FrameQueue implements PeerStream {
     this.materializer = materializer;
     this.remote = remote;
     this.maxWaitingBytes = maxWaitingBytes;
-    Pair<BoundedSourceQueue<PeerFrame>, Source<PeerFrame, NotUsed>> queued =
-        Source.<PeerFrame>queue(CAPACITY).preMaterialize(materializer);
+    Pair<BoundedSourceQueue<PeerFrame>, Publisher<PeerFrame>> queued = Source.<PeerFrame>queue(
+            CAPACITY)
+        .toMat(
+            Sink.<PeerFrame>asPublisher(AsPublisher.WITH_FANOUT).addAttributes(AWAITS_CLIENT),
+            Keep.both())
+        .run(materializer);
     this.queue = queued.first();
-    this.frames = queued.second().map(this::taken);
+    this.frames = Source.fromPublisher(queued.second()).map(this::taken);
   }
 
   /** Returns the limit for queued bytes. Batches are bounded by their window, but a peer may ask for any number of states. */
