@@ -67,9 +67,6 @@ public final class Fetches {
 
   private static final Selection NOBODY = new Selection(List.of(), 0);
 
-  /** A whole object may be large, and a removed node that fetches it has no deadline. A node that is loading must give up first, or it would take the silence for an answer. */
-  private static final long RELAY_MS = 30_000;
-
   private static final long MAX_CATCH_UP_WAIT_MS = 60_000;
 
   private final Scope scope;
@@ -84,7 +81,7 @@ public final class Fetches {
     this.nearDeadlineMs =
         Math.min(timeoutMs, 2 * scope.settings().near().toMillis() + NEAR_GRACE_MS);
     this.deadlines = new FetchDeadlines(scope.clock(), timer, nearDeadlineMs);
-    this.loading = new Loading(scope.stored(), scope.pace());
+    this.loading = new Loading(scope.stored(), scope.pace(), scope.clock().steadyMillis());
   }
 
   /** See {@link io.miso.node.engine.table.Replication#restoresAtOnce}. */
@@ -125,7 +122,7 @@ public final class Fetches {
       return;
     }
     String function = object.function();
-    long patienceMs = loading.patienceMs(scope.clock().steadyMillis() - requestedMs);
+    long patienceMs = loading.patienceMs(requestedMs, scope.clock().steadyMillis());
     send(
         object,
         name,
@@ -159,8 +156,13 @@ public final class Fetches {
     if (peers.isEmpty()) {
       end.run();
     } else {
-      Selection selection = new Selection(peers, name.isEmpty() ? RELAY_MS : timeoutMs);
-      send(object, name, selection, patience(peer -> true, object.function(), RELAY_MS), end);
+      Selection selection = new Selection(peers, name.isEmpty() ? Loading.RELAY_MS : timeoutMs);
+      send(
+          object,
+          name,
+          selection,
+          patience(peer -> true, object.function(), Loading.RELAY_MS),
+          end);
     }
   }
 

@@ -16,23 +16,34 @@ final class Loading {
   /** A JVM that was slow to discover its peers is slow to get their answers too. */
   private static final Duration MIN_PATIENCE = Duration.ofSeconds(4);
 
+  /** A whole object may be large, and a removed node that fetches it has no deadline. */
+  static final long RELAY_MS = 30_000;
+
+  /** The asker must give up before a node that relays its fetch, or it would take the silence for an answer. */
+  private static final long MAX_PATIENCE_MS = RELAY_MS - 5_000;
+
+  /** After this long, a slow start says nothing about the JVM's speed. */
+  private static final long STARTUP_MS = 5 * 60_000;
+
   private final Set<String> stored;
-  private final long patienceMs;
-  private final long minPatienceMs;
+  private final StartupPace startupPace;
+  private final long startedAtMs;
 
   /** The wanted functions that all their sources have once confirmed. */
   private final Set<String> loaded = ConcurrentHashMap.newKeySet();
 
   /** @param stored the functions of which this node had data at its start */
-  Loading(Set<String> stored, StartupPace pace) {
+  Loading(Set<String> stored, StartupPace startupPace, long startedAtMs) {
     this.stored = stored;
-    this.patienceMs = pace.extend(PATIENCE).toMillis();
-    this.minPatienceMs = pace.extend(MIN_PATIENCE).toMillis();
+    this.startupPace = startupPace;
+    this.startedAtMs = startedAtMs;
   }
 
-  /** Returns how long a fetch may wait, if its request has already waited for peer discovery. */
-  long patienceMs(long waitedMs) {
-    return Math.max(minPatienceMs, patienceMs - waitedMs);
+  /** Returns how long a fetch may wait from now on. Its request may already have waited for peer discovery. */
+  long patienceMs(long requestedMs, long nowMs) {
+    StartupPace pace = nowMs - startedAtMs < STARTUP_MS ? startupPace : StartupPace.NORMAL;
+    long remainingMs = pace.extend(PATIENCE).toMillis() - (nowMs - requestedMs);
+    return Math.min(MAX_PATIENCE_MS, Math.max(pace.extend(MIN_PATIENCE).toMillis(), remainingMs));
   }
 
   boolean includes(String function) {

@@ -289,13 +289,16 @@ final class FetchesCoreTest {
     assertThat(ended).containsExactly("slow", "too slow unanswered");
   }
 
-  @Test
-  void nodeThatHasStartedSlowly_awaitsAnAnswerForLonger() {
-    fetches = fetchesAfter(new StartupPace(Duration.ofSeconds(5)));
+  @ParameterizedTest(name = "a start of {0} s, {1} s ago: {2} ms")
+  @CsvSource({"5, 0, 18000", "30, 0, 25000", "30, 300, 9000"})
+  void nodeThatHasJustStartedSlowly_awaitsAnAnswerForLonger(
+      long startS, long uptimeS, long waitMs) {
+    fetches = fetchesAfter(new StartupPace(Duration.ofSeconds(startS)));
+    pass(uptimeS * 1_000);
     remote(2);
 
     fetch("slow");
-    pass(17_900);
+    pass(waitMs - 100);
     assertThat(ended).isEmpty();
     pass(100);
 
