@@ -1,3 +1,4 @@
+import { types } from "node:util";
 import { type AbsentMember, DefaultMembers, verified } from "./default-members";
 import { type ElementType, type Value, fromWire, hasToJson, toWire, toWireWith } from "./element";
 import { InvalidRequest, WrongType } from "./errors";
@@ -111,8 +112,12 @@ function isContainer({ value: { kind } }: Part): boolean {
 
 /** Copies an encoded value. Each object of the copy reports the members that are requested from it, and that it lacks. */
 function observed(owner: Part, encoded: unknown, absent: AbsentMember[]): unknown {
-  if (!isContainer(owner)) {
+  if (typeof encoded !== "object") {
     return encoded;
+  }
+  if (!isContainer(owner)) {
+    // A transform may change its input, so it must not get the caller's object.
+    return types.isDate(encoded) ? new Date(encoded.getTime()) : fromWire(owner.value);
   }
   if (!Array.isArray(encoded) && hasToJson(encoded)) {
     return observed(owner, fromWire(owner.value), absent);

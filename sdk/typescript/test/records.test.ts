@@ -338,6 +338,16 @@ test("a key that is also stored with a dropped null keeps its values", async () 
   assert.equal(await map.size(), 0);
 });
 
+test("a transform cannot change the caller's dates and bytes", async () => {
+  const schema = v.object({
+    at: v.pipe(v.date(), v.transform((at) => new Date(at.setUTCHours(0, 0, 0, 0)))),
+    keys: v.array(v.pipe(v.instance(Uint8Array), v.transform((key) => key.sort()))),
+  });
+  const value = { at: new Date(AT), keys: [Buffer.from([3, 1, 2])] };
+  await miso.statefulObject("transforms").getORSet("set", schema).add(value);
+  assert.deepEqual(value, { at: AT, keys: [Buffer.from([3, 1, 2])] });
+});
+
 test("a watch finds a key with a dropped null", async () => {
   const object = miso.statefulObject("dropped keys");
   await object.getORMap<unknown>("map").getPNCounter({ id: -3, text: null }).add(5);
