@@ -20,7 +20,7 @@ import pytest
 
 import miso
 import miso.aio
-from miso._places import OR_SET, Place, Planned
+from miso._places import MAX_REGISTER, OR_SET, Place, Planned
 from miso._seen_forms import MAX_RECENT
 from miso._wire import session_pb2 as wire
 from miso.elements import decode, element_type
@@ -536,6 +536,20 @@ def test_a_key_that_is_also_stored_with_a_dropped_null_keeps_its_values(node: mi
     assert keys.pn_counter(Note(id=-2)).add() == 8
     keys.remove(Note(id=-2))
     assert keys.size() == 0
+
+
+def test_a_min_register_gets_no_dropped_null(node: miso.Miso) -> None:
+    shop = node.stateful_object()
+    # The unknown member sorts before the known ones, and after a null author.
+    shop.min_register("min").assign({"by": 1, "due": SECONDS + 60, "id": 1})
+    shop.min_register("min", Note).assign(Note(id=1, due=AT))
+    assert None not in shop.min_register("min").value().values()
+
+
+def test_the_node_compares_a_value_whose_only_other_forms_have_dropped_nulls() -> None:
+    of = element_type(Note)
+    call = Place.of("o", "max", MAX_REGISTER).assign(of.encode(Note(id=1)), of)
+    assert not isinstance(call, Planned)
 
 
 def test_a_watch_finds_a_key_with_a_dropped_null(node: miso.Miso) -> None:

@@ -52,7 +52,7 @@ export async function storedForms(direct: Direct, root: CrdtRef, path: Field[], 
     ),
     present(known.slice(1)),
   ]);
-  return distinct([...(found ? forms.confirmed(found) : await present(forms.likely())), ...others, current]);
+  return distinct([...forms.confirmed(found ?? (await present(forms.guesses()))), ...others, current]);
 }
 
 /** Returns true if a sorted set can hold a value. */

@@ -118,7 +118,7 @@ export class Place {
     }
     try {
       const forms = type.forms(value);
-      if (forms.isSingle) {
+      if (forms.isSingleWithoutNulls) {
         return this.apply(() => ({ $case: "assign", value: forms.current }));
       }
       const plan = resolvePath(way.direct, root, this.path).then(async (path) => {

@@ -138,6 +138,11 @@ export class Forms {
     return this.known.length === 1 && !this.variants;
   }
 
+  /** Whether the value has no other forms than those with dropped nulls. */
+  get isSingleWithoutNulls(): boolean {
+    return this.known.length === 1 && !this.root?.all().some((part) => part.bits !== 0 && !this.dropped.has(part));
+  }
+
   /** The element that the variants describe: the current form, with the dropped nulls. */
   get searched(): WireValue {
     return this.dropped.size > 0 ? this.root!.assemble(() => false) : this.current;
@@ -159,20 +164,31 @@ export class Forms {
     }
     const current = identityOf(this.current);
     const others = variants.filter((form) => identityOf(form) !== current);
-    return [...(others.length < variants.length ? [this.current] : []), ...others.filter(this.isSameValue!)];
+    const known = new Set(this.known.map(identityOf));
+    return [...(others.length < variants.length ? [this.current] : []), ...others.filter((form) => known.has(identityOf(form)) || this.isSameValue!(form))];
   }
 
-  /** Returns the known forms and the likeliest variants, for a caller that cannot let the node search. */
+  /** Returns the known forms and the likeliest variants. These have no dropped nulls, so a caller may store them. */
   likely(): FormList {
+    return this.withVariants([this.dropped]);
+  }
+
+  /** Returns the likely forms, and then those with the dropped nulls, for a caller that cannot let the node search. It must confirm those that it finds. */
+  guesses(): FormList {
+    return this.withVariants(this.dropped.size > 0 ? [this.dropped, NONE] : [NONE]);
+  }
+
+  /** Appends the variants that lack each selection of members to the known forms. */
+  private withVariants(selections: ReadonlySet<Part>[]): FormList {
     const { root, dropped } = this;
     if (!root || !this.variants) {
       return this.known;
     }
     const times = [undefined, inMilliseconds, (part: Part): WireValue | undefined => (part.bits & Variant.seconds ? part.seconds : undefined)];
-    const withNulls = omissions(root.all().filter((part) => part.bits & Variant.optional && !dropped.has(part)));
-    const subsets = dropped.size > 0 ? [...withNulls.map((omitted) => omitted.union(dropped)), ...withNulls] : withNulls;
+    const optional = omissions(root.all().filter((part) => part.bits & Variant.optional && !dropped.has(part)));
+    const subsets = selections.flatMap((selection) => optional.map((omitted) => omitted.union(selection)));
     const guesses = subsets.flatMap((omitted) => times.map((time) => root.assemble((member) => omitted.has(member), time)));
-    return distinct([...this.known, ...this.confirmed(distinct(guesses))]);
+    return distinct([...this.known, ...guesses]);
   }
 }
 

@@ -348,6 +348,23 @@ test("a transform cannot change the caller's dates and bytes", async () => {
   assert.deepEqual(value, { at: AT, keys: [Buffer.from([3, 1, 2])] });
 });
 
+test("a min register gets no dropped null", async () => {
+  const object = miso.statefulObject("min drops");
+  const schema = z.object({ author: z.string().optional(), id: z.number().default(1), time: z.date() });
+  // The unknown member sorts before the known ones, and after a null author.
+  const stored = { extra: 1, id: 1, time: 1_900_000_000 };
+  await object.getMinRegister<unknown>("min").assign(stored);
+  await object.getMinRegister("min", schema).assign({ id: 1, time: AT });
+  assert.equal(Object.hasOwn((await object.getMinRegister<object>("min").getValue())!, "author"), false);
+});
+
+test("the node compares a value whose only other forms have dropped nulls", async () => {
+  const object = miso.statefulObject("no read");
+  await object.getMinRegister<unknown>("min").assign({ id: -5, text: null });
+  await object.getMinRegister("min", zodNote).assign({ id: -5 });
+  assert.deepEqual(await object.getMinRegister<unknown>("min").getValue(), { id: -5 });
+});
+
 test("a watch finds a key with a dropped null", async () => {
   const object = miso.statefulObject("dropped keys");
   await object.getORMap<unknown>("map").getPNCounter({ id: -3, text: null }).add(5);

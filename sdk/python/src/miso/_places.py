@@ -431,7 +431,7 @@ class Place:
         search: Ask[wire.Result] = self._read(read, itself, _VALUES + _FLAG)
         found = yield from self._present(forms.read, search)
         if search.result().HasField("flag"):  # a node of release 0.5 ignores the variants
-            found = yield from self._present(forms.likely())
+            found = forms.confirmed((yield from self._present(forms.guesses())))
         variants = forms.confirmed(map(decode, search.result().values.elements))
         return distinct([*variants, *found, current])
 
@@ -593,7 +593,8 @@ class Place:
     def assign(self, value: Plain, of: ElementType[Any] = ANY) -> Ask[None]:
         """Assigns a register. A max or min register is read first if it may hold another form."""
         is_max = self.kind is MAX_REGISTER
-        if not (is_max or self.kind is MIN_REGISTER) or (forms := of._forms(value)) is None:
+        forms = of._forms(value) if is_max or self.kind is MIN_REGISTER else None
+        if forms is None or forms.is_single_without_nulls():
             return self._change(delimited(_ASSIGN, serialize(value)), _read_nothing, _DONE)
         likely = forms.likely()
 

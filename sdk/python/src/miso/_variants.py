@@ -5,7 +5,7 @@ from __future__ import annotations
 from codecs import utf_16_be_encode
 from collections.abc import Callable, Container, Iterable, Sequence
 from copy import deepcopy
-from itertools import chain, combinations
+from itertools import chain, combinations, product
 from typing import Any
 
 from ._comparison import identity
@@ -126,6 +126,10 @@ class Forms:
         """Returns the current form, and then those that were read."""
         return [self.current(), *self.read]
 
+    def is_single_without_nulls(self) -> bool:
+        """Returns True if the value has no other forms than those with dropped nulls."""
+        return not self.read and all(p in self.dropped for p in self.root.flat() if p.bits)
+
     def is_variant(self, stored: Any) -> bool:
         return self.root.matches(stored) and self._is_confirmed(stored)
 
@@ -133,21 +137,33 @@ class Forms:
         """Returns those variants of the root that have this value, the current form first."""
         if not self.dropped:
             return list(found)
-        current = identity(self.current())
-        return sorted(filter(self._is_confirmed, found), key=lambda form: identity(form) != current)
+        known = [identity(form) for form in self.known()]
+        same = (form for form in found if identity(form) in known or self._is_confirmed(form))
+        return sorted(same, key=lambda form: identity(form) != known[0])
 
     def _is_confirmed(self, variant: Any) -> bool:
         """Decodes a variant, because the dropped nulls were not verified for this value."""
         return not self.dropped or self._is_same(deepcopy(variant))  # a class may change it
 
     def likely(self) -> list[Any]:
-        """Adds the likeliest variants, for a caller that cannot let the node search."""
+        """Adds the likeliest variants. These have no dropped nulls, so a caller may store them."""
+        return self._with_variants([self.dropped])
+
+    def guesses(self) -> list[Any]:
+        """Also adds those with the dropped nulls, for a caller that cannot let the node search.
+
+        It must confirm those that it finds.
+        """
+        return self._with_variants([self.dropped, set()] if self.dropped else [set()])
+
+    def _with_variants(self, selections: list[set[Part]]) -> list[Any]:
+        """Appends the variants that lack each selection of members to the known forms."""
         times = (None, _older_java, _older_typescript)
-        omissions = self._omissions()
-        if self.dropped:
-            omissions = [*(each | self.dropped for each in omissions), *omissions]
-        guesses = distinct(self.root.assemble(each, time) for each in omissions for time in times)
-        return distinct(chain(self.known(), self.confirmed(guesses)))
+        variants = (
+            self.root.assemble(selection | omitted, time)
+            for selection, omitted, time in product(selections, self._omissions(), times)
+        )
+        return distinct(chain(self.known(), variants))
 
     def _omissions(self) -> list[set[Part]]:
         """Returns all subsets of a few members; of more, none, all, single ones and the nulls."""

@@ -6,10 +6,9 @@ import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,36 +92,57 @@ public record Forms(
     return dropped == null
         ? found
         : found.stream()
-            .filter(dropped.isSameValue().or(known::contains))
+            .filter(this::isConfirmed)
             .sorted(Comparator.comparing(form -> !form.equals(current())))
             .toList();
+  }
+
+  /** Returns true if a variant has this value. It may decode the variant. */
+  public boolean isConfirmed(Element found) {
+    return dropped == null || known.contains(found) || dropped.isSameValue().test(found);
   }
 
   public boolean isSingle() {
     return known.size() == 1 && variants.isEmpty();
   }
 
-  /** Returns the known forms and the likeliest variants, for a caller that cannot let the node search. */
+  /** Returns the known forms and the likeliest variants. These have no dropped nulls, so a caller may store them. */
   public List<Element> likely() {
-    if (variants.isEmpty()) {
-      return known;
-    }
+    return withVariants(Stream.of(this::isDropped)).toList();
+  }
+
+  /**
+   * Returns the {@link #likely} forms, and then those with the dropped nulls, for a caller that cannot let the node search. It must {@linkplain #isConfirmed confirm} those that it finds.
+   */
+  public Stream<Element> guesses() {
+    return withVariants(
+        dropped == null ? Stream.of(part -> false) : Stream.of(this::isDropped, part -> false));
+  }
+
+  /** Lazily appends the variants that lack each selection of parts to the known forms. */
+  private Stream<Element> withVariants(Stream<Predicate<ElementPart>> selections) {
+    return variants.isEmpty()
+        ? known.stream()
+        : Stream.concat(known.stream(), selections.flatMap(this::variantsWithout))
+            .distinct();
+  }
+
+  private Stream<Element> variantsWithout(Predicate<ElementPart> selection) {
     List<ElementPart> parts = ElementPart.allOf(searched());
-    Set<Element> forms = new LinkedHashSet<>(known);
-    for (Predicate<ElementPart> omission : omissions(parts)) {
-      Predicate<ElementPart> omits = omission.and(part -> has(part, OPTIONAL));
-      forms.add(ElementPart.assemble(parts, omits, (part, text) -> text));
-      forms.add(ElementPart.assemble(
-          parts,
-          omits,
-          (part, text) -> has(part, SECONDS | MILLISECONDS) ? asOlderJava(part, text) : text));
-      forms.add(ElementPart.assemble(
-          parts,
-          omits,
-          (part, text) ->
-              has(part, SECONDS | MILLISECONDS | ANY_OFFSET) ? asOlderTypeScript(text) : text));
-    }
-    return confirmed(List.copyOf(forms));
+    return omissions(parts).stream()
+        .map(omission -> selection.or(omission.and(part -> has(part, OPTIONAL))))
+        .flatMap(omits -> Stream.of(
+            ElementPart.assemble(parts, omits, (part, text) -> text),
+            ElementPart.assemble(
+                parts,
+                omits,
+                (part, text) -> has(part, SECONDS | MILLISECONDS) ? asOlderJava(part, text) : text),
+            ElementPart.assemble(
+                parts,
+                omits,
+                (part, text) -> has(part, SECONDS | MILLISECONDS | ANY_OFFSET)
+                    ? asOlderTypeScript(text)
+                    : text)));
   }
 
   /** Returns a time as the TypeScript SDK of release 0.5 stored it. */
@@ -160,10 +180,6 @@ public record Forms(
     }
     omissions.add(part -> true);
     omissions.add(part -> part.value() == null);
-    if (dropped != null) {
-      omissions.addAll(
-          0, omissions.stream().map(each -> each.or(this::isDropped)).toList());
-    }
     return omissions;
   }
 

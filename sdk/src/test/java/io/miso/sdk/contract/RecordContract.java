@@ -23,6 +23,8 @@ import io.miso.sdk.Scan;
 import io.miso.sdk.StatefulObject;
 import io.miso.sdk.Watch;
 import io.miso.sdk.binding.EvolvingType;
+import io.miso.sdk.binding.Forms;
+import io.miso.sdk.binding.TimeField;
 import io.miso.sdk.jackson.Jackson3Elements;
 import io.miso.sdk.jackson.JacksonElements;
 import java.io.IOException;
@@ -30,11 +32,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Date;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -296,6 +300,71 @@ interface RecordContract {
             .getORSet("set", JacksonElements.of(Paper.class))
             .addIfAbsent(new Note(6, null, null, null)))
         .isFalse();
+  }
+
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  record Edit(@Nullable String author, Instant time) {}
+
+  @Test
+  default void minRegister_getsNoNullThatTheMapperOmits() {
+    Edit earlier = new Edit(null, Instant.parse("2027-01-02T09:00:00.000000001Z"));
+    for (Object time : List.of("2027-01-02T05:00-05:00", 1_900_000_000L)) {
+      StatefulObject object = pair().objectHere();
+      MinRegister<Element> raw = object.getMinRegister("min " + time, ElementType.ELEMENT);
+      raw.assign(Element.ofObject(Map.of("time", time)));
+
+      object.getMinRegister("min " + time, JacksonElements.of(Edit.class)).assign(earlier);
+
+      Map<String, ?> stored = raw.getValue().orElseThrow().asObject();
+      assertThat(stored).containsOnlyKeys("time").isNotEqualTo(Map.of("time", time));
+    }
+  }
+
+  /** Records each form that a lookup decodes to confirm it. */
+  record Confirming<E>(EvolvingType<E> type, List<Element> decoded) implements EvolvingType<E> {
+    @Override
+    public Element encode(E value) {
+      return type.encode(value);
+    }
+
+    @Override
+    public E decode(Element element) {
+      return type.decode(element);
+    }
+
+    @Override
+    public List<TimeField> times(E value) {
+      return type.times(value);
+    }
+
+    @Override
+    public Forms forms(E value) {
+      Forms forms = type.forms(value);
+      Forms.DroppedNulls nulls = Objects.requireNonNull(forms.dropped());
+      return new Forms(
+          List.of(forms.current()),
+          forms.variants(),
+          new Forms.DroppedNulls(nulls.element(), nulls.includes(), form -> {
+            decoded.add(form);
+            return nulls.isSameValue().test(form);
+          }));
+    }
+  }
+
+  @Test
+  default void snapshot_confirmsOnlyTheFormsThatItContains() {
+    StatefulObject object = pair().objectHere();
+    Element stored = Element.ofObject(note(7, "author", "due", "text"));
+    object.getORMap("map", ElementType.ELEMENT).getPNCounter(stored).add(5);
+    List<Element> decoded = new ArrayList<>();
+    MapValue<Paper> snapshot = object
+        .getORMap(
+            "map", new Confirming<>((EvolvingType<Paper>) JacksonElements.of(Paper.class), decoded))
+        .getValue();
+
+    assertThat(snapshot.getPNCounter(new Note(0, null, at(60), null))).isZero();
+    assertThat(snapshot.getPNCounter(new Note(7, null, null, null))).isEqualTo(5);
+    assertThat(decoded).containsExactly(stored);
   }
 
   @Test

@@ -60,7 +60,7 @@ final class Lookup {
     CompletionStage<List<Element>> found = read(
             place, new Op.What.Contains(forms.searched(), forms.variants()))
         .thenCompose(result -> result instanceof OpResult.Flag
-            ? present(place, forms.likely())
+            ? present(place, forms.guesses().toList()).thenApply(forms::confirmed)
             : CompletableFuture.completedFuture(forms.confirmed(result.values())));
     List<Element> others = forms.known().subList(1, forms.known().size());
     return others.isEmpty() ? found : found.thenCombine(present(place, others), Lookup::union);

@@ -5,6 +5,7 @@ import io.miso.sdk.ElementType;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.binding.CrdtKind;
 import io.miso.sdk.binding.EvolvingType;
+import io.miso.sdk.binding.Forms;
 import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.OpResult;
 import io.miso.sdk.binding.watch.PatchedMap;
@@ -92,11 +93,13 @@ final class ReadMap<K> extends AbstractMap<K, Object> implements CrdtKind.Fields
 
   @Override
   public Object decode(K key, CrdtKind kind, ElementType<?> elements) {
-    List<Element> forms = EvolvingType.formsOf(keyType, key).likely();
-    Element name = forms.stream()
+    Forms forms = EvolvingType.formsOf(keyType, key);
+    Element name = forms
+        .guesses()
         .filter(form -> content.get(new Op.Field(form, kind)) != null)
+        .filter(forms::isConfirmed)
         .findFirst()
-        .orElse(forms.get(0));
+        .orElse(forms.current());
     return new BoundChange(place.field(name, kind), content.get(new Op.Field(name, kind)))
         .decode(kind, elements);
   }
