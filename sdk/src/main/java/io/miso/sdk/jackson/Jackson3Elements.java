@@ -6,24 +6,36 @@ import io.miso.sdk.binding.PlainValues;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonPointer;
+import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.TokenStreamContext;
+import tools.jackson.core.TreeNode;
 import tools.jackson.core.util.JsonGeneratorDelegate;
-import tools.jackson.databind.BeanProperty;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.jsonFormatVisitors.JsonFormatVisitorWrapper;
 import tools.jackson.databind.jsonFormatVisitors.JsonObjectFormatVisitor;
+import tools.jackson.databind.ser.AnyGetterWriter;
+import tools.jackson.databind.ser.BeanPropertyWriter;
+import tools.jackson.databind.ser.PropertyWriter;
+import tools.jackson.databind.util.NameTransformer;
 import tools.jackson.databind.util.TokenBuffer;
 
 /**
@@ -95,6 +107,27 @@ public final class Jackson3Elements {
         new ConcurrentHashMap<>());
   }
 
+  /** The base of the generators that watch a serialization. */
+  private static class Observer extends JsonGeneratorDelegate {
+
+    /** Serves {@code writePOJO}. An encoding takes its argument as a plain value, without the mapper. */
+    private static final ObjectWriteContext CONTEXT = new ObjectWriteContext.Base() {
+      @Override
+      public void writeValue(JsonGenerator generator, Object value) {
+        PLAIN.writeValue(generator, value);
+      }
+
+      @Override
+      public void writeTree(JsonGenerator generator, TreeNode tree) {
+        PLAIN.writeValue(generator, tree);
+      }
+    };
+
+    Observer() {
+      super(new TokenBuffer(CONTEXT, false), false);
+    }
+  }
+
   private record Codec<E>(
       ObjectMapper mapper,
       JavaType type,
@@ -116,7 +149,7 @@ public final class Jackson3Elements {
     @Override
     public Map<String, String> shapesOf(E value) {
       Map<String, String> shapes = new HashMap<>();
-      try (JsonGenerator observer = new JsonGeneratorDelegate(TokenBuffer.forGeneration(), false) {
+      try (JsonGenerator observer = new Observer() {
         @Override
         public JsonGenerator writeEndArray() {
           TokenStreamContext array = streamWriteContext();
@@ -153,17 +186,28 @@ public final class Jackson3Elements {
     @Override
     public Map<String, List<String>> propertiesOf(E value) {
       Map<String, List<String>> properties = new HashMap<>();
-      try (JsonGenerator observer = new JsonGeneratorDelegate(TokenBuffer.forGeneration(), false) {
+      try (JsonGenerator observer = new Observer() {
+        @Override
+        public void assignCurrentValue(Object unwrapped) {
+          observe();
+          super.assignCurrentValue(unwrapped);
+        }
+
         @Override
         public JsonGenerator writeEndObject() {
+          observe();
+          return super.writeEndObject();
+        }
+
+        /** Keeps the first source of an object, because each unwrapped bean replaces it. */
+        private void observe() {
           TokenStreamContext object = streamWriteContext();
           Object source = object.currentValue();
-          if (source != null && !(source instanceof Map<?, ?>)) {
-            properties.put(
-                object.getParent().pathAsPointer().toString(),
+          if (object.inObject() && source != null && !(source instanceof Map<?, ?>)) {
+            properties.putIfAbsent(
+                pointerOf(object).toString(),
                 names.computeIfAbsent(source.getClass(), Codec.this::namesOf));
           }
-          return super.writeEndObject();
         }
       }) {
         writer.writeValue(observer, value);
@@ -171,28 +215,57 @@ public final class Jackson3Elements {
       return properties;
     }
 
+    /** The parent's {@code pathAsPointer} omits the name of a member whose value has begun. */
+    private static JsonPointer pointerOf(TokenStreamContext container) {
+      TokenStreamContext parent = container.getParent();
+      if (parent.inRoot()) {
+        return JsonPointer.empty();
+      }
+      return parent.inObject()
+          ? pointerOf(parent).appendProperty(parent.currentName())
+          : pointerOf(parent).appendIndex(parent.getCurrentIndex());
+    }
+
     private List<String> namesOf(Class<?> bean) {
       List<String> found = new ArrayList<>();
       try {
         mapper.acceptJsonFormatVisitor(bean, new JsonFormatVisitorWrapper.Base() {
           @Override
-          public JsonObjectFormatVisitor expectObjectFormat(JavaType object) {
-            return new JsonObjectFormatVisitor.Base(getContext()) {
-              @Override
-              public void property(BeanProperty property) {
-                found.add(property.getName());
-              }
-
-              @Override
-              public void optionalProperty(BeanProperty property) {
-                found.add(property.getName());
-              }
-            };
+          public @Nullable JsonObjectFormatVisitor expectObjectFormat(JavaType object) {
+            found.addAll(namesOf(object, getContext(), new HashSet<>()));
+            return null; // a visit of the properties never ends if a class unwraps itself
           }
         });
       } catch (JacksonException notABean) {
         return List.of(); // only the custom serializer of a property can write this class
       }
+      return found;
+    }
+
+    /** Includes the properties of each unwrapped bean, unless its class is an enclosing one. */
+    private List<String> namesOf(
+        JavaType bean, SerializationContext context, Set<Class<?>> enclosing) {
+      if (!enclosing.add(bean.getRawClass())) {
+        return List.of();
+      }
+      List<String> found = new ArrayList<>();
+      Iterator<PropertyWriter> properties = context.findValueSerializer(bean).properties();
+      while (properties.hasNext()) {
+        PropertyWriter property = properties.next();
+        if (property instanceof BeanPropertyWriter member && member.isUnwrapping()) {
+          NameTransformer renaming = Objects.requireNonNullElse(
+              context
+                  .getAnnotationIntrospector()
+                  .findUnwrappingNameTransformer(context.getConfig(), member.getMember()),
+              NameTransformer.NOP);
+          JavaType inner = member.getType();
+          namesOf(inner.isReferenceType() ? inner.getReferencedType() : inner, context, enclosing)
+              .forEach(name -> found.add(renaming.transform(name)));
+        } else if (!(property instanceof AnyGetterWriter)) {
+          found.add(property.getName());
+        }
+      }
+      enclosing.remove(bean.getRawClass());
       return found;
     }
 

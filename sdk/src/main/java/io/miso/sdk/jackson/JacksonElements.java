@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
-import com.fasterxml.jackson.databind.BeanProperty;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
@@ -13,9 +12,14 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.jsonFormatVisitors.JsonFormatVisitorWrapper;
 import com.fasterxml.jackson.databind.jsonFormatVisitors.JsonObjectFormatVisitor;
+import com.fasterxml.jackson.databind.ser.AnyGetterWriter;
+import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
+import com.fasterxml.jackson.databind.ser.PropertyWriter;
+import com.fasterxml.jackson.databind.util.NameTransformer;
 import com.fasterxml.jackson.databind.util.TokenBuffer;
 import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
@@ -26,9 +30,14 @@ import java.io.UncheckedIOException;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates {@link ElementType}s for records, enums, sealed interfaces and any other type that
@@ -115,6 +124,23 @@ public final class JacksonElements {
         new ConcurrentHashMap<>());
   }
 
+  /** The base of the generators that watch a serialization. */
+  private static class Observer extends JsonGeneratorDelegate {
+    Observer(ObjectMapper mapper) {
+      super(new TokenBuffer(mapper, false), false);
+    }
+
+    /** Bytes bypass the mapper, as in an encoding, because their serializer may be the caller. */
+    @Override
+    public void writeObject(@Nullable Object value) throws IOException {
+      if (value instanceof byte[]) {
+        delegate.writeObject(value);
+      } else {
+        super.writeObject(value);
+      }
+    }
+  }
+
   private record Codec<E>(
       ObjectMapper mapper,
       JavaType type,
@@ -138,36 +164,35 @@ public final class JacksonElements {
     @Override
     public Map<String, String> shapesOf(E value) {
       Map<String, String> shapes = new HashMap<>();
-      try (JsonGenerator observer =
-          new JsonGeneratorDelegate(new TokenBuffer(mapper, false), false) {
-            @Override
-            public void writeEndArray() throws IOException {
-              JsonStreamContext array = getOutputContext();
-              String shape =
-                  MappedCodec.shapeOf(array.getCurrentValue(), array.getParent().getCurrentValue());
-              if (shape != null && array.getEntryCount() > 0) {
-                shapes.put(array.pathAsPointer().head().toString(), shape);
-              }
-              super.writeEndArray();
-            }
+      try (JsonGenerator observer = new Observer(mapper) {
+        @Override
+        public void writeEndArray() throws IOException {
+          JsonStreamContext array = getOutputContext();
+          String shape =
+              MappedCodec.shapeOf(array.getCurrentValue(), array.getParent().getCurrentValue());
+          if (shape != null && array.getEntryCount() > 0) {
+            shapes.put(array.pathAsPointer().head().toString(), shape);
+          }
+          super.writeEndArray();
+        }
 
-            @Override
-            public void writeArray(int[] numbers, int offset, int length) throws IOException {
-              writeStandIn(numbers);
-            }
+        @Override
+        public void writeArray(int[] numbers, int offset, int length) throws IOException {
+          writeStandIn(numbers);
+        }
 
-            @Override
-            public void writeArray(long[] numbers, int offset, int length) throws IOException {
-              writeStandIn(numbers);
-            }
+        @Override
+        public void writeArray(long[] numbers, int offset, int length) throws IOException {
+          writeStandIn(numbers);
+        }
 
-            /** The delegate would write a primitive array without calling writeEndArray. */
-            private void writeStandIn(Object numbers) throws IOException {
-              writeStartArray(numbers);
-              writeNumber(0);
-              writeEndArray();
-            }
-          }) {
+        /** The delegate would write a primitive array without calling writeEndArray. */
+        private void writeStandIn(Object numbers) throws IOException {
+          writeStartArray(numbers);
+          writeNumber(0);
+          writeEndArray();
+        }
+      }) {
         writer.writeValue(observer, value);
       } catch (IOException e) {
         throw new UncheckedIOException(e); // unexpected: the value has been encoded before
@@ -178,23 +203,33 @@ public final class JacksonElements {
     @Override
     public Map<String, List<String>> propertiesOf(E value) {
       Map<String, List<String>> properties = new HashMap<>();
-      try (JsonGenerator observer =
-          new JsonGeneratorDelegate(new TokenBuffer(mapper, false), false) {
-            @Override
-            public void writeEndObject() throws IOException {
-              JsonStreamContext object = getOutputContext();
-              Object source = object.getCurrentValue();
-              if (source != null && !(source instanceof Map<?, ?>)) {
-                properties.put(
-                    object.getParent().pathAsPointer().toString(),
-                    names.computeIfAbsent(source.getClass(), Codec.this::namesOf));
-              }
-              super.writeEndObject();
-            }
-          }) {
+      try (JsonGenerator observer = new Observer(mapper) {
+        @Override
+        public void assignCurrentValue(Object unwrapped) {
+          observe();
+          super.assignCurrentValue(unwrapped);
+        }
+
+        @Override
+        public void writeEndObject() throws IOException {
+          observe();
+          super.writeEndObject();
+        }
+
+        /** Keeps the first source of an object, because each unwrapped bean replaces it. */
+        private void observe() {
+          JsonStreamContext object = getOutputContext();
+          Object source = object.getCurrentValue();
+          if (object.inObject() && source != null && !(source instanceof Map<?, ?>)) {
+            properties.putIfAbsent(
+                object.getParent().pathAsPointer().toString(),
+                names.computeIfAbsent(source.getClass(), Codec.this::namesOf));
+          }
+        }
+      }) {
         writer.writeValue(observer, value);
       } catch (IOException e) {
-        throw new UncheckedIOException(e); // unexpected: the value has been encoded before
+        throw new UncheckedIOException(e);
       }
       return properties;
     }
@@ -204,23 +239,40 @@ public final class JacksonElements {
       try {
         mapper.acceptJsonFormatVisitor(bean, new JsonFormatVisitorWrapper.Base() {
           @Override
-          public JsonObjectFormatVisitor expectObjectFormat(JavaType object) {
-            return new JsonObjectFormatVisitor.Base(getProvider()) {
-              @Override
-              public void property(BeanProperty property) {
-                found.add(property.getName());
-              }
-
-              @Override
-              public void optionalProperty(BeanProperty property) {
-                found.add(property.getName());
-              }
-            };
+          public @Nullable JsonObjectFormatVisitor expectObjectFormat(JavaType object)
+              throws JsonMappingException {
+            found.addAll(namesOf(object, getProvider(), new HashSet<>()));
+            return null; // a visit of the properties never ends if a class unwraps itself
           }
         });
       } catch (JacksonException notABean) {
         return List.of(); // only the custom serializer of a property can write this class
       }
+      return found;
+    }
+
+    /** Includes the properties of each unwrapped bean, unless its class is an enclosing one. */
+    private List<String> namesOf(JavaType bean, SerializerProvider context, Set<Class<?>> enclosing)
+        throws JsonMappingException {
+      if (!enclosing.add(bean.getRawClass())) {
+        return List.of();
+      }
+      List<String> found = new ArrayList<>();
+      Iterator<PropertyWriter> properties = context.findValueSerializer(bean).properties();
+      while (properties.hasNext()) {
+        PropertyWriter property = properties.next();
+        if (property instanceof BeanPropertyWriter member && member.isUnwrapping()) {
+          NameTransformer renaming = Objects.requireNonNullElse(
+              context.getAnnotationIntrospector().findUnwrappingNameTransformer(member.getMember()),
+              NameTransformer.NOP);
+          JavaType inner = member.getType();
+          namesOf(inner.isReferenceType() ? inner.getReferencedType() : inner, context, enclosing)
+              .forEach(name -> found.add(renaming.transform(name)));
+        } else if (!(property instanceof AnyGetterWriter)) {
+          found.add(property.getName());
+        }
+      }
+      enclosing.remove(bean.getRawClass());
       return found;
     }
 

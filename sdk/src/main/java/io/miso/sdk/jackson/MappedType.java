@@ -161,13 +161,23 @@ final class MappedType<E> implements EvolvingType<E>, PartEncoder<E> {
         null);
     Map<String, List<String>> declared =
         encoding instanceof Element.Json || encoding instanceof Element.Array
-            ? codec.propertiesOf(value)
+            ? propertiesOf(value)
             : Map.of();
     return declared.isEmpty()
         ? forms
         : AbsentMembers.asNulls(encoding, declared)
             .map(completed -> withDroppedNulls(forms, parts, bits, ElementPart.allOf(completed)))
             .orElse(forms);
+  }
+
+  private Map<String, List<String>> propertiesOf(E value) {
+    try {
+      return codec.propertiesOf(value);
+    } catch (RuntimeException unobservable) {
+      // A user's serializer may refuse another generator, or a second run. The value has been
+      // encoded, so the call proceeds, and only misses the forms with dropped nulls.
+      return Map.of();
+    }
   }
 
   /** @param completed the parts of the current form, with a null added for each absent member */
