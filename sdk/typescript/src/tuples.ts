@@ -1,5 +1,7 @@
 // Finds the arrays whose length a schema fixes. A validator does not reveal its fields' types, so it is offered arrays of other lengths.
 
+import { types } from "node:util";
+
 /** The names and indexes that lead to a part of a value. */
 export type Steps = readonly string[];
 
@@ -27,10 +29,11 @@ export function findTuples(value: unknown, validate: (probe: unknown) => Verdict
       return tuples.flat();
     }
     const several = arrays.filter(({ length }) => length > 1);
-    const minimal = several.length > 0 ? several.filter(refusedBy(validate(shorter), -1)) : [];
+    const minimal = several.length > 0 ? several.filter(refusedBy(validate(copyOf(shorter)), -1)) : [];
     if (minimal.length > 0) {
       const paths = new Set(minimal.map(({ path }) => JSON.stringify(path)));
-      const verdict = validate(withArrays(value, level, [], (array, path) => (paths.has(JSON.stringify(path)) ? [...array, array.at(-1)] : array)));
+      const longer = withArrays(value, level, [], (array, path) => (paths.has(JSON.stringify(path)) ? [...array, array.at(-1)] : array));
+      const verdict = validate(copyOf(longer));
       const isRefused = refusedBy(verdict, 0);
       tuples.push(minimal.filter((array) => isRefused(array) || lengthAt(verdict.output, array.path) === array.length).map(({ path }) => path));
     }
@@ -47,6 +50,23 @@ function refusedBy(verdict: Verdict, offset: number): (array: Found) => boolean 
 function lengthAt(output: unknown, path: Steps): number | undefined {
   const part = path.reduce((parent, step) => (parent as Record<string, unknown> | null | undefined)?.[step], output);
   return Array.isArray(part) ? part.length : undefined;
+}
+
+/** A transform may change its input, so it must not get the caller's objects. Instances of other classes cannot be copied. */
+function copyOf(part: unknown): unknown {
+  if (Array.isArray(part)) {
+    return part.map(copyOf);
+  }
+  if (types.isDate(part)) {
+    return new Date(part.getTime());
+  }
+  if (types.isUint8Array(part)) {
+    return Uint8Array.prototype.slice.call(part); // a Buffer's own slice shares its memory
+  }
+  if (typeof part === "object" && part !== null && Object.getPrototypeOf(part) === Object.prototype) {
+    return Object.fromEntries(Object.entries(part).map(([name, member]) => [name, copyOf(member)]));
+  }
+  return part;
 }
 
 /** Copies a value, and replaces each array that has a number of arrays around it. */

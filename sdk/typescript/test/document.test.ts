@@ -110,3 +110,14 @@ test("paths are edited in a batch, which a watch sees as one change", async () =
   }
   await assert.rejects(object.batch((batch) => [batch.getDocument("state").update((d) => d)]), /cannot contain an update/);
 });
+
+test("the search for tuples does not let a transform change the caller's value", () => {
+  const schema = v.object({
+    at: v.pipe(v.date(), v.transform((at) => new Date(at.setUTCHours(0, 0, 0, 0)))),
+    keys: v.tuple([v.pipe(v.instance(Uint8Array), v.transform((key) => key.sort())), v.number()]),
+  });
+  const create = (): v.InferOutput<typeof schema> => ({ at: new Date("2027-01-02T08:30Z"), keys: [Buffer.from([3, 1, 2]), 1] });
+  const value = create();
+  assert.deepEqual(tuplesOf(typed(schema), value), [["keys"]]);
+  assert.deepEqual(value, create());
+});
