@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
+import io.miso.crdt.ORSet;
+import io.miso.crdt.ReplicaId;
 import io.miso.crdt.Value;
 import io.miso.grpc.node.v1.SetAsideRequest;
 import io.miso.grpc.node.v1.SetAsideRequest.Action;
@@ -126,6 +128,50 @@ final class SetAsideClusterSimTest {
       cluster.advance(Duration.ofMinutes(2L * round));
     }
     assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  void largerVersion_returnsWhole_afterTheTombstoneOfAnEarlierOneWasDropped() throws IOException {
+    CrdtKey key = key(CrdtType.OR_SET);
+    ReplicaId writer = new ReplicaId(7, 7, 1);
+    ORSet earlier = ORSet.empty().add(writer, Value.of("old")).state();
+    ORSet larger = earlier.add(writer, Value.of("new")).state();
+    ExportFile.write(ExportFile.in(directory, TestNodes.id(1), files++), Map.of(key, earlier));
+    restoreAndDelete();
+
+    ExportFile.write(ExportFile.in(directory, TestNodes.id(1), files++), Map.of(key, larger));
+    assertThat(run(0, Action.RESTORE).getDone()).isOne();
+    cluster.advance(Duration.ofSeconds(5));
+
+    for (int node = 0; node < 2; node++) {
+      assertThat(((ORSet) ClusterCalls.read(cluster, cluster.node(node), key)).elements())
+          .containsExactlyInAnyOrder(Value.of("old"), Value.of("new"));
+    }
+  }
+
+  @Test
+  void boundedCounter_returns_ifOnlyThePeerRemembersItsTombstone() throws IOException {
+    CrdtKey stock = key(CrdtType.BOUNDED_COUNTER);
+    setAside(List.of(stock));
+    restoreAndDelete();
+    cluster.crash(0);
+    setAside(List.of(stock));
+    cluster.restart(0);
+    cluster.advance(Duration.ofSeconds(10));
+
+    assertThat(run(0, Action.RESTORE).getDone()).isOne();
+    cluster.advance(Duration.ofSeconds(5));
+
+    assertRestored(0, stock);
+    assertRestored(1, stock);
+  }
+
+  /** Continues until both nodes have dropped the tombstones. */
+  private void restoreAndDelete() {
+    assertThat(run(0, Action.RESTORE).getDone()).isOne();
+    cluster.advance(Duration.ofSeconds(1));
+    cluster.await(cluster.node(0).operations().deleteObject(OBJECT));
+    cluster.advance(Duration.ofMinutes(2));
   }
 
   @Test

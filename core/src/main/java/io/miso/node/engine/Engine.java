@@ -367,6 +367,11 @@ public final class Engine {
     return scope.collected().tombstone(key);
   }
 
+  /** Returns the tombstone that was dropped under a key, if joins still apply it. */
+  public Optional<Crdt<?>> recentTombstone(CrdtKey key) {
+    return scope.collected().recent(key);
+  }
+
   public CrdtTable table() {
 
     return table;

@@ -528,7 +528,7 @@ public final class ObjectCore implements CrdtHandle.Owner {
       Crdt<?> dropped = scope().collected().recent(theirs.key()).orElse(null);
       boolean addsNothing =
           dropped != null && Crdt.join(dropped, theirs.state()).equals(dropped);
-      if (dropped != null && (addsNothing || Removals.affect(dropped, theirs.state()))) {
+      if (dropped != null && (addsNothing || removesPartOf(dropped, theirs.state()))) {
         repeatDeletion(known, theirs, dropped, report);
         known = find(theirs.key());
       }
@@ -537,6 +537,11 @@ public final class ObjectCore implements CrdtHandle.Owner {
       }
     }
     joinInto(known, theirs, prepared, report);
+  }
+
+  /** A bounded counter that was restored from a file can reuse a deleted generation, so its parts are no evidence of a revival. */
+  private static boolean removesPartOf(Crdt<?> tombstone, Crdt<?> state) {
+    return state.type() != CrdtType.BOUNDED_COUNTER && Removals.affect(tombstone, state);
   }
 
   /** Restores a dropped tombstone and sends it again, because a peer has some of its writes. */

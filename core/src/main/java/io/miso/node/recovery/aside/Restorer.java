@@ -28,9 +28,6 @@ public record Restorer(
     Durability durability,
     NodeClock clock,
     BiConsumer<Incoming, Runnable> importer) {
-  /** Each attempt gets past one earlier restoration of the value that was deleted within the last minutes. */
-  private static final int MAX_ATTEMPTS = 16;
-
   /** Restores a value. Returns false if it has expired. Fails with a {@link NotRestoredException} if it must stay set aside. */
   CompletionStage<Boolean> restore(ExportLine line) {
     CrdtKey key = line.key();
@@ -40,7 +37,8 @@ public record Restorer(
       return CompletableFuture.completedStage(false);
     }
     return read(key)
-        .thenCompose(current -> attempt(key, value, current, nowMs, MAX_ATTEMPTS))
+        .thenCompose(current -> engine.scan(() -> planAfterDeletion(key, value, current, nowMs)))
+        .thenCompose(plan -> join(key, plan.delta()).thenCompose(plan.finish()))
         .thenApply(isVisible -> {
           if (!isVisible) {
             throw NotRestoredException.superseded();
@@ -56,24 +54,18 @@ public record Restorer(
     return saved;
   }
 
-  /** Returns true if the whole value is visible afterwards. */
-  private CompletionStage<Boolean> attempt(
-      CrdtKey key, Crdt<?> value, Crdt<?> current, long nowMs, int attempts) {
-    return engine
-        .scan(() -> plan(key, value, current, nowMs))
-        .thenCompose(plan -> join(key, plan.delta()).thenCompose(joined -> {
-          if (!joined.isEmpty() || attempts == 1) {
-            return plan.finish().apply(joined);
-          }
-          // The engine ignores a state if a tombstone that it dropped recently covers it.
-          return engine
-              .scan(() -> Crdt.join(current, plan.delta()).delete().state())
-              .thenCompose(tombstone -> attempt(key, value, tombstone, nowMs, attempts - 1));
-        }));
-  }
-
   /** @param finish takes the state after the join, and returns true if the whole value is visible */
   private record Plan(Crdt<?> delta, Function<Crdt<?>, CompletionStage<Boolean>> finish) {}
+
+  /** An earlier restoration has used the same ids, and the nodes apply its tombstone for some time after they have dropped it. */
+  private Plan planAfterDeletion(CrdtKey key, Crdt<?> value, Crdt<?> current, long nowMs) {
+    Optional<Crdt<?>> dropped = current.isEmpty() ? engine.recentTombstone(key) : Optional.empty();
+    if (dropped.isEmpty()) {
+      return plan(key, value, current, nowMs);
+    }
+    Plan plan = plan(key, value, dropped.get(), nowMs);
+    return new Plan(Crdt.join(dropped.get(), plan.delta()), plan.finish());
+  }
 
   private Plan plan(CrdtKey key, Crdt<?> value, Crdt<?> current, long nowMs) {
     if (value instanceof BoundedCounter counter) {
