@@ -70,12 +70,10 @@ final class FrameQueue implements PeerStream {
     this.materializer = materializer;
     this.remote = remote;
     this.maxWaitingBytes = maxWaitingBytes;
-    Pair<BoundedSourceQueue<PeerFrame>, Publisher<PeerFrame>> queued = Source.<PeerFrame>queue(
-            CAPACITY)
-        .toMat(
-            Sink.<PeerFrame>asPublisher(AsPublisher.WITH_FANOUT).addAttributes(AWAITS_CLIENT),
-            Keep.both())
-        .run(materializer);
+    Sink<PeerFrame, Publisher<PeerFrame>> publisher =
+        Sink.<PeerFrame>asPublisher(AsPublisher.WITH_FANOUT).addAttributes(AWAITS_CLIENT);
+    Pair<BoundedSourceQueue<PeerFrame>, Publisher<PeerFrame>> queued =
+        Source.<PeerFrame>queue(CAPACITY).toMat(publisher, Keep.both()).run(materializer);
     this.queue = queued.first();
     this.frames = Source.fromPublisher(queued.second()).map(this::taken);
   }
