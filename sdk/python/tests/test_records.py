@@ -522,6 +522,17 @@ def test_dropped_nulls_are_found_in_nested_and_wide_records(node: miso.Miso) -> 
     assert not shop.or_set("set", of).contains({"f30": 1})
 
 
+def test_many_mixes_of_dropped_nulls_do_not_hide_an_element(node: miso.Miso) -> None:
+    shop, names = node.stateful_object(), [f"f{i:02}" for i in range(13)]
+    of: Any = TypedDict("Sparse", dict.fromkeys([*names, "id"], int), total=False)  # type: ignore[misc]
+    with node.pipeline() as pipeline:
+        others = pipeline.stateful_object().or_set("sparse")
+        for mask in range(1, 1 << len(names)):
+            others.add({name: None for i, name in enumerate(names) if mask >> i & 1} | {"id": 2})
+    shop.or_set("sparse").add({"id": 1})
+    assert shop.or_set("sparse", of).contains({"id": 1})
+
+
 def test_a_new_element_gets_no_nulls_and_differs_from_one_with_a_kept_null(node: miso.Miso) -> None:
     shop, kept = node.stateful_object(), {"id": -1, "limit": None}
     shop.or_set("set").add(kept)

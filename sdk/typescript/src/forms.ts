@@ -58,7 +58,7 @@ export class EvolvingType<E> implements ElementType<E> {
       markTimes(root, toWireWith(encoded, SECONDS), isSameValue);
     }
     const dropped = this.defaults.addDropped(root, this.absentMembers(root, encoded), isSameValue);
-    dropped.forEach((member) => (member.bits = Variant.optional));
+    dropped.forEach((member) => (member.bits = Variant.optional | Variant.dropped));
     // The source needs no check, and would fail it if a missing field has a default such as the current time.
     return new Forms(distinct([current, ...seen.sourceOf(value, identity), ...[...seen.of(identity)].filter(isSameValue)]), root, dropped, isSameValue);
   }

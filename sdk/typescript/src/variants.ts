@@ -4,7 +4,7 @@ import { identityOf } from "./seen-forms";
 import { timeOf } from "./times";
 
 /** The bits of `Operation.variants` in the session protocol, followed by those of `moreVariants`. */
-export const Variant = { optional: 1, seconds: 2, milliseconds: 4, anyOffset: 8, null: 16 } as const;
+export const Variant = { optional: 1, seconds: 2, milliseconds: 4, anyOffset: 8, null: 16, dropped: 32 } as const;
 
 const MAX_OMISSIONS = 16;
 const MAX_COMBINED = 4;

@@ -295,6 +295,19 @@ test("a watch finds a key with a null", async () => {
 const zodNote = z.object({ id: z.number(), author: z.string().optional(), due: z.date().optional(), text: z.string().optional(), limit: z.number().nullish() });
 const valibotNote = v.object({ id: v.number(), author: v.optional(v.string()), due: v.optional(v.date()), text: v.optional(v.string()), limit: v.nullish(v.number()) });
 
+test("many mixes of dropped nulls do not hide an element", async () => {
+  const names = Array.from({ length: 13 }, (_, i) => `f${i}`);
+  const schema = z.object({ ...Object.fromEntries(names.map((name) => [name, z.number().optional()])), id: z.number() });
+  const object = miso.statefulObject("sparse");
+  const stored = object.getORSet<unknown>("set");
+  const mixes = names.reduce<object[]>((smaller, name) => smaller.flatMap((mix) => [mix, { ...mix, [name]: null }]), [{}]);
+  for (let from = 0; from < mixes.length; from += 512) {
+    await Promise.all(mixes.slice(from, from + 512).map((mix) => stored.add({ ...mix, id: 2 })));
+  }
+  await stored.add({ id: 1 });
+  assert.equal(await object.getORSet("set", schema).has({ id: 1 }), true);
+});
+
 test("an unread element is found with any mix of dropped nulls", async () => {
   const mixes = ["author", "due", "text"].reduce<object[]>((smaller, name) => smaller.flatMap((mix) => [mix, { ...mix, [name]: null }]), [{}]);
   for (const schema of [zodNote, zodNote.strict(), valibotNote]) {

@@ -13,7 +13,7 @@ from ._numpy import native
 from ._scalars import SparseMembers, as_older_java, as_older_typescript, read_datetime
 
 #: The bits of ``Operation.variants`` in the session protocol, followed by ``more_variants``.
-OPTIONAL, SECONDS, MILLISECONDS, ANY_OFFSET, NULL = 1, 2, 4, 8, 16
+OPTIONAL, SECONDS, MILLISECONDS, ANY_OFFSET, NULL, DROPPED = 1, 2, 4, 8, 16, 32
 
 _MAX_OMISSIONS = 16
 _MAX_COMBINED = 4

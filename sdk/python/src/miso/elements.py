@@ -18,7 +18,7 @@ from ._numpy import native
 from ._readonly import ReadOnlyList
 from ._scalars import TimeText, as_older_java
 from ._seen_forms import SeenForms
-from ._variants import ANY_OFFSET, MILLISECONDS, NULL, OPTIONAL, SECONDS, Forms, Part
+from ._variants import ANY_OFFSET, DROPPED, MILLISECONDS, NULL, OPTIONAL, SECONDS, Forms, Part
 from ._wire import session_pb2 as wire
 from .errors import InvalidRequest, WrongType
 
@@ -143,7 +143,7 @@ class _DerivedType(ElementType[Any]):
         _mark_times(root, is_same)
         dropped = self._defaults.add_dropped(root, is_same)
         for member in dropped:
-            member.bits = OPTIONAL
+            member.bits = OPTIONAL | DROPPED
         forms = Forms(root, list(self._seen.of(key).values()), dropped, is_same)
         return forms if forms.variants or forms.read else None
 

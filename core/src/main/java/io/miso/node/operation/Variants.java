@@ -22,6 +22,9 @@ public record Variants(String digits, String moreDigits) {
   public static final int ANY_OFFSET = 8;
   public static final int NULL = 16;
 
+  /** Marks an optional member as a null that the client's own form lacks. It changes only the order of a search. */
+  public static final int DROPPED = 32;
+
   /** The bits that only a time has. */
   public static final int TIME = SECONDS | MILLISECONDS | ANY_OFFSET;
 
@@ -62,9 +65,11 @@ public record Variants(String digits, String moreDigits) {
     return digits.isEmpty();
   }
 
-  /** Returns the bits of each part. */
-  public PrimitiveIterator.OfInt bits() {
-    return IntStream.range(0, digits.length()).map(this::bitsOf).iterator();
+  /** Returns the bits of each part, except the given ones. */
+  public PrimitiveIterator.OfInt bitsWithout(int cleared) {
+    return IntStream.range(0, digits.length())
+        .map(part -> bitsOf(part) & ~cleared)
+        .iterator();
   }
 
   /** Returns the bits of the part at an index. */

@@ -26,6 +26,7 @@ public record Forms(
   public static final int MILLISECONDS = 4;
   public static final int ANY_OFFSET = 8;
   public static final int NULL = 16;
+  public static final int DROPPED = 32;
 
   private static final int MAX_OMISSIONS = 16;
   private static final int MAX_COMBINED = 4;

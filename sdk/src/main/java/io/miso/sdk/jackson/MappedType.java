@@ -193,7 +193,7 @@ final class MappedType<E> implements EvolvingType<E>, PartEncoder<E> {
           && parts.get(next).path().equals(part.path())) {
         completedBits[part.index()] = bits[next];
       } else {
-        completedBits[part.index()] = Forms.OPTIONAL;
+        completedBits[part.index()] = Forms.OPTIONAL | Forms.DROPPED;
         added.add(part);
       }
     }

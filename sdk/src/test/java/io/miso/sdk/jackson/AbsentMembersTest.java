@@ -70,6 +70,15 @@ final class AbsentMembersTest {
     assertThat(((PartEncoder<Trip>) type).shapesOf(trip)).isEqualTo(Map.of("/route/stops", "list"));
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void omittedMember_isMarkedForTheLastSearch(Jackson jackson) {
+    Forms forms =
+        EvolvingType.formsOf(jackson.of(Trip.class), new Trip(new Route("a", List.of(1)), null));
+
+    assertThat(forms.variants()).isEqualTo(new Forms.Variants("010000", "020000"));
+  }
+
   @JsonSerialize(using = OnlyToBuffer.class)
   @tools.jackson.databind.annotation.JsonSerialize(using = OnlyToBuffer3.class)
   record Picky() {}

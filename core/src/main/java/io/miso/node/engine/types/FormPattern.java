@@ -31,11 +31,17 @@ public interface FormPattern {
   Value above(Value stored);
 
   static FormPattern of(Value element, Variants variants, Zones zones) {
-    PrimitiveIterator.OfInt bits = variants.bits();
+    PrimitiveIterator.OfInt bits = variants.bitsWithout(Variants.DROPPED);
     return of(element, bits.nextInt(), bits, zones);
   }
 
-  /** Returns the pattern of a part, and consumes the bits of the parts within it. */
+  /** Returns those forms that have no other nulls than the client's own form. */
+  static FormPattern withoutOtherNulls(Value element, Variants variants, Zones zones) {
+    PrimitiveIterator.OfInt bits = variants.bitsWithout(Variants.NULL);
+    return of(element, bits.nextInt(), bits, zones);
+  }
+
+  /** Returns the pattern of a part without its {@link Variants#DROPPED} members, and consumes the bits of the parts within it. */
   static FormPattern of(Value part, int bits, PrimitiveIterator.OfInt inner, Zones zones) {
     if (part instanceof ObjectValue object) {
       return ObjectPattern.of(object, inner, zones);

@@ -27,6 +27,9 @@ record ObjectPattern(List<Member> members, int requiredEnd) implements FormPatte
       int bits = inner.nextInt();
       boolean isOptional = (bits & Variants.OPTIONAL) != 0;
       FormPattern forms = FormPattern.of(member.getValue(), bits, inner, zones);
+      if (isOptional && (bits & Variants.DROPPED) != 0) {
+        continue;
+      }
       members.add(new Member(
           member.getKey(), isOptional, (bits & Variants.NULL) == 0 ? forms : new OrNull(forms)));
       requiredEnd = isOptional ? requiredEnd : members.size();

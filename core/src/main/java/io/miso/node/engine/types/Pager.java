@@ -42,9 +42,9 @@ record Pager<T>(List<T> items, KeyIndex index, Function<T, Value> key, Predicate
         index.hasDisplacedTimes() ? FormPattern.Zones.ANY : FormPattern.Zones.SUFFIX;
     Set<Value> found = new LinkedHashSet<>();
     // Nulls sort first, so their combinations could use up the searches before any other form.
-    Variants withoutNulls = new Variants(variants.digits());
-    int searches = search(FormPattern.of(element, withoutNulls, zones), MAX_SEARCHES, found);
-    if (!variants.equals(withoutNulls)) {
+    int searches =
+        search(FormPattern.withoutOtherNulls(element, variants, zones), MAX_SEARCHES, found);
+    if (!variants.moreDigits().isEmpty()) {
       search(FormPattern.of(element, variants, zones), MAX_SEARCHES - searches, found);
     }
     List<Value> forms = new ArrayList<>(found.size());

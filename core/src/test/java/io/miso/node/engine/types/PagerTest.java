@@ -120,7 +120,7 @@ class PagerTest {
   }
 
   private static boolean isAllowed(Value element, Value form, Variants variants) {
-    PrimitiveIterator.OfInt bits = variants.bits();
+    PrimitiveIterator.OfInt bits = variants.bitsWithout(0);
     bits.nextInt();
     return isAllowed(element, form, bits);
   }
@@ -170,6 +170,37 @@ class PagerTest {
     assertThat(pager.forms(record(1, 1), Variants.of(record(1, 1), digits, digits)))
         .containsExactly(record(1, 2));
     assertThat(reads).hasValueBetween(Pager.MAX_SEARCHES - 1, Pager.MAX_SEARCHES);
+  }
+
+  @Test
+  void moreMixesOfDroppedNullsThanSearches_doNotHideAFormWithoutNulls() {
+    Stream<Value> others = IntStream.range(1, 2 * Pager.MAX_SEARCHES).mapToObj(i -> sparse(2, i));
+    Pager<Value> pager = pager(Stream.concat(others, Stream.of(sparse(1, 0))).toList());
+
+    assertThat(formsWithDroppedNulls(pager, 1)).containsExactly(sparse(1, 0));
+  }
+
+  @Test
+  void formsWithAndWithoutDroppedNulls_areBothFound() {
+    Pager<Value> pager = pager(List.of(sparse(1, 0), sparse(1, 5), sparse(2, 5)));
+
+    assertThat(formsWithDroppedNulls(pager, 1)).containsExactly(sparse(1, 0), sparse(1, 5));
+  }
+
+  private static List<Value> formsWithDroppedNulls(Pager<Value> pager, int id) {
+    Value searched = sparse(id, (1 << 20) - 1);
+    return pager.forms(
+        searched, Variants.of(searched, "0" + "1".repeat(20) + "0", "0" + "2".repeat(20) + "0"));
+  }
+
+  /** Returns a record that has only its id, and a null for each bit of a mask. */
+  private static Value sparse(int id, int mask) {
+    Map<String, Value> members = new TreeMap<>(((ObjectValue) withNulls(id, mask)).members());
+    members
+        .entrySet()
+        .removeIf(member ->
+            member.getKey().startsWith("field") && !member.getValue().equals(Value.nullValue()));
+    return Value.object(members);
   }
 
   /** Returns a record with a null for each bit of a mask. */
