@@ -2,6 +2,7 @@ package io.miso.sdk.jackson;
 
 import io.miso.sdk.Element;
 import io.miso.sdk.binding.PlainValues;
+import io.miso.sdk.binding.PointerTokens;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +59,7 @@ final class AbsentMembers {
 
   private @Nullable Object inner(@Nullable Object part, String pointer, Object step) {
     return part instanceof List<?> || part instanceof Map<?, ?>
-        ? completed(part, pointer + '/' + step.toString().replace("~", "~0").replace("/", "~1"))
+        ? completed(part, pointer + '/' + PointerTokens.escape(step.toString()))
         : part;
   }
 }

@@ -7,6 +7,7 @@ import io.miso.sdk.Names;
 import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.PartEncoder;
 import io.miso.sdk.binding.PlainValues;
+import io.miso.sdk.binding.PointerTokens;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -103,7 +104,7 @@ final class Patches {
       }
     } else if (part instanceof Map<?, ?> members && withText instanceof Map<?, ?> others) {
       members.forEach((name, member) -> {
-        String token = String.valueOf(name).replace("~", "~0").replace("/", "~1");
+        String token = PointerTokens.escape(String.valueOf(name));
         findTimes(member, others.get(name), path + "/" + token, found);
       });
     }
@@ -115,7 +116,7 @@ final class Patches {
       Object part = next;
       String[] tokens = path.split("/", -1);
       for (int i = 1; i < tokens.length && part instanceof Map<?, ?> members; i++) {
-        part = members.get(tokens[i].replace("~1", "/").replace("~0", "~"));
+        part = members.get(PointerTokens.unescape(tokens[i]));
       }
       return part != null;
     }
