@@ -11,6 +11,9 @@ const READY = /is ready: gRPC (\S+):(\d+)/;
 /** Machines that run tests may be busy. */
 const PATIENCE_MS = 30_000;
 
+/** After a restart without storage, a daemon waits for as long as its peers may need to dial it again. */
+const QUICK_REDIALS = "-Dmiso.peers.redial-max=200ms";
+
 export interface TestNodeOptions {
   /** The launcher, which is run with the argument `node`. Default: `MISO_COMMAND`, or `miso` from the `PATH`. */
   command?: string;
@@ -122,9 +125,11 @@ export class TestNode implements AsyncDisposable {
       MISO_DATA_DIR: this.directory,
       MISO_OVERLAY_DISCOVERY_NODE_TYPE: "config",
     };
+    const env: NodeJS.ProcessEnv = { ...environment, ...variables, ...this.options.environment };
+    env.MISO_JAVA_OPTS = `${QUICK_REDIALS} ${env.MISO_JAVA_OPTS ?? ""}`;
     this.log = "";
     const started = spawn(command, ["node"], {
-      env: { ...environment, ...variables, ...this.options.environment },
+      env,
       stdio: ["ignore", "pipe", "pipe"],
     });
     this.process = started;

@@ -293,6 +293,12 @@ final class NodeLauncher {
             .containsAll(settings.discovery().methods());
   }
 
+  /** Multicast always reaches the nodes of this machine, but may not reach others. */
+  private boolean findsAllPeersByMdns() {
+    return settings.discovery().methods().contains(DiscoveryMethod.MDNS)
+        && !NodeSecurity.acceptsRemotePeers(settings);
+  }
+
   private void watchDisk(Storage storage, Lives lives) {
     DiskWatch watch = new DiskWatch(
         settings.storage(),
@@ -370,7 +376,7 @@ final class NodeLauncher {
           id -> finders(id, peerPort),
           limits);
       node.firstRound().setPace(pace);
-      if (isEmbedded || NodeSecurity.acceptsRemotePeers(settings)) {
+      if (isEmbedded || !findsAllPeersByMdns()) {
         node.firstRound().delayOperationsForRedials();
       }
       if (opened.isPresent() && opened.get().wasHandedOver()) {

@@ -77,8 +77,7 @@ public final class FirstRound {
   }
 
   /**
-   * Makes operations also wait while the node {@link #awaitsRedials}. That suits a node whose port was opened for other nodes, but not a daemon on its default address, which
-   * usually runs alone. Must precede {@link #expectLooks}.
+   * Makes operations also wait while the node {@link #awaitsRedials}. A node needs that unless discovery is certain to find its peers. Must precede {@link #expectLooks}.
    */
   public void delayOperationsForRedials() {
     operationsAwaitRedials = true;
@@ -93,7 +92,7 @@ public final class FirstRound {
     return pace;
   }
 
-  /** Returns a timeout of peer discovery, which a slow start extends until the round is over. */
+  /** Returns a timeout of peer discovery, which a slow start extends during this round. */
   Duration timeout(Duration configured) {
     return isOver() ? configured : pace.extend(configured);
   }
