@@ -65,6 +65,11 @@ public record Variants(String digits, String moreDigits) {
     return digits.isEmpty();
   }
 
+  /** Returns true if any part has a bit. */
+  public boolean has(int bit) {
+    return IntStream.range(0, digits.length()).anyMatch(part -> (bitsOf(part) & bit) != 0);
+  }
+
   /** Returns the bits of each part, except the given ones. */
   public PrimitiveIterator.OfInt bitsWithout(int cleared) {
     return IntStream.range(0, digits.length())

@@ -31,13 +31,25 @@ public interface FormPattern {
   Value above(Value stored);
 
   static FormPattern of(Value element, Variants variants, Zones zones) {
-    PrimitiveIterator.OfInt bits = variants.bitsWithout(Variants.DROPPED);
-    return of(element, bits.nextInt(), bits, zones);
+    return of(element, variants.bitsWithout(Variants.DROPPED), zones);
   }
 
-  /** Returns those forms that have no other nulls than the client's own form. */
-  static FormPattern withoutOtherNulls(Value element, Variants variants, Zones zones) {
-    PrimitiveIterator.OfInt bits = variants.bitsWithout(Variants.NULL);
+  /**
+   * Returns ever wider patterns: the forms without further nulls, then also those with dropped nulls, and then also those with nulls in place of defaults.
+   */
+  static List<FormPattern> widening(Value element, Variants variants, Zones zones) {
+    List<FormPattern> patterns = new ArrayList<>();
+    patterns.add(of(element, variants.bitsWithout(Variants.NULL), zones));
+    if (variants.has(Variants.DROPPED)) {
+      patterns.add(of(element, variants.bitsWithout(Variants.NULL | Variants.DROPPED), zones));
+    }
+    if (variants.has(Variants.NULL)) {
+      patterns.add(of(element, variants, zones));
+    }
+    return patterns;
+  }
+
+  private static FormPattern of(Value element, PrimitiveIterator.OfInt bits, Zones zones) {
     return of(element, bits.nextInt(), bits, zones);
   }
 

@@ -42,10 +42,9 @@ record Pager<T>(List<T> items, KeyIndex index, Function<T, Value> key, Predicate
         index.hasDisplacedTimes() ? FormPattern.Zones.ANY : FormPattern.Zones.SUFFIX;
     Set<Value> found = new LinkedHashSet<>();
     // Nulls sort first, so their combinations could use up the searches before any other form.
-    int searches =
-        search(FormPattern.withoutOtherNulls(element, variants, zones), MAX_SEARCHES, found);
-    if (!variants.moreDigits().isEmpty()) {
-      search(FormPattern.of(element, variants, zones), MAX_SEARCHES - searches, found);
+    int remaining = MAX_SEARCHES;
+    for (FormPattern pattern : FormPattern.widening(element, variants, zones)) {
+      remaining -= search(pattern, remaining, found);
     }
     List<Value> forms = new ArrayList<>(found.size());
     found.forEach(form -> forms.add(form.equals(element) ? 0 : forms.size(), form));

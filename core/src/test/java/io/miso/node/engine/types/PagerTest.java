@@ -181,6 +181,20 @@ class PagerTest {
   }
 
   @Test
+  void moreMixesOfNullsThanSearches_doNotHideAFormWithADroppedNull() {
+    Map<String, Value> members = new TreeMap<>(((ObjectValue) record(1, 1)).members());
+    members.put("note", Value.nullValue());
+    Value target = Value.object(members);
+    Stream<Value> others =
+        IntStream.range(1, 2 * Pager.MAX_SEARCHES).mapToObj(i -> withNulls(2, i));
+    Pager<Value> pager = pager(Stream.concat(others, Stream.of(target)).toList());
+    String fieldsAndId = "0" + "1".repeat(20) + "0";
+
+    assertThat(pager.forms(target, Variants.of(target, fieldsAndId + "1", fieldsAndId + "2")))
+        .containsExactly(target);
+  }
+
+  @Test
   void formsWithAndWithoutDroppedNulls_areBothFound() {
     Pager<Value> pager = pager(List.of(sparse(1, 0), sparse(1, 5), sparse(2, 5)));
 
