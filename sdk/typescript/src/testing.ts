@@ -126,7 +126,8 @@ export class TestNode implements AsyncDisposable {
       MISO_OVERLAY_DISCOVERY_NODE_TYPE: "config",
     };
     const env: NodeJS.ProcessEnv = { ...environment, ...variables, ...this.options.environment };
-    env.MISO_JAVA_OPTS = `${QUICK_REDIALS} ${env.MISO_JAVA_OPTS ?? ""}`;
+    // The JVM reads these options first, so the user's own take precedence.
+    env.JAVA_TOOL_OPTIONS = `${QUICK_REDIALS} ${env.JAVA_TOOL_OPTIONS ?? ""}`;
     this.log = "";
     const started = spawn(command, ["node"], {
       env,

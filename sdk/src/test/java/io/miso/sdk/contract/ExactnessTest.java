@@ -180,8 +180,13 @@ final class ExactnessTest {
   }
 
   private static MisoNode start(int port) {
-    Map<String, Object> settings =
-        Map.of("miso.grpc.port", port, "miso.discovery.methods", List.of("config"));
+    Map<String, Object> settings = Map.of(
+        "miso.grpc.port",
+        port,
+        "miso.discovery.methods",
+        List.of("config"),
+        "miso.peers.redial-max",
+        "200ms");
     return MisoNode.start(
         NodeSettings.from(ConfigFactory.parseMap(settings).withFallback(ConfigFactory.load())));
   }
