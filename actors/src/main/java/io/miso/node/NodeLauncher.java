@@ -293,7 +293,7 @@ final class NodeLauncher {
             .containsAll(settings.discovery().methods());
   }
 
-  /** Multicast always reaches the nodes of this machine, but may not reach others. */
+  /** Multicast reaches the nodes of this machine, but may not reach others. Assumes that the peers use mDNS too. */
   private boolean findsAllPeersByMdns() {
     return settings.discovery().methods().contains(DiscoveryMethod.MDNS)
         && !NodeSecurity.acceptsRemotePeers(settings);
