@@ -17,8 +17,16 @@ public final class OpenClients {
   /** A running copy of a function. Several clients can belong to one instance. */
   public record Instance(String function, String replica, String nodeName, String nodeIp) {}
 
+  /** The key of a registration. Its clients may report different node names and addresses. */
+  private record Registration(String function, String replica) {
+    Registration(Instance instance) {
+      this(instance.function(), instance.replica());
+    }
+  }
+
   private final NodeOperations node;
   private final Map<Instance, Integer> counts = new ConcurrentHashMap<>();
+  private final Map<Registration, Integer> countsByRegistration = new ConcurrentHashMap<>();
 
   /** The instances that have unregistered although a client is open. They renew no lease. */
   private final Set<Instance> unregistered = ConcurrentHashMap.newKeySet();
@@ -30,6 +38,7 @@ public final class OpenClients {
   /** Counts a new client. */
   public void opened(Instance instance) {
     counts.merge(instance, 1, Integer::sum);
+    countsByRegistration.merge(new Registration(instance), 1, Integer::sum);
   }
 
   /** Registers the instance of a client that has connected. At a limit, the client works without a registration. */
@@ -43,11 +52,17 @@ public final class OpenClients {
 
   /** Removes the instance if this was its last client. The function's lease then runs out. */
   public void closed(Instance instance) {
-    boolean wasLast =
-        counts.computeIfPresent(instance, (same, count) -> count == 1 ? null : count - 1) == null;
-    if (wasLast && !unregistered.remove(instance)) {
+    if (release(counts, instance)) {
+      unregistered.remove(instance);
+    }
+    if (release(countsByRegistration, new Registration(instance))) {
       node.instanceGone(instance.function(), instance.replica());
     }
+  }
+
+  /** Decrements a count, and returns true if it reaches 0. */
+  private static <K> boolean release(Map<K, Integer> counts, K key) {
+    return counts.computeIfPresent(key, (same, count) -> count == 1 ? null : count - 1) == null;
   }
 
   /** Registers an instance. Completes with true if it was new. */
