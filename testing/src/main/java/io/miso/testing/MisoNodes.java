@@ -6,6 +6,8 @@ import io.miso.sdk.Miso;
 import io.miso.sdk.embedded.EmbeddedMiso;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -30,6 +32,7 @@ public final class MisoNodes
     implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
   private final int count;
   private final Map<String, ?> settings;
+  private final Queue<Miso> clients = new ConcurrentLinkedQueue<>();
   private @Nullable SimulatedCluster cluster;
   private boolean isShared;
 
@@ -57,13 +60,15 @@ public final class MisoNodes
   }
 
   /**
-   * Opens a function on a node.
+   * Opens a function on a node. The extension closes it and its watches before it stops the nodes.
    *
    * @param node the number of the node
    * @param function the function's name; functions with the same name share their state
    */
   public Miso miso(int node, String function) {
-    return EmbeddedMiso.of(node(node), function);
+    Miso client = EmbeddedMiso.of(node(node), function);
+    clients.add(client);
+    return client;
   }
 
   /**
@@ -166,11 +171,13 @@ public final class MisoNodes
     cluster = SimulatedCluster.of(count, 1, settings);
   }
 
-  private void stop() {
+  void stop() {
     SimulatedCluster ended = cluster;
     cluster = null;
-    if (ended != null) {
-      ended.close();
+    try (ended) {
+      clients.forEach(Miso::close);
+    } finally {
+      clients.clear();
     }
   }
 }

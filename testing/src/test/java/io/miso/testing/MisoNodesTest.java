@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miso.node.simulation.SimulatedCluster;
+import io.miso.sdk.MisoException;
 import io.miso.sdk.PNCounter;
+import io.miso.sdk.Watcher;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -35,6 +38,31 @@ final class MisoNodesTest {
   void others_areNewForEachTest() {
     assertThat(counter(SHARED, 0).add(1)).isEqualTo(2);
     assertThat(counter(nodes, 0).add(1)).isEqualTo(1);
+  }
+
+  @Test
+  void endOfATest_closesItsClients_withoutAnErrorForTheirWatchers() {
+    List<Object> events = new CopyOnWriteArrayList<>();
+    PNCounter watched = counter(nodes, 0);
+    watched.watch(new Watcher<>() {
+      @Override
+      public void changed(Long value) {
+        events.add(value);
+      }
+
+      @Override
+      public void ended(MisoException why) {
+        events.add(why);
+      }
+    });
+    counter(nodes, 1).add(0);
+    nodes.advance(Duration.ofSeconds(1));
+    nodes.crash(1);
+
+    nodes.stop();
+
+    assertThatThrownBy(watched::getValue).hasMessage("this Miso is closed");
+    assertThat(events).containsExactly(0L);
   }
 
   @Test
