@@ -3,15 +3,18 @@ package io.miso.node.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.node.TestNodes;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.slf4j.event.Level;
 
 final class NoPeerNoticeCoreTest {
 
   private static NoPeerNotice notice(String methods, String seeds) {
-    return NoPeerNotice.of(TestNodes.settings(
-            "discovery.methods = [%s]%ndiscovery.seeds = [%s]".formatted(methods, seeds))
-        .discovery());
+    return NoPeerNotice.of(
+        TestNodes.settings(
+                "discovery.methods = [%s]%ndiscovery.seeds = [%s]".formatted(methods, seeds))
+            .discovery(),
+        Duration.ofSeconds(25));
   }
 
   @Test
@@ -25,7 +28,7 @@ final class NoPeerNoticeCoreTest {
   void nodeWithoutSeeds_isInformed() {
     NoPeerNotice notice = notice("mdns, config", "");
     assertThat(notice.level()).isEqualTo(Level.INFO);
-    assertThat(notice.text()).contains("after 10 s", "set MISO_SEEDS", "UDP port 5353");
+    assertThat(notice.text()).contains("after 25 s", "set MISO_SEEDS", "UDP port 5353");
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.miso.node.membership;
 
 import io.miso.node.settings.NodeSettings.Discovery;
 import io.miso.node.settings.NodeSettings.DiscoveryMethod;
+import java.time.Duration;
 import java.util.List;
 import org.slf4j.event.Level;
 
@@ -13,13 +14,13 @@ import org.slf4j.event.Level;
  */
 record NoPeerNotice(Level level, String text) {
 
-  static NoPeerNotice of(Discovery discovery) {
+  static NoPeerNotice of(Discovery discovery, Duration waited) {
     boolean config = discovery.methods().contains(DiscoveryMethod.CONFIG);
     boolean seeds = config && !discovery.seeds().isEmpty();
     return new NoPeerNotice(
         seeds ? Level.WARN : Level.INFO,
-        "no peer found after " + discovery.noPeerNotice().toSeconds()
-            + " s; running standalone until one is found: " + advice(discovery, config, seeds));
+        "no peer found after " + waited.toSeconds() + " s; running standalone until one is found: "
+            + advice(discovery, config, seeds));
   }
 
   /** Returns the configured Akka Discovery methods, other than seeds and mDNS. */

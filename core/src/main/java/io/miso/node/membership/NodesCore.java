@@ -116,7 +116,8 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
         "first round",
         pace.extend(settings.restore().firstRoundTimeout()),
         this::firstRoundTimedOut);
-    later("no peer yet", pace.extend(settings.discovery().noPeerNotice()), this::noPeerYet);
+    Duration noticeDelay = pace.extend(settings.discovery().noPeerNotice());
+    later("no peer yet", noticeDelay, () -> noPeerYet(noticeDelay));
     runner.tellEvery("look", settings.discovery().interval(), NodesCore::lookAgain);
     dialling.remembered(scope.before());
     later("those of before", PATIENCE_WITH_OLD_ADDRESSES, () -> dialling.settled(scope.before()));
@@ -256,9 +257,9 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
     }
   }
 
-  private void noPeerYet() {
+  private void noPeerYet(Duration waited) {
     if (streams.peers().isEmpty() && !hasUplinks()) {
-      notices.noPeerYet(scope.settings().discovery());
+      notices.noPeerYet(scope.settings().discovery(), waited);
     }
   }
 

@@ -235,8 +235,8 @@ public final class Notices {
     }
   }
 
-  public void noPeerYet(Discovery discovery) {
-    NoPeerNotice notice = NoPeerNotice.of(discovery);
+  public void noPeerYet(Discovery discovery, Duration waited) {
+    NoPeerNotice notice = NoPeerNotice.of(discovery, waited);
     LOG.atLevel(notice.level()).log(notice.text());
   }
 
