@@ -4,6 +4,7 @@ import io.miso.node.function.OpenClients;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.settings.NodeSettings;
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
@@ -21,6 +22,11 @@ public interface LocalNode {
   /** Returns the node's Unix time in milliseconds, which is virtual in a simulated cluster. */
   default long nowMs() {
     return NodeClock.system().millis();
+  }
+
+  /** Extends a caller's timeout as a slow start has extended the node's own waits. It is internal, and serves the SDK. */
+  default Duration extendAfterSlowStart(Duration timeout) {
+    return timeout;
   }
 
   /** Returns the registry in which an open client holds its function. It is internal, and serves the SDK. */

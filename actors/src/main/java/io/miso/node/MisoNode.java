@@ -277,6 +277,11 @@ public final class MisoNode implements AutoCloseable, DatabaseHost, LocalNode {
   }
 
   @Override
+  public Duration extendAfterSlowStart(Duration timeout) {
+    return lives.node().firstRound().pace().extend(timeout);
+  }
+
+  @Override
   public CompletionStage<Void> whenLoaded(String function) {
     // Asynchronous, because the application's callbacks must not run on the timer's thread.
     return InitialLoad.await(lives, function).whenCompleteAsync((loaded, failure) -> {});

@@ -91,7 +91,7 @@ final class NodeBinding implements Binding {
 
   @Override
   public Duration callTimeout() {
-    return CALL_TIMEOUT;
+    return host.extendAfterSlowStart(CALL_TIMEOUT);
   }
 
   @Override
