@@ -35,6 +35,7 @@ final class ClientSession implements OpResult.Stage.Guard {
 
   private static final Duration CLOSING_TIME = Duration.ofSeconds(1);
   private static final Duration LONGEST_TICK = Duration.ofMillis(50);
+  private static final Duration LONGEST_STARTUP = Duration.ofMinutes(1);
   private static final String CLOSED = "this Miso is closed";
 
   private final SessionThread thread;
@@ -45,9 +46,16 @@ final class ClientSession implements OpResult.Stage.Guard {
   private final Call.Inbox inbox = new Call.Inbox();
   private final SessionCore core;
   private final Duration tick;
+
+  /**
+   * The time that the first connection attempt gets beyond the connect timeout. That attempt loads classes for about 0.6 times as long as the creation of the client did, which takes
+   * many seconds with a fraction of a core.
+   */
+  private final Duration startup;
+
   private final CompletableFuture<Boolean> first = new CompletableFuture<>();
   private final AtomicBoolean isClosed = new AtomicBoolean();
-  private volatile String lastFailure = "no response";
+  private volatile @Nullable String lastFailure;
 
   /** The thread whose next call blocks. A lost update only costs that call a hand-off. */
   private @Nullable Thread blockingCaller;
@@ -65,7 +73,8 @@ final class ClientSession implements OpResult.Stage.Guard {
   private boolean isTicking;
   private boolean hasEnded;
 
-  ClientSession(ConnectionSettings settings) {
+  /** @param launchedNanos when the creation of the client began */
+  ClientSession(ConnectionSettings settings, long launchedNanos) {
     this.settings = settings;
     this.endings = new Endings(settings.address());
     this.core = new SessionCore(settings, endings);
@@ -79,6 +88,10 @@ final class ClientSession implements OpResult.Stage.Guard {
       thread.awaitEnd(CLOSING_TIME);
       throw e;
     }
+    long nowNanos = System.nanoTime();
+    this.startup =
+        Duration.ofNanos(Math.min(2 * (nowNanos - launchedNanos), LONGEST_STARTUP.toNanos()));
+    core.startsUntil(nowNanos + startup.toNanos());
     thread.executeUnlessEnded(this::connect);
   }
 
@@ -95,15 +108,26 @@ final class ClientSession implements OpResult.Stage.Guard {
    * @throws MisoException.Unavailable if no welcome arrives within the connect timeout
    */
   void awaitFirst() {
-    long millis = settings.connectTimeout().toMillis();
+    Duration waited = settings.connectTimeout();
     try {
-      first.get(settings.connectTimeout().toNanos(), TimeUnit.NANOSECONDS);
+      try {
+        first.get(waited.toNanos(), TimeUnit.NANOSECONDS);
+      } catch (TimeoutException e) {
+        if (lastFailure != null) {
+          throw e;
+        }
+        waited = waited.plus(startup);
+        first.get(startup.toNanos(), TimeUnit.NANOSECONDS);
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new MisoException.Unavailable("interrupted while connecting", e);
     } catch (TimeoutException e) {
+      String reason = Objects.requireNonNullElse(lastFailure, "no response");
       throw new MisoException.Unavailable(
-          Endings.notReached(settings.address(), lastFailure + "; tried for " + millis + " ms"), e);
+          Endings.notReached(
+              settings.address(), reason + "; tried for " + waited.toMillis() + " ms"),
+          e);
     } catch (ExecutionException e) {
       Throwable cause = Objects.requireNonNull(e.getCause());
       throw cause instanceof MisoException
@@ -341,14 +365,16 @@ final class ClientSession implements OpResult.Stage.Guard {
 
   private void awaitWelcome(NodeStream next) {
     setStream(next);
+    Duration timeout =
+        settings.connectTimeout().plus(lastFailure == null ? startup : Duration.ZERO);
     thread.schedule(
         () -> {
           if (stream == next && !core.isUp()) {
             connection.timedOut();
-            next.cancel("no response within " + settings.connectTimeout().toMillis() + " ms");
+            next.cancel("no response within " + timeout.toMillis() + " ms");
           }
         },
-        settings.connectTimeout());
+        timeout);
   }
 
   private void faulted(NodeStream by, String reason) {

@@ -31,10 +31,11 @@ public final class RemoteConnector implements Connector {
   }
 
   private static ClientSession start(ConnectionSettings settings) {
+    long launchedNanos = System.nanoTime();
     try {
       // Runs protobuf's version check on the caller's thread, also if the caller does not wait.
       var unused = SessionServiceGrpc.getOpenMethod();
-      return new ClientSession(settings);
+      return new ClientSession(settings, launchedNanos);
     } catch (LinkageError e) {
       throw startFailure(e);
     }

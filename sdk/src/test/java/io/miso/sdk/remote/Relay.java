@@ -74,7 +74,8 @@ public final class Relay implements Closeable {
     }
   }
 
-  private void relay(Socket from) throws IOException {
+  /** Connects an accepted socket to the target. */
+  void relay(Socket from) throws IOException {
     Socket to = new Socket();
     synchronized (this) {
       open.add(from);

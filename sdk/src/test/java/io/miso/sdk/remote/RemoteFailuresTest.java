@@ -8,15 +8,18 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.grpc.Status;
 import io.miso.grpc.session.v1.CrdtName;
 import io.miso.grpc.session.v1.CrdtType;
+import io.miso.sdk.ConnectionSettings;
 import io.miso.sdk.Miso;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.PNCounter;
+import io.miso.sdk.SessionSettings;
 import io.miso.sdk.WhileAway;
 import io.miso.sdk.remote.session.StrictNode;
 import io.miso.sdk.remote.session.StrictServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -270,6 +273,35 @@ final class RemoteFailuresTest {
       }
 
       assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(20));
+    }
+  }
+
+  @Test
+  void slowlyCreatedClient_waitsBeyondItsConnectTimeout_onItsFirstConnection() throws Exception {
+    try (ServerSocket late = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      ConnectionSettings settings = new ConnectionSettings(
+          "127.0.0.1",
+          late.getLocalPort(),
+          "sums",
+          "",
+          "sums-1",
+          Duration.ofMillis(100),
+          Duration.ofSeconds(10),
+          new SessionSettings(WhileAway.failFast(), true, 10, 10));
+      ClientSession session =
+          new ClientSession(settings, System.nanoTime() - Duration.ofSeconds(20).toNanos());
+      try (Socket first = late.accept()) {
+        CompletableFuture<Void> connecting = CompletableFuture.runAsync(session::awaitFirst);
+        assertThatExceptionOfType(TimeoutException.class)
+            .isThrownBy(() -> connecting.get(1, TimeUnit.SECONDS));
+
+        try (Relay relay = new Relay(server.port())) {
+          relay.relay(first);
+          connecting.join();
+        }
+      } finally {
+        session.close();
+      }
     }
   }
 

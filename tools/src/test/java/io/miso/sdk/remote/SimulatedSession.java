@@ -35,7 +35,7 @@ public final class SimulatedSession {
         buffering,
         "",
         RestoreMode.NODE_DEFAULT);
-    ClientSession session = new ClientSession(settings);
+    ClientSession session = new ClientSession(settings, System.nanoTime());
     session.awaitFirst();
     InstantSource time = () -> Instant.ofEpochMilli(nowMs.getAsLong());
     return new BoundMiso(new RemoteBinding(settings, session, time.withZone(ZoneOffset.UTC)));

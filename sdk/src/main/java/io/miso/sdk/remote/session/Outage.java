@@ -23,14 +23,27 @@ final class Outage {
    */
   private @Nullable Long expectedUntilNanos;
 
+  /** Set until the first attempt ends. See {@link SessionCore#startsUntil}. */
+  private @Nullable Long startupEndsNanos;
+
   Outage(WhileAway whileAway, Endings endings) {
     this.whileAway = whileAway;
     this.endings = endings;
   }
 
+  void startsUntil(long nanos) {
+    startupEndsNanos = nanos;
+  }
+
+  /** Returns how much longer the client may need to load its classes. */
+  long startupLeftNanos(long nowNanos) {
+    return startupEndsNanos == null ? 0 : Math.max(0, startupEndsNanos - nowNanos);
+  }
+
   /** Notes that the stream was lost. */
   void begin(String why, @Nullable Long untilNanos) {
     reason = why;
+    startupEndsNanos = null;
     hasFailed = false;
     expectedUntilNanos = untilNanos;
   }
@@ -42,6 +55,7 @@ final class Outage {
 
   void failed(String why, long nowNanos) {
     reason = why;
+    startupEndsNanos = null;
     if (expectedUntilNanos == null || nowNanos - expectedUntilNanos >= 0) {
       hasFailed = true;
       expectedUntilNanos = null;

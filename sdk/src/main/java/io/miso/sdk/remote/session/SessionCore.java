@@ -105,6 +105,11 @@ public final class SessionCore {
     backlogs.add(operations);
   }
 
+  /** Notes that the first connection attempt may load classes until a time. Calls that wait for this attempt count their timeout from then. */
+  public void startsUntil(long nanos) {
+    outage.startsUntil(nanos);
+  }
+
   // Calls from the user.
 
   public void take(Call<?> call, long nowNanos) {
@@ -115,10 +120,11 @@ public final class SessionCore {
     }
     neededRevision = Math.max(neededRevision, call.revision());
     if (call instanceof RequestCall<?> request) {
-      request.deadlineNanos = nowNanos + (isUp() ? request.timeoutNanos() : patienceWhileAway());
+      request.deadlineNanos =
+          nowNanos + (isUp() ? request.timeoutNanos() : patienceWhileAway(nowNanos));
       requests().add(request);
     } else {
-      call.deadlineNanos = nowNanos + (isUp() ? callTimeoutNanos : patienceWhileAway());
+      call.deadlineNanos = nowNanos + (isUp() ? callTimeoutNanos : patienceWhileAway(nowNanos));
       isUnregistered = false; // operations register the instance
       operations.add((OperationCall<?>) call);
     }
@@ -419,7 +425,7 @@ public final class SessionCore {
   }
 
   private void newDeadlines(long nowNanos) {
-    long withoutStream = isUp() ? Backlog.CONNECTED : patienceWhileAway();
+    long withoutStream = isUp() ? Backlog.CONNECTED : patienceWhileAway(nowNanos);
     for (Backlog each : backlogs) {
       each.newDeadline(nowNanos, withoutStream);
     }
@@ -429,8 +435,10 @@ public final class SessionCore {
    * Returns how long calls wait without a stream: at least the call timeout if the node announced
    * its return.
    */
-  private long patienceWhileAway() {
-    return outage.isExpected() ? Math.max(callTimeoutNanos, whileAwayNanos) : whileAwayNanos;
+  private long patienceWhileAway(long nowNanos) {
+    return outage.isExpected()
+        ? Math.max(callTimeoutNanos, whileAwayNanos)
+        : whileAwayNanos + outage.startupLeftNanos(nowNanos);
   }
 
   /** Returns the reason why another call cannot be queued, or null if it can. */

@@ -202,6 +202,29 @@ final class BrokenStreamCoreTest {
   }
 
   @Test
+  void timeoutOfTheFirstAttempt_startsAfterTheStartup() {
+    fixture.core.startsUntil(fixture.now + Duration.ofSeconds(20).toNanos());
+    fixture.pass(Duration.ofSeconds(8));
+    Caller waiting = fixture.add(counter("sum"), 1);
+    fixture.pass(CoreFixture.PATIENCE.plusSeconds(12).minusMillis(1));
+    assertThat(waiting.isTold()).isFalse();
+    fixture.pass(Duration.ofMillis(1));
+
+    assertThat(waiting.failure).isInstanceOf(MisoException.Unavailable.class);
+  }
+
+  @Test
+  void startup_doesNotExtendALaterOutage() {
+    fixture.core.startsUntil(fixture.now + Duration.ofSeconds(20).toNanos());
+    fixture.connect();
+    fixture.lose();
+    Caller waiting = fixture.add(counter("sum"), 1);
+    fixture.pass(CoreFixture.PATIENCE);
+
+    assertThat(waiting.failure).isInstanceOf(MisoException.Unavailable.class);
+  }
+
+  @Test
   void failFast_waitsForNothing() {
     fixture = new CoreFixture(WhileAway.failFast(), true, 10, 10);
     assertThat(fixture.add(counter("sum"), 1).failure)
