@@ -41,7 +41,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -169,7 +168,7 @@ public final class MisoNode implements AutoCloseable, DatabaseHost, LocalNode {
    */
   public static MisoNode start(
       NodeSettings settings, BiConsumer<ActorSystem<?>, ServerSettings> early, Runnable withheld) {
-    return NodeLauncher.start(settings, NodeSystem::own, early, withheld, false);
+    return NodeLauncher.start(settings, NodeSystem::own, early, withheld);
   }
 
   /**
@@ -184,20 +183,7 @@ public final class MisoNode implements AutoCloseable, DatabaseHost, LocalNode {
    */
   public static MisoNode start(NodeSettings settings, ClassicActorSystemProvider host) {
     return NodeLauncher.start(
-        settings, () -> NodeSystem.in(host), (system, server) -> {}, () -> {}, false);
-  }
-
-  /**
-   * Starts a node as {@code EmbeddedMiso} does. If it has a fixed port and no storage, it may be a seed that has restarted, so its first operations wait a few seconds for its
-   * peers to dial it again.
-   *
-   * @param host null to start the node in its own actor system
-   * @throws NodeStartException if the node cannot start, for example because its port is in use
-   */
-  public static MisoNode startEmbedded(
-      NodeSettings settings, @Nullable ClassicActorSystemProvider host) {
-    Supplier<NodeSystem> actors = host == null ? NodeSystem::own : () -> NodeSystem.in(host);
-    return NodeLauncher.start(settings, actors, (system, server) -> {}, () -> {}, true);
+        settings, () -> NodeSystem.in(host), (system, server) -> {}, () -> {});
   }
 
   /**

@@ -105,7 +105,6 @@ final class NodeLauncher {
   private final LimitCounts limits = new LimitCounts();
   private final Descriptors descriptors;
   private final Runnable withheld;
-  private final boolean isEmbedded;
   private final long launchedAtMs;
   private final ConnectionGuard functionConnections;
 
@@ -114,14 +113,12 @@ final class NodeLauncher {
       NodeSystem system,
       NodeStorage nodeStorage,
       Runnable withheld,
-      boolean isEmbedded,
       long launchedAtMs) {
     this.launchedAtMs = launchedAtMs;
     this.nodeStorage = nodeStorage;
     this.settings = settings;
     this.system = system;
     this.withheld = withheld;
-    this.isEmbedded = isEmbedded;
     this.functionConnections = ConnectionGuard.plaintext(
         !settings.security().isOpenTo(OpenTo.FUNCTIONS),
         settings.connections(),
@@ -136,21 +133,19 @@ final class NodeLauncher {
    *
    * @param early first receives the actor system and the settings for a server for probes
    * @param withheld runs if another node owns the data directory and does not hand it over
-   * @param isEmbedded see {@link MisoNode#startEmbedded}
    */
   static MisoNode start(
       NodeSettings settings,
       Supplier<NodeSystem> system,
       BiConsumer<ActorSystem<?>, ServerSettings> early,
-      Runnable withheld,
-      boolean isEmbedded) {
+      Runnable withheld) {
     long launchedAtMs = NodeClock.system().steadyMillis();
     NodeStorage storage = new NodeStorage(settings.storage(), NodeClock.system());
     try {
       // On an actor's thread, Akka would answer an incompatible protobuf-java by ending the JVM.
       var unused = PeerFrame.getDescriptor();
       storage.begin();
-      return new NodeLauncher(settings, system.get(), storage, withheld, isEmbedded, launchedAtMs)
+      return new NodeLauncher(settings, system.get(), storage, withheld, launchedAtMs)
           .startOrUndo(early);
     } catch (ConfigException.Missing e) {
       throw new NodeStartException(e.getMessage() + ". " + SettingsFiles.MERGE_ADVICE, e);
@@ -233,7 +228,7 @@ final class NodeLauncher {
       ClientWarmUp.connectTo(listening.address());
     }
     NodeAssembly node = assemble(transport, port, listening.peerPort());
-    logStart(port);
+    logStart(port, listening.peerPort());
     security.warn();
     node.setAside().load();
     begin(node);
@@ -293,12 +288,6 @@ final class NodeLauncher {
             .containsAll(settings.discovery().methods());
   }
 
-  /** Multicast reaches the nodes of this machine, but may not reach others. Assumes that the peers use mDNS too. */
-  private boolean findsAllPeersByMdns() {
-    return settings.discovery().methods().contains(DiscoveryMethod.MDNS)
-        && !NodeSecurity.acceptsRemotePeers(settings);
-  }
-
   private void watchDisk(Storage storage, Lives lives) {
     DiskWatch watch = new DiskWatch(
         settings.storage(),
@@ -312,12 +301,13 @@ final class NodeLauncher {
         "miso-pages", PageSweeper.INTERVAL, lives.over(), () -> storage.sweepPages(collector));
   }
 
-  private void logStart(int port) {
+  private void logStart(int port, int peerPort) {
     NodeSettings.Storage storage = settings.storage();
     LOG.info(
-        "node {} listens on {}; {}",
+        "node {} listens on {}{}; {}",
         settings.nodeName(),
         new Address(host(), port),
+        peerPort == port ? "" : ", and for peers on port " + peerPort,
         storage.mode() == NodeSettings.Storage.Mode.NONE
             ? "data is in memory only: a restart loses any data that no peer has"
             : "data is kept in " + storage.directory() + ", storage mode "
@@ -376,9 +366,6 @@ final class NodeLauncher {
           id -> finders(id, peerPort),
           limits);
       node.firstRound().setPace(pace);
-      if (isEmbedded || !findsAllPeersByMdns()) {
-        node.firstRound().delayOperationsForRedials();
-      }
       if (opened.isPresent() && opened.get().wasHandedOver()) {
         Set<String> upToDate = new HashSet<>(node.kept().copies().functions());
         // During the handover, the peers' writes have not waited for this node.

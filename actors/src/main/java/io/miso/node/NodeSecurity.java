@@ -89,11 +89,6 @@ final class NodeSecurity {
         && listensBeyondLoopback(settings);
   }
 
-  /** Returns whether nodes on other machines may dial this one. */
-  static boolean acceptsRemotePeers(NodeSettings settings) {
-    return settings.security().isOn() || listensBeyondLoopback(settings);
-  }
-
   private static boolean listensBeyondLoopback(NodeSettings settings) {
     try {
       return !InetAddress.getByName(settings.grpcHost()).isLoopbackAddress();

@@ -10,7 +10,6 @@ import io.miso.node.security.Guard;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
@@ -38,18 +37,6 @@ final class NodeSecurityTest {
           .contains("0.0.0.0", "MISO_SECURITY_DIR", "MISO_OPEN_TO=peers,functions");
     });
     assertThat(security.status(Guard.open()).getExposed()).isTrue();
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "'', false",
-    "grpc.host = localhost, false",
-    "grpc.host = 0.0.0.0, true",
-    "security.directory = certificates, true"
-  })
-  void remotePeers_needAnotherAddressOrCertificates(String settings, boolean areAccepted) {
-    assertThat(NodeSecurity.acceptsRemotePeers(TestNodes.settings(settings)))
-        .isEqualTo(areAccepted);
   }
 
   @ValueSource(

@@ -86,7 +86,6 @@ public final class SimulatedActors {
         transport,
         own -> finders,
         new LimitCounts()));
-    actors.node.firstRound().delayOperationsForRedials();
     actors.node.setAside().load();
     kit.spawn(NodeGuardian.create(actors.node, actors.started, null, webhooks), "node");
     return actors;

@@ -27,7 +27,6 @@ public final class FirstRound {
   private int looks;
   private volatile boolean isInconclusive;
   private volatile boolean awaitsRedials;
-  private boolean operationsAwaitRedials;
   private Set<String> upToDate = Set.of();
   private StartupPace pace = StartupPace.NORMAL;
   private boolean followsHandover;
@@ -74,13 +73,6 @@ public final class FirstRound {
   public void areUpToDate(Set<String> functions) {
     upToDate = Set.copyOf(functions);
     followsHandover = true;
-  }
-
-  /**
-   * Makes operations also wait while the node {@link #awaitsRedials}. A node needs that unless discovery is certain to find its peers. Must precede {@link #expectLooks}.
-   */
-  public void delayOperationsForRedials() {
-    operationsAwaitRedials = true;
   }
 
   /** Must be called before the node's actors start. */
@@ -167,7 +159,7 @@ public final class FirstRound {
     return isInconclusive;
   }
 
-  /** Returns true until a peer that keeps dialling this node's address has connected, or has had time to. The round itself does not wait for them. Thread-safe. */
+  /** Returns true until a peer that keeps dialling this node's address has connected, or has had time to. Operations wait for them, but the round itself does not. Thread-safe. */
   public boolean awaitsRedials() {
     return awaitsRedials;
   }
@@ -190,7 +182,7 @@ public final class FirstRound {
 
   private void check() {
     if (isOver() || ((looks <= 0 || hasMetFormerPeers) && !awaitsParent && unsettled.isEmpty())) {
-      end(unsettled.isEmpty() && !(operationsAwaitRedials && awaitsRedials));
+      end(unsettled.isEmpty() && !awaitsRedials);
     }
   }
 

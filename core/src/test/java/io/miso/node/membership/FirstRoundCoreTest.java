@@ -60,19 +60,9 @@ final class FirstRoundCoreTest {
     assertThat(round.timeout(configured)).isEqualTo(configured);
   }
 
-  @Test
-  void possibleSeed_servesAtOnce_byDefault() {
-    round.expectRedials();
-    round.expectLooks(0);
-
-    assertThat(round.overFor("f")).isCompleted();
-    assertThat(round.awaitsRedials()).isTrue();
-  }
-
   @ParameterizedTest
   @ValueSource(strings = {"peer", "redials", "timeout"})
   void seed_delaysItsOperationsAndItsReadiness_forRedials(String end) {
-    round.delayOperationsForRedials();
     round.expectRedials();
     round.expectLooks(0);
     CompletionStage<Void> operations = round.overFor("f");
@@ -131,7 +121,6 @@ final class FirstRoundCoreTest {
 
   @Test
   void seed_awaitsTheNodesThatItsFirstPeerIntroduces() {
-    round.delayOperationsForRedials();
     round.expectRedials();
     round.expectLooks(0);
     round.expectAnotherLook();

@@ -146,7 +146,7 @@ public final class EmbeddedBuilder {
   private EmbeddedClient launch(NodeSettings settings) {
     String name = functionName();
     String instance = instanceName();
-    MisoNode node = MisoNode.startEmbedded(settings, system);
+    MisoNode node = system == null ? MisoNode.start(settings) : MisoNode.start(settings, system);
     if (!hasShutdownHook) {
       node.removeShutdownHook();
     }
