@@ -865,7 +865,8 @@ public final class LocalOperations implements NodeOperations {
         (state, joined) -> lives
             .node()
             .replication()
-            .importState(lives.objects(), lives.node().durability(), state, joined));
+            .importState(lives.objects(), lives.node().durability(), state, joined),
+        (key, fetched) -> lives.node().replication().fetchDeletions(key, fetched));
     return lives.node().setAside().serve(request, restorer);
   }
 

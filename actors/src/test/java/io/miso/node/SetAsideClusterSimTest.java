@@ -28,6 +28,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 final class SetAsideClusterSimTest {
   private static final ObjectKey OBJECT = ObjectKey.database("shop", 0);
@@ -149,21 +151,22 @@ final class SetAsideClusterSimTest {
     }
   }
 
-  @Test
-  void boundedCounter_returns_ifOnlyThePeerRemembersItsTombstone() throws IOException {
-    CrdtKey stock = key(CrdtType.BOUNDED_COUNTER);
-    setAside(List.of(stock));
+  @ParameterizedTest
+  @EnumSource
+  void value_returns_ifOnlyThePeerRemembersItsTombstone(CrdtType type) throws IOException {
+    CrdtKey key = key(type);
+    setAside(List.of(key));
     restoreAndDelete();
     cluster.crash(0);
-    setAside(List.of(stock));
+    setAside(List.of(key));
     cluster.restart(0);
     cluster.advance(Duration.ofSeconds(10));
 
     assertThat(run(0, Action.RESTORE).getDone()).isOne();
     cluster.advance(Duration.ofSeconds(5));
 
-    assertRestored(0, stock);
-    assertRestored(1, stock);
+    assertRestored(0, key);
+    assertRestored(1, key);
   }
 
   /** Continues until both nodes have dropped the tombstones. */

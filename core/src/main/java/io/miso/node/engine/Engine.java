@@ -1,6 +1,5 @@
 package io.miso.node.engine;
 
-import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.ReplicaId;
 import io.miso.node.engine.eviction.Sweeper;
@@ -40,6 +39,7 @@ import io.miso.node.engine.table.SavedCopies;
 import io.miso.node.engine.table.SavedCrdt;
 import io.miso.node.engine.table.StoredName;
 import io.miso.node.engine.table.StoredReplicas;
+import io.miso.node.engine.tombstone.Collected;
 import io.miso.node.engine.transaction.ObjectTransaction;
 import io.miso.node.engine.watch.Watch;
 import io.miso.node.function.FunctionUses;
@@ -362,14 +362,9 @@ public final class Engine {
     return databases;
   }
 
-  /** Returns a tombstone that this node has dropped recently. It ignores the states that this tombstone covers. */
-  public Optional<Crdt<?>> droppedTombstone(CrdtKey key) {
-    return scope.collected().tombstone(key);
-  }
-
-  /** Returns the tombstone that was dropped under a key, if joins still apply it. */
-  public Optional<Crdt<?>> recentTombstone(CrdtKey key) {
-    return scope.collected().recent(key);
+  /** Returns the tombstones that this node has dropped and still remembers. */
+  public Collected droppedTombstones() {
+    return scope.collected();
   }
 
   public CrdtTable table() {

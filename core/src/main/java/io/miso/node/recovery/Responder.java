@@ -364,7 +364,12 @@ final class Responder {
         result.setTombstone(StateCodec.encode(state));
       }
     } else if (result.getMissingCount() > 0) {
-      scope.engine().droppedTombstone(key).map(StateCodec::encode).ifPresent(result::setTombstone);
+      scope
+          .engine()
+          .droppedTombstones()
+          .tombstone(key)
+          .map(StateCodec::encode)
+          .ifPresent(result::setTombstone);
     }
     earlierGrants.entrySet().stream()
         .takeWhile(each -> each.getValue().mayRead(key))

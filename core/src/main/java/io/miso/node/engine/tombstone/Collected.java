@@ -48,20 +48,25 @@ public final class Collected {
 
   /** Returns the tombstone that was dropped under a key, if it is still remembered. */
   public synchronized Optional<Crdt<?>> tombstone(CrdtKey key) {
-    return Optional.ofNullable(dropped)
-        .map(ring -> ring.get(key, Long.MIN_VALUE))
-        .map(Published::transientState);
+    return lastingBeyond(key, Long.MIN_VALUE).map(Published::transientState);
   }
 
   /** Returns the tombstone that was dropped under a key, if a late message may still have its writes. */
   public synchronized Optional<Crdt<?>> recent(CrdtKey key) {
-    return Optional.ofNullable(dropped)
-        .map(ring -> ring.get(key, clock.steadyMillis()))
-        .map(Published::transientState);
+    return lastingBeyond(key, clock.steadyMillis()).map(Published::transientState);
+  }
+
+  /** Returns the {@linkplain #recent recent} tombstone of a key, if it {@linkplain #isRestorable may be replicated again}. */
+  public synchronized Optional<Published> restorable(CrdtKey key) {
+    return isRestorable(key) ? lastingBeyond(key, clock.steadyMillis()) : Optional.empty();
   }
 
   /** Returns true if a dropped tombstone may be replicated again. A site that shares a prefix again must not spread its deletions of stale replicas. */
   public synchronized boolean isRestorable(CrdtKey key) {
     return dropped != null && dropped.isShared(key);
+  }
+
+  private Optional<Published> lastingBeyond(CrdtKey key, long timeMs) {
+    return Optional.ofNullable(dropped).map(ring -> ring.get(key, timeMs));
   }
 }

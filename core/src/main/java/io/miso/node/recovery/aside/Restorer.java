@@ -22,12 +22,14 @@ import java.util.function.Function;
  * Merges values that were set aside into the node's data. Thread-safe. The computations run on the engine's worker.
  *
  * @param importer joins and replicates a state, and then runs the action
+ * @param deletions joins the tombstones that peers remember under a key, and then runs the action
  */
 public record Restorer(
     Engine engine,
     Durability durability,
     NodeClock clock,
-    BiConsumer<Incoming, Runnable> importer) {
+    BiConsumer<Incoming, Runnable> importer,
+    BiConsumer<CrdtKey, Runnable> deletions) {
   /** Restores a value. Returns false if it has expired. Fails with a {@link NotRestoredException} if it must stay set aside. */
   CompletionStage<Boolean> restore(ExportLine line) {
     CrdtKey key = line.key();
@@ -36,7 +38,7 @@ public record Restorer(
     if (line.hasExpired(nowMs)) {
       return CompletableFuture.completedStage(false);
     }
-    return read(key)
+    return readWithDeletions(key)
         .thenCompose(current -> engine.scan(() -> planAfterDeletion(key, value, current, nowMs)))
         .thenCompose(plan -> join(key, plan.delta()).thenCompose(plan.finish()))
         .thenApply(isVisible -> {
@@ -59,7 +61,8 @@ public record Restorer(
 
   /** An earlier restoration has used the same ids, and the nodes apply its tombstone for some time after they have dropped it. */
   private Plan planAfterDeletion(CrdtKey key, Crdt<?> value, Crdt<?> current, long nowMs) {
-    Optional<Crdt<?>> dropped = current.isEmpty() ? engine.recentTombstone(key) : Optional.empty();
+    Optional<Crdt<?>> dropped =
+        current.isEmpty() ? engine.droppedTombstones().recent(key) : Optional.empty();
     if (dropped.isEmpty()) {
       return plan(key, value, current, nowMs);
     }
@@ -100,6 +103,18 @@ public record Restorer(
     CompletableFuture<Void> joined = new CompletableFuture<>();
     importer.accept(new Incoming(key, delta), () -> joined.complete(null));
     return joined.thenCompose(done -> read(key));
+  }
+
+  /** A peer that remembers the deletion of an earlier restoration would delete the value again, although this node has forgotten it. */
+  private CompletionStage<Crdt<?>> readWithDeletions(CrdtKey key) {
+    return read(key).thenCompose(state -> {
+      if (!state.isEmpty()) {
+        return CompletableFuture.completedStage(state);
+      }
+      CompletableFuture<Void> fetched = new CompletableFuture<>();
+      deletions.accept(key, () -> fetched.complete(null));
+      return fetched.thenCompose(done -> read(key));
+    });
   }
 
   /** Returns the state of a key after its initial fetch, including tombstones. */

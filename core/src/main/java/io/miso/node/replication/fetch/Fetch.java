@@ -10,9 +10,17 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** One initial fetch. It ends with the first complete answer, the last answer or its deadline. Thread-safe. */
+/** One fetch. It ends when it has reached its {@link Goal}, with the last answer, or at its deadline. Thread-safe. */
 final class Fetch {
   private static final long EXTENSION_MS = 100;
+
+  /** What the caller needs from the peers. */
+  enum Goal {
+    /** One complete answer. */
+    VALUE,
+    /** Every peer's answer, including the tombstones that it has dropped but still applies. */
+    DELETIONS
+  }
 
   /**
    * How a fetch waits beyond its timeout for an open question.
@@ -43,11 +51,16 @@ final class Fetch {
     }
 
     @Override
+    public boolean includesDroppedTombstones() {
+      return goal == Goal.DELETIONS;
+    }
+
+    @Override
     public void answered(boolean complete) {
       synchronized (Fetch.this) {
         answers++;
         hasAnswered = true;
-        if (complete) {
+        if (complete && goal == Goal.VALUE) {
           end(Restored.FOUND);
         }
         close(this);
@@ -81,6 +94,7 @@ final class Fetch {
 
   private final ObjectKey object;
   private final String name;
+  private final Goal goal;
   private final FetchEnd end;
   private final PeerEvents events;
   private final List<Part> parts;
@@ -103,6 +117,7 @@ final class Fetch {
   Fetch(
       ObjectKey object,
       String name,
+      Goal goal,
       List<FetchTarget> peers,
       long deadlineMs,
       long timeoutAtMs,
@@ -112,6 +127,7 @@ final class Fetch {
       PeerEvents events) {
     this.object = object;
     this.name = name;
+    this.goal = goal;
     this.deadlineMs = deadlineMs;
     this.timeoutAtMs = timeoutAtMs;
     this.required = required;

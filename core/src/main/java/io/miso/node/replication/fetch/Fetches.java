@@ -13,6 +13,7 @@ import io.miso.node.identity.NodeId;
 import io.miso.node.identity.StartupPace;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.RestoreMode;
+import io.miso.node.replication.fetch.Fetch.Goal;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents.Restored;
 import io.miso.node.settings.NodeSettings;
@@ -68,6 +69,9 @@ public final class Fetches {
   private static final Selection NOBODY = new Selection(List.of(), 0);
 
   private static final long MAX_CATCH_UP_WAIT_MS = 60_000;
+
+  /** Longer than the failure detector needs to suspect a silent peer. */
+  private static final long MAX_DELETIONS_WAIT_MS = 10_000;
 
   private final Scope scope;
   private final long timeoutMs;
@@ -126,9 +130,23 @@ public final class Fetches {
     send(
         object,
         name,
+        Goal.VALUE,
         selection,
         patience(peer -> loading.needsAnswerOf(peer, function), function, patienceMs),
         end);
+  }
+
+  /** Joins every peer's replicas of a name, and the tombstones that it has dropped but still applies. Peer discovery must be over. */
+  public void fetchDeletions(ObjectKey object, String name, FetchEnd end) {
+    Selection selection = select(object.function(), object, name, RestoreMode.ALWAYS);
+    if (selection.peers().isEmpty()) {
+      end.unanswered();
+      return;
+    }
+    Fetch.Patience patience = new Fetch.Patience(
+        peer -> peer.isReachable() && !peer.cannotSave,
+        scope.clock().steadyMillis() + MAX_DELETIONS_WAIT_MS);
+    send(object, name, Goal.DELETIONS, selection, patience, end);
   }
 
   /** Only a reachable peer that has not confirmed the function is worth waiting for. One that cannot save does not answer. */
@@ -160,6 +178,7 @@ public final class Fetches {
       send(
           object,
           name,
+          Goal.VALUE,
           selection,
           patience(peer -> true, object.function(), Loading.RELAY_MS),
           end);
@@ -259,11 +278,17 @@ public final class Fetches {
   }
 
   private void send(
-      ObjectKey object, String name, Selection selection, Fetch.Patience patience, FetchEnd end) {
+      ObjectKey object,
+      String name,
+      Goal goal,
+      Selection selection,
+      Fetch.Patience patience,
+      FetchEnd end) {
     long nowMs = scope.clock().steadyMillis();
     Fetch fetch = new Fetch(
         object,
         name,
+        goal,
         selection.peers(),
         nowMs + selection.deadlineMs(),
         nowMs + Math.max(timeoutMs, selection.deadlineMs()),

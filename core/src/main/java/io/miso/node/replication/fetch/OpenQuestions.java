@@ -54,6 +54,9 @@ final class OpenQuestions {
     @Nullable ObjectKey before = null;
     for (Question question : questions) {
       open.put(first + request.getAddressesCount(), question);
+      if (question.includesDroppedTombstones()) {
+        request.addDroppedTombstones(request.getAddressesCount());
+      }
       CrdtAddress address = Frames.shortAddress(question.object(), question.name(), before);
       request.addAddresses(address);
       before = question.object();
@@ -85,7 +88,8 @@ final class OpenQuestions {
     return OptionalLong.of(sent.atMs());
   }
 
-  private static boolean[] flags(List<Integer> indexes, int count) {
+  /** Converts a list of indexes to flags, and ignores those that are out of range. */
+  static boolean[] flags(List<Integer> indexes, int count) {
     boolean[] flags = new boolean[count];
     for (int index : indexes) {
       if (index >= 0 && index < count) {

@@ -9,6 +9,11 @@ public interface Question {
   /** Returns the name, or the empty string for the whole object. */
   String name();
 
+  /** Returns true if the answer should include the tombstones that the peer has dropped but still applies. */
+  default boolean includesDroppedTombstones() {
+    return false;
+  }
+
   /** Reports the peer's answer, after its states were joined. */
   void answered(boolean complete);
 

@@ -279,6 +279,17 @@ public final class PeerReplication implements Replication {
     }
   }
 
+  /** See {@link Fetches#fetchDeletions}. The action must only send a message. */
+  @SuppressWarnings("FutureReturnValueIgnored") // starting a fetch does not fail
+  public void fetchDeletions(CrdtKey key, Runnable fetched) {
+    if (directory.view().isOrdered(key.object().function())) {
+      fetched.run();
+    } else {
+      table.fetches.thenAccept(
+          started -> started.fetchDeletions(key.object(), key.name(), fetched::run));
+    }
+  }
+
   @Override
   public boolean isCatchingUp(String function) {
     return awaitsData(function, Fetches::isCatchingUp);

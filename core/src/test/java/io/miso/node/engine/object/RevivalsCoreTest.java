@@ -51,7 +51,7 @@ final class RevivalsCoreTest {
     node.time.passes(5_000);
     Crdt<?> tombstone = state();
     passRetention();
-    assertThat(node.engine.droppedTombstone(KEY)).get().matches(Crdt::isLive);
+    assertThat(node.engine.droppedTombstones().tombstone(KEY)).get().matches(Crdt::isLive);
 
     assertThat(removalsFor(tombstone, Long.MAX_VALUE)).isEmpty();
     assertThat(node.objects.table().get(KEY)).isNull();

@@ -177,6 +177,25 @@ final class FetchesCoreTest {
   }
 
   @Test
+  void fetchOfDeletions_awaitsEveryPeer_evenASlowOne() throws Exception {
+    Remote two = remote(2).caughtUp();
+    Remote three = remote(3).caughtUp();
+    fetch("value");
+    assertThat(two.last().getDroppedTombstonesList()).isEmpty();
+    two.answer(FetchAnswer.newBuilder().addComplete(0));
+    three.answer(FetchAnswer.newBuilder());
+
+    fetches.fetchDeletions(OBJECT, "deleted", end("deleted"));
+    assertThat(three.last().getDroppedTombstonesList()).containsExactly(0);
+    two.answer(FetchAnswer.newBuilder().addComplete(0));
+    pass(3_000);
+    assertThat(ended).containsExactly("value");
+
+    three.answer(FetchAnswer.newBuilder());
+    assertThat(ended).containsExactly("value", "deleted");
+  }
+
+  @Test
   void fetch_endsOnce_withTheFirstCompleteAnswerOrTheLast() throws Exception {
     Remote two = remote(2).caughtUp();
     Remote three = remote(3).caughtUp();
