@@ -319,8 +319,12 @@ public final class SimulatedCluster implements AutoCloseable {
     return result.join();
   }
 
+  /** Stops all nodes. A second call has no effect. */
   @Override
   public synchronized void close() {
+    if (executor.isStopped()) {
+      return;
+    }
     callers.close();
     nodes.forEach(node -> executor.partOf(node.name()).resume());
     nodes.forEach(node -> network.crash(node.address()));

@@ -63,8 +63,15 @@ final class SimulationExecutor {
     }
   }
 
+  private void requireRunning() {
+    if (stopped) {
+      throw new IllegalStateException("the simulated cluster is closed");
+    }
+  }
+
   private synchronized void awaitIdle(long deadlineNs) {
     while (outstanding > 0) {
+      requireRunning();
       try {
         wait(requireTimeLeft(deadlineNs));
       } catch (InterruptedException e) {
@@ -88,6 +95,7 @@ final class SimulationExecutor {
     if (Thread.currentThread() == thread) {
       return task.get();
     }
+    requireRunning();
     CompletableFuture<T> result = new CompletableFuture<>();
     execute(() -> {
       try {

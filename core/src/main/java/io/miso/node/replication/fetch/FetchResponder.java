@@ -1,13 +1,11 @@
 package io.miso.node.replication.fetch;
 
-import io.miso.crdt.CrdtType;
 import io.miso.grpc.replication.v1.CrdtAddress;
 import io.miso.grpc.replication.v1.FetchAnswer;
 import io.miso.grpc.replication.v1.FetchRequest;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RestoreRequest;
 import io.miso.node.codec.MalformedStateException;
-import io.miso.node.operation.CrdtKey;
 import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.log.OutgoingStates;
@@ -29,15 +27,8 @@ record FetchResponder(Copies copies, PeerFetches.Link link) {
     List<CrdtAddress> addresses = Frames.spelledOut(request.getAddressesList());
     OutgoingStates states = new OutgoingStates();
     long room = FetchReply.room(maxFrameBytes);
-    boolean[] withDropped =
-        OpenQuestions.flags(request.getDroppedTombstonesList(), addresses.size());
     for (int i = 0; i < addresses.size(); i++) {
       CrdtAddress address = addresses.get(i);
-      if (withDropped[i]) {
-        FetchReply tombstones = FetchReply.of(droppedTombstones(address), room);
-        room -= tombstones.weight();
-        tombstones.addTo(states);
-      }
       if (!address.getName().isEmpty()
           && copies.areOwnChangesSaved(address)
           && !link.mustRelay(Frames.object(address), address.getName())) {
@@ -65,17 +56,5 @@ record FetchResponder(Copies copies, PeerFetches.Link link) {
         .setFetchAnswer(answer.addAllStates(states.encode()))
         .build());
     deferred.forEach(each -> link.answerLater(each, nowMs));
-  }
-
-  /** Omits the keys that have a replica again, because joins then ignore the dropped tombstone. */
-  private List<Copies.Copy> droppedTombstones(CrdtAddress address) {
-    List<Copies.Copy> tombstones = new ArrayList<>(1);
-    for (CrdtType type : CrdtType.values()) {
-      CrdtKey key = new CrdtKey(Frames.object(address), address.getName(), type);
-      if (copies.maySend(key) && !copies.isHere(key)) {
-        link.droppedTombstone(key).ifPresent(each -> tombstones.add(new Copies.Copy(key, each)));
-      }
-    }
-    return tombstones;
   }
 }

@@ -10,7 +10,6 @@ import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RestoreRequest;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.engine.heap.Fullness;
-import io.miso.node.engine.replica.Published;
 import io.miso.node.function.FunctionView;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
@@ -23,7 +22,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -57,11 +55,6 @@ public final class PeerFetches {
     /** Returns true if this node has to ask others before it answers the peer about a name. */
     default boolean mustRelay(ObjectKey object, String name) {
       return false;
-    }
-
-    /** See {@link io.miso.node.engine.tombstone.Collected#restorable}. */
-    default Optional<Published> droppedTombstone(CrdtKey key) {
-      return Optional.empty();
     }
 
     /** See {@link Fetches#isRelayingCatchUp}. */

@@ -144,11 +144,6 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
       return false;
     }
 
-    /** See {@link io.miso.node.engine.tombstone.Collected#restorable}. */
-    default Optional<Published> droppedTombstone(CrdtKey key) {
-      return Optional.empty();
-    }
-
     /** See {@link io.miso.node.replication.fetch.Fetches#isRelayingCatchUp}. */
     default boolean isRelayingCatchUp(String function) {
       return false;
@@ -375,11 +370,6 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
     @Override
     public boolean mustRelay(ObjectKey object, String name) {
       return effects.mustRelay(object, name);
-    }
-
-    @Override
-    public Optional<Published> droppedTombstone(CrdtKey key) {
-      return effects.droppedTombstone(key);
     }
 
     @Override

@@ -839,11 +839,6 @@ public final class PeerCore implements Core<PeerCore.Command> {
     }
 
     @Override
-    public Optional<Published> droppedTombstone(CrdtKey key) {
-      return scope.objects().droppedTombstones().restorable(key);
-    }
-
-    @Override
     public boolean isRelayingCatchUp(String function) {
       // The peer must learn of a lost uplink first, or it would take the confirmation for the
       // parent's.
