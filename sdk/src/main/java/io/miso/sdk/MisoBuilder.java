@@ -106,7 +106,8 @@ public final class MisoBuilder {
 
   /**
    * Sets how long {@link #connect} waits for the daemon, and how long a call waits for a
-   * connection. The default is 5 s.
+   * connection. The default is 5 s. The first attempt loads classes, so it also gets twice the time
+   * that the creation of the client took, up to a minute.
    */
   public MisoBuilder connectTimeout(Duration timeout) {
     connectTimeout = above0("connectTimeout", timeout, timeout.compareTo(Duration.ZERO) > 0);

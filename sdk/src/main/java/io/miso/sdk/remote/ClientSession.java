@@ -54,8 +54,9 @@ final class ClientSession implements OpResult.Stage.Guard {
   private final Duration startup;
 
   private final CompletableFuture<Boolean> first = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> firstFailure = new CompletableFuture<>();
   private final AtomicBoolean isClosed = new AtomicBoolean();
-  private volatile @Nullable String lastFailure;
+  private volatile String lastFailure = "no response";
 
   /** The thread whose next call blocks. A lost update only costs that call a hand-off. */
   private @Nullable Thread blockingCaller;
@@ -108,26 +109,21 @@ final class ClientSession implements OpResult.Stage.Guard {
    * @throws MisoException.Unavailable if no welcome arrives within the connect timeout
    */
   void awaitFirst() {
-    Duration waited = settings.connectTimeout();
+    long timeoutNanos = Call.nanos(settings.connectTimeout());
+    long startNanos = System.nanoTime();
+    long waitedNanos = timeoutNanos + startup.toNanos();
     try {
-      try {
-        first.get(waited.toNanos(), TimeUnit.NANOSECONDS);
-      } catch (TimeoutException e) {
-        if (lastFailure != null) {
-          throw e;
-        }
-        waited = waited.plus(startup);
-        first.get(startup.toNanos(), TimeUnit.NANOSECONDS);
-      }
+      CompletableFuture.anyOf(first, firstFailure).get(waitedNanos, TimeUnit.NANOSECONDS);
+      long attemptNanos = System.nanoTime() - startNanos;
+      waitedNanos = Math.max(timeoutNanos, attemptNanos);
+      first.get(waitedNanos - attemptNanos, TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new MisoException.Unavailable("interrupted while connecting", e);
     } catch (TimeoutException e) {
-      String reason = Objects.requireNonNullElse(lastFailure, "no response");
+      long millis = TimeUnit.NANOSECONDS.toMillis(waitedNanos);
       throw new MisoException.Unavailable(
-          Endings.notReached(
-              settings.address(), reason + "; tried for " + waited.toMillis() + " ms"),
-          e);
+          Endings.notReached(settings.address(), lastFailure + "; tried for " + millis + " ms"), e);
     } catch (ExecutionException e) {
       Throwable cause = Objects.requireNonNull(e.getCause());
       throw cause instanceof MisoException
@@ -146,6 +142,11 @@ final class ClientSession implements OpResult.Stage.Guard {
         || (!sendOnCallersThread(call) && inbox.put(call) && !thread.tryExecute(this::drain))) {
       throw new IllegalStateException(CLOSED);
     }
+  }
+
+  /** Returns the time that the current connection attempt gets beyond the connect timeout. */
+  Duration extraTime() {
+    return first.isDone() || firstFailure.isDone() ? Duration.ZERO : startup;
   }
 
   boolean findsVariants() {
@@ -365,8 +366,7 @@ final class ClientSession implements OpResult.Stage.Guard {
 
   private void awaitWelcome(NodeStream next) {
     setStream(next);
-    Duration timeout =
-        settings.connectTimeout().plus(lastFailure == null ? startup : Duration.ZERO);
+    Duration timeout = Duration.ofNanos(Call.nanos(settings.connectTimeout())).plus(extraTime());
     thread.schedule(
         () -> {
           if (stream == next && !core.isUp()) {
@@ -386,6 +386,7 @@ final class ClientSession implements OpResult.Stage.Guard {
 
   private void lost(String reason) {
     lastFailure = reason;
+    firstFailure.complete(true);
     if (isClosed.get()) {
       end();
     } else if (!hasEnded) {

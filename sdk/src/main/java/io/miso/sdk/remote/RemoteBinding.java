@@ -70,7 +70,10 @@ final class RemoteBinding implements Binding {
 
   @Override
   public Duration callTimeout() {
-    return settings.callTimeout().plus(settings.session().whileAway().time());
+    return settings
+        .callTimeout()
+        .plus(settings.session().whileAway().time())
+        .plus(session.extraTime());
   }
 
   @Override

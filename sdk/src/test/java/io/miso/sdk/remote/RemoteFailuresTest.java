@@ -14,12 +14,14 @@ import io.miso.sdk.MisoException;
 import io.miso.sdk.PNCounter;
 import io.miso.sdk.SessionSettings;
 import io.miso.sdk.WhileAway;
+import io.miso.sdk.binding.proxy.BoundMiso;
 import io.miso.sdk.remote.session.StrictNode;
 import io.miso.sdk.remote.session.StrictServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -277,32 +279,60 @@ final class RemoteFailuresTest {
   }
 
   @Test
-  void slowlyCreatedClient_waitsBeyondItsConnectTimeout_onItsFirstConnection() throws Exception {
+  void slowlyCreatedClient_waitsBeyondItsTimeouts_forItsFirstConnection() throws Exception {
+    ExecutorService threads = Executors.newCachedThreadPool();
     try (ServerSocket late = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-      ConnectionSettings settings = new ConnectionSettings(
-          "127.0.0.1",
-          late.getLocalPort(),
-          "sums",
-          "",
-          "sums-1",
-          Duration.ofMillis(100),
-          Duration.ofSeconds(10),
-          new SessionSettings(WhileAway.failFast(), true, 10, 10));
-      ClientSession session =
-          new ClientSession(settings, System.nanoTime() - Duration.ofSeconds(20).toNanos());
-      try (Socket first = late.accept()) {
-        CompletableFuture<Void> connecting = CompletableFuture.runAsync(session::awaitFirst);
+      ConnectionSettings settings = impatient(late.getLocalPort());
+      ClientSession session = slowlyCreated(settings);
+      try (Relay relay = new Relay(server.port());
+          Socket first = late.accept();
+          Miso slow = new BoundMiso(new RemoteBinding(settings, session, Clock.systemUTC()))) {
+        Future<?> connecting = threads.submit(session::awaitFirst);
+        Future<Long> adding =
+            threads.submit(() -> slow.statefulObject().getPNCounter("sum").add(1));
         assertThatExceptionOfType(TimeoutException.class)
-            .isThrownBy(() -> connecting.get(1, TimeUnit.SECONDS));
+            .isThrownBy(() -> adding.get(3, TimeUnit.SECONDS));
 
-        try (Relay relay = new Relay(server.port())) {
-          relay.relay(first);
-          connecting.join();
-        }
-      } finally {
-        session.close();
+        relay.relay(first);
+
+        connecting.get();
+        assertThat(adding.get()).isOne();
       }
+    } finally {
+      threads.shutdownNow();
     }
+  }
+
+  @Test
+  void slowlyCreatedClient_givesUpAfterARefusal() throws Exception {
+    int port = server.port();
+    server.stop();
+    ClientSession session = slowlyCreated(impatient(port));
+    try {
+      assertThatExceptionOfType(MisoException.Unavailable.class)
+          .isThrownBy(session::awaitFirst)
+          .withMessageMatching(".*connection refused; tried for \\d{3,4} ms.*");
+    } finally {
+      session.close();
+    }
+  }
+
+  private static ConnectionSettings impatient(int port) {
+    Duration connectTimeout = Duration.ofMillis(100);
+    return new ConnectionSettings(
+        "127.0.0.1",
+        port,
+        "sums",
+        "",
+        "sums-1",
+        connectTimeout,
+        Duration.ofSeconds(2),
+        new SessionSettings(new WhileAway(10, connectTimeout, true), true, 10, 10));
+  }
+
+  private static ClientSession slowlyCreated(ConnectionSettings settings) {
+    return new ClientSession(
+        settings, System.nanoTime() - Duration.ofSeconds(20).toNanos());
   }
 
   @Test

@@ -35,9 +35,11 @@ final class Outage {
     startupEndsNanos = nanos;
   }
 
-  /** Returns how much longer the client may need to load its classes. */
+  /** Returns how much longer the client may need to load its classes. An offline queue keeps its own time limit. */
   long startupLeftNanos(long nowNanos) {
-    return startupEndsNanos == null ? 0 : Math.max(0, startupEndsNanos - nowNanos);
+    return startupEndsNanos == null || !whileAway.untilRefused()
+        ? 0
+        : Math.max(0, startupEndsNanos - nowNanos);
   }
 
   /** Notes that the stream was lost. */

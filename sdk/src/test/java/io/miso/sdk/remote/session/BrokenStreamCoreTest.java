@@ -214,6 +214,16 @@ final class BrokenStreamCoreTest {
   }
 
   @Test
+  void startup_doesNotExtendAnOfflineQueue() {
+    fixture = new CoreFixture(WhileAway.buffer(2, Duration.ofSeconds(1)), true, 10, 10);
+    fixture.core.startsUntil(fixture.now + Duration.ofSeconds(20).toNanos());
+    Caller waiting = fixture.add(counter("sum"), 1);
+    fixture.pass(Duration.ofSeconds(1));
+
+    assertThat(waiting.failure).isInstanceOf(MisoException.Unavailable.class);
+  }
+
+  @Test
   void startup_doesNotExtendALaterOutage() {
     fixture.core.startsUntil(fixture.now + Duration.ofSeconds(20).toNanos());
     fixture.connect();
