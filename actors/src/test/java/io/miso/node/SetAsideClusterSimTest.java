@@ -169,6 +169,52 @@ final class SetAsideClusterSimTest {
     assertRestored(1, key);
   }
 
+  @Test
+  void silentPeer_keepsTheEntry_untilItRespondsOrIsOffline() throws IOException {
+    setAside(List.of(COUNTER));
+    cluster.network().partition(SimulatedCluster.addressOf(0), SimulatedCluster.addressOf(1));
+    assertRefused("did not respond");
+    cluster.advance(Duration.ofMinutes(1));
+
+    assertThat(run(0, Action.RESTORE).getDone()).isOne();
+    assertRestored(0, COUNTER);
+  }
+
+  @Test
+  void value_returns_behindAGateway_ifOnlyOneHubRemembersItsTombstone() throws IOException {
+    cluster.close();
+    try (Sites sites = new Sites(Map.of("miso.storage.directory", directory.toString()))) {
+      cluster = sites.cluster;
+      sites.start("cloud", "");
+      sites.start("cloud", "");
+      int gateway = sites.start("shop", "cloud", Map.of());
+      int till = sites.start("shop", "");
+      sites.advance(3);
+      sites.run(0, 1, gateway, till);
+      sites.advance(3);
+      CrdtKey key = Sites.counter("sales");
+      setAside(List.of(key));
+      assertThat(run(till, Action.RESTORE).getDone()).isOne();
+      sites.advance(3);
+      sites.delete(till, key);
+      sites.advance(180);
+      assertThat(Stream.of(0, 1, gateway, till).map(sites::replicas)).containsOnly(0);
+      int usedHub = sites.parentOf(gateway);
+      for (int node : List.of(usedHub, gateway, till)) {
+        cluster.crash(node);
+        cluster.restart(node);
+        sites.run(node);
+      }
+      sites.advance(20);
+
+      setAside(List.of(key));
+      assertThat(run(till, Action.RESTORE).getDone()).isOne();
+      sites.advance(10);
+
+      List.of(0, 1, gateway, till).forEach(node -> assertRestored(node, key));
+    }
+  }
+
   /** Continues until both nodes have dropped the tombstones. */
   private void restoreAndDelete() {
     assertThat(run(0, Action.RESTORE).getDone()).isOne();

@@ -8,6 +8,7 @@ import io.miso.node.engine.Engine;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.Durability;
 import io.miso.node.engine.table.Intake.Incoming;
+import io.miso.node.engine.table.Replication.FetchEnd;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Transaction;
@@ -22,14 +23,14 @@ import java.util.function.Function;
  * Merges values that were set aside into the node's data. Thread-safe. The computations run on the engine's worker.
  *
  * @param importer joins and replicates a state, and then runs the action
- * @param deletions joins the tombstones that peers remember under a key, and then runs the action
+ * @param deletions joins the tombstones that peers remember under a key
  */
 public record Restorer(
     Engine engine,
     Durability durability,
     NodeClock clock,
     BiConsumer<Incoming, Runnable> importer,
-    BiConsumer<CrdtKey, Runnable> deletions) {
+    BiConsumer<CrdtKey, FetchEnd> deletions) {
   /** Restores a value. Returns false if it has expired. Fails with a {@link NotRestoredException} if it must stay set aside. */
   CompletionStage<Boolean> restore(ExportLine line) {
     CrdtKey key = line.key();
@@ -91,8 +92,8 @@ public record Restorer(
         .thenApply(joined -> rights.isVisibleIn((BoundedCounter) joined));
   }
 
-  /** Returns the state after the join. The engine never refuses a join, so this method applies the rules for local writes. */
-  private CompletionStage<Crdt<?>> join(CrdtKey key, Crdt<?> delta) {
+  /** The engine never refuses a join, so this method applies the rules for local writes. */
+  private void requireWritable(CrdtKey key) {
     engine.writeRefusal(key).ifPresent(refused -> {
       throw new NotRestoredException(refused.message());
     });
@@ -100,6 +101,11 @@ public record Restorer(
       throw new NotRestoredException(
           "quota, disk or heap limit exceeded on this node. Delete data or give the function more room");
     }
+  }
+
+  /** Returns the state after the join. */
+  private CompletionStage<Crdt<?>> join(CrdtKey key, Crdt<?> delta) {
+    requireWritable(key);
     CompletableFuture<Void> joined = new CompletableFuture<>();
     importer.accept(new Incoming(key, delta), () -> joined.complete(null));
     return joined.thenCompose(done -> read(key));
@@ -111,8 +117,21 @@ public record Restorer(
       if (!state.isEmpty()) {
         return CompletableFuture.completedStage(state);
       }
+      requireWritable(key);
       CompletableFuture<Void> fetched = new CompletableFuture<>();
-      deletions.accept(key, () -> fetched.complete(null));
+      deletions.accept(key, new FetchEnd() {
+        @Override
+        public void run() {
+          fetched.complete(null);
+        }
+
+        @Override
+        public void unanswered() {
+          fetched.completeExceptionally(
+              new NotRestoredException(
+                  "a connected peer or the parent did not respond. Try again when it responds or is offline"));
+        }
+      });
       return fetched.thenCompose(done -> read(key));
     });
   }

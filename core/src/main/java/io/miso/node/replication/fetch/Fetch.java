@@ -18,7 +18,7 @@ final class Fetch {
   enum Goal {
     /** One complete answer. */
     VALUE,
-    /** Every peer's answer, including the tombstones that it has dropped but still applies. */
+    /** Every peer's answer, including the tombstones that it has dropped and still remembers. */
     DELETIONS
   }
 
@@ -51,7 +51,7 @@ final class Fetch {
     }
 
     @Override
-    public boolean includesDroppedTombstones() {
+    public boolean seeksDeletions() {
       return goal == Goal.DELETIONS;
     }
 
@@ -205,8 +205,10 @@ final class Fetch {
       return;
     }
     over = true;
-    events.restored(result);
-    if (answers > 0 && result != Restored.TIMEOUT) {
+    if (goal == Goal.VALUE) {
+      events.restored(result);
+    }
+    if (goal == Goal.VALUE ? answers > 0 && result != Restored.TIMEOUT : answers == parts.size()) {
       end.run();
     } else {
       end.unanswered();

@@ -27,9 +27,11 @@ record FetchResponder(Copies copies, PeerFetches.Link link) {
     List<CrdtAddress> addresses = Frames.spelledOut(request.getAddressesList());
     OutgoingStates states = new OutgoingStates();
     long room = FetchReply.room(maxFrameBytes);
+    boolean[] deletions = OpenQuestions.flags(request.getDeletionsList(), addresses.size());
     for (int i = 0; i < addresses.size(); i++) {
       CrdtAddress address = addresses.get(i);
       if (!address.getName().isEmpty()
+          && !deletions[i]
           && copies.areOwnChangesSaved(address)
           && !link.mustRelay(Frames.object(address), address.getName())) {
         List<Copies.Copy> replicas = copies.asked(address);
@@ -50,6 +52,7 @@ record FetchResponder(Copies copies, PeerFetches.Link link) {
       deferred.add(RestoreRequest.newBuilder()
           .setRequest(request.getFirst() + i)
           .setAddress(address)
+          .setDeletions(deletions[i] && !address.getName().isEmpty())
           .build());
     }
     link.send(PeerFrame.newBuilder()

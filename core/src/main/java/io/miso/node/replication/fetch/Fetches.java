@@ -136,17 +136,29 @@ public final class Fetches {
         end);
   }
 
-  /** Joins every peer's replicas of a name, and the tombstones that it has dropped but still applies. Peer discovery must be over. */
+  /** Joins the replicas and the dropped tombstones of a name from all connected peers and the parent. The fetch is unanswered unless each of them answers. */
   public void fetchDeletions(ObjectKey object, String name, FetchEnd end) {
-    Selection selection = select(object.function(), object, name, RestoreMode.ALWAYS);
-    if (selection.peers().isEmpty()) {
-      end.unanswered();
+    fetchDeletions(
+        object,
+        name,
+        select(object.function(), object, name, RestoreMode.ALWAYS).peers(),
+        end);
+  }
+
+  /** Like {@link #fetchDeletions}, for a peer of this site, which asks the other peers itself. */
+  public void fetchDeletionsOfParent(ObjectKey object, String name, FetchEnd end) {
+    fetchDeletions(object, name, Stream.ofNullable(parent(object, name)).toList(), end);
+  }
+
+  private void fetchDeletions(
+      ObjectKey object, String name, List<FetchTarget> peers, FetchEnd end) {
+    if (peers.isEmpty()) {
+      end.run();
       return;
     }
     Fetch.Patience patience = new Fetch.Patience(
-        peer -> peer.isReachable() && !peer.cannotSave,
-        scope.clock().steadyMillis() + MAX_DELETIONS_WAIT_MS);
-    send(object, name, Goal.DELETIONS, selection, patience, end);
+        FetchTarget::isReachable, scope.clock().steadyMillis() + MAX_DELETIONS_WAIT_MS);
+    send(object, name, Goal.DELETIONS, new Selection(peers, timeoutMs), patience, end);
   }
 
   /** Only a reachable peer that has not confirmed the function is worth waiting for. One that cannot save does not answer. */

@@ -54,8 +54,8 @@ final class OpenQuestions {
     @Nullable ObjectKey before = null;
     for (Question question : questions) {
       open.put(first + request.getAddressesCount(), question);
-      if (question.includesDroppedTombstones()) {
-        request.addDroppedTombstones(request.getAddressesCount());
+      if (question.seeksDeletions()) {
+        request.addDeletions(request.getAddressesCount());
       }
       CrdtAddress address = Frames.shortAddress(question.object(), question.name(), before);
       request.addAddresses(address);

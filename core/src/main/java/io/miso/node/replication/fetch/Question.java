@@ -9,8 +9,8 @@ public interface Question {
   /** Returns the name, or the empty string for the whole object. */
   String name();
 
-  /** Returns true if the answer should include the tombstones that the peer has dropped but still applies. */
-  default boolean includesDroppedTombstones() {
+  /** See {@code RestoreRequest.deletions}. */
+  default boolean seeksDeletions() {
     return false;
   }
 

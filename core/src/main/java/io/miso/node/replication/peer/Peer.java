@@ -75,7 +75,7 @@ import org.jspecify.annotations.Nullable;
 public final class Peer implements PeerRights.Link, PeerUplink.Link {
 
   /** The services that this state machine needs from its environment. */
-  public interface Effects extends Pacing.Timer, Feeds.Effects {
+  public interface Effects extends Pacing.Timer, Feeds.Effects, DeletionAnswers.Source {
 
     /** Schedules a call of {@link Peer#wake} after the delay. */
     @Override
@@ -191,6 +191,7 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
   private final Verification verification;
   private final Supplier<FunctionView> view;
   private final PeerFetches fetches;
+  private final DeletionAnswers deletions;
   private final RightsExchange rights = new RightsExchange();
   private final RowExchange rows;
   private final TheirRow theirRow;
@@ -217,6 +218,7 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
     this.copies = copies;
     this.traffic = traffic;
     this.effects = effects;
+    this.deletions = new DeletionAnswers(copies, effects);
     this.view = view;
 
     long repairMs = replication.repairInterval().toMillis();
@@ -827,17 +829,23 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
    */
   private void answer(RestoreRequest request, long nowMs) {
     ObjectKey object = Frames.object(request.getAddress());
-    if (!effects.mustRelay(object, request.getAddress().getName())) {
+    String name = request.getAddress().getName();
+    if (!request.getDeletions() && !effects.mustRelay(object, name)) {
       answerWhenSaved(request, nowMs);
       return;
     }
     StreamLink from = stream.link();
-    effects.relayFetch(object, request.getAddress().getName(), () -> {
+    Runnable fetched = () -> {
       if (from == stream.link()) {
         answerWhenSaved(request, nowMs);
         effects.wakeAfter(0);
       }
-    });
+    };
+    if (request.getDeletions()) {
+      deletions.relay(object, name, fetched);
+    } else {
+      effects.relayFetch(object, name, fetched);
+    }
   }
 
   private void answerWhenSaved(RestoreRequest request, long nowMs) {
@@ -846,13 +854,17 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
       return;
     }
     if (copies.areSaved(address)) {
-      shipping.answer(request, copies.asked(address), nowMs, this::send);
+      sendAnswer(request, copies.asked(address), nowMs);
       return;
     }
     whenSafe(false, isSaved -> {
-      shipping.answer(request, copies.asked(address), nowMs, this::send);
+      sendAnswer(request, copies.asked(address), nowMs);
       ship(nowMs);
     });
+  }
+
+  private void sendAnswer(RestoreRequest request, List<Copies.Copy> replicas, long nowMs) {
+    shipping.answer(request, deletions.addTo(replicas, request), nowMs, this::send);
   }
 
   /** An uplink keeps its interval, so its answers may overtake changes. */
@@ -875,7 +887,7 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
             .map(
                 copy -> new Copies.Copy(copy.key(), states.getOrDefault(copy.key(), copy.latest())))
             .toList();
-        shipping.answer(request, replicas, nowMs, this::send);
+        sendAnswer(request, replicas, nowMs);
         ship(nowMs);
       }
     });

@@ -834,7 +834,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
     public boolean mustRelay(ObjectKey object, String name) {
       Fetches fetches = table.fetches.getNow(null);
       return fetches != null
-          && (uplink == null || (!uplink.isToParent() && uplink.mayRead(object, name)))
+          && mayRelay(object, name)
           && fetches.mustRelay(object, name, uplink != null);
     }
 
@@ -857,6 +857,27 @@ public final class PeerCore implements Core<PeerCore.Command> {
           .fetches
           .join()
           .relay(object, name, uplink != null, () -> runner.tell(core -> fetched.run()));
+    }
+
+    @Override
+    public Optional<Published> droppedTombstone(CrdtKey key) {
+      return scope.objects().droppedTombstones().restorable(key);
+    }
+
+    @Override
+    public void relayDeletions(ObjectKey object, String name, Runnable fetched) {
+      Fetches fetches = table.fetches.getNow(null);
+      if (fetches == null || !mayRelay(object, name)) {
+        fetched.run();
+      } else if (uplink == null) {
+        fetches.fetchDeletionsOfParent(object, name, () -> runner.tell(core -> fetched.run()));
+      } else {
+        fetches.fetchDeletions(object, name, () -> runner.tell(core -> fetched.run()));
+      }
+    }
+
+    private boolean mayRelay(ObjectKey object, String name) {
+      return uplink == null || (!uplink.isToParent() && uplink.mayRead(object, name));
     }
 
     @Override

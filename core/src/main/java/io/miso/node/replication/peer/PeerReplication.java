@@ -279,14 +279,14 @@ public final class PeerReplication implements Replication {
     }
   }
 
-  /** See {@link Fetches#fetchDeletions}. The action must only send a message. */
+  /** See {@link Fetches#fetchDeletions}. The callback must only send a message. */
   @SuppressWarnings("FutureReturnValueIgnored") // starting a fetch does not fail
-  public void fetchDeletions(CrdtKey key, Runnable fetched) {
+  public void fetchDeletions(CrdtKey key, FetchEnd fetched) {
     if (directory.view().isOrdered(key.object().function())) {
       fetched.run();
     } else {
       table.fetches.thenAccept(
-          started -> started.fetchDeletions(key.object(), key.name(), fetched::run));
+          started -> started.fetchDeletions(key.object(), key.name(), fetched));
     }
   }
 

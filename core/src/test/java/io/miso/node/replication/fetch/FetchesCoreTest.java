@@ -181,18 +181,30 @@ final class FetchesCoreTest {
     Remote two = remote(2).caughtUp();
     Remote three = remote(3).caughtUp();
     fetch("value");
-    assertThat(two.last().getDroppedTombstonesList()).isEmpty();
+    assertThat(two.last().getDeletionsList()).isEmpty();
     two.answer(FetchAnswer.newBuilder().addComplete(0));
     three.answer(FetchAnswer.newBuilder());
 
     fetches.fetchDeletions(OBJECT, "deleted", end("deleted"));
-    assertThat(three.last().getDroppedTombstonesList()).containsExactly(0);
+    assertThat(three.last().getDeletionsList()).containsExactly(0);
     two.answer(FetchAnswer.newBuilder().addComplete(0));
     pass(3_000);
     assertThat(ended).containsExactly("value");
 
     three.answer(FetchAnswer.newBuilder());
     assertThat(ended).containsExactly("value", "deleted");
+  }
+
+  @Test
+  void fetchOfDeletions_isUnanswered_ifOnePeerStaysSilent() throws Exception {
+    Remote two = remote(2).caughtUp();
+    remote(3).caughtUp();
+    fetches.fetchDeletions(OBJECT, "deleted", end("deleted"));
+    two.answer(FetchAnswer.newBuilder().addComplete(0));
+
+    pass(11_000);
+
+    assertThat(ended).containsExactly("deleted unanswered");
   }
 
   @Test
