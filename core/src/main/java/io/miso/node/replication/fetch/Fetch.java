@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 final class Fetch {
   private static final long EXTENSION_MS = 100;
 
-  /** What the caller needs from the peers. */
+  /** The answers that end a fetch. */
   enum Goal {
     /** One complete answer. */
     VALUE,

@@ -16,7 +16,7 @@ public final class DeletionAnswers {
   /** Further questions are answered from this node's memory alone. One restoration asks 64 at a time. */
   static final int MAX_RELAYED = 1_024;
 
-  /** Where the deletions come from. */
+  /** Access to the dropped tombstones of this node and of further nodes. */
   public interface Source {
     /** See {@link io.miso.node.engine.tombstone.Collected#restorable}. */
     default Optional<Published> droppedTombstone(CrdtKey key) {
