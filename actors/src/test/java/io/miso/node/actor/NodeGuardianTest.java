@@ -97,7 +97,7 @@ final class NodeGuardianTest {
     return NodeAssembly.of(
         StoredNode.inMemory(TestNodes.id(1)),
         Optional.empty(),
-        TestNodes.settings(""),
+        TestNodes.settings("grpc.port = 0"), // no peer can dial it again
         () -> 0,
         new Random(1),
         transport,
