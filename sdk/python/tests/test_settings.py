@@ -57,6 +57,8 @@ def test_variables(monkeypatch: pytest.MonkeyPatch) -> None:
         ("f", Options(restore_mode="far"), "MISO_RESTORE_MODE"),  # type: ignore[typeddict-item]
         ("f", Options(call_timeout=0), "call_timeout"),
         ("f", Options(connect_timeout=float("nan")), "connect_timeout"),
+        ("f", {"while_away": "fail"}, "while_away"),
+        ("f", {"while_away": (5, 2)}, "while_away"),
         ("f", Options(waiting=-1), "waiting"),
         ("f", Options(max_queued=0), "max_queued"),
         ("f", Options(max_in_flight=1, unanswered=2), "max_in_flight"),

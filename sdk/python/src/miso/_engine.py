@@ -135,6 +135,8 @@ class Engine:
 
     def unreached(self) -> MisoError:
         """Why there is no first welcome."""
+        if self.is_refused:
+            return self._session.endings.not_connected(self.failure)
         tried = f"tried for {self._settings.connect_timeout * 1000:.0f} ms"
         return self._session.endings.not_connected(f"{self.failure}; {tried}")
 

@@ -126,7 +126,8 @@ def settings(function: str | None, options: Options) -> Settings:
     port = options.get("port")
     connect_timeout = _timeout("connect_timeout", options.get("connect_timeout", 5.0))
     waiting = _limit(options, "max_queued", "waiting", 100_000)
-    while_away = options.get("while_away")
+    while_away = _while_away(options.get("while_away"))
+    restore_mode = options.get("restore_mode")
     token_file = os.fspath(options.get("token_file") or "")
 
     def chosen(given: str | None, variable: str, otherwise: str = "") -> str:
@@ -145,15 +146,26 @@ def settings(function: str | None, options: Options) -> Settings:
         unanswered=_limit(options, "max_in_flight", "unanswered", 4_096),
         waiting=waiting,
         token_file=_token_file(chosen(token_file, "MISO_TOKEN_FILE")),
-        restore_mode=_restore_mode(chosen(options.get("restore_mode"), "MISO_RESTORE_MODE")),
+        restore_mode=_restore_mode(
+            chosen(restore_mode, "MISO_RESTORE_MODE"),
+            "restore_mode" if restore_mode else "MISO_RESTORE_MODE",
+        ),
     )
 
 
-def _restore_mode(text: str) -> str:
+def _while_away(given: object) -> WhileAway | None:
+    if given is not None and not isinstance(given, WhileAway):
+        raise InvalidRequest(
+            "while_away",
+            f"while_away: must be WhileAway.fail_fast() or WhileAway.buffer(), not {given!r}",
+        )
+    return given
+
+
+def _restore_mode(text: str, source: str) -> str:
     if text not in ("", "near", "reads", "never", "always"):
         raise InvalidRequest(
-            "MISO_RESTORE_MODE",
-            f"MISO_RESTORE_MODE: must be near, reads, never or always, not {text!r}",
+            "MISO_RESTORE_MODE", f"{source}: must be near, reads, never or always, not {text!r}"
         )
     return text
 
