@@ -62,6 +62,7 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
   private final NewStreams newStreams = new NewStreams();
   private final long startedMs;
   private boolean leaving;
+  private boolean hasMetPeer;
 
   /** This node's address in its latest Hello to a peer. The transport builds a dial's Hello on its own thread. */
   private volatile @Nullable Seed advertised;
@@ -156,6 +157,7 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
     SiteLink uplink = peer.uplink();
     if (uplink == null) {
       membership.rowReceived(peer.id());
+      hasMetPeer = true;
       scope.firstRound().met(peer.id());
     } else if (uplink.isToParent() && parent != null) {
       parent.rowReceived();
@@ -252,13 +254,13 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
 
   private void firstRoundTimedOut() {
     scope.firstRound().timeOut();
-    if (!hasUplinks()) {
+    if (!hasMetPeer && !hasUplinks()) {
       notices.firstRoundOver(streams.peers(), scope.finders());
     }
   }
 
   private void noPeerYet(Duration waited) {
-    if (streams.peers().isEmpty() && !hasUplinks()) {
+    if (!hasMetPeer && streams.peers().isEmpty() && !hasUplinks()) {
       notices.noPeerYet(scope.settings().discovery(), waited);
     }
   }
