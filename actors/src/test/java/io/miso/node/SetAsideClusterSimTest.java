@@ -169,15 +169,30 @@ final class SetAsideClusterSimTest {
     assertRestored(1, key);
   }
 
-  @Test
-  void silentPeer_keepsTheEntry_untilItRespondsOrIsOffline() throws IOException {
-    setAside(List.of(COUNTER));
+  @ParameterizedTest
+  @EnumSource
+  void value_staysSetAside_untilAPeerThatRemembersItsTombstoneResponds(CrdtType type)
+      throws IOException {
+    CrdtKey key = key(type);
+    setAside(List.of(key));
+    restoreAndDelete();
+    cluster.crash(0);
+    setAside(List.of(key));
+    cluster.restart(0);
+    cluster.advance(Duration.ofSeconds(10));
     cluster.network().partition(SimulatedCluster.addressOf(0), SimulatedCluster.addressOf(1));
-    assertRefused("did not respond");
-    cluster.advance(Duration.ofMinutes(1));
 
+    assertRefused("it was merged, but");
+    cluster.advance(Duration.ofMinutes(1));
+    assertRefused("it was merged, but");
+    assertRestored(0, key);
+    cluster.network().heal();
+    cluster.advance(Duration.ofSeconds(10));
     assertThat(run(0, Action.RESTORE).getDone()).isOne();
-    assertRestored(0, COUNTER);
+    cluster.advance(Duration.ofSeconds(5));
+
+    assertRestored(0, key);
+    assertRestored(1, key);
   }
 
   @Test
@@ -206,12 +221,19 @@ final class SetAsideClusterSimTest {
         sites.run(node);
       }
       sites.advance(20);
-
       setAside(List.of(key));
       assertThat(run(till, Action.RESTORE).getDone()).isOne();
       sites.advance(10);
 
       List.of(0, 1, gateway, till).forEach(node -> assertRestored(node, key));
+      setAside(List.of(key));
+      for (int hub : List.of(1 - sites.parentOf(gateway), sites.parentOf(gateway))) {
+        cluster.crash(hub);
+        sites.advance(60);
+        assertThat(run(till, Action.RESTORE).getValuesList())
+            .singleElement()
+            .satisfies(value -> assertThat(value.getRefusal()).contains("it was merged, but"));
+      }
     }
   }
 
@@ -225,7 +247,7 @@ final class SetAsideClusterSimTest {
 
   @Test
   void restoredValue_survivesACrash_andSoDoesTheCountOfTheRest() throws IOException {
-    CrdtKey stock = key(CrdtType.BOUNDED_COUNTER);
+    CrdtKey stock = new CrdtKey(ObjectKey.defaultOf("unshared"), "stock", CrdtType.BOUNDED_COUNTER);
     setAside(List.of(COUNTER, stock));
     cluster.crash(1);
 

@@ -31,6 +31,18 @@ public record Restorer(
     NodeClock clock,
     BiConsumer<Incoming, Runnable> importer,
     BiConsumer<CrdtKey, FetchEnd> deletions) {
+  private static final String UNCONFIRMED =
+      "it was merged, but a node that could delete it again has not confirmed it. Restore again when all peers and the parent are reachable";
+
+  /** Creates a restorer that asks no peer for deletions. */
+  public Restorer(
+      Engine engine,
+      Durability durability,
+      NodeClock clock,
+      BiConsumer<Incoming, Runnable> importer) {
+    this(engine, durability, clock, importer, (key, end) -> end.run());
+  }
+
   /** Restores a value. Returns false if it has expired. Fails with a {@link NotRestoredException} if it must stay set aside. */
   CompletionStage<Boolean> restore(ExportLine line) {
     CrdtKey key = line.key();
@@ -39,15 +51,25 @@ public record Restorer(
     if (line.hasExpired(nowMs)) {
       return CompletableFuture.completedStage(false);
     }
-    return readWithDeletions(key)
-        .thenCompose(current -> engine.scan(() -> planAfterDeletion(key, value, current, nowMs)))
-        .thenCompose(plan -> join(key, plan.delta()).thenCompose(plan.finish()))
-        .thenApply(isVisible -> {
+    // The first read waits for peer discovery.
+    return read(key)
+        .thenCompose(before -> fetchDeletions(key))
+        .thenCompose(isAnswered -> merge(key, value, nowMs).thenApply(isVisible -> {
           if (!isVisible) {
             throw NotRestoredException.superseded();
           }
+          if (!isAnswered) {
+            throw new NotRestoredException(UNCONFIRMED);
+          }
           return true;
-        });
+        }));
+  }
+
+  /** Returns true if the whole value is visible afterwards. */
+  private CompletionStage<Boolean> merge(CrdtKey key, Crdt<?> value, long nowMs) {
+    return read(key)
+        .thenCompose(current -> engine.scan(() -> planAfterDeletion(key, value, current, nowMs)))
+        .thenCompose(plan -> join(key, plan.delta()).thenCompose(plan.finish()));
   }
 
   /** Returns true once all restored values are on disk, or false if the disk cannot be written. */
@@ -111,29 +133,12 @@ public record Restorer(
     return joined.thenCompose(done -> read(key));
   }
 
-  /** A peer that remembers the deletion of an earlier restoration would delete the value again, although this node has forgotten it. */
-  private CompletionStage<Crdt<?>> readWithDeletions(CrdtKey key) {
-    return read(key).thenCompose(state -> {
-      if (!state.isEmpty()) {
-        return CompletableFuture.completedStage(state);
-      }
-      requireWritable(key);
-      CompletableFuture<Void> fetched = new CompletableFuture<>();
-      deletions.accept(key, new FetchEnd() {
-        @Override
-        public void run() {
-          fetched.complete(null);
-        }
-
-        @Override
-        public void unanswered() {
-          fetched.completeExceptionally(
-              new NotRestoredException(
-                  "a connected peer or the parent did not respond. Try again when it responds or is offline"));
-        }
-      });
-      return fetched.thenCompose(done -> read(key));
-    });
+  /** Returns true if every node that might remember the deletion of an earlier restoration has answered. Such a node would delete the value again. */
+  private CompletionStage<Boolean> fetchDeletions(CrdtKey key) {
+    requireWritable(key);
+    CompletableFuture<Boolean> isAnswered = new CompletableFuture<>();
+    deletions.accept(key, FetchEnd.reporting(isAnswered::complete));
+    return isAnswered;
   }
 
   /** Returns the state of a key after its initial fetch, including tombstones. */

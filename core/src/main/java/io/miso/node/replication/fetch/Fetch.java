@@ -18,7 +18,7 @@ final class Fetch {
   enum Goal {
     /** One complete answer. */
     VALUE,
-    /** Every peer's answer, including the tombstones that it has dropped and still remembers. */
+    /** A complete answer of every peer, with its tombstones, including dropped ones. */
     DELETIONS
   }
 
@@ -60,6 +60,7 @@ final class Fetch {
       synchronized (Fetch.this) {
         answers++;
         hasAnswered = true;
+        completeAnswers += complete ? 1 : 0;
         if (complete && goal == Goal.VALUE) {
           end(Restored.FOUND);
         }
@@ -104,6 +105,7 @@ final class Fetch {
   private long deadlineMs;
   private int open;
   private int answers;
+  private int completeAnswers;
   private boolean anyLate;
   private volatile boolean over;
 
@@ -208,7 +210,9 @@ final class Fetch {
     if (goal == Goal.VALUE) {
       events.restored(result);
     }
-    if (goal == Goal.VALUE ? answers > 0 && result != Restored.TIMEOUT : answers == parts.size()) {
+    if (goal == Goal.VALUE
+        ? answers > 0 && result != Restored.TIMEOUT
+        : completeAnswers == parts.size()) {
       end.run();
     } else {
       end.unanswered();

@@ -136,13 +136,23 @@ public final class Fetches {
         end);
   }
 
-  /** Joins the replicas and the dropped tombstones of a name from all connected peers and the parent. The fetch is unanswered unless each of them answers. */
+  /** Joins the tombstones of a name from all holders in this site and the sites above, including dropped ones. The fetch is unanswered if any of those nodes is offline or silent. */
   public void fetchDeletions(ObjectKey object, String name, FetchEnd end) {
     fetchDeletions(
         object,
         name,
         select(object.function(), object, name, RestoreMode.ALWAYS).peers(),
-        end);
+        reachesAllHolders(object, name) ? end : end::unanswered);
+  }
+
+  private boolean reachesAllHolders(ObjectKey object, String name) {
+    FunctionView view = scope.view().get();
+    boolean isInParent = view.holdingSites(object, name).stream()
+        .anyMatch(site -> site.key().equals(SiteNames.PARENT));
+    return (!isInParent || !upstream(object.function(), object, name).isEmpty())
+        && view.holdingPeers(object.function()).stream()
+            .map(scope.peers())
+            .allMatch(peer -> peer != null && peer.connected);
   }
 
   /** Like {@link #fetchDeletions}, for a peer of this site, which asks the other peers itself. */

@@ -1,7 +1,7 @@
 package io.miso.node.replication.peer;
 
 import io.miso.crdt.CrdtType;
-import io.miso.grpc.replication.v1.RestoreRequest;
+import io.miso.grpc.replication.v1.CrdtAddress;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
@@ -10,24 +10,37 @@ import io.miso.node.replication.exchange.Frames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Serves one peer's {@linkplain io.miso.node.replication.fetch.Fetches#fetchDeletions fetches of deletions}. It runs on the peer's actor. */
 public final class DeletionAnswers {
-  /** Further questions are answered from this node's memory alone. One restoration asks 64 at a time. */
-  static final int MAX_RELAYED = 1_024;
+  /** Further questions get an incomplete answer. One restoration asks 64 at a time. */
+  private static final int MAX_RELAYED = 1_024;
 
   /** Access to the dropped tombstones of this node and of further nodes. */
   public interface Source {
+    /** Returns true if joins still apply a dropped tombstone under the key. */
+    default boolean remembersTombstone(CrdtKey key) {
+      return false;
+    }
+
     /** See {@link io.miso.node.engine.tombstone.Collected#restorable}. */
-    default Optional<Published> droppedTombstone(CrdtKey key) {
+    default Optional<Published> restorableTombstone(CrdtKey key) {
       return Optional.empty();
     }
 
-    /** Fetches deletions from the nodes that the peer reaches through this one, and then runs the action in the actor. */
-    default void relayDeletions(ObjectKey object, String name, Runnable fetched) {
-      fetched.run();
+    /**
+     * Fetches deletions from the nodes that the peer reaches through this one.
+     *
+     * @param fetched runs in the actor, and receives true if all of those nodes have answered
+     */
+    default void relayDeletions(ObjectKey object, String name, Consumer<Boolean> fetched) {
+      fetched.accept(true);
     }
   }
+
+  /** @param isComplete false if this node withholds a tombstone that it still applies */
+  record Tombstones(List<Copies.Copy> copies, boolean isComplete) {}
 
   private final Copies copies;
   private final Source source;
@@ -38,34 +51,36 @@ public final class DeletionAnswers {
     this.source = source;
   }
 
-  /** Passes a question on, and then runs the action. */
-  void relay(ObjectKey object, String name, Runnable fetched) {
+  /** See {@link Source#relayDeletions}. */
+  void relay(CrdtAddress address, Consumer<Boolean> fetched) {
     if (relayed >= MAX_RELAYED) {
-      fetched.run();
+      fetched.accept(false);
       return;
     }
     relayed++;
-    source.relayDeletions(object, name, () -> {
+    source.relayDeletions(Frames.object(address), address.getName(), isComplete -> {
       relayed--;
-      fetched.run();
+      fetched.accept(isComplete);
     });
   }
 
-  /** Returns the requested replicas, with the dropped tombstones if the request asks for deletions. Joins ignore the tombstone of a key that has a replica again, so this does too. */
-  List<Copies.Copy> addTo(List<Copies.Copy> replicas, RestoreRequest request) {
-    if (!request.getDeletions()) {
-      return replicas;
-    }
-    List<Copies.Copy> all = new ArrayList<>(replicas);
-    ObjectKey object = Frames.object(request.getAddress());
+  /** Returns the tombstones under a name. Joins ignore the dropped tombstone of a key that has a replica again, so this does too. */
+  Tombstones of(CrdtAddress address) {
+    List<Copies.Copy> replicas =
+        copies.asked(address).stream().filter(each -> !each.latest().isEmpty()).toList();
+    List<Copies.Copy> tombstones = new ArrayList<>(replicas);
+    tombstones.removeIf(each -> each.latest().isLive());
+    boolean isComplete = true;
     for (CrdtType type : CrdtType.values()) {
-      CrdtKey key = new CrdtKey(object, request.getAddress().getName(), type);
+      CrdtKey key = new CrdtKey(Frames.object(address), address.getName(), type);
       if (copies.maySend(key)
-          && replicas.stream()
-              .noneMatch(each -> each.key().equals(key) && !each.latest().isEmpty())) {
-        source.droppedTombstone(key).ifPresent(dropped -> all.add(new Copies.Copy(key, dropped)));
+          && source.remembersTombstone(key)
+          && replicas.stream().noneMatch(each -> each.key().equals(key))) {
+        Optional<Published> dropped = source.restorableTombstone(key);
+        dropped.ifPresent(tombstone -> tombstones.add(new Copies.Copy(key, tombstone)));
+        isComplete &= dropped.isPresent();
       }
     }
-    return all;
+    return new Tombstones(tombstones, isComplete);
   }
 }

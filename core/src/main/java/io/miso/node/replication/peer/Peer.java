@@ -366,7 +366,11 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
 
     @Override
     public void answerLater(RestoreRequest request, long nowMs) {
-      answer(request, nowMs);
+      if (request.getDeletions()) {
+        answerDeletions(request, nowMs);
+      } else {
+        answer(request, nowMs);
+      }
     }
 
     @Override
@@ -829,23 +833,17 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
    */
   private void answer(RestoreRequest request, long nowMs) {
     ObjectKey object = Frames.object(request.getAddress());
-    String name = request.getAddress().getName();
-    if (!request.getDeletions() && !effects.mustRelay(object, name)) {
+    if (!effects.mustRelay(object, request.getAddress().getName())) {
       answerWhenSaved(request, nowMs);
       return;
     }
     StreamLink from = stream.link();
-    Runnable fetched = () -> {
+    effects.relayFetch(object, request.getAddress().getName(), () -> {
       if (from == stream.link()) {
         answerWhenSaved(request, nowMs);
         effects.wakeAfter(0);
       }
-    };
-    if (request.getDeletions()) {
-      deletions.relay(object, name, fetched);
-    } else {
-      effects.relayFetch(object, name, fetched);
-    }
+    });
   }
 
   private void answerWhenSaved(RestoreRequest request, long nowMs) {
@@ -854,17 +852,28 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
       return;
     }
     if (copies.areSaved(address)) {
-      sendAnswer(request, copies.asked(address), nowMs);
+      shipping.answer(request, copies.asked(address), nowMs, this::send);
       return;
     }
     whenSafe(false, isSaved -> {
-      sendAnswer(request, copies.asked(address), nowMs);
+      shipping.answer(request, copies.asked(address), nowMs, this::send);
       ship(nowMs);
     });
   }
 
-  private void sendAnswer(RestoreRequest request, List<Copies.Copy> replicas, long nowMs) {
-    shipping.answer(request, deletions.addTo(replicas, request), nowMs, this::send);
+  private void answerDeletions(RestoreRequest request, long nowMs) {
+    StreamLink from = stream.link();
+    deletions.relay(request.getAddress(), isRelayed -> {
+      if (from == stream.link()) {
+        whenSafe(false, isSaved -> {
+          DeletionAnswers.Tombstones found = deletions.of(request.getAddress());
+          shipping.answerDeletions(
+              request, found.copies(), isRelayed && isSaved && found.isComplete(), this::send);
+          ship(nowMs);
+          effects.wakeAfter(0);
+        });
+      }
+    });
   }
 
   /** An uplink keeps its interval, so its answers may overtake changes. */
@@ -887,7 +896,7 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
             .map(
                 copy -> new Copies.Copy(copy.key(), states.getOrDefault(copy.key(), copy.latest())))
             .toList();
-        sendAnswer(request, replicas, nowMs);
+        shipping.answer(request, replicas, nowMs, this::send);
         ship(nowMs);
       }
     });

@@ -15,6 +15,7 @@ import io.miso.node.engine.heap.Fullness;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.Intake;
 import io.miso.node.engine.table.Intake.Incoming;
+import io.miso.node.engine.table.Replication.FetchEnd;
 import io.miso.node.function.Topology;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
@@ -860,19 +861,26 @@ public final class PeerCore implements Core<PeerCore.Command> {
     }
 
     @Override
-    public Optional<Published> droppedTombstone(CrdtKey key) {
+    public boolean remembersTombstone(CrdtKey key) {
+      return scope.objects().droppedTombstones().recent(key).isPresent();
+    }
+
+    @Override
+    public Optional<Published> restorableTombstone(CrdtKey key) {
       return scope.objects().droppedTombstones().restorable(key);
     }
 
     @Override
-    public void relayDeletions(ObjectKey object, String name, Runnable fetched) {
+    public void relayDeletions(ObjectKey object, String name, Consumer<Boolean> fetched) {
       Fetches fetches = table.fetches.getNow(null);
+      FetchEnd end =
+          FetchEnd.reporting(isAnswered -> runner.tell(core -> fetched.accept(isAnswered)));
       if (fetches == null || !mayRelay(object, name)) {
-        fetched.run();
+        fetched.accept(fetches != null);
       } else if (uplink == null) {
-        fetches.fetchDeletionsOfParent(object, name, () -> runner.tell(core -> fetched.run()));
+        fetches.fetchDeletionsOfParent(object, name, end);
       } else {
-        fetches.fetchDeletions(object, name, () -> runner.tell(core -> fetched.run()));
+        fetches.fetchDeletions(object, name, end);
       }
     }
 

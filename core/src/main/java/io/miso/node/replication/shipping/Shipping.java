@@ -226,6 +226,22 @@ public final class Shipping {
         object, reply.answer(request.getRequest()), reply.left(), evicted, lastSequence, peer);
   }
 
+  /** Answers a fetch of deletions. Large tombstones are sent before the answer. */
+  public void answerDeletions(
+      RestoreRequest request,
+      List<Copies.Copy> tombstones,
+      boolean isComplete,
+      Consumer<PeerFrame> peer) {
+    FetchReply reply = FetchReply.of(tombstones, FetchReply.room(to.maxFrameBytes()));
+    answers.send(
+        Frames.object(request.getAddress()),
+        reply.answer(request.getRequest()).toBuilder().setComplete(isComplete).build(),
+        reply.left(),
+        Optional::empty,
+        lastSequence,
+        peer);
+  }
+
   private void countDelivered(long nowMs) {
     for (Undelivered.Delivered change : outbox.undelivered().takeDelivered()) {
       traffic.delivered(change.function(), nowMs - change.sinceMs());

@@ -191,8 +191,13 @@ final class FetchesCoreTest {
     pass(3_000);
     assertThat(ended).containsExactly("value");
 
-    three.answer(FetchAnswer.newBuilder());
+    three.answer(FetchAnswer.newBuilder().addComplete(0));
     assertThat(ended).containsExactly("value", "deleted");
+
+    fetches.fetchDeletions(OBJECT, "withheld", end("withheld"));
+    two.answer(FetchAnswer.newBuilder().addComplete(0));
+    three.answer(FetchAnswer.newBuilder());
+    assertThat(ended).endsWith("withheld unanswered");
   }
 
   @Test
